@@ -278,6 +278,8 @@ impl<O: Outbox> Step<'_, O> {
                 job.accepted = true;
                 self.out.put(Output::Accept(id));
             }
+            // A former owner may answer a second copy with the result while this server calls.
+            self.stop_call(id);
             self.end(id, result);
             return self.next_asks();
         }
