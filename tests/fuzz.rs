@@ -140,6 +140,20 @@ fn documents_that_nobody_can_accept_do_not_keep_out_others() {
     assert_eq!(broken_by(134_144, 3, &lines), None);
 }
 
+/// The same, where the smaller document is less urgent than the others.
+#[test]
+fn documents_that_nobody_can_accept_do_not_starve_less_urgent_ones() {
+    let lines = actions_of(include_str!("fixtures/starved.log"));
+    assert_eq!(broken_by(97_078, 11, &lines), None);
+}
+
+/// A server has taken a job over from a peer that it took for dead. During its call it learns that the peer has sent the fax.
+#[test]
+fn a_server_hangs_up_when_it_hears_that_its_fax_was_sent() {
+    let lines = actions_of(include_str!("fixtures/result-during-call.log"));
+    assert_eq!(broken_by(115_775, 11, &lines), None);
+}
+
 /// The owner of an image has nothing of it, and the server that had the second copy never comes back. The terminal
 /// has it from another.
 #[test]

@@ -121,8 +121,10 @@ pub(crate) struct Job {
 pub(crate) enum Submission {
     /// It does, until a server accepts it.
     Kept,
-    /// It does, and a server has received it whole before and has not accepted it in the end.
+    /// It does, and a server has received it whole before and has stopped or lost it.
     KeptAgain,
+    /// It does, and a server has received it whole before and has refused it.
+    Refused,
     /// It does, and this server has received it whole and not accepted it yet.
     ReceivedBy(ServerId),
     /// It does not, or never did.

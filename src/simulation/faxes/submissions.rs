@@ -29,17 +29,26 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// A server has lost a document that it had not accepted yet, or will not accept it, or has
-    /// stopped: the terminal will submit it anew.
+    /// A server has lost a document that it had not accepted yet, or has stopped: the terminal will submit it anew.
     pub(crate) fn submission_failed(&mut self, server: ServerId, id: JobId) {
+        self.goes_back(server, id, Submission::KeptAgain);
+    }
+
+    /// A server will not accept a document that it has received.
+    pub(crate) fn goes_back(&mut self, server: ServerId, id: JobId, why: Submission) {
         if self.faxes.get(id).submission() == Submission::ReceivedBy(server) {
-            self.faxes.set_submission(id, Submission::KeptAgain);
+            self.faxes.set_submission(id, why);
             self.todo.push_back(Todo::Submit(id));
         }
     }
 
+    /// Whether the terminal has to submit this document anew.
+    pub(crate) fn has_gone_back(&self, id: JobId) -> bool {
+        matches!(self.faxes.get(id).submission(), Submission::KeptAgain | Submission::Refused)
+    }
+
     pub(crate) fn submits_anew(&mut self, id: JobId) {
-        if self.faxes.get(id).submission() == Submission::KeptAgain {
+        if self.has_gone_back(id) {
             self.submit_document(id);
         }
     }

@@ -111,9 +111,13 @@ impl<O: Observer> Simulation<'_, O> {
     fn waits_outside(&mut self, token: u32, server: ServerId) {
         let transfer = self.lans.sessions.get(token);
         let (is_submission, direction) = (transfer.is_submission(), transfer.direction);
-        let priority = transfer.priority();
+        let mut priority = transfer.priority();
         if is_submission {
             let job = transfer.load.job();
+            if self.faxes.get(job).submission() == Submission::Refused {
+                // Otherwise urgent faxes that no server can accept would starve all others.
+                priority = priority.max(self.sites[server.index()].outside.least_urgent());
+            }
             self.lans.sessions.waits_outside(token);
             self.waits_for_server(server, job);
             if self.assumes.one_dispatcher {
@@ -142,8 +146,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Whether a terminal submits this document anew.
     fn comes_again(&self, token: u32) -> bool {
         let transfer = self.lans.sessions.get(token);
-        transfer.is_submission()
-            && self.faxes.get(transfer.load.job()).submission() == Submission::KeptAgain
+        transfer.is_submission() && self.has_gone_back(transfer.load.job())
     }
 
     /// Documents that wait outside this server are let in as far as there is room.

@@ -48,6 +48,12 @@ impl Outside {
         session.is_some_and(|session| session[0].0.1 <= priority)
     }
 
+    /// The priority of the least urgent document that a terminal submits; 0 if none waits.
+    pub(crate) fn least_urgent(&self) -> u8 {
+        let last = self.sessions.values().filter_map(VecDeque::back).map(|&(place, _)| place);
+        last.filter(|place| place.0).map(|place| place.1).max().unwrap_or_default()
+    }
+
     /// Whether one that a terminal submits waits before this place.
     pub(crate) fn has_submission_before(&self, place: Rank) -> bool {
         self.first.range((true, 0, 0)..place).next().is_some()

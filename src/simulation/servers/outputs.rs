@@ -4,6 +4,7 @@ use crate::ids::{JobId, ServerId};
 use crate::network::facsimile::{Coding, negotiate};
 use crate::protocol::{CallEnd, Input, Message, Node, Output, Part, Request, Timer, Way};
 use crate::record::causes::Cause;
+use crate::simulation::faxes::jobs::Submission;
 use crate::simulation::lans::audiences::by_clock;
 use crate::simulation::lans::sessions::Load;
 use crate::simulation::observer::{Observer, TraceEvent};
@@ -48,7 +49,7 @@ impl<O: Observer> Simulation<'_, O> {
             Output::Relay { job, confirm } => self.relay_page(server, job, confirm),
             Output::Confirm(job) => self.confirm_page(server, job),
             Output::Accept(job) => self.accept(server, job),
-            Output::Refuse(job) => self.submission_failed(server, job),
+            Output::Refuse(job) => self.goes_back(server, job, Submission::Refused),
             Output::Abort { job, to } => self.abort(server, to, job),
             Output::Discard(job) => self.discard(server, job),
             Output::Expired(job) => self.expired(server, job),
