@@ -154,6 +154,13 @@ fn a_server_hangs_up_when_it_hears_that_its_fax_was_sent() {
     assert_eq!(broken_by(115_775, 11, &lines), None);
 }
 
+/// A server has taken a job over, and calls. The terminal submits the job again, and it expires before it is accepted.
+#[test]
+fn a_server_hangs_up_when_it_drops_a_fax_that_it_has_not_accepted() {
+    let lines = actions_of(include_str!("fixtures/expired-during-call.log"));
+    assert_eq!(broken_by(234_265, 11, &lines), None);
+}
+
 /// The owner of an image has nothing of it, and the server that had the second copy never comes back. The terminal
 /// has it from another.
 #[test]

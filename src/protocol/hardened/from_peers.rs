@@ -122,6 +122,7 @@ impl<O: Outbox> Step<'_, O> {
         job.replica_of = Some(link);
         if self.job(id).is_some_and(|job| job.is_owner) {
             // What was begun here and came to nothing: the client has turned to the peer.
+            self.stop_call(id);
             self.drop_copy(id);
             self.forget(id);
         }

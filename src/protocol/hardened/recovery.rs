@@ -277,6 +277,7 @@ impl<O: Outbox> Step<'_, O> {
         let Some(job) = self.job(id) else { return };
         if job.awaits_acceptance() {
             // The terminal has it still.
+            self.stop_call(id);
             self.hand_back(id);
             return self.forget_and_discard(id);
         }

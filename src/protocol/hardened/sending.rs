@@ -258,7 +258,8 @@ impl<O: Outbox> Step<'_, O> {
         let Some(job) = self.job(id).filter(|job| !job.is_only_mirror()) else { return };
         let is_open = job.checking || job.claimed_from.is_some();
         if job.awaits_acceptance() && job.delegator.is_none() {
-            // Its terminal has it still, and knows by itself.
+            // Its terminal has it still, and knows by itself. A job that was taken over may be in a call already.
+            self.stop_call(id);
             self.out.put(Output::Expired(id));
             self.drop_copy(id);
             return self.let_go(id);
