@@ -17,10 +17,10 @@
 //! | `settings` | how settings of protocols are described, each once | any protocol |
 //! | [`protocol`] | what a protocol is: one trait, with one total step function; the servers' logic | the engine, clocks, dice, floats, hash order, I/O |
 //! | `storage` | what one storage (64) holds: documents, room that is set aside, images that several documents share | clocks, servers' logic |
-//! | [`station`] | what a server keeps beside its node: documents and their images, promises to peers, the page that waits, timers, calls to each number; and what a look at its parts finds | clocks, rates, measures |
 //! | [`network`] | the physical world as models: LANs, sessions, lines, facsimiles, pages, image processing, storages over time | the protocol |
 //! | `image` | real pages: files of scanners and fax servers, MH, MR and MMR | files' names, calls |
 //! | [`systems`] | whole systems by name: the registry of protocols, to which a program may add its own | the network |
+//! | [`station`] | a server as one value, which takes events and answers with deeds: its node, documents, promises to peers, pages that wait, timers, and queues for numbers | clocks, rates, measures |
 //! | [`statistics`] | estimators | where numbers come from |
 //! | [`record`] | the events of a run, what it leaves behind, its measures (each one row of a table), and what came of checks | who makes or reads it |
 //! | `call_logs` | records that others keep of their calls, in any form | scenarios |
@@ -50,7 +50,9 @@
 //! | server | a FAX server (14 to 16) with its parts |
 //! | part | what can fail by itself: storage (64), a line, the FAX unit (63), image processing (62) |
 //! | trouble | the part for want of which a server can't go on with a job |
-//! | site | a server's parts and what they hold, around its node; its books are the same values in runs and searches ([`station`]) |
+//! | station, books | a server as a value, the same in runs and searches ([`station`]); what it keeps beside its node |
+//! | event, deed | what happens to a station, and what it does |
+//! | site | a station with what a run or a search puts around it: lines, image processing, diagnoses under way |
 //! | node | the logic of a server, of the shared queue or of a dispatcher: a value that takes inputs |
 //! | input, output | what a node is told, and what it has its driver do ([`protocol::Input`], [`protocol::Output`]) |
 //! | step | one input, with all outputs that follow from it |

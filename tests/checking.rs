@@ -4,6 +4,7 @@
 use std::collections::HashSet;
 use std::num::NonZeroUsize;
 
+use faxsim::ids::{JobId, ServerId, TerminalId};
 use faxsim::protocol::{self, HardenedSettings, Mutant, SeedSettings};
 use faxsim::systems::{Rules, SharedQueueSettings};
 use faxsim::verify::check::{
@@ -13,7 +14,7 @@ use faxsim::verify::invariants;
 use faxsim::verify::log::Taken;
 use faxsim::verify::mutants::Place;
 use faxsim::verify::walk;
-use faxsim::verify::world::{Action, Budget, Mail, Parcel, World};
+use faxsim::verify::world::{Action, Budget, Mail, Offered, Parcel, Setting, World};
 
 fn hardened() -> Rules {
     with(HardenedSettings::default())
@@ -98,12 +99,12 @@ fn counts_are_the_same_for_ever() {
     assert_fine(&[
         (plain(2, 0, 1), (106, 168, 14)),
         (plain(2, 1, 0), (1_418, 2_758, 23)),
-        (plain(2, 1, 1), (11_452, 31_796, 29)),
+        (plain(2, 1, 1), (11_449, 31_793, 29)),
         (plain(3, 1, 0), (2_962, 6_891, 28)),
-        (plain(3, 1, 1), (28_900, 97_282, 33)),
-        (System { room: 1, ..plain(2, 1, 0) }, (3_573, 7_626, 31)),
+        (plain(3, 1, 1), (28_890, 97_264, 33)),
+        (System { room: 1, ..plain(2, 1, 0) }, (3_559, 7_605, 31)),
         (System { services: true, ..plain(2, 1, 0) }, (3_169, 6_236, 23)),
-        (System { faxes: 2, room: 3, ..plain(2, 0, 1) }, (38_722, 119_436, 31)),
+        (System { faxes: 2, room: 3, ..plain(2, 0, 1) }, (43_370, 144_316, 31)),
     ]);
 }
 
@@ -116,11 +117,11 @@ fn stops_within_steps_break_no_law() {
         search_within_steps,
         &[
             (plain(2, 1, 0), (1_699, 3_324, 23)),
-            (plain(2, 1, 1), (13_656, 37_877, 29)),
+            (plain(2, 1, 1), (13_653, 37_874, 29)),
             (plain(3, 1, 0), (3_875, 9_490, 28)),
-            (System { room: 1, ..plain(2, 1, 0) }, (4_021, 8_521, 30)),
-            (System { services: true, ..plain(2, 1, 0) }, (3_875, 7_558, 23)),
-            (system(copies(2), 2, 1, 0), (4_209, 8_454, 37)),
+            (System { room: 1, ..plain(2, 1, 0) }, (4_007, 8_500, 30)),
+            (System { services: true, ..plain(2, 1, 0) }, (3_880, 7_565, 23)),
+            (system(copies(2), 2, 1, 0), (3_970, 7_986, 37)),
         ],
     );
 }
@@ -150,11 +151,11 @@ fn stops_within_steps_break_no_law_in_larger_systems() {
 fn servers_that_work_from_a_queue_outlive_a_fault() {
     let plain = |servers, faults, losses| system(shared_queue(), servers, faults, losses);
     assert_fine(&[
-        (plain(1, 0, 0), (173, 348, 22)),
-        (plain(2, 1, 0), (49_065, 201_501, 34)),
-        (plain(3, 1, 0), (121_789, 551_227, 36)),
-        (System { room: 1, ..plain(2, 1, 0) }, (32_276, 115_707, 34)),
-        (System { faxes: 3, room: 1, ..plain(1, 0, 0) }, (1_087_277, 7_346_543, 56)),
+        (plain(1, 0, 0), (152, 294, 22)),
+        (plain(2, 1, 0), (45_895, 190_122, 34)),
+        (plain(3, 1, 0), (109_533, 491_472, 36)),
+        (System { room: 1, ..plain(2, 1, 0) }, (32_158, 116_374, 34)),
+        (System { faxes: 3, room: 1, ..plain(1, 0, 0) }, (1_198_406, 8_905_989, 57)),
     ]);
 }
 
@@ -176,7 +177,7 @@ fn servers_that_work_from_a_queue_outlive_no_loss_and_may_double() {
 #[test]
 fn servers_that_work_from_a_queue_never_stand_still() {
     let faxes = |faxes, room| System { faxes, room, ..system(shared_queue(), 1, 0, 0) };
-    assert_fine(&[(faxes(2, 1), (12_524, 41_062, 39)), (faxes(2, 3), (49_380, 200_255, 39))]);
+    assert_fine(&[(faxes(2, 1), (12_152, 42_630, 39)), (faxes(2, 3), (45_495, 190_465, 39))]);
 }
 
 /// The longer half of the table: `cargo test --release checking:: -- --ignored`.
@@ -186,13 +187,13 @@ fn counts_of_larger_systems_are_the_same_for_ever() {
     let two_copies = with(HardenedSettings { copies: 2, ..HardenedSettings::default() });
     let plain = |servers, faults, losses| system(hardened(), servers, faults, losses);
     assert_fine(&[
-        (plain(2, 2, 1), (322_970, 1_179_900, 42)),
-        (plain(3, 1, 2), (202_367, 953_240, 42)),
-        (plain(3, 2, 0), (188_144, 624_201, 51)),
-        (plain(3, 2, 1), (3_047_028, 14_732_866, 57)),
-        (System { faxes: 2, room: 3, ..plain(2, 1, 0) }, (458_270, 1_525_754, 44)),
-        (system(two_copies, 2, 1, 1), (38_406, 111_965, 40)),
-        (system(two_copies, 2, 2, 0), (168_603, 570_336, 46)),
+        (plain(2, 2, 1), (320_912, 1_174_527, 42)),
+        (plain(3, 1, 2), (202_257, 952_911, 42)),
+        (plain(3, 2, 0), (187_144, 622_166, 51)),
+        (plain(3, 2, 1), (3_041_328, 14_716_384, 57)),
+        (System { faxes: 2, room: 3, ..plain(2, 1, 0) }, (480_830, 1_637_444, 44)),
+        (system(two_copies, 2, 1, 1), (36_801, 108_250, 40)),
+        (system(two_copies, 2, 2, 0), (145_719, 468_903, 45)),
     ]);
 }
 
@@ -200,7 +201,7 @@ fn counts_of_larger_systems_are_the_same_for_ever() {
 #[test]
 fn second_copies_outlive_a_fault() {
     let settings = HardenedSettings { copies: 2, ..HardenedSettings::default() };
-    assert_fine(&[(System { room: 1, ..system(with(settings), 2, 1, 0) }, (3_504, 6_899, 42))]);
+    assert_fine(&[(System { room: 1, ..system(with(settings), 2, 1, 0) }, (3_402, 6_728, 42))]);
 }
 
 /// What the text of the seed breaks, each in as few steps as can be.
@@ -219,6 +220,26 @@ fn three_laws_are_broken_by_the_text() {
     let log: Vec<Action> = broken.steps.iter().map(|step| step.action).collect();
     let failure = walk::by_log(&setting, &log).expect("a breach");
     assert_eq!(failure.violation.law, doubled);
+}
+
+/// A server stops between its last confirmation and the end of the call. The fax is on disk, and its terminal finds it.
+#[test]
+fn a_terminal_that_looks_finds_a_fax_whose_call_a_stop_has_ended() {
+    let (job, server) = (JobId(1), ServerId(0));
+    let mut world = World::new(&Setting {
+        rules: protocol::Rules::Conventional.into(),
+        servers: 1,
+        lines: 1,
+        room: 2,
+        attempts: 2,
+        jobs: vec![Offered::Incoming(TerminalId(0), 1)],
+        budget: Budget { stops: 1, ..Budget::default() },
+    });
+    assert!(world.apply(&Action::Call(job)) && world.apply(&Action::Page(job)));
+    let diagnosis = Action::Diagnose(server, world.sites()[0].diagnoses[0]);
+    assert!(world.apply(&diagnosis) && world.apply(&Action::Stop(server)));
+    assert_eq!(walk::rest(&mut world, &mut Vec::new()), Ok(()));
+    assert!(world.job(job).is_delivered());
 }
 
 /// A queue that confirms no document leaves the servers that have passed one on waiting for nothing.

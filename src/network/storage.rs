@@ -12,12 +12,41 @@ use crate::units::{Octets, Time};
 #[derive(Clone, Debug)]
 pub struct Storage {
     documents: storage::Storage,
+    occupancy: Occupancy,
+}
+
+/// How full a storage is over time, since the measures were reset.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Occupancy {
     /// Octets in documents, whole or coming in.
-    used: TimeWeighted,
+    pub(crate) used: TimeWeighted,
     /// 1 while documents leave the low-water mark or less.
-    short: TimeWeighted,
+    pub(crate) short: TimeWeighted,
     /// When documents first left the low-water mark or less.
-    first_short: Option<Time>,
+    pub(crate) first_short: Option<Time>,
+}
+
+impl Occupancy {
+    /// The storage may have changed.
+    pub(crate) fn follow(&mut self, now: Time, storage: &storage::Storage) {
+        if self.used.level() == storage.used().get() {
+            return;
+        }
+        self.used.set(now, storage.used().get());
+        let short = storage.is_short();
+        if self.short.level() != u64::from(short) {
+            self.short.set(now, short.into());
+        }
+        if short {
+            self.first_short.get_or_insert(now);
+        }
+    }
+
+    pub(crate) fn reset(&mut self, now: Time) {
+        self.used.reset(now);
+        self.short.reset(now);
+        self.first_short = (self.short.level() > 0).then_some(now);
+    }
 }
 
 impl Deref for Storage {
@@ -33,35 +62,15 @@ impl Storage {
     pub fn new(capacity: Octets, low_water: Octets) -> Self {
         Self {
             documents: storage::Storage::new(capacity, low_water),
-            used: TimeWeighted::default(),
-            short: TimeWeighted::default(),
-            first_short: None,
+            occupancy: Occupancy::default(),
         }
     }
 
     /// Changes what is stored, at this time.
-    pub(crate) fn change<R>(
-        &mut self,
-        now: Time,
-        change: impl FnOnce(&mut storage::Storage) -> R,
-    ) -> R {
-        let before = self.documents.used();
+    fn change<R>(&mut self, now: Time, change: impl FnOnce(&mut storage::Storage) -> R) -> R {
         let result = change(&mut self.documents);
-        if self.documents.used() != before {
-            self.measure(now);
-        }
+        self.occupancy.follow(now, &self.documents);
         result
-    }
-
-    fn measure(&mut self, now: Time) {
-        self.used.set(now, self.documents.used().get());
-        let short = self.documents.is_short();
-        if self.short.level() != u64::from(short) {
-            self.short.set(now, short.into());
-        }
-        if short {
-            self.first_short.get_or_insert(now);
-        }
     }
 
     /// As [`storage::Storage::add`].
@@ -116,29 +125,27 @@ impl Storage {
 
     /// Octets stored, integrated over time: octet-nanoseconds since the measures were reset.
     pub fn used_integral(&self, now: Time) -> u128 {
-        self.used.integral(now)
+        self.occupancy.used.integral(now)
     }
 
     /// Nanoseconds since the measures were reset in which documents left the low-water mark or less.
     pub fn short_integral(&self, now: Time) -> u128 {
-        self.short.integral(now)
+        self.occupancy.short.integral(now)
     }
 
     /// When documents first left the low-water mark or less since the measures were reset.
     pub const fn first_short(&self) -> Option<Time> {
-        self.first_short
+        self.occupancy.first_short
     }
 
     /// The most octets stored at once since the measures were reset.
     pub const fn most_used(&self) -> Octets {
-        Octets::new(self.used.most())
+        Octets::new(self.occupancy.used.most())
     }
 
     /// Measures anew from `now` on.
     pub fn reset_measures(&mut self, now: Time) {
-        self.used.reset(now);
-        self.short.reset(now);
-        self.first_short = (self.short.level() > 0).then_some(now);
+        self.occupancy.reset(now);
     }
 }
 

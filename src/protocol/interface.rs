@@ -284,9 +284,10 @@ pub enum Input {
         /// How the call ended.
         end: CallEnd,
     },
-    /// A line has become idle, storage room has become free, or a part has been repaired.
+    /// A line has become idle, or a part has been repaired. Of free room a node hears while a page waits, or after it was short of
+    /// room for [work](DiagnosisReason::Work).
     Usable(Part),
-    /// The storage has failed and lost everything.
+    /// The storage has failed and lost everything. A node hears of that if it had documents there, or a page waits.
     StorageFailed,
     /// The LAN interface (61) measures that its LAN is congested, or no longer.
     Congestion(bool),

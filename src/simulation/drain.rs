@@ -80,8 +80,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// Whether a server runs and has nothing to do, but for second copies of jobs of its peers.
     fn is_empty(&self, server: ServerId) -> bool {
         let site = &self.sites[server.index()];
-        let view = self.steps.of(server).view_of(server);
-        site.up
+        let view = self.node(server).view_of(server);
+        site.is_up()
             && view.jobs == view.mirrored + view.safe
             && view.promised == 0
             && site.lines.busy() == 0

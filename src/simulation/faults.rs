@@ -3,12 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use super::faxes::references::Reference;
 use super::observer::{Observer, Step, TraceEvent, has_number};
 use super::running::Running;
 use super::{Event, Simulation, Todo};
 use crate::engine::{Distribution, Stream, Streams};
-use crate::ids::{LanId, ServerId};
+use crate::ids::{JobId, LanId, ServerId};
 use crate::network::facsimile::Coding;
 use crate::network::measure::TimeWeighted;
 use crate::protocol::{CallEnd, Input, Part};
@@ -272,7 +271,9 @@ impl<O: Observer> Simulation<'_, O> {
             Act::At(_, output) => output.accepts(),
             Act::Move { .. } => None,
         });
-        self.sites[server.index()].unheard.extend(accepted);
+        for job in accepted {
+            self.befalls(server, station::Event::Unheard(job));
+        }
         for (number, act) in acts.drain(..).enumerate() {
             match act {
                 Act::At(server, output) if number < done => self.perform(server, output),
@@ -418,15 +419,14 @@ impl<O: Observer> Simulation<'_, O> {
             scenario::Part::Line(_) | scenario::Part::Hook(_) => {
                 unreachable!("lines fail one by one")
             }
-            scenario::Part::Unit(server) => {
-                self.sites[server.index()].unit_up = false;
-                self.break_calls(server, CallEnd::UnitFailed);
+            scenario::Part::Unit(server) => self.befalls(server, station::Event::UnitFails),
+            scenario::Part::Storage(server) => {
+                self.documents_stop_moving(server);
+                self.befalls(server, station::Event::StorageFails);
             }
-            scenario::Part::Storage(server) => self.storage_fails(server),
             scenario::Part::Imaging(server) => {
-                for job in self.imaging_stops(server) {
-                    self.give(server, Input::CodingFailed(job.id()));
-                }
+                let jobs = self.imaging_stops(server);
+                self.befalls(server, station::Event::ImagingFails(&jobs));
             }
             scenario::Part::Server(server) => self.server_stops(server),
             scenario::Part::Lan(lan) => {
@@ -445,14 +445,8 @@ impl<O: Observer> Simulation<'_, O> {
             scenario::Part::Line(_) | scenario::Part::Hook(_) => {
                 unreachable!("lines are repaired one by one")
             }
-            scenario::Part::Unit(server) => {
-                self.sites[server.index()].unit_up = true;
-                self.lines_are_usable(server);
-            }
-            scenario::Part::Storage(server) => {
-                self.sites[server.index()].storage.repair();
-                self.frees_room(server);
-            }
+            scenario::Part::Unit(server) => self.befalls(server, station::Event::UnitWorks),
+            scenario::Part::Storage(server) => self.befalls(server, station::Event::StorageWorks),
             scenario::Part::Imaging(server) => {
                 // Nothing has been queued since the failure: the logic is told so at once.
                 let next = self.sites[server.index()].imaging.repair(self.now);
@@ -471,53 +465,19 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// The logic is told of each idle line, for a job each.
-    pub(super) fn lines_are_usable(&mut self, server: ServerId) {
-        if self.sites[server.index()].can_call() {
-            for _ in 0..self.spare_lines(server) {
-                self.give(server, Input::Usable(Part::Line));
-            }
-        }
-    }
-
     /// Image processing stops. Returns the documents that it had.
-    fn imaging_stops(&mut self, server: ServerId) -> Vec<Reference> {
+    fn imaging_stops(&mut self, server: ServerId) -> Vec<JobId> {
         let site = &mut self.sites[server.index()];
         if let Some(key) = site.imaging_event.take() {
             self.queue.cancel(key);
         }
         let lost = site.imaging.fail(self.now).into_iter();
-        let mut lost: Vec<Reference> =
-            lost.map(|token| site.in_imaging.remove(token as usize)).collect();
-        for index in 0..lost.len() {
-            let waiting = self.coded_with(server, lost[index].id());
-            lost.extend(waiting);
-        }
-        lost
+        lost.map(|token| site.in_imaging.remove(token as usize).id()).collect()
     }
 
-    /// The storage loses everything; what was being written to it or read from it breaks off.
-    fn storage_fails(&mut self, server: ServerId) {
-        self.documents_stop_moving(server);
-        let site = &mut self.sites[server.index()];
-        let documents = site.storage.fail(self.now);
-        let references = documents.iter().map(|&job| self.faxes.refer(job));
-        site.lost_documents.extend(references);
-        for job in documents {
-            self.looks_into_books(server, job);
-        }
-        self.promises_of_room_end(server);
-        self.tell_of_lost_documents(server);
-    }
-
-    /// The logic learns that its storage has failed: at once, or when it is started again. It may
-    /// still report on these jobs: they are let go after its step.
-    fn tell_of_lost_documents(&mut self, server: ServerId) {
-        let site = &mut self.sites[server.index()];
-        if !site.up || site.lost_documents.is_empty() {
-            return;
-        }
-        let documents = std::mem::take(&mut site.lost_documents);
+    /// The node learns that its storage has failed. It may still report on these jobs: they are let go after its step.
+    pub(super) fn tell_of_lost_documents(&mut self, server: ServerId) {
+        let documents = std::mem::take(&mut self.sites[server.index()].lost_documents);
         self.step(server, Input::StorageFailed);
         for job in documents {
             self.submission_failed(server, job.id());
@@ -528,7 +488,6 @@ impl<O: Observer> Simulation<'_, O> {
     fn server_stops(&mut self, server: ServerId) {
         self.keep_journal(server);
         let site = &mut self.sites[server.index()];
-        site.up = false;
         site.running.set(self.now, 0);
         site.stopped_at = Some(self.now);
         site.missed_by.clear();
@@ -538,17 +497,12 @@ impl<O: Observer> Simulation<'_, O> {
         site.waiting_pages.clear();
         let imaging_had_failed = site.imaging.is_failed();
         self.imaging_stops(server);
-        let memory = self.sites[server.index()].memory.stops();
-        for (key, _) in memory.timers.values() {
-            self.queue.cancel(*key);
-        }
         if !imaging_had_failed {
             // Image processing itself is sound; only its queue is gone.
             self.sites[server.index()].imaging.repair(self.now);
         }
-        self.break_calls(server, CallEnd::Broken);
+        self.befalls(server, station::Event::Stops);
         self.faxes_wait_for(server);
-        self.promises_end(server, &memory.promises);
         self.sessions_break(server);
         self.submissions_fail(server);
         self.submissions_move_on();
@@ -572,7 +526,6 @@ impl<O: Observer> Simulation<'_, O> {
         // Its sessions are connected anew: what peers sent to the stopped server is lost.
         self.sessions_break(server);
         let site = &mut self.sites[server.index()];
-        site.up = true;
         site.running.set(self.now, 1);
         if let Some(at) = site.stopped_at.take() {
             self.observer
@@ -582,16 +535,7 @@ impl<O: Observer> Simulation<'_, O> {
         let site = &mut self.sites[server.index()];
         let draining = site.drains > 0;
         let congested = self.lans.model().is_congested(site.lan);
-        for job in std::mem::take(&mut self.sites[server.index()].unheard) {
-            self.step(server, Input::Unheard(job));
-        }
-        self.tell_of_lost_documents(server);
-        for input in station::told_after_start(congested, draining) {
-            self.give(server, input);
-            if input == Input::Restarted {
-                self.todo.push_back(Todo::JournalIsRead(server));
-            }
-        }
+        self.befalls(server, station::Event::Starts { congested, draining });
         self.lines_seen(server);
         self.frees_room(server);
         self.submissions_move_on();

@@ -1,8 +1,8 @@
 //! One run: joins the servers' logic, the models of the network and the engine.
 //!
 //! A [`Simulation`] has four parts that own their state: the `telephony` network with its calls, the `lans` with what is on its way
-//! over them, the `faxes` with their fate, and the `faults`. Between them stand the `servers`: their logic takes `steps`, and what it decides
-//! moves the parts. What is asked of a part on the path of an event costs the same however much there is elsewhere.
+//! over them, the `faxes` with their fate, and the `faults`. Between them stand the `servers`: each is a [`station`], whose deeds
+//! move the parts. What is asked of a part on the path of an event costs the same however much there is elsewhere.
 //!
 //! The simulation itself has the clock's queue and its one event type, and knows no files and no screens. What follows from an event at
 //! the same instant is done in order from a list of `Todo`s, so that no step runs inside another.
@@ -18,7 +18,6 @@ mod measures;
 mod observer;
 mod running;
 mod servers;
-mod steps;
 mod telephony;
 #[cfg(test)]
 mod tests;
@@ -47,18 +46,18 @@ use crate::engine::{Digest, Grain, Queue, Streams};
 use crate::ids::{FacsimileId, JobId, LanId, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Coding, negotiate};
 use crate::network::lan::LanEvent;
-use crate::protocol::{Assumptions, DiagnosisReason, Input, Layout, Setup, Timer};
+use crate::protocol::{Assumptions, Input, Layout, Setup, Timer};
 use crate::scenario::{Peers, Scenario};
-use crate::station::Memory;
-use crate::systems::{Logic, Nodes, Rules};
+use crate::station::{self, Diagnosis};
+use crate::systems::{Logic, Rules};
 use crate::units::{Span, Time};
 use faults::Faults;
 use faxes::Faxes;
 use faxes::references::Reference;
 use lans::Lans;
 use lans::audiences::Heartbeats;
-use servers::site::{Diagnosis, Site};
-use steps::Steps;
+use servers::events::Steps;
+use servers::site::Site;
 use telephony::Telephony;
 
 /// What the queue holds: ids only.
@@ -77,7 +76,7 @@ enum Event {
     /// A processor is done with its document.
     Imaging { server: ServerId },
     /// A diagnosis is done.
-    Diagnosis { diagnosis: u32 },
+    Diagnosis { server: ServerId, diagnosis: u32 },
     /// A server's timer runs out.
     Timer { server: ServerId, timer: Timer },
     /// A terminal asks for its image.
@@ -134,7 +133,7 @@ enum Todo {
     /// A server that was started has read its journal.
     JournalIsRead(ServerId),
     /// A number may be called for documents that have waited for that.
-    CallNumber(servers::numbers::Number),
+    NumberIsFree(ServerId, FacsimileId),
     /// A channel of this trunk is idle, after none was.
     ChannelIsIdle(TrunkId),
     /// A server stops in the middle of what it does, by this fault.
@@ -155,7 +154,8 @@ pub struct Simulation<'s, O> {
     sites: Vec<Site>,
     peers: Peers<'s>,
     steps: Steps,
-    diagnoses: Slab<(Diagnosis, Option<Reference>)>,
+    /// Diagnoses under way, each with the incarnation of its server.
+    diagnoses: Slab<(Diagnosis, u32, Option<Reference>)>,
     in_pool: servers::pool::Room,
     lans: Lans,
     telephony: Telephony,
@@ -218,19 +218,17 @@ impl<'s, O: Observer> Simulation<'s, O> {
     fn under(scenario: &'s Scenario, rules: Rules, observer: O) -> Self {
         let streams = Streams::new(scenario.seed, 0);
         let specs = scenario.sites();
-        let mut sites: Vec<_> = specs.iter().map(|spec| Site::new(spec)).collect();
         let peers = Peers::new(scenario);
         let setups = servers::site::setups(scenario, &rules, &peers);
+        let mut nodes = nodes(scenario, &rules, &setups).into_iter();
+        let mut sites: Vec<_> =
+            specs.iter().map(|spec| Site::new(spec, nodes.next(), rules.mutant())).collect();
         for (site, setup) in sites.iter_mut().zip(&setups) {
             if rules.assumptions().copies > 1 {
                 let storages = setup.peers.iter().map(|peer| specs[peer.index()].storage);
                 site.largest_peer = storages.max().unwrap_or_default();
             }
         }
-        for site in &mut sites {
-            site.memory = Memory::with(rules.mutant());
-        }
-        let nodes = nodes(scenario, &rules, &setups);
         let heartbeats = Heartbeats::new(scenario, &rules, setups.iter().map(|it| &*it.peers));
         let mut simulation = Self {
             scenario,
@@ -240,7 +238,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             queue: Queue::new(),
             todo: VecDeque::new(),
             peers,
-            steps: Steps::new(nodes, scenario, &streams, observer.follows_steps()),
+            steps: Steps::new(scenario, &streams, observer.follows_steps()),
             diagnoses: Slab::new(),
             in_pool: servers::pool::Room::default(),
             lans: Lans::new(scenario, &sites, heartbeats),
@@ -347,7 +345,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             Event::Call { call } => self.call_steps(call),
             Event::HoldLimit { call } => self.hold_limit_reached(call),
             Event::Imaging { server } => self.imaging_done(server),
-            Event::Diagnosis { diagnosis } => self.diagnosis_done(diagnosis),
+            Event::Diagnosis { server, diagnosis } => self.diagnosis_done(server, diagnosis),
             Event::Timer { server, timer } => self.timer_elapsed(server, timer),
             Event::Read { job } => self.read(job),
             Event::Search { terminal } => self.search(terminal),
@@ -393,10 +391,12 @@ impl<'s, O: Observer> Simulation<'s, O> {
             Todo::Congestion(lan, congested) => self.congestion(lan, congested),
             Todo::RoomIsFree(server) => self.room_is_free(server),
             Todo::Submit(job) => self.submits_anew(job),
-            Todo::JournalIsRead(server) if !self.sites[server.index()].up => {}
+            Todo::JournalIsRead(server) if !self.sites[server.index()].is_up() => {}
             Todo::JournalIsRead(server) => self.let_go_of_journal(server),
             Todo::Stops(fault) => self.fault(fault),
-            Todo::CallNumber(number) => self.call_number(number),
+            Todo::NumberIsFree(server, to) => {
+                self.befalls(server, station::Event::NumberIsFree(to));
+            }
             Todo::ChannelIsIdle(trunk) => self.channel_is_idle(trunk),
         }
     }
@@ -404,21 +404,6 @@ impl<'s, O: Observer> Simulation<'s, O> {
     /// Gives a server an input, which it takes after what else was to be done at this instant.
     pub(super) fn give(&mut self, server: ServerId, input: Input) {
         self.todo.push_back(Todo::Step(server, input));
-    }
-
-    fn step(&mut self, id: ServerId, input: Input) {
-        // A dispatcher that sees all hears of servers that are stopped, too.
-        if self.sites[id.index()].up || self.assumes.one_dispatcher {
-            let mut acts = self.steps.take(id, input);
-            self.carry_out(id, &input, &mut acts);
-            self.steps.are_done(acts);
-            if let Some(waiting) = self.steps.of(id).waiting_for_line() {
-                self.sites[id.index()].waiting_for_line.set(self.now, waiting as u64);
-            }
-            if let Input::Diagnosed { subject: DiagnosisReason::Job(job), .. } = input {
-                self.held_if_waiting(id, job);
-            }
-        }
     }
 
     /// Checks the books: octets stored are octets accounted for, lines set aside are so for somebody, and every
@@ -429,7 +414,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
     /// When they are not in order.
     pub fn audit(&self) {
         for site in &self.sites {
-            site.storage.audit();
+            site.station.storage.audit();
             site.audit_promises();
         }
         self.faxes.census().ledger().audit();
@@ -444,7 +429,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
     fn measure_anew(&mut self) {
         self.measured_since = self.now;
         for site in &mut self.sites {
-            site.storage.reset_measures(self.now);
+            site.occupancy.reset(self.now);
             site.imaging.reset_measures(self.now);
             site.lines.reset_measures(self.now);
             site.waiting_for_line.reset(self.now);
@@ -493,11 +478,11 @@ impl<'s, O: Observer> Simulation<'s, O> {
     }
 }
 
-/// The logic of one of a scenario's servers, or of its queue, before anything has happened.
+/// The logic of one of a scenario's servers, or of its queue, before anything has happened. Not for an ideal pool.
 pub(crate) fn logic(scenario: &Scenario, server: ServerId) -> Logic {
     let rules = scenario.rules_of(scenario.rules).expect("rules that were checked");
     let setups = servers::site::setups(scenario, &rules, &Peers::new(scenario));
-    nodes(scenario, &rules, &setups).of(server).clone()
+    nodes(scenario, &rules, &setups).swap_remove(server.index())
 }
 
 /// How the pages of calls between this server and this facsimile are coded.
@@ -512,7 +497,7 @@ pub(crate) fn coding_between(
 }
 
 /// The logic of a scenario's servers, and of its queue where the rules have one.
-fn nodes(scenario: &Scenario, rules: &Rules, setups: &[Setup]) -> Nodes {
+fn nodes(scenario: &Scenario, rules: &Rules, setups: &[Setup]) -> Vec<Logic> {
     let homes: Vec<_> = scenario.terminals.iter().map(|terminal| terminal.servers[0]).collect();
-    Nodes::new(rules, &Layout::new(setups, &homes))
+    rules.nodes(&Layout::new(setups, &homes))
 }

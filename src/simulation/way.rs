@@ -1,13 +1,12 @@
 //! The ordinary way of a fax that is sent, from top to bottom: submitted, coded, dialled, delivered,
-//! reported. Between these the server's logic says what is next ([`outputs`](super::servers::outputs)), and messages
+//! reported. Between these the [`station`] says what is next ([`deeds`](super::servers::deeds)), and messages
 //! and documents go over the LANs ([`messages`](super::lans::messages)). A fax that comes in shares the calls. What
-//! happens when something breaks stands beside it: in `submissions`, `calls`, `numbers`, `handover` and `faults`.
+//! happens when something breaks stands beside it: in `submissions`, `calls`, `handover` and `faults`.
 
 use super::faxes::causes::end_of;
 use super::faxes::jobs::{Direction, Outcome, PassingOn, Submission};
 use super::lans::sessions::Load;
 use super::observer::{Observer, TraceEvent};
-use super::servers::images::Coded;
 use super::servers::site;
 use super::telephony::calls::{Call, Far, FarEnd, Kind, Stage};
 use super::telephony::trunks::{Route, Use};
@@ -15,9 +14,9 @@ use super::{Event, Simulation};
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::facsimile::negotiate;
 use crate::network::facsimile::t30::CallTimes;
-use crate::protocol::{CallEnd, CallResult, Header, Input, Message, Node, Request, Way};
+use crate::protocol::{CallEnd, CallResult, Header, Input, Message, Node, Output, Request, Way};
 use crate::record::causes::{Cause, End};
-use crate::station::Page;
+use crate::station;
 use crate::units::{Span, Time};
 
 /// The terminal submits its document.
@@ -59,8 +58,8 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// A document has come in whole from its terminal. The literal rules take it with that.
     pub(super) fn submission_is_whole(&mut self, server: ServerId, id: JobId) {
-        self.is_whole(server, id, None);
-        self.shares_image(server, id, false);
+        self.whole_copy_at(server, id);
+        self.befalls(server, station::Event::Whole { document: (id, None), is_coded: false });
         let keeps = self.clients_know_jobs();
         let job = self.faxes.get_mut(id);
         if !keeps {
@@ -99,21 +98,19 @@ impl<O: Observer> Simulation<'_, O> {
 
 /// Image processing (62) codes it.
 impl<O: Observer> Simulation<'_, O> {
+    pub(super) fn wants_coding(&mut self, server: ServerId, job: JobId) {
+        let is_down = self.sites[server.index()].imaging.is_failed();
+        self.goes_to(job, if is_down { Cause::Down } else { Cause::Coding });
+        if self.assumes.one_dispatcher && self.is_shared(job) {
+            let is_coded = self.is_coded_at(self.holder(job).unwrap_or(server), job);
+            self.befalls(server, station::Event::CodesForPool { job, is_coded });
+        } else {
+            self.befalls(server, station::Event::Output(&Output::Code(job)));
+        }
+    }
+
     pub(super) fn code(&mut self, server: ServerId, job: JobId) {
         let octets = self.faxes.get(job).imaging_work(self.scenario);
-        self.goes_to(job, Cause::Coding);
-        if self.sites[server.index()].imaging.is_failed() {
-            self.goes_to(job, Cause::Down);
-            return self.give(server, Input::CodingFailed(job));
-        }
-        match self.is_coded_with_another(server, job) {
-            Some(Coded::Already) => {
-                self.is_ready(job);
-                return self.give(server, Input::Coded(job));
-            }
-            Some(Coded::Soon) => return,
-            None => {}
-        }
         let priority = self.faxes.get(job).handling.priority;
         let site = &mut self.sites[server.index()];
         let token = site.in_imaging.insert(self.faxes.refer(job)) as u32;
@@ -132,13 +129,8 @@ impl<O: Observer> Simulation<'_, O> {
         let id = job.id();
         if self.faxes.get(id).direction == Direction::Outgoing {
             self.replace_by_coded(server, id);
-            self.is_ready(id);
         }
-        self.give(server, Input::Coded(id));
-        for other in self.coded_with(server, id) {
-            self.is_ready(other.id());
-            self.give(server, Input::Coded(other.id()));
-        }
+        self.befalls(server, station::Event::Coded(id));
     }
 
     /// The document is coded, or in the queue of all servers: from now on it waits for its first call.
@@ -156,6 +148,15 @@ impl<O: Observer> Simulation<'_, O> {
         self.faxes.waits(now, true);
     }
 
+    /// Its first call begins, or a server fetches it from the queue, or it is over without any.
+    pub(super) fn waits_no_longer(&mut self, id: JobId) {
+        let job = self.faxes.get(id);
+        let is_ready = job.coded_at.is_some() && job.fetched_at.is_none();
+        if is_ready && job.dials == 0 && job.outcome.is_none() {
+            self.faxes.waits(self.now, false);
+        }
+    }
+
     /// A server fetches a document from the queue, to code it and call.
     pub(super) fn is_fetched(&mut self, id: JobId) {
         self.waits_no_longer(id);
@@ -168,25 +169,19 @@ impl<O: Observer> Simulation<'_, O> {
 
 /// The server calls the facsimile.
 impl<O: Observer> Simulation<'_, O> {
-    /// A server calls a facsimile, if it can and has a line for that; says whether it does.
-    pub(super) fn call_facsimile(&mut self, server: ServerId, job: JobId, to: FacsimileId) -> bool {
-        let token = self.next_call();
-        let now = self.now;
+    /// A server makes no call. If it had a line for one, its trunks may have turned it away.
+    pub(super) fn not_dialled(&mut self, server: ServerId, job: JobId, is_overdue: bool) {
         let site = &self.sites[server.index()];
-        if !site.can_call() {
-            return false;
+        if !is_overdue && site.can_call() && site.lines.idle() > 0 {
+            self.route(server, Use::Outgoing, job);
         }
-        let route = match site.lines.idle() {
-            0 => Route::Free,
-            _ => self.route(server, Use::Outgoing, job),
-        };
-        let line = match route {
-            Route::Full => None,
-            _ => self.line_to_dial(server, job, token),
-        };
-        let Some(line) = line else { return false };
-        let (caller, _) = self.number(server, to);
-        self.numbers(caller).begins(to);
+        self.waits_for_line(server, job);
+    }
+
+    pub(super) fn call_facsimile(&mut self, server: ServerId, job: JobId, to: FacsimileId) {
+        let (token, now) = (self.next_call(), self.now);
+        let route = self.route(server, Use::Outgoing, job);
+        let line = self.sites[server.index()].lines.seize_lowest(now, token).expect("an idle line");
         self.waits_no_longer(job);
         let this = self.faxes.get_mut(job);
         if this.dials == 0
@@ -212,7 +207,6 @@ impl<O: Observer> Simulation<'_, O> {
             negotiate(self.sites[server.index()].capabilities, site::capabilities(spec));
         let call = self.new_call(Kind::Outgoing, Some(job), capabilities, (server, line), far);
         self.faxes.get_mut(job).call = Some(call);
-        true
     }
 
     pub(super) fn connected(&mut self, id: u32) {
@@ -319,9 +313,9 @@ impl<O: Observer> Simulation<'_, O> {
                 let last = call.confirmed + 1 == self.faxes.get(job).page_count();
                 self.telephony[id].is_repeat =
                     last && call.had == 0 && self.faxes.get(job).has_result;
-                self.sites[server.index()].pages_held += 1;
                 self.hold(id);
-                self.give(server, Input::Page { job, last });
+                let octets = self.page_size(&self.telephony[id]);
+                self.befalls(server, station::Event::Page { job, octets, last });
             }
             Kind::HandOver(_) => {
                 self.hold(id);
@@ -336,7 +330,6 @@ impl<O: Observer> Simulation<'_, O> {
         self.stop_holding(id);
         let call = &mut self.telephony[id];
         call.confirmed += 1;
-        call.page = Page::default();
         let (confirmation, disconnect) = (call.times.confirmation(), call.times.disconnect());
         let (kind, server, page, job) = (call.kind, call.server, call.confirmed, call.job());
         let this = self.faxes.get_mut(job);

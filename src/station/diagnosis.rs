@@ -1,6 +1,8 @@
-//! What a diagnosis (17) finds: which parts can't be used, and how much is free.
+//! What a diagnosis (17) finds: which parts can't be used, and how much is free. What a peer asks for is promised with that.
 
-use crate::protocol::{About, DiagnosisReason, Findings, Free, Part, Parts};
+use super::{Books, Deed, Diagnosis, Promise, Readings, Room, Surroundings, Turn};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::{About, DiagnosisReason, Findings, Free, Input, Part, Parts};
 use crate::units::Octets;
 
 /// A server's parts when they are looked at.
@@ -62,10 +64,78 @@ impl Look {
     }
 }
 
+impl<W: Surroundings> Turn<'_, W> {
+    pub(super) fn diagnosed(&mut self, diagnosis: Diagnosis, readings: Readings) {
+        let Diagnosis { parts, subject, reserve } = diagnosis;
+        let (Some(room), DiagnosisReason::Peer { asker, about, job, .. }) = (reserve, subject)
+        else {
+            let findings = self.look(diagnosis, readings);
+            if subject == DiagnosisReason::Work {
+                self.books.was_short = findings.unusable.has(Part::Storage);
+            }
+            return self.tell(Input::Diagnosed { subject, findings });
+        };
+        let former = self.books.memory.renew(&mut self.books.storage, (asker, job), about);
+        let findings = self.look(diagnosis, readings);
+        self.does(Deed::Booked(job));
+        let room = if parts.has(Part::Storage) { room } else { Octets::ZERO };
+        let line = parts.has(Part::Line);
+        if !findings.unusable.is_empty() {
+            self.usable_again(former);
+        } else if room > Octets::ZERO || line {
+            self.books.memory.promise(&mut self.books.storage, (asker, job), about, (room, line));
+            self.does(Deed::Promised { asker, job, parts });
+        }
+        self.tell(Input::Diagnosed { subject, findings });
+    }
+
+    fn look(&mut self, diagnosis: Diagnosis, readings: Readings) -> Findings {
+        let Diagnosis { parts, subject, reserve } = diagnosis;
+        let page = match subject {
+            DiagnosisReason::Job(job) => self.page_to_store(job),
+            _ => None,
+        };
+        let store_takes = page.is_none_or(|page| self.store_takes(page));
+        let Books { storage, memory, unit_works, .. } = &*self.books;
+        let wanted = reserve.map(|room| room.saturating_sub(W::ROUNDING)).or(page);
+        let room = storage.room_for(wanted.unwrap_or_default() + readings.withheld);
+        let stored = |job| storage.size(self.world.document(job).image, job);
+        let look = Look {
+            storage_is_short: room != Room::Plenty,
+            fits: store_takes && (!parts.has(Part::Storage) || room != Room::None),
+            unit_works: *unit_works,
+            imaging_works: readings.imaging_is_sound,
+            idle_lines: memory.lines_to_promise(self.spare_lines()),
+            own_lines: readings.own_lines,
+            lines_in_all: readings.lines_in_service,
+            memory: storage.free().saturating_sub(readings.withheld),
+            memory_in_all: storage.capacity(),
+            size: subject.own_job().map_or(Octets::ZERO, stored) + page.unwrap_or_default(),
+        };
+        look.findings(parts, &subject)
+    }
+
+    pub(super) fn free(&mut self, asker: ServerId, job: JobId) {
+        let promise = self.books.memory.free(&mut self.books.storage, (asker, job));
+        if promise != Promise::default() {
+            self.does(Deed::Booked(job));
+            self.does(Deed::Released { asker, job });
+            self.usable_again(promise);
+        }
+    }
+
+    /// What was promised is there for everybody again.
+    fn usable_again(&mut self, promise: Promise) {
+        self.lines_are_usable(promise.lines());
+        if promise.room > Octets::ZERO {
+            self.does(Deed::FreesRoom);
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{JobId, ServerId};
 
     #[test]
     fn a_server_keeps_lines_for_its_own_clients() {

@@ -1,164 +1,303 @@
-//! What a FAX server keeps beside its node: the documents in its [storage](Storage), images that are being
-//! [coded](Coding), its [promises](Promises) to peers, the [page](Page) that waits, its queues for [numbers](Numbers) that it is calling, its
-//! timers; and what its parts tell the node: what a [diagnosis](Look) finds, how things stand [after a start](told_after_start),
-//! what becomes of a document [on its way](Tie) to a peer.
+//! A FAX server as one value: the box of the patent's figure 1. A `Station` is a protocol's node with its books. It takes one
+//! `Event` at a time, and answers with `Deed`s. Runs put models with rates around it, searches a world without time.
 //!
-//! All of it are plain values, which whoever runs a server drives: the simulation with models of lines and rates
-//! around them, a search in a world without time, where a page has one octet. There is no clock here, nothing is measured, and
-//! nobody knows what a node makes of it.
+//! The node decides what is next for a fax. Each of its outputs comes back as an event, and is carried out here:
+//!
+//! | a fax | in |
+//! |---|---|
+//! | comes from a terminal or a peer into the [storage](Storage), and is deleted in the end | `documents` |
+//! | comes in a call: each [page](Page) waits, is stored or relayed, and is confirmed | `page` |
+//! | needs parts, which are [looked at](Look) and perhaps [promised](Promises) to a peer | `diagnosis` |
+//! | is [coded](Coding), once for all that share its image | `coding` |
+//! | waits for its [number](Numbers), and takes a line | `dialling` |
+//! | is [on its way](Tie) to a peer | `handover` |
+//! | meets a stop, a start or a part that fails | `outages` |
+//!
+//! A station has no clock, no rates and no measures. It never steps its node by itself: an input is a deed, which waits in the
+//! world's one queue. Otherwise the order within an instant would change.
 
 mod coding;
 mod diagnosis;
+mod dialling;
+mod documents;
 mod handover;
+mod interface;
+mod memory;
 mod numbers;
+mod outages;
 mod page;
 mod promises;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeMap;
+use std::ops::Deref;
 
 pub use crate::storage::{Incoming, Room, Storage};
 pub use coding::Coding;
 pub use diagnosis::Look;
 pub use handover::Tie;
+pub(crate) use interface::{Deed, Diagnosis, Document, Event, Readings, Surroundings};
+pub use memory::Memory;
 pub use numbers::Numbers;
+#[expect(deprecated, reason = "programs may use it")]
+pub use outages::after_start;
+pub use outages::told_after_start;
 pub use page::Page;
 pub use promises::{Promise, Promises};
 
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{About, Input, Mutant, Timer};
-use crate::units::Octets;
+use crate::protocol::{Act, CallEnd, Input, Mutant, Outbox, Output, Timer};
+use crate::systems::Logic;
 
-/// What a server has in its memory and not on its disk: a stop ends all of it. `K` is what its driver knows a timer by.
+/// A server, or the shared queue. `K` and `H` are [`Surroundings::Key`] and [`Surroundings::Hold`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
-pub struct Memory<K = ()> {
-    /// What is set aside for peers.
-    pub promises: Promises,
-    /// Timers that are armed.
-    pub timers: BTreeMap<Timer, K>,
-    /// Only for tests of the checks: a fault that is built in.
-    mutant: Option<Mutant>,
-    /// With [`Mutant::TimerLostAtRestart`]: the next timer for a fax is lost.
-    loses_timer: bool,
+pub(crate) struct Station<K = (), H = ()> {
+    /// Of the servers of an ideal pool only one [has the node](Self::borrows_dispatcher) at a time.
+    node: Option<Logic>,
+    books: Books<K, H>,
 }
 
-impl<K> Default for Memory<K> {
-    fn default() -> Self {
-        Self::with(None)
+/// What a server keeps beside its node. Everybody may read the books; events change them.
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Books<K, H> {
+    pub(crate) storage: Storage,
+    pub(crate) memory: Memory<(K, Option<H>)>,
+    /// Each document that waits for a number, with the server that is to call.
+    pub(crate) numbers: Numbers<(ServerId, H)>,
+    coding: Coding<(JobId, H)>,
+    /// Pages that facsimiles have sent, and that are not confirmed yet.
+    pages: BTreeMap<JobId, page::Held>,
+    pub(crate) is_up: bool,
+    /// The FAX communication control (63) works.
+    pub(crate) unit_works: bool,
+    /// The storage has lost documents, and the node does not know yet.
+    has_lost: bool,
+    /// The storage was short of room when the server last looked for work.
+    was_short: bool,
+    /// Jobs that the server accepted in a step within which it stopped.
+    unheard: Vec<JobId>,
+}
+
+impl<K, H> Books<K, H> {
+    /// Whether the server can take or make calls at all.
+    pub(crate) const fn can_call(&self) -> bool {
+        self.is_up && self.unit_works
+    }
+
+    /// Whether the node will be told anything before [`Input::Restarted`].
+    pub(crate) const fn has_news(&self) -> bool {
+        self.has_lost || !self.unheard.is_empty()
     }
 }
 
-impl<K> Memory<K> {
-    /// Of a server that has just been set up, with this fault built in.
-    pub(crate) fn with(mutant: Option<Mutant>) -> Self {
-        let (promises, timers) = Default::default();
-        Self { promises, timers, mutant, loses_timer: false }
+impl<K, H> Deref for Station<K, H> {
+    type Target = Books<K, H>;
+
+    fn deref(&self) -> &Books<K, H> {
+        &self.books
+    }
+}
+
+impl<K, H> Station<K, H> {
+    /// A server that runs, with this fault built in.
+    pub(crate) fn new(node: Option<Logic>, storage: Storage, mutant: Option<Mutant>) -> Self {
+        let books = Books {
+            storage,
+            memory: Memory::with(mutant),
+            numbers: Numbers::default(),
+            coding: Coding::default(),
+            pages: BTreeMap::new(),
+            is_up: true,
+            unit_works: true,
+            has_lost: false,
+            was_short: false,
+            unheard: Vec::new(),
+        };
+        Self { node, books }
     }
 
-    /// The server stops. Returns what was in its memory.
-    #[must_use]
-    pub fn stops(&mut self) -> Self {
-        let mut before = std::mem::replace(self, Self::with(self.mutant));
-        match self.mutant {
-            Some(Mutant::PromiseOutlivesStop) => {
-                self.promises = std::mem::take(&mut before.promises);
+    /// Takes one event. The deeds go to `world`, in order.
+    #[expect(clippy::inline_always, reason = "callers know their event, so that one arm is left")]
+    #[inline(always)]
+    pub(crate) fn take<W>(&mut self, event: Event<'_, K>, world: &mut W)
+    where
+        W: Surroundings<Key = K, Hold = H>,
+    {
+        let server = world.server();
+        let mut turn = Turn { books: &mut self.books, world };
+        match event {
+            Event::Input(input) => self.node_mut().step_for(server, *input, &mut Decisions(world)),
+            Event::Foresees(part) => self.node_mut().foresee(server, part, &mut Decisions(world)),
+            Event::Output(output) => turn.carry_out(output),
+            Event::Armed(timer, key) => turn.armed(timer, key),
+            Event::Elapsed(timer) => turn.elapsed(timer),
+            Event::Diagnosed(diagnosis, readings) => turn.diagnosed(diagnosis, readings),
+
+            Event::Comes(document, octets) => turn.comes(document, octets),
+            Event::Grows(job, octets) => turn.grows(job, octets),
+            Event::Whole { document, is_coded } => turn.is_whole(document, is_coded),
+            Event::BrokeOff(document) => turn.broke_off(document),
+            Event::Truncated(job, octets) => turn.truncated(job, octets),
+            Event::Expects(job, from, octets) => turn.books.storage.set_aside(job, from, octets),
+            Event::ExpectsNoMore(job, from) => turn.expects_no_more(job, from),
+            Event::RoomIsFree => turn.room_is_free(),
+
+            Event::Page { job, octets, last } => turn.page_comes(job, octets, last),
+            Event::PageLeaves(job) => turn.page_leaves(job),
+            Event::PageIsBehind(job) => turn.page_is_behind(job),
+            Event::PageIsAcross(job) => turn.page_is_across(job),
+            Event::HandOverBroke(job) => turn.hand_over_broke(job),
+            Event::CallerLeaves(job) => _ = turn.books.pages.remove(&job),
+
+            Event::CodesForPool { job, is_coded } => turn.code(job, Some(is_coded)),
+            Event::Recoded(job, octets) => turn.recoded(job, octets),
+            Event::Coded(job) => turn.coding_ends(&[job], Input::Coded),
+
+            Event::Postponed(job) => turn.needs_no_line(job),
+            Event::DialEnded(to) => turn.dial_ended(to),
+            Event::NumberIsFree(to) => turn.number_is_free(to),
+            Event::CallsAreOver(end) => turn.calls_are_over(end),
+            Event::PeerCalls(asker, job) => turn.peer_calls(asker, job),
+
+            Event::Unheard(job) => turn.books.unheard.push(job),
+            Event::Stops => turn.stops(),
+            Event::Starts { congested, draining } => turn.starts(congested, draining),
+            Event::StorageFails => turn.storage_fails(),
+            Event::StorageWorks => turn.storage_works(),
+            Event::UnitFails => turn.unit_fails(),
+            Event::UnitWorks => turn.unit_works(),
+            Event::ImagingFails(jobs) => turn.coding_ends(jobs, Input::CodingFailed),
+        }
+    }
+
+    pub(crate) const fn books(&self) -> &Books<K, H> {
+        &self.books
+    }
+
+    pub(crate) const fn node(&self) -> &Logic {
+        self.node.as_ref().expect("a station with a node")
+    }
+
+    /// For searches, which give equivalent nodes one form.
+    pub(crate) const fn node_mut(&mut self) -> &mut Logic {
+        self.node.as_mut().expect("a station with a node")
+    }
+
+    /// An ideal pool has one node, and calls numbers like one server. A station borrows both before it takes an event.
+    pub(crate) const fn borrows_dispatcher(&mut self, from: &mut Self) {
+        std::mem::swap(&mut self.node, &mut from.node);
+        std::mem::swap(&mut self.books.numbers, &mut from.books.numbers);
+    }
+
+    /// Gives the servers in the books other names.
+    pub(crate) fn rename(&mut self, name: &impl Fn(ServerId) -> ServerId) {
+        let Books { storage, memory, numbers, .. } = &mut self.books;
+        *storage = storage.renamed(name);
+        memory.promises = memory.promises.renamed(name);
+        let renamed = |timer| match timer {
+            Timer::Lease { asker, job } => Timer::Lease { asker: name(asker), job },
+            Timer::Silence(peer) => Timer::Silence(name(peer)),
+            timer => timer,
+        };
+        let timers = std::mem::take(&mut memory.timers).into_iter();
+        memory.timers = timers.map(|(timer, armed)| (renamed(timer), armed)).collect();
+        numbers.all_mut().for_each(|(server, _)| *server = name(*server));
+    }
+}
+
+/// One event under way: the books, and where the deeds go.
+struct Turn<'a, W: Surroundings> {
+    books: &'a mut Books<W::Key, W::Hold>,
+    world: &'a mut W,
+}
+
+impl<W: Surroundings> Turn<'_, W> {
+    #[expect(clippy::inline_always, reason = "as for `Station::take`")]
+    #[inline(always)]
+    fn carry_out(&mut self, output: &Output) {
+        match *output {
+            Output::Send { to, message, way } => self.does(Deed::Send { to, message, way }),
+            Output::Diagnose { parts, subject } => {
+                self.does(Deed::Diagnose(Diagnosis { parts, subject, reserve: None }));
             }
-            Some(Mutant::TimerLostAtRestart) => self.loses_timer = true,
-            _ => {}
-        }
-        before
-    }
-
-    /// A new diagnosis for this job of `asker` may use what the former one had set aside. Returns that.
-    pub fn renew(
-        &mut self,
-        storage: &mut Storage,
-        (asker, job): (ServerId, JobId),
-        about: About,
-    ) -> Promise {
-        let former = self.promises.change(asker, job, |promise| promise.renew(about));
-        if former.room > Octets::ZERO {
-            storage.give_back(job, asker);
-        }
-        former
-    }
-
-    /// What this job of `asker` needs can be used, and is set aside for it: so much room, and perhaps a line.
-    pub fn promise(
-        &mut self,
-        storage: &mut Storage,
-        (asker, job): (ServerId, JobId),
-        about: About,
-        (room, line): (Octets, bool),
-    ) {
-        if room > Octets::ZERO {
-            storage.set_aside(job, asker, room);
-        }
-        self.promises.change(asker, job, |promise| promise.add(about, room, line));
-    }
-
-    /// Nothing is set aside any more for this job of `asker`. Returns what was.
-    pub fn free(&mut self, storage: &mut Storage, (asker, job): (ServerId, JobId)) -> Promise {
-        storage.give_back(job, asker);
-        self.promises.change(asker, job, std::mem::take)
-    }
-
-    /// So much more of a document has come in. It uses up the room that is set aside for it first.
-    pub fn comes(&mut self, storage: &mut Storage, document: Incoming, octets: Octets) {
-        storage.comes(document, octets);
-        self.room_is_used(storage, document);
-    }
-
-    /// A document has come in whole, and needs no more room.
-    pub fn is_whole(&mut self, storage: &mut Storage, document: Incoming) {
-        storage.is_whole(document);
-        self.room_is_used(storage, document);
-    }
-
-    fn room_is_used(&mut self, storage: &Storage, (job, from): Incoming) {
-        if let Some(from) = from {
-            let left = storage.held_ready(job, from);
-            self.promises.change(from, job, |promise| promise.room = promise.room.min(left));
+            Output::Reserve { parts, subject, room } => {
+                self.does(Deed::Diagnose(Diagnosis { parts, subject, reserve: Some(room) }));
+            }
+            Output::Free { asker, job } => self.free(asker, job),
+            Output::Arm { timer, span } => self.does(Deed::Arm(timer, Some(span))),
+            Output::Await(timer) => self.does(Deed::Arm(timer, None)),
+            Output::Disarm(timer) => {
+                if let Some((key, _)) = self.books.memory.timers.remove(&timer) {
+                    self.does(Deed::Cancel(key));
+                }
+            }
+            Output::Code(job) => self.code(job, None),
+            Output::Dial { job, to } => self.dial(job, to),
+            Output::Answer(job) => self.does(Deed::Answer(job)),
+            Output::HangUp(job) => {
+                self.does(Deed::HangUp(job));
+                self.leaves_number(job, CallEnd::Broken);
+            }
+            Output::Store { job, confirm } => self.store(job, confirm),
+            Output::Relay { job, confirm } => self.relay(job, confirm),
+            Output::Confirm(job) => self.confirm(job),
+            Output::Accept(job) => self.does(Deed::Accept(job)),
+            Output::Refuse(job) => self.does(Deed::Refuse(job)),
+            Output::Abort { job, to } => self.does(Deed::Abort { job, to }),
+            Output::Discard(job) => self.discard(job),
+            Output::Expired(_)
+            | Output::Gives { .. }
+            | Output::Unhelped(_)
+            | Output::InDoubt(_)
+            | Output::TakenOver(_)
+            | Output::Reach { .. } => self.does(Deed::Note(*output)),
         }
     }
 
-    /// Whether a timer is lost that is to be armed. Only a mutant loses any.
-    pub(crate) const fn loses(&mut self, timer: Timer) -> bool {
-        self.loses_timer && timer.job().is_some() && std::mem::replace(&mut self.loses_timer, false)
+    #[inline]
+    fn does(&mut self, deed: Deed<W::Key>) {
+        self.world.put(deed);
     }
 
-    /// How many lines can be promised when so many are idle and promised to nobody.
-    pub(crate) fn lines_to_promise(&self, idle: u32) -> u32 {
-        match self.mutant {
-            Some(Mutant::LinePromisedTwice) => idle + self.promises.lines(),
-            _ => idle,
+    #[inline]
+    fn tell(&mut self, input: Input) {
+        self.does(Deed::Tell(self.world.server(), input));
+    }
+
+    fn armed(&mut self, timer: Timer, key: W::Key) {
+        if self.books.memory.loses(timer) {
+            return self.does(Deed::Cancel(key));
+        }
+        let hold = timer.job().map(|job| self.world.hold(job));
+        if let Some((former, _)) = self.books.memory.timers.insert(timer, (key, hold)) {
+            self.does(Deed::Cancel(former));
+        }
+    }
+
+    fn elapsed(&mut self, timer: Timer) {
+        self.books.memory.timers.remove(&timer);
+        self.tell(Input::Elapsed(timer));
+        if let Timer::Expiry(job) = timer {
+            self.leaves_number(job, CallEnd::Broken);
         }
     }
 }
 
-/// What a server is told when it is up again, in this order. If its storage has failed meanwhile, it is told so before: it
-/// must not go on with documents that are gone.
-pub const fn told_after_start(congested: bool, draining: bool) -> [Input; 3] {
-    [Input::Restarted, Input::Congestion(congested), Input::Drain(draining)]
-}
+/// Passes a node's outputs on to the world.
+struct Decisions<'a, W>(&'a mut W);
 
-/// The first two of [`told_after_start`].
-#[deprecated = "a server is also told whether it is being drained: use `told_after_start`"]
-pub const fn after_start(congested: bool) -> [Input; 2] {
-    [Input::Restarted, Input::Congestion(congested)]
-}
+impl<W: Surroundings> Outbox for Decisions<'_, W> {
+    fn put(&mut self, output: Output) {
+        self.0.decides(Act::At(self.0.server(), output));
+    }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+    fn choose(&mut self, n: u32) -> u32 {
+        self.0.choose(n)
+    }
 
-    #[test]
-    fn a_stop_ends_promises_and_timers() {
-        let mut memory = Memory::default();
-        memory.timers.insert(Timer::Heartbeat, 7);
-        memory.promises.change(ServerId(1), JobId(2), |promise| promise.to_dial = true);
-        let before = memory.clone();
-        assert_eq!(memory.stops(), before);
-        assert_eq!(memory, Memory::default());
+    fn act(&mut self, act: Act) {
+        self.0.decides(act);
     }
 }

@@ -66,6 +66,16 @@ impl<W> Numbers<W> {
         self.waiting_for(to).next().map(|(.., job)| job)
     }
 
+    /// The document that is next for this number, and who waits with it.
+    pub(super) fn peek(&self, to: FacsimileId) -> Option<(JobId, &W)> {
+        self.waiting_for(to).next().map(|place| (place.2, &self.waiting[&place]))
+    }
+
+    /// All who wait.
+    pub(super) fn all_mut(&mut self) -> impl Iterator<Item = &mut W> {
+        self.waiting.values_mut()
+    }
+
     fn waiting_for(&self, to: FacsimileId) -> impl Iterator<Item = (FacsimileId, u8, JobId)> {
         let all = (to, 0, JobId(0))..=(to, u8::MAX, JobId(u32::MAX));
         self.waiting.range(all).map(|(&place, _)| place)

@@ -54,7 +54,11 @@ impl Promise {
 
 /// All that a server has promised.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Promises(BTreeMap<(JobId, ServerId), Promise>);
+pub struct Promises {
+    all: BTreeMap<(JobId, ServerId), Promise>,
+    /// The sum of their lines.
+    lines: u32,
+}
 
 impl Promises {
     /// Changes what is set aside for this job of `asker`. A promise of nothing is none.
@@ -67,10 +71,11 @@ impl Promises {
         let former = self.of(asker, job);
         let mut promise = former;
         let result = change(&mut promise);
+        self.lines = self.lines + promise.lines() - former.lines();
         if promise == Promise::default() && former != promise {
-            self.0.remove(&(job, asker));
+            self.all.remove(&(job, asker));
         } else if former != promise {
-            self.0.insert((job, asker), promise);
+            self.all.insert((job, asker), promise);
         }
         result
     }
@@ -78,7 +83,7 @@ impl Promises {
     /// The storage has failed, and all room in it is gone. Returns the job of each promise of which nothing is left.
     pub fn lose_room(&mut self) -> Vec<JobId> {
         let mut over = Vec::new();
-        self.0.retain(|&(job, _), promise| {
+        self.all.retain(|&(job, _), promise| {
             promise.room = Octets::ZERO;
             if promise.lines() == 0 {
                 over.push(job);
@@ -90,23 +95,23 @@ impl Promises {
 
     /// The server keeps none of these any more, and their room is free.
     pub fn give_back(&self, storage: &mut Storage) {
-        for &(job, asker) in self.0.keys() {
+        for &(job, asker) in self.all.keys() {
             storage.give_back(job, asker);
         }
     }
 
     /// What is set aside for this job of `asker`.
     pub fn of(&self, asker: ServerId, job: JobId) -> Promise {
-        self.0.get(&(job, asker)).copied().unwrap_or_default()
+        self.all.get(&(job, asker)).copied().unwrap_or_default()
     }
 
     fn for_job(&self, job: JobId) -> impl Iterator<Item = (&(JobId, ServerId), &Promise)> {
-        self.0.range((job, ServerId(0))..=(job, ServerId(u32::MAX)))
+        self.all.range((job, ServerId(0))..=(job, ServerId(u32::MAX)))
     }
 
     /// Whether anything is set aside for this job.
     pub fn is_about(&self, job: JobId) -> bool {
-        !self.0.is_empty() && self.for_job(job).next().is_some()
+        !self.all.is_empty() && self.for_job(job).next().is_some()
     }
 
     /// The server that has been promised a line to send this document by.
@@ -129,33 +134,34 @@ impl Promises {
 
     /// Lines set aside.
     pub fn lines(&self) -> u32 {
-        self.0.values().map(|promise| promise.lines()).sum()
+        self.lines
     }
 
     /// Room set aside.
     pub fn room(&self) -> Octets {
-        self.0.values().map(|promise| promise.room).sum()
+        self.all.values().map(|promise| promise.room).sum()
     }
 
     /// Each job with its server, and what is set aside for it.
     pub fn all(&self) -> impl Iterator<Item = (ServerId, JobId, Promise)> {
-        self.0.iter().map(|(&(job, asker), &promise)| (asker, job, promise))
+        self.all.iter().map(|(&(job, asker), &promise)| (asker, job, promise))
     }
 
     /// How many there are.
     pub fn len(&self) -> usize {
-        self.0.len()
+        self.all.len()
     }
 
     /// Whether nothing is set aside.
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.all.is_empty()
     }
 
     /// The same promises to servers with other names.
     #[must_use]
     pub fn renamed(&self, name: &impl Fn(ServerId) -> ServerId) -> Self {
-        Self(self.0.iter().map(|(&(job, asker), &promise)| ((job, name(asker)), promise)).collect())
+        let all = self.all().map(|(asker, job, promise)| ((job, name(asker)), promise));
+        Self { all: all.collect(), lines: self.lines }
     }
 }
 

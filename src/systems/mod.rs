@@ -25,9 +25,7 @@ pub use registry::{Entry, added, entries, register};
 pub use shared_queue::SharedQueueSettings;
 
 use crate::ids::ServerId;
-use crate::protocol::{
-    self, Assumptions, HardenedSettings, Input, Layout, Mutant, Output, Part, hardened,
-};
+use crate::protocol::{self, Assumptions, HardenedSettings, Mutant, hardened};
 
 /// A system by name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -151,6 +149,7 @@ impl Rules {
 }
 
 /// Where a step's acts go, in order.
+#[deprecated = "nodes put their outputs into a `protocol::Outbox`"]
 pub trait Outbox {
     /// Takes the next act.
     fn put(&mut self, act: Act);
@@ -159,64 +158,9 @@ pub trait Outbox {
     fn choose(&mut self, node: ServerId, n: u32) -> u32;
 }
 
-/// The outbox of one node.
-struct Of<'o, O> {
-    node: ServerId,
-    out: &'o mut O,
-}
-
-impl<O: Outbox> protocol::Outbox for Of<'_, O> {
-    fn put(&mut self, output: Output) {
-        self.out.put(Act::At(self.node, output));
-    }
-
-    fn choose(&mut self, n: u32) -> u32 {
-        self.out.choose(self.node, n)
-    }
-
-    fn act(&mut self, act: Act) {
-        self.out.put(act);
-    }
-}
-
-/// All nodes of a system: the servers in order, then the queue where there is one; or the one dispatcher.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Nodes {
-    all: Vec<Logic>,
-    /// There is one node for all servers.
-    is_one: bool,
-}
-
-impl Nodes {
-    /// Nodes without jobs.
-    ///
-    /// # Panics
-    ///
-    /// When a protocol of the registry makes fewer nodes than there are to be, or more.
-    pub(crate) fn new(rules: &Rules, layout: &Layout<'_>) -> Self {
-        Self { all: rules.nodes(layout), is_one: rules.assumptions().one_dispatcher }
-    }
-
-    /// The node of this server, or the one dispatcher.
-    pub(crate) fn of(&self, server: ServerId) -> &Logic {
-        &self.all[if self.is_one { 0 } else { server.index() }]
-    }
-
-    fn of_mut(&mut self, server: ServerId) -> &mut Logic {
-        &mut self.all[if self.is_one { 0 } else { server.index() }]
-    }
-
-    /// A node takes one input; what the system does about it goes to `out`, in order.
-    pub(crate) fn step(&mut self, node: ServerId, input: Input, out: &mut impl Outbox) {
-        self.of_mut(node).step_for(node, input, &mut Of { node, out });
-    }
-
-    /// A part of a server, or with `None` the whole server, is about to fail. An ideal pool moves documents away in
-    /// time; other systems can't foresee it.
-    pub(crate) fn foresee(&mut self, server: ServerId, part: Option<Part>, out: &mut impl Outbox) {
-        self.of_mut(server).foresee(server, part, &mut Of { node: server, out });
-    }
-}
+/// All nodes of a system.
+#[deprecated = "each server has its own `Logic`"]
+pub type Nodes = Vec<Logic>;
 
 #[cfg(test)]
 mod tests;

@@ -6,32 +6,34 @@ use proptest::prelude::*;
 use serde_json::json;
 
 use super::registered::Registered;
-use super::{ALL, Act, Nodes, Outbox, Rules, SharedQueueSettings, entries, shared_queue};
+use super::{ALL, Act, Logic, Rules, SharedQueueSettings, entries, shared_queue};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
     CallEnd, CallResult, DiagnosisReason, Findings, Free, Header, Input, Layout, Message, Node,
-    Part, Parts, Request, Retries, Setup, Side, Timer,
+    Outbox, Output, Part, Parts, Request, Retries, Setup, Side, Timer,
 };
 use crate::units::{Octets, Span};
 
 const SERVERS: u32 = 3;
 const TERMINAL: TerminalId = TerminalId(0);
 
-/// What was done.
+/// What a dispatcher has done.
 #[derive(Default)]
 struct Acts(Vec<Act>);
 
 impl Outbox for Acts {
-    fn put(&mut self, act: Act) {
+    fn put(&mut self, _: Output) {}
+
+    fn act(&mut self, act: Act) {
         self.0.push(act);
     }
 
-    fn choose(&mut self, _: ServerId, n: u32) -> u32 {
+    fn choose(&mut self, n: u32) -> u32 {
         n - 1
     }
 }
 
-fn nodes(rules: &Rules) -> Nodes {
+fn nodes(rules: &Rules) -> Vec<Logic> {
     let setup = |id: u32| Setup {
         id: ServerId(id),
         peers: (0..SERVERS).filter(|&peer| peer != id).map(ServerId).collect(),
@@ -42,7 +44,7 @@ fn nodes(rules: &Rules) -> Nodes {
         retries: Retries { dials: 2, tries: 2, ..Retries::default() },
     };
     let setups: Vec<Setup> = (0..SERVERS).map(setup).collect();
-    Nodes::new(rules, &Layout::new(&setups, &[ServerId(0)]))
+    rules.nodes(&Layout::new(&setups, &[ServerId(0)]))
 }
 
 fn job() -> impl Strategy<Value = JobId> {
@@ -173,18 +175,19 @@ proptest! {
     fn every_step_is_total(events in prop::collection::vec(event(), 0..60)) {
         for rules in [Rules::SharedQueue(SharedQueueSettings::default()), Rules::IdealPool] {
             let mut nodes = nodes(&rules);
+            let of = |node: u32| if rules.are_ideal() { 0 } else { node as usize };
             let sites = SERVERS + u32::from(rules.have_queue());
             for &(node, event) in events.iter().filter(|(node, _)| node.0 < sites) {
                 let mut acts = Acts::default();
                 match event {
-                    Ok(input) => nodes.step(node, input, &mut acts),
-                    Err(part) => nodes.foresee(node, part, &mut acts),
+                    Ok(input) => nodes[of(node.0)].step_for(node, input, &mut acts),
+                    Err(part) => nodes[of(node.0)].foresee(node, part, &mut acts),
                 }
                 for act in acts.0 {
                     let (Act::At(at, _) | Act::Move { from: at, .. }) = act;
                     prop_assert!(at.0 < sites, "{:?}", act);
                 }
-                (0..sites).for_each(|node| assert!(nodes.of(ServerId(node)).view_of(ServerId(node)).jobs <= 3));
+                (0..sites).for_each(|node| assert!(nodes[of(node)].view_of(ServerId(node)).jobs <= 3));
             }
         }
     }

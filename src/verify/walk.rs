@@ -194,8 +194,9 @@ pub fn rest(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
 /// Lets each armed timer run out, except those for the silence of peers that run: their heartbeats
 /// come in time.
 fn timers_run_out(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
-    let armed =
-        |id: ServerId| world.sites()[id.index()].memory.timers.keys().map(move |&it| (id, it));
+    let armed = |id: ServerId| {
+        world.sites()[id.index()].station.memory.timers.keys().map(move |&it| (id, it))
+    };
     let timers: Vec<(ServerId, Timer)> = servers(world).flat_map(armed).collect();
     for (id, timer) in timers {
         let runs = |peer: ServerId| world.sites()[peer.index()].is_up();

@@ -15,7 +15,7 @@ use crate::engine::Key;
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::network::facsimile::Coding;
 use crate::network::page::PageSizes;
-use crate::protocol::{CallResult, Handling, Header, Message, Part};
+use crate::protocol::{CallResult, Handling, Header, Message, Part, Purpose};
 use crate::record::causes::{Account, End};
 pub use crate::record::events::{Direction, Outcome};
 use crate::scenario::{DocumentSpec, Named, Scenario};
@@ -224,6 +224,12 @@ impl Job {
     /// Its ways between servers at the moment: to a helper, to a mirror.
     pub(crate) fn hand_overs(&self) -> &[HandOver] {
         &self.hand_overs
+    }
+
+    /// The way on which the pages go that this server passes on.
+    pub(crate) fn passed_on_by(&self, server: ServerId) -> Option<HandOver> {
+        let for_help = |it: &&HandOver| it.from == server && it.header().purpose != Purpose::Mirror;
+        self.hand_overs.iter().find(for_help).copied()
     }
 
     /// As [`Job::hand_overs`], to be changed, but for the servers.

@@ -11,7 +11,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// What a terminal can submit to this server at all: it must fit into every storage on its way,
     /// and where a second copy is kept into that of a peer.
     pub(crate) fn largest_document(&self, server: ServerId) -> Octets {
-        let capacity = |server: ServerId| self.sites[server.index()].storage.capacity();
+        let capacity = |server: ServerId| self.storage(server).capacity();
         let own = capacity(server);
         if self.assumes.has_queue {
             own.min(capacity(self.scenario.queue_id()))

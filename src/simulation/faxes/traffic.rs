@@ -3,7 +3,7 @@
 use super::jobs::{Direction, NewJob};
 use crate::engine::{Distribution, Stream, by_weight};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
-use crate::protocol::Handling;
+use crate::protocol::{Handling, Output};
 use crate::scenario::{self, Arrivals, Endpoint, LogRow, Mix, Route, Service, Stage, Traffic};
 use crate::simulation::observer::Observer;
 use crate::simulation::{Event, Simulation};
@@ -338,7 +338,7 @@ impl<O: Observer> Simulation<'_, O> {
             let kept = job.receiver.filter(|server| !job.whole_at.contains(server));
             if let Some(server) = kept.filter(|_| resumes && !self.sessions_tell()) {
                 // The pages that have waited for the others are of no use.
-                self.discard(server, id);
+                self.perform(server, Output::Discard(id));
             }
             self.faxes.get_mut(id).brought = None;
         }

@@ -82,9 +82,9 @@ impl<O: Observer> Simulation<'_, O> {
         let next = self.queue.next_time_of(|event| match *event {
             Event::StatesHeard { .. } | Event::Arrival { .. } => false,
             Event::Timer { server, timer: Timer::State } => server == from,
-            Event::Diagnosis { diagnosis } => {
-                let (diagnosis, _) = &self.diagnoses[diagnosis as usize];
-                diagnosis.subject != DiagnosisReason::State || diagnosis.server == from
+            Event::Diagnosis { server, diagnosis } => {
+                let (diagnosis, ..) = &self.diagnoses[diagnosis as usize];
+                diagnosis.subject != DiagnosisReason::State || server == from
             }
             _ => true,
         });

@@ -15,10 +15,11 @@ use super::LanSink;
 use super::messages::CONTROL;
 use crate::engine::Key;
 use crate::ids::{LanId, ServerId};
-use crate::protocol::{HandoverId, Message, Node, Timer};
+use crate::protocol::{HandoverId, Message, Node, Output, Timer};
 use crate::scenario::Scenario;
 use crate::simulation::observer::Observer;
 use crate::simulation::{Event, Simulation};
+use crate::station;
 use crate::systems::Rules;
 use crate::units::{Span, Time};
 
@@ -246,7 +247,7 @@ impl<O: Observer> Simulation<'_, O> {
         for from in servers {
             let next = &mut self.lans.heartbeats.next[from.index()];
             if *next == Some(at)
-                && let Some(message) = self.steps.of(from).heartbeat()
+                && let Some(message) = self.node(from).heartbeat()
             {
                 self.beats(from, message);
                 self.finish_instant();
@@ -376,11 +377,11 @@ impl<O: Observer> Simulation<'_, O> {
             listening.sort_by_cached_key(|to| peers.iter().position(|peer| peer == to));
         }
         listening.retain(|&to| {
-            let heeds = self.sites[to.index()].up && self.steps.of(to).heeds(from, &ANY);
+            let heeds = self.sites[to.index()].is_up() && self.node(to).heeds(from, &ANY);
             if heeds {
                 self.received(Node::Server(from), Node::Server(to), message);
             } else {
-                self.disarm(to, Timer::Silence(from));
+                self.perform(to, Output::Disarm(Timer::Silence(from)));
             }
             heeds
         });
@@ -393,12 +394,12 @@ impl<O: Observer> Simulation<'_, O> {
         let Audience { from, peers, silence, .. } = &mut self.lans.heartbeats.audiences[number];
         *silence = Silence::Unwatched;
         let timer = Timer::Silence(*from);
-        for &server in &*peers {
-            let site = &mut self.sites[server.index()];
-            if site.up && !site.memory.timers.contains_key(&timer) {
+        for server in peers.clone() {
+            let site = &self.sites[server.index()];
+            if site.is_up() && !site.station.memory.timers.contains_key(&timer) {
                 // Before all else that is due: this event was.
                 let key = self.queue.push_first(self.now, Event::Timer { server, timer });
-                site.memory.timers.insert(timer, (key, None));
+                self.befalls(server, station::Event::Armed(timer, key));
             }
         }
     }

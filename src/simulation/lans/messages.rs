@@ -10,6 +10,7 @@ use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::Submission;
 use crate::simulation::observer::{Departure, Observer, TraceEvent};
 use crate::simulation::{Event, Grain, Simulation, Todo};
+use crate::station;
 use crate::units::Octets;
 
 /// A short message on the wire: one segment with its TCP, IP and Ethernet headers.
@@ -174,7 +175,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Whether what comes to this server is refused at once: it is stopped, and the sender's
     /// session says so. The literal rules take no note of that.
     fn refuses(&self, server: ServerId) -> bool {
-        self.sessions_tell() && !self.sites[server.index()].up
+        self.sessions_tell() && !self.sites[server.index()].is_up()
     }
 
     /// Sends what is next in a session, if nothing is on its way.
@@ -199,7 +200,7 @@ impl<O: Observer> Simulation<'_, O> {
     fn take_room(&mut self, server: ServerId, from: Node, job: JobId, octets: Octets) -> bool {
         let site = &self.sites[server.index()];
         match from {
-            Node::Server(_) if !site.up => true,
+            Node::Server(_) if !site.is_up() => true,
             Node::Terminal(_) if !site.takes_jobs() => false,
             Node::Terminal(_) => self.take_in_for_store(server, job, octets),
             _ => self.take_in(server, job, peer(from), octets),
@@ -280,7 +281,7 @@ impl<O: Observer> Simulation<'_, O> {
             return self.send_next(direction);
         }
         if let (Node::Server(from), Load::Pages { first: false, .. }) = (from, load) {
-            self.relayed(from, load.job());
+            self.befalls(from, station::Event::PageIsAcross(load.job()));
         }
         match load {
             Load::Control(_) | Load::Document(_) | Load::Pages { last: true, .. } => {
@@ -295,13 +296,16 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn received(&mut self, from: Node, to: Node, message: Message) {
         match to {
             Node::Server(server) => {
-                if !self.sites[server.index()].up {
+                if !self.sites[server.index()].is_up() {
                     return self.hand_over_lost(from, server, message);
                 }
                 if let (Some(id), true) = (message.job(), message.is_document()) {
                     match from {
                         Node::Terminal(_) => self.submission_is_whole(server, id),
-                        Node::Server(peer) => self.arrived_whole(peer, server, id),
+                        Node::Server(peer) => {
+                            let is_coded = matches!(message, Message::CodedData { .. });
+                            self.arrived_whole(peer, server, id, is_coded);
+                        }
                         Node::Facsimile(_) => {}
                     }
                 }
@@ -432,7 +436,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Room has become free: documents, pages in calls and the server itself may go on.
     pub(crate) fn room_is_free(&mut self, server: ServerId) {
-        if !self.sites[server.index()].up {
+        if !self.sites[server.index()].is_up() {
             return;
         }
         self.let_in_from_outside(server);
@@ -442,10 +446,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
         if self.assumes.one_dispatcher {
             self.room_is_free_in_pool(server);
-        } else if std::mem::take(&mut self.sites[server.index()].was_short)
-            || self.holds_a_sender(server)
-        {
-            self.give(server, Input::Usable(crate::protocol::Part::Storage));
+        } else {
+            self.befalls(server, station::Event::RoomIsFree);
         }
     }
 

@@ -60,7 +60,11 @@ impl Outside {
     }
 
     /// Of the documents that are the first of their sessions the next after this place.
+    #[inline]
     pub(crate) fn after(&self, place: Option<Rank>) -> Option<(Rank, u32)> {
+        if self.first.is_empty() {
+            return None;
+        }
         let from = place.map_or(Bound::Unbounded, Bound::Excluded);
         let (&place, direction) = self.first.range((from, Bound::Unbounded)).next()?;
         Some((place, self.sessions[direction][0].1))

@@ -178,7 +178,7 @@ impl Reading {
         let now = simulation.now;
         let servers = simulation.sites.iter().map(|site| {
             let waiting = site.waiting_for_line.integral(now);
-            [site.lines.busy_integral(now), site.storage.used_integral(now), waiting]
+            [site.lines.busy_integral(now), site.occupancy.used.integral(now), waiting]
         });
         let lans = 0..simulation.scenario.lans.len();
         let octets = |lan: usize| simulation.lans.model().octets_carried(lan.into(), now).get();

@@ -133,16 +133,16 @@ impl<O: Observer> Simulation<'_, O> {
         (0..self.sites.len()).map(|number| {
             let (id, site) = (ServerId::from(number), &self.sites[number]);
             ServerFacts {
-                view: self.steps.of(id).view_of(id),
-                stored: site.storage.used(),
-                sets_aside: !site.memory.promises.is_empty(),
+                view: self.node(id).view_of(id),
+                stored: site.station.storage.used(),
+                sets_aside: !site.station.memory.promises.is_empty(),
             }
         })
     }
 
     /// Whether a storage has a document, or some of it.
     pub(crate) fn holds(&self, server: ServerId, job: JobId) -> bool {
-        self.sites[server.index()].storage.held(job) > Octets::ZERO
+        self.storage(server).held(job) > Octets::ZERO
     }
 
     /// How full a server is, or the queue.
@@ -151,7 +151,7 @@ impl<O: Observer> Simulation<'_, O> {
         Levels {
             lines_busy: site.lines.busy(),
             waiting: site.waiting_for_line.level(),
-            stored: site.storage.used(),
+            stored: site.station.storage.used(),
         }
     }
 
@@ -197,14 +197,14 @@ impl<O: Observer> Simulation<'_, O> {
             id == server || peers.contains(&id) || id.index() >= self.scenario.servers.len()
         };
         let octets = self.faxes.get(id).raw_size(&self.scenario.documents);
-        let holds = |site: &Site| !site.gone_for_good && site.storage.capacity() >= octets;
+        let holds = |site: &Site| !site.gone_for_good && site.station.storage.capacity() >= octets;
         let sites = self.sites.iter().enumerate();
         sites.filter(|(id, site)| is_near((*id).into()) && holds(site)).count()
     }
 
     /// The timers of a server that name a job, each with it.
     pub fn timers(&self, server: ServerId) -> impl Iterator<Item = (Timer, JobId)> {
-        let timers = self.sites[server.index()].memory.timers.keys();
+        let timers = self.sites[server.index()].station.memory.timers.keys();
         timers.filter_map(|&timer| Some((timer, timer.job()?)))
     }
 }

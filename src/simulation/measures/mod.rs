@@ -346,14 +346,14 @@ impl PartMeasures {
             },
             lines_none_busy: mean(site.lines.none_busy_integral(now)),
             lines_all_busy: mean(site.lines.all_busy_integral(now)),
-            waiting_mean: (simulation.steps.of(ServerId(0)).waiting_for_line())
+            waiting_mean: (simulation.node(ServerId(0)).waiting_for_line())
                 .map(|_| mean(site.waiting_for_line.integral(now))),
             running: mean(site.running.integral(now)),
-            storage_short: mean(site.storage.short_integral(now)),
-            storage_first_short: (site.storage.first_short())
+            storage_short: mean(site.occupancy.short.integral(now)),
+            storage_first_short: (site.occupancy.first_short)
                 .map(|at| at.since(begin).as_secs_f64()),
-            storage_mean: mean(site.storage.used_integral(now)),
-            storage_max: site.storage.most_used(),
+            storage_mean: mean(site.occupancy.used.integral(now)),
+            storage_max: Octets::new(site.occupancy.used.most()),
             imaging_busy: mean(site.imaging.busy_integral(now)),
         });
         let lans = simulation.scenario.lans.iter().enumerate().map(|(index, lan)| {

@@ -3,12 +3,13 @@
 //! must never know why a server sends one.
 
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{Input, Message, Node, Purpose, Request, Way};
+use crate::protocol::{Input, Message, Node, Output, Purpose, Request, Way};
 use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs::{Direction, HandOver};
 use crate::simulation::lans::messages::CONTROL;
 use crate::simulation::lans::sessions::{Load, Transfer};
 use crate::simulation::observer::{Observer, Takeover, TraceEvent};
+use crate::station::Event;
 use crate::units::Octets;
 
 impl<O: Observer> Simulation<'_, O> {
@@ -49,7 +50,7 @@ impl<O: Observer> Simulation<'_, O> {
         let is_there = job.whole_at.contains(&from)
             || job.direction == Direction::Incoming && job.call.is_some_and(comes);
         let octets = self.stored_size(from, id);
-        is_there && octets <= self.sites[to.index()].storage.capacity()
+        is_there && octets <= self.storage(to).capacity()
     }
 
     fn hand_over_begins(&mut self, id: JobId, hand_over: HandOver) {
@@ -96,15 +97,6 @@ impl<O: Observer> Simulation<'_, O> {
         self.submit(Node::Server(from), Node::Server(to), octets, load);
     }
 
-    /// The way on which the pages go that this server passes on.
-    pub(crate) fn passes_on(&self, server: ServerId, id: JobId) -> Option<HandOver> {
-        let mut hand_overs = self.faxes.get(id).hand_overs().iter();
-        let for_help = |hand_over: &&HandOver| {
-            hand_over.from == server && hand_over.header().purpose != Purpose::Mirror
-        };
-        hand_overs.find(for_help).copied()
-    }
-
     /// A document of a peer's begins to come.
     pub(crate) fn begins_to_come(&mut self, from: ServerId, to: ServerId, id: JobId) {
         let hand_overs = self.faxes.get_mut(id).hand_overs_mut();
@@ -117,30 +109,27 @@ impl<O: Observer> Simulation<'_, O> {
         self.tell_of_session([(to, begins)]);
     }
 
-    /// A page that was passed on is in the helper's storage.
-    pub(crate) fn relayed(&mut self, from: ServerId, id: JobId) {
-        let Some(call) = self.faxes.get(id).call else { return };
-        let call = &mut self.telephony[call];
-        if call.server == from && call.page.gets_across() {
-            self.give(from, Input::Relayed(id));
-        }
-    }
-
     /// Whether this is the queue from which all servers work.
     pub(crate) fn is_queue(&self, server: ServerId) -> bool {
         server.index() >= self.scenario.servers.len()
     }
 
     /// A document has arrived whole.
-    pub(crate) fn arrived_whole(&mut self, from: ServerId, to: ServerId, id: JobId) {
-        self.is_whole(to, id, Some(from));
+    pub(crate) fn arrived_whole(
+        &mut self,
+        from: ServerId,
+        to: ServerId,
+        id: JobId,
+        is_coded: bool,
+    ) {
+        self.whole_copy_at(to, id);
+        self.befalls(to, Event::Whole { document: (id, Some(from)), is_coded });
         let job = self.faxes.get(id);
         let (counted, asked) = (job.counted, job.asked);
         let at = job.hand_overs().iter().position(|way| way.from == from && way.to == to);
         let Some(at) = at else { return };
         let hand_over = self.faxes.moves_no_longer(id, at);
-        let (header, message) = (hand_over.header(), hand_over.message);
-        self.shares_image(to, id, matches!(message, Message::CodedData { .. }));
+        let header = hand_over.header();
         if header.purpose != Purpose::Mirror
             && let Some((by, _)) = &mut self.faxes.get_mut(id).sent
             && *by == from
@@ -186,13 +175,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
         self.tell(counted, TraceEvent::TransferBroken { from, to, job: id });
         self.tell_of_session(hand_over.tie(id).ends(arriving, false));
-        // A page that was being passed on waits again.
-        if self.sessions_tell()
-            && let Some(call) = self.faxes.get(id).call
-            && self.telephony[call].server == from
-            && self.passes_on(from, id).is_none()
-        {
-            self.telephony[call].page.comes_back();
+        if self.sessions_tell() {
+            self.befalls(from, Event::HandOverBroke(id));
         }
     }
 
@@ -232,50 +216,23 @@ impl<O: Observer> Simulation<'_, O> {
         from: Option<ServerId>,
         octets: Octets,
     ) -> bool {
-        if !self.sessions_tell() {
-            return self.store_octets(server, id, octets);
+        let (fits, event) = if self.sessions_tell() {
+            (self.storage(server).takes((id, from), octets), Event::Comes((id, from), octets))
+        } else {
+            (self.storage(server).fits(octets), Event::Grows(id, octets))
+        };
+        if fits {
+            self.befalls(server, event);
         }
-        if !self.sites[server.index()].storage.takes((id, from), octets) {
-            return false;
-        }
-        self.change_books(server, id, |memory, storage| {
-            memory.comes(storage, (id, from), octets);
-        });
-        true
-    }
-
-    /// A document that a peer or a terminal has sent is whole; it takes the place of what the server
-    /// held of it.
-    pub(crate) fn is_whole(&mut self, server: ServerId, id: JobId, from: Option<ServerId>) {
-        self.whole_copy_at(server, id);
-        if !self.sessions_tell() {
-            return;
-        }
-        let frees_room = self.change_books(server, id, |memory, storage| {
-            let free = storage.free();
-            memory.is_whole(storage, (id, from));
-            storage.free() > free
-        });
-        if frees_room {
-            self.frees_room(server);
-        }
+        fits
     }
 
     /// A document that was coming from a peer or a terminal will not be whole.
     pub(crate) fn drop_incoming(&mut self, server: ServerId, id: JobId, from: Option<ServerId>) {
-        if !self.sessions_tell() {
-            if !self.faxes.get(id).whole_at.contains(&server) {
-                self.discard(server, id);
-            }
-            return;
-        }
-        let had_come = self.change_books(server, id, |_, storage| storage.broke_off((id, from)));
-        if had_come > Octets::ZERO {
-            match from {
-                Some(from) => self.set_aside_again(server, id, from),
-                None => self.free_in_store(server, id),
-            }
-            self.frees_room(server);
+        if self.sessions_tell() {
+            self.befalls(server, Event::BrokeOff((id, from)));
+        } else if !self.faxes.get(id).whole_at.contains(&server) {
+            self.perform(server, Output::Discard(id));
         }
     }
 

@@ -1,17 +1,15 @@
-//! The servers, and the shared queue where there is one: [what each keeps](crate::station) among models of its parts, which take
+//! The servers, and the shared queue where there is one: each is a [station](crate::station) among models of its parts, which take
 //! time and are measured.
 //!
-//! `outputs` does what a server's logic has decided. What that moves is in the others: pages of calls (`pages`), documents
-//! that go to peers (`handover`), what is set aside for these (`reservations`), numbers that are called (`numbers`).
+//! `events` gives a station what happens, and `deeds` moves the models by what it does. The others are what lies around it: its
+//! clock (`timers`), calls with their `pages`, documents that go to peers (`handover`), the shared `store`, the ideal `pool`.
 
-pub(crate) mod books;
-pub(crate) mod diagnosis;
+pub(crate) mod deeds;
+pub(crate) mod events;
 pub(crate) mod handover;
 pub(crate) mod images;
-pub(crate) mod numbers;
-pub(crate) mod outputs;
 pub(crate) mod pages;
 pub(crate) mod pool;
-pub(crate) mod reservations;
 pub(crate) mod site;
 pub(crate) mod store;
+pub(crate) mod timers;

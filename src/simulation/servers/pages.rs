@@ -1,13 +1,13 @@
-//! The pages of a call: sent one by one, held, stored or passed on, and confirmed.
+//! The pages of a call: how long their sender waits, and their way to a helper. The station says what becomes of each.
 
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{CallEnd, Input};
+use crate::protocol::{CallEnd, Output};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::{Observer, TraceEvent};
 use crate::simulation::telephony::calls::{Call, Far, Kind, Stage};
 use crate::simulation::{Event, Simulation};
-use crate::station::Page;
+use crate::station::{self, Page};
 use crate::units::{Octets, Span};
 
 impl<O: Observer> Simulation<'_, O> {
@@ -42,27 +42,22 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Stores octets of a document if they fit.
-    pub(crate) fn store_octets(&mut self, server: ServerId, job: JobId, octets: Octets) -> bool {
-        let fits = self.sites[server.index()].storage.fits(octets);
-        if fits {
-            self.change_books(server, job, |_, storage| storage.add(job, octets));
-        }
-        fits
-    }
-
     /// A helper has stored a page of a call between servers: perhaps the one that waits.
     pub(crate) fn relayed_page(&mut self, server: ServerId, job: JobId, page: u32) {
         if self.faxes.get(job).pages_received < page {
-            self.relayed(server, job);
+            self.befalls(server, station::Event::PageIsAcross(job));
         }
     }
 
-    /// The server confirms the page that waits.
+    /// The server confirms the page that waits. A call that hands the document over may have waited for that.
     pub(crate) fn confirm_page(&mut self, server: ServerId, job: JobId) {
-        if let Some((call, _)) = self.held_call(server, job) {
-            self.confirm(call);
-            self.follows_in_call(server, job);
+        let Some(call) = self.held_call(server, job) else { return };
+        self.confirm(call);
+        if let Some(call) =
+            self.faxes.get(job).passed_on_by(server).and_then(|hand_over| hand_over.call)
+            && self.telephony[call].stage == Stage::Starving
+        {
+            self.page_begins(call, Span::ZERO);
         }
     }
 
@@ -70,13 +65,10 @@ impl<O: Observer> Simulation<'_, O> {
         let call = &mut self.telephony[id];
         if let Some(key) = call.hold_limit.take() {
             self.queue.cancel(key);
-            if call.kind == Kind::Incoming {
+            if std::mem::take(&mut call.told_held) {
                 let (server, job) = (call.server, call.job());
-                self.sites[server.index()].pages_held -= 1;
-                if std::mem::take(&mut call.told_held) {
-                    self.goes_to(job, Cause::Call);
-                    self.tell_of(job, TraceEvent::HeldNoMore { server, job });
-                }
+                self.goes_to(job, Cause::Call);
+                self.tell_of(job, TraceEvent::HeldNoMore { server, job });
             }
         }
     }
@@ -86,24 +78,16 @@ impl<O: Observer> Simulation<'_, O> {
         self.break_call(id, CallEnd::Broken);
     }
 
-    /// The call of this job in which a page waits to be confirmed, with that page's size.
-    pub(crate) fn held_call(&self, server: ServerId, job: JobId) -> Option<(u32, Octets)> {
-        let this = self.faxes.get(job);
-        let id = this.call?;
+    /// The call of this job in which a page waits to be confirmed.
+    pub(crate) fn held_call(&self, server: ServerId, job: JobId) -> Option<u32> {
+        let id = self.faxes.get(job).call?;
         let call = &self.telephony[id];
-        let waits = call.server == server && call.hold_limit.is_some();
-        waits.then(|| (id, self.page_size(call)))
-    }
-
-    /// The size of the page of this job that waits to be stored.
-    pub(crate) fn waiting_page(&self, server: ServerId, job: JobId) -> Option<Octets> {
-        let (call, octets) = self.held_call(server, job)?;
-        (!self.is_stored(server, call)).then_some(octets)
+        (call.server == server && call.hold_limit.is_some()).then_some(id)
     }
 
     /// A page that still waits after its diagnosis is told of as held.
     pub(crate) fn held_if_waiting(&mut self, server: ServerId, job: JobId) {
-        if let Some((call, _)) = self.held_call(server, job)
+        if let Some(call) = self.held_call(server, job)
             && !std::mem::replace(&mut self.telephony[call].told_held, true)
         {
             self.goes_to(job, Cause::Storage);
@@ -111,55 +95,19 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Whether a facsimile waits for a confirmation from this server.
-    pub(crate) fn holds_a_sender(&self, server: ServerId) -> bool {
-        self.sites[server.index()].pages_held > 0
-    }
-
-    /// Whether the page that this call holds is stored already: it was not confirmed then.
-    fn is_stored(&self, server: ServerId, call: u32) -> bool {
-        let call = &self.telephony[call];
-        let job = self.faxes.get(call.job());
-        call.confirmed < job.pages_stored || job.whole_at.contains(&server)
-    }
-
-    /// The server stores the page that waits, and confirms it. Where the room has gone since it
-    /// was diagnosed, the page waits on and the server looks again.
-    pub(crate) fn store_page(&mut self, server: ServerId, job: JobId, confirm: bool) {
-        let Some((call, octets)) = self.held_call(server, job) else { return };
-        if !self.is_stored(server, call) {
-            let page = self.telephony[call].confirmed;
-            if !(self.store_has_room(server, octets) && self.store_octets(server, job, octets)) {
-                let last = page + 1 == self.faxes.get(job).page_count();
-                return self.give(server, Input::Page { job, last });
-            }
-            self.set_aside_in_store(server, job, octets);
-            let this = self.faxes.get_mut(job);
-            this.pages_stored += u32::from(this.pages_stored == page);
-            if this.pages_stored == this.page_count() {
-                self.whole_copy_at(server, job);
-            }
-            // Where the document is being handed over, the page follows the others.
-            if let Some(hand_over) = self.passes_on(server, job).filter(|it| it.call.is_none()) {
-                self.relay_over_lan(&hand_over, job, octets);
-            }
+    /// The server has stored the page that waits. If the document is being handed over, the page follows the others.
+    pub(crate) fn page_is_stored(&mut self, server: ServerId, job: JobId, octets: Octets) {
+        self.set_aside_in_store(server, job, octets);
+        let page = self.held_call(server, job).map(|call| self.telephony[call].confirmed);
+        let this = self.faxes.get_mut(job);
+        this.pages_stored += u32::from(Some(this.pages_stored) == page);
+        if this.pages_stored == this.page_count() {
+            self.whole_copy_at(server, job);
         }
-        self.telephony[call].page = Page::Stored;
-        if confirm {
-            self.confirm(call);
-            self.follows_in_call(server, job);
-        } else {
-            self.held_if_waiting(server, job);
-        }
-    }
-
-    /// A call that hands the document over may have waited for the page that is confirmed now.
-    fn follows_in_call(&mut self, server: ServerId, job: JobId) {
-        let call = self.passes_on(server, job).and_then(|hand_over| hand_over.call);
-        if let Some(call) = call
-            && self.telephony[call].stage == Stage::Starving
+        if let Some(hand_over) =
+            self.faxes.get(job).passed_on_by(server).filter(|it| it.call.is_none())
         {
-            self.page_begins(call, Span::ZERO);
+            self.relay_over_lan(&hand_over, job, octets);
         }
     }
 
@@ -182,53 +130,36 @@ impl<O: Observer> Simulation<'_, O> {
         let this = self.faxes.get_mut(job);
         let former = this.receiver.replace(server);
         if let Some(former) = former.filter(|_| !self.sessions_tell() && self.resumes(job)) {
-            self.discard(former, job);
+            self.perform(former, Output::Discard(job));
         }
         let this = self.faxes.get_mut(job);
         this.pages_stored = 0;
         if self.sessions_tell() && !self.faxes.get(job).whole_at.contains(&server) {
-            self.discard(server, job);
+            self.perform(server, Output::Discard(job));
         }
     }
 
-    /// The server passes the page that waits on to its helper, and confirms it when it goes, or
-    /// later. Where the helper has no room yet, or the call to it is behind, a page to be confirmed
-    /// is stored until then; where it has no room here either, it holds the sender.
-    pub(crate) fn relay_page(&mut self, server: ServerId, job: JobId, confirm: bool) {
-        let Some((call, octets)) = self.held_call(server, job) else { return };
-        let Some(hand_over) = self.passes_on(server, job) else { return };
-        self.telephony[call].page.relay(confirm);
+    /// The server passes the page that waits on. The helper may have no room yet, or the call to it may be behind.
+    pub(crate) fn relay_page(&mut self, server: ServerId, job: JobId, octets: Octets) {
+        let Some(hand_over) = self.faxes.get(job).passed_on_by(server) else { return };
         match hand_over.call {
-            Some(other) if self.telephony[other].stage == Stage::Starving => {
-                self.relay_goes_on(job);
-            }
+            Some(call) if self.telephony[call].stage == Stage::Starving => self.relay_goes_on(job),
             Some(_) => {}
             None => self.relay_over_lan(&hand_over, job, octets),
         }
-        if self.held_call(server, job).is_some()
-            && confirm
-            && self.store_octets(server, job, octets)
-        {
-            self.confirm(call);
-        }
-        self.held_if_waiting(server, job);
+        self.befalls(server, station::Event::PageIsBehind(job));
     }
 
-    /// A page that is to be relayed goes to the helper now, and is confirmed, if that is all that
-    /// it waits for.
+    /// The way to the helper is free for a page that is to be relayed.
     pub(crate) fn relay_goes_on(&mut self, job: JobId) {
         let Some(call) = self.faxes.get(job).call else { return };
-        let Call { page, server, .. } = self.telephony[call];
-        let by_call = self.passes_on(server, job).and_then(|hand_over| hand_over.call);
-        match (page, by_call) {
-            (Page::Relaying { confirm: true }, _) => {
-                self.confirm(call);
-                if let Some(call) = by_call {
-                    self.page_begins(call, Span::ZERO);
-                }
+        let server = self.telephony[call].server;
+        let by_call = self.faxes.get(job).passed_on_by(server).and_then(|hand_over| hand_over.call);
+        match (self.sites[server.index()].station.page(job), by_call) {
+            (Some(Page::Relaying { confirm: false }), Some(call)) => {
+                self.page_goes(call, Span::ZERO);
             }
-            (Page::Relaying { confirm: false }, Some(call)) => self.page_goes(call, Span::ZERO),
-            _ => {}
+            _ => self.befalls(server, station::Event::PageLeaves(job)),
         }
     }
 }

@@ -5,11 +5,12 @@
 use std::cell::Cell;
 
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{Input, Node, Part, Side};
+use crate::protocol::{Input, Node, Output, Part, Side};
 use crate::scenario;
 use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::{Observer, TraceEvent};
+use crate::station::Event;
 use crate::units::Octets;
 
 /// What is known of the room in a pool, so that nobody looks for it again and again where there is none.
@@ -40,7 +41,7 @@ impl Room {
 impl<O: Observer> Simulation<'_, O> {
     /// The server that has stored some of a document.
     pub(crate) fn holder(&self, id: JobId) -> Option<ServerId> {
-        let holds = |site: &crate::simulation::Site| site.storage.held(id) > Octets::ZERO;
+        let holds = |site: &crate::simulation::Site| site.station.storage.held(id) > Octets::ZERO;
         let all = || self.sites.iter().position(holds).map(ServerId::from);
         let job = self.faxes.get(id);
         let mut likely = job.receiver.into_iter().chain(job.whole_at.iter().copied());
@@ -56,7 +57,7 @@ impl<O: Observer> Simulation<'_, O> {
     fn room_elsewhere(&self, id: JobId, octets: Octets, than: ServerId) -> Option<ServerId> {
         let has_room = |server: ServerId| {
             let site = &self.sites[server.index()];
-            site.takes_jobs() && site.storage.fits(self.room_needed(server, id, octets))
+            site.takes_jobs() && site.station.storage.fits(self.room_needed(server, id, octets))
         };
         // Of a shared image a server may need no more than the header.
         let is_alone = !self.is_shared(id);
@@ -79,7 +80,7 @@ impl<O: Observer> Simulation<'_, O> {
         let servers = &self.scenario.terminals[job.submitted_for.index()].servers;
         let has_room = |&server: &ServerId| {
             let site = &self.sites[server.index()];
-            site.takes_jobs() && site.storage.fits(octets)
+            site.takes_jobs() && site.station.storage.fits(octets)
         };
         let may_fit = octets <= self.in_pool.most.get();
         let found = may_fit.then(|| self.all_from(servers).find(has_room)).flatten();
@@ -90,8 +91,7 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get(id);
         let octets = job.raw_size(&self.scenario.documents);
         let servers = &self.scenario.terminals[job.submitted_for.index()].servers;
-        let will_have =
-            |&server: &ServerId| self.sites[server.index()].storage.capacity() >= octets;
+        let will_have = |&server: &ServerId| self.storage(server).capacity() >= octets;
         self.all_from(servers).find(will_have).unwrap_or(servers[0])
     }
 
@@ -107,7 +107,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Documents that wait at their terminals are submitted to where there is room.
     pub(crate) fn submissions_move_in_pool(&mut self) {
         let sites = self.sites.iter().filter(|site| site.takes_jobs());
-        let most = sites.map(|site| site.storage.free()).max().unwrap_or_default();
+        let most = sites.map(|site| site.station.storage.free()).max().unwrap_or_default();
         if self.in_pool.are_settled && most < self.in_pool.least {
             return;
         }
@@ -139,14 +139,11 @@ impl<O: Observer> Simulation<'_, O> {
         self.give(from, Input::TransferEnded { peer, job: id, round: 0, side, whole });
     }
 
-    /// The reference that the document has as a stored one goes with it. Of one that is still to come
-    /// the pages will be stored there.
+    /// Pages that are still to come will be stored there, too.
     fn moves(&mut self, id: JobId, from: ServerId, to: ServerId) {
-        let now = self.now;
         let octets = self.stored_size(from, id);
         let is_coded = self.is_coded_at(from, id);
-        self.leaves_image(from, id);
-        self.sites[from.index()].storage.remove(now, id);
+        self.befalls(from, Event::Truncated(id, Octets::ZERO));
         let job = self.faxes.get_mut(id);
         for holder in &mut job.whole_at {
             if *holder == from {
@@ -160,8 +157,8 @@ impl<O: Observer> Simulation<'_, O> {
             return;
         }
         let octets = self.room_needed(to, id, octets);
-        self.sites[to.index()].storage.add(now, id, octets);
-        self.shares_image(to, id, is_coded);
+        self.befalls(to, Event::Grows(id, octets));
+        self.befalls(to, Event::Whole { document: (id, Some(from)), is_coded });
         self.frees_room(from);
         self.tell_of(id, TraceEvent::Moved { job: id, from, to });
     }
@@ -169,11 +166,12 @@ impl<O: Observer> Simulation<'_, O> {
     /// Stores the page that waits in this server's call where the others of its document are, or
     /// with them where there is room for all, and confirms it. Without such room it waits on.
     pub(crate) fn store_in_pool(&mut self, server: ServerId, id: JobId) {
-        let Some((call, octets)) = self.held_call(server, id) else { return };
+        let Some(call) = self.held_call(server, id) else { return };
+        let octets = self.page_size(&self.telephony[call]);
         let mut holder = self.holder(id).or(self.faxes.get(id).receiver).unwrap_or(server);
         let site = &self.sites[holder.index()];
-        if !(site.up && site.storage.fits(octets)) {
-            let all = site.storage.held(id) + octets;
+        if !(site.is_up() && site.station.storage.fits(octets)) {
+            let all = site.station.storage.held(id) + octets;
             let Some(to) = self.room_elsewhere(id, all, holder) else {
                 return self.held_if_waiting(server, id);
             };
@@ -181,29 +179,30 @@ impl<O: Observer> Simulation<'_, O> {
             self.tell_place(id, holder, Some(to));
             holder = to;
         }
-        assert!(self.store_octets(holder, id, octets), "there was room");
+        self.befalls(holder, Event::Grows(id, octets));
         let job = self.faxes.get_mut(id);
         job.receiver = Some(holder);
         job.pages_stored += 1;
         if job.pages_stored == job.page_count() {
             self.whole_copy_at(holder, id);
         }
-        self.confirm(call);
+        self.perform(server, Output::Confirm(id));
     }
 
     /// Room has become free: submissions and pages that wait anywhere may go there.
     pub(crate) fn room_is_free_in_pool(&mut self, server: ServerId) {
         self.submissions_move_in_pool();
-        let is_waiting = |site: &crate::simulation::Site| site.pages_held > 0 || site.drains > 0;
+        let is_waiting =
+            |site: &crate::simulation::Site| site.station.holds_a_caller() || site.drains > 0;
         if self.sites.iter().any(is_waiting) {
             self.give(server, Input::Usable(Part::Storage));
         }
     }
 
-    /// The dispatcher sees each idle line of a server that takes part again.
+    /// The dispatcher sees each idle line of a server that takes part again, as after a repair of its unit.
     pub(crate) fn lines_seen(&mut self, server: ServerId) {
-        if self.assumes.one_dispatcher {
-            self.lines_are_usable(server);
+        if self.assumes.one_dispatcher && self.sites[server.index()].can_call() {
+            self.befalls(server, Event::UnitWorks);
         }
     }
 
@@ -216,8 +215,7 @@ impl<O: Observer> Simulation<'_, O> {
             _ => return,
         };
         if self.assumes.one_dispatcher {
-            let mut acts = self.steps.foresee(server, part);
-            self.perform_all(&mut acts);
+            self.dispatcher_foresees(server, part);
             self.finish_instant();
         }
     }

@@ -5,8 +5,6 @@ use std::collections::{BTreeSet, VecDeque};
 
 use slab::Slab;
 
-use super::books::Armed;
-use super::numbers::Waits;
 use crate::engine::{Key, Lookup};
 use crate::ids::{FacsimileId, JobId, LanId, ServerId};
 use crate::network::facsimile::{Capabilities, Coding};
@@ -14,30 +12,28 @@ use crate::network::imaging::Imaging;
 use crate::network::lan::{BridgeConfig, LanConfig};
 use crate::network::measure::TimeWeighted;
 use crate::network::pstn::TrunkGroup;
-use crate::network::storage::Storage;
-use crate::protocol::{DiagnosisReason, Retries, Setup};
+use crate::network::storage::Occupancy;
+use crate::protocol::{Mutant, Retries, Setup};
 use crate::scenario::{BridgeSpec, FacsimileSpec, LanSpec, Name, Peers, Scenario, ServerSpec};
 use crate::simulation::faxes::jobs::Journal;
 use crate::simulation::faxes::references::Reference;
 use crate::simulation::lans::outside::Outside;
-use crate::station::{self, Memory, Numbers};
-use crate::systems::Rules;
+use crate::station::{Station, Storage};
+use crate::systems::{Logic, Rules};
 use crate::units::{BitRate, Octets, Span, Time};
 
 /// A server and its parts.
-#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 #[derive(Debug)]
 pub(crate) struct Site {
     pub(crate) lan: LanId,
-    pub(crate) storage: Storage,
+    pub(crate) station: Station<Key, Reference>,
+    pub(crate) occupancy: Occupancy,
     /// The size of the largest storage of its peers.
     pub(crate) largest_peer: Octets,
     pub(crate) imaging: Imaging,
     pub(crate) imaging_event: Option<Key>,
     /// The documents that it has, by its tokens.
     pub(crate) in_imaging: Slab<Reference>,
-    /// Those that wait for an image that it codes for another.
-    pub(crate) coding: station::Coding<Reference>,
     /// The jobs of which its books say anything.
     pub(crate) keeps: Lookup<JobId, Reference>,
     pub(crate) lines: TrunkGroup,
@@ -49,10 +45,6 @@ pub(crate) struct Site {
     pub(crate) clock: f64,
     /// Idle lines that it keeps for its own clients.
     pub(crate) own_lines: u32,
-    /// The whole server runs.
-    pub(crate) up: bool,
-    /// The FAX communication control (63) works.
-    pub(crate) unit_up: bool,
     /// Drains of it that have begun and are not over.
     pub(crate) drains: u32,
     /// Faults that each wait for a line which ends a call, to keep it busy.
@@ -61,26 +53,18 @@ pub(crate) struct Site {
     pub(crate) slowed_by: Vec<u32>,
     /// How often the server has been started; what was begun before a stop is void after it.
     pub(crate) incarnation: u32,
-    pub(crate) memory: Memory<Armed>,
-    pub(crate) numbers: Numbers<Waits>,
     /// Documents that wait for room in this storage.
     pub(crate) outside: Outside,
     /// Calls whose page waits for room in this storage.
     pub(crate) waiting_pages: Vec<u32>,
     /// Of a store: servers that had no room in it for more.
     pub(crate) turned_away: Vec<ServerId>,
-    /// It was short of room when it last looked for work.
-    pub(crate) was_short: bool,
-    /// Pages that facsimiles have sent and that are not confirmed yet.
-    pub(crate) pages_held: u32,
     /// It is stopped and will not be started again.
     pub(crate) gone_for_good: bool,
     /// While it is stopped: which jobs its journal may name.
     pub(crate) journal: Option<Journal>,
     /// Documents that its storage has lost, of which the logic does not know yet.
     pub(crate) lost_documents: Vec<Reference>,
-    /// Jobs that it accepted in a step within which it stopped.
-    pub(crate) unheard: Vec<JobId>,
     /// Facsimiles whose coding the directory doesn't say, and that an earlier call has shown.
     pub(crate) called_before: BTreeSet<FacsimileId>,
     /// 1 while it runs.
@@ -93,28 +77,17 @@ pub(crate) struct Site {
     pub(crate) waiting_for_line: TimeWeighted,
 }
 
-/// A diagnosis under way.
-#[derive(Debug)]
-pub(crate) struct Diagnosis {
-    pub(crate) server: ServerId,
-    pub(crate) incarnation: u32,
-    pub(crate) parts: crate::protocol::Parts,
-    pub(crate) subject: DiagnosisReason,
-    /// What is found usable is set aside, with so much room.
-    pub(crate) reserves: Option<Octets>,
-}
-
 impl Site {
     /// All of it sound and empty.
-    pub(crate) fn new(spec: &ServerSpec) -> Self {
+    pub(crate) fn new(spec: &ServerSpec, node: Option<Logic>, mutant: Option<Mutant>) -> Self {
         Self {
             lan: spec.lan.id(),
-            storage: Storage::new(spec.storage, spec.low_water),
+            station: Station::new(node, Storage::new(spec.storage, spec.low_water), mutant),
+            occupancy: Occupancy::default(),
             largest_peer: Octets::ZERO,
             imaging: Imaging::new(spec.imaging_rate),
             imaging_event: None,
             in_imaging: Slab::new(),
-            coding: station::Coding::default(),
             keeps: Lookup::default(),
             lines: TrunkGroup::new(spec.lines),
             capabilities: capabilities_of_server(spec),
@@ -122,23 +95,16 @@ impl Site {
             storage_rate: spec.storage_rate,
             clock: spec.clock,
             own_lines: spec.own_lines,
-            up: true,
-            unit_up: true,
             drains: 0,
             pending_stuck_lines: VecDeque::new(),
             slowed_by: Vec::new(),
             incarnation: 0,
-            memory: Memory::default(),
-            numbers: Numbers::default(),
             outside: Outside::default(),
             waiting_pages: Vec::new(),
             turned_away: Vec::new(),
-            was_short: false,
-            pages_held: 0,
             gone_for_good: false,
             journal: None,
             lost_documents: Vec::new(),
-            unheard: Vec::new(),
             called_before: BTreeSet::new(),
             running: {
                 let mut running = TimeWeighted::default();
@@ -151,23 +117,27 @@ impl Site {
         }
     }
 
+    pub(crate) fn is_up(&self) -> bool {
+        self.station.is_up
+    }
+
     /// Whether it takes new jobs: it runs and is not being drained.
-    pub(crate) const fn takes_jobs(&self) -> bool {
-        self.up && self.drains == 0
+    pub(crate) fn takes_jobs(&self) -> bool {
+        self.is_up() && self.drains == 0
     }
 
     /// Whether it can take or make calls at all.
-    pub(crate) const fn can_call(&self) -> bool {
-        self.up && self.unit_up
+    pub(crate) fn can_call(&self) -> bool {
+        self.station.can_call()
     }
 
     /// Panics unless every line that is set aside is so for a job, and the room that is promised is set aside.
     pub(crate) fn audit_promises(&self) {
-        let promises = &self.memory.promises;
+        let promises = &self.station.memory.promises;
         let set_aside = self.lines.all_set_aside();
         assert_eq!(promises.lines(), set_aside, "lines set aside, and promises of lines");
         for (asker, job, promise) in promises.all() {
-            assert_eq!(promise.room, self.storage.held_ready(job, asker), "room set aside");
+            assert_eq!(promise.room, self.station.storage.held_ready(job, asker), "room set aside");
         }
     }
 }

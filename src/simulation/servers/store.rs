@@ -7,24 +7,31 @@
 use crate::ids::{JobId, ServerId};
 use crate::simulation::observer::Observer;
 use crate::simulation::{Simulation, Todo};
+use crate::station::Event;
 use crate::units::Octets;
 
 impl<O: Observer> Simulation<'_, O> {
     /// The store, as seen from one of its servers.
-    fn store_of(&self, server: ServerId) -> Option<ServerId> {
+    pub(super) fn store_of(&self, server: ServerId) -> Option<ServerId> {
         let store = self.scenario.queue_id();
         (self.assumes.has_queue && self.sessions_tell() && server != store).then_some(store)
     }
 
-    /// Whether a server may take in so much more. One that may not is told when the store has room.
-    pub(crate) fn store_has_room(&mut self, server: ServerId, octets: Octets) -> bool {
-        let Some(store) = self.store_of(server) else { return true };
-        let store = &mut self.sites[store.index()];
-        let fits = store.storage.fits(octets);
-        if !fits && !store.turned_away.contains(&server) {
-            store.turned_away.push(server);
+    /// Whether a server may take in so much more.
+    fn store_has_room(&mut self, server: ServerId, octets: Octets) -> bool {
+        let fits = self.store_of(server).is_none_or(|store| self.storage(store).fits(octets));
+        if !fits {
+            self.waits_for_store(server);
         }
         fits
+    }
+
+    /// This server is told when the store has room.
+    pub(super) fn waits_for_store(&mut self, server: ServerId) {
+        let turned_away = &mut self.sites[self.scenario.queue_id().index()].turned_away;
+        if !turned_away.contains(&server) {
+            turned_away.push(server);
+        }
     }
 
     /// Takes in what a terminal submits, if there is room for it in the server and in the store.
@@ -34,7 +41,7 @@ impl<O: Observer> Simulation<'_, O> {
         job: JobId,
         octets: Octets,
     ) -> bool {
-        let is_taken = self.sites[server.index()].storage.takes((job, None), octets)
+        let is_taken = self.storage(server).takes((job, None), octets)
             && self.store_has_room(server, octets)
             && self.take_in(server, job, None, octets);
         if is_taken {
@@ -46,24 +53,23 @@ impl<O: Observer> Simulation<'_, O> {
     /// A server has taken in so much more of a document.
     pub(crate) fn set_aside_in_store(&mut self, server: ServerId, job: JobId, octets: Octets) {
         if let Some(store) = self.store_of(server) {
-            self.sites[store.index()].storage.set_aside(job, server, octets);
+            self.befalls(store, Event::Expects(job, server, octets));
         }
     }
 
     /// A server does not have the document any more: the store has it, or never will.
     pub(crate) fn free_in_store(&mut self, server: ServerId, job: JobId) {
         if let Some(store) = self.store_of(server)
-            && self.sites[server.index()].storage.held(job) == Octets::ZERO
-            && self.sites[store.index()].storage.give_back(job, server) > Octets::ZERO
+            && self.storage(server).held(job) == Octets::ZERO
         {
-            self.frees_room(store);
+            self.befalls(store, Event::ExpectsNoMore(job, server));
         }
     }
 
     /// A document did not get from a server to the store: its room stays set aside for the next try.
     pub(crate) fn set_aside_again(&mut self, store: ServerId, job: JobId, server: ServerId) {
-        let octets = self.sites[server.index()].storage.held(job);
-        if self.store_of(server) == Some(store) && self.sites[store.index()].storage.fits(octets) {
+        let octets = self.storage(server).held(job);
+        if self.store_of(server) == Some(store) && self.storage(store).fits(octets) {
             self.set_aside_in_store(server, job, octets);
         }
     }

@@ -18,8 +18,8 @@ use crate::simulation::connections::Connects;
 use crate::simulation::faxes::references::Reference;
 use crate::simulation::observer::{CallOver, Caller, Observer, TraceEvent};
 use crate::simulation::servers::site;
-use crate::simulation::{Event, Simulation};
-use crate::station::Page;
+use crate::simulation::{Event, Simulation, Todo};
+use crate::station;
 use crate::units::{Span, Time};
 
 /// A call, from the dialling on.
@@ -50,8 +50,6 @@ pub(crate) struct Call {
     pub(crate) is_repeat: bool,
     event: Option<Key>,
     pub(crate) hold_limit: Option<Key>,
-    /// Where the page is that is held.
-    pub(crate) page: Page,
     /// It has been told that a page is held.
     pub(crate) told_held: bool,
 }
@@ -233,7 +231,6 @@ impl<O: Observer> Simulation<'_, O> {
             job: job.map(|job| self.faxes.refer(job)),
             times,
             coding,
-            page: Page::default(),
             told_held: false,
             server,
             line,
@@ -393,7 +390,7 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(&call) = self.telephony.calls.select(server, is_it).first() {
             self.break_call(call, CallEnd::Broken);
         }
-        self.stops_waiting_for_number(server, job, CallEnd::Broken);
+        self.stops_waiting_for_hours(job, CallEnd::Broken);
     }
 
     /// Every call in which this server has a part breaks off.
@@ -401,7 +398,8 @@ impl<O: Observer> Simulation<'_, O> {
         for call in self.telephony.calls.select(server, |_| true) {
             self.break_call(call, end);
         }
-        self.nobody_waits_for_numbers(server, end);
+        self.nobody_waits_for_hours(server, end);
+        self.befalls(server, station::Event::CallsAreOver(end));
     }
 
     /// A call breaks off. Its document has got through all the same when every page was
@@ -440,8 +438,13 @@ impl<O: Observer> Simulation<'_, O> {
         self.release_line(call.server, call.line, id);
         self.release_far(call.far, id);
         self.leaves_channels(call.channels);
-        if let (Kind::Outgoing, Some(job)) = (call.kind, call.about()) {
-            self.number_is_free(self.number(call.server, self.faxes.get(job).facsimile));
+        match call.kind {
+            Kind::Outgoing => {
+                let to = self.faxes.get(call.job()).facsimile;
+                self.befalls(call.server, station::Event::DialEnded(to));
+            }
+            Kind::Incoming => self.befalls(call.server, station::Event::CallerLeaves(call.job())),
+            _ => {}
         }
         call
     }
@@ -510,6 +513,13 @@ impl<O: Observer> Simulation<'_, O> {
         self.sites[server.index()].lines.release(self.now, line, call);
         self.line_is_idle(server);
         self.numbers_want_line(server);
+    }
+
+    /// A line of this server's is idle: a document that waits only for its number may be next.
+    pub(crate) fn numbers_want_line(&mut self, server: ServerId) {
+        if let Some(to) = self.deciding(server).station.numbers.wants_line() {
+            self.todo.push_back(Todo::NumberIsFree(server, to));
+        }
     }
 
     fn release_far(&mut self, far: Far, call: u32) {

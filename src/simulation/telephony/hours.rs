@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::protocol::{CallEnd, Input};
+use crate::protocol::{CallEnd, Input, Output};
 use crate::record::causes::Cause;
 use crate::scenario;
 use crate::simulation::faxes::references::Reference;
 use crate::simulation::observer::Observer;
 use crate::simulation::{Event, Simulation};
+use crate::station;
 use crate::units::Time;
 
 /// Documents that servers wanted to send outside their hours: when each may be sent, its priority, and its server.
@@ -41,8 +42,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
         self.telephony.later.0.insert((at, priority, id), (server, self.faxes.refer(id)));
         self.goes_to(id, Cause::Later);
-        self.gives_line_back(server, id);
-        self.line_is_idle(server);
+        self.befalls(server, station::Event::Postponed(id));
         true
     }
 
@@ -55,7 +55,7 @@ impl<O: Observer> Simulation<'_, O> {
             let job = self.faxes.get_mut(id);
             job.held_until = None;
             let to = job.facsimile;
-            self.server_dials(server, id, to);
+            self.perform(server, Output::Dial { job: id, to });
         }
     }
 

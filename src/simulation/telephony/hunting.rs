@@ -73,7 +73,7 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get(id);
         match job.told_by {
             _ if !self.clients_know_jobs() => job.home,
-            Some(server) if !self.assumes.has_queue && self.sites[server.index()].up => server,
+            Some(server) if !self.assumes.has_queue && self.sites[server.index()].is_up() => server,
             _ => self.server_for(job.terminal),
         }
     }

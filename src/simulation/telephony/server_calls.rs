@@ -7,6 +7,7 @@ use crate::network::facsimile::{Capabilities, negotiate};
 use crate::protocol::{Message, Node, Way};
 use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
+use crate::station::Event;
 
 impl<O: Observer> Simulation<'_, O> {
     /// Seizes a line at both servers, if both can call and have one to spare, or the called one has
@@ -24,17 +25,18 @@ impl<O: Observer> Simulation<'_, O> {
         {
             return None;
         }
-        let awaited = document.filter(|&job| self.awaits_call(to, from, job));
+        let promises = &self.sites[to.index()].station.memory.promises;
+        let awaited = document.filter(|&job| promises.of(from, job).to_be_called);
         let far_lines = &self.sites[to.index()].lines;
         let far_idle = if awaited.is_some() { far_lines.idle() } else { far_lines.spare() };
         if far_idle == 0 {
             return None;
         }
         let line = self.sites[from.index()].lines.seize(now, token)?;
-        let far_line = match awaited {
-            Some(job) => self.line_to_be_called(to, from, job, token),
-            None => self.sites[to.index()].lines.seize(now, token),
-        };
+        if let Some(job) = awaited {
+            self.befalls(to, Event::PeerCalls(from, job));
+        }
+        let far_line = self.sites[to.index()].lines.seize_lowest(now, token);
         Some(((from, line), Far::Server(to, far_line)))
     }
 

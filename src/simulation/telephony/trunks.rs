@@ -231,6 +231,18 @@ impl Trunks {
     }
 }
 
+impl super::Telephony {
+    /// Channels that this server's trunks have left for its calls.
+    pub(crate) fn idle_channels(&self, server: ServerId) -> u32 {
+        self.trunks.spare(server)
+    }
+
+    /// Whether this server knows its trunks to be too full for a call with so many channels.
+    pub(crate) fn trunks_are_full(&self, server: ServerId, channels: u32) -> bool {
+        self.trunks.route(server, Use::Outgoing, channels) == Route::Full
+    }
+}
+
 impl<O: Observer> Simulation<'_, O> {
     /// How many calls more this server could make, as it knows: each takes a line, and a channel where it counts these.
     pub(crate) fn spare_lines(&self, server: ServerId) -> u32 {
@@ -299,8 +311,7 @@ impl<O: Observer> Simulation<'_, O> {
         };
         let trunks = self.telephony.trunks.of_server.get(server.index());
         let shared = trunks.and_then(|trunks| trunks.iter().find(is_shared)).copied();
-        if let Some(trunk) = shared.filter(|_| self.steps.of(server).waiting_for_line() != Some(0))
-        {
+        if let Some(trunk) = shared.filter(|_| self.node(server).waiting_for_line() != Some(0)) {
             // Documents of other servers may come first.
             self.todo.push_back(Todo::ChannelIsIdle(trunk));
         } else {
@@ -314,9 +325,9 @@ impl<O: Observer> Simulation<'_, O> {
         let mut had_turn: SmallVec<[ServerId; 8]> = SmallVec::new();
         while self.telephony.trunks.all[id.index()].idle(Use::Outgoing) > 0 {
             let Some(server) = self.next_for_channel(id, &had_turn) else { break };
-            let before = self.steps.of(server).waiting_for_line();
+            let before = self.node(server).waiting_for_line();
             self.step(server, Input::Usable(Part::Line));
-            if self.steps.of(server).waiting_for_line() >= before {
+            if self.node(server).waiting_for_line() >= before {
                 had_turn.push(server);
             }
         }
@@ -332,12 +343,12 @@ impl<O: Observer> Simulation<'_, O> {
             let site = &self.sites[server.index()];
             site.can_call()
                 && site.lines.spare() > 0
-                && self.steps.of(server).waiting_for_line() != Some(0)
+                && self.node(server).waiting_for_line() != Some(0)
                 && !had_turn.contains(&server)
         };
         let turn = |&(place, &server): &(usize, &ServerId)| {
             let after_last = (place + trunk.servers.len() - trunk.next) % trunk.servers.len();
-            let is_known = self.steps.of(server).next_for_line();
+            let is_known = self.node(server).next_for_line();
             (is_known.is_none(), is_known, after_last)
         };
         let (place, &server) = trunk.servers.iter().enumerate().filter(wants).min_by_key(turn)?;

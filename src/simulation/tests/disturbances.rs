@@ -98,7 +98,7 @@ fn a_document_that_is_lost_breaks_its_session() {
     assert!(told.contains(&(S14, ended(S15, RECEIVED, 1, false))), "{told:?}");
     assert!(told.contains(&(S15, ended(S14, RECEIVED, 1, false))), "{told:?}");
     assert_eq!(script.whole_at(RECEIVED), [S14]);
-    assert_eq!(script.run.sites[1].storage.used().get(), 0);
+    assert_eq!(script.run.sites[1].station.storage.used().get(), 0);
 }
 
 #[test]

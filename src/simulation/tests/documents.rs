@@ -43,7 +43,7 @@ fn one_way_is_broken_off_without_the_other() {
         script.told(),
         [(S14, ended(S16, RECEIVED, 2, false)), (S16, ended(S14, RECEIVED, 2, false)),]
     );
-    assert_eq!(script.run.sites[2].storage.used().get(), 0);
+    assert_eq!(script.run.sites[2].station.storage.used().get(), 0);
     script.until(900);
     assert_eq!(script.whole_at(RECEIVED), [S14, S15]);
 }
@@ -56,13 +56,17 @@ fn a_copy_survives_a_newer_one_that_breaks_off() {
     script.until(900);
     let octets = script.held(S15, RECEIVED);
     script.sends(S14, S15, RECEIVED, (2, Purpose::Help), Way::Lan);
-    assert_eq!(script.run.sites[1].storage.used().get(), 2 * octets, "room for both");
+    assert_eq!(script.run.sites[1].station.storage.used().get(), 2 * octets, "room for both");
     script.does(S14, Output::Abort { job: RECEIVED, to: S15 });
-    assert_eq!(script.run.sites[1].storage.used().get(), octets);
+    assert_eq!(script.run.sites[1].station.storage.used().get(), octets);
     assert_eq!(script.whole_at(RECEIVED), [S14, S15]);
     script.sends(S14, S15, RECEIVED, (3, Purpose::Help), Way::Lan);
     script.until(1_800);
-    assert_eq!(script.run.sites[1].storage.used().get(), octets, "the new one is the copy now");
+    assert_eq!(
+        script.run.sites[1].station.storage.used().get(),
+        octets,
+        "the new one is the copy now"
+    );
 }
 
 #[test]
@@ -148,7 +152,7 @@ fn a_call_that_hands_over_breaks_with_the_helper() {
     let told = script.told();
     assert!(told.contains(&(S14, ended(S15, RECEIVED, 1, false))), "{told:?}");
     assert!(told.contains(&(S15, ended(S14, RECEIVED, 1, false))), "{told:?}");
-    assert!(script.run.sites[1].storage.used().get() == 0);
+    assert!(script.run.sites[1].station.storage.used().get() == 0);
 }
 
 #[test]
@@ -173,4 +177,18 @@ fn a_peers_document_is_let_in_before_a_terminals() {
     script.until(500);
     assert_eq!(script.whole_at(RECEIVED), [S14, S16]);
     assert_eq!(script.held(S16, JobId(3)), 0, "now there is no room for it any more");
+}
+
+/// An ideal pool moves documents between storages. The one that has given a document away does not keep its job.
+#[test]
+fn a_document_that_was_moved_leaves_with_its_last_copy() {
+    let scenario = network(&[]);
+    let mut script = Script::new(&scenario);
+    script.until(20);
+    script.does(S14, Output::Accept(SENT));
+    script.run.move_document(SENT, S14);
+    script.settle();
+    assert_eq!(script.whole_at(SENT), [S15]);
+    script.does(S15, Output::Discard(SENT));
+    assert!(!script.run.faxes.is_alive(SENT));
 }

@@ -137,7 +137,7 @@ impl<'s> Script<'s> {
             match todo {
                 Todo::Step(server, input) => {
                     let own = matches!(input, Input::Elapsed(Timer::Heartbeat | Timer::Silence(_)));
-                    if self.run.sites[server.index()].up && !own {
+                    if self.run.sites[server.index()].is_up() && !own {
                         self.told.push((server, input));
                     }
                 }
@@ -146,7 +146,7 @@ impl<'s> Script<'s> {
         }
         self.run.jobs_leave();
         for site in &self.run.sites {
-            site.storage.audit();
+            site.station.storage.audit();
             site.audit_promises();
         }
     }
@@ -178,7 +178,7 @@ impl<'s> Script<'s> {
     }
 
     fn held(&self, server: ServerId, job: JobId) -> u64 {
-        self.run.sites[server.index()].storage.held(job).get()
+        self.run.sites[server.index()].station.storage.held(job).get()
     }
 
     fn whole_at(&self, job: JobId) -> Vec<ServerId> {

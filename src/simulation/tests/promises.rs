@@ -53,7 +53,7 @@ fn a_new_look_takes_the_place_of_the_former_one() {
         script.reserves(S15, S14, SENT, LINE, 700_000);
         assert!(findings(&mut script).unusable.is_empty());
     }
-    assert_eq!(script.run.sites[1].storage.free().get(), (1 << 20) - 700_000);
+    assert_eq!(script.run.sites[1].station.storage.free().get(), (1 << 20) - 700_000);
 }
 
 #[test]
@@ -65,7 +65,7 @@ fn what_is_given_back_is_there_for_everybody_and_the_server_is_told() {
     script.does(S15, Output::Free { asker: S14, job: SENT });
     assert_eq!(script.told, [(S15, Input::Usable(Part::Line))]);
     assert_eq!(script.run.sites[1].lines.spare(), 1);
-    assert_eq!(script.run.sites[1].storage.free(), scenario.servers[1].storage);
+    assert_eq!(script.run.sites[1].station.storage.free(), scenario.servers[1].storage);
     script.told.clear();
     script.does(S15, Output::Free { asker: S14, job: SENT });
     assert_eq!(script.told, [], "once");
@@ -80,7 +80,7 @@ fn a_stop_ends_every_promise() {
     assert_eq!(script.run.sites[1].lines.spare(), 0);
     script.fails(scenario::Part::Server(S15));
     assert_eq!(script.run.sites[1].lines.spare(), 2);
-    assert_eq!(script.run.sites[1].storage.free(), scenario.servers[1].storage);
+    assert_eq!(script.run.sites[1].station.storage.free(), scenario.servers[1].storage);
 }
 
 #[test]
@@ -91,7 +91,7 @@ fn a_failure_of_the_storage_ends_promises_of_room_alone() {
     script.fails(scenario::Part::Storage(S15));
     script.works(scenario::Part::Storage(S15));
     assert_eq!(script.run.sites[1].lines.spare(), 1);
-    assert_eq!(script.run.sites[1].storage.free(), scenario.servers[1].storage);
+    assert_eq!(script.run.sites[1].station.storage.free(), scenario.servers[1].storage);
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn the_line_is_for_the_dial_of_that_job() {
     script.does(S15, Output::Dial { job: SENT, to: FAX });
     assert_eq!(script.told(), []);
     assert_eq!((script.run.sites[1].lines.busy(), script.run.sites[1].lines.spare()), (1, 0));
-    assert!(script.run.sites[1].memory.promises.is_empty());
+    assert!(script.run.sites[1].station.memory.promises.is_empty());
 }
 
 #[test]
@@ -141,5 +141,5 @@ fn a_document_uses_the_room_that_is_set_aside_for_it() {
     script.sends(S14, S15, RECEIVED, (2, Purpose::Help), Way::Lan);
     script.until(320);
     assert_eq!(script.whole_at(RECEIVED), [S14, S15, S16]);
-    assert_eq!(script.run.sites[1].storage.free().get(), 2_000);
+    assert_eq!(script.run.sites[1].station.storage.free().get(), 2_000);
 }

@@ -369,9 +369,9 @@ impl System {
         let world = &state.world;
         let well = |site: &Arc<Site>| match site.state {
             Runs::Up => {
-                site.unit_works
+                site.station.unit_works
                     && site.imaging_works
-                    && site.storage.works()
+                    && site.station.storage.works()
                     && !site.congested
                     && !site.draining
             }

@@ -77,8 +77,8 @@ pub(super) fn left_behind(world: &World) -> Option<String> {
     let waits = |id: JobId| may_wait(world, world.job(id));
     let nobody_waits = gone(world) == 0 && !world.job_ids().any(waits);
     for (number, site) in world.sites().iter().enumerate().filter(|(_, site)| site.is_up()) {
-        let view = site.logic.view();
-        if let Some((asker, job, what)) = site.memory.promises.all().next() {
+        let view = site.logic().view();
+        if let Some((asker, job, what)) = site.station.memory.promises.all().next() {
             let (pages, lines) = (what.room.get(), what.lines());
             let what = format!("{pages} pages and {lines} lines");
             return Some(format!("s{number} sets {what} aside for s{}'s job {}", asker.0, job.0));
@@ -86,7 +86,7 @@ pub(super) fn left_behind(world: &World) -> Option<String> {
         if view.promised > 0 {
             return Some(format!("s{number} promises something"));
         }
-        if let Some(job) = site.storage.jobs().find(|&job| !excuses(job) && !waits(job)) {
+        if let Some(job) = site.station.storage.jobs().find(|&job| !excuses(job) && !waits(job)) {
             let pages = world.pages(number.into(), job);
             return Some(format!("s{number} keeps {pages} pages of job {}", job.0));
         }

@@ -30,7 +30,7 @@ pub(super) fn broken(world: &World) -> Option<String> {
 
 fn jobs(world: &World, id: ServerId) -> Option<String> {
     let site = &world.sites()[id.index()];
-    let view = site.logic.view();
+    let view = site.logic().view();
     // A job that waits for a line gets the next one that is idle.
     let jobs = view.jobs - view.waiting_for_line;
     let with_an_end = || world.job_ids().filter(|&job| has_an_end(world, id, job)).count();
@@ -42,11 +42,11 @@ fn set_aside(world: &World, id: ServerId) -> Option<String> {
     let site = &world.sites()[id.index()];
     let ends = |&(asker, job, _): &(ServerId, JobId, Promise)| {
         let is_its = |tie: Tie| (tie.from, tie.to, tie.job) == (asker, id, job);
-        site.memory.timers.contains_key(&Timer::Lease { asker, job })
-            || site.storage.has(job)
+        site.station.memory.timers.contains_key(&Timer::Lease { asker, job })
+            || site.station.storage.has(job)
             || world.transfers().iter().any(|transfer| transfer.begun && is_its(transfer.tie))
     };
-    let (asker, job, _) = site.memory.promises.all().find(|promise| !ends(promise))?;
+    let (asker, job, _) = site.station.memory.promises.all().find(|promise| !ends(promise))?;
     Some(format!("s{} sets something aside for s{}'s job {} for ever", id.0, asker.0, job.0))
 }
 
@@ -55,11 +55,11 @@ fn peers(world: &World, id: ServerId) -> Option<String> {
     let others = (0..world.sites().len()).map(ServerId::from).filter(|&other| other != id);
     // The queue watches a silent server again from its next heartbeat on.
     let is_unheard = |peer: ServerId| {
-        let heartbeat = world.sites()[peer.index()].logic.heartbeat();
-        world.is_queue(id) && heartbeat.is_some_and(|it| site.logic.heeds(peer, &it))
+        let heartbeat = world.sites()[peer.index()].logic().heartbeat();
+        world.is_queue(id) && heartbeat.is_some_and(|it| site.logic().heeds(peer, &it))
     };
     let is_watched =
-        |peer| site.memory.timers.contains_key(&Timer::Silence(peer)) || is_unheard(peer);
+        |peer| site.station.memory.timers.contains_key(&Timer::Silence(peer)) || is_unheard(peer);
     let unwatched = others.into_iter().find(|&peer| !is_watched(peer));
     unwatched.map(|peer| format!("s{} does not watch s{}", id.0, peer.0))
 }
@@ -79,11 +79,11 @@ fn has_an_end(world: &World, id: ServerId, job: JobId) -> bool {
     };
     is_told
         || world.job(job).call_at(id).is_some()
-        || site.memory.timers.keys().any(|timer| timer.job() == Some(job))
+        || site.station.memory.timers.keys().any(|timer| timer.job() == Some(job))
         || site.diagnoses.iter().any(|diagnosis| diagnosis.subject.job() == Some(job))
         || site.coding.contains(&job)
-        || site.waiting_for_image.has(job)
-        || site.numbers.has(job)
+        || site.station.waits_for_image(job)
+        || site.station.numbers.has(job)
         || site.calls.contains_key(&job)
         || world.transfers().iter().any(|transfer| is_moving(transfer.tie))
         || world.queue().is_some() && world.mail().iter().any(is_word)

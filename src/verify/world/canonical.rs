@@ -24,13 +24,13 @@ impl World {
     /// Drops the heartbeats of servers whose heartbeats come at once or not at all.
     pub fn drop_heartbeats(&mut self) {
         let Self { mail, sites, .. } = self;
-        let is_prompt = |mail: &Mail| matches!(mail.from, Node::Server(from) if sites[from.index()].logic.heartbeat().is_some());
+        let is_prompt = |mail: &Mail| matches!(mail.from, Node::Server(from) if sites[from.index()].logic().heartbeat().is_some());
         mail.retain(|mail| !(mail.is_heartbeat() && is_prompt(mail)));
     }
 
     /// Whether a server sends heartbeats that come at once or not at all.
     pub(in crate::verify) fn is_prompt_heartbeat(&self, action: &Action) -> bool {
-        matches!(action, Action::Elapse(id, Timer::Heartbeat) if self.site(*id).logic.heartbeat().is_some())
+        matches!(action, Action::Elapse(id, Timer::Heartbeat) if self.site(*id).logic().heartbeat().is_some())
     }
 
     /// The heartbeats that would change something if they came now.
@@ -38,12 +38,12 @@ impl World {
         let up = || self.sites.iter().enumerate().filter(|(_, site)| site.is_up());
         let mut heeded = SmallVec::new();
         for (id, site) in
-            up().filter(|(_, site)| site.memory.timers.contains_key(&Timer::Heartbeat))
+            up().filter(|(_, site)| site.station.memory.timers.contains_key(&Timer::Heartbeat))
         {
-            let Some(message) = site.logic.heartbeat() else { continue };
+            let Some(message) = site.logic().heartbeat() else { continue };
             let from = ServerId::from(id);
             let heed =
-                |&(to, peer): &(usize, &Arc<Site>)| to != id && peer.logic.heeds(from, &message);
+                |&(to, peer): &(usize, &Arc<Site>)| to != id && peer.logic().heeds(from, &message);
             heeded.extend(up().filter(heed).map(|(to, _)| Mail {
                 from: Node::Server(from),
                 to: Node::Server(to.into()),

@@ -88,7 +88,7 @@ impl World {
             self.add(actions, candidates);
         }
         actions.extend(site.coding.iter().map(|&job| Action::Code(id, job)));
-        if let Some(job) = site.numbers.first(NUMBER) {
+        if let Some(job) = site.station.numbers.first(NUMBER) {
             self.add(actions, [Action::Dial(id, job)]);
         }
         for &job in site.calls.keys() {
@@ -98,7 +98,7 @@ impl World {
             }
         }
         actions.extend(site.probes.iter().map(|&peer| Action::Probe(id, peer)));
-        actions.extend(site.memory.timers.keys().map(|&timer| Action::Elapse(id, timer)));
+        actions.extend(site.station.memory.timers.keys().map(|&timer| Action::Elapse(id, timer)));
         self.add(actions, [Action::Stop(id), Action::Restart(id), Action::Die(id)]);
         for part in PARTS {
             self.add(actions, [Action::Fail(id, part), Action::Repair(id, part)]);
@@ -151,7 +151,8 @@ impl World {
             Action::KeepLines(id, diagnosis) => self.can_keep_lines(id, &diagnosis),
             Action::Dial(id, job) => {
                 let site = self.site(id);
-                site.numbers.calls(NUMBER) == 0 && site.numbers.first(NUMBER) == Some(job)
+                site.station.numbers.calls(NUMBER) == 0
+                    && site.station.numbers.first(NUMBER) == Some(job)
             }
             Action::Code(id, job) => self.site(id).coding.contains(&job),
             Action::Confirm(id, job) => self.site(id).calls.get(&job) == Some(&false),
@@ -163,7 +164,7 @@ impl World {
                 CallEnd::NotDialled | CallEnd::UnitFailed | CallEnd::Unconfirmed => false,
             },
             Action::Probe(id, peer) => self.site(id).probes.contains(&peer),
-            Action::Elapse(id, timer) => self.site(id).memory.timers.contains_key(&timer),
+            Action::Elapse(id, timer) => self.site(id).station.memory.timers.contains_key(&timer),
             Action::Stop(id) => self.budget.stops > 0 && self.site(id).is_up(),
             Action::StopWithin(id, _) => self.can_stop_within(id),
             Action::Restart(id) => self.site(id).state == State::Down,
@@ -175,8 +176,8 @@ impl World {
                 site.state != State::Gone
                     && (part == Part::Storage || !self.is_queue(id))
                     && match part {
-                        Part::Storage => self.budget.storages > 0 && site.storage.works(),
-                        Part::Unit => self.budget.failures > 0 && site.unit_works,
+                        Part::Storage => self.budget.storages > 0 && site.station.storage.works(),
+                        Part::Unit => self.budget.failures > 0 && site.station.unit_works,
                         Part::Imaging => self.budget.failures > 0 && site.imaging_works,
                         Part::Line => false,
                     }
@@ -185,8 +186,8 @@ impl World {
                 let site = self.site(id);
                 site.state != State::Gone
                     && match part {
-                        Part::Storage => !site.storage.works(),
-                        Part::Unit => !site.unit_works,
+                        Part::Storage => !site.station.storage.works(),
+                        Part::Unit => !site.station.unit_works,
                         Part::Imaging => !site.imaging_works,
                         Part::Line => false,
                     }
@@ -217,7 +218,7 @@ impl World {
 
     fn can_arrive(&self, id: JobId) -> bool {
         let Some(Client::Sends(to)) = self.job(id).sender() else { return false };
-        let more = size(self.job(id).pages).saturating_sub(self.site(to).storage.held(id));
+        let more = size(self.job(id).pages).saturating_sub(self.site(to).station.storage.held(id));
         self.has_room(to, (id, None), self.room_needed(to, id, false)) && self.store_has_room(more)
     }
 
@@ -229,7 +230,7 @@ impl World {
         is_for_peer
             && diagnosis.parts.has(Part::Line)
             && site.diagnoses.contains(diagnosis)
-            && site.memory.lines_to_promise(self.free_lines(id)) > 0
+            && site.station.memory.lines_to_promise(self.free_lines(id)) > 0
     }
 
     fn can_call(&self, id: JobId) -> bool {
@@ -267,13 +268,13 @@ impl World {
             }
             _ => Octets::ZERO,
         };
-        site.is_up() && site.storage.takes(document, octets + for_others)
+        site.is_up() && site.station.storage.takes(document, octets + for_others)
     }
 
     /// What a document takes at a server, which may have its image: coded or not.
     pub(super) fn room_needed(&self, at: ServerId, id: JobId, coded: bool) -> Octets {
         let job = self.job(id);
-        let is_there = self.site(at).storage.finds_image(job.image, id, coded);
+        let is_there = self.site(at).station.storage.finds_image(job.image, id, coded);
         if is_there { Octets::ZERO } else { size(job.pages) }
     }
 
@@ -281,7 +282,7 @@ impl World {
     pub(super) fn missing(&self, transfer: &Transfer, pages: u32) -> Octets {
         let Tie { from, to, job, .. } = transfer.tie;
         let needed = self.room_needed(to, job, transfer.is_coded()).min(size(pages));
-        needed.saturating_sub(self.site(to).storage.come((job, Some(from))))
+        needed.saturating_sub(self.site(to).station.storage.come((job, Some(from))))
     }
 
     fn takes(&self, transfer: &Transfer, pages: u32) -> bool {
@@ -296,8 +297,7 @@ impl World {
     /// Whether the next relayed page can come.
     fn can_pass(&self, transfer: &Transfer) -> bool {
         let Tie { from, job, .. } = transfer.tie;
-        let relaying =
-            matches!(self.job(job).call_at(from), Some(Stage::Holding(Page::Relaying { .. })));
+        let relaying = matches!(self.site(from).station.page(job), Some(Page::Relaying { .. }));
         transfer.begun
             && !transfer.broken
             && relaying

@@ -18,7 +18,7 @@ use smallvec::SmallVec;
 
 use super::{Client, Diagnosis, Job, Journey, Mail, Parcel, Site, World};
 use crate::ids::ServerId;
-use crate::protocol::{DiagnosisReason, Message, Node, Term, Timer};
+use crate::protocol::{DiagnosisReason, Message, Node, Term};
 
 impl World {
     /// Puts the two servers that can be exchanged in order, if there are such: the one with less to
@@ -60,7 +60,7 @@ impl World {
         });
         let of_transfers = self.transfers.iter().filter_map(|transfer| transfer.message.term());
         let mut terms: SmallVec<[Term; 8]> = of_mail.chain(of_transfers).collect();
-        self.sites.iter().for_each(|site| site.logic.terms(&mut |term| terms.push(term)));
+        self.sites.iter().for_each(|site| site.logic().terms(&mut |term| terms.push(term)));
         terms.retain(|term| alike.contains(&term.server));
         let ties = |a: &Term| terms.iter().any(|b| a.number == b.number && a.server != b.server);
         let turns =
@@ -71,16 +71,16 @@ impl World {
     /// How much a server has to do, which doesn't depend on its name.
     fn load(&self, id: ServerId) -> impl Ord {
         let site = self.site(id);
-        let view = site.logic.view();
-        let parts = [site.unit_works, site.imaging_works, site.storage.works()];
+        let view = site.logic().view();
+        let parts = [site.station.unit_works, site.imaging_works, site.station.storage.works()];
         let counts = [
             view.jobs,
             view.helping,
             view.asking,
             view.promised,
-            site.storage.jobs().count(),
-            site.memory.promises.len(),
-            site.memory.timers.len(),
+            site.station.storage.jobs().count(),
+            site.station.memory.promises.len(),
+            site.station.memory.timers.len(),
             site.diagnoses.len(),
             site.coding.len(),
             site.calls.len(),
@@ -99,7 +99,7 @@ impl World {
         self.sites.swap(first.index(), second.index());
         for (site, before) in self.sites.iter_mut().zip(&before) {
             let site = Arc::make_mut(site);
-            site.logic.take_place_of(&before.logic, &name);
+            site.station.node_mut().take_place_of(before.logic(), &name);
             site.rename(&name);
         }
         for Mail { from, to, parcel } in &mut self.mail {
@@ -143,14 +143,7 @@ fn of_message(message: &mut Message, name: &impl Fn(ServerId) -> ServerId) {
 
 impl Site {
     fn rename(&mut self, name: &impl Fn(ServerId) -> ServerId) {
-        self.storage = self.storage.renamed(name);
-        self.memory.promises = self.memory.promises.renamed(name);
-        let timers = self.memory.timers.keys().map(|&timer| match timer {
-            Timer::Lease { asker, job } => (Timer::Lease { asker: name(asker), job }, ()),
-            Timer::Silence(peer) => (Timer::Silence(name(peer)), ()),
-            timer => (timer, ()),
-        });
-        self.memory.timers = timers.collect();
+        self.station.rename(name);
         self.probes = self.probes.iter().map(|&peer| name(peer)).collect();
         for Diagnosis { subject, .. } in &mut self.diagnoses {
             if let DiagnosisReason::Peer { asker, .. } = subject {

@@ -3,29 +3,24 @@
 
 use std::sync::Arc;
 
-use super::{Client, Site, Stage, State, Tie, World};
+use super::{Client, Site, State, Tie, World};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{CallEnd, Input, Node, Part};
-use crate::station;
+use crate::protocol::{Input, Node, Part};
+use crate::station::Event;
 
 impl World {
     pub(super) fn stop(&mut self, id: ServerId, state: State) {
         let was_up = self.site(id).is_up();
         let site = self.site_mut(id);
         site.state = state;
-        site.forget();
         if !was_up {
             return;
         }
+        site.diagnoses.clear();
+        site.coding.clear();
+        site.probes.clear();
         self.todo.retain(|&(server, _)| server != id);
-        for job in self.job_ids() {
-            let job = self.job_mut(job);
-            if let Some(call) = job.call()
-                && call.is_some_and(|call| call.server == id)
-            {
-                *call = None;
-            }
-        }
+        self.befalls(id, Event::Stops);
         self.submissions_fail(id);
         let stopped = Node::Server(id);
         self.mail.retain(|mail| mail.to != stopped && !(mail.from == stopped && mail.is_image()));
@@ -59,29 +54,25 @@ impl World {
         let site = self.site_mut(id);
         site.state = State::Up;
         let (congested, draining) = (site.congested, site.draining);
-        if std::mem::take(&mut site.storage_lost) {
-            self.give(id, Input::StorageFailed);
-        }
-        for input in station::told_after_start(congested, draining) {
-            self.give(id, input);
-        }
+        self.befalls(id, Event::Starts { congested, draining });
     }
 
     pub(super) fn die(&mut self, id: ServerId) {
         self.stop(id, State::Gone);
         self.lose_documents(id);
         // Nobody looks at this server any more, so that its state need not tell worlds apart.
-        let mut logic = self.site(id).logic.clone();
+        let mut logic = self.site(id).logic().clone();
         logic.begin_anew();
-        let site = Site::new(logic, None, self.site(id).storage.capacity());
+        let site = Site::new(logic, None, self.site(id).station.storage.capacity());
         self.sites[id.index()] = Arc::new(Site { state: State::Gone, ..site });
+        self.befalls(id, Event::Stops);
     }
 
     /// Nothing of what was coming to this server is kept.
     fn drop_incoming(&mut self, id: ServerId) {
         for Tie { from, to, job, .. } in self.transfers.iter().map(|t| t.tie).collect::<Vec<_>>() {
             if to == id {
-                self.site_mut(id).storage.broke_off((job, Some(from)));
+                self.befalls(id, Event::BrokeOff((job, Some(from))));
             }
         }
     }
@@ -90,9 +81,9 @@ impl World {
     /// servers has lost no copy.
     fn lose_documents(&mut self, id: ServerId) {
         self.drop_incoming(id);
-        let stored = self.site(id).storage.jobs().map(|job| (job, self.pages(id, job)));
+        let stored = self.site(id).station.storage.jobs().map(|job| (job, self.pages(id, job)));
         let stored: Vec<(JobId, u32)> = stored.collect();
-        self.site_mut(id).storage.fail();
+        self.befalls(id, Event::StorageFails);
         let queue = self.queue();
         for (job, pages) in stored {
             let is_kept = queue.is_some_and(|queue| queue != id && self.pages(queue, job) == pages);
@@ -112,12 +103,8 @@ impl World {
                 self.budget.failures -= 1;
                 let site = self.site_mut(id);
                 site.imaging_works = false;
-                for job in std::mem::take(&mut site.coding) {
-                    self.give(id, Input::CodingFailed(job));
-                    for other in self.coded_with(id, job) {
-                        self.give(id, Input::CodingFailed(other));
-                    }
-                }
+                let jobs = Vec::from_iter(std::mem::take(&mut site.coding));
+                self.befalls(id, Event::ImagingFails(&jobs));
             }
             Part::Line => {}
         }
@@ -127,46 +114,20 @@ impl World {
         self.budget.storages -= 1;
         self.submissions_fail(id);
         self.lose_documents(id);
-        let site = self.site_mut(id);
-        site.memory.promises.lose_room();
-        site.storage_lost = !site.is_up();
-        self.give(id, Input::StorageFailed);
         self.break_transfers(|tie, _| tie.from == id || tie.to == id);
         self.mail.retain(|mail| mail.from != Node::Server(id) || !mail.is_image());
     }
 
     fn unit_fails(&mut self, id: ServerId) {
         self.budget.failures -= 1;
-        self.site_mut(id).unit_works = false;
-        let dialled: Vec<JobId> = self.site(id).calls.keys().copied().collect();
-        for job in dialled {
-            self.dialled_call_ends(id, job, CallEnd::UnitFailed);
-        }
-        for job in self.site(id).numbers.of(id) {
-            self.stops_waiting_for_number(id, job, CallEnd::UnitFailed);
-        }
-        for job in self.job_ids() {
-            match self.job(job).call_at(id) {
-                None => {}
-                Some(Stage::Closing) => self.incoming_call_ends(job, CallEnd::Complete),
-                Some(_) => self.incoming_call_ends(job, CallEnd::Broken),
-            }
-        }
+        self.befalls(id, Event::UnitFails);
         self.break_transfers(|tie, in_call| in_call && (tie.from == id || tie.to == id));
     }
 
     pub(super) fn repair(&mut self, id: ServerId, part: Part) {
         match part {
-            Part::Storage => {
-                self.site_mut(id).storage.repair();
-                self.room_is_free(id);
-            }
-            Part::Unit => {
-                self.site_mut(id).unit_works = true;
-                for _ in 0..self.free_lines(id) {
-                    self.line_is_idle(id);
-                }
-            }
+            Part::Storage => self.befalls(id, Event::StorageWorks),
+            Part::Unit => self.befalls(id, Event::UnitWorks),
             Part::Imaging => {
                 self.site_mut(id).imaging_works = true;
                 self.give(id, Input::Usable(Part::Imaging));

@@ -2,16 +2,13 @@
 //! follow. Failures and repairs are in `faults`.
 
 use super::{
-    Action, Call, Client, Diagnosis, Job, Journey, Mail, NUMBER, Page, Parcel, Site, Stage, State,
-    Tie, World, size,
+    Action, Call, Client, Diagnosis, Job, Journey, Mail, NUMBER, Parcel, Stage, State, Tie, World,
+    size,
 };
-use std::sync::Arc;
 
 use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::protocol::{
-    CallEnd, DiagnosisReason, Header, Input, Message, Node, Part, Request, Timer,
-};
-use crate::station::{Look, Promise};
+use crate::protocol::{CallEnd, Header, Input, Message, Node, Part, Request};
+use crate::station::{self, Event, Readings};
 use crate::units::Octets;
 
 impl World {
@@ -62,9 +59,8 @@ impl World {
             }
             Action::Code(server, job) => self.image_is_coded(server, job),
             Action::Dial(server, job) => {
-                self.site_mut(server).numbers.next(NUMBER);
                 self.has_what_it_calls_for(server, job);
-                self.call(server, job, false);
+                self.befalls(server, Event::NumberIsFree(NUMBER));
             }
             Action::Confirm(server, job) => {
                 self.site_mut(server).calls.insert(job, true);
@@ -79,13 +75,7 @@ impl World {
                 self.dialled_call_ends(server, job, end);
             }
             Action::Probe(server, peer) => self.probe_ends(server, peer),
-            Action::Elapse(server, timer) => {
-                self.site_mut(server).memory.timers.remove(&timer);
-                self.give(server, Input::Elapsed(timer));
-                if let Timer::Expiry(job) = timer {
-                    self.stops_waiting_for_number(server, job, CallEnd::Broken);
-                }
-            }
+            Action::Elapse(server, timer) => self.befalls(server, Event::Elapsed(timer)),
             Action::Stop(server) => {
                 self.budget.stops -= 1;
                 self.stop(server, State::Down);
@@ -117,14 +107,11 @@ impl World {
     }
 
     fn image_is_coded(&mut self, server: ServerId, job: JobId) {
-        let image = self.job(job).image;
-        let site = self.site_mut(server);
-        site.coding.remove(&job);
-        site.storage.codes(image);
-        self.give(server, Input::Coded(job));
-        for other in self.coded_with(server, job) {
-            self.give(server, Input::Coded(other));
+        self.site_mut(server).coding.remove(&job);
+        if let Job { journey: Journey::Outgoing { .. }, pages, .. } = *self.job(job) {
+            self.befalls(server, Event::Recoded(job, size(pages)));
         }
+        self.befalls(server, Event::Coded(job));
     }
 
     fn submit(&mut self, id: JobId, to: ServerId) {
@@ -154,8 +141,8 @@ impl World {
             *client = if at_once { Client::Done } else { Client::Sent(to) };
         }
         let octets = self.room_needed(to, id, false);
-        self.site_mut(to).storage.comes((id, None), octets);
-        self.is_whole(to, (id, None), false);
+        self.befalls(to, Event::Comes((id, None), octets));
+        self.befalls(to, Event::Whole { document: (id, None), is_coded: false });
         if at_once {
             self.terminal_looks(id, to);
         }
@@ -181,14 +168,15 @@ impl World {
         let pages = self.job(id).pages;
         if let Journey::Incoming { confirmed, call: Some(call), .. } = &mut self.job_mut(id).journey
         {
-            call.stage = Stage::Holding(Page::Waits);
+            call.stage = Stage::Holding;
             let (server, last) = (call.server, *confirmed + 1 == pages);
-            self.give(server, Input::Page { job: id, last });
+            self.befalls(server, Event::Page { job: id, octets: size(1), last });
         }
     }
 
     pub(super) fn incoming_call_ends(&mut self, job: JobId, end: CallEnd) {
         if let Some(Call { server, .. }) = self.job_mut(job).call().and_then(Option::take) {
+            self.befalls(server, Event::CallerLeaves(job));
             if end == CallEnd::Complete {
                 self.terminal_looks(job, server);
             }
@@ -210,31 +198,23 @@ impl World {
     pub(super) fn dialled_call_ends(&mut self, server: ServerId, job: JobId, end: CallEnd) {
         if let Some(confirmed) = self.site_mut(server).calls.remove(&job) {
             let end = if confirmed { CallEnd::Complete } else { end };
-            self.site_mut(server).numbers.ends(NUMBER);
+            self.befalls(server, Event::DialEnded(NUMBER));
             self.give(server, Input::CallEnded { job, end });
             self.line_is_idle(server);
         }
     }
 
     pub(super) fn line_is_idle(&mut self, server: ServerId) {
-        if self.site(server).can_call() {
+        if self.site(server).can_call() && self.free_lines(server) > 0 {
             self.give(server, Input::Usable(Part::Line));
         }
     }
 
-    pub(super) fn room_is_free(&mut self, server: ServerId) {
-        if self.site(server).storage.works() {
-            self.give(server, Input::Usable(Part::Storage));
-        }
-        if self.is_queue(server) {
-            let holds_sender = |job: &Arc<Job>| match job.journey {
-                Journey::Incoming {
-                    call: Some(Call { server, stage: Stage::Holding(_) }), ..
-                } => Some(server),
-                _ => None,
-            };
-            for server in self.jobs.iter().filter_map(holds_sender).collect::<Vec<_>>() {
-                self.give(server, Input::Usable(Part::Storage));
+    /// Room in the store is for the pages that wait at its servers, too.
+    pub(super) fn room_is_free(&mut self, at: ServerId) {
+        for server in (0..self.sites.len()).map(ServerId::from) {
+            if server == at || self.is_queue(at) && self.site(server).station.holds_a_caller() {
+                self.befalls(server, Event::RoomIsFree);
             }
         }
     }
@@ -313,8 +293,7 @@ impl World {
         if let Some(transfer) = self.transfers.iter_mut().find(|t| t.tie == tie) {
             transfer.pages = pages;
         }
-        let Site { memory, storage, .. } = self.site_mut(to);
-        memory.comes(storage, (job, Some(from)), octets);
+        self.befalls(to, Event::Comes((job, Some(from)), octets));
     }
 
     /// The receiver gets the page that waits at the sender.
@@ -322,11 +301,8 @@ impl World {
         let Tie { from, job, .. } = tie;
         let Some(pages) = self.transfer(tie).map(|t| self.across(t) + 1) else { return };
         self.pages_come(tie, pages);
-        if self.job_mut(job).page_at(from).is_some_and(Page::gets_across) {
-            self.give(from, Input::Relayed(job));
-        } else {
-            self.confirm(from, job);
-        }
+        self.befalls(from, Event::PageLeaves(job));
+        self.befalls(from, Event::PageIsAcross(job));
         if pages == self.job(job).pages {
             self.carry(tie);
         }
@@ -339,9 +315,9 @@ impl World {
         }
         let pages = self.job(job).pages;
         let transfer = self.transfer(tie).map(|t| (t.message, t.is_coded()));
-        let Some((message, coded)) = transfer else { return };
+        let Some((message, is_coded)) = transfer else { return };
         self.pages_come(tie, pages);
-        self.is_whole(to, (job, Some(from)), coded);
+        self.befalls(to, Event::Whole { document: (job, Some(from)), is_coded });
         let ledger = self.job_mut(job);
         ledger.made_good = ledger.copies_lost > 0;
         self.end_transfer(tie, true);
@@ -354,18 +330,25 @@ impl World {
         let transfer = self.transfers.remove(at);
         let Tie { from, to, job, .. } = tie;
         let begun = transfer.begun && !transfer.broken;
-        if begun && !whole {
-            self.site_mut(to).storage.broke_off((job, Some(from)));
-        }
         for (server, input) in tie.ends(begun, whole) {
             self.give(server, input);
         }
         if begun && !whole {
-            self.room_is_free(to);
+            self.befalls(to, Event::BrokeOff((job, Some(from))));
+        }
+        if !whole {
+            self.hand_over_broke(from, job);
         }
         if transfer.in_call {
             self.line_is_idle(from);
             self.line_is_idle(to);
+        }
+    }
+
+    /// The sender's station hears of that, if its sessions tell.
+    pub(super) fn hand_over_broke(&mut self, from: ServerId, job: JobId) {
+        if self.rules.assumptions().sessions_tell {
+            self.befalls(from, Event::HandOverBroke(job));
         }
     }
 
@@ -384,45 +367,11 @@ impl World {
         if let Some(at) = site.diagnoses.iter().position(|other| other == diagnosis) {
             site.diagnoses.remove(at);
         }
-        let mut former = Promise::default();
-        if let (Some(_), DiagnosisReason::Peer { asker, about, job, .. }) = (reserve, subject) {
-            let Site { memory, storage, .. } = self.site_mut(id);
-            former = memory.renew(storage, (asker, job), about);
-        }
-        let site = self.site(id);
-        let waits = match subject.own_job().and_then(|job| self.job(job).call_at(id)) {
-            Some(Stage::Holding(page)) => page.is_loose(),
-            _ => false,
-        };
-        let page = size(u32::from(waits));
-        let free = self.free_room(id);
-        let look = Look {
-            storage_is_short: free < page + size(reserve.unwrap_or(0).max(1)),
-            fits: free >= page && self.store_has_room(page),
-            unit_works: site.unit_works,
-            imaging_works: site.imaging_works,
-            idle_lines: site.memory.lines_to_promise(self.free_lines(id)),
-            own_lines,
-            lines_in_all: self.lines,
-            memory: free,
-            memory_in_all: site.storage.capacity(),
-            size: subject.own_job().map_or(Octets::ZERO, |job| size(self.pages(id, job)) + page),
-        };
-        let findings = look.findings(parts, &subject);
-        if let (Some(room), DiagnosisReason::Peer { asker, about, job, .. }) = (reserve, subject)
-            && findings.unusable.is_empty()
-        {
-            let room = if parts.has(Part::Storage) { size(room) } else { Octets::ZERO };
-            let line = parts.has(Part::Line);
-            let Site { memory, storage, .. } = self.site_mut(id);
-            memory.promise(storage, (asker, job), about, (room, line));
-            if self.busy_lines(id) + self.site(id).memory.promises.lines() > self.lines {
-                self.flaw = Some("more lines are promised than are idle");
-            }
-        } else {
-            self.usable_again(id, former);
-        }
-        self.give(id, Input::Diagnosed { subject, findings });
+        let (imaging_is_sound, lines_in_service) = (site.imaging_works, self.lines);
+        let diagnosis = station::Diagnosis { parts, subject, reserve: reserve.map(size) };
+        let withheld = if self.is_queue(id) { self.set_aside_in_store() } else { Octets::ZERO };
+        let readings = Readings { imaging_is_sound, lines_in_service, own_lines, withheld };
+        self.befalls(id, Event::Diagnosed(diagnosis, readings));
     }
 
     /// Ends a call that was made to see whether a peer runs. A peer that runs without a free line
@@ -430,12 +379,12 @@ impl World {
     /// stopped peer has sent has arrived before, or never will.
     fn probe_ends(&mut self, id: ServerId, peer: ServerId) {
         self.site_mut(id).probes.remove(&peer);
-        let end = if !self.site(id).unit_works || self.free_lines(id) == 0 {
+        let end = if !self.site(id).station.unit_works || self.free_lines(id) == 0 {
             CallEnd::NotDialled
         } else if !self.site(peer).is_up() {
             self.mail.retain(|mail| mail.from != Node::Server(peer));
             CallEnd::Broken
-        } else if !self.site(peer).unit_works || self.free_lines(peer) == 0 {
+        } else if !self.site(peer).station.unit_works || self.free_lines(peer) == 0 {
             CallEnd::Busy
         } else {
             CallEnd::Complete

@@ -15,7 +15,7 @@
 
 use smallvec::SmallVec;
 
-use super::{Chosen, Mail, Parcel, World};
+use super::{Mail, Parcel, World};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{HandoverId, Input, Message, Node, Output, Side};
 use crate::systems::Logic;
@@ -40,9 +40,9 @@ impl World {
             }
             _ => false,
         };
-        self.site(to).logic.stays_idle(from, &message, is_named) && {
+        self.site(to).logic().stays_idle(from, &message, is_named) && {
             let (after, outputs) = self.given(to, from, message);
-            outputs.is_empty() && after == self.site(to).logic
+            outputs.is_empty() && after == *self.site(to).logic()
         }
     }
 
@@ -61,17 +61,12 @@ impl World {
     }
 
     /// The state of a server after this message, and its outputs.
-    fn given(
-        &self,
-        id: ServerId,
-        from: ServerId,
-        message: Message,
-    ) -> (Logic, SmallVec<[Output; 8]>) {
-        let mut server = self.site(id).logic.clone();
-        let mut out = Chosen { outputs: SmallVec::new(), choose: &mut |_| 0 };
+    fn given(&self, id: ServerId, from: ServerId, message: Message) -> (Logic, Vec<Output>) {
+        let mut server = self.site(id).logic().clone();
+        let mut out = Vec::new();
         let from = Node::Server(from);
         server.step(Input::Received { from, message }, &mut out);
-        (server, out.outputs)
+        (server, out)
     }
 }
 

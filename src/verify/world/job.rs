@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Offered, Page};
+use super::Offered;
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{CallResult, Handling};
 
@@ -96,7 +96,7 @@ pub enum Stage {
     /// The next page is being sent.
     Paging,
     /// A page has come and is not confirmed yet.
-    Holding(Page),
+    Holding,
     /// Every page has been confirmed.
     Closing,
 }
@@ -193,14 +193,6 @@ impl Job {
         match &mut self.journey {
             Journey::Outgoing { .. } => None,
             Journey::Incoming { call, .. } => Some(call),
-        }
-    }
-
-    /// The page of a call to this server that is not confirmed yet.
-    pub(super) fn page_at(&mut self, server: ServerId) -> Option<&mut Page> {
-        match self.call()?.as_mut()? {
-            Call { server: at, stage: Stage::Holding(page) } if *at == server => Some(page),
-            _ => None,
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The world of searches, walks and replays: the real servers, with their queue where they have
+//! The world of searches, walks and replays: the real [servers](crate::station), with their queue where they have
 //! one, but without time and without the models of the network. Everything that can happen next is
 //! an [`Action`]. The whole world is one value.
 //!
@@ -10,6 +10,7 @@
 mod action;
 mod canonical;
 mod enabled;
+mod events;
 mod exchange;
 mod faults;
 mod happen;
@@ -39,7 +40,8 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::protocol::{Input, Layout, Message, Outbox, Output, Side};
+use crate::protocol::{Input, Layout, Message, Output, Side};
+use crate::station::Event;
 use crate::systems::Rules;
 use crate::units::Octets;
 
@@ -124,23 +126,6 @@ pub struct World {
     has_stops_within: bool,
     /// Inputs that the current action has still to give to servers; none between actions.
     todo: VecDeque<(ServerId, Input)>,
-}
-
-/// The outputs of one step of a server, and the function that makes its random choices. (With a
-/// type parameter for that function, the servers' logic would be compiled once for each.)
-struct Chosen<'a> {
-    outputs: SmallVec<[Output; 8]>,
-    choose: &'a mut dyn FnMut(u32) -> u32,
-}
-
-impl Outbox for Chosen<'_> {
-    fn put(&mut self, output: Output) {
-        self.outputs.push(output);
-    }
-
-    fn choose(&mut self, n: u32) -> u32 {
-        (self.choose)(n)
-    }
 }
 
 /// The one number that everybody calls. It has one line.
@@ -250,7 +235,7 @@ impl World {
     /// Whether each storage has room for all documents at once.
     pub fn has_ample_room(&self) -> bool {
         let all: u32 = self.jobs.iter().map(|job| job.pages).sum();
-        self.sites.iter().all(|site| site.storage.capacity() >= size(all))
+        self.sites.iter().all(|site| site.station.storage.capacity() >= size(all))
     }
 
     /// The rules that the servers follow.
@@ -308,7 +293,7 @@ impl World {
 
     /// Pages of a job that this server has stored.
     pub fn pages(&self, server: ServerId, id: JobId) -> u32 {
-        self.site(server).storage.size(self.job(id).image, id).get() as u32
+        self.site(server).station.storage.size(self.job(id).image, id).get() as u32
     }
 
     /// Whether a transfer of this job will make its receiver a holder without any more help from
@@ -343,7 +328,7 @@ impl World {
         mut watch: impl FnMut(ServerId, &Input, &[Output]),
         choose: &mut dyn FnMut(u32) -> u32,
     ) {
-        let mut out = Chosen { outputs: SmallVec::new(), choose };
+        let mut outputs = SmallVec::new();
         // One action can begin with many inputs, such as one for each line that works again.
         for _ in 0..MOST_STEPS + self.todo.len() {
             let Some((server, input)) = self.todo.pop_front() else {
@@ -352,11 +337,10 @@ impl World {
                 }
                 return;
             };
-            let site = Arc::make_mut(&mut self.sites[server.index()]);
-            site.logic.step(input, &mut out);
-            let stops = self.is_cut_short(server, &mut out.outputs);
-            watch(server, &input, &out.outputs);
-            for output in out.outputs.drain(..) {
+            self.befalls_choosing(server, Event::Input(&input), &mut outputs, choose);
+            let stops = self.is_cut_short(server, &mut outputs);
+            watch(server, &input, &outputs);
+            for output in outputs.drain(..) {
                 self.perform(server, output);
             }
             if stops {
@@ -383,10 +367,10 @@ impl World {
             let holders = self.holders(id).filter(|&holder| self.site(holder).is_up()).count();
             let pages = self.job(id).pages;
             let is_misled = |site: &Arc<Site>| {
-                let peer = site.logic.counts_on(id).filter(|_| site.is_up());
+                let peer = site.logic().counts_on(id).filter(|_| site.is_up());
                 peer.is_some_and(|peer| self.pages(peer, id) < pages)
             };
-            let is_owned = |site: &Arc<Site>| site.is_up() && site.logic.owns(id);
+            let is_owned = |site: &Arc<Site>| site.is_up() && site.logic().owns(id);
             if self.job(id).copies_lost > 0
                 && self.job(id).made_good
                 && self.sites.iter().any(is_owned)
@@ -400,27 +384,25 @@ impl World {
         }
     }
 
-    /// Lines of a server that are in a call.
-    fn busy_lines(&self, server: ServerId) -> u32 {
+    /// Lines of a server that are in no call.
+    fn idle_lines(&self, server: ServerId) -> u32 {
+        if self.is_queue(server) {
+            return 0;
+        }
         let incoming = self.jobs.iter().filter(|job| job.call_at(server).is_some()).count();
         let moving = |t: &&Transfer| t.in_call && (t.tie.from == server || t.tie.to == server);
         let moving = self.transfers.iter().filter(moving).count();
-        (self.site(server).calls.len() + incoming + moving) as u32
+        self.lines.saturating_sub((self.site(server).calls.len() + incoming + moving) as u32)
     }
 
     /// Lines of a server that are idle and promised to nobody.
     fn free_lines(&self, server: ServerId) -> u32 {
-        if self.is_queue(server) {
-            return 0;
-        }
-        let promised = self.site(server).memory.promises.lines();
-        self.lines.saturating_sub(self.busy_lines(server) + promised)
+        self.idle_lines(server).saturating_sub(self.site(server).station.memory.promises.lines())
     }
 
-    /// Room that a server can still use and has promised to nobody.
-    fn free_room(&self, server: ServerId) -> Octets {
-        let free = self.site(server).storage.free();
-        if self.is_queue(server) { free.saturating_sub(self.set_aside_in_store()) } else { free }
+    /// Room that the store keeps free for nobody.
+    fn room_in_store(&self, store: ServerId) -> Octets {
+        self.site(store).station.storage.free().saturating_sub(self.set_aside_in_store())
     }
 
     /// What the store, where there is one, keeps free for documents that servers have taken
@@ -429,7 +411,7 @@ impl World {
     fn set_aside_in_store(&self) -> Octets {
         let servers = (0..self.sites.len()).map(ServerId::from);
         let of = |server| {
-            let jobs = self.site(server).storage.jobs();
+            let jobs = self.site(server).station.storage.jobs();
             jobs.map(move |job| self.room_set_aside_in_store(server, job)).sum::<Octets>()
         };
         servers.map(of).sum()
@@ -442,13 +424,13 @@ impl World {
         };
         let begun =
             |t: &Transfer| t.begun && (t.tie.from, t.tie.to, t.tie.job) == (server, store, job);
-        let has_it = self.site(store).storage.has(job) || self.transfers.iter().any(begun);
-        if has_it { Octets::ZERO } else { self.site(server).storage.held(job) }
+        let has_it = self.site(store).station.storage.has(job) || self.transfers.iter().any(begun);
+        if has_it { Octets::ZERO } else { self.site(server).station.storage.held(job) }
     }
 
     /// Whether the store, where there is one, has so much room more.
     fn store_has_room(&self, octets: Octets) -> bool {
-        self.queue().is_none_or(|store| octets <= self.free_room(store))
+        self.queue().is_none_or(|store| octets <= self.room_in_store(store))
     }
 
     /// The server to which a terminal gives its document: its own, or else the next that is up.

@@ -16,7 +16,7 @@ type InUse = SmallVec<[HandoverId; 8]>;
 impl World {
     /// Numbers the rounds of each server anew, in their order, where servers allow that.
     pub fn number_rounds_anew(&mut self) {
-        if !self.sites.iter().all(|site| site.logic.renumbers()) {
+        if !self.sites.iter().all(|site| site.logic().renumbers()) {
             return;
         }
         let mut in_use: SmallVec<[InUse; 4]> = self.sites.iter().map(|_| InUse::new()).collect();
@@ -28,7 +28,7 @@ impl World {
         });
         in_use.iter_mut().for_each(|rounds| rounds.sort_unstable());
         let is_numbered = |(site, rounds): (&Arc<Site>, &InUse)| {
-            let lasts = [rounds.last().copied(), site.logic.last_round()];
+            let lasts = [rounds.last().copied(), site.logic().last_round()];
             lasts.into_iter().flatten().all(|last| last as usize == rounds.len())
         };
         if self.sites.iter().zip(&in_use).all(is_numbered) {
@@ -40,8 +40,8 @@ impl World {
         };
         for (id, site) in self.sites.iter_mut().enumerate() {
             let site = Arc::make_mut(site);
-            site.logic.rounds_mut(id.into(), &mut anew);
-            if let Some(last) = site.logic.last_round_mut() {
+            site.station.node_mut().rounds_mut(id.into(), &mut anew);
+            if let Some(last) = site.station.node_mut().last_round_mut() {
                 anew(id.into(), last);
             }
             for diagnosis in &mut site.diagnoses {
@@ -68,7 +68,7 @@ impl World {
     /// the result to its mirror, it names a number of its own, which is taken for the mirror's.
     pub(in crate::verify) fn forget_last_rounds(&mut self) {
         for site in &mut self.sites {
-            if let Some(last) = Arc::make_mut(site).logic.last_round_mut() {
+            if let Some(last) = Arc::make_mut(site).station.node_mut().last_round_mut() {
                 *last = 0;
             }
         }
@@ -76,7 +76,7 @@ impl World {
 
     fn rounds(&self, mut each: impl FnMut(ServerId, HandoverId)) {
         for (id, site) in self.sites.iter().enumerate() {
-            site.logic.rounds(id.into(), &mut |server, &round| each(server, round));
+            site.logic().rounds(id.into(), &mut |server, &round| each(server, round));
             for diagnosis in &site.diagnoses {
                 if let DiagnosisReason::Peer { asker, round, .. } = diagnosis.subject {
                     each(asker, round);

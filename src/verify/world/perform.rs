@@ -1,15 +1,13 @@
-//! Carries out the outputs of a server's logic. What takes time waits for an action.
+//! Carries out the deeds of a station. What takes time waits for an action.
 
 use super::{
-    Call, Client, Diagnosis, Journey, Mail, NUMBER, Page, Parcel, Site, Stage, Tie, Transfer,
-    World, size,
+    Call, Client, Diagnosis, Journey, Mail, NUMBER, Parcel, Stage, Tie, Transfer, World, size,
 };
 use smallvec::SmallVec;
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, HandoverId, Input, Message, Node, Output, Purpose, Request, Way};
-use crate::station::{Incoming, Promise};
-use crate::units::Octets;
+use crate::station::{self, Deed, Event};
 
 /// The hand-over that a document's header names.
 const fn hand_over(message: &Message) -> Option<(JobId, HandoverId, Purpose)> {
@@ -22,13 +20,31 @@ const fn hand_over(message: &Message) -> Option<(JobId, HandoverId, Purpose)> {
 }
 
 impl World {
-    pub(super) fn perform(&mut self, server: ServerId, output: Output) {
+    /// Gives an output to its station.
+    pub(super) fn perform(&mut self, server: ServerId, mut output: Output) {
         self.is_decided(&output);
-        match output {
-            Output::Send { to: Node::Server(to), message, way } => {
+        if let Output::Dial { job, to } = &mut output {
+            self.has_what_it_calls_for(server, *job);
+            *to = NUMBER;
+        }
+        self.befalls(server, Event::Output(&output));
+        if let Output::Discard(job) = output {
+            self.break_unsent(server, job);
+        }
+    }
+
+    pub(super) fn does(&mut self, server: ServerId, deed: Deed) {
+        match deed {
+            Deed::Tell(server, input) => self.give(server, input),
+            Deed::TellFirst(input) => {
+                let first = self.todo.iter().take_while(|(_, it)| matches!(it, Input::Unheard(_)));
+                self.todo.insert(first.count(), (server, input));
+            }
+            Deed::Note(output) => self.note(server, output),
+            Deed::Send { to: Node::Server(to), message, way } => {
                 self.send_to_server(server, to, message, way);
             }
-            Output::Send { to, message, .. } => {
+            Deed::Send { to, message, .. } => {
                 if let (Message::Image { job, .. }, true) = (message, message.is_document())
                     && self.pages(server, job) != self.job(job).pages
                 {
@@ -37,53 +53,62 @@ impl World {
                 let parcel = Parcel::Message(message);
                 self.post(Mail { from: Node::Server(server), to, parcel });
             }
-            Output::Diagnose { parts, subject } => {
-                let diagnosis = Diagnosis { parts, subject, reserve: None };
-                self.site_mut(server).diagnoses.push(diagnosis);
+            Deed::Abort { job, to } => {
+                self.break_transfers(|tie, _| tie.from == server && tie.to == to && tie.job == job);
+                // The receiver may have stopped. Then the sender gives up before it learns that.
+                self.transfers.retain(|t| (t.tie.from, t.tie.to, t.tie.job) != (server, to, job));
+                self.hand_over_broke(server, job);
             }
-            Output::Reserve { parts, subject, room } => {
-                let reserve = Some(room.get() as u32);
-                self.site_mut(server).diagnoses.push(Diagnosis { parts, subject, reserve });
-            }
-            Output::Free { asker, job } => {
-                let Site { memory, storage, .. } = self.site_mut(server);
-                let promise = memory.free(storage, (asker, job));
-                self.usable_again(server, promise);
-            }
-            Output::Arm { timer, .. } | Output::Await(timer) => {
-                let memory = &mut self.site_mut(server).memory;
-                if !memory.loses(timer) {
-                    memory.timers.insert(timer, ());
-                }
-            }
-            Output::Disarm(timer) => {
-                self.site_mut(server).memory.timers.remove(&timer);
-            }
-            Output::Code(job) => self.code(server, job),
-            Output::Dial { job, .. } => self.dial(server, job),
-            Output::Answer(job) => self.answer(server, job),
-            Output::HangUp(job) => self.hang_up(server, job),
-            Output::Store { job, confirm } => self.store(server, job, confirm),
-            Output::Relay { job, confirm } => {
-                if let Some(page) = self.job_mut(job).page_at(server) {
-                    page.relay(confirm);
-                }
-            }
-            Output::Confirm(job) => self.confirm(server, job),
-            Output::Accept(job) => self.accept(server, job),
-            Output::Refuse(job) => {
+            Deed::Accept(job) => self.accept(server, job),
+            Deed::Refuse(job) => {
                 if let Some(client) = self.job_mut(job).client()
                     && *client == Client::Sent(server)
                 {
                     *client = Client::Waits;
                 }
             }
-            Output::Abort { job, to } => {
-                self.break_transfers(|tie, _| tie.from == server && tie.to == to && tie.job == job);
-                // The receiver may have stopped. Then the sender gives up before it learns that.
-                self.transfers.retain(|t| (t.tie.from, t.tie.to, t.tie.job) != (server, to, job));
+            Deed::Arm(timer, _) => self.befalls(server, Event::Armed(timer, ())),
+            Deed::Diagnose(station::Diagnosis { parts, subject, reserve }) => {
+                let reserve = reserve.map(|room| room.get() as u32);
+                self.site_mut(server).diagnoses.push(Diagnosis { parts, subject, reserve });
             }
-            Output::Discard(job) => self.discard(server, job),
+            Deed::Code(job) => _ = self.site_mut(server).coding.insert(job),
+            Deed::Promised { .. } => {
+                if self.site(server).station.memory.promises.lines() > self.idle_lines(server) {
+                    self.flaw = Some("more lines are promised than are idle");
+                }
+            }
+            Deed::FreesRoom => self.room_is_free(server),
+            Deed::Answer(job) => self.answer(server, job),
+            Deed::Confirm { job, is_safe: true } => self.confirm(job),
+            Deed::Confirm { .. } => self.flaw = Some("a page is confirmed that nobody has"),
+            Deed::Call(job, _) => _ = self.site_mut(server).calls.insert(job, false),
+            Deed::NotDialled { .. } => self.site_mut(server).station.forget_wanted_line(NUMBER),
+            Deed::FreesLine => self.line_is_idle(server),
+            Deed::HangUp(job) => self.hang_up(server, job, CallEnd::Broken),
+            Deed::BreakCalls(end) => {
+                self.job_ids().for_each(|job| self.hang_up(server, job, end));
+                self.befalls(server, Event::CallsAreOver(end));
+            }
+            // What can happen next is read off the books.
+            Deed::Cancel(())
+            | Deed::Booked(_)
+            | Deed::Released { .. }
+            | Deed::Deleted(_)
+            | Deed::Dropped(_)
+            | Deed::Lost(_)
+            | Deed::WaitsForStore
+            | Deed::Stored(..)
+            | Deed::Relay(..)
+            | Deed::Holds(_)
+            | Deed::WaitsForNumber(_)
+            | Deed::FreesNumber(_)
+            | Deed::DialsOn(..) => {}
+        }
+    }
+
+    fn note(&mut self, server: ServerId, output: Output) {
+        match output {
             Output::Expired(job) => {
                 let job = self.job_mut(job);
                 job.given_up = true;
@@ -94,17 +119,7 @@ impl World {
             Output::InDoubt(job) => self.job_mut(job).in_doubt = true,
             Output::TakenOver(job) => self.job_mut(job).taken_over = true,
             Output::Reach { peer, way: None } => self.taken_for_dead(server, peer),
-            Output::Gives { .. } | Output::Unhelped(_) | Output::Reach { .. } => {}
-        }
-    }
-
-    /// So many lines and so much room are there for everybody again.
-    pub(super) fn usable_again(&mut self, server: ServerId, promise: Promise) {
-        for _ in 0..promise.lines().min(self.free_lines(server)) {
-            self.line_is_idle(server);
-        }
-        if promise.room > Octets::ZERO {
-            self.room_is_free(server);
+            _ => {}
         }
     }
 
@@ -119,7 +134,7 @@ impl World {
 
     fn send_to_server(&mut self, from: ServerId, to: ServerId, message: Message, way: Way) {
         if let Some((job, round, purpose)) = hand_over(&message) {
-            if !self.site(from).storage.has(job) && self.job(job).call_at(from).is_none() {
+            if !self.site(from).station.storage.has(job) && self.job(job).call_at(from).is_none() {
                 self.flaw = Some("a server is sent a document that is not there");
             }
             let in_call = way == Way::Pstn && self.seize_both(from, to, job);
@@ -150,44 +165,10 @@ impl World {
         if !self.site(from).can_call() || !self.site(to).can_call() || self.free_lines(from) == 0 {
             return false;
         }
-        let promises = &mut self.site_mut(to).memory.promises;
-        promises.use_line_to_be_called(from, job) || self.free_lines(to) > 0
-    }
-
-    fn code(&mut self, server: ServerId, job: JobId) {
-        let image = self.shared_image(job);
-        let site = self.site_mut(server);
-        if !site.imaging_works {
-            self.give(server, Input::CodingFailed(job));
-        } else if image.is_some_and(|image| site.storage.is_coded(image)) {
-            self.give(server, Input::Coded(job));
-        } else if image.is_none_or(|image| site.waiting_for_image.needs(image, job)) {
-            site.coding.insert(job);
+        if self.site(to).station.memory.promises.of(from, job).to_be_called {
+            self.befalls(to, Event::PeerCalls(from, job));
         }
-    }
-
-    /// The image of a document, if others may share it.
-    fn shared_image(&self, id: JobId) -> Option<JobId> {
-        let image = self.job(id).image;
-        let is_shared = self.job_ids().any(|other| other != id && self.job(other).image == image);
-        is_shared.then_some(image)
-    }
-
-    /// Image processing has done with a document, or failed: those that waited for the same.
-    pub(super) fn coded_with(&mut self, server: ServerId, id: JobId) -> Vec<JobId> {
-        let image = self.job(id).image;
-        self.site_mut(server).waiting_for_image.ends(image).to_vec()
-    }
-
-    /// A document is whole in a storage, which may have its image already.
-    pub(super) fn is_whole(&mut self, server: ServerId, document: Incoming, coded: bool) {
-        let (id, _) = document;
-        let image = self.shared_image(id);
-        let Site { memory, storage, .. } = self.site_mut(server);
-        memory.is_whole(storage, document);
-        if let Some(image) = image {
-            storage.shares(image, id, coded, Octets::ZERO);
-        }
+        self.free_lines(to) > 0
     }
 
     /// Whoever calls has the document, and is not calling with it.
@@ -200,45 +181,6 @@ impl World {
         }
     }
 
-    /// A server is to call a facsimile: at once, or when it does not call that number any more.
-    fn dial(&mut self, server: ServerId, job: JobId) {
-        self.has_what_it_calls_for(server, job);
-        let can_call = self.site(server).can_call();
-        let has_to_wait = can_call && self.site(server).numbers.calls(NUMBER) > 0;
-        let has_line = can_call && self.site_mut(server).memory.promises.use_line_to_dial(job);
-        if has_to_wait {
-            let place = (NUMBER, self.job(job).handling.priority, job);
-            self.site_mut(server).numbers.waits(place, server);
-            // The line that it was to have is there for another.
-            if self.free_lines(server) > 0 {
-                self.line_is_idle(server);
-            }
-        } else {
-            self.call(server, job, has_line);
-        }
-    }
-
-    /// A server calls a facsimile, if it has a line for that.
-    pub(super) fn call(&mut self, server: ServerId, job: JobId, has_promised_line: bool) {
-        let can_call = self.site(server).can_call();
-        if has_promised_line || can_call && self.free_lines(server) > 0 {
-            let site = self.site_mut(server);
-            site.calls.insert(job, false);
-            site.numbers.begins(NUMBER);
-        } else {
-            self.give(server, Input::CallEnded { job, end: CallEnd::NotDialled });
-        }
-    }
-
-    /// A document does not wait for its number any longer, if it does.
-    pub(super) fn stops_waiting_for_number(&mut self, server: ServerId, job: JobId, end: CallEnd) {
-        let place = (NUMBER, self.job(job).handling.priority, job);
-        if self.site(server).numbers.has(job) {
-            self.site_mut(server).numbers.leaves(place);
-            self.give(server, Input::CallEnded { job, end });
-        }
-    }
-
     /// The call begins. The facsimile sends the last page again if it did not get the confirmation,
     /// so that only confirmed pages are kept.
     fn answer(&mut self, server: ServerId, job: JobId) {
@@ -248,66 +190,25 @@ impl World {
         {
             call.stage = Stage::Paging;
             let confirmed = *confirmed;
-            let has_all = self.pages(server, job) == self.job(job).pages;
-            let storage = &mut self.site_mut(server).storage;
-            if has_all {
-                // It has been taken over here.
-            } else if confirmed > 0 {
-                storage.replace(job, size(confirmed));
-            } else {
-                storage.remove(job);
+            // A whole document has been taken over here, and stays.
+            if self.pages(server, job) < self.job(job).pages {
+                self.befalls(server, Event::Truncated(job, size(confirmed)));
             }
         }
     }
 
-    fn hang_up(&mut self, server: ServerId, job: JobId) {
+    /// A received fax is complete once its last page is confirmed (T.30, MCF after EOP), however its call ends.
+    fn hang_up(&mut self, server: ServerId, job: JobId, end: CallEnd) {
         match self.job(job).call_at(server) {
             Some(Stage::Closing) => self.incoming_call_ends(job, CallEnd::Complete),
             Some(_) => self.incoming_call_ends(job, CallEnd::Broken),
-            None => {
-                self.dialled_call_ends(server, job, CallEnd::Broken);
-                self.stops_waiting_for_number(server, job, CallEnd::Broken);
-            }
-        }
-    }
-
-    /// Stores the page that waits. If the room has been taken since the server looked, the server
-    /// gets the page's input again.
-    fn store(&mut self, server: ServerId, job: JobId, confirm: bool) {
-        let is_here = self.pages(server, job) == self.job(job).pages;
-        let fits = is_here || size(1) <= self.free_room(server) && self.store_has_room(size(1));
-        let Some(page) = self.job_mut(job).page_at(server).filter(|page| page.is_loose()) else {
-            return;
-        };
-        if !fits {
-            let pages = self.job(job).pages;
-            if let Journey::Incoming { confirmed, .. } = self.job(job).journey {
-                let last = confirmed + 1 == pages;
-                self.give(server, Input::Page { job, last });
-            }
-            return;
-        }
-        *page = Page::Stored;
-        // (A peer may have sent it, too.)
-        if !is_here {
-            self.site_mut(server).storage.add(job, size(1));
-        }
-        if confirm {
-            self.confirm(server, job);
+            None => self.dialled_call_ends(server, job, end),
         }
     }
 
     /// Confirms the page that was held. With the last one the servers have accepted the document.
-    pub(super) fn confirm(&mut self, server: ServerId, id: JobId) {
+    fn confirm(&mut self, id: JobId) {
         let job = self.job_mut(id);
-        match job.page_at(server) {
-            None => return,
-            Some(page) if !page.is_safe() => {
-                self.flaw = Some("a page is confirmed that nobody has");
-                return;
-            }
-            Some(_) => {}
-        }
         if let Journey::Incoming { confirmed, call: Some(call), .. } = &mut job.journey {
             *confirmed += 1;
             let all = *confirmed == job.pages;
@@ -329,16 +230,9 @@ impl World {
         }
     }
 
-    /// Deletes a document, or the part of it that there is. A transfer that has begun goes on: a file that is being read
+    /// A document is deleted. A transfer that has begun goes on: a file that is being read
     /// stays until it is closed (POSIX, `unlink`). One that has not, or that still waits for pages, breaks off.
-    fn discard(&mut self, server: ServerId, job: JobId) {
-        if self.site(server).storage.has(job) {
-            let image = self.job(job).image;
-            let storage = &mut self.site_mut(server).storage;
-            storage.leaves(image, job, Octets::ZERO);
-            storage.remove(job);
-            self.room_is_free(server);
-        }
+    fn break_unsent(&mut self, server: ServerId, job: JobId) {
         let pages = self.job(job).pages;
         let is_unsent = |t: &&Transfer| {
             (t.tie.from, t.tie.job) == (server, job) && t.pages < pages && !t.broken

@@ -1,11 +1,10 @@
-//! A node with its parts: the real logic, and the state of the parts as far as the logic can notice
-//! it.
+//! A station, and what is under way at its parts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{DiagnosisReason, Mutant, Parts, Retries, Setup};
-use crate::station::{Coding, Memory, Numbers, Storage};
+use crate::station::{Station, Storage};
 use crate::systems::Logic;
 use crate::units::{Octets, Span};
 
@@ -32,35 +31,22 @@ pub struct Diagnosis {
 }
 
 /// A server and its parts, or the queue and its storage.
-#[expect(clippy::struct_excessive_bools, reason = "each part works or does not")]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Site {
-    /// The real logic.
-    pub logic: Logic,
-    /// Whether it runs.
+    /// The real server. In its storage a page has one octet, and a header none.
+    pub(crate) station: Station,
+    /// Whether it runs, and if not, whether it may again.
     pub state: State,
     /// The LAN interface (61) measures that the LAN is congested.
     pub congested: bool,
     /// The administrator takes it out of use.
     pub draining: bool,
-    /// The FAX communication control (63) works.
-    pub unit_works: bool,
     /// Image processing (62) works.
     pub imaging_works: bool,
-    /// The storage (64), in which a page has one octet, and a header none.
-    pub storage: Storage,
-    /// The storage has failed while the server was stopped, and the logic does not know it yet.
-    pub storage_lost: bool,
-    /// What it has promised to peers; and its timers.
-    pub memory: Memory,
-    /// Whether the number that everybody calls is being called, and which documents wait for that.
-    pub numbers: Numbers,
     /// Diagnoses under way.
     pub diagnoses: Vec<Diagnosis>,
     /// Documents in image processing.
     pub coding: BTreeSet<JobId>,
-    /// Those that wait for an image that is being coded for another.
-    pub waiting_for_image: Coding,
     /// Facsimiles being called, by job; whether the facsimile has confirmed every page.
     pub calls: BTreeMap<JobId, bool>,
     /// Peers being called to see whether they run.
@@ -92,19 +78,13 @@ impl Site {
     /// With a storage of this size.
     pub(super) fn new(logic: Logic, mutant: Option<Mutant>, room: Octets) -> Self {
         Self {
-            logic,
+            station: Station::new(Some(logic), Storage::new(room, Octets::ZERO), mutant),
             state: State::Up,
             congested: false,
             draining: false,
-            unit_works: true,
             imaging_works: true,
-            storage: Storage::new(room, Octets::ZERO),
-            storage_lost: false,
-            memory: Memory::with(mutant),
-            numbers: Numbers::default(),
             diagnoses: Vec::new(),
             coding: BTreeSet::new(),
-            waiting_for_image: Coding::default(),
             calls: BTreeMap::new(),
             probes: BTreeSet::new(),
         }
@@ -117,18 +97,11 @@ impl Site {
 
     /// Whether it can take or make calls at all.
     pub const fn can_call(&self) -> bool {
-        self.is_up() && self.unit_works
+        self.station.books().can_call()
     }
 
-    /// Forgets what a server loses when it stops.
-    pub(super) fn forget(&mut self) {
-        let before = self.memory.stops();
-        before.promises.give_back(&mut self.storage);
-        self.numbers = Numbers::default();
-        self.diagnoses.clear();
-        self.coding.clear();
-        self.waiting_for_image = Coding::default();
-        self.calls.clear();
-        self.probes.clear();
+    /// The real logic.
+    pub const fn logic(&self) -> &Logic {
+        self.station.node()
     }
 }

@@ -7,7 +7,8 @@ use smallvec::SmallVec;
 
 use super::{Action, State, World};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{CallResult, Input, Message, Output};
+use crate::protocol::{CallResult, Message, Output};
+use crate::station::Event;
 
 /// Where in the next action a server stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -85,8 +86,7 @@ impl World {
             return false;
         }
         for job in accepted {
-            // (It is told at the restart, before all else.)
-            self.site_mut(server).logic.step(Input::Unheard(job), &mut Vec::new());
+            self.befalls(server, Event::Unheard(job));
         }
         let others: SmallVec<[Output; 8]> = outputs.drain(done..).collect();
         for output in others {

@@ -1,0 +1,82 @@
+//! The clocks of the servers: a timer is an event in the run's queue.
+
+use crate::ids::ServerId;
+use crate::protocol::{CallEnd, Output, Timer};
+use crate::record::causes::Cause;
+use crate::simulation::lans::audiences::by_clock;
+use crate::simulation::observer::{Observer, TraceEvent};
+use crate::simulation::{Event, Simulation};
+use crate::station;
+use crate::units::Span;
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Arms a timer, by the server's own clock.
+    pub(crate) fn arm(&mut self, server: ServerId, timer: Timer, span: Span) {
+        // A server knows one pause for each cause. If the scenario lists several, the job has the next of them.
+        let pause = match timer {
+            Timer::Redial(job) => self.faxes.get_mut(job).pause.take(),
+            _ => None,
+        };
+        let span = pause.unwrap_or(span);
+        if let Timer::Redial(job) = timer {
+            let is_due = self.faxes.get(job).due <= self.now;
+            self.goes_to(job, if is_due { Cause::Pause } else { Cause::Later });
+        }
+        let at = self.now + by_clock(span, self.sites[server.index()].clock);
+        match timer {
+            Timer::Silence(peer) if self.waits_with_others(server, peer, at) => {
+                return self.perform(server, Output::Disarm(timer));
+            }
+            // A heartbeat may say that nobody asks any more.
+            Timer::Silence(peer) | Timer::Lease { asker: peer, .. } => self.listens(server, peer),
+            Timer::Heartbeat => {
+                if let Some(message) = self.lans.heartbeats().to_leave.take() {
+                    return self.beats(server, message);
+                }
+            }
+            _ => {}
+        }
+        let key = self.queue.push_cancellable(at, Event::Timer { server, timer });
+        self.befalls(server, station::Event::Armed(timer, key));
+    }
+
+    /// Arms a timer for the time that its document says, if it says one.
+    pub(super) fn await_time(&mut self, server: ServerId, timer: Timer) {
+        let Some(job) = timer.job().map(|job| self.faxes.get(job)) else { return };
+        let at = match timer {
+            Timer::Expiry(_) => job.expires,
+            _ => Some(job.due),
+        };
+        if let Some(at) = at {
+            self.arm(server, timer, at.max(self.now).since(self.now));
+        }
+    }
+
+    pub(crate) fn timer_elapsed(&mut self, server: ServerId, timer: Timer) {
+        if let Timer::Silence(peer) = timer {
+            self.misses(server, peer);
+        }
+        if let Some(job) = timer.job() {
+            self.tell_of(job, TraceEvent::Elapsed { server, timer });
+        }
+        self.befalls(server, station::Event::Elapsed(timer));
+        if let (Timer::Redial(job), true) = (timer, self.is_queue(server)) {
+            self.is_ready(job);
+        }
+        if let Timer::Expiry(job) = timer {
+            self.stops_waiting_for_hours(job, CallEnd::Broken);
+        }
+    }
+
+    /// A server has missed the heartbeats of a peer: the first time since that stopped, if it has.
+    fn misses(&mut self, server: ServerId, peer: ServerId) {
+        let site = &mut self.sites[peer.index()];
+        if let Some(at) = site.stopped_at
+            && !site.missed_by.contains(&server)
+        {
+            site.missed_by.push(server);
+            let after = self.now.since(at);
+            self.observer.see(self.now, &TraceEvent::Missed { peer, after });
+        }
+    }
+}

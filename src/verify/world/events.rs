@@ -1,0 +1,133 @@
+//! Gives stations their events, and shows them the world as their surroundings.
+
+use std::sync::Arc;
+
+use smallvec::SmallVec;
+
+use super::{Job, Journey, NUMBER, Transfer, World};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::{Act, Output, Purpose};
+use crate::station::{Deed, Document, Event, Surroundings};
+use crate::units::Octets;
+
+/// What a node decides in one step.
+pub(super) type Outputs = SmallVec<[Output; 8]>;
+
+impl World {
+    /// A station takes an event, and its deeds are done.
+    pub(super) fn befalls(&mut self, server: ServerId, event: Event<'_>) {
+        self.befalls_choosing(server, event, &mut Outputs::new(), &mut |_| 0);
+    }
+
+    /// As [`World::befalls`], where the node may decide something.
+    pub(super) fn befalls_choosing(
+        &mut self,
+        server: ServerId,
+        event: Event<'_>,
+        outputs: &mut Outputs,
+        choose: &mut dyn FnMut(u32) -> u32,
+    ) {
+        let (mut store, mut whole) = (None, SmallVec::new());
+        // Only a page that waits depends on these.
+        if self.site(server).station.holds_a_caller() {
+            store = self.queue().map(|store| self.room_in_store(store));
+            whole.extend(self.job_ids().filter(|&id| self.pages(server, id) == self.job(id).pages));
+        }
+        let (idle_lines, imaging_works) =
+            (self.idle_lines(server), self.site(server).imaging_works);
+        let Self { sites, jobs, transfers, .. } = self;
+        let deeds = &mut SmallVec::new();
+        let mut around = Around {
+            server,
+            jobs,
+            transfers,
+            idle_lines,
+            imaging_works,
+            store,
+            whole,
+            deeds,
+            outputs,
+            choose,
+        };
+        Arc::make_mut(&mut sites[server.index()]).station.take(event, &mut around);
+        for &deed in &*deeds {
+            self.does(server, deed);
+        }
+    }
+}
+
+/// The world as one station sees it.
+struct Around<'a> {
+    server: ServerId,
+    jobs: &'a [Arc<Job>],
+    transfers: &'a [Transfer],
+    idle_lines: u32,
+    imaging_works: bool,
+    store: Option<Octets>,
+    /// The documents of which the server has every page.
+    whole: SmallVec<[JobId; 4]>,
+    deeds: &'a mut SmallVec<[Deed; 4]>,
+    outputs: &'a mut Outputs,
+    choose: &'a mut dyn FnMut(u32) -> u32,
+}
+
+impl Surroundings for Around<'_> {
+    type Key = ();
+    type Hold = ();
+    const HEADER: Octets = Octets::ZERO;
+    // So a storage for one page can promise room for one.
+    const ROUNDING: Octets = Octets::new(1);
+
+    fn put(&mut self, deed: Deed) {
+        self.deeds.push(deed);
+    }
+
+    fn decides(&mut self, act: Act) {
+        if let Act::At(_, output) = act {
+            self.outputs.push(output);
+        }
+    }
+
+    fn choose(&mut self, n: u32) -> u32 {
+        (self.choose)(n)
+    }
+
+    fn server(&self) -> ServerId {
+        self.server
+    }
+
+    fn hold(&self, _: JobId) {}
+
+    fn document(&self, id: JobId) -> Document {
+        let job = &self.jobs[id.index() - 1];
+        Document {
+            image: job.image,
+            is_shared: self.jobs.iter().filter(|other| other.image == job.image).count() > 1,
+            is_outgoing: matches!(job.journey, Journey::Outgoing { .. }),
+            to: NUMBER,
+            priority: job.handling.priority,
+            is_overdue: false,
+        }
+    }
+
+    fn has_page(&self, job: JobId) -> bool {
+        self.whole.contains(&job)
+    }
+
+    fn hands_over(&self, job: JobId) -> bool {
+        let mut ties = self.transfers.iter().map(|transfer| transfer.tie);
+        ties.any(|tie| (tie.from, tie.job) == (self.server, job) && tie.purpose != Purpose::Mirror)
+    }
+
+    fn room_in_store(&self) -> Option<Octets> {
+        self.store
+    }
+
+    fn imaging_works(&self) -> bool {
+        self.imaging_works
+    }
+
+    fn idle_lines(&self) -> u32 {
+        self.idle_lines
+    }
+}
