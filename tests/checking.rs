@@ -121,7 +121,7 @@ fn stops_within_steps_break_no_law() {
             (plain(3, 1, 0), (3_875, 9_490, 28)),
             (System { room: 1, ..plain(2, 1, 0) }, (4_007, 8_500, 30)),
             (System { services: true, ..plain(2, 1, 0) }, (3_880, 7_565, 23)),
-            (system(copies(2), 2, 1, 0), (3_970, 7_986, 37)),
+            (system(copies(2), 2, 1, 0), (3_888, 7_780, 37)),
         ],
     );
 }

@@ -161,6 +161,13 @@ fn a_server_hangs_up_when_it_drops_a_fax_that_it_has_not_accepted() {
     assert_eq!(broken_by(234_265, 11, &lines), None);
 }
 
+/// A terminal has not heard that its fax was accepted, and has turned to another server. Both servers have the same mirror.
+#[test]
+fn a_server_whose_client_has_turned_away_displaces_no_second_copy() {
+    let lines = actions_of(include_str!("fixtures/copy-displaced.log"));
+    assert_eq!(broken_by(326_328, 11, &lines), None);
+}
+
 /// The owner of an image has nothing of it, and the server that had the second copy never comes back. The terminal
 /// has it from another.
 #[test]

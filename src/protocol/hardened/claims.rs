@@ -56,8 +56,11 @@ impl<O: Outbox> Step<'_, O> {
     /// Nobody works on a dead server's job. Whether it was sent is in doubt.
     pub(super) fn nobody_works_on(&mut self, id: JobId) {
         self.stop_inquiry(id);
+        if self.job(id).and_then(|job| job.claimed_from.take()) == Some(self.server.setup.id) {
+            // A second copy may have waited for the answers.
+            self.send_copy(id);
+        }
         let Some(job) = self.job(id) else { return };
-        job.claimed_from = None;
         if job.as_send().is_none() {
             return if self.has_document(id) { self.rests(id) } else { self.is_lost(id) };
         }

@@ -31,6 +31,10 @@ impl<O: Outbox> Step<'_, O> {
         let own = self.server.setup.id;
         let Some(job) = self.job(id) else { return };
         let Copy::Wanted(tried) = job.copy else { return };
+        if job.claimed_from == Some(own) {
+            // The client may have turned to a peer. A mirror keeps a job for one owner, so this copy could displace the peer's.
+            return;
+        }
         let helper = job.given_to().map(|link| link.peer);
         // The server that gives the job away may keep the second copy, if no other takes it.
         let last = job.delegator.map(|link| link.peer);
