@@ -45,7 +45,7 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     }
 
     /// The next of these, with its priority, if it can be told. Where several servers share a trunk, the first of all of them gets
-    /// the next channel; servers that don't say take turns.
+    /// the next channel. Servers that don't say take turns, unless their protocol [dials by priority](Assumptions::dials_by_priority).
     fn next_for_line(&self) -> Option<(u8, JobId)> {
         None
     }
@@ -76,14 +76,10 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// A part of a server, or with `None` the whole server, is about to fail.
     fn foresee(&mut self, _: ServerId, _: Option<Part>, _: &mut impl Outbox) {}
 
-    // Only the exhaustive search calls what follows, to recognise equal states. The defaults are right for any protocol.
+    // For a protocol with heartbeats (`Assumptions::heartbeat`). The defaults give the same outcomes, with more work.
 
-    /// The same settings with all spans equal: a search has no clock, and states need not differ in spans alone.
-    fn timeless(settings: Self::Settings) -> Self::Settings {
-        settings
-    }
-
-    /// The heartbeat that the node would send now. With `Some`, a search has heartbeats arrive at once or never.
+    /// The heartbeat that the node would send now. With `Some`, a run sends it to all peers on the node's behalf, without a
+    /// step, and a search has heartbeats arrive at once or never. Return `None` to get every heartbeat and its timer as an input.
     fn heartbeat(&self) -> Option<Message> {
         None
     }
@@ -91,6 +87,13 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// Whether this [heartbeat](Protocol::heartbeat) would do more here than restart the sender's silence timer.
     fn heeds(&self, _: ServerId, _: &Message) -> bool {
         true
+    }
+
+    // Only the exhaustive search calls what follows, to recognise equal states. The defaults are right for any protocol.
+
+    /// The same settings with all spans equal: a search has no clock, and states need not differ in spans alone.
+    fn timeless(settings: Self::Settings) -> Self::Settings {
+        settings
     }
 
     /// Whether the job's client deals with this node, as far as the node knows.
@@ -233,6 +236,10 @@ pub struct Assumptions {
     /// What servers do depends on their names, such as on the order of their peers. A search has less to look at where
     /// only takeovers with one number do.
     pub names_matter: bool,
+    /// An idle line goes to the most urgent waiting job, among equals to the oldest, and the first job that the node acts on
+    /// after [`Input::Usable`] is that one. Servers on a shared trunk then keep this order across all their queues, even without
+    /// [`Protocol::next_for_line`].
+    pub dials_by_priority: bool,
 }
 
 impl Assumptions {
@@ -254,6 +261,7 @@ impl Assumptions {
         at_most_once: false,
         waits_end: false,
         names_matter: true,
+        dials_by_priority: false,
     };
 }
 

@@ -188,7 +188,8 @@ impl Server {
     }
 }
 
-/// For programs. (faxsim runs the two kinds of servers as they are.)
+/// Forwards every method, so that a protocol that wraps a `Server` behaves like the shipped one.
+#[warn(clippy::missing_trait_methods)]
 impl Protocol for Server {
     type Settings = Rules;
 
@@ -213,12 +214,107 @@ impl Protocol for Server {
         rules.assumptions()
     }
 
+    fn waiting_for_line(&self) -> Option<usize> {
+        of!(&self.0, server => server.waiting_for_line())
+    }
+
     fn next_for_line(&self) -> Option<(u8, JobId)> {
         of!(&self.0, server => server.next_for_line())
     }
 
     fn counts_on(&self, job: JobId) -> Option<ServerId> {
         self.counts_on(job)
+    }
+
+    fn step_for(&mut self, rules: &Rules, _: ServerId, input: Input, out: &mut impl Outbox) {
+        self.step(rules, input, out);
+    }
+
+    fn view_of(&self, id: ServerId) -> View {
+        of!(&self.0, server => server.view_of(id))
+    }
+
+    fn foresee(&mut self, id: ServerId, part: Option<Part>, out: &mut impl Outbox) {
+        of!(&mut self.0, server => server.foresee(id, part, out));
+    }
+
+    fn timeless(rules: Rules) -> Rules {
+        rules.all_hardened().map_or(rules, |settings| settings.timeless().into())
+    }
+
+    fn heartbeat(&self) -> Option<Message> {
+        of!(&self.0, server => server.heartbeat())
+    }
+
+    fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool {
+        of!(&self.0, server => server.heeds(peer, heartbeat))
+    }
+
+    fn owns(&self, job: JobId) -> bool {
+        of!(&self.0, server => server.owns(job))
+    }
+
+    fn stays_idle(&self, rules: &Rules, from: ServerId, message: &Message, is_named: bool) -> bool {
+        match (&self.0, rules.all_hardened()) {
+            (Logic::Literal(server), _) => server.stays_idle(rules, from, message, is_named),
+            (Logic::Hardened(server), Some(settings)) => {
+                server.stays_idle(&settings, from, message, is_named)
+            }
+            (Logic::Hardened(_), None) => false,
+        }
+    }
+
+    fn begin_anew(&mut self) {
+        of!(&mut self.0, server => server.begin_anew());
+    }
+
+    fn forget(&mut self) {
+        of!(&mut self.0, server => server.forget());
+    }
+
+    fn heard(&self, peer: ServerId) -> HandoverId {
+        of!(&self.0, server => server.heard(peer))
+    }
+
+    fn forget_heard(&mut self, peer: ServerId) {
+        of!(&mut self.0, server => server.forget_heard(peer));
+    }
+
+    fn ignores_call_to(&self, peer: ServerId) -> bool {
+        of!(&self.0, server => server.ignores_call_to(peer))
+    }
+
+    fn renumbers(&self) -> bool {
+        of!(&self.0, server => server.renumbers())
+    }
+
+    fn rounds_mut(&mut self, own: ServerId, each: &mut impl FnMut(ServerId, &mut HandoverId)) {
+        of!(&mut self.0, server => server.rounds_mut(own, each));
+    }
+
+    fn rounds(&self, own: ServerId, each: &mut impl FnMut(ServerId, &HandoverId)) {
+        of!(&self.0, server => server.rounds(own, each));
+    }
+
+    fn last_round(&self) -> Option<HandoverId> {
+        of!(&self.0, server => server.last_round())
+    }
+
+    fn last_round_mut(&mut self) -> Option<&mut HandoverId> {
+        of!(&mut self.0, server => server.last_round_mut())
+    }
+
+    fn take_place_of(&mut self, other: &Self, name: &impl Fn(ServerId) -> ServerId) {
+        match (&mut self.0, &other.0) {
+            (Logic::Literal(server), Logic::Literal(other)) => server.take_place_of(other, name),
+            (Logic::Hardened(server), Logic::Hardened(other)) => server.take_place_of(other, name),
+            // All servers of a system follow the same rules.
+            _ => {}
+        }
+    }
+
+    fn terms(&self, each: &mut impl FnMut(Term)) {
+        of!(&self.0, server => server.terms(each));
     }
 }
 

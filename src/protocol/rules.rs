@@ -230,6 +230,7 @@ impl Rules {
             at_most_once,
             waits_end: is_hardened,
             names_matter,
+            dials_by_priority: true,
             ..Assumptions::DEFAULT
         }
     }

@@ -220,7 +220,11 @@ impl<'s, O: Observer> Simulation<'s, O> {
         let specs = scenario.sites();
         let peers = Peers::new(scenario);
         let setups = servers::site::setups(scenario, &rules, &peers);
-        let mut nodes = nodes(scenario, &rules, &setups).into_iter();
+        let nodes = nodes(scenario, &rules, &setups);
+        // Heartbeats are batched only on behalf of nodes that say what they would send.
+        let are_predictable = nodes.iter().all(|node| node.heartbeat().is_some());
+        let period = rules.assumptions().heartbeat.filter(|_| are_predictable);
+        let mut nodes = nodes.into_iter();
         let mut sites: Vec<_> =
             specs.iter().map(|spec| Site::new(spec, nodes.next(), rules.mutant())).collect();
         for (site, setup) in sites.iter_mut().zip(&setups) {
@@ -229,7 +233,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
                 site.largest_peer = storages.max().unwrap_or_default();
             }
         }
-        let heartbeats = Heartbeats::new(scenario, &rules, setups.iter().map(|it| &*it.peers));
+        let heartbeats = Heartbeats::new(scenario, period, setups.iter().map(|it| &*it.peers));
         let mut simulation = Self {
             scenario,
             assumes: rules.assumptions(),

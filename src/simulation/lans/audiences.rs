@@ -15,12 +15,11 @@ use super::LanSink;
 use super::messages::CONTROL;
 use crate::engine::Key;
 use crate::ids::{LanId, ServerId};
-use crate::protocol::{HandoverId, Message, Node, Output, Timer};
+use crate::protocol::{HandoverId, Input, Message, Node, Output, Timer};
 use crate::scenario::Scenario;
 use crate::simulation::observer::Observer;
 use crate::simulation::{Event, Simulation};
 use crate::station;
-use crate::systems::Rules;
 use crate::units::{Span, Time};
 
 /// Tokens of the LANs from here on name an audience, those below a transfer.
@@ -122,15 +121,15 @@ impl Audience {
 }
 
 impl Heartbeats {
-    /// Those of a run; `peers` has the peers of each server.
+    /// Those of a run; `peers` has the peers of each server. `period` is the interval and the number of misses that count as
+    /// silence; without it, each heartbeat is an ordinary message.
     pub(crate) fn new<'p>(
         scenario: &Scenario,
-        rules: &Rules,
+        period: Option<(Span, u32)>,
         peers: impl Iterator<Item = &'p [ServerId]>,
     ) -> Self {
         // What is disturbed is disturbed one by one.
-        let heartbeat = rules.assumptions().heartbeat;
-        let Some((every, misses)) = heartbeat.filter(|_| scenario.disturbances.is_empty()) else {
+        let Some((every, misses)) = period.filter(|_| scenario.disturbances.is_empty()) else {
             return Self::default();
         };
         let place = |peer: &ServerId| {
@@ -245,13 +244,21 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let Due { at, servers, .. } = due;
         for from in servers {
-            let next = &mut self.lans.heartbeats.next[from.index()];
-            if *next == Some(at)
-                && let Some(message) = self.node(from).heartbeat()
-            {
-                self.beats(from, message);
-                self.finish_instant();
+            if self.lans.heartbeats.next[from.index()] != Some(at) {
+                continue;
             }
+            if let Some(message) = self.node(from).heartbeat() {
+                self.beats(from, message);
+            } else {
+                // The node has stopped predicting its heartbeat: it gets its timer, and may or may not send one.
+                self.lans.heartbeats.end(from);
+                for number in self.lans.heartbeats.of(from) {
+                    self.lans.heartbeats.audience(number, at);
+                    self.may_be_missed(number);
+                }
+                self.give(from, Input::Elapsed(Timer::Heartbeat));
+            }
+            self.finish_instant();
         }
     }
 

@@ -6,7 +6,7 @@ use smallvec::SmallVec;
 use crate::engine::{Distribution, Stream, Streams};
 use crate::ids::{JobId, ServerId, TrunkId};
 use crate::network::measure::TimeWeighted;
-use crate::protocol::{CallEnd, Input, Part};
+use crate::protocol::{CallEnd, Input, Output, Part};
 use crate::scenario::{Scenario, Stage, WhenFull};
 use crate::simulation::faxes::traffic::next_poisson;
 use crate::simulation::observer::{Observer, TraceEvent};
@@ -348,13 +348,25 @@ impl<O: Observer> Simulation<'_, O> {
         };
         let turn = |&(place, &server): &(usize, &ServerId)| {
             let after_last = (place + trunk.servers.len() - trunk.next) % trunk.servers.len();
-            let is_known = self.node(server).next_for_line();
+            let is_known = self.next_for_line(server);
             (is_known.is_none(), is_known, after_last)
         };
         let (place, &server) = trunk.servers.iter().enumerate().filter(wants).min_by_key(turn)?;
         self.telephony.trunks.all[id.index()].next =
             (place + 1) % self.telephony.trunks.all[id.index()].servers.len();
         Some(server)
+    }
+
+    /// The job that gets this server's next line, with its priority. If the node does not say, a copy of it is offered a line.
+    fn next_for_line(&self, server: ServerId) -> Option<(u8, JobId)> {
+        let node = self.node(server);
+        node.next_for_line().or_else(|| {
+            let mut copy = self.assumes.dials_by_priority.then(|| node.clone())?;
+            let mut outputs = Vec::new();
+            copy.step(Input::Usable(Part::Line), &mut outputs);
+            let job = outputs.iter().find_map(Output::job)?;
+            Some((self.faxes.get(job).handling.priority, job))
+        })
     }
 
     /// The network of this trunk is out of service, or works again.

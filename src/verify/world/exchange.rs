@@ -46,8 +46,20 @@ impl World {
     fn alike(&self) -> Option<[ServerId; 2]> {
         let first = self.sites.len().checked_sub(2)?;
         let are_idle = self.jobs.iter().all(|job| job.home().index() < first);
-        (are_idle && !self.rules.assumptions().names_matter)
-            .then(|| [first, first + 1].map(ServerId::from))
+        (are_idle && self.can_rename).then(|| [first, first + 1].map(ServerId::from))
+    }
+
+    /// Whether the protocol declares that names don't matter, and exchanging the last two servers leaves the initial nodes as they
+    /// are. A wrapper may inherit the declaration without forwarding
+    /// [`take_place_of`](crate::protocol::Protocol::take_place_of).
+    pub(super) fn nodes_are_symmetric(&self) -> bool {
+        let Some(first) = self.sites.len().checked_sub(2) else { return false };
+        if self.rules.assumptions().names_matter {
+            return false;
+        }
+        let mut twin = self.clone();
+        twin.exchange(first.into(), (first + 1).into());
+        twin.sites.iter().zip(&self.sites).all(|(twin, site)| twin.logic() == site.logic())
     }
 
     /// Whether the next step may depend on the names of the two servers: there are takeovers of

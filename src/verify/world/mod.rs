@@ -124,6 +124,8 @@ pub struct World {
     stops_within: Option<(ServerId, Before)>,
     /// A search lets servers stop within steps, too.
     has_stops_within: bool,
+    /// The nodes can be renamed, which symmetry reduction relies on.
+    can_rename: bool,
     /// Inputs that the current action has still to give to servers; none between actions.
     todo: VecDeque<(ServerId, Input)>,
 }
@@ -161,8 +163,10 @@ impl World {
             flaw: None,
             stops_within: None,
             has_stops_within: false,
+            can_rename: false,
             todo: VecDeque::new(),
         };
+        world.can_rename = world.nodes_are_symmetric();
         for id in 0..world.sites.len() {
             world.give(id.into(), Input::Restarted);
         }
