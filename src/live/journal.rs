@@ -2,11 +2,12 @@
 //! it was before, whatever protocol it follows. A line has a checksum and a step as JSON.
 
 use std::fs::{File, OpenOptions};
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
+use super::durable;
 use crate::network::facsimile::Coding;
 use crate::network::page::Resolution;
 use crate::protocol::Input;
@@ -62,20 +63,26 @@ impl Journal {
         keeps_torn: bool,
     ) -> Result<(Self, Vec<Taken>), String> {
         let mut options = OpenOptions::new();
-        options.append(true).read(true).create_new(!again);
+        // Not in append mode: Windows refuses to truncate such a handle (rust-lang/rust, issue 105437).
+        options.write(true).read(true).create_new(!again);
         let wrong = |error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
-        let file = options.open(path).map_err(|error| wrong(&error))?;
+        let mut file = options.open(path).map_err(|error| wrong(&error))?;
         let (steps, whole) = parse(&file).map_err(|error| wrong(&error))?;
         if !keeps_torn {
             file.set_len(whole).map_err(|error| wrong(&error))?;
         }
+        file.seek(SeekFrom::End(0)).map_err(|error| wrong(&error))?;
+        if !again {
+            durable::sync_entry(path).map_err(|error| wrong(&error))?;
+        }
         Ok((Self(file), steps))
     }
 
-    /// Writes a step. What follows from it may happen only when this has returned.
+    /// Writes a step and syncs it to disk. What follows from it may happen only when this has returned.
     pub(super) fn write(&mut self, taken: &Taken) -> io::Result<()> {
         let text = serde_json::to_string(taken)?;
-        self.0.write_all(format!("{} {text}\n", checksum(&text)).as_bytes())
+        self.0.write_all(format!("{} {text}\n", checksum(&text)).as_bytes())?;
+        self.0.sync_data()
     }
 }
 
@@ -93,7 +100,8 @@ fn parse(mut file: &File) -> Result<(Vec<Taken>, u64), String> {
     let text = String::from_utf8_lossy(&octets[..whole]);
     let steps = text.lines().enumerate().map(|(number, line)| {
         let (sum, text) = line.split_once(' ').unwrap_or_default();
-        let taken = (sum == checksum(text)).then(|| serde_json::from_str(text).ok()).flatten();
+        let taken =
+            (sum == checksum(text)).then(|| serde_json::from_slice(text.as_bytes()).ok()).flatten();
         taken.ok_or_else(|| format!("line {} is damaged", number + 1))
     });
     Ok((steps.collect::<Result<_, _>>()?, whole as u64))

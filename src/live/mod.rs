@@ -11,6 +11,7 @@
 //! This room must never know what a message means.
 
 mod company;
+mod durable;
 mod exchange;
 mod journal;
 mod mail;

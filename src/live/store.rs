@@ -5,6 +5,7 @@ use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
+use super::durable;
 use crate::ids::JobId;
 use crate::image::{Page, write_tiff};
 
@@ -27,15 +28,13 @@ fn parse(name: &str) -> Option<(JobId, u32)> {
 impl Store {
     /// Opens a folder.
     pub(super) fn open(folder: &Path) -> io::Result<Self> {
-        fs::create_dir_all(folder)?;
+        durable::create_folder(folder)?;
         Ok(Self(folder.to_owned()))
     }
 
-    /// Keeps a page.
+    /// Writes a page and syncs it to disk.
     pub(super) fn keep(&self, job: JobId, page: u32, file: &[u8]) -> io::Result<()> {
-        let unfinished = self.0.join("unfinished");
-        fs::write(&unfinished, file)?;
-        fs::rename(unfinished, self.0.join(name(job, page)))
+        durable::replace(&self.0.join(name(job, page)), file)
     }
 
     /// A page's file.
@@ -43,7 +42,7 @@ impl Store {
         fs::read(self.0.join(name(job, page)))
     }
 
-    /// Deletes a page, if it is there.
+    /// Deletes a page, if it is there. This needs no sync: a restart deletes every page that the journal does not name.
     pub(super) fn delete(&self, job: JobId, page: u32) -> io::Result<()> {
         match fs::remove_file(self.0.join(name(job, page))) {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),

@@ -1,0 +1,34 @@
+//! File operations that are on disk when they return.
+
+use std::fs::{self, File};
+use std::io::{self, Write as _};
+use std::path::Path;
+
+/// Writes a file atomically: after a crash it is either complete or as it was before.
+pub(super) fn replace(path: &Path, contents: &[u8]) -> io::Result<()> {
+    let unfinished = path.with_file_name("unfinished");
+    let mut file = File::create(&unfinished)?;
+    file.write_all(contents)?;
+    file.sync_all()?;
+    drop(file);
+    fs::rename(unfinished, path)?;
+    sync_entry(path)
+}
+
+/// Creates a folder and any missing parents.
+pub(super) fn create_folder(path: &Path) -> io::Result<()> {
+    let is_missing = |it: &&Path| !it.as_os_str().is_empty() && !it.exists();
+    let missing: Vec<_> = path.ancestors().take_while(is_missing).collect();
+    fs::create_dir_all(path)?;
+    missing.into_iter().try_for_each(sync_entry)
+}
+
+/// Syncs the folder that contains `path`: syncing a file does not sync its name (`fsync(2)`). Does nothing on Windows, where
+/// [`File::open`] cannot open a folder.
+pub(super) fn sync_entry(path: &Path) -> io::Result<()> {
+    if cfg!(windows) {
+        return Ok(());
+    }
+    let folder = path.parent().filter(|it| !it.as_os_str().is_empty());
+    File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
+}
