@@ -9,6 +9,8 @@ use std::time::{Duration, Instant};
 use std::{env, fs, thread};
 
 use clap::{Args, ValueEnum};
+use rand::TryRng as _;
+use rand::rngs::SysRng;
 
 use super::exit::{Exit, Failure};
 use super::running::{self, Bar, Steps};
@@ -153,7 +155,7 @@ impl Live {
             command.arg("live").arg(&path).arg("--serve").arg(server.0.to_string()).arg(folder);
             command
         };
-        let key = getrandom::u64().map_err(|error| Failure::new(Exit::Unwritable, error))?;
+        let key = SysRng.try_next_u64().map_err(|error| Failure::new(Exit::Unwritable, error))?;
         let keeps = self.keep.is_some().then_some(ARRIVED);
         let options = Options { key, keeps, mistake: self.mistake };
         let trial = running::without_panics_told(|| trial::run_whole(&scenario));

@@ -7,8 +7,8 @@
 
 use std::convert::Infallible;
 
+use rand::{Rng, SeedableRng, TryRng};
 use rand_chacha::ChaCha8Rng;
-use rand_chacha::rand_core::{Rng, SeedableRng, TryRng};
 
 use super::digest::{Digest, Grain};
 
