@@ -59,12 +59,25 @@ fn module() -> PathBuf {
             cargo.env_remove(&name);
         }
     }
+    // Except for the path remapping, or the module would name the folders of the machine that built it.
+    let flags = env::var("CARGO_ENCODED_RUSTFLAGS").unwrap_or_default();
+    cargo.env("CARGO_ENCODED_RUSTFLAGS", path_remapping(&flags));
     let is_built = cargo.status().is_ok_and(|status| status.success());
     assert!(
         is_built,
         "the module for what-if.html can't be built; try `rustup target add {TARGET}`"
     );
     built.join(TARGET).join("webassembly/faxsim_webassembly.wasm")
+}
+
+/// The `--remap-path-prefix` options among compiler flags. Both lists are in the format of `CARGO_ENCODED_RUSTFLAGS`.
+#[cfg(feature = "what-if")]
+fn path_remapping(flags: &str) -> String {
+    const OPTION: &str = "--remap-path-prefix";
+    const SEPARATOR: &str = "\x1f";
+    let flags = flags.replace(&format!("{OPTION}{SEPARATOR}"), &format!("{OPTION}="));
+    let remapping = flags.split(SEPARATOR).filter(|flag| flag.starts_with(OPTION));
+    remapping.collect::<Vec<_>>().join(SEPARATOR)
 }
 
 /// The modules below a folder that are in the program, not in its tests.

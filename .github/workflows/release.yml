@@ -72,6 +72,8 @@ jobs:
     permissions:
       contents: write
     steps:
+      # `--notes-from-tag` reads the tag's message from a local clone.
+      - uses: actions/checkout@v6
       - uses: actions/download-artifact@v8
         with:
           path: dist
@@ -79,7 +81,6 @@ jobs:
       - name: Make a draft of the release
         env:
           GH_TOKEN: ${{ github.token }}
-          GH_REPO: ${{ github.repository }}
         run: |
           cd dist
           sha256sum faxsim-* > SHA256SUMS
