@@ -12,6 +12,7 @@
 //!
 //! | room | holds | must never know |
 //! |---|---|---|
+//! | `ordering` | sorting with little generated code; every other module may use it | |
 //! | [`units`], [`ids`] | time, spans, octets, bit rates; identities of parts and jobs | |
 //! | [`engine`] | event queue, named random streams, distributions, digest of a run | any fax word |
 //! | `settings` | how settings of protocols are described, each once | any protocol |
@@ -116,6 +117,7 @@ mod image;
 #[cfg(feature = "cli")]
 mod live;
 pub mod network;
+mod ordering;
 pub mod protocol;
 pub mod record;
 pub mod report;

@@ -10,6 +10,7 @@ use smallvec::SmallVec;
 
 use crate::engine::Lookup;
 use crate::ids::{JobId, ServerId};
+use crate::ordering::CollectByInsertion as _;
 use crate::units::Octets;
 
 /// How much room a storage has.
@@ -274,7 +275,8 @@ impl Storage {
     pub fn renamed(&self, name: &impl Fn(ServerId) -> ServerId) -> Self {
         let incoming = self.incoming.iter().map(|(&(job, from), &it)| ((job, from.map(name)), it));
         let set_aside = self.set_aside.iter().map(|(&(job, from), &it)| ((job, name(from)), it));
-        let (incoming, set_aside) = (incoming.collect(), set_aside.collect());
+        let (incoming, set_aside) =
+            (incoming.collect_by_insertion(), set_aside.collect_by_insertion());
         Self { incoming, set_aside, ..self.clone() }
     }
 

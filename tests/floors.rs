@@ -5,8 +5,12 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+/// The module that every other one may use.
+const UTILITIES: &str = "ordering";
+
 /// From the ground up: each room, and the rooms below it that it may use.
-const FLOORS: [(&str, &[&str]); 22] = [
+const FLOORS: [(&str, &[&str]); 23] = [
+    (UTILITIES, &[]),
     ("units", &[]),
     ("ids", &[]),
     ("engine", &["units"]),
@@ -231,7 +235,8 @@ fn rooms_use_only_what_they_may() {
         };
         for (line, head) in used(&source.text, source.depth) {
             let is_room = FLOORS.iter().any(|(room, _)| *room == head);
-            if is_room && head != source.room && !may_use.contains(&head.as_str()) {
+            let is_allowed = head == UTILITIES || may_use.contains(&head.as_str());
+            if is_room && head != source.room && !is_allowed {
                 let Source { name, room, .. } = &source;
                 wrong.push(format!("{name}:{line}: uses {head}; {room} may use {may_use:?}"));
             }

@@ -7,6 +7,7 @@
 use super::columns::{self, Field};
 use super::dates::{Stamp, Written};
 use super::{Reading, values};
+use crate::ordering::StableSort as _;
 
 /// What may stand between fields.
 pub(super) const DELIMITERS: [u8; 4] = *b",;\t|";
@@ -412,7 +413,9 @@ fn choose_columns(
     };
     // Of several columns for a field, the one with a well-known name comes first; of dates, the one
     // in local time.
-    found.sort_by_key(|(is_known, column)| (column.field, !is_known, is_epoch(column), column.at));
+    found.stable_sort_by_key(|(is_known, column)| {
+        (column.field, !is_known, is_epoch(column), column.at)
+    });
     let may_repeat = |field: Field| matches!(field, Field::Result | Field::Kind | Field::Label);
     let mut columns: Vec<(bool, Column)> = Vec::new();
     for (is_known, column) in found {

@@ -45,6 +45,7 @@ use hylafax::Row as Line;
 use row::Row;
 use table::Table;
 
+use crate::ordering::StableSort as _;
 use crate::units::{Date, Span};
 
 const DAY: Span = Span::from_secs(86_400);
@@ -296,7 +297,7 @@ impl CallLog {
             line: 0,
         });
         log.calls = calls.collect();
-        log.calls.sort_by_key(|call| call.date);
+        log.calls.stable_sort_by_key(|call| call.date);
         log
     }
 
@@ -387,7 +388,7 @@ impl CallLog {
             let message = "there is no SEND and no RECV in this log; name one that has some";
             return Err(Wrong::of_file(&self.files.join(", "), message.to_owned()));
         }
-        self.calls.sort_by_key(|call| call.date);
+        self.calls.stable_sort_by_key(|call| call.date);
         Ok(self)
     }
 
@@ -487,7 +488,7 @@ impl CallLog {
             });
         }
         let mut numbers: Vec<_> = numbers.into_iter().collect();
-        numbers.sort_by_key(|(text, calls)| (usize::MAX - calls, *text));
+        numbers.stable_sort_by_key(|(text, calls)| (usize::MAX - calls, *text));
         self.numbers = numbers
             .into_iter()
             .map(|(text, calls)| (self.texts.get(text).to_owned(), calls))

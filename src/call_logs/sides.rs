@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::row::Row;
 use super::values::Way;
 use super::{Direction, Text, Texts};
+use crate::ordering::CollectByInsertion as _;
 
 /// Shorter numbers must be equal as a whole.
 const SHORTEST: usize = 5;
@@ -90,7 +91,7 @@ fn matching(texts: &Texts, given: &[String]) -> BTreeSet<Text> {
         .all()
         .filter(|(_, text)| given.iter().any(|number| is_same(text, number)))
         .map(|it| it.0)
-        .collect()
+        .collect_by_insertion()
 }
 
 /// The site's own numbers: by the direction of calls, or else by how many others each number has
@@ -119,7 +120,7 @@ fn found(rows: &[Row], texts: &Texts) -> BTreeSet<Text> {
         votes[far.index()] -= 1;
     }
     let known = texts.all().filter(|(text, number)| votes[text.index()] > 0 && !number.is_empty());
-    known.map(|(text, _)| text).collect()
+    known.map(|(text, _)| text).collect_by_insertion()
 }
 
 /// Marks the calls that are no faxes, as far as their records tell.
@@ -127,7 +128,8 @@ fn leave_faxes(rows: &[Row], sides: &mut [Option<Sides>]) {
     if rows.iter().any(|row| row.is_fax) && !rows.iter().all(|row| row.is_fax) {
         // A call that nobody answered may never have come to the application that sends.
         let with_side = rows.iter().zip(sides.iter()).filter(|(row, _)| row.is_fax);
-        let faxed: BTreeSet<_> = with_side.filter_map(|(_, side)| side.map(|it| it.far)).collect();
+        let faxed: BTreeSet<_> =
+            with_side.filter_map(|(_, side)| side.map(|it| it.far)).collect_by_insertion();
         for (row, side) in rows.iter().zip(sides) {
             if let Some(side) = side {
                 side.is_fax &= row.is_fax || !row.is_answered && faxed.contains(&side.far);

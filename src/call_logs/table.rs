@@ -7,6 +7,7 @@ use super::columns::Field;
 use super::layout::Layout;
 use super::row::{Reader, Row};
 use super::{Known, Reading, Texts, Wrong};
+use crate::ordering::CollectByInsertion as _;
 use crate::units::{Date, Span};
 
 /// The rows of some tables.
@@ -112,7 +113,7 @@ impl Table {
     /// the offset in the order of time are those for summer time, and stay. Otherwise the most
     /// frequent offset counts.
     pub(super) fn one_clock(&mut self) {
-        let zones: BTreeSet<_> = self.rows.iter().filter_map(|row| row.zone).collect();
+        let zones: BTreeSet<_> = self.rows.iter().filter_map(|row| row.zone).collect_by_insertion();
         if zones.len() < 2 {
             return;
         }

@@ -17,6 +17,7 @@ use super::running::{self, Bar, Steps};
 use super::{ScenarioArguments, examples, screen};
 use crate::ids::{JobId, ServerId};
 use crate::live::{self, Company, Mistake, Options, Pictures, Tally, Trouble};
+use crate::ordering::CollectByInsertion as _;
 use crate::report::headline::{counted, grouped};
 use crate::report::words;
 use crate::scenario::{self, Loaded, Overrides, Scenario, quoted_list};
@@ -191,8 +192,9 @@ impl Live {
         let mut behind = Duration::ZERO;
         // A sweep has a bar of its own.
         let mut bar = (!self.sweep).then(|| Bar::new(scenario));
-        let mut run = Simulation::new(scenario, &mut *company);
-        while run.observer().difference().is_none() && !running::interrupted() {
+        let has_diverged = company.divergence_flag();
+        let mut run = Simulation::new(scenario, &mut *company as &mut dyn Observer);
+        while !has_diverged.get() && !running::interrupted() {
             let until = match self.speed {
                 None => end,
                 Some(speed) => {
@@ -215,7 +217,7 @@ impl Live {
             }
         }
         bar.iter().for_each(Bar::remove);
-        if run.observer().difference().is_some() {
+        if has_diverged.get() {
             // Ctrl-C reaches the servers, too, and perhaps earlier.
             thread::sleep(Duration::from_millis(50));
         }
@@ -225,7 +227,8 @@ impl Live {
         let servers = (0..scenario.sites().len()).map(ServerId::from);
         let jobs: Vec<JobId> = run.jobs().map(|job| job.id).collect();
         let all = servers.flat_map(|server| jobs.iter().map(move |&job| (server, job)));
-        let holds: BTreeSet<_> = all.filter(|&(server, job)| run.holds(server, job)).collect();
+        let holds: BTreeSet<_> =
+            all.filter(|&(server, job)| run.holds(server, job)).collect_by_insertion();
         drop(run);
         company.compare_storages(end, &holds);
         Ok(behind)

@@ -6,6 +6,7 @@ use std::fmt;
 
 use super::warm_up::{WarmUp, warm_up};
 use super::{Source, Trouble, theory};
+use crate::ordering::CollectByInsertion as _;
 use crate::record::Results;
 use crate::record::metrics::{Value, better, spelled};
 use crate::record::study::{Exact, Measured, Outcome, Plan, Variation};
@@ -226,7 +227,7 @@ fn measured(
     };
     let measured = names.iter().map(metric).collect::<Result<_, Trouble>>()?;
     let mut known = names;
-    let mut seen: BTreeSet<String> = known.iter().cloned().collect();
+    let mut seen: BTreeSet<String> = known.iter().cloned().collect_by_insertion();
     known.extend(values.into_iter().map(|it| it.name).filter(|name| seen.insert(name.clone())));
     Ok((measured, known))
 }

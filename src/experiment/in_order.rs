@@ -12,18 +12,17 @@ pub fn map<T: Sync, R: Send>(
     work: impl Fn(&T) -> R + Sync,
 ) -> Vec<R> {
     let numbers: Vec<usize> = (0..items.len()).collect();
-    let mut done = Vec::with_capacity(items.len());
+    let mut done: Vec<Option<R>> = items.iter().map(|_| None).collect();
     work_off(
         &numbers,
         threads,
         |&number| Some(work(&items[number])),
         |&number, outcome| {
-            done.push((number, outcome));
+            done[number] = Some(outcome);
             true
         },
     );
-    done.sort_unstable_by_key(|&(number, _)| number);
-    done.into_iter().map(|(_, outcome)| outcome).collect()
+    done.into_iter().map(|outcome| outcome.expect("every item is done")).collect()
 }
 
 #[cfg(test)]

@@ -31,11 +31,15 @@ pub fn work_off<T: Sync, R: Send>(
             }
         }
     };
-    let count = threads.get().min(items.len());
+    on_threads(threads.get().min(items.len()), &worker);
+    !stopped.into_inner()
+}
+
+/// Runs `worker` on `count` threads at once. Not generic, so that spawning is compiled once.
+fn on_threads(count: usize, worker: &(dyn Fn() + Sync)) {
     if count <= 1 {
         // Browsers have no threads.
-        worker();
-        return !stopped.into_inner();
+        return worker();
     }
     thread::scope(|scope| {
         let workers: Vec<_> = (0..count).map(|_| scope.spawn(worker)).collect();
@@ -43,7 +47,6 @@ pub fn work_off<T: Sync, R: Send>(
             worker.join().unwrap_or_else(|panic| resume_unwind(panic));
         }
     });
-    !stopped.into_inner()
 }
 
 #[cfg(test)]

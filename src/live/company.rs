@@ -1,11 +1,13 @@
 //! The servers' processes, as the simulator's run has them: started, told what simulated servers are told, compared with these,
 //! killed in the middle of a step.
 
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, OpenOptions};
 use std::io::{self, BufReader, Write as _};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::rc::Rc;
 use std::sync::PoisonError;
 
 use super::exchange::{self, Directory};
@@ -114,6 +116,7 @@ pub(crate) struct Company<'a> {
     originals: Originals<'a>,
     tally: Tally,
     difference: Option<Difference>,
+    has_diverged: Rc<Cell<bool>>,
 }
 
 /// How a company works.
@@ -153,6 +156,7 @@ impl<'a> Company<'a> {
             originals: Originals { pictures, resolutions, drawn: BTreeMap::new() },
             tally: Tally::default(),
             difference: None,
+            has_diverged: Rc::default(),
         };
         for server in 0..company.servers.len() {
             company.starts(Time::ZERO, server.into());
@@ -168,6 +172,11 @@ impl<'a> Company<'a> {
     /// Where a process first did something else than its simulated server.
     pub(crate) const fn difference(&self) -> Option<&Difference> {
         self.difference.as_ref()
+    }
+
+    /// A flag that is set once there is a difference. It can be read while a simulation borrows the company.
+    pub(crate) fn divergence_flag(&self) -> Rc<Cell<bool>> {
+        Rc::clone(&self.has_diverged)
     }
 
     /// What has come of it so far.
@@ -194,6 +203,7 @@ impl<'a> Company<'a> {
 
     fn differs(&mut self, at: Time, server: ServerId, trouble: Trouble) {
         self.difference.get_or_insert(Difference { at, server, trouble });
+        self.has_diverged.set(true);
     }
 
     /// A process has said something else than what it was asked.

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use super::wire::{Letter, Pages, receive};
 use crate::ids::{JobId, ServerId};
+use crate::ordering::CollectByInsertion as _;
 use crate::protocol::Message;
 
 /// How long a message may take from one process to another on the same machine, however busy that is.
@@ -67,7 +68,7 @@ impl Mail {
         match *letter {
             Letter::Message(message) => {
                 if let Some(job) = message.job().filter(|_| message.is_document()) {
-                    self.documents.insert((from, job), (0..).zip(pages).collect());
+                    self.documents.insert((from, job), (0..).zip(pages).collect_by_insertion());
                 }
                 self.messages.insert((from, message));
             }

@@ -13,6 +13,7 @@ use super::wire::{Letter, Order, Pages, Report, Trouble, receive, send};
 use super::{JOURNAL, Mistake};
 use crate::ids::{JobId, ServerId};
 use crate::image::{self, Page};
+use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{Input, Message, Node, Outbox, Output, Purpose, Way};
 use crate::scenario::Scenario;
 use crate::simulation::{coding_between, logic};
@@ -193,7 +194,7 @@ impl<'s> Server<'s> {
                 }
                 Order::List => {
                     let jobs: BTreeSet<_> =
-                        self.store.pages()?.iter().map(|(job, _)| *job).collect();
+                        self.store.pages()?.iter().map(|(job, _)| *job).collect_by_insertion();
                     (Report::Has(jobs.into_iter().collect()), Pages::new())
                 }
             };

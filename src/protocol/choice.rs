@@ -11,6 +11,7 @@ use super::message::{Message, State};
 use super::parts::{Part, Parts};
 use super::policy::{Candidate, Need, Policy};
 use crate::ids::ServerId;
+use crate::ordering::StableSort as _;
 use crate::units::Span;
 
 /// How a helper is picked. Where several are as good as one another the rules that compare offers
@@ -158,7 +159,7 @@ impl Memory {
                 peers.retain(|peer| self.could_help(*peer, needs).is_some());
                 shuffle(&mut peers, out);
                 let left = |peer| self.could_help(peer, needs).map(|free| free.left(trouble));
-                peers.sort_by_key(|&peer| std::cmp::Reverse(left(peer)));
+                peers.stable_sort_by_key(|&peer| std::cmp::Reverse(left(peer)));
                 return one_by_one(peers);
             }
             _ => {}
@@ -179,7 +180,7 @@ impl Memory {
         if choose.is_by_chance() {
             shuffle(offers, out);
         }
-        offers.sort_by_key(|offer| {
+        offers.stable_sort_by_key(|offer| {
             let (id, free) = of(offer);
             let peer = Candidate { setup, need, last: self.last, id, free };
             match choose {
@@ -219,7 +220,7 @@ impl Memory {
         };
         let own = rank((setup.id, home));
         places.retain(|place| rank(of(place)) < own);
-        places.sort_by_key(|place| rank(of(place)));
+        places.stable_sort_by_key(|place| rank(of(place)));
     }
 }
 

@@ -584,6 +584,23 @@ pub trait Outbox {
     }
 }
 
+/// Any outbox behind one type, so that a protocol's steps are compiled once.
+pub(crate) struct DynOutbox<'a>(pub(crate) &'a mut dyn Outbox);
+
+impl Outbox for DynOutbox<'_> {
+    fn put(&mut self, output: Output) {
+        self.0.put(output);
+    }
+
+    fn choose(&mut self, n: u32) -> u32 {
+        self.0.choose(n)
+    }
+
+    fn act(&mut self, act: Act) {
+        self.0.act(act);
+    }
+}
+
 impl Outbox for Vec<Output> {
     fn put(&mut self, output: Output) {
         self.push(output);

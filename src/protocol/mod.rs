@@ -34,6 +34,7 @@ pub use faxes::Faxes;
 pub use hardened::Mutant;
 /// The former name of [`DiagnosisReason`].
 pub use interface::DiagnosisReason as Subject;
+pub(crate) use interface::DynOutbox;
 pub use interface::{
     About, Act, CallEnd, DiagnosisReason, Findings, Free, Input, Node, Outbox, Output, Timer, Way,
 };
@@ -151,6 +152,11 @@ impl Server {
 
     /// Takes one input and puts what the server does about it into `out`, in order.
     pub fn step(&mut self, rules: &Rules, input: Input, out: &mut impl Outbox) {
+        self.step_dyn(rules, input, &mut DynOutbox(out));
+    }
+
+    /// Not generic, so that a program that wraps a server does not compile the protocols again.
+    fn step_dyn(&mut self, rules: &Rules, input: Input, out: &mut DynOutbox<'_>) {
         match (&mut self.0, rules.all_hardened()) {
             (Logic::Literal(server), _) => server.step(rules, input, out),
             (Logic::Hardened(server), Some(settings)) => server.step(&settings, input, out),

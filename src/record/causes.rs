@@ -2,6 +2,7 @@
 
 use std::ops::AddAssign;
 
+use crate::ordering::StableSort as _;
 use crate::units::{Span, Time};
 
 macro_rules! causes {
@@ -130,7 +131,7 @@ impl Spent {
     pub fn by_size(&self) -> Vec<(Cause, Span)> {
         let causes = Cause::ALL.iter().map(|&cause| (cause, self.on(cause)));
         let mut causes: Vec<_> = causes.filter(|&(_, span)| span > Span::ZERO).collect();
-        causes.sort_by_key(|&(_, span)| std::cmp::Reverse(span));
+        causes.stable_sort_by_key(|&(_, span)| std::cmp::Reverse(span));
         causes
     }
 }

@@ -9,6 +9,7 @@ use serde_json::{Value as Json, json};
 
 use super::better::Found;
 use super::tables::plain;
+use crate::ordering::StableSort as _;
 use crate::record::metrics::{Better, of_whom};
 use crate::record::revision::REVISION;
 use crate::record::study::{Finding, Measured, Outcome, Plan};
@@ -61,7 +62,7 @@ pub fn tables(plan: &Plan, found: &[Finding]) -> String {
 fn batches_that_hang_together(plan: &Plan, found: &[Finding]) -> String {
     let told = found.iter().filter_map(|finding| Some((finding, finding.correlation?)));
     let mut told: Vec<_> = told.filter(|(_, correlation)| correlation.is_told).collect();
-    told.sort_by(|(_, one), (_, other)| other.value.total_cmp(&one.value));
+    told.stable_sort_by(|(_, one), (_, other)| other.value.total_cmp(&one.value));
     let Some((Finding { at: [variation, rules, metric], .. }, correlation)) = told.first() else {
         return String::new();
     };

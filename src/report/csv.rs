@@ -7,6 +7,7 @@ use std::io::Write;
 use csv::{Result, Writer};
 use serde::Serialize;
 
+use crate::ordering::CollectByInsertion as _;
 use crate::record::Record;
 use crate::record::course::{Course, Distribution, Outage};
 use crate::record::metrics::{self, Value};
@@ -34,7 +35,7 @@ pub fn servers(record: &Record, out: impl Write) -> Result<()> {
 /// The same, with these values of the metrics.
 pub(crate) fn servers_with(record: &Record, values: Vec<Value>, out: impl Write) -> Result<()> {
     let values = values.into_iter().map(|metric| (metric.name, metric.value));
-    let values: BTreeMap<_, _> = values.collect();
+    let values: BTreeMap<_, _> = values.collect_by_insertion();
     let names: Vec<_> =
         metrics::all().filter_map(|metric| metric.name.strip_prefix("SERVER.")).collect();
     let mut out = Writer::from_writer(out);

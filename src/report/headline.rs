@@ -1,6 +1,7 @@
 //! What came of a run in a sentence or two: how many faxes arrived, what became of the others, and why. Each sentence
 //! is there only where what was measured says so.
 
+use crate::ordering::StableSort as _;
 use crate::record::causes::End;
 use crate::record::{Results, Server};
 
@@ -80,7 +81,7 @@ fn why(results: &Results) -> (Option<String>, Option<&str>) {
     let Results { record, run, servers, .. } = results;
     let ends = run.causes.iter().flat_map(|causes| &causes.ends);
     let mut ends: Vec<(End, u64)> = ends.map(|(end, count)| (*end, *count)).collect();
-    ends.sort_by_key(|&(end, count)| (std::cmp::Reverse(count), end));
+    ends.stable_sort_by_key(|&(end, count)| (std::cmp::Reverse(count), end));
     let Some(&(end, count)) = ends.first() else {
         let times = &record.delivery_time.outgoing;
         let soon = || format!("95 % of those sent took {} at most.", span(times.p95));

@@ -13,6 +13,16 @@ pub(crate) fn plain<'h>(
     wrapped: Option<(u16, &[usize])>,
 ) -> String {
     let headings: Vec<&str> = headings.into_iter().collect();
+    render(&headings, &has_numbers, &mut rows.into_iter(), wrapped)
+}
+
+/// Not generic, so that it is compiled once.
+fn render(
+    headings: &[&str],
+    has_numbers: &dyn Fn(usize) -> bool,
+    rows: &mut dyn Iterator<Item = Vec<String>>,
+    wrapped: Option<(u16, &[usize])>,
+) -> String {
     let height = |heading: &str| heading.lines().count().max(1);
     let lines = headings.iter().map(|heading| height(heading)).max().unwrap_or(0);
     // The last line of every heading stands right above the column.

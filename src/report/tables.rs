@@ -11,6 +11,7 @@ use super::headline::{self, Headline};
 pub use super::lists::{MUTANTS, metrics, mutants};
 pub(crate) use super::plain::plain;
 use super::words;
+use crate::ordering::{CollectByInsertion as _, StableSort as _};
 use crate::record::causes::{Cause, Causes};
 use crate::record::metrics::Value;
 use crate::record::{Bridge, Lan, Record, Results, Server, Traffic, Trunk};
@@ -49,7 +50,7 @@ pub(crate) fn causes(results: &Results) -> String {
         // A fax is there when a server has it; when somebody reads it is no matter of lines.
         let (readers, mut times): (Vec<_>, Vec<_>) =
             times.partition(|(cause, _)| *cause == Cause::Reader);
-        times.sort_by(|(_, one), (_, other)| other.total_cmp(one));
+        times.stable_sort_by(|(_, one), (_, other)| other.total_cmp(one));
         let all: f64 = times.iter().map(|(_, seconds)| seconds).sum();
         let cause = |&(cause, seconds): &(Cause, f64)| {
             format!("{} {} ({})", cause.words(), words::span(seconds), words::share(seconds / all))
@@ -89,7 +90,7 @@ fn what_fills_storages(causes: &Causes) -> Option<Cause> {
 
 fn of_run(record: &Record, values: Vec<Value>, has_all_parts: bool) -> String {
     let values = values.into_iter().map(|value| (value.name, value.value));
-    let sheet = Sheet { values: values.collect(), has_all_parts };
+    let sheet = Sheet { values: values.collect_by_insertion(), has_all_parts };
     let sections = [
         headline(record),
         sheet.jobs(),
@@ -171,7 +172,7 @@ impl Sheet {
             return (parts.iter().collect(), String::new());
         }
         let mut all: Vec<_> = parts.iter().map(|part| (value(part), part)).collect();
-        all.sort_by(|(one, _), (other, _)| other.total_cmp(one));
+        all.stable_sort_by(|(one, _), (other, _)| other.total_cmp(one));
         let first = all.into_iter().take(FIRST_PARTS).map(|(_, part)| part).collect();
         (first, format!("the {FIRST_PARTS} {what} of {} (`--all` shows all)\n", parts.len()))
     }
@@ -402,7 +403,7 @@ impl Sheet {
         }
         let count = |name| self.words(name, words::count);
         let mut kinds: Vec<_> = record.takeovers.iter().collect();
-        kinds.sort_by_key(|kind| Reverse(kind.count));
+        kinds.stable_sort_by_key(|kind| Reverse(kind.count));
         // Where there are many servers, there are many kinds.
         let has_all = self.has_all_parts || record.servers.len() <= MOST_PARTS;
         let most = if has_all { MOST_KINDS } else { FIRST_PARTS };

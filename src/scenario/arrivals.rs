@@ -12,6 +12,7 @@ use super::traffic::{
 };
 use super::tree::Table;
 use crate::engine::Distribution;
+use crate::ordering::StableSort as _;
 use crate::units::{Span, Time};
 
 /// The keys of which exactly one says when documents come.
@@ -310,7 +311,7 @@ impl Every {
 fn shifted(stages: &[StageKeys], start: Clock) -> Vec<Stage> {
     let mut shifted: Vec<_> =
         stages.iter().map(|stage| Stage { at: stage.at.first(start), rate: stage.rate }).collect();
-    shifted.sort_by_key(|stage| stage.at);
+    shifted.stable_sort_by_key(|stage| stage.at);
     if shifted[0].at > Time::ZERO {
         let last = shifted[shifted.len() - 1];
         shifted.insert(0, Stage { at: Time::ZERO, ..last });

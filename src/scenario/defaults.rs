@@ -8,6 +8,7 @@ use super::groups::{self, COUNT};
 use super::names::{Kind, names_of};
 use super::problem::Place;
 use super::tree::{Entry, Node, Table, Value, quoted};
+use crate::ordering::CollectByInsertion as _;
 
 /// The LAN of a scenario that has none.
 const LAN: (&str, &str) = ("lan", "{}");
@@ -131,10 +132,10 @@ fn fill_in_terminals(root: &mut Table) {
     let groups_of_lans: BTreeSet<_> = parts(root, Kind::Lan)
         .filter(|(_, lan)| lan.get(COUNT).is_some())
         .map(|(name, _)| name.to_owned())
-        .collect();
+        .collect_by_insertion();
     let servers: BTreeMap<_, _> = parts(root, Kind::Server)
         .map(|(name, server)| (name.to_owned(), (value(server, "lan"), value(server, COUNT))))
-        .collect();
+        .collect_by_insertion();
     let entries = root.table(Kind::Server.key()).map_or_else(Vec::new, |it| it.entries.clone());
     for terminal in parts_mut(root, Kind::Terminal) {
         let is_one_of_many = terminal.get(COUNT).is_some();

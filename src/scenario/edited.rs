@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use super::problem::{Place, Source};
 use super::tree::{self, Entry, Node, Table, Value};
+use crate::ordering::StableSort as _;
 
 /// The text of `source` with every value of `changed` that an option gave; nothing where that can't be told by changing or
 /// adding single values.
@@ -12,7 +13,7 @@ pub(super) fn text(source: &Source, changed: &Table) -> Option<String> {
     let file = tree::parse(source).ok()?;
     let mut edits = Vec::new();
     table(&source.text, Some(&file), changed, &mut edits)?;
-    edits.sort_by_key(|(span, _)| span.start);
+    edits.stable_sort_by_key(|(span, _)| span.start);
     let mut text = source.text.clone();
     for (span, new) in edits.into_iter().rev() {
         text.replace_range(span, &new);

@@ -17,6 +17,7 @@ use super::tree::{Node, Table, Value};
 use super::words::{hint, quoted_list};
 pub use crate::ids::Part;
 use crate::ids::ServerId;
+use crate::ordering::CollectByInsertion as _;
 use crate::units::{Span, Time};
 
 section! {
@@ -242,7 +243,7 @@ fn when(fault: &FaultKeys, table: &Table, reader: &Reader) -> Result<When, Probl
                 "`before-output` says already when this server stops; keep it or the instants";
             return problem(&["before-output"], message);
         }
-        let numbers: BTreeSet<_> = numbers.iter().copied().collect();
+        let numbers: BTreeSet<_> = numbers.iter().copied().collect_by_insertion();
         return Ok(When::Outputs { numbers: numbers.into_iter().collect(), repair_after });
     }
     let given = fault.at.is_some() || fault.between.is_some();

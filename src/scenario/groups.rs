@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use super::names::Kind;
 use super::problem::{Place, Problem, Source};
 use super::tree::{Entry, Node, Table, Value};
+use crate::ordering::CollectByInsertion as _;
 
 /// The key that says how many parts a table stands for.
 pub(super) const COUNT: &str = "count";
@@ -155,7 +156,7 @@ fn members(parts: Vec<Entry>, groups: &Groups) -> Vec<Entry> {
     let (own, parts): (Vec<_>, Vec<_>) =
         parts.into_iter().zip(is_own).partition(|(_, is_own)| *is_own);
     let mut own: BTreeMap<_, _> =
-        own.into_iter().map(|(part, _)| (part.key.clone(), part)).collect();
+        own.into_iter().map(|(part, _)| (part.key.clone(), part)).collect_by_insertion();
     let mut all = Vec::new();
     for (part, _) in parts {
         let Some(count) = count(&part.node) else {

@@ -15,6 +15,7 @@ use super::stand_ins::Ends;
 use super::traffic::{Direction, LogRow};
 use crate::call_logs::{LogText, Written, column, duration, is_phone};
 use crate::ids::{FacsimileId, TerminalId};
+use crate::ordering::StableSort as _;
 use crate::units::{Date, Span, Time};
 
 /// Makes a problem of a file that has no text, and why.
@@ -177,7 +178,7 @@ impl CallTable {
             said.map_err(|(field, message)| self.problem(row.place, field, &message))
         });
         let mut rows = rows.collect::<Result<Vec<_>, _>>()?;
-        rows.sort_by_key(|row| row.at);
+        rows.stable_sort_by_key(|row| row.at);
         Ok(rows)
     }
 }

@@ -17,6 +17,7 @@ use crate::image::{self, Page};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, Modem};
 use crate::network::page::{PageSizes, Resolution};
+use crate::ordering::StableSort as _;
 use crate::units::{Octets, Span};
 
 /// The most megabytes that a file with pages can have.
@@ -119,7 +120,7 @@ impl PageFiles {
                 kind.set(FILE, table);
             }
         }
-        in_text.sort_by_key(|(span, _)| span.start);
+        in_text.stable_sort_by_key(|(span, _)| span.start);
         for (span, table) in in_text.into_iter().rev() {
             text.replace_range(span, &table);
         }

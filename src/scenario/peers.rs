@@ -7,6 +7,7 @@ use super::reader::Reader;
 use super::root::Scenario;
 use super::tree::Table;
 use crate::ids::ServerId;
+use crate::ordering::StableSort as _;
 
 /// Who is whose peer.
 #[derive(Debug)]
@@ -23,7 +24,7 @@ impl<'s> Peers<'s> {
     pub(crate) fn new(scenario: &'s Scenario) -> Self {
         let count = if scenario.neighbours.is_some() { scenario.servers.len() } else { 0 };
         let mut circle: Vec<_> = (0..count).map(ServerId::from).collect();
-        circle.sort_by_key(|server| scenario.servers[server.index()].lan.id());
+        circle.stable_sort_by_key(|server| scenario.servers[server.index()].lan.id());
         let mut places = vec![0; count];
         for (place, server) in circle.iter().enumerate() {
             places[server.index()] = place;

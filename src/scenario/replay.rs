@@ -10,6 +10,7 @@ use super::stand_ins::{self, Ends};
 use super::traffic::{LogRow, Replay};
 use crate::call_logs::{Call, CallLog, NamedEnd, Servers};
 use crate::ids::{FacsimileId, TerminalId};
+use crate::ordering::StableSort as _;
 use crate::units::{Span, Time};
 
 const MINUTE: Span = Span::from_secs(60);
@@ -59,14 +60,14 @@ pub(super) fn replay(
             call_time: last.time.filter(|_| as_long && fax.through),
         });
     }
-    rows.sort_by_key(|row| row.at);
+    rows.stable_sort_by_key(|row| row.at);
     // What was submitted in one minute comes evenly over it.
     if log.known.submissions && !log.known.seconds {
         for minute in rows.chunk_by_mut(|one, other| one.at == other.at) {
             let between = Span::from_nanos(MINUTE.as_nanos() / minute.len() as u64);
             (0..).zip(minute).for_each(|(number, row)| row.at = row.at + between * number);
         }
-        rows.sort_by_key(|row| row.at);
+        rows.stable_sort_by_key(|row| row.at);
     }
     Ok(Replay { rows, start: Some(start), left_out: log.left_out() })
 }

@@ -106,13 +106,26 @@ impl Key {
         _: PhantomData<S::Output>,
         shape: &S,
     ) -> Self {
+        Self::of_parts(presence, field, about, shape.schema(), shape.wanted(), shape.content())
+    }
+
+    /// Not generic, so that it is compiled once.
+    #[inline(never)]
+    fn of_parts(
+        presence: Presence,
+        field: &str,
+        about: &str,
+        schema: Json,
+        wanted: String,
+        content: Content,
+    ) -> Self {
         Self {
             name: spelling(field),
             about: about.trim().to_owned(),
             presence,
-            schema: shape.schema(),
-            wanted: shape.wanted(),
-            content: shape.content(),
+            schema,
+            wanted,
+            content,
         }
     }
 

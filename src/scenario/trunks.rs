@@ -13,6 +13,7 @@ use super::shape::{Shape, choice, in_order, list, moment, name, quantity, record
 use super::traffic::Stage;
 use super::tree::{Node, Table, Value};
 use crate::ids::{ServerId, TrunkId};
+use crate::ordering::StableSort as _;
 use crate::protocol::CallEnd;
 use crate::units::{Erlangs, EventRate, Span, Time};
 
@@ -152,7 +153,7 @@ impl TrunkSpec {
         let rate = |calls: &OtherCalls| calls.load.of_calls_lasting(self.other_call_time);
         let stage = |calls| Stage { at: OtherCalls::first(calls, start), rate: rate(calls) };
         let mut stages: Vec<_> = self.other_traffic.iter().map(stage).collect();
-        stages.sort_by_key(|stage| stage.at);
+        stages.stable_sort_by_key(|stage| stage.at);
         let period = returns_after(&self.other_traffic);
         if stages[0].at > Time::ZERO {
             // What held last before the start.

@@ -47,6 +47,7 @@ pub use page::Page;
 pub use promises::{Promise, Promises};
 
 use crate::ids::{JobId, ServerId};
+use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{Act, CallEnd, Input, Mutant, Outbox, Output, Timer};
 use crate::systems::Logic;
 
@@ -202,7 +203,7 @@ impl<K, H> Station<K, H> {
             timer => timer,
         };
         let timers = std::mem::take(&mut memory.timers).into_iter();
-        memory.timers = timers.map(|(timer, armed)| (renamed(timer), armed)).collect();
+        memory.timers = timers.map(|(timer, armed)| (renamed(timer), armed)).collect_by_insertion();
         numbers.all_mut().for_each(|(server, _)| *server = name(*server));
     }
 }

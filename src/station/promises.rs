@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use super::Storage;
 use crate::ids::{JobId, ServerId};
+use crate::ordering::CollectByInsertion as _;
 use crate::protocol::About;
 use crate::units::Octets;
 
@@ -161,7 +162,7 @@ impl Promises {
     #[must_use]
     pub fn renamed(&self, name: &impl Fn(ServerId) -> ServerId) -> Self {
         let all = self.all().map(|(asker, job, promise)| ((job, name(asker)), promise));
-        Self { all: all.collect(), lines: self.lines }
+        Self { all: all.collect_by_insertion(), lines: self.lines }
     }
 }
 

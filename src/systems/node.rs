@@ -8,7 +8,7 @@ use std::ops::{Deref, DerefMut};
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{
-    Act, HandoverId, Input, Layout, Message, Outbox, Output, Part, Protocol, Term, View,
+    DynOutbox, HandoverId, Input, Layout, Message, Outbox, Part, Protocol, Term, View,
 };
 
 /// The logic of a node: a FAX server's, the queue's or a dispatcher's.
@@ -75,15 +75,15 @@ pub trait AnyNode: Any + Send + Sync {
 
 impl<P: Protocol> AnyNode for Following<P> {
     fn step(&mut self, input: Input, out: &mut dyn Outbox) {
-        self.node.step(self.settings, input, &mut Out(out));
+        self.node.step(self.settings, input, &mut DynOutbox(out));
     }
 
     fn step_for(&mut self, server: ServerId, input: Input, out: &mut dyn Outbox) {
-        self.node.step_for(self.settings, server, input, &mut Out(out));
+        self.node.step_for(self.settings, server, input, &mut DynOutbox(out));
     }
 
     fn foresee(&mut self, server: ServerId, part: Option<Part>, out: &mut dyn Outbox) {
-        self.node.foresee(server, part, &mut Out(out));
+        self.node.foresee(server, part, &mut DynOutbox(out));
     }
 
     fn view(&self) -> View {
@@ -187,23 +187,6 @@ impl<P: Protocol> AnyNode for Following<P> {
 
     fn debug(&self) -> &dyn fmt::Debug {
         &self.node
-    }
-}
-
-/// Where the outputs go, whatever that is.
-struct Out<'a>(&'a mut dyn Outbox);
-
-impl Outbox for Out<'_> {
-    fn put(&mut self, output: Output) {
-        self.0.put(output);
-    }
-
-    fn choose(&mut self, n: u32) -> u32 {
-        self.0.choose(n)
-    }
-
-    fn act(&mut self, act: Act) {
-        self.0.act(act);
     }
 }
 

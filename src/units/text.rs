@@ -14,6 +14,7 @@ use serde::de::{self, Deserialize, Deserializer, Visitor};
 use serde::{Serialize, Serializer};
 
 use super::{BitRate, Date, Erlangs, EventRate, Octets, Span};
+use crate::ordering::StableSort as _;
 
 /// The most decimals that are read or printed: with them and the largest unit, sums stay within
 /// 128 bits.
@@ -189,7 +190,7 @@ pub fn pattern<Q: Quantity>() -> String {
 /// The spellings of the units, the smallest unit first.
 fn units_by_size<Q: Quantity>() -> Vec<&'static str> {
     let mut units = Q::UNITS.to_vec();
-    units.sort_by_key(|(_, size)| *size);
+    units.stable_sort_by_key(|(_, size)| *size);
     units.into_iter().map(|(unit, _)| unit).collect()
 }
 

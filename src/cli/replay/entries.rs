@@ -8,6 +8,7 @@ use super::super::trace::rows::Fate;
 use super::fates::Fates;
 use super::played::{Entry, What};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{
     CallEnd, Header, Input, Message, Node, Output, Part, Parts, Request, Side, Timer, Way,
 };
@@ -60,7 +61,7 @@ impl Before {
             let promises = site.station.memory.promises.all();
             promises.map(move |(asker, job, _)| (ServerId::from(id), asker, job))
         });
-        Self { jobs: jobs.collect(), set_aside: set_aside.collect() }
+        Self { jobs: jobs.collect(), set_aside: set_aside.collect_by_insertion() }
     }
 }
 

@@ -35,7 +35,7 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     let mut journals = Journals::read(&scenario, folder)?;
     let trial = running::without_panics_told(|| trial::run_whole(&scenario));
     let end = end(&scenario, &trial);
-    let mut run = Simulation::new(&scenario, &mut journals);
+    let mut run = Simulation::new(&scenario, &mut journals as &mut dyn Observer);
     while run.advance(end) {}
     drop(run);
     let steps = journals.steps;

@@ -17,6 +17,7 @@ use std::time::{Duration, Instant};
 use super::shard::Shard;
 use crate::cli::exit::{Exit, Failure};
 use crate::experiment::design::Unit;
+use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
 use crate::record::study::{Measured, Outcome, Plan};
 
@@ -234,7 +235,7 @@ impl Journal {
 
     /// The files that have runs: each with its number and its name.
     pub(in crate::cli) fn files(&self) -> Vec<(usize, String, &Head)> {
-        let used: BTreeSet<_> = self.units.values().map(|place| place.file).collect();
+        let used: BTreeSet<_> = self.units.values().map(|place| place.file).collect_by_insertion();
         let named = |file: usize| {
             let Kept { path, head, .. } = &self.files[file];
             (file, path.file_name().unwrap_or_default().to_string_lossy().into_owned(), head)

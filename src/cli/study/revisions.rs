@@ -9,6 +9,7 @@ use super::journal::Journal;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::running;
 use crate::experiment::design::Design;
+use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
 
 /// Values that differ by a smaller share are the same: another order of summation may do that.
@@ -32,7 +33,7 @@ pub(in crate::cli) fn are_one(
     let own = is_adding.then_some(REVISION);
     let all = |journal: &Journal| {
         let revisions = journal.files().into_iter().map(|(.., head)| head.revision);
-        revisions.chain(own).collect::<BTreeSet<_>>()
+        revisions.chain(own).collect_by_insertion::<BTreeSet<_>>()
     };
     if all(journal).len() <= 1 {
         return Ok(());
@@ -77,7 +78,8 @@ fn repeats(
     jobs: Option<NonZeroUsize>,
 ) -> Result<bool, Failure> {
     let units = journal.units_of(file);
-    let some = BTreeSet::from([0, units.len() / 2, units.len() - 1]);
+    let some: BTreeSet<_> =
+        [0, units.len() / 2, units.len() - 1].into_iter().collect_by_insertion();
     let mut kept = Vec::new();
     for unit in some.into_iter().map(|at| units[at]) {
         let (metrics, outcome) = journal.whole(unit)?;

@@ -7,6 +7,7 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use super::super::exit::{Exit, Failure};
+use crate::ordering::CollectByInsertion as _;
 use crate::record::verdict::{Check, Verdict, is_of};
 
 const FILE: &str = ".faxsim-failed";
@@ -14,7 +15,7 @@ const FILE: &str = ".faxsim-failed";
 /// The names in the file; none when it is not there.
 pub(super) fn names() -> Result<BTreeSet<String>, Failure> {
     match fs::read_to_string(FILE) {
-        Ok(text) => Ok(text.lines().map(str::to_owned).collect()),
+        Ok(text) => Ok(text.lines().map(str::to_owned).collect_by_insertion()),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(BTreeSet::new()),
         Err(error) => Err(Failure::new(Exit::Usage, format_args!("{FILE} can't be read: {error}"))),
     }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::super::exit::{Exit, Failure};
 use super::super::study::origin::FILE as STUDY;
+use crate::ordering::StableSort as _;
 use crate::report::origin;
 
 /// The endings of golden records.
@@ -64,7 +65,7 @@ fn unreadable(path: &Path, error: &io::Error) -> Failure {
 /// links to folders, and the outcomes of other commands are left out.
 fn walk(folder: &Path, shown: &Path, found: &mut Vec<Found>) -> io::Result<()> {
     let mut entries = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
-    entries.sort_by_key(fs::DirEntry::file_name);
+    entries.stable_sort_by_key(fs::DirEntry::file_name);
     let mut scenarios = Vec::new();
     for entry in entries {
         let (path, shown) = (entry.path(), shown.join(entry.file_name()));
@@ -85,7 +86,7 @@ fn walk(folder: &Path, shown: &Path, found: &mut Vec<Found>) -> io::Result<()> {
             _ => {}
         }
     }
-    scenarios.sort();
+    scenarios.sort_unstable();
     scenarios.dedup();
     found.extend(scenarios.into_iter().map(|path| Found { path, is_named: false }));
     Ok(())

@@ -1,5 +1,7 @@
 //! Where two texts begin to differ, line by line, old beside new. Never knows what they say.
 
+use crate::ordering::StableSort as _;
+
 /// Lines that are shown before a difference, and after it.
 const AROUND: usize = 3;
 
@@ -59,7 +61,7 @@ pub(super) fn difference(before: &[String], now: &[String]) -> Option<(usize, Ve
     // What was there together stands together, and then what is there.
     let is_same = |line: &String| line.starts_with("    ");
     for lines in shown.chunk_by_mut(|one, next| is_same(one) == is_same(next)) {
-        lines.sort_by_key(|line| line.starts_with("  +"));
+        lines.stable_sort_by_key(|line| line.starts_with("  +"));
     }
     Some((same, shown))
 }

@@ -22,6 +22,7 @@ use super::exit::{Exit, Failure};
 use super::reporting::{Report, ReportArguments};
 use super::trace::{self, Run};
 use super::{examples, options, screen};
+use crate::ordering::CollectByInsertion as _;
 use crate::record::verdict::{Check, Verdict, full_name, is_of};
 use crate::report::junit;
 use crate::report::origin::Command;
@@ -132,7 +133,7 @@ impl Test {
             .iter()
             .map(|found| Subject::new(found, self.bless, self.full, &self.set))
             .collect();
-        let names: BTreeSet<_> = subjects.iter().flat_map(Subject::names).collect();
+        let names: BTreeSet<_> = subjects.iter().flat_map(Subject::names).collect_by_insertion();
         for Subject { file, loaded, cases, .. } in &mut subjects {
             // Of a file in which one that failed says something else now, all are made.
             let is_changed = |name: &String| is_of(file, name) && !names.contains(name);

@@ -10,6 +10,7 @@ use super::super::running;
 use super::super::trace::news::Watch;
 use super::super::trace::story::Teller;
 use super::cases::{About, Subject, What};
+use crate::ordering::CollectByInsertion as _;
 use crate::report::story::{self, Sentence};
 use crate::report::words::At;
 use crate::scenario::Scenario;
@@ -116,7 +117,7 @@ impl Runs {
                     None => run(scenario, wanted, progress),
                 }
             })?;
-        Ok(Self(list.into_iter().map(|(key, _)| key).zip(ran).collect()))
+        Ok(Self(list.into_iter().map(|(key, _)| key).zip(ran).collect_by_insertion()))
     }
 
     /// The run of a subject as the file has it or of a variant, with its own seed or this.
@@ -175,11 +176,11 @@ fn run(scenario: &Scenario, wanted: &Wanted, progress: Progress) -> Option<Ran> 
         Some(((expectation, claim), Calls::beside(&that.measure, scenario)?.in_run(&values)?))
     };
     Some(Ran {
-        heard: wanted.claims.iter().filter_map(heard).collect(),
+        heard: wanted.claims.iter().filter_map(heard).collect_by_insertion(),
         seed: record.seed,
         offered: record.jobs().offered > 0,
-        values: wanted.claims.iter().map(value).collect(),
-        messages: wanted.messages.iter().copied().zip(follower.end()).collect(),
+        values: wanted.claims.iter().map(value).collect_by_insertion(),
+        messages: wanted.messages.iter().copied().zip(follower.end()).collect_by_insertion(),
         took: begun.elapsed(),
         golden,
         story: story.then_some(lines),

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use super::super::cast::Cast;
 use super::rows::{Change, Fate, Mark, Row};
+use crate::ordering::StableSort as _;
 use crate::protocol::Way;
 use crate::report::sequence_svg::{self, Arrow, Bar, End, State};
 use crate::report::words::{self, At};
@@ -89,7 +90,7 @@ impl Rows {
 
     /// Ends what has ended by this step, each in a row of its own.
     fn end(&mut self, by: u32) {
-        self.pending.sort_by_key(|message| message.step);
+        self.pending.stable_sort_by_key(|message| message.step);
         let due = self.pending.iter().take_while(|message| message.step <= by).count();
         for Pending { step, row, is_lost } in self.pending.drain(..due) {
             let here = self.all.len();

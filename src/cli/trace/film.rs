@@ -8,6 +8,7 @@ use super::super::{running, screen};
 use super::news::{Listener, News, Watch};
 use super::story::Teller;
 use crate::ids::{JobId, ServerId};
+use crate::ordering::StableSort as _;
 use crate::protocol::{CallResult, Message, Node, Part, Purpose, Way};
 use crate::report::film::{self, Film, Kind, Level, Line, Move, Network, Server};
 use crate::report::page;
@@ -313,7 +314,7 @@ impl<'s> Camera<'s> {
             self.film.moves[it.number].until = self.film.until;
         }
         self.film.lines.retain(|line| line.at <= self.film.until);
-        self.film.lines.sort_by_key(|line| line.at);
+        self.film.lines.stable_sort_by_key(|line| line.at);
         self.film
     }
 }

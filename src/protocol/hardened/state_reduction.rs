@@ -14,7 +14,7 @@
 use super::{Server, Settings};
 use crate::ids::ServerId;
 use crate::protocol::Protocol;
-use crate::protocol::interface::{Input, Node, Output};
+use crate::protocol::interface::{DynOutbox, Input, Node, Output};
 use crate::protocol::message::{Message, Side};
 
 impl Server {
@@ -39,7 +39,7 @@ impl Server {
                 let mut says = Vec::new();
                 !is_named && {
                     let input = Input::Received { from: Node::Server(from), message: question };
-                    self.clone().step(settings, input, &mut says);
+                    self.clone().step(settings, input, &mut DynOutbox(&mut says));
                     matches!(says[..], [Output::Send { message, .. }] if message == nothing)
                 }
             }

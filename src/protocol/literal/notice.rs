@@ -10,6 +10,7 @@ use smallvec::SmallVec;
 use super::help::{Help, Inquiry, Stage};
 use super::{Server, Step};
 use crate::ids::{JobId, ServerId};
+use crate::ordering::StableSort as _;
 use crate::protocol::choice::Peers;
 use crate::protocol::desk::{Phase, Place};
 use crate::protocol::interface::{
@@ -160,7 +161,7 @@ impl<'a, O: Outbox> Step<'a, O> {
         let need = Need { trouble: Part::Line, size: *size };
         memory.arrange(settings.choose, setup, need, places, |&place| place, self.out);
         if shortest {
-            places.sort_by_key(|(_, free)| free.waiting);
+            places.stable_sort_by_key(|(_, free)| free.waiting);
         }
         places.first().copied()
     }

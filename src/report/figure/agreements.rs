@@ -2,6 +2,7 @@
 
 use maud::html;
 
+use crate::ordering::StableSort as _;
 use crate::report::page::picture::{FILE, alone, percent};
 
 /// From the exact value to the top and the bottom.
@@ -10,7 +11,7 @@ const HALF: f64 = 90.0;
 /// The picture of these distances, each in halves of its interval's width: inside it between -1 and 1.
 pub fn draw(title: &str, what: &str, distances: &[f64]) -> String {
     let mut sorted = distances.to_vec();
-    sorted.sort_by(f64::total_cmp);
+    sorted.stable_sort_by(f64::total_cmp);
     let most = sorted.iter().fold(1.3, |most: f64, it| most.max(it.abs() * 1.08));
     let y = |distance: f64| libm::round(10.0 * HALF * (1.0 - distance / most)) / 10.0;
     let count = sorted.len().max(1) as f64;

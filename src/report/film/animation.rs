@@ -9,6 +9,7 @@ use super::map::{Map, Point};
 use super::pace::Pace;
 use super::picture::{Changes, drawn, legend};
 use super::{Film, Kind};
+use crate::ordering::CollectByInsertion as _;
 use crate::report::page::picture::alone;
 use crate::report::words::{escaped, span};
 
@@ -62,7 +63,7 @@ impl Moving<'_> {
         states: &[(u64, &str)],
         text: impl Fn(String, String) -> String,
     ) -> String {
-        let words: BTreeSet<_> = states.iter().map(|(_, words)| *words).collect();
+        let words: BTreeSet<_> = states.iter().map(|(_, words)| *words).collect_by_insertion();
         let words = words.into_iter().filter(|words| !words.is_empty());
         let seen = |words: &str| {
             let states =

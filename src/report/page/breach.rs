@@ -3,6 +3,7 @@
 use maud::{Markup, html};
 
 use super::{chart, folded};
+use crate::ordering::StableSort as _;
 
 /// A way to break a law.
 #[derive(Clone, Debug)]
@@ -54,7 +55,7 @@ fn capital(text: &str) -> String {
 /// The worst first.
 fn sorted(breaches: &[Breach]) -> Vec<&Breach> {
     let mut all: Vec<_> = breaches.iter().collect();
-    all.sort_by_key(|it| harm(it.law).0);
+    all.stable_sort_by_key(|it| harm(it.law).0);
     all
 }
 

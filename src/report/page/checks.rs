@@ -6,6 +6,7 @@ use std::io::Write;
 use maud::{Markup, html};
 
 use super::{chart, figure, folded, head, origin, page, sign};
+use crate::ordering::StableSort as _;
 use crate::record::verdict::{Check, Exact, Verdict};
 use crate::report::figure::{Figure, agreements};
 use crate::report::headline::counted;
@@ -90,7 +91,7 @@ pub fn html(
     let mut not_passed: Vec<_> =
         checks.iter().filter(|check| check.verdict != Verdict::Passed).collect();
     // What is wrong comes before what could not be judged.
-    not_passed.sort_by_key(|check| std::cmp::Reverse(check.verdict));
+    not_passed.stable_sort_by_key(|check| std::cmp::Reverse(check.verdict));
     let [result, first] = said(checks.len(), &not_passed);
     let scenarios = counted(of_files.len() as u64, "scenario", "scenarios");
     let about = html! { b { "Checks" } span { (scenarios) } span { (sum) } };

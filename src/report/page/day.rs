@@ -7,6 +7,7 @@ use std::fmt::Write as _;
 use maud::{Markup, PreEscaped, html};
 
 use super::picture::{self, Picture, Sign, along, cross, percent, stretched};
+use crate::ordering::StableSort as _;
 use crate::record::course::{Course, Outage, Run};
 use crate::record::day::{Day, Fate, OnLine, ServerDay};
 use crate::report::figure::over_time::{Times, instants};
@@ -88,7 +89,7 @@ fn shown(Run { record, course }: Run<'_>, day: &Day) -> Vec<usize> {
             let busy = record.servers[server].lines_all_busy;
             (sum(gave_up), outages, sum(in_vain), (busy * 1e6) as u32, usize::MAX - server)
         };
-        servers.sort_by_key(|&server| std::cmp::Reverse(trouble(server)));
+        servers.stable_sort_by_key(|&server| std::cmp::Reverse(trouble(server)));
         servers.truncate(ROWS - 1);
         servers.sort_unstable();
     }

@@ -7,6 +7,7 @@ use maud::{Markup, PreEscaped, html};
 
 use super::picture::{Picture, Sign, along, percent, stretched};
 use super::study::look;
+use crate::ordering::StableSort as _;
 use crate::report::better::{BOUND, Found, heading, is_told};
 use crate::report::figure::{labels, ticks};
 use crate::report::words::abridged;
@@ -187,7 +188,7 @@ pub(super) fn runs(found: Found<'_>, metric: usize, name: String, values: &[Vec<
     let row = |rules: usize, values: &[f64]| {
         let y = rules as i32 * 38;
         let mut sorted = values.to_vec();
-        sorted.sort_by(f64::total_cmp);
+        sorted.stable_sort_by(f64::total_cmp);
         let path = sorted.iter().fold(String::new(), |mut path, value| {
             let _ = write!(path, "M{:.0} 0v13", place(value / unit.size) * 1_000.0);
             path

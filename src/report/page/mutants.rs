@@ -6,6 +6,7 @@ use maud::html;
 
 use super::picture::percent;
 use super::{figure, folded, head, origin, page, sign};
+use crate::ordering::StableSort as _;
 use crate::report::figure::{Figure, bars};
 use crate::report::headline::grouped;
 use crate::report::origin::Command;
@@ -103,7 +104,7 @@ pub fn html(
     };
     // The harder it was to find, the sooner it is shown.
     let mut sorted: Vec<_> = looked.iter().collect();
-    sorted.sort_by_key(|it| (it.is_found(), std::cmp::Reverse(it.runs)));
+    sorted.stable_sort_by_key(|it| (it.is_found(), std::cmp::Reverse(it.runs)));
     let body = html! {
         (head(&about, &result, &more, &figures_of_all))
         section { div.wide { table.full {

@@ -7,6 +7,7 @@ use maud::{Markup, html};
 
 use super::picture::{self, Picture};
 use super::{day, figure, film, folded, head, origin, page, shown, sign, table, times, what_if};
+use crate::ordering::StableSort as _;
 use crate::record::course::{Course, Outage, Remarkable, Run};
 use crate::record::day::{Day, SOON};
 use crate::record::verdict::Verdict;
@@ -95,7 +96,9 @@ fn highest(values: &[f64]) -> f64 {
 /// The servers with the largest measure, as many as there are panels, in the scenario's order.
 fn busiest(run: Run<'_>, measure: impl Fn(usize) -> f64) -> Vec<usize> {
     let mut servers: Vec<_> = (0..run.course.servers.len()).collect();
-    servers.sort_by(|&one, &other| measure(other).total_cmp(&measure(one)).then(one.cmp(&other)));
+    servers.stable_sort_by(|&one, &other| {
+        measure(other).total_cmp(&measure(one)).then(one.cmp(&other))
+    });
     servers.truncate(PANELS);
     servers.sort_unstable();
     servers
@@ -333,7 +336,7 @@ fn limits(Results { record, run, .. }: &Results) -> Markup {
     let all = servers.len();
     if all > LIMITS {
         let used = |it: &Server| lines(it) + storage(it);
-        servers.sort_by(|one, other| used(other).total_cmp(&used(one)));
+        servers.stable_sort_by(|one, other| used(other).total_cmp(&used(one)));
         servers.truncate(LIMITS - 1);
     }
     let cell = |share: f64, colour: &str| {

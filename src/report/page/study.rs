@@ -4,6 +4,7 @@ use maud::{Markup, html};
 
 use super::picture::{self, Picture};
 use super::{figure, folded, head, means, page, shown};
+use crate::ordering::StableSort as _;
 use crate::record::metrics::{Better, of_whom};
 use crate::record::study::{Finding, Measured, Outcome, Plan};
 use crate::report::better::{BOUND, Found, heading, is_told};
@@ -104,7 +105,7 @@ fn means(size: Size, plan: &Plan, number: usize, metric: &Measured, found: &[&Fi
         };
         // The baseline is the first, as in the page.
         let mut rules: Vec<_> = (0..plan.rules.len()).collect();
-        rules.sort_by_key(|&rules| look(plan, rules));
+        rules.stable_sort_by_key(|&rules| look(plan, rules));
         let curves: Vec<_> = rules.into_iter().map(curve).collect();
         let across = format!("{}{}", scale.path, scale.unit);
         let axes = curves::Axes { across, values: &scale.values, up: with_unit(metric) };

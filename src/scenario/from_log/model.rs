@@ -9,6 +9,7 @@ use super::rates::{self, Stage, stages};
 use super::sizes::{self, Class};
 use super::{DAY, HOUR, SiteLog, WEEK};
 use crate::call_logs::{Call, End, Fax, Text};
+use crate::ordering::CollectByInsertion as _;
 use crate::scenario::calendar::Clock;
 use crate::scenario::traffic::Direction;
 use crate::scenario::{DESCRIPTION, Draft};
@@ -209,7 +210,7 @@ impl SiteLog {
         let is_dead = |(number, (count, answers)): (Text, (usize, bool))| {
             (count >= DEAD && !answers).then_some(number)
         };
-        let dead: BTreeSet<_> = calls.into_iter().filter_map(is_dead).collect();
+        let dead: BTreeSet<_> = calls.into_iter().filter_map(is_dead).collect_by_insertion();
         // Where all are, it is the site that can't call.
         if self.dials().all(|it| dead.contains(&it.far.text)) { BTreeSet::new() } else { dead }
     }
@@ -436,7 +437,7 @@ impl SiteLog {
             let all = classes.iter().filter(|((its_way, _), _)| *its_way == way);
             weights = all
                 .map(|((_, class), it)| (*class, it.pages.values().copied().map(i64::from).sum()))
-                .collect();
+                .collect_by_insertion();
         }
         if !weights.is_empty() {
             let weights = weights

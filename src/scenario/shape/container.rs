@@ -8,7 +8,7 @@ use super::Shape;
 use crate::scenario::names::{NAME_PATTERN, Named};
 use crate::scenario::problem::Problem;
 use crate::scenario::reader::Reader;
-use crate::scenario::section::{Content, Section};
+use crate::scenario::section::{Content, Description, Section};
 use crate::scenario::tree::{Node, Value};
 
 /// A list.
@@ -39,11 +39,7 @@ impl<S: Shape> Shape for List<S> {
     type Output = Vec<S::Output>;
 
     fn schema(&self) -> Json {
-        let item = self.item.schema();
-        // The name of a group stands for several.
-        let least = self.least.min(1);
-        let list = json!({ "type": "array", "items": item, "minItems": least });
-        if self.or_one { json!({ "anyOf": [item, list] }) } else { list }
+        list_schema(&self.item.schema(), self.least, self.or_one)
     }
 
     fn wanted(&self) -> String {
@@ -153,11 +149,7 @@ impl<S: Section> Shape for Sections<S, ByName> {
     type Output = Vec<Named<S::Output>>;
 
     fn schema(&self) -> Json {
-        json!({
-            "type": "object",
-            "propertyNames": { "pattern": NAME_PATTERN },
-            "additionalProperties": S::description().schema(),
-        })
+        named_sections_schema(&S::description())
     }
 
     fn wanted(&self) -> String {
@@ -214,4 +206,20 @@ impl<S: Section> Shape for Sections<S, Listed> {
     fn content(&self) -> Content {
         Content::Tables(S::description())
     }
+}
+
+// These are not generic, so that they are compiled once.
+
+fn list_schema(item: &Json, least: usize, or_one: bool) -> Json {
+    // The name of a group stands for several.
+    let list = json!({ "type": "array", "items": item, "minItems": least.min(1) });
+    if or_one { json!({ "anyOf": [item, list] }) } else { list }
+}
+
+fn named_sections_schema(section: &Description) -> Json {
+    json!({
+        "type": "object",
+        "propertyNames": { "pattern": NAME_PATTERN },
+        "additionalProperties": section.schema(),
+    })
 }

@@ -15,6 +15,7 @@ use super::LanSink;
 use super::messages::CONTROL;
 use crate::engine::Key;
 use crate::ids::{LanId, ServerId};
+use crate::ordering::StableSort as _;
 use crate::protocol::{HandoverId, Input, Message, Node, Output, Timer};
 use crate::scenario::Scenario;
 use crate::simulation::observer::Observer;
@@ -139,7 +140,7 @@ impl Heartbeats {
         let (mut audiences, mut begins) = (Vec::<Audience>::new(), vec![0]);
         for (from, peers) in peers.enumerate() {
             let mut peers = peers.to_vec();
-            peers.sort_by_key(place);
+            peers.stable_sort_by_key(place);
             let alike = peers.chunk_by(|one, other| place(one) == place(other));
             audiences.extend(alike.map(|peers| Audience {
                 from: from.into(),

@@ -8,6 +8,7 @@ use smallvec::SmallVec;
 use crate::engine::{Key, Lookup};
 use crate::ids::{JobId, ServerId};
 use crate::network::transport::{Direction, Transport};
+use crate::ordering::StableSort as _;
 use crate::protocol::{Handling, Message, Node};
 use crate::simulation::connections::{Connections, Connects};
 use crate::simulation::faxes::references::Reference;
@@ -318,7 +319,7 @@ impl Sessions {
         which: impl Fn(&Transfer) -> bool,
     ) -> Vec<u32> {
         let mut tokens = self.transfers.select(server, which);
-        tokens.sort_by_key(|&token| self.transfers[token].place);
+        tokens.stable_sort_by_key(|&token| self.transfers[token].place);
         tokens
     }
 
@@ -332,7 +333,7 @@ impl Sessions {
     pub(crate) fn documents_between(&self, job: JobId, from: Node, to: Node) -> Vec<u32> {
         let those = self.documents(job).filter(|(_, it)| (it.from, it.to) == (from, to));
         let mut tokens: Vec<u32> = those.map(|(token, _)| token).collect();
-        tokens.sort_by_key(|&token| self.transfers[token].place);
+        tokens.stable_sort_by_key(|&token| self.transfers[token].place);
         tokens
     }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use super::callers::Ends;
 use crate::ids::TerminalId;
+use crate::ordering::CollectByInsertion as _;
 use crate::scenario::busy_hour::{apart, busiest, steps};
 use crate::scenario::{Arrivals, Direction, Replay, Route, Scenario};
 use crate::units::Time;
@@ -80,7 +81,7 @@ impl BusiestHours {
             courses: Vec::new(),
             ends: BTreeMap::new(),
             traffic: vec![Vec::new(); scenario.traffic.len()],
-            chosen: BTreeMap::from([(Vec::new(), ALL_TIME)]),
+            chosen: std::iter::once((Vec::new(), ALL_TIME)).collect_by_insertion(),
             spans: vec![Spans::default()],
         };
         for (number, traffic) in scenario.traffic.iter().enumerate() {

@@ -23,6 +23,7 @@ pub use system::{Reductions, State, Step, System, timeless};
 use super::invariants::{COMES_TO_AN_END, Violation};
 use super::log::{self, Start};
 use super::world::Setting;
+use crate::ordering::StableSort as _;
 
 /// How far a search may go.
 #[derive(Clone, Copy, Debug)]
@@ -110,30 +111,30 @@ const TOLD: u32 = 512;
 
 /// Explores everything that can happen in `system`, until a limit is reached or `go_on` returns
 /// false.
-pub fn check(system: &System, limits: &Limits, go_on: impl FnMut(Progress) -> bool) -> Report {
-    check_all(system, false, limits, go_on)
+pub fn check(system: &System, limits: &Limits, mut go_on: impl FnMut(Progress) -> bool) -> Report {
+    check_all(system, false, limits, &mut go_on)
 }
 
 /// As [`check`], and servers also stop within steps: before any of their outputs.
 pub fn check_within_steps(
     system: &System,
     limits: &Limits,
-    go_on: impl FnMut(Progress) -> bool,
+    mut go_on: impl FnMut(Progress) -> bool,
 ) -> Report {
-    check_all(system, true, limits, go_on)
+    check_all(system, true, limits, &mut go_on)
 }
 
 fn check_all(
     system: &System,
     stops_within: bool,
     limits: &Limits,
-    mut go_on: impl FnMut(Progress) -> bool,
+    go_on: &mut dyn FnMut(Progress) -> bool,
 ) -> Report {
     if !system.exchanges_servers() {
-        return search(system, stops_within, limits, &mut go_on);
+        return search(system, stops_within, limits, go_on);
     }
-    let until_broken = |progress: Progress| progress.broken == 0 && go_on(progress);
-    let report = search(system, stops_within, limits, until_broken);
+    let mut until_broken = |progress: Progress| progress.broken == 0 && go_on(progress);
+    let report = search(system, stops_within, limits, &mut until_broken);
     if report.broken.is_empty() {
         return report;
     }
@@ -148,7 +149,7 @@ fn search(
     system: &System,
     stops_within: bool,
     limits: &Limits,
-    mut go_on: impl FnMut(Progress) -> bool,
+    go_on: &mut dyn FnMut(Progress) -> bool,
 ) -> Report {
     let mut search = Search::new(system, stops_within);
     let mut broken = 0;
@@ -178,7 +179,7 @@ fn search(
         Broken { setting: settings[root].clone(), steps, violation: violation.clone(), states }
     };
     let mut broken: Vec<Broken> = search.met.broken.iter().map(tell).collect();
-    broken.sort_by_key(|broken| broken.steps.len());
+    broken.stable_sort_by_key(|broken| broken.steps.len());
     Report {
         is_exhausted,
         states: search.met.graph.len() as u32,

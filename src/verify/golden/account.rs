@@ -7,6 +7,7 @@ use std::fmt;
 
 use super::{Checkpoints, Difference, Golden};
 use crate::engine::{Digest, Grain};
+use crate::ordering::CollectByInsertion as _;
 use crate::record::Results;
 use crate::record::metrics::Value;
 use crate::record::revision::REVISION;
@@ -77,7 +78,7 @@ impl Account {
         &'a self,
         other: &'a Self,
     ) -> Vec<(&'a str, &'a str, &'a str)> {
-        let others: BTreeMap<&str, &str> = pairs(&other.measures).collect();
+        let others: BTreeMap<&str, &str> = pairs(&other.measures).collect_by_insertion();
         let known = pairs(&self.measures)
             .filter_map(|(name, value)| others.get(name).map(|&other| (name, value, other)));
         known.filter(|(_, value, other)| value != other).collect()

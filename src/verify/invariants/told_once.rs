@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::ordering::CollectByInsertion as _;
 use crate::protocol::CallResult;
 use crate::verify::world::{Journey, World};
 
@@ -11,7 +12,8 @@ pub(super) fn broken(world: &World) -> Option<String> {
     world.job_ids().find_map(|id| {
         let job = world.job(id);
         let Journey::Outgoing { deliveries, reports, .. } = &job.journey else { return None };
-        let results: BTreeSet<CallResult> = reports.iter().map(|&(_, result)| result).collect();
+        let results: BTreeSet<CallResult> =
+            reports.iter().map(|&(_, result)| result).collect_by_insertion();
         let may_come_twice = job.in_doubt || job.taken_over;
         if results.len() > 1 && !job.in_doubt || reports.len() > 1 && !may_come_twice {
             return Some(format!("the client of job {} is told {reports:?}", id.0));

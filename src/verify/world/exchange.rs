@@ -18,6 +18,7 @@ use smallvec::SmallVec;
 
 use super::{Client, Diagnosis, Job, Journey, Mail, Parcel, Site, World};
 use crate::ids::ServerId;
+use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{DiagnosisReason, Message, Node, Term};
 
 impl World {
@@ -137,10 +138,13 @@ impl World {
             }
             match &mut job.journey {
                 Journey::Outgoing { reports, .. } => {
-                    *reports = reports.iter().map(|&(id, result)| (name(id), result)).collect();
+                    *reports = reports
+                        .iter()
+                        .map(|&(id, result)| (name(id), result))
+                        .collect_by_insertion();
                 }
                 Journey::Incoming { told, .. } => {
-                    *told = told.iter().map(|&id| name(id)).collect();
+                    *told = told.iter().map(|&id| name(id)).collect_by_insertion();
                 }
             }
         }
@@ -156,7 +160,7 @@ fn of_message(message: &mut Message, name: &impl Fn(ServerId) -> ServerId) {
 impl Site {
     fn rename(&mut self, name: &impl Fn(ServerId) -> ServerId) {
         self.station.rename(name);
-        self.probes = self.probes.iter().map(|&peer| name(peer)).collect();
+        self.probes = self.probes.iter().map(|&peer| name(peer)).collect_by_insertion();
         for Diagnosis { subject, .. } in &mut self.diagnoses {
             if let DiagnosisReason::Peer { asker, .. } = subject {
                 *asker = name(*asker);
