@@ -25,7 +25,8 @@ fn main() -> io::Result<()> {
     let given = env::var("FAXSIM_COMMIT").ok().filter(|commit| !commit.is_empty());
     let given = given.map(|commit| named(&commit, false));
     if let Some(commit) = given.or_else(of_package).or_else(of_clone) {
-        println!("cargo::rustc-env=FAXSIM_COMMIT={commit}");
+        // Not the name of the input: Cargo also sets this variable for tests, and a Cargo that a test starts would rebuild the crate.
+        println!("cargo::rustc-env=FAXSIM_BUILT_FROM={commit}");
     }
     Ok(())
 }

@@ -144,7 +144,7 @@ impl ScenarioArguments {
 
 /// The version of the program, with the commit that it was built from, where that is known, and the revision of the model.
 static VERSION: LazyLock<String> = LazyLock::new(|| {
-    let commit = option_env!("FAXSIM_COMMIT").map(|commit| format!("commit {commit}, "));
+    let commit = option_env!("FAXSIM_BUILT_FROM").map(|commit| format!("commit {commit}, "));
     let commit = commit.unwrap_or_default();
     format!("{} ({commit}revision {REVISION} of the model)", env!("CARGO_PKG_VERSION"))
 });
