@@ -8,5 +8,6 @@
 /// |---|---|
 /// | 1 | `bd33768` |
 /// | 2 | `ce3e518` |
-/// | 3 | not yet |
-pub const REVISION: u32 = 3;
+/// | 3 | `46c1795` |
+/// | 4 | not yet |
+pub const REVISION: u32 = 4;
