@@ -153,21 +153,19 @@ fn pages(folder: &Path) -> Vec<PathBuf> {
     found
 }
 
-#[test]
-#[ignore = "looks at every page in windows of three widths"]
-fn committed_pages_can_be_read() {
-    let Some(browser) = browser() else { return };
-    let pages = pages(Path::new("reports"));
-    assert!(!pages.is_empty());
-    look_at(browser, &pages);
+/// Checks every page below a folder.
+pub(super) fn assert_readable(folder: &Path) {
+    let pages = pages(folder);
+    assert!(!pages.is_empty(), "{} has no page", folder.display());
+    if let Some(browser) = browser() {
+        look_at(browser, &pages);
+    }
 }
 
-#[test]
-fn a_day_and_an_answer_take_one_sheet_and_a_study_two() {
-    let Some(browser) = browser() else { return };
-    for (name, most) in [("office-1993", 1), ("answer", 1), ("office-1993-study", 2)] {
-        let page = fs::canonicalize(format!("reports/{name}/index.html")).unwrap();
-        assert_eq!(sheets(browser, &page), most, "{name}");
+/// Checks how many sheets of paper the main page of a report takes.
+pub(super) fn assert_sheets(report: &Path, expected: usize) {
+    if let Some(browser) = browser() {
+        assert_eq!(sheets(browser, &report.join("index.html")), expected, "{}", report.display());
     }
 }
 
@@ -225,6 +223,7 @@ fn extreme_runs_can_be_read_about() {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn a_run_unlike_its_record_can_be_read_about() {
     let Some(browser) = browser() else { return };
     let folder = TempDir::new().unwrap();
@@ -256,6 +255,7 @@ fn server() -> String {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn what_a_reader_would_stumble_over_is_seen() {
     let Some(browser) = browser() else { return };
     let folder = TempDir::new().unwrap();

@@ -1,5 +1,4 @@
-//! The exhaustive search: its counts, which are the same for ever and the same as those of another
-//! checker, and that what it leaves out changes no verdict.
+//! The exhaustive search: its verdicts on small systems, and that its reductions change none. `searches.rs` has the large systems.
 
 use std::collections::HashSet;
 use std::num::NonZeroUsize;
@@ -59,23 +58,26 @@ fn search_within_steps(system: &System, threads: usize) -> Report {
     check_within_steps(system, &limits(4_000_000, threads), |_| true)
 }
 
-/// Systems that break no law, with their states, transitions and depth.
-fn assert_fine(table: &[(System, (u32, u64, u32))]) {
-    assert_fine_by(search, table);
+/// The laws that are broken, in alphabetical order.
+pub(super) fn laws(report: &Report) -> Vec<&'static str> {
+    let mut laws: Vec<_> = report.broken.iter().map(|broken| broken.violation.law).collect();
+    laws.sort_unstable();
+    laws
 }
 
-fn assert_fine_by(search: fn(&System, usize) -> Report, table: &[(System, (u32, u64, u32))]) {
-    let mut counted = Vec::new();
-    for (system, _) in table {
+/// Searches systems that must break no law. Each comes with a rough number of states: a search that is four times smaller has
+/// probably lost transitions, and one that is four times larger a reduction.
+fn assert_safe(search: fn(&System, usize) -> Report, table: &[(System, u32)]) -> Vec<Report> {
+    let checked = table.iter().map(|(system, roughly)| {
         let report = search(system, 2);
-        assert!(report.is_exhausted);
+        assert!(report.is_exhausted, "{system:?}");
         assert_eq!(broken(&report), [], "{system:?}: {:?}", report.broken);
-        let room_to_begin_with = 50_000;
-        assert!(report.octets <= room_to_begin_with + 130 * report.states as usize, "{system:?}");
-        counted.push(counts(&report));
-    }
-    let expected: Vec<_> = table.iter().map(|&(_, counts)| counts).collect();
-    assert_eq!(counted, expected);
+        assert!((roughly / 4..=roughly * 4).contains(&report.states), "{system:?}: {report:?}");
+        let initial_capacity = 50_000;
+        assert!(report.octets <= initial_capacity + 130 * report.states as usize, "{system:?}");
+        report
+    });
+    checked.collect()
 }
 
 #[test]
@@ -92,84 +94,78 @@ fn nothing_depends_on_the_number_of_threads() {
     }
 }
 
-/// The table of `reports/searches.md`.
+/// The only exact counts. They notice a single lost transition; a change to the state of a protocol may change them, too.
 #[test]
-fn counts_are_the_same_for_ever() {
+fn three_small_searches_have_exact_sizes() {
+    let systems = [
+        ("hardened", system(hardened(), 2, 0, 1)),
+        ("patent", system(seed(), 2, 1, 0)),
+        ("shared-queue", system(shared_queue(), 1, 0, 0)),
+    ];
+    let sizes = systems.map(|(name, system)| {
+        let (states, transitions, depth) = counts(&search(&system, 2));
+        format!("{name}: {states} states, {transitions} transitions, depth {depth}")
+    });
+    insta::assert_snapshot!(sizes.join("\n"));
+}
+
+#[test]
+fn hardened_breaks_no_law_in_small_systems() {
+    let two_copies = with(HardenedSettings { copies: 2, ..HardenedSettings::default() });
     let plain = |servers, faults, losses| system(hardened(), servers, faults, losses);
-    assert_fine(&[
-        (plain(2, 0, 1), (106, 168, 14)),
-        (plain(2, 1, 0), (1_418, 2_758, 23)),
-        (plain(2, 1, 1), (11_449, 31_793, 29)),
-        (plain(3, 1, 0), (2_962, 6_891, 28)),
-        (plain(3, 1, 1), (28_890, 97_264, 33)),
-        (System { room: 1, ..plain(2, 1, 0) }, (3_559, 7_605, 31)),
-        (System { services: true, ..plain(2, 1, 0) }, (3_169, 6_236, 23)),
-        (System { faxes: 2, room: 3, ..plain(2, 0, 1) }, (43_370, 144_316, 31)),
-    ]);
+    let reports = assert_safe(
+        search,
+        &[
+            (plain(2, 1, 0), 1_500),
+            (plain(2, 1, 1), 10_000),
+            (plain(3, 1, 0), 3_000),
+            (plain(3, 1, 1), 30_000),
+            (System { room: 1, ..plain(2, 1, 0) }, 3_500),
+            (System { services: true, ..plain(2, 1, 0) }, 3_000),
+            (System { faxes: 2, room: 3, ..plain(2, 0, 1) }, 40_000),
+            (System { room: 1, ..system(two_copies, 2, 1, 0) }, 3_500),
+        ],
+    );
+    // A few kinds take more faults; `searches.rs` reaches them.
+    let missing = never_reached(&reports, &hardened());
+    assert!(missing.len() <= 5, "{missing:?}");
+}
+
+/// The kinds of messages, timers and faults of these rules that occur in none of the searches.
+pub(super) fn never_reached(reports: &[Report], rules: &Rules) -> Vec<&'static str> {
+    let is_missing = |kind, report: &Report| report.reached.missing(rules).any(|it| it == kind);
+    let missing = reports[0].reached.missing(rules);
+    missing.filter(|&kind| reports.iter().all(|report| is_missing(kind, report))).collect()
 }
 
 /// Servers that lose their power within a step.
 #[test]
 fn stops_within_steps_break_no_law() {
-    let copies = |copies| with(HardenedSettings { copies, ..HardenedSettings::default() });
-    let plain = |servers, faults, losses| system(hardened(), servers, faults, losses);
-    assert_fine_by(
-        search_within_steps,
-        &[
-            (plain(2, 1, 0), (1_699, 3_324, 23)),
-            (plain(2, 1, 1), (13_653, 37_874, 29)),
-            (plain(3, 1, 0), (3_875, 9_490, 28)),
-            (System { room: 1, ..plain(2, 1, 0) }, (4_007, 8_500, 30)),
-            (System { services: true, ..plain(2, 1, 0) }, (3_880, 7_565, 23)),
-            (system(copies(2), 2, 1, 0), (3_888, 7_780, 37)),
-        ],
-    );
-}
-
-#[test]
-#[ignore = "takes a minute"]
-fn stops_within_steps_break_no_law_in_larger_systems() {
     let two_copies = with(HardenedSettings { copies: 2, ..HardenedSettings::default() });
     let plain = |servers, faults, losses| system(hardened(), servers, faults, losses);
-    for system in [
-        plain(2, 2, 1),
-        plain(3, 1, 2),
-        plain(3, 2, 0),
-        System { faxes: 2, room: 3, ..plain(2, 1, 0) },
-        system(two_copies, 2, 1, 1),
-        system(two_copies, 2, 2, 0),
-    ] {
-        let report = search_within_steps(&system, 2);
-        assert!(report.is_exhausted);
-        assert_eq!(broken(&report), [], "{system:?}: {:?}", report.broken);
-    }
+    let table = [
+        (plain(2, 1, 0), 1_500),
+        (plain(2, 1, 1), 15_000),
+        (plain(3, 1, 0), 4_000),
+        (System { room: 1, ..plain(2, 1, 0) }, 4_000),
+        (System { services: true, ..plain(2, 1, 0) }, 4_000),
+        (system(two_copies, 2, 1, 0), 4_000),
+    ];
+    let reports = assert_safe(search_within_steps, &table);
+    assert!(reports[0].states > search(&table[0].0, 2).states, "such stops lead to more states");
 }
 
-/// One fault, be it the queue's or a server's.
-#[test]
-#[ignore = "takes half a minute"]
-fn servers_that_work_from_a_queue_outlive_a_fault() {
-    let plain = |servers, faults, losses| system(shared_queue(), servers, faults, losses);
-    assert_fine(&[
-        (plain(1, 0, 0), (152, 294, 22)),
-        (plain(2, 1, 0), (45_895, 190_122, 34)),
-        (plain(3, 1, 0), (109_533, 491_472, 36)),
-        (System { room: 1, ..plain(2, 1, 0) }, (32_158, 116_374, 34)),
-        (System { faxes: 3, room: 1, ..plain(1, 0, 0) }, (1_198_406, 8_905_989, 57)),
-    ]);
-}
+pub(super) const DUPLICATE: &str = "no document is doubled without a doubt";
+pub(super) const NO_END: &str = "every job comes to an end";
+pub(super) const NO_TIMER: &str = "every wait has a timer";
+pub(super) const IMPOSSIBLE: &str = "servers ask only for what can be";
 
 /// They take their sessions for granted, and the queue forgets what it has sent.
 #[test]
 fn servers_that_work_from_a_queue_outlive_no_loss_and_may_double() {
-    let doubled = "no document is doubled without a doubt";
-    let of = |system: System| broken(&search(&system, 2));
-    let lost = [("every wait has a timer", 11), ("every job comes to an end", 11)];
-    assert_eq!(of(system(shared_queue(), 2, 0, 1)), lost);
-    let one = system(shared_queue(), 1, 1, 0);
-    assert_eq!(of(one), [(doubled, 34)]);
-    let services = System { services: true, ..system(shared_queue(), 2, 1, 0) };
-    assert_eq!(of(services), [("nobody is told twice", 30), (doubled, 33)]);
+    let of = |system: System| laws(&search(&system, 2));
+    assert_eq!(of(system(shared_queue(), 2, 0, 1)), [NO_END, NO_TIMER]);
+    assert_eq!(of(system(shared_queue(), 1, 1, 0)), [DUPLICATE]);
 }
 
 /// With room for a page each, documents for the store and documents for the servers are in each other's way; and what a
@@ -177,49 +173,23 @@ fn servers_that_work_from_a_queue_outlive_no_loss_and_may_double() {
 #[test]
 fn servers_that_work_from_a_queue_never_stand_still() {
     let faxes = |faxes, room| System { faxes, room, ..system(shared_queue(), 1, 0, 0) };
-    assert_fine(&[(faxes(2, 1), (12_152, 42_630, 39)), (faxes(2, 3), (45_495, 190_465, 39))]);
+    assert_safe(search, &[(faxes(2, 1), 12_000), (faxes(2, 3), 45_000)]);
 }
 
-/// The longer half of the table: `cargo test --release checking:: -- --ignored`.
-#[test]
-#[ignore = "takes a minute or two"]
-fn counts_of_larger_systems_are_the_same_for_ever() {
-    let two_copies = with(HardenedSettings { copies: 2, ..HardenedSettings::default() });
-    let plain = |servers, faults, losses| system(hardened(), servers, faults, losses);
-    assert_fine(&[
-        (plain(2, 2, 1), (320_912, 1_174_527, 42)),
-        (plain(3, 1, 2), (202_257, 952_911, 42)),
-        (plain(3, 2, 0), (187_144, 622_166, 51)),
-        (plain(3, 2, 1), (3_041_328, 14_716_384, 57)),
-        (System { faxes: 2, room: 3, ..plain(2, 1, 0) }, (480_830, 1_637_444, 44)),
-        (system(two_copies, 2, 1, 1), (36_801, 108_250, 40)),
-        (system(two_copies, 2, 2, 0), (145_719, 468_903, 45)),
-    ]);
-}
-
-/// One fault, whatever it is and whenever it comes, with second copies.
-#[test]
-fn second_copies_outlive_a_fault() {
-    let settings = HardenedSettings { copies: 2, ..HardenedSettings::default() };
-    assert_fine(&[(System { room: 1, ..system(with(settings), 2, 1, 0) }, (3_402, 6_728, 42))]);
-}
-
-/// What the text of the seed breaks, each in as few steps as can be.
+/// What the text of the patent breaks.
 #[test]
 fn three_laws_are_broken_by_the_text() {
     let report = search(&System { room: 1, ..system(seed(), 2, 1, 1) }, 2);
-    let doubled = "no document is doubled without a doubt";
-    let expected =
-        [("every job comes to an end", 6), (doubled, 9), ("servers ask only for what can be", 16)];
-    assert_eq!(broken(&report), expected);
+    assert_eq!(laws(&report), [NO_END, DUPLICATE, IMPOSSIBLE]);
     // Its log can be walked, and breaks the same law there.
-    let broken = &report.broken[1];
+    let broken =
+        report.broken.iter().find(|it| it.violation.law == DUPLICATE).expect("it is there");
     let mut setting = broken.setting.clone();
     setting.budget =
         Budget { losses: 9, doubles: 9, stops: 9, deaths: 9, failures: 9, storages: 9 };
     let log: Vec<Action> = broken.steps.iter().map(|step| step.action).collect();
     let failure = walk::by_log(&setting, &log).expect("a breach");
-    assert_eq!(failure.violation.law, doubled);
+    assert_eq!(failure.violation.law, DUPLICATE);
 }
 
 /// A server stops between its last confirmation and the end of the call. The fax is on disk, and its terminal finds it.

@@ -3,9 +3,9 @@
 //! about.
 
 use std::collections::BTreeMap;
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::{env, fs};
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -138,7 +138,7 @@ fn examples_run_as_in_every_other_build() {
     let kept = root().join("tests/golden/scenarios");
     copy(&root().join("scenarios"), both.path(), &["toml", "letters", "xferfaxlog"]);
     copy(&kept, both.path(), &["golden", "story"]);
-    if env::var_os("FAXSIM_BLESS").is_some() && env::var_os("CI").is_none() {
+    if super::pages::is_blessing() {
         check(both.path(), &["--bless"]);
         copy(both.path(), &kept, &["golden", "story"]);
     }

@@ -1,9 +1,8 @@
-//! What the README says that the comparison of the office of 1993 finds is what it finds, and
-//! so is the report of it. `FAXSIM_BLESS=1` writes the sentences and the report anew, except under CI.
+//! What the README says that the comparison of the office of 1993 finds is what it finds.
 
 use std::process::Command;
 
-use super::{folders, pages};
+use super::{browser, folders, pages};
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -26,13 +25,14 @@ fn estimate(of: &Value) -> String {
 
 #[test]
 #[ignore = "makes a study of hundreds of runs"]
-fn the_office_of_1993() {
+fn published_findings_for_the_office() {
     let mut program = Command::new(env!("CARGO_BIN_EXE_faxsim"));
     let folder = TempDir::new().expect("a folder");
     program.args(["compare", "scenarios/office-1993.toml", "--format", "json", "--report"]);
     let done = program.arg(folder.path()).output();
     let study: Value = serde_json::from_slice(&done.expect("it runs").stdout).expect("JSON");
-    folders::check(folder.path(), "reports/office-1993-study");
+    folders::publish(folder.path(), "reports/office-1993-study");
+    browser::assert_sheets(folder.path(), 2);
     let at = |rules, load, metric| found(&study, [load, rules, metric]);
     let refused = |load| {
         let row = at("hardened", load, "refused");

@@ -2,10 +2,9 @@
 //! nothing in `hardened`; what they find is made small and can be run again.
 
 use std::fmt::Write as _;
+use std::fs;
 use std::num::NonZeroUsize;
-use std::path::Path;
 use std::process::Command;
-use std::{env, fs};
 
 use super::pages;
 use faxsim::scenario::{self, Overrides};
@@ -211,11 +210,12 @@ fn every_system_can_be_run_so() {
 #[test]
 fn what_the_text_loses_is_found_made_small_and_lost_again() {
     let network = office("seed");
-    let outcome = runs(&network, 700, 30, 2);
     let lost = "no job is lost";
-    let first = outcome.broken.iter().find(|(_, violation)| violation.law == lost);
+    // About one run in a thousand loses a job. Any start would do; this one is soon over.
+    let mut broken = (700..10_000).step_by(30).flat_map(|from| runs(&network, from, 30, 2).broken);
+    let first = broken.find(|(_, violation)| violation.law == lost);
     let (seed, _) = first.expect("the text loses jobs");
-    let found = campaign::breach(&network, *seed).expect("a plan that fits");
+    let found = campaign::breach(&network, seed).expect("a plan that fits");
     let (before, events) = (found.plan.actions.len(), found.trial.events);
     let small = shrink(&network, found, &|| true);
     assert_eq!(small.trial.broken.expect("still broken").law, lost);
@@ -331,7 +331,7 @@ const LAWS: [&str; 7] = [
 
 #[test]
 #[ignore = "makes thousands of random runs"]
-fn the_page_says_what_each_system_breaks() {
+fn published_violations_of_each_policy() {
     let mut table = String::from("| rules |");
     for law in LAWS {
         write!(table, " {law} |").expect("a table");
@@ -379,7 +379,8 @@ fn a_server_that_never_comes_back_is_one_of_two_that_may_fail() {
 
 /// What stands on the page is what the command there prints, and its picture what it draws.
 #[test]
-fn the_page_shows_what_the_program_finds() {
+#[ignore = "compares figures in the docs"]
+fn published_example_of_a_random_run() {
     let place = tempfile::tempdir().expect("a folder");
     fs::create_dir(place.path().join("scenarios")).expect("a folder");
     fs::write(place.path().join("scenarios/office-1993.toml"), OFFICE).expect("the office");
@@ -393,11 +394,7 @@ fn the_page_shows_what_the_program_finds() {
     let text = String::from_utf8(output.stdout).expect("text");
     let (found, _) = text.split_once("\n1 run, ").expect("a summary");
     pages::check("docs/protocols.md", "found", &format!("```text\n{found}```\n"));
-    let picture = fs::read_to_string(place.path().join("found/27.svg")).expect("a picture");
-    let kept = Path::new("docs/fuzzing.svg");
-    if env::var_os("FAXSIM_BLESS").is_some() && env::var_os("CI").is_none() {
-        return fs::write(kept, picture).expect("the picture is written");
-    }
-    let same = fs::read_to_string(kept).is_ok_and(|kept| kept == picture);
-    assert!(same, "docs/fuzzing.svg is another; FAXSIM_BLESS=1 writes it");
+    let seed = command.split_whitespace().skip_while(|&word| word != "--seed").nth(1);
+    let picture = place.path().join(format!("found/{}.svg", seed.expect("a seed")));
+    pages::check_picture("docs/fuzzing.svg", &fs::read(picture).expect("a picture"));
 }

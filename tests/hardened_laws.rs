@@ -10,9 +10,6 @@
 //! for seed in $(seq 100); do FAXSIM_LAWS_SEED=$seed cargo test --release hardened_laws::; done
 //! ```
 
-use std::fmt::Write;
-
-use super::pages;
 use faxsim::ids::TerminalId;
 use faxsim::protocol::{
     Choose, Delivery, Handling, HardenedSettings, Mutant, Rules, SeedSettings, WhenCongested,
@@ -243,11 +240,11 @@ fn with(mutant: Mutant) -> impl Strategy<Value = Setting> {
     })
 }
 
-/// Walks until one breaks a law; so many at most.
-fn walks_until_found(mutant: Mutant, most: u32) -> Option<u32> {
+/// Whether one of `most` random walks breaks a law.
+fn is_found_by_walks(mutant: Mutant, most: u32) -> bool {
     let inputs = (with(mutant), weather(), choices());
     let mut runner = TestRunner::deterministic();
-    (1..=most).find(|_| {
+    (0..most).any(|_| {
         let (setting, weather, choices) = inputs.new_tree(&mut runner).expect("inputs").current();
         walk::by_chance(&setting, &weather, &choices).is_some()
     })
@@ -255,11 +252,7 @@ fn walks_until_found(mutant: Mutant, most: u32) -> Option<u32> {
 
 #[test]
 fn walks_find_every_mutant() {
-    let mut table = String::from("| mutant | walks |\n|---|---:|\n");
     for &mutant in Mutant::ALL {
-        let walks = walks_until_found(mutant, 10_000);
-        let walks = walks.unwrap_or_else(|| panic!("no walk finds {mutant}"));
-        writeln!(table, "| `{mutant}` | {walks} |").unwrap();
+        assert!(is_found_by_walks(mutant, 10_000), "no walk finds {mutant}");
     }
-    pages::check("reports/mutants.md", "walks", &table);
 }

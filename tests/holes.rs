@@ -1,6 +1,6 @@
 //! What the text's open questions cost: every hole of the study scenario, switched on alone, under
 //! `seed` and under `hardened` with one copy and with two. The tables in `reports/policies.md` are what
-//! is found now; `FAXSIM_BLESS=1` writes them anew, except under CI. Knows no rule and no metric but
+//! is found now; `reports/regenerate` writes them. Knows no rule and no metric but
 //! by name.
 
 use std::fmt::Write as _;
@@ -167,7 +167,7 @@ fn table(found: &[Found], metrics: &[(usize, &str)]) -> String {
 
 #[test]
 #[ignore = "takes half a minute"]
-fn what_the_text_leaves_open_is_lost_and_what_hardened_closes_is_not() {
+fn published_gaps_of_the_patent_lose_faxes_except_under_hardened() {
     let found = measure();
     let harm = table(&found, &[(LOST, "lost"), (DOUBLED, "doubled"), (PARKED, "parked")]);
     let price = table(&found, &[(REFUSED, "refused"), (LATE, "late")]);

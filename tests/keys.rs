@@ -1,5 +1,5 @@
-//! The lists of keys and metrics: searched by words, and as the page `docs/reference.md`, which `FAXSIM_BLESS=1`
-//! writes anew, except under CI.
+//! The lists of keys and metrics: searched by words, and as the page `docs/reference.md`, which `reports/regenerate`
+//! writes.
 
 use std::fmt::Write as _;
 use std::process::Command;
@@ -30,7 +30,7 @@ fn words_pick_from_a_list() {
 }
 
 #[test]
-fn the_reference_lists_every_key_and_metric() {
+fn published_reference_lists_every_key_and_metric() {
     let code = |text: &str| if text.is_empty() { String::new() } else { format!("`{text}`") };
     let cell = |text: &str| text.replace('|', "\\|").replace('<', "\\<");
     let mut text = String::new();
@@ -54,7 +54,7 @@ fn the_reference_lists_every_key_and_metric() {
 }
 
 #[test]
-fn the_reference_lists_every_fact_for_policies() {
+fn published_reference_lists_every_fact_for_policies() {
     let mut text = "| fact | unit | meaning |\n|---|---|---|\n".to_owned();
     for fact in list(&["facts"]) {
         writeln!(text, "| `{}` | {} | {} |", fact[0], fact[1], fact[2]).unwrap();

@@ -1,5 +1,5 @@
-//! All tests from outside, in one program: it is linked once, and the tests share the processors. What takes
-//! longer than a few seconds is ignored unless asked for: `cargo test --release -- --ignored`.
+//! All tests from outside, in one program: it is linked once, and the tests share the processors. Tests that are slow, or that
+//! compare figures in the docs, are ignored unless asked for: `.ci/full` runs them.
 
 mod allocations;
 mod browser;
@@ -9,8 +9,10 @@ mod checking;
 mod choices;
 mod cli;
 mod cluster;
+mod compatibility;
 mod cut_short;
 mod determinism;
+mod examples;
 mod findings;
 mod floors;
 mod folders;
@@ -24,12 +26,15 @@ mod ledger;
 mod mutants;
 mod outside;
 mod pages;
+#[path = "compat/public_paths.rs"]
+mod public_paths;
 #[cfg(unix)]
 mod readme;
 mod reference;
 mod replaying;
 mod reports;
 mod revisions;
+mod searches;
 mod seed_sequences;
 mod services_reading;
 mod services_sending;

@@ -1,63 +1,81 @@
 //! Mutants of the rules `hardened`: an exhaustive search finds each, in a small system in which it finds
-//! nothing without the mutant. Golden records notice most. The tables in `reports/mutants.md` are what is found
-//! now; `FAXSIM_BLESS=1` writes them anew, except under CI.
+//! nothing without the mutant. A stored action log exposes each. Golden records notice most.
 
-use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::fs;
 use std::num::NonZeroUsize;
+use std::path::Path;
 use std::process::Command;
+use std::sync::LazyLock;
 use std::thread::available_parallelism;
 
 use super::pages;
 use faxsim::experiment::in_order;
 use faxsim::protocol::Mutant;
 use faxsim::verify::check::{Limits, Report, check};
-use faxsim::verify::mutants::{Place, find, find_in_runs};
+use faxsim::verify::mutants::{Place, find};
+use regex_lite::Regex;
 
-/// What is found of each mutant, in order.
-fn found() -> Vec<Report> {
+/// The search for each mutant, in order.
+static SEARCHES: LazyLock<Vec<Report>> = LazyLock::new(|| {
     let threads = available_parallelism().unwrap_or(NonZeroUsize::MIN);
     in_order::map(Mutant::ALL, threads, |&mutant| find(mutant, || true))
-}
+});
 
 #[test]
 fn a_search_finds_every_mutant_and_nothing_without_one() {
-    let mut table = String::from(
-        "| mutant | what it does wrong | found in | the law it breaks | steps | states |\n\
-         |---|---|---|---|---:|---:|\n",
-    );
-    for (&mutant, report) in Mutant::ALL.iter().zip(found()) {
-        let broken = report.broken.first();
-        let broken = broken.unwrap_or_else(|| panic!("{mutant} is not found: {report:?}"));
+    for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCHES) {
+        assert!(!report.broken.is_empty(), "{mutant} is not found: {report:?}");
         let place = Place::of_mutant(mutant);
         let limits = Limits { states: report.states, threads: NonZeroUsize::MIN };
         let without = check(&place.system(None), &limits, |_| true);
         assert!(without.broken.is_empty(), "{place}, without {mutant}: {:?}", without.broken);
+    }
+}
+
+#[test]
+#[ignore = "compares figures in the docs"]
+fn published_counterexamples_of_mutants() {
+    let mut table = String::from(
+        "| mutant | what it does wrong | found in | the law it breaks | steps |\n\
+         |---|---|---|---|---:|\n",
+    );
+    for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCHES) {
+        let broken = report.broken.first().expect("every mutant is found");
+        let (fault, place) = (mutant.fault(), Place::of_mutant(mutant));
         let (law, steps) = (broken.violation.law, broken.steps.len());
-        let (fault, states) = (mutant.fault(), broken.states);
-        writeln!(table, "| `{mutant}` | {fault} | {place} | {law} | {steps} | {states} |").unwrap();
+        writeln!(table, "| `{mutant}` | {fault} | {place} | {law} | {steps} |").unwrap();
     }
     pages::check("reports/mutants.md", "mutants", &table);
 }
 
-/// The whole campaigns, of which these are the last runs, are made for `reports/mutants`.
+/// The exit code and the errors of `faxsim replay`.
+fn replay(log: &Path) -> (Option<i32>, String) {
+    let mut faxsim = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let output = faxsim.arg("replay").arg(log).output().expect("it runs");
+    (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
+}
+
+/// The logs name their actions, so they outlive changes to the fuzzer's generator. `tests/fixtures/README.md` says how to make one.
 #[test]
-fn a_random_run_finds_every_mutant() {
-    let table = std::fs::read_to_string("reports/mutants/mutants.csv").expect("the report");
-    let seeds: BTreeMap<&str, u64> = table
-        .lines()
-        .skip(1)
-        .map(|row| {
-            let (name, _) = row.split_once(',').expect("a name");
-            let (_, runs) = row.rsplit_once(',').expect("a number of runs");
-            (name, runs.parse().unwrap_or_else(|_| panic!("{name} is found by no run")))
-        })
-        .collect();
+fn a_stored_log_exposes_every_mutant_and_passes_without_it() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let copy = folder.path().join("without.log");
+    let setting =
+        Regex::new(r#", "settings.hardened.mutant=[^"]*"|settings.hardened.mutant = .*\n"#)
+            .unwrap();
     for mutant in Mutant::ALL {
-        let seed = seeds[mutant.name()];
-        let found = find_in_runs(*mutant, seed..=seed, NonZeroUsize::MIN, || true);
-        assert_eq!(found.broken.len(), 1, "{mutant} is not found by run {seed}");
+        let path = format!("tests/fixtures/mutants/{mutant}.log");
+        let (code, errors) = replay(Path::new(&path));
+        assert!(code == Some(1) && errors.contains("a law is broken"), "{path}: {errors}");
+
+        let log = fs::read_to_string(&path).expect("a log");
+        let without = setting.replace(&log, "");
+        assert_ne!(without, log, "{path} sets its mutant");
+        fs::write(&copy, &*without).expect("a log");
+        // 4: a step that only the mutant makes possible is skipped.
+        let (code, errors) = replay(&copy);
+        assert!(matches!(code, Some(0 | 4)), "{path} without its mutant: {errors}");
     }
 }
 
@@ -74,7 +92,7 @@ fn with_mutant(scenario: &str, mutant: Mutant) -> String {
 
 #[test]
 #[ignore = "takes a minute"]
-fn golden_records_notice_most_mutants() {
+fn published_mutants_that_golden_records_notice() {
     let folder = tempfile::tempdir().expect("a folder");
     let mut scenarios = Vec::new();
     for kind in ["hardened", "services"] {
@@ -102,7 +120,7 @@ fn golden_records_notice_most_mutants() {
         match said.lines().filter(|line| line.starts_with("FAIL  ")).count() {
             // The run has panicked, since its own books are wrong: that needs no record.
             0 if output.status.code() == Some(101) => {}
-            0 => assert!(said.ends_with("\n36 passed\n"), "{said}"),
+            0 => assert!(said.ends_with(&format!("\n{} passed\n", scenarios.len())), "{said}"),
             count => writeln!(table, "| `{mutant}` | {count} |").unwrap(),
         }
     }

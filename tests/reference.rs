@@ -1,6 +1,5 @@
 //! What queueing theory knows exactly: the scenarios in `tests/scenarios/reference` agree with it in their
-//! shortened form. The page in `reports/reference` and the values beside it are what is seen here;
-//! `FAXSIM_BLESS=1` writes them anew, except under CI.
+//! shortened form. The page in `reports/reference` and the values beside it come from this test.
 //!
 //! The names O01 to O43 are those of a collection of values that were each computed in two ways. Of these are left out:
 //!
@@ -23,7 +22,7 @@ use super::folders;
 
 #[test]
 #[ignore = "makes minutes of runs; the golden records of these scenarios are compared in any case"]
-fn what_theory_knows_is_met() {
+fn published_agreement_with_queueing_theory() {
     let folder = tempfile::TempDir::new().expect("a folder");
     let report = folder.path().join("report");
     let done = Command::new(env!("CARGO_BIN_EXE_faxsim"))
@@ -37,5 +36,5 @@ fn what_theory_knows_is_met() {
     assert!(done.status.success(), "{text}");
     let values = text.lines().filter(|line| line.contains(" ~ ")).count();
     assert!(values > 200, "{values} exact values are compared");
-    folders::check(&report, "reports/reference");
+    folders::publish(&report, "reports/reference");
 }

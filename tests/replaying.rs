@@ -1,10 +1,10 @@
 //! Logs of the world without time: what is written is read back as the same, whatever can happen in
 //! it, and breaks the same law again. What `docs/protocols.md` shows is what the program writes:
-//! `FAXSIM_BLESS=1` writes it anew, except under CI.
+//! `reports/regenerate` updates it.
 
+use std::fs;
 use std::num::NonZeroUsize;
 use std::process::Command;
-use std::{env, fs};
 
 use super::pages;
 use faxsim::ids::{JobId, ServerId, TerminalId};
@@ -298,7 +298,8 @@ fn what_can_no_longer_happen_is_skipped() {
 
 /// The log and the picture of the page, from the commands that stand there.
 #[test]
-fn the_page_shows_what_the_program_writes() {
+#[ignore = "compares figures in the docs"]
+fn published_log_and_chart_of_a_replay() {
     let page = fs::read_to_string("docs/protocols.md").expect("the page");
     let (_, section) = page.split_once("\n## Replay a failure\n").expect("there is a section");
     let section = section.split("\n## ").next().unwrap_or(section);
@@ -321,10 +322,5 @@ fn the_page_shows_what_the_program_writes() {
     let log = place.path().join("found/seed-every-job-comes-to-an-end.log");
     let log = fs::read_to_string(log).expect("a log");
     pages::check("docs/protocols.md", "log", &format!("```text\n{log}```\n"));
-    let kept = "docs/replay.svg";
-    if env::var_os("FAXSIM_BLESS").is_some() && env::var_os("CI").is_none() {
-        return fs::write(kept, picture).expect("the picture is written");
-    }
-    let same = fs::read(kept).is_ok_and(|kept| kept == picture);
-    assert!(same, "{kept} is another; FAXSIM_BLESS=1 writes it");
+    pages::check_picture("docs/replay.svg", &picture);
 }

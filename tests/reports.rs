@@ -1,102 +1,108 @@
-//! The committed pictures and pages under `reports/` are what the program makes now. To make them anew:
-//! `FAXSIM_BLESS=1 cargo test --release reports::`.
+//! The commands behind the showcase in `reports/` work, and their pages are readable.
 
 use std::fs;
+use std::path::PathBuf;
 
-use super::folders;
 use assert_cmd::Command;
+use tempfile::TempDir;
 
-#[test]
-fn reports_of_the_seed_are_up_to_date() {
-    let mut names: Vec<_> = fs::read_dir("scenarios/seed")
-        .expect("the shipped scenarios")
-        .map(|entry| entry.expect("an entry").path())
-        .filter(|path| path.extension().is_some_and(|extension| extension == "toml"))
-        .map(|path| path.file_stem().expect("a name").to_str().expect("a plain name").to_owned())
-        .collect();
-    names.sort();
-    assert!(names.len() >= 8, "the seed's figures and claims");
-    let folder = tempfile::TempDir::new().expect("a folder");
-    for name in &names {
-        let made = folder.path().join(name);
-        Command::cargo_bin("faxsim")
-            .expect("the program")
-            .args(["trace", &format!("scenarios/seed/{name}.toml"), "--report"])
-            .arg(&made)
-            .assert()
-            .success();
-        folders::check(&made, &format!("reports/seed/{name}"));
-    }
-    let kept = fs::read_dir("reports/seed").expect("the reports");
-    let kept = kept.map(|entry| entry.expect("an entry").file_name());
-    let mut kept: Vec<_> =
-        kept.map(|name| name.to_str().expect("a plain name").to_owned()).collect();
-    kept.sort();
-    assert_eq!(kept, names, "a folder for each, and nothing else");
+use super::{browser, folders, pages};
+
+fn faxsim() -> Command {
+    Command::cargo_bin("faxsim").expect("the program")
 }
 
-/// Makes a report with this command, which ends with this exit code, and compares it.
+/// Generates a report with this command, which must exit with `code`, and publishes it as `kept`.
 #[track_caller]
-fn check(command: &[&str], code: i32, kept: &str) {
-    let folder = tempfile::TempDir::new().expect("a folder");
-    let made = folder.path().join("report");
-    let mut program = Command::cargo_bin("faxsim").expect("the program");
-    program.args(command).arg("--report").arg(&made).assert().code(code);
-    folders::check(&made, kept);
+fn publish(command: &[&str], code: i32, kept: &str) -> TempDir {
+    let folder = TempDir::new().expect("a folder");
+    faxsim().args(command).arg("--report").arg(folder.path()).assert().code(code);
+    folders::publish(folder.path(), kept);
+    folder
 }
 
-/// The README opens with it.
+/// The sorted stems of the entries of a folder that `is_wanted` selects.
+fn stems(folder: &str, is_wanted: fn(&PathBuf) -> bool) -> Vec<String> {
+    let paths = fs::read_dir(folder).expect(folder).map(|entry| entry.expect("an entry").path());
+    let stem = |path: PathBuf| path.file_stem().expect("a name").to_string_lossy().into_owned();
+    let mut stems: Vec<_> = paths.filter(is_wanted).map(stem).collect();
+    stems.sort_unstable();
+    stems
+}
+
 #[test]
-fn the_animation_of_a_takeover_is_up_to_date() {
-    let folder = tempfile::TempDir::new().expect("a folder");
+#[ignore = "showcase"]
+fn published_sequences_of_the_patent() {
+    let names = stems("scenarios/seed", |path| path.extension().is_some_and(|it| it == "toml"));
+    assert!(names.len() >= 8, "the patent's figures and claims");
+    for name in &names {
+        let scenario = format!("scenarios/seed/{name}.toml");
+        publish(&["trace", &scenario], 0, &format!("reports/seed/{name}"));
+    }
+    assert_eq!(stems("reports/seed", |_| true), names, "a folder for each, and nothing else");
+}
+
+/// The README embeds it.
+#[test]
+#[ignore = "showcase"]
+fn published_animation_of_a_takeover() {
     let takeover = ["trace", "scenarios/seed/embodiment-4.toml", "--format", "animation"];
-    let made = Command::cargo_bin("faxsim").expect("the program").args(takeover).output();
-    let made = made.expect("it runs").stdout;
-    fs::write(folder.path().join("embodiment-4.svg"), made).expect("a file");
-    folders::check(folder.path(), "reports/takeover");
+    let drawn = faxsim().args(takeover).assert().success();
+    pages::check_picture("reports/takeover/embodiment-4.svg", &drawn.get_output().stdout);
 }
 
 #[test]
-fn the_report_of_the_office_is_up_to_date() {
-    check(&["run", "scenarios/office-1993.toml"], 0, "reports/office-1993");
+#[ignore = "showcase"]
+fn published_day_at_the_office() {
+    let report = publish(&["run", "scenarios/office-1993.toml"], 0, "reports/office-1993");
+    browser::assert_sheets(report.path(), 1);
 }
 
 /// Whether the channels of an office are enough: two commands from nothing to the page.
 #[test]
-#[ignore = "makes some thousand runs"]
-fn the_answer_for_an_office_is_up_to_date() {
-    let folder = tempfile::TempDir::new().expect("a folder");
-    let faxsim = |command: &str, more: &[&str]| {
-        let mut program = Command::cargo_bin("faxsim").expect("the program");
-        program.current_dir(folder.path()).args(command.split(' ')).args(more).assert().success();
+#[ignore = "showcase"]
+fn published_answer_for_an_office() {
+    let folder = TempDir::new().expect("a folder");
+    let run = |command: &str, more: &[&str]| {
+        faxsim().current_dir(folder.path()).args(command.split(' ')).args(more).assert().success();
     };
     let site =
         "new office.toml --servers 2 --channels 12 --faxes 500/day --received 1000/day --pages 2";
-    faxsim(site, &[]);
+    run(site, &[]);
     let also = ["--also", "40 % more", "--also", "server down at 10:00 for 4 h"];
-    faxsim("plan office.toml --replications 60 --report answer", &also);
-    folders::check(&folder.path().join("answer"), "reports/answer");
+    run("plan office.toml --replications 60 --report answer", &also);
+    let report = folder.path().join("answer");
+    folders::publish(&report, "reports/answer");
+    browser::assert_sheets(&report, 1);
 }
 
 #[test]
-fn the_study_of_neighbours_is_up_to_date() {
-    check(&["compare", "scenarios/study/neighbours.toml"], 0, "reports/neighbours");
+#[ignore = "showcase"]
+fn published_study_of_neighbours() {
+    publish(&["compare", "scenarios/study/neighbours.toml"], 0, "reports/neighbours");
 }
 
 #[test]
-#[ignore = "makes a thousand random runs"]
-fn what_random_runs_find_in_the_seed_is_up_to_date() {
+#[ignore = "showcase"]
+fn published_random_runs_of_the_patent() {
     let network = ["fuzz", "scenarios/office-1993.toml", "--set", "rules=seed"];
-    check(&network, 1, "reports/seed-random-runs");
+    publish(&network, 1, "reports/seed-random-runs");
 }
 
 #[test]
-fn what_a_search_finds_in_the_seed_is_up_to_date() {
-    check(&["check", "--rules", "seed"], 1, "reports/seed-search");
+#[ignore = "showcase"]
+fn published_search_of_the_patent() {
+    publish(&["check", "--rules", "seed"], 1, "reports/seed-search");
 }
 
+/// The full campaign: both the search and the fuzzer find every mutant.
 #[test]
-#[ignore = "makes 20,000 random runs; tests/mutants.rs makes those of them that find something"]
-fn what_finds_each_mutant_is_up_to_date() {
-    check(&["mutants"], 0, "reports/mutants");
+#[ignore = "makes up to 20,000 random runs for each mutant"]
+fn published_mutant_campaign() {
+    let report = publish(&["mutants"], 0, "reports/mutants");
+    let table = fs::read_to_string(report.path().join("mutants.csv")).expect("a table");
+    for row in table.lines().skip(1) {
+        let (_, runs) = row.rsplit_once(',').expect("a number of runs");
+        assert!(runs.parse::<u64>().is_ok(), "no random run finds {row}");
+    }
 }

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{Read as _, Write as _};
+use std::iter;
 use std::path::{Path, PathBuf};
-use std::{env, iter};
 
 use faxsim::record::revision::REVISION;
 use flate2::Compression;
@@ -106,7 +106,7 @@ fn read() -> (u32, Results) {
 fn the_revision_rises_when_results_change() {
     let today = today();
     let is_missing = !Path::new(RELEASED).exists();
-    if is_missing && env::var_os("FAXSIM_BLESS").is_some() && env::var_os("CI").is_none() {
+    if is_missing && super::pages::is_blessing() {
         write(&today);
     }
     let (revision, released) = read();

@@ -1,6 +1,6 @@
 //! What the rules make of a scenario and its variations, as means with confidence intervals: the
-//! table in `reports/policies.md` is what is found. `FAXSIM_BLESS=1` writes it anew, except under
-//! CI. Knows no rule and no metric but by name.
+//! table in `reports/policies.md` is what is found. `reports/regenerate` writes it.
+//! Knows no rule and no metric but by name.
 
 use std::fmt::Write as _;
 use std::num::{NonZeroU32, NonZeroUsize};
@@ -103,6 +103,6 @@ fn cell(mean: Option<Mean>, words: Words) -> String {
 
 #[test]
 #[ignore = "makes a study of hundreds of runs"]
-fn the_office_of_1993() {
+fn published_policies_for_the_office() {
     pages::check("reports/policies.md", "office", &OFFICE.markdown());
 }

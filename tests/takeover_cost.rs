@@ -1,6 +1,6 @@
 //! What a takeover costs in messages between servers, under `seed` and under `hardened`: at most one
 //! request and one reply more; and under every other rule. The tables in
-//! `reports/policies.md` are what is measured here; `FAXSIM_BLESS=1` writes them anew, except under CI.
+//! `reports/policies.md` are what is measured here; `reports/regenerate` writes them.
 
 use std::fmt::Write;
 
@@ -72,7 +72,8 @@ fn count(rules: &str, peers: usize, trouble: &str) -> Count {
 }
 
 #[test]
-fn a_takeover_costs_a_request_and_a_reply_more_than_the_text_asks_for() {
+#[ignore = "compares figures in the docs"]
+fn published_takeover_costs_two_messages_more_than_in_the_patent() {
     let mut table = String::from(
         "| what dropped out | peers | `seed`: messages | octets | `hardened`: messages | octets |\n\
          |---|---|---|---|---|---|\n",
@@ -146,7 +147,7 @@ const RULES: [(&str, &str, &str); 15] = [
 
 #[test]
 #[ignore = "runs a hundred servers under fifteen policies"]
-fn what_a_takeover_costs_under_each_rule() {
+fn published_cost_of_a_takeover_under_each_policy() {
     let mut table = String::from(
         "| rules | 3 peers: messages | octets | 10 peers | octets | 100 peers | octets | \
          what a server remembers | when the helper, queue or proxy fails |\n\

@@ -97,11 +97,13 @@ fn check(verb: &str, path: &str) {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn the_film_of_a_takeover_is_what_happens() {
     check("trace", "scenarios/seed/embodiment-4.toml");
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn the_film_of_an_office_day_is_what_happens() {
     check("run", "scenarios/office-1993.toml");
 }

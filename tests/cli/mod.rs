@@ -13,6 +13,7 @@ mod logs;
 mod measures;
 mod mutants;
 mod new;
+mod outlines;
 mod own_protocol;
 mod pages;
 mod places;

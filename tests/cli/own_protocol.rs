@@ -1,31 +1,21 @@
 //! A program with a protocol of its own: the example `own-protocol`, whose rules are called `ring`. Every command knows
 //! them, and the project's own program does not.
 
-use std::path::{Path, PathBuf};
+use std::fs;
+use std::path::Path;
 use std::process::Command;
-use std::sync::LazyLock;
-use std::{env, fs};
 
 use super::{OFFICE, Place, Ran};
-
-/// The example, built as these tests are.
-static RING: LazyLock<PathBuf> = LazyLock::new(|| {
-    let tests = env::current_exe().unwrap();
-    let built = tests.ancestors().nth(2).unwrap();
-    let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["build", "--quiet", "--offline", "--example", "own-protocol", "--target-dir"]);
-    cargo.arg(built.parent().unwrap()).current_dir(env!("CARGO_MANIFEST_DIR"));
-    if built.ends_with("release") {
-        cargo.arg("--release");
-    }
-    assert!(cargo.status().unwrap().success());
-    built.join("examples/own-protocol")
-});
+use crate::examples;
 
 impl Place {
     /// Calls the example with the words of `line`.
     fn ring(&self, line: &str) -> Ran {
-        Ran::from(self.command_of(&*RING, line.split_whitespace()).output().unwrap())
+        Ran::from(
+            self.command_of(examples::path("own-protocol"), line.split_whitespace())
+                .output()
+                .unwrap(),
+        )
     }
 }
 

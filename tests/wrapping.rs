@@ -1,0 +1,287 @@
+//! A protocol that wraps a shipped one gives the same outcomes, whichever optional methods it forwards. This is a test program of
+//! its own, because it adds protocols to the process-wide registry.
+
+use std::num::NonZeroUsize;
+use std::sync::{Once, RwLock};
+
+use faxsim::ids::{JobId, ServerId};
+use faxsim::protocol::{
+    Assumptions, HandoverId, Input, Layout, Message, Outbox, Part, Protocol, Rules, Server, Term,
+    View,
+};
+use faxsim::record::Record;
+use faxsim::scenario::{self, Loaded, Overrides};
+use faxsim::simulation;
+use faxsim::systems::{self, Entry};
+use faxsim::units::Span;
+use faxsim::verify::check::{Limits, Reductions, Report, System, check};
+use faxsim::verify::fuzz::chance;
+use faxsim::verify::fuzz::plan::{Kind, Network};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// The rules that wrappers follow. Their settings, which must be serializable, only hold an index.
+static WRAPPED: RwLock<Vec<Rules>> = RwLock::new(Vec::new());
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+struct Settings {
+    index: usize,
+}
+
+impl Settings {
+    fn of(rules: Rules) -> Self {
+        let mut wrapped = WRAPPED.write().unwrap();
+        wrapped.push(rules);
+        Self { index: wrapped.len() - 1 }
+    }
+
+    fn rules(&self) -> Rules {
+        WRAPPED.read().unwrap().get(self.index).copied().unwrap_or(Rules::Conventional)
+    }
+}
+
+/// Defines a wrapper with the required methods, the assumptions, and these optional methods.
+macro_rules! wrapper {
+    ($name:ident { $($optional:tt)* }) => {
+        #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+        struct $name(Server);
+
+        impl Protocol for $name {
+            type Settings = Settings;
+
+            fn nodes(settings: &Settings, layout: &Layout<'_>) -> Vec<Self> {
+                Server::nodes(&settings.rules(), layout).into_iter().map(Self).collect()
+            }
+
+            fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
+                self.0.step(&settings.rules(), input, out);
+            }
+
+            fn view(&self) -> View {
+                self.0.view()
+            }
+
+            fn assumptions(settings: &Settings) -> Assumptions {
+                Server::assumptions(&settings.rules())
+            }
+
+            $($optional)*
+        }
+    };
+}
+
+wrapper!(Minimal {});
+
+// Predicts its heartbeat only while it has no jobs.
+wrapper!(Intermittent {
+    fn heartbeat(&self) -> Option<Message> {
+        self.0.heartbeat().filter(|_| self.0.view().jobs == 0)
+    }
+});
+
+wrapper!(Complete {
+    fn waiting_for_line(&self) -> Option<usize> { Protocol::waiting_for_line(&self.0) }
+    fn next_for_line(&self) -> Option<(u8, JobId)> { self.0.next_for_line() }
+    fn counts_on(&self, job: JobId) -> Option<ServerId> { Protocol::counts_on(&self.0, job) }
+    fn step_for(&mut self, settings: &Settings, id: ServerId, input: Input, out: &mut impl Outbox) {
+        self.0.step_for(&settings.rules(), id, input, out);
+    }
+    fn view_of(&self, id: ServerId) -> View { self.0.view_of(id) }
+    fn foresee(&mut self, id: ServerId, part: Option<Part>, out: &mut impl Outbox) {
+        self.0.foresee(id, part, out);
+    }
+    fn timeless(settings: Settings) -> Settings { Settings::of(Server::timeless(settings.rules())) }
+    fn heartbeat(&self) -> Option<Message> { self.0.heartbeat() }
+    fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool { self.0.heeds(peer, heartbeat) }
+    fn owns(&self, job: JobId) -> bool { self.0.owns(job) }
+    fn stays_idle(&self, settings: &Settings, from: ServerId, it: &Message, is_named: bool) -> bool {
+        self.0.stays_idle(&settings.rules(), from, it, is_named)
+    }
+    fn begin_anew(&mut self) { self.0.begin_anew(); }
+    fn forget(&mut self) { self.0.forget(); }
+    fn heard(&self, peer: ServerId) -> HandoverId { self.0.heard(peer) }
+    fn forget_heard(&mut self, peer: ServerId) { self.0.forget_heard(peer); }
+    fn ignores_call_to(&self, peer: ServerId) -> bool { self.0.ignores_call_to(peer) }
+    fn renumbers(&self) -> bool { self.0.renumbers() }
+    fn rounds_mut(&mut self, own: ServerId, each: &mut impl FnMut(ServerId, &mut HandoverId)) {
+        self.0.rounds_mut(own, each);
+    }
+    fn rounds(&self, own: ServerId, each: &mut impl FnMut(ServerId, &HandoverId)) {
+        self.0.rounds(own, each);
+    }
+    fn last_round(&self) -> Option<HandoverId> { self.0.last_round() }
+    fn last_round_mut(&mut self) -> Option<&mut HandoverId> { self.0.last_round_mut() }
+    fn take_place_of(&mut self, other: &Self, name: &impl Fn(ServerId) -> ServerId) {
+        self.0.take_place_of(&other.0, name);
+    }
+    fn terms(&self, each: &mut impl FnMut(Term)) { self.0.terms(each); }
+});
+
+const MINIMAL: Entry = Entry::new::<Minimal>("minimal", "forwards the required methods");
+const COMPLETE: Entry = Entry::new::<Complete>("complete", "forwards every method");
+const WRAPPERS: [Entry; 3] =
+    [MINIMAL, COMPLETE, Entry::new::<Intermittent>("intermittent", "forwards some heartbeats")];
+
+/// Registers the wrappers, and returns every shipped protocol that [`Server`] implements. The others have no public nodes.
+fn wrappable() -> Vec<(&'static str, Rules)> {
+    static REGISTER: Once = Once::new();
+    REGISTER.call_once(|| systems::register(&WRAPPERS));
+    let shipped = systems::entries().filter_map(|entry| match entry.usual() {
+        systems::Rules::Servers(rules) => Some((entry.name(), rules)),
+        _ => None,
+    });
+    let shipped: Vec<_> = shipped.collect();
+    assert_eq!(
+        shipped.len(),
+        systems::ALL.len() - 2,
+        "all but the shared queue and the ideal pool"
+    );
+    shipped
+}
+
+fn load(text: &str, seed: Option<u64>, set: Vec<String>) -> Loaded {
+    scenario::parse("site.toml", text, &Overrides { seed, set }).expect(text)
+}
+
+fn record(loaded: &Loaded) -> Record {
+    let run = simulation::run(&loaded.scenario, &mut (), &mut |_| true);
+    run.expect("nobody stops it").record(&loaded.scenario)
+}
+
+/// Runs a scenario under a shipped policy and under each wrapper of it. Returns the shipped policy's record.
+fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
+    let shipped = load(text, seed, vec![format!("rules={policy}")]);
+    let Some(systems::Rules::Servers(rules)) = shipped.scenario.rules_of(policy) else {
+        panic!("{policy} can be wrapped");
+    };
+    let (expected, index) = (record(&shipped), Settings::of(rules).index);
+    for wrapper in WRAPPERS.map(|entry| entry.name()) {
+        let set = vec![format!("rules={wrapper}"), format!("settings.{wrapper}.index={index}")];
+        let mut wrapped = record(&load(text, seed, set));
+        wrapped.rules.clone_from(&expected.rules);
+        if wrapper != COMPLETE.name() {
+            // Heartbeats that are not batched are events of their own.
+            (wrapped.events, wrapped.digest[2]) = (expected.events, expected.digest[2]);
+        }
+        assert_eq!(wrapped, expected, "{wrapper} around {policy}, seed {seed:?}:\n{text}");
+    }
+    expected
+}
+
+fn assert_same_outcomes_under_random_faults(seeds: std::ops::Range<u64>) {
+    let office = include_str!("../scenarios/office-1993.toml");
+    for (policy, _) in wrappable() {
+        let network = Network::new("office", &load(office, None, vec![format!("rules={policy}")]));
+        for seed in seeds.clone() {
+            let mut plan = chance::plan(&network, seed);
+            plan.length = plan.length.min(Span::from_secs(2 * 3_600));
+            if seed % 4 != 0 {
+                // Any disturbance switches the batching of messages off.
+                plan.actions.retain(|action| action.kind != Kind::Disturbance);
+            }
+            assert_same_outcomes(&network.text(&plan, "random faults"), None, policy);
+        }
+    }
+}
+
+#[test]
+fn runs_with_random_faults_have_the_same_outcomes() {
+    assert_same_outcomes_under_random_faults(1..13);
+}
+
+#[test]
+#[ignore = "makes thousands of runs"]
+fn many_runs_with_random_faults_have_the_same_outcomes() {
+    assert_same_outcomes_under_random_faults(13..200);
+}
+
+/// Urgent and routine faxes at three servers wait for two channels.
+const SHARED_TRUNK: &str = r#"
+length = "2 h"
+[servers.s]
+count = 3
+lines = 2
+[trunks.sip]
+channels = 2
+servers = ["s"]
+[[traffic]]
+name = "routine"
+rate = "120 /h"
+[[traffic]]
+name = "urgent"
+rate = "40 /h"
+priority = 1
+"#;
+
+#[test]
+fn servers_on_a_shared_trunk_dial_in_the_same_order() {
+    for (policy, _) in wrappable() {
+        for seed in 1..=3 {
+            let record = assert_same_outcomes(SHARED_TRUNK, Some(seed), policy);
+            let queues = record.servers.iter().filter(|it| it.waiting_mean > Some(0.1));
+            assert!(queues.count() > 1, "{policy}: several servers compete for the trunk");
+        }
+    }
+}
+
+fn search(rules: systems::Rules, servers: u32, faults: u8, states: u32) -> Report {
+    let (rules, reductions) = (rules.timeless(), Reductions::ALL);
+    let system = System {
+        rules,
+        servers,
+        faxes: 1,
+        services: false,
+        room: 2,
+        faults,
+        losses: 0,
+        reductions,
+    };
+    check(&system, &Limits { states, threads: NonZeroUsize::MIN }, |_| true)
+}
+
+fn wrap(wrapper: Entry, rules: Rules) -> systems::Rules {
+    wrapper.rules(&json!(Settings::of(rules))).expect("valid settings")
+}
+
+fn violations(report: &Report) -> Vec<(&'static str, usize)> {
+    report.broken.iter().map(|broken| (broken.violation.law, broken.steps.len())).collect()
+}
+
+#[test]
+fn a_search_of_a_complete_wrapper_has_the_same_states_and_verdict() {
+    for (policy, rules) in wrappable() {
+        let [shipped, wrapped] = [rules.into(), wrap(COMPLETE, rules)].map(|rules| {
+            let report = search(rules, 3, 1, 200_000);
+            assert!(report.is_exhausted, "{policy}");
+            (report.states, report.transitions, violations(&report))
+        });
+        assert_eq!(wrapped, shipped, "{policy}");
+    }
+}
+
+/// Without the optional methods a search is larger and may not finish, but what it reports is true.
+#[test]
+fn a_search_of_a_minimal_wrapper_finds_no_other_violations() {
+    for (policy, rules) in wrappable() {
+        let shipped = violations(&search(rules.into(), 3, 1, 200_000));
+        let wrapped = search(wrap(MINIMAL, rules), 3, 1, 20_000);
+        let found = violations(&wrapped);
+        assert!(found.iter().all(|it| shipped.contains(it)), "{policy}: {:?}", wrapped.broken);
+        assert!(!wrapped.is_exhausted || found == shipped, "{policy}: {found:?}");
+    }
+}
+
+#[test]
+fn only_servers_that_can_be_renamed_are_exchanged() {
+    let (_, hardened) = wrappable().into_iter().find(|it| it.0 == "hardened").expect("hardened");
+    assert!(!Server::assumptions(&hardened).names_matter, "wrappers inherit this");
+    let has_twins = |rules| {
+        let reductions = Reductions::ALL;
+        let (servers, faxes, services, room, faults, losses) = (3, 1, false, 2, 0, 0);
+        let system = System { rules, servers, faxes, services, room, faults, losses, reductions };
+        system.roots().iter().any(|root| root.world.twin().is_some())
+    };
+    assert!(has_twins(wrap(COMPLETE, hardened)));
+    assert!(!has_twins(wrap(MINIMAL, hardened)));
+}
