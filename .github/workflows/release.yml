@@ -32,8 +32,15 @@ jobs:
           FAXSIM_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
       - uses: actions/upload-artifact@v7
         with:
-          name: ${{ runner.os }}
+          name: programs-${{ runner.os }}
           path: dist/faxsim-*
+          if-no-files-found: error
+      # All systems must write the same report as this one.
+      - uses: actions/upload-artifact@v7
+        if: runner.os == 'Linux'
+        with:
+          name: reference
+          path: dist/reference
           if-no-files-found: error
 
   try:
@@ -54,8 +61,13 @@ jobs:
           python-version: "3.13"
       - uses: actions/download-artifact@v8
         with:
+          pattern: programs-*
           path: dist
           merge-multiple: true
+      - uses: actions/download-artifact@v8
+        with:
+          name: reference
+          path: dist/reference
       - run: python .ci/try-release dist/${{ matrix.archive }}
       - name: Try the image and the package
         if: runner.os == 'Linux'
@@ -76,6 +88,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/download-artifact@v8
         with:
+          pattern: programs-*
           path: dist
           merge-multiple: true
       - name: Make a draft of the release
