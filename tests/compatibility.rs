@@ -50,7 +50,8 @@ impl Stored {
     fn run(&self, program: &Path, line: &str, code: i32) -> String {
         let mut command = Command::new(program);
         command.args(line.split(' ')).current_dir(self.folder.path());
-        let output = command.env_remove("GITHUB_ACTIONS").output().expect("it runs");
+        command.env_remove("GITHUB_ACTIONS").env_remove("GITHUB_STEP_SUMMARY");
+        let output = command.output().expect("it runs");
         let printed = String::from_utf8([output.stdout, output.stderr].concat()).expect("text");
         assert_eq!(output.status.code(), Some(code), "{}: {line}\n{printed}", self.release);
         printed

@@ -89,14 +89,16 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         true
     }
 
-    // Only the exhaustive search calls what follows, to recognise equal states. The defaults are right for any protocol.
+    // Only the exhaustive search calls what follows, to recognise equal states. The defaults are right for any protocol
+    // with one copy.
 
     /// The same settings with all spans equal: a search has no clock, and states need not differ in spans alone.
     fn timeless(settings: Self::Settings) -> Self::Settings {
         settings
     }
 
-    /// Whether the job's client deals with this node, as far as the node knows.
+    /// Whether the job's client deals with this node, as far as the node knows. With two [copies](Assumptions::copies), a search needs
+    /// this and [`Protocol::counts_on`] to tell when a lost copy has been replaced; without them it may assume so too early.
     fn owns(&self, _: JobId) -> bool {
         true
     }
@@ -158,7 +160,7 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
 
     // Where servers' ids [don't matter](Assumptions::names_matter), a search may swap two servers.
 
-    /// Becomes a copy of `other` in which `name` has renamed all servers.
+    /// Becomes a copy of `other` in which `name` has renamed all servers. Implement it together with [`Protocol::terms`].
     fn take_place_of(&mut self, _other: &Self, _name: &impl Fn(ServerId) -> ServerId) {}
 
     /// Visits the term of each job that this node knows. Of two terms with one number, that of the server with the higher

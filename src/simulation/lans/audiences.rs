@@ -279,7 +279,10 @@ impl<O: Observer> Simulation<'_, O> {
                         && audience.heard.0 + every >= at
                 })
         };
-        if self.observer.needs_heartbeats_in_order() || !servers.iter().all(&mut went) {
+        if self.observer.needs_heartbeats_in_order()
+            || !servers.iter().all(&mut went)
+            || servers.iter().any(|&from| self.node(from).heartbeat().is_none())
+        {
             return false;
         }
         let next = self.queue.next_time_of(|event| !matches!(event, Event::Heartbeats));
