@@ -142,6 +142,19 @@ fn studies_are_merged_to_the_same_results() {
     }
 }
 
+/// Runs that do not name their revision are verified and continued. Those of another revision get no more.
+#[test]
+fn studies_are_extended_or_left_as_they_are() {
+    let more = "compare site.toml --rules conventional,hardened --metric delivered --replications 3 --out study";
+    for stored in releases() {
+        let is_refused = stored.read("study/study.json").contains("\"revision\"");
+        stored.faxsim(more, if is_refused { 2 } else { 0 });
+        stored.faxsim("merge study", 0);
+        let runs = stored.read("study/runs.csv").lines().skip(1).count();
+        assert_eq!(runs, if is_refused { 4 } else { 6 }, "{}", stored.release);
+    }
+}
+
 #[test]
 fn action_logs_replay_completely_and_end_in_a_violation() {
     for stored in releases() {

@@ -216,7 +216,8 @@ impl Compare {
                 "no run has anything to take these metrics from",
             ));
         }
-        if let Place::Users(folder, _) = &place {
+        if let Place::Users(folder, ..) = &place {
+            place.confirm()?;
             results::write(folder, plan, &mut work.journal, &made, &found)?;
         }
         if let Some(folder) = &self.report {

@@ -60,14 +60,21 @@ impl Keeping {
 /// Where the runs are kept: in a folder of the user's, or for as long as it takes.
 pub(super) enum Place {
     /// A folder, and what its journals have measured that don't say that themselves.
-    Users(PathBuf, Vec<String>),
+    Users(PathBuf, Vec<String>, Option<Box<PendingOrigin>>),
     Ours(TempDir),
+}
+
+/// The new description of a study that has runs of another model revision. The command may still be refused, and must then leave the
+/// old description in place.
+pub(super) struct PendingOrigin {
+    origin: Origin,
+    scenario: String,
 }
 
 impl Place {
     pub(super) fn path(&self) -> &Path {
         match self {
-            Self::Users(path, _) => path,
+            Self::Users(path, ..) => path,
             Self::Ours(folder) => folder.path(),
         }
     }
@@ -77,8 +84,18 @@ impl Place {
     fn metrics<'a>(&'a self, design: &'a Design) -> (&'a [String], &'a [String]) {
         let asked = &design.known[..design.asked];
         match self {
-            Self::Users(_, unnamed) => (unnamed, &design.known),
+            Self::Users(_, unnamed, _) => (unnamed, &design.known),
             Self::Ours(_) => (asked, asked),
+        }
+    }
+
+    /// Writes the description that was held back, if any, once the command can no longer be refused.
+    pub(super) fn confirm(&self) -> Result<(), Failure> {
+        match self {
+            Self::Users(folder, _, Some(pending)) => {
+                pending.origin.write(folder, &pending.scenario)
+            }
+            _ => Ok(()),
         }
     }
 
@@ -106,6 +123,7 @@ impl Place {
                 Failure::new(Exit::Usage, message)
             })?);
         }
+        let mut may_be_refused = false;
         if let Some(there) = &there {
             let is_older = || {
                 let heads = heads(folder, &there.measured())?;
@@ -113,7 +131,7 @@ impl Place {
             };
             match origin.clone().beside(there, folder)? {
                 Ok(_) if force && is_older()? => clear(folder)?,
-                Ok(beside) => origin = beside,
+                Ok(beside) => (origin, may_be_refused) = (beside, is_older()?),
                 Err(_) if force => clear(folder)?,
                 Err(what) => {
                     let message = format_args!(
@@ -126,10 +144,16 @@ impl Place {
         }
         // A finished study can be shown wherever it is.
         let stays = there.is_some() && is_read_only(folder);
+        let (measured, mut pending) = (origin.measured(), None);
         if there.as_ref() != Some(&origin) && !stays {
-            origin.write(folder, scenario.text())?;
+            if may_be_refused {
+                let scenario = scenario.text().to_owned();
+                pending = Some(Box::new(PendingOrigin { origin, scenario }));
+            } else {
+                origin.write(folder, scenario.text())?;
+            }
         }
-        Ok(Self::Users(folder.to_owned(), origin.measured()))
+        Ok(Self::Users(folder.to_owned(), measured, pending))
     }
 }
 
@@ -171,7 +195,7 @@ impl<'a> Work<'a> {
         let mut journal = Journal::read(place.path(), &design.plan, unnamed)?;
         revisions::are_one(&mut journal, place.path(), false, Some(design), jobs)?;
         let kept_in = match place {
-            Place::Users(path, _) => Some(&**path),
+            Place::Users(path, ..) => Some(&**path),
             Place::Ours(_) => None,
         };
         let known = String::new();
@@ -184,7 +208,8 @@ impl<'a> Work<'a> {
         let (unnamed, metrics) = place.metrics(design);
         let folder = place.path();
         self.journal = Journal::open(folder, &design.plan, unnamed, metrics, self.shard)?;
-        revisions::are_one(&mut self.journal, folder, true, Some(design), jobs)
+        revisions::are_one(&mut self.journal, folder, true, Some(design), jobs)?;
+        place.confirm()
     }
 
     /// Runs as many replications as are wanted; what they say, and how many each variation has.
