@@ -161,8 +161,10 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
         let mut wrapped = record(&load(text, seed, set));
         wrapped.rules.clone_from(&expected.rules);
         if wrapper != COMPLETE.name() {
-            // Heartbeats that are not batched are events of their own.
-            (wrapped.events, wrapped.digest[2]) = (expected.events, expected.digest[2]);
+            // Heartbeats that are not batched are events of their own, which can also reorder messages of the same instant. So
+            // the digests of messages and timing may differ; those of outcomes and random draws, and all metrics, may not.
+            wrapped.events = expected.events;
+            wrapped.digest[1..3].copy_from_slice(&expected.digest[1..3]);
         }
         assert_eq!(wrapped, expected, "{wrapper} around {policy}, seed {seed:?}:\n{text}");
     }
