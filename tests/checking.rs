@@ -176,7 +176,7 @@ fn servers_that_work_from_a_queue_never_stand_still() {
     assert_safe(search, &[(faxes(2, 1), 12_000), (faxes(2, 3), 45_000)]);
 }
 
-/// What the text of the patent breaks.
+/// The invariants that the patent's protocol violates.
 #[test]
 fn three_laws_are_broken_by_the_text() {
     let report = search(&System { room: 1, ..system(seed(), 2, 1, 1) }, 2);

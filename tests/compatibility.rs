@@ -204,6 +204,6 @@ fn a_protocol_of_46c1795_runs_and_is_checked() {
         [stored.metric("ring", "delivered"), stored.metric("ring", "takeovers")],
         ["3", "1"]
     );
-    // It has a deliberate bug.
+    // The example has a deliberate bug, which the search must find.
     stored.run(&program, "check --rules ring", 1);
 }

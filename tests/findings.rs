@@ -1,4 +1,4 @@
-//! What the README says that the comparison of the office of 1993 finds is what it finds.
+//! The findings that the README quotes match a fresh study of the 1993 office.
 
 use std::process::Command;
 
