@@ -9,6 +9,7 @@ pub mod findings;
 pub mod in_order;
 pub(crate) mod lan_load;
 pub mod offered;
+pub(crate) mod sampling;
 pub mod sizing;
 pub mod stopping;
 pub mod theory;

@@ -96,7 +96,7 @@ impl Search {
     /// Where all are at the limit itself it depends on whether that is allowed.
     pub fn holds(&self, claim: &Claim, above: &Moments) -> Met {
         let is_limit_allowed = matches!(claim.comparison, Comparison::AtMost | Comparison::AtLeast);
-        let wants_less = matches!(claim.comparison, Comparison::Less | Comparison::AtMost);
+        let wants_less = claim.wants_less();
         // No measure is below zero: one run above it is enough.
         if claim.limit == 0.0 && wants_less && above.mean().is_some_and(|mean| mean > 0.0) {
             return Met::No;

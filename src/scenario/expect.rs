@@ -120,6 +120,11 @@ impl fmt::Display for Claim {
 }
 
 impl Claim {
+    /// Whether the limit is an upper one.
+    pub(crate) const fn wants_less(&self) -> bool {
+        matches!(self.comparison, Comparison::Less | Comparison::AtMost)
+    }
+
     /// Why the limit tells nothing: every value of the measure meets it, or all but one do, or none does.
     pub(crate) fn tells_nothing(&self) -> Option<String> {
         let Self { measure, comparison, limit, limit_text, .. } = self;

@@ -59,7 +59,7 @@ impl<E> Asker<'_, E> {
     fn lost(&mut self, number: u32, times: u32, known: &str) -> Result<Vec<f64>, E> {
         let mut trial = self.trial(0, number);
         self.run(&mut trial, &[0], times, known)?;
-        let lost = trial.cases[0].1.iter().map(|seen| seen.count(Count::Lost)).collect();
+        let lost = trial.sampled.runs(0).iter().map(|seen| seen.count(Count::Lost)).collect();
         self.trials.insert((0, number), trial);
         Ok(lost)
     }

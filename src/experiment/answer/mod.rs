@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 use super::Source;
 use super::busy_hour::{BusyHour, busy_hour};
 use super::design::load;
+use super::sampling::{self, Check, Sampler};
 use super::sizing::Search;
 use crate::engine::Distribution;
 use crate::record::answer::{
@@ -21,7 +22,7 @@ use crate::record::answer::{
 use crate::record::metrics::spelled;
 use crate::record::sizing::Met;
 use crate::scenario::busy_hour::busiest_times;
-use crate::scenario::{Arrivals, Claim, Comparison, FacsimileSpec, Scenario, Traffic, WhenFull};
+use crate::scenario::{Arrivals, Claim, FacsimileSpec, Scenario, Traffic, WhenFull};
 use crate::statistics::interval::{self, LEVEL};
 use crate::statistics::moments::Moments;
 use crate::units::Time;
@@ -143,12 +144,12 @@ fn first_answer<E>(question: &Question, made: u32, runs: Runs<'_, E>) -> Result<
     let mut trial = asker.trial(0, asker.have);
     for look in search.looks().take_while(|look| *look <= made) {
         asker.run(&mut trial, &[0], look, "")?;
-        asker.look(&mut trial, targets, &search);
+        trial.sampled.judge(&search);
     }
     asker.run(&mut trial, &[0], made, "")?;
     let needed = Needed { least: None, perhaps: Vec::new(), misses: None, most: asker.have };
-    let found = (trial.all_met(), needed, 0, Vec::new());
-    let found = asker.found(kind.clone(), targets, cases, &trial, found);
+    let found = (trial.sampled.verdict(), needed, 0, Vec::new());
+    let found = Asker::<E>::found(kind.clone(), targets, cases, &trial, found);
     asker.trials.insert((0, asker.have), trial);
     Ok(asker.answer(vec![found], Vec::new()))
 }
@@ -201,39 +202,21 @@ fn faxes(scenario: &Scenario) -> f64 {
 struct Trial<'a> {
     /// What there is some number of.
     supply: &'a Supply,
-    /// The scenario of each case, and what was seen of it.
-    cases: Vec<(Scenario, Vec<Seen>)>,
-    /// By case, then by target.
-    met: Vec<Vec<Met>>,
+    /// The scenario of each case.
+    scenarios: Vec<Scenario>,
+    sampled: sampling::Trial<Seen>,
 }
 
 impl<'a> Trial<'a> {
-    fn new(cases: Vec<Scenario>, Situation { supply, targets, .. }: &'a Situation) -> Self {
-        let met = vec![vec![Met::Undecided; targets.len()]; cases.len()];
-        Self {
-            supply,
-            cases: cases.into_iter().map(|scenario| (scenario, Vec::new())).collect(),
-            met,
-        }
-    }
-
-    fn all_met(&self) -> Met {
-        self.met.iter().flatten().copied().min_by_key(|met| rank(*met)).unwrap_or(Met::Undecided)
-    }
-
-    /// How far a measure was above a value in the runs of a case that have one.
-    fn above(&self, case: usize, measure: usize, value: f64) -> Moments {
-        let seen = self.cases[case].1.iter();
-        seen.filter_map(|seen| seen.values[measure].map(|it| it - value)).collect()
-    }
-}
-
-/// The worse comes first.
-const fn rank(met: Met) -> u8 {
-    match met {
-        Met::No => 0,
-        Met::Undecided => 1,
-        Met::Yes => 2,
+    fn new(scenarios: Vec<Scenario>, situation: &'a Situation, measures: &[String]) -> Self {
+        let check = |claim: &Claim| {
+            let value = measures.iter().position(|name| *name == claim.measure);
+            let value = value.expect("the measures are those of the targets");
+            Check { claim: claim.clone(), value, offered: None }
+        };
+        let checks = situation.targets.iter().map(check).collect();
+        let sampled = sampling::Trial::new(checks, scenarios.len());
+        Self { supply: &situation.supply, scenarios, sampled }
     }
 }
 
@@ -242,14 +225,10 @@ fn target(claim: &Claim) -> Target {
     Target {
         measure: measure.clone(),
         unit,
-        wants_less: wants_less(claim),
+        wants_less: claim.wants_less(),
         limit: *limit,
         text: format!("{comparison} {limit_text}"),
     }
-}
-
-fn wants_less(claim: &Claim) -> bool {
-    matches!(claim.comparison, Comparison::Less | Comparison::AtMost)
 }
 
 struct Asker<'a, E> {
@@ -305,6 +284,27 @@ impl<'a, E> Asker<'a, E> {
         }
     }
 
+    /// Lets `act` add runs to a trial.
+    fn sample<T>(
+        &mut self,
+        trial: &mut Trial,
+        known: &str,
+        act: impl FnOnce(&mut sampling::Trial<Seen>, Sampler<'_, Seen, E>) -> Result<T, E>,
+    ) -> Result<T, E> {
+        let Trial { supply, scenarios, sampled } = trial;
+        let Self { measures, day, runs, .. } = self;
+        let work = |scenario: &Scenario, go_on: &mut dyn FnMut() -> bool| {
+            watch(scenario, supply, measures, *day, go_on)
+        };
+        act(sampled, &mut |wanted| {
+            let seeded = |&(case, seed): &(usize, u32)| Scenario {
+                seed: seed.into(),
+                ..scenarios[case].clone()
+            };
+            runs(known, &wanted.iter().map(seeded).collect::<Vec<_>>(), &work)
+        })
+    }
+
     /// Has each of these cases run so often.
     fn run(
         &mut self,
@@ -313,63 +313,12 @@ impl<'a, E> Asker<'a, E> {
         times: u32,
         known: &str,
     ) -> Result<(), E> {
-        let mut todo = Vec::new();
-        for &case in cases {
-            let (scenario, seen) = &trial.cases[case];
-            for seed in seen.len() as u64 + 1..=u64::from(times) {
-                todo.push((case, Scenario { seed, ..scenario.clone() }));
-            }
-        }
-        if todo.is_empty() {
-            return Ok(());
-        }
-        let (cases, scenarios): (Vec<_>, Vec<_>) = todo.into_iter().unzip();
-        let (supply, measures, day) = (trial.supply, &self.measures, self.day);
-        let work = |scenario: &Scenario, go_on: &mut dyn FnMut() -> bool| {
-            watch(scenario, supply, measures, day, go_on)
-        };
-        for (case, seen) in cases.into_iter().zip((self.runs)(known, &scenarios, &work)?) {
-            trial.cases[case].1.push(seen);
-        }
-        Ok(())
+        self.sample(trial, known, |sampled, sampler| sampled.extend(cases, times, sampler))
     }
 
-    /// Runs all cases until it is known that all targets hold, or that one does not, or each case that is open has had its
-    /// runs.
-    fn judge(
-        &mut self,
-        trial: &mut Trial,
-        targets: &[Claim],
-        search: &Search,
-        known: &str,
-    ) -> Result<Met, E> {
-        for look in search.looks() {
-            let is_open = |met: &Vec<Met>| met.contains(&Met::Undecided);
-            let open: Vec<_> = (0..trial.met.len()).filter(|at| is_open(&trial.met[*at])).collect();
-            self.run(trial, &open, look, known)?;
-            self.look(trial, targets, search);
-            if trial.all_met() != Met::Undecided {
-                break;
-            }
-        }
-        Ok(trial.all_met())
-    }
-
-    /// Judges what is not decided, by all runs there are.
-    fn look(&self, trial: &mut Trial<'_>, targets: &[Claim], search: &Search) {
-        for case in 0..trial.cases.len() {
-            for (number, claim) in targets.iter().enumerate() {
-                if trial.met[case][number] == Met::Undecided {
-                    let above = trial.above(case, self.measure(claim), claim.limit);
-                    trial.met[case][number] = search.holds(claim, &above);
-                }
-            }
-        }
-    }
-
-    fn measure(&self, claim: &Claim) -> usize {
-        let place = self.measures.iter().position(|name| *name == claim.measure);
-        place.expect("the measures are those of the targets")
+    /// Runs all cases until the trial is decided, or has had all its replications.
+    fn judge(&mut self, trial: &mut Trial, search: &Search, known: &str) -> Result<Met, E> {
+        self.sample(trial, known, |sampled, sampler| sampled.decide(search, sampler))
     }
 
     /// The runs of a situation with so many.
@@ -382,7 +331,7 @@ impl<'a, E> Asker<'a, E> {
                 asked.supply.give(&mut scenario, number);
                 scenario
             };
-            Trial::new(asked.cases.iter().map(with).collect(), asked)
+            Trial::new(asked.cases.iter().map(with).collect(), asked, &self.measures)
         })
     }
 
@@ -394,15 +343,8 @@ impl<'a, E> Asker<'a, E> {
         search: &Search,
         known: &str,
     ) -> Result<Met, E> {
-        let question = self.question;
         let mut trial = self.trial(situation, number);
-        let met = match trial.all_met() {
-            Met::Undecided => {
-                let targets = &question.situations[situation].targets;
-                self.judge(&mut trial, targets, search, known)?
-            }
-            met => met,
-        };
+        let met = self.judge(&mut trial, search, known)?;
         self.trials.insert((situation, number), trial);
         Ok(met)
     }
@@ -410,7 +352,8 @@ impl<'a, E> Asker<'a, E> {
     /// What a measure is on average, usually, with as many as there are.
     fn mean(&self, measure: &String) -> Option<f64> {
         let measure = self.measures.iter().position(|it| it == measure)?;
-        self.trials.get(&(0, self.have))?.above(0, measure, 0.0).mean()
+        let runs = self.trials.get(&(0, self.have))?.sampled.runs(0);
+        runs.iter().filter_map(|run| run.values[measure]).collect::<Moments>().mean()
     }
 
     /// The numbers that it may be.
@@ -466,9 +409,9 @@ impl<'a, E> Asker<'a, E> {
         self.run(&mut trial, &all, SHOWN.min(question.most), "what is shown")?;
         if met == Met::No {
             // One target that is missed ends the search; the others are shown, too.
-            self.look(&mut trial, targets, &search);
+            trial.sampled.judge(&search);
         }
-        let found = self.found(kind.clone(), targets, cases, &trial, (met, needed, binds, curve));
+        let found = Self::found(kind.clone(), targets, cases, &trial, (met, needed, binds, curve));
         self.trials.insert((number, have), trial);
         Ok(found)
     }
@@ -476,10 +419,7 @@ impl<'a, E> Asker<'a, E> {
     /// The target that fewer than are needed miss; the first, where that is not known.
     fn binds(&self, situation: usize, needed: &Needed) -> usize {
         let fewer = needed.misses.and_then(|number| self.trials.get(&(situation, number)));
-        let missed = |trial: &Trial| {
-            let met = trial.met.iter().find(|met| met.contains(&Met::No))?;
-            met.iter().position(|met| *met == Met::No)
-        };
+        let missed = |trial: &Trial| trial.sampled.first_missed();
         let most = self.trials.range((situation, 0)..(situation + 1, 0)).next_back();
         fewer.or(most.map(|(_, trial)| trial)).and_then(missed).unwrap_or(0)
     }
@@ -500,39 +440,22 @@ impl<'a, E> Asker<'a, E> {
         let beside = (needs / 3).max(3);
         let (low, high) = (low.saturating_sub(beside).max(least), high + beside / 2);
         let step = (high - low).div_ceil(POINTS).max(1);
-        let claim = &self.question.situations[situation].targets[binds];
-        let measure = self.measure(claim);
         let mut curve = Vec::new();
         let numbers = (low..=high).filter(|it| {
             (it - low).is_multiple_of(step) || *it == self.have || Some(*it) == needed.least
         });
         for number in numbers.collect::<Vec<_>>() {
             let mut trial = self.trial(situation, number);
-            let case = self.worst(&trial, binds, claim);
+            let case = trial.sampled.worst_case(binds);
             self.run(&mut trial, &[case], DRAWN, "what the curve shows")?;
-            let mean = trial.above(case, measure, 0.0).mean();
+            let mean = trial.sampled.moments(case, binds).mean();
             curve.extend(mean.map(|mean| (number, mean)));
             self.trials.insert((situation, number), trial);
         }
         Ok(curve)
     }
 
-    /// The case in which a target is held least.
-    fn worst(&self, trial: &Trial, target: usize, claim: &Claim) -> usize {
-        let good = |case: usize| {
-            let above = trial.above(case, self.measure(claim), claim.limit).mean().unwrap_or(0.0);
-            if wants_less(claim) { -above } else { above }
-        };
-        let cases = 0..trial.cases.len();
-        let worst = cases.min_by(|&one, &other| {
-            let [first, second] = [one, other].map(|case| rank(trial.met[case][target]));
-            first.cmp(&second).then(good(one).total_cmp(&good(other)))
-        });
-        worst.unwrap_or(0)
-    }
-
     fn found(
-        &self,
         kind: Kind,
         targets: &[Claim],
         cases: &[(Scenario, Option<String>)],
@@ -540,22 +463,22 @@ impl<'a, E> Asker<'a, E> {
         (met, needed, binds, curve): (Met, Needed, usize, Vec<(u32, f64)>),
     ) -> Found {
         let held = targets.iter().enumerate().map(|(number, claim)| {
-            let case = self.worst(trial, number, claim);
-            let values = trial.above(case, self.measure(claim), 0.0);
+            let case = trial.sampled.worst_case(number);
+            let values = trial.sampled.moments(case, number);
             Held {
                 target: target(claim),
                 mean: interval::of_moments(&values, LEVEL),
-                met: trial.met[case][number],
+                met: trial.sampled.verdict_of(case, number),
                 without: cases[case].1.clone(),
             }
         });
         // What is told beside the targets is that of the case which is the worst for most faxes.
         let never_sent = |case: &usize| {
-            trial.cases[*case].1.iter().map(|seen| seen.count(Count::NeverSent)).sum::<f64>()
+            trial.sampled.runs(*case).iter().map(|seen| seen.count(Count::NeverSent)).sum::<f64>()
         };
-        let cases = 0..trial.cases.len();
+        let cases = 0..trial.scenarios.len();
         let told = cases.rev().max_by(|one, other| never_sent(one).total_cmp(&never_sent(other)));
-        let seen = &trial.cases[told.unwrap_or(0)].1;
+        let seen = trial.sampled.runs(told.unwrap_or(0));
         let runs = seen.len() as f64;
         let mean = |of: &dyn Fn(&Seen) -> f64| seen.iter().map(of).sum::<f64>() / runs;
         let counts = (0..seen[0].counts.len()).map(|count| mean(&|seen| seen.counts[count]));
@@ -568,7 +491,7 @@ impl<'a, E> Asker<'a, E> {
             needed,
             binds,
             curve,
-            faxes: faxes(&trial.cases[0].0),
+            faxes: faxes(&trial.scenarios[0]),
             counts: counts.collect(),
             in_use: in_use.collect(),
             runs: seen.len() as u32,
@@ -598,9 +521,8 @@ impl<'a, E> Asker<'a, E> {
             while let Some(at) = search.next() {
                 let mut changed = scenario.clone();
                 assume(what, steps[at], &mut changed);
-                let mut trial = Trial::new(vec![changed], &question.situations[0]);
-                let met =
-                    self.judge(&mut trial, targets, &search, "how far assumptions may be wrong")?;
+                let mut trial = Trial::new(vec![changed], &question.situations[0], &self.measures);
+                let met = self.judge(&mut trial, &search, "how far assumptions may be wrong")?;
                 search.tried(at, met);
             }
             let until = match search.answer() {

@@ -35,6 +35,12 @@ impl Seen {
     }
 }
 
+impl AsRef<[Option<f64>]> for Seen {
+    fn as_ref(&self) -> &[Option<f64>] {
+        &self.values
+    }
+}
+
 /// Runs a scenario and takes these measures, for as long as `go_on` says so. `day` is when the day begins of which the hours
 /// are shown.
 pub(super) fn watch(
