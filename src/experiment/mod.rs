@@ -5,6 +5,7 @@
 pub(crate) mod answer;
 pub mod busy_hour;
 pub mod design;
+pub(crate) mod erlang_sizing;
 pub mod findings;
 pub mod in_order;
 pub(crate) mod lan_load;

@@ -7,14 +7,11 @@ use crate::cli::running;
 use crate::experiment::Source;
 use crate::experiment::answer::supply::Supply;
 use crate::experiment::busy_hour::busy_hour;
+use crate::experiment::erlang_sizing::{ErlangTarget, LineGroup};
 use crate::experiment::offered::{LINES, offered, sum};
-use crate::record::metrics;
 use crate::record::sizing::Others;
-use crate::scenario::{Arrivals, Axis, Claim, Comparison, FacsimileSpec, Loaded, Named, Scenario};
-use crate::statistics::erlang;
+use crate::scenario::{Arrivals, Axis, Claim, FacsimileSpec, Loaded, Named, Scenario};
 
-/// More lines than this nobody is told to have.
-const MOST_LINES: u32 = 100_000;
 /// An hour with so many times the mean traffic is worth a line of its own.
 const BUSIER: f64 = 1.05;
 
@@ -60,7 +57,9 @@ pub(super) fn others(
     };
     let mut answers = Vec::new();
     let busiest = Some(busy_hour(scenario).ratio).filter(|ratio| *ratio > BUSIER);
-    for (formula, least) in claims.iter().filter_map(|claim| formula(claim, holding)) {
+    for target in claims.iter().filter_map(|claim| ErlangTarget::of(claim, holding)) {
+        let formula = target.name();
+        let least = |erlangs: f64| target.required(&[LineGroup::single(erlangs)]);
         let busier = busiest.map(|ratio| (ratio, " in the busiest hour"));
         for (times, when) in [(1.0, "")].into_iter().chain(busier) {
             let whose = if trunk.is_some() { "all traffic of " } else { "" };
@@ -95,55 +94,6 @@ pub(super) fn others(
         answers,
         differences: left_out(scenario, taken_over),
     }))
-}
-
-/// The least number of lines for so many erlang.
-type Least = Box<dyn Fn(f64) -> Option<u32>>;
-
-/// The formula that is about a target, where there is one: Erlang B for shares of calls, Erlang C for times.
-fn formula(claim: &Claim, holding: f64) -> Option<(&'static str, Least)> {
-    let limit = claim.limit;
-    let wants_less = matches!(claim.comparison, Comparison::Less | Comparison::AtMost);
-    if holding <= 0.0 {
-        return None;
-    }
-    // What is delivered has been waited for, and called with.
-    let wait = move |until_delivery: f64| ((until_delivery - holding) / holding).max(0.0);
-    if let (Some(span), false) = (metrics::span(&claim.measure), wants_less) {
-        return Some(("Erlang C", later(wait(span.as_secs_f64()), 1.0 - limit)));
-    }
-    match claim.unit {
-        "1" if wants_less && ["blocked", ".busy"].iter().any(|it| claim.measure.contains(it)) => {
-            let least = move |offered| {
-                erlang::least(MOST_LINES, |lines| erlang::loss(lines, offered) < limit)
-            };
-            Some(("Erlang B", Box::new(least)))
-        }
-        "s" if wants_less => {
-            let (measure, which) = claim.measure.rsplit_once('.')?;
-            let wait = if measure.ends_with("wait") { limit / holding } else { wait(limit) };
-            let least = match which {
-                "mean" => Box::new(move |offered| {
-                    erlang::least(MOST_LINES, |lines| {
-                        erlang::mean_wait(lines, offered).is_some_and(|it| it < wait)
-                    })
-                }),
-                "p50" => later(wait, 0.50),
-                "p95" => later(wait, 0.05),
-                "p99" => later(wait, 0.01),
-                _ => return None,
-            };
-            Some(("Erlang C", least))
-        }
-        _ => None,
-    }
-}
-
-/// Lines with which less than this share of the calls wait longer than so many holding times.
-fn later(wait: f64, share: f64) -> Least {
-    Box::new(move |offered| {
-        erlang::least(MOST_LINES, |lines| erlang::delay_beyond(lines, offered, wait) < share)
-    })
 }
 
 /// What this simulation has and formulas have not.

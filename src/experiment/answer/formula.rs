@@ -4,16 +4,18 @@
 use super::supply::Supply;
 
 use crate::experiment::busy_hour::busy_hour;
-use crate::record::answer::{Count, Formula, Found, Target};
+use crate::experiment::erlang_sizing::{ErlangTarget, LineGroup};
+use crate::record::answer::{Count, Formula, Found};
 use crate::record::metrics;
-use crate::scenario::{Arrivals, Direction, Route, Scenario, Traffic};
-use crate::statistics::erlang;
-
-/// More nobody is told to have.
-const MOST: u32 = 100_000;
+use crate::scenario::{Arrivals, Claim, Direction, Route, Scenario, Traffic};
 
 /// What a formula says of the target that decides, or of the first that one is about.
-pub(super) fn formula(scenario: &Scenario, supply: &Supply, usual: &Found) -> Option<Formula> {
+pub(super) fn formula(
+    scenario: &Scenario,
+    supply: &Supply,
+    targets: &[Claim],
+    usual: &Found,
+) -> Option<Formula> {
     let mut listed = scenario.traffic.iter().filter(|traffic| traffic.active);
     if listed.clone().any(|traffic| matches!(traffic.arrivals, Arrivals::At { .. })) {
         let only = listed.next().filter(|_| listed.next().is_none())?;
@@ -34,10 +36,12 @@ pub(super) fn formula(scenario: &Scenario, supply: &Supply, usual: &Found) -> Op
         return None;
     }
     let offered = calls * seconds / 3_600.0;
-    let binds = &usual.targets[usual.binds].target;
-    let mut claims = std::iter::once(binds).chain(usual.targets.iter().map(|held| &held.target));
-    let (name, all) = claims.find_map(|target| least(target, offered, seconds))?;
-    let asks_for = all.div_ceil(supply.servers());
+    let mut claims = std::iter::once(&targets[usual.binds]).chain(targets);
+    let group = LineGroup { erlangs: offered, servers: supply.servers(), fixed_lines: 0 };
+    let (name, asks_for) = claims.find_map(|claim| {
+        let target = ErlangTarget::of(claim, seconds)?;
+        Some((target.name(), target.required(&[group])?))
+    })?;
     let why = usual.needed.least.and_then(|needed| why(scenario, name, asks_for, needed));
     Some(Formula { name, calls, seconds, within: None, asks_for, why })
 }
@@ -130,20 +134,4 @@ fn given_time(scenario: &Scenario, traffic: &Traffic) -> Option<f64> {
         Some(law.mean() * weight / weights)
     };
     mix.documents.iter().map(time).sum()
-}
-
-/// The formula that is about a target, and how many lines it asks for: Erlang B for calls that hear busy, Erlang C for faxes
-/// that have to go out in time.
-fn least(target: &Target, offered: f64, seconds: f64) -> Option<(&'static str, u32)> {
-    let limit = target.limit;
-    if let (Some(span), false) = (metrics::span(&target.measure), target.wants_less) {
-        let wait = ((span.as_secs_f64() - seconds) / seconds).max(0.0);
-        let holds = |lines| erlang::delay_beyond(lines, offered, wait) <= 1.0 - limit;
-        return Some(("Erlang C", erlang::least(MOST, holds)?));
-    }
-    let is_of_calls = ["blocked", ".busy"].iter().any(|it| target.measure.contains(it));
-    if target.unit != "1" || !target.wants_less || !is_of_calls {
-        return None;
-    }
-    Some(("Erlang B", erlang::least(MOST, |lines| erlang::loss(lines, offered) <= limit)?))
 }

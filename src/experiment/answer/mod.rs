@@ -256,7 +256,12 @@ impl<'a, E> Asker<'a, E> {
         let beside = beside(usual, &question.situations[0].targets);
         let hear_busy = beside.and_then(|measure| Some((measure.clone(), self.mean(&measure)?)));
         let hour = busy_hour(usual);
-        let formula = formula::formula(usual, &question.supply, &situations[0]);
+        let formula = formula::formula(
+            usual,
+            &question.supply,
+            &question.situations[0].targets,
+            &situations[0],
+        );
         let are_random = usual.traffic.iter().filter(|it| it.active).all(is_random);
         let evenly = are_random && hour.ratio <= 1.05;
         let come_when_listed =
