@@ -232,7 +232,8 @@ fn a_provider_rejects_calls_beyond_its_channels_or_the_server_counts_them() {
     assert!(waits > 0.999 && pauses == 0.0 && channel > 5.0);
     let (busy, pauses, channel) = within(&["trunks.sip.when-full=busy"]);
     // A model of M/G/3 with redials after 184 s says 88.6 %.
-    assert!((0.87..0.90).contains(&busy) && pauses > 20.0 && channel == 0.0, "{busy}");
+    // The retry intervals count for the full trunk that caused them.
+    assert!((0.87..0.90).contains(&busy) && pauses == 0.0 && channel > 20.0, "{busy}");
     let (no_answer, ..) = within(&["trunks.sip.when-full=no-answer"]);
     assert!(no_answer < busy, "the pause after no answer is longer: {no_answer}");
 }
@@ -263,7 +264,7 @@ repair-after = "2 h"
         "{:?}",
         results.record.outgoing
     );
-    assert_eq!(causes.ends.get(&End::NoAnswer), Some(&results.record.outgoing.abandoned));
+    assert_eq!(causes.ends.get(&End::Outage), Some(&results.record.outgoing.abandoned));
     assert!(outgoing(DOWN, &[]).abandoned < 10, "one channel carries most of them");
     assert_eq!(outgoing(DOWN, &["trunks.spare.channels=4"]).abandoned, 0);
 }

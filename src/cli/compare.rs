@@ -23,10 +23,10 @@ use crate::experiment::stopping::{Precision, Stopping};
 use crate::experiment::warm_up::WarmUp;
 use crate::record::metrics::spelled;
 use crate::record::study::{Finding, Plan, Variation};
-use crate::report::comparison;
 use crate::report::origin::Command;
 use crate::report::page::FILE;
 use crate::report::words;
+use crate::report::{comparison, json};
 use crate::scenario::{Axis, Combine, Constraint, Loaded, Overrides, Scenario, Study, load};
 use crate::statistics::interval::LEVEL;
 use crate::units::Span;
@@ -73,6 +73,7 @@ const MOST_REPLICATIONS: u32 = 10_000;
 /// kept as CSV and JSON. Options that you leave out are taken from the section `study` of the scenario.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag of the command line")]
 pub(super) struct Compare {
     /// The scenario file
     #[arg(value_name = "FILE")]
@@ -134,6 +135,9 @@ pub(super) struct Compare {
     /// How results are printed
     #[arg(long, value_name = "FORMAT", default_value = "table")]
     format: Format,
+    /// Prints the findings as JSON: the worst cases and the best policy, and all that `--format json` has
+    #[arg(long, conflicts_with_all = ["format", "list", "shard"])]
+    json: bool,
 }
 
 /// How what was found is printed.
@@ -157,7 +161,7 @@ impl Format {
     ) -> Result<String, Failure> {
         Ok(match self {
             Self::Table => comparison::tables(plan, found),
-            Self::Json => comparison::json_of(revision, plan, found),
+            Self::Json => json::study::table(revision, plan, found),
             Self::Csv => {
                 let mut out = Vec::new();
                 comparison::csv(plan, found, &mut out)
@@ -235,7 +239,9 @@ impl Compare {
         let mut text = self.format.text(revision, plan, &found)?;
         let remark =
             queues::none_is_joined(&loaded.scenario, plan.rules.iter().map(String::as_str));
-        if self.format == Format::Table {
+        if self.json {
+            text = json::study::with_conclusion(revision, plan, &found);
+        } else if self.format == Format::Table {
             text = comparison::headline(plan, &found)
                 + &headline(&loaded.scenario, plan, &made)
                 + &text;

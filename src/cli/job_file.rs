@@ -6,9 +6,10 @@ use std::path::PathBuf;
 use super::exit::Failure;
 use super::folder::Folder;
 use super::running::Trouble;
-use crate::report::csv::{Job, Jobs};
+use crate::record::causes::{Cause, Reckoning};
+use crate::report::csv::{Job, JobCauses, Jobs};
 use crate::scenario::Scenario;
-use crate::simulation::{Direction, Observer, Outcome, Settlement, TraceEvent};
+use crate::simulation::{Observer, Outcome, Settlement, TraceEvent, harm_of};
 use crate::units::Time;
 
 const NAME: &str = "jobs.csv";
@@ -29,8 +30,8 @@ impl<'r> JobFile<'r> {
         trouble: &'r Trouble,
     ) -> Result<Self, Failure> {
         let path = folder.final_path(NAME);
-        let rows =
-            Jobs::new(folder.create(NAME)?).map_err(|error| Failure::writing(&path, error))?;
+        let rows = Jobs::with_causes(folder.create(NAME)?)
+            .map_err(|error| Failure::writing(&path, error))?;
         Ok(Self { rows, path, scenario, trouble })
     }
 
@@ -39,14 +40,25 @@ impl<'r> JobFile<'r> {
         self.rows.finish().map_err(|error| Failure::writing(&self.path, error))
     }
 
-    fn write(&mut self, now: Time, settlement: &Settlement) -> ::csv::Result<()> {
-        self.rows.write(&Job {
+    fn write(
+        &mut self,
+        now: Time,
+        settlement: &Settlement,
+        reckoning: &Reckoning,
+    ) -> ::csv::Result<()> {
+        let path = |part| self.scenario.component(part).path();
+        let harm = harm_of(settlement, reckoning, self.scenario.late_after);
+        let causes = JobCauses {
+            due_s: reckoning.due.as_secs_f64(),
+            stored_s: settlement.stored.map(Time::as_secs_f64),
+            reason: harm.map(|(_, reason)| reason.name()),
+            failed_part: harm.and(reckoning.failed_part).map(path),
+            outage_delay_s: reckoning.spent.on(Cause::Down).as_secs_f64(),
+            delayed_by: reckoning.outage.map(|outage| path(outage.part)),
+        };
+        let job = Job {
             job: settlement.job.0,
-            direction: match settlement.direction {
-                Direction::Outgoing => "outgoing",
-                Direction::Incoming => "incoming",
-                Direction::Internal => "internal",
-            },
+            direction: settlement.direction.name(),
             terminal: &self.scenario.terminals[settlement.terminal.index()].name,
             server: &self.scenario.servers[settlement.home.index()].name,
             pages: settlement.pages,
@@ -60,14 +72,16 @@ impl<'r> JobFile<'r> {
                 None => "in_flight",
             },
             dials: settlement.dials,
-        })
+        };
+        self.rows.write_with(&job, &causes)
     }
 }
 
 impl Observer for JobFile<'_> {
-    fn see(&mut self, now: Time, happening: &TraceEvent) {
-        let TraceEvent::Settled(settlement) = happening else { return };
-        if let Err(error) = self.write(now, settlement) {
+    fn see(&mut self, _: Time, _: &TraceEvent) {}
+
+    fn reckon(&mut self, now: Time, settlement: &Settlement, reckoning: &Reckoning) {
+        if let Err(error) = self.write(now, settlement, reckoning) {
             let failure = Failure::writing(&self.path, error);
             self.trouble.borrow_mut().get_or_insert(failure);
         }

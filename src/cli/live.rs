@@ -229,6 +229,8 @@ impl Live {
         let all = servers.flat_map(|server| jobs.iter().map(move |&job| (server, job)));
         let holds: BTreeSet<_> =
             all.filter(|&(server, job)| run.holds(server, job)).collect_by_insertion();
+        // As at the end of any run, faxes on servers that stay down are lost.
+        run.last_verdicts();
         drop(run);
         company.compare_storages(end, &holds);
         Ok(behind)

@@ -8,8 +8,9 @@ use super::warm_up::{WarmUp, warm_up};
 use super::{Source, Trouble, theory};
 use crate::ordering::CollectByInsertion as _;
 use crate::record::Results;
-use crate::record::metrics::{Value, better, spelled};
+use crate::record::metrics::{Measure, Value, better, spelled};
 use crate::record::study::{Exact, Measured, Outcome, Plan, Variation};
+use crate::record::window::{Probe, Window};
 use crate::scenario::{
     self, Axis, Combine, Constraint, Fault, Overrides, Part, Problem, Scenario, When, bare, hint,
 };
@@ -29,6 +30,8 @@ pub struct Design {
     scenarios: Vec<Vec<Scenario>>,
     /// Where each variation is one of those with a server down: of which, and which server.
     outages: Vec<(usize, Fault)>,
+    /// Metrics of the plan that are measured in windows, and the outage among these windows.
+    windows: (Vec<Probe>, Option<Window>),
 }
 
 /// A variation in which a server stops.
@@ -82,7 +85,7 @@ impl Design {
         let rules = rules.iter().map(|&rules| rules.to_owned()).collect();
         let asked = metrics.len();
         let plan = Plan { variations, rules, baseline, metrics, batches: 1 };
-        Ok(Self { plan, known, asked, scenarios, outages: Vec::new() })
+        Ok(Self { plan, known, asked, scenarios, outages: Vec::new(), windows: Default::default() })
     }
 
     /// Has these metrics measured, too, though they are not compared.
@@ -94,6 +97,24 @@ impl Design {
                 self.asked += 1;
             }
         }
+    }
+
+    /// Adds metrics in windows to the plan. Each is a metric that its runs have.
+    pub(crate) fn measure_in_windows(&mut self, probes: &[Probe], outage: Option<Window>) {
+        let probes: Vec<_> =
+            probes.iter().filter(|probe| probe.window.is_some()).cloned().collect();
+        for probe in &probes {
+            let unit = Measure::find(&probe.metric).map_or("1", |measure| measure.metric.unit);
+            self.known.insert(self.plan.metrics.len(), probe.name());
+            self.asked += 1;
+            self.plan.metrics.push(Measured {
+                name: probe.name(),
+                unit,
+                better: None,
+                exact: None,
+            });
+        }
+        self.windows = (probes, outage);
     }
 
     /// The same, but each variation as often as it has servers: another one stops each time, `at` this instant,
@@ -154,15 +175,25 @@ impl Design {
     ) -> Option<Outcome> {
         let seed = u64::from(unit.replication);
         let outage = self.outages.get(unit.variation as usize);
-        let under_all: Vec<_> = self
-            .scenarios_of(unit.variation as usize)
-            .iter()
-            .map(|scenario| {
-                let mut scenario = Scenario { seed, ..scenario.clone() };
-                scenario.faults.extend(outage.map(|(_, fault)| fault.clone()));
-                self.results(&scenario, go_on)
-            })
-            .collect::<Option<_>>()?;
+        let scenarios = self.scenarios_of(unit.variation as usize).iter().map(|scenario| {
+            let mut scenario = Scenario { seed, ..scenario.clone() };
+            scenario.faults.extend(outage.map(|(_, fault)| fault.clone()));
+            scenario
+        });
+        let (in_windows, outage) = &self.windows;
+        if !in_windows.is_empty() {
+            let probe = |name: &String| {
+                let known =
+                    in_windows.iter().find(|probe| name.contains('@') && probe.name() == *name);
+                known.cloned().unwrap_or_else(|| Probe { metric: name.clone(), window: None })
+            };
+            let probes: Vec<_> = metrics.iter().map(probe).collect();
+            let measure =
+                |it| simulation::measure(&it, &probes, *outage, &mut (), &mut |_| go_on());
+            return scenarios.map(measure).collect();
+        }
+        let under_all: Vec<_> =
+            scenarios.map(|it| self.results(&it, go_on)).collect::<Option<_>>()?;
         let batches = 0..self.plan.batches as usize;
         let all = batches.flat_map(|batch| under_all.iter().map(move |results| &results[batch]));
         Some(all.map(|results| values_of(results, metrics)).collect())

@@ -56,6 +56,7 @@ impl ErlangTarget {
                 (Quantity::WaitBeyond(wait_before(span.as_secs_f64())), 1.0 - limit)
             }
             (_, "1", true) if is_blocking => (Quantity::Blocking, *limit),
+            (_, "1", false) if measure.contains(".answered") => (Quantity::Blocking, 1.0 - limit),
             (_, "s", true) => {
                 let (time, statistic) = measure.rsplit_once('.')?;
                 let wait =

@@ -4,6 +4,7 @@
 
 pub(crate) mod answer;
 pub mod busy_hour;
+pub(crate) mod criteria;
 pub mod design;
 pub(crate) mod erlang_sizing;
 pub mod findings;

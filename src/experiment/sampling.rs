@@ -1,37 +1,34 @@
 //! Sequential sampling: replications of one candidate are added until its targets are decided. The caller supplies the runs.
 
+use super::criteria::{Check, Criteria};
 use super::sizing::Search;
 use crate::record::sizing::Met;
-use crate::scenario::Claim;
 use crate::statistics::moments::Moments;
 
-/// A target, with the positions of its values in the result of a run.
-#[derive(Clone, Debug)]
-pub(crate) struct Check {
-    pub(crate) claim: Claim,
-    pub(crate) value: usize,
-    /// Runs in which this count is zero say nothing about the target.
-    pub(crate) offered: Option<usize>,
-}
+/// A share is met only if the runs have so many calls or faxes that this many would fail at the limit. Failures come in bursts, so
+/// that few runs may well show none.
+const MIN_EXPECTED: f64 = 10.0;
+/// The same after the last replication: the rule of three (Hanley and Lippman-Hand 1983, JAMA 249, 1743-1745).
+const MIN_EXPECTED_AT_LAST: f64 = 3.0;
 
 /// Makes runs, each given by its case and its replication (from 1), and returns their results in that order.
 pub(crate) type Sampler<'s, R, E> = &'s mut dyn FnMut(&[(usize, u32)]) -> Result<Vec<R>, E>;
 
 /// The runs of one candidate in several cases, of which the worst counts.
 #[derive(Clone, Debug)]
-pub(crate) struct Trial<R> {
-    checks: Vec<Check>,
+pub(crate) struct Trial<'c, R> {
+    criteria: &'c Criteria,
     /// By case, then by replication.
     runs: Vec<Vec<R>>,
     /// By case, then by check.
     verdicts: Vec<Vec<Met>>,
 }
 
-impl<R: AsRef<[Option<f64>]>> Trial<R> {
+impl<'c, R: AsRef<[Option<f64>]>> Trial<'c, R> {
     /// A trial without any run.
-    pub(crate) fn new(checks: Vec<Check>, cases: usize) -> Self {
-        let verdicts = vec![vec![Met::Undecided; checks.len()]; cases];
-        Self { checks, runs: (0..cases).map(|_| Vec::new()).collect(), verdicts }
+    pub(crate) fn new(criteria: &'c Criteria, cases: usize) -> Self {
+        let verdicts = vec![vec![Met::Undecided; criteria.checks.len()]; cases];
+        Self { criteria, runs: (0..cases).map(|_| Vec::new()).collect(), verdicts }
     }
 
     /// The results of a case.
@@ -78,13 +75,31 @@ impl<R: AsRef<[Option<f64>]>> Trial<R> {
     /// Judges the undecided checks by all runs so far.
     pub(crate) fn judge(&mut self, search: &Search) {
         for case in 0..self.runs.len() {
-            for (number, check) in self.checks.iter().enumerate() {
-                if self.verdicts[case][number] == Met::Undecided {
-                    let above = self.values(case, number).map(|it| it - check.claim.limit);
-                    self.verdicts[case][number] = search.holds(&check.claim, &above.collect());
+            for check in 0..self.criteria.checks.len() {
+                if self.verdicts[case][check] == Met::Undecided {
+                    self.verdicts[case][check] = self.test(case, check, search);
                 }
             }
         }
+    }
+
+    fn test(&self, case: usize, check: usize, search: &Search) -> Met {
+        let (claim, sample) = (self.criteria.claim(check), self.sample(case, check));
+        let met = search.holds(claim, &sample.above(claim.limit));
+        let allowed = if claim.wants_less() { claim.limit } else { 1.0 - claim.limit };
+        let is_last =
+            search.looks().last().is_some_and(|last| self.runs[case].len() >= last as usize);
+        let wanted = if is_last { MIN_EXPECTED_AT_LAST } else { MIN_EXPECTED };
+        let is_scarce =
+            sample.random_total().is_some_and(|total| allowed > 0.0 && total * allowed < wanted);
+        if met == Met::Yes && is_scarce { Met::Undecided } else { met }
+    }
+
+    /// How near to its limit the value of a check can be and still be undecided.
+    pub(crate) fn margin(&self, case: usize, check: usize, search: &Search) -> Option<f64> {
+        let sample = self.sample(case, check);
+        let scarce = sample.random_total().map_or(0.0, |total| MIN_EXPECTED_AT_LAST / total);
+        Some(search.margin(&sample.above(0.0))?.max(scarce))
     }
 
     /// The worst verdict of all checks in all cases.
@@ -98,35 +113,83 @@ impl<R: AsRef<[Option<f64>]>> Trial<R> {
         self.verdicts[case][check]
     }
 
-    /// The first check that is missed in the first case that misses any.
-    pub(crate) fn first_missed(&self) -> Option<usize> {
-        self.verdicts.iter().find_map(|case| case.iter().position(|met| *met == Met::No))
+    /// A target that is missed.
+    pub(crate) fn missed_target(&self) -> Option<usize> {
+        let check =
+            self.verdicts.iter().find_map(|case| case.iter().position(|met| *met == Met::No))?;
+        Some(self.criteria.checks[check].target)
     }
 
-    /// The values of a check in a case.
+    /// The estimate of a check in a case.
     pub(crate) fn moments(&self, case: usize, check: usize) -> Moments {
-        self.values(case, check).collect()
+        self.sample(case, check).above(0.0)
     }
 
-    fn values(&self, case: usize, check: usize) -> impl Iterator<Item = f64> {
-        let Check { value, offered, .. } = self.checks[check];
-        let runs = self.runs[case].iter().map(R::as_ref);
-        let runs = runs.filter(move |run| offered.is_none_or(|at| run[at] > Some(0.0)));
-        runs.filter_map(move |run| run[value])
+    fn sample(&self, case: usize, check: usize) -> Sample {
+        Sample::new(&self.criteria.checks[check], &mut self.runs[case].iter().map(R::as_ref))
     }
 
-    /// The case in which a check fares worst.
-    pub(crate) fn worst_case(&self, check: usize) -> usize {
-        let claim = &self.checks[check].claim;
-        let margin = |case: usize| {
+    /// The case and the check in which a target fares worst; `None` if it has no check.
+    pub(crate) fn worst_of(&self, target: usize) -> Option<(usize, usize)> {
+        let all = (0..self.runs.len())
+            .flat_map(|case| self.criteria.checks_of(target).map(move |it| (case, it)));
+        self.worst(&mut { all })
+    }
+
+    /// The case in which any target fares worst.
+    pub(crate) fn worst_case(&self) -> usize {
+        let mut all = (0..self.criteria.claims.len()).filter_map(|target| self.worst_of(target));
+        self.worst(&mut all).map_or(0, |(case, _)| case)
+    }
+
+    fn worst(&self, among: &mut dyn Iterator<Item = (usize, usize)>) -> Option<(usize, usize)> {
+        let scored = among.map(|(case, check)| {
+            let claim = self.criteria.claim(check);
             let above = self.moments(case, check).mean().map_or(0.0, |it| it - claim.limit);
-            if claim.wants_less() { -above } else { above }
-        };
-        let worst = (0..self.runs.len()).min_by(|&one, &other| {
-            let [first, second] = [one, other].map(|case| rank(self.verdicts[case][check]));
-            first.cmp(&second).then(margin(one).total_cmp(&margin(other)))
+            let slack = if claim.wants_less() { -above } else { above };
+            // Relative to what the limit allows, so that different targets can be compared.
+            let is_share = self.criteria.checks[check].weight.is_some() && !claim.wants_less();
+            let allowed = if is_share { 1.0 - claim.limit } else { claim.limit };
+            ((case, check), rank(self.verdicts[case][check]), slack / allowed.max(1e-6))
         });
-        worst.unwrap_or(0)
+        let worst = scored.min_by(|one, other| one.1.cmp(&other.1).then(one.2.total_cmp(&other.2)));
+        worst.map(|(place, ..)| place)
+    }
+}
+
+/// The values of a check in several runs, each with its weight.
+pub(crate) struct Sample(Vec<(f64, f64)>);
+
+impl Sample {
+    pub(crate) fn new(check: &Check, runs: &mut dyn Iterator<Item = &[Option<f64>]>) -> Self {
+        let runs = runs.filter(|run| check.offered.is_none_or(|at| run[at] > Some(0.0)));
+        let weight =
+            |run: &[Option<f64>]| check.weight.and_then(|at| run[at]).unwrap_or(1.0).max(1.0);
+        Self(runs.filter_map(|run| Some((run[check.value]?, weight(run)))).collect())
+    }
+
+    /// The estimate less `limit`, as moments whose mean is the share of all calls together and whose standard error is that of the
+    /// ratio estimator (Cochran 1977, Sampling Techniques, section 6.3). The plain mean of the runs' shares would be too low: runs
+    /// with more calls also block more of them.
+    pub(crate) fn above(&self, limit: f64) -> Moments {
+        let total: f64 = self.0.iter().map(|(_, weight)| weight).sum();
+        let Some(&(first, _)) = self.0.first() else { return Moments::default() };
+        // Equal values stay exactly equal.
+        let share = first
+            + self.0.iter().map(|(value, weight)| (value - first) * weight).sum::<f64>() / total;
+        let mean_weight = total / self.0.len() as f64;
+        self.0
+            .iter()
+            .map(|(value, weight)| share - limit + (value - share) * weight / mean_weight)
+            .collect()
+    }
+
+    /// The calls or faxes of all runs, if their number is random.
+    fn random_total(&self) -> Option<f64> {
+        let weights = || self.0.iter().map(|(_, weight)| *weight);
+        let varies =
+            weights().zip(weights().skip(1)).any(|(one, next)| one.total_cmp(&next).is_ne());
+        varies.then(|| weights().sum())
     }
 }
 
@@ -136,5 +199,19 @@ const fn rank(met: Met) -> u8 {
         Met::No => 0,
         Met::Undecided => 1,
         Met::Yes => 2,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_share_is_that_of_all_calls_together() {
+        // 10 of 100 calls, and none of 25.
+        let estimate = Sample(vec![(0.1, 100.0), (0.0, 25.0)]).above(0.0);
+        assert!((estimate.mean().unwrap() - 0.08).abs() < 1e-12);
+        let equal = Sample(vec![(0.3, 7.0), (0.3, 11.0), (0.3, 13.0)]).above(0.3);
+        assert_eq!((equal.mean(), equal.variance()), (Some(0.0), Some(0.0)));
     }
 }

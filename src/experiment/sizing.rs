@@ -112,14 +112,23 @@ impl Search {
     /// What replications say, of which these are the distances above the limit. All answers of a search hold at
     /// once at the usual level, however often it looks.
     pub fn judge(&self, above: &Moments, wants_less: bool) -> Met {
-        let tries = 2 * self.count.ilog2() as usize + 3;
-        let family = tries * self.looks().count() * self.questions;
-        let found = verdict::difference(above, LEVEL, family);
+        let found = self.difference(above);
         match (found.map(|Difference { verdict, .. }| verdict), wants_less) {
             (Some(Verdict::Less), true) | (Some(Verdict::More), false) => Met::Yes,
             (Some(Verdict::More), true) | (Some(Verdict::Less), false) => Met::No,
             _ => Met::Undecided,
         }
+    }
+
+    /// How far a mean has to be from the limit to be decided.
+    pub(crate) fn margin(&self, values: &Moments) -> Option<f64> {
+        let interval = self.difference(values)?.interval?;
+        Some((interval.high - interval.low) / 2.0)
+    }
+
+    fn difference(&self, values: &Moments) -> Option<Difference> {
+        let tries = 2 * self.count.ilog2() as usize + 3;
+        verdict::difference(values, LEVEL, tries * self.looks().count() * self.questions)
     }
 }
 

@@ -1,5 +1,6 @@
 //! What happens in a run: events that whoever watches it is told, and that reports are made from. Never who makes them.
 
+use super::causes::Cause;
 use crate::ids::{FacsimileId, JobId, Part as Failing, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::Session;
 use crate::protocol::{CallEnd, Message, Node, Part, Parts, Timer, Way};
@@ -14,6 +15,20 @@ pub enum Direction {
     Incoming,
     /// From a terminal to a terminal.
     Internal,
+}
+
+impl Direction {
+    /// All of them, in the order of their discriminants.
+    pub(crate) const ALL: [Self; 3] = [Self::Outgoing, Self::Incoming, Self::Internal];
+
+    /// As files and metrics have it.
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::Outgoing => "outgoing",
+            Self::Incoming => "incoming",
+            Self::Internal => "internal",
+        }
+    }
 }
 
 /// How a job has ended, whatever the servers believe.
@@ -323,6 +338,52 @@ pub enum TraceEvent {
     Drained(ServerId),
     /// The warm-up is over: what was counted so far does not count.
     WarmUpOver,
+}
+
+/// Details for the findings of a run. They are no [`TraceEvent`]s, because programs match those exhaustively.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Annotation(pub(crate) Detail);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Detail {
+    Unanswered(UnansweredCall),
+    /// A call of a given length begins. Its fax departs like this only when that time is over.
+    TimedCall(Departure),
+    /// Accompanies [`TraceEvent::Doubled`].
+    Duplicate {
+        direction: Direction,
+        /// Only the result was told again.
+        is_result: bool,
+        /// A part that was down while the fax was under way.
+        during: Option<Failing>,
+    },
+}
+
+/// A call from a facsimile that did not get through.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct UnansweredCall {
+    pub(crate) dial: Dial,
+    pub(crate) dialled: Time,
+    pub(crate) obstacle: Obstacle,
+}
+
+/// What keeps a call from getting through, or a fax from arriving in time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Obstacle {
+    /// All working lines are busy: those of this server, if it is only one.
+    Lines(Option<ServerId>),
+    /// All working channels are busy: those of this trunk, if it is known.
+    Channels(Option<TrunkId>),
+    /// This part is down, and nothing can take its place.
+    Outage(Failing),
+    /// A peer works, but `failover` is off.
+    NoFailover,
+    /// The disk of this server is full.
+    Disk(ServerId),
+    /// No peer keeps the second copy.
+    SecondCopy,
+    /// The fax itself is slow, or waits for something other than capacity.
+    Other(Cause),
 }
 
 /// A message, at the moment when it leaves.

@@ -6,6 +6,7 @@ mod table;
 
 use std::ops::Deref;
 
+use super::events::Direction;
 use super::{Bridge, Lan, More, Record, Results, Server, Traffic, Trunk, Within};
 use crate::units::Span;
 use table::MEASURES;
@@ -176,6 +177,34 @@ pub(crate) fn offered(name: &str) -> String {
     if rest != ALL && (is_of_source || is_of_direction) { of_part } else { ALL.to_owned() }
 }
 
+/// The count of which a share is a part, if that is a metric. Runs with more calls or faxes weigh more.
+pub(crate) fn denominator(name: &str) -> Option<String> {
+    if !is_share(name) {
+        return None;
+    }
+    let whole_run = without_busy_hour(name);
+    if let Some((calls, _)) = whole_run.rsplit_once('.').filter(|_| name.contains("calls.")) {
+        // Of servers, trunks and sources only the calls of the whole run are a metric.
+        let hour = if name.starts_with("calls.") { &name[whole_run.len()..] } else { "" };
+        return Some(format!("{calls}.made{hour}"));
+    }
+    let of_jobs = ["blocked", "accessibility", "wait.share", "wait.too_long"];
+    (span(name).is_some() || of_jobs.iter().any(|it| name.ends_with(it))).then(|| offered(name))
+}
+
+/// The same metric of all hours.
+pub(crate) fn without_busy_hour(name: &str) -> &str {
+    name.strip_suffix(".busiest_hour").unwrap_or(name)
+}
+
+/// The direction of the calls or faxes that a metric is about, if it is only one.
+pub(crate) fn direction(name: &str) -> Option<Direction> {
+    let has = |word: &str| name.split('.').any(|part| part == word);
+    let is_sent = has("wait") && !is_number(name);
+    let named = Direction::ALL.into_iter().find(|direction| has(direction.name()));
+    named.or(is_sent.then_some(Direction::Outgoing))
+}
+
 /// A metric's name before its brackets, and what is in them, if it has any.
 pub(crate) fn argument(name: &str) -> Option<(&str, &str)> {
     name.strip_suffix(')')?.split_once('(')
@@ -314,5 +343,16 @@ mod tests {
         let counts = ["letters.blocked", "incoming.lost", "server14.pages", "letters.offered"];
         let offered = ["letters.offered", "incoming.offered", "offered", "offered"];
         assert_eq!(counts.map(super::offered), offered);
+    }
+
+    #[test]
+    fn every_denominator_is_a_count() {
+        let names =
+            all().map(|metric| metric.name.replace("SPAN", "5 min").replace("TRAFFIC", "letters"));
+        for denominator in names.filter_map(|name| denominator(&name)) {
+            assert!(is_number(&denominator), "{denominator}");
+        }
+        let of_hour = denominator("calls.incoming.answered.busiest_hour");
+        assert_eq!(of_hour.as_deref(), Some("calls.incoming.made.busiest_hour"));
     }
 }

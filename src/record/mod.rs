@@ -2,9 +2,11 @@
 
 pub(crate) mod answer;
 pub mod causes;
+pub(crate) mod conclusion;
 pub mod course;
 pub(crate) mod day;
 pub(crate) mod events;
+pub(crate) mod findings;
 pub mod metrics;
 mod results;
 pub mod revision;
@@ -12,6 +14,7 @@ pub mod sizing;
 pub(crate) mod spans;
 pub mod study;
 pub mod verdict;
+pub(crate) mod window;
 
 pub use results::{CallCounts, Calls, More, Results};
 

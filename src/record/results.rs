@@ -2,6 +2,7 @@
 //! of its parts stay as they are. Whatever else is measured is here.
 
 use super::causes::Causes;
+use super::findings::RunFindings;
 use super::{Record, Times};
 
 /// A run: its record, and more of the whole run and its parts.
@@ -38,6 +39,8 @@ pub struct More {
     /// Of a server that alone answers its number: callers who gave up after they had heard busy
     /// each time.
     pub always_busy: u64,
+    /// Of a run: harm, outages and their causes.
+    pub(crate) findings: RunFindings,
 }
 
 /// Calls between servers and facsimiles, each redial a call of its own.
@@ -61,4 +64,6 @@ pub struct CallCounts {
     pub busy: u64,
     /// Of these, calls to a facsimile that was busy with others.
     pub engaged: u64,
+    /// Of these, calls from facsimiles that did not get through.
+    pub(crate) unanswered: u64,
 }

@@ -1,270 +1,279 @@
-//! What a study found in a sentence or two: which policy is better than the baseline, at what and by how much; and what
-//! is worse. Only what is told apart from chance is said to be so.
+//! The conclusion of a study in sentences: its worst cases first, then how the policies compare.
 
-use super::comparison::same_everywhere;
+use super::answer::span_in_words;
 use super::figure::unit_of_time;
-use crate::record::metrics::Better;
-use crate::record::study::{Finding, Measured, Plan, Scale};
+use super::words;
+use crate::ordering::StableSort as _;
+use crate::record::conclusion::{Comparison, Conclusion, Place, Table};
+use crate::record::metrics::{self, Better};
+use crate::record::study::{Finding, Measured, Plan};
 use crate::statistics::interval::Interval;
-use crate::statistics::verdict::Verdict;
 
-/// Rules that no real server could follow: they show what is possible.
-pub(crate) const BOUND: &str = "ideal-pool";
+/// So many values are listed in a sentence, at most.
+const MAX_LISTED: usize = 5;
+/// More replications are not advised.
+const MAX_ADVISED: f64 = 2_000.0;
 
-/// What a study found, in its order, with the variation of which most is said.
-#[derive(Clone, Copy, Debug)]
+/// The findings of a study, and its conclusion.
+#[derive(Clone, Debug)]
 pub(crate) struct Found<'a> {
     pub(crate) plan: &'a Plan,
-    pub(crate) findings: &'a [Finding],
-    /// The usual load, or the variation in the middle.
-    pub(crate) usual: usize,
+    pub(crate) table: Table<'a>,
+    pub(crate) conclusion: Conclusion,
 }
 
 impl<'a> Found<'a> {
-    pub(crate) fn new(plan: &'a Plan, found: &'a [Finding]) -> Self {
-        let scale = plan.scale().filter(|scale| scale.path == "load");
-        let is_one = |scale: Scale| scale.values.iter().position(|it| (*it - 1.0).abs() < 1e-9);
-        let usual = scale.and_then(is_one).unwrap_or((plan.variations.len() - 1) / 2);
-        Self { plan, findings: found, usual }
+    pub(crate) fn new(plan: &'a Plan, findings: &'a [Finding]) -> Self {
+        let table = Table { plan, findings };
+        Self { plan, table, conclusion: Conclusion::new(table) }
     }
 
-    /// The finding of a metric of a variation under some rules.
-    pub(crate) fn at(&self, variation: usize, rules: usize, metric: usize) -> &'a Finding {
-        let found = self.findings.iter().find(|it| it.at == [variation, rules, metric]);
-        found.expect("one for each metric of each variation under each of the rules")
+    /// The finding of a metric of a variation under a policy.
+    pub(crate) fn at(&self, variation: usize, policy: usize, metric: usize) -> &'a Finding {
+        self.table.at([variation, policy, metric])
     }
 
-    /// Whether a metric is not the same in every run.
-    pub(crate) fn differs(&self, metric: usize) -> bool {
-        let of_metric: Vec<_> = self.findings.iter().filter(|it| it.at[2] == metric).collect();
-        same_everywhere(&of_metric).is_none() && of_metric.iter().any(|it| it.mean.is_some())
-    }
-
-    /// Whether it is surely better than the baseline there, or surely worse.
-    pub(crate) fn is_better(&self, finding: &Finding) -> Option<bool> {
-        let more = match finding.difference?.verdict {
-            Verdict::More => true,
-            Verdict::Less => false,
-            Verdict::NotToldApart | Verdict::Same => return None,
-        };
-        Some(more == (self.plan.metrics[finding.at[2]].better? == Better::More))
-    }
-
-    /// The metrics at which some rules are surely better in a variation, or in any, and those at which they are worse.
-    fn told(&self, rules: usize, variation: Option<usize>) -> [Vec<usize>; 2] {
-        let is_there =
-            |it: &&Finding| it.at[1] == rules && variation.is_none_or(|place| it.at[0] == place);
-        let of_rules = || self.findings.iter().filter(is_there);
-        [true, false].map(|better| {
-            let mut metrics: Vec<_> = of_rules()
-                .filter(|it| self.is_better(it) == Some(better))
-                .map(|it| it.at[2])
-                .collect();
-            metrics.sort_unstable();
-            metrics.dedup();
-            metrics
-        })
-    }
-
-    /// The rules that are better than the baseline at most, of those that servers can follow; and the first metric at which
-    /// they are.
+    /// The policy that is significantly better than the baseline in the worst variation, and at which metric.
     pub(crate) fn best(&self) -> Option<(usize, usize)> {
-        let real = (0..self.plan.rules.len()).filter(|it| self.is_choice(*it));
-        let told = real.map(|rules| (rules, self.told(rules, Some(self.usual))));
-        let told = told.filter(|(_, [better, _])| !better.is_empty());
-        let gain = |rules: usize, metric: usize| {
-            let difference = self.at(self.usual, rules, metric).difference;
-            difference.map_or(0.0, |difference| difference.value.abs())
-        };
-        let all: Vec<_> = told.collect();
-        let first = all.iter().map(|(_, [better, _])| better[0]).min()?;
-        let surplus = |[better, worse]: &[Vec<usize>; 2]| better.len() as i64 - worse.len() as i64;
-        let best = all.iter().max_by(|(one, told), (other, others)| {
-            let by_gain = gain(*one, first).total_cmp(&gain(*other, first));
-            surplus(told).cmp(&surplus(others)).then(by_gain).then(other.cmp(one))
-        });
-        best.map(|(rules, [better, _])| (*rules, better[0]))
+        match self.conclusion.comparison {
+            Some(Comparison::Better { at: [variation, policy, metric], .. }) => {
+                (variation == self.conclusion.variation).then_some((policy, metric))
+            }
+            _ => None,
+        }
     }
 
-    /// The worst of single runs, by rules, where the best rules had a better one than the baseline.
-    pub(crate) fn worst(&self, metric: usize, values: &[Vec<f64>]) -> Option<String> {
+    /// The worst of single runs, by policy, where the best policy had a better one than the baseline.
+    pub(crate) fn worst_run(&self, metric: usize, values: &[Vec<f64>]) -> Option<String> {
         let (best, _) = self.best()?;
         let better = self.plan.metrics[metric].better?;
-        let worst = |rules: usize| {
+        let worst = |policy: usize| {
             let pick = if better == Better::Less { f64::max } else { f64::min };
-            values[rules].iter().copied().reduce(pick)
+            values[policy].iter().copied().reduce(pick)
         };
         let (with, without) = (worst(best)?, worst(self.plan.baseline)?);
         let is_better = if better == Better::Less { with < without } else { with > without };
-        let unit = self.unit(metric);
-        let [with, without] = [with, without].map(|value| unit.value(value, None));
-        let runs = values[best].len();
+        let [with, without] = [with, without].map(|value| self.unit(metric).with_name(value, None));
+        let (runs, policy) = (values[best].len(), &self.plan.rules[best]);
         is_better.then(|| {
-            format!("The worst of {runs} runs: {with}{} instead of {without}", unit.name())
+            format!("The worst of {runs} runs: {with} under {policy} instead of {without}")
         })
     }
 
-    /// What was found, and what else there is to say of that.
+    /// The headline, and what else there is to say.
     pub(crate) fn sentences(&self) -> [String; 2] {
-        let Self { plan, usual, .. } = self;
-        if plan.rules.len() == 1 {
-            return self.alone();
-        }
-        let place = match plan.variations.len() {
-            1 => String::new(),
-            _ => format!(" at {}", plan.variations[*usual].name),
+        let Conclusion { worst, comparison, variation, .. } = &self.conclusion;
+        // The comparison has the baseline's value in the worst variation.
+        let compared = self.best().map(|(_, metric)| [*variation, self.plan.baseline, metric]);
+        let is_told = |at: &&Place| {
+            Some(**at) != compared
+                && (comparison.is_none() || self.plan.variations.len() > 1 || self.is_harm(at[2]))
         };
-        let Some((best, metric)) = self.best() else { return self.undecided(&place) };
-        let result = self.does([*usual, best, metric]) + ".";
-        let unit = self.unit(metric);
-        let mut more = Vec::new();
+        let of_variation =
+            worst.iter().find(|at| at[0] == *variation).filter(|_| compared.is_none());
+        let leads = |at: &&Place| [worst.first(), of_variation].contains(&Some(*at));
+        let (leading, others): (Vec<&Place>, Vec<&Place>) =
+            worst.iter().filter(is_told).partition(leads);
+        let mut result: Vec<_> = leading.iter().map(|at| self.worst_case(**at)).collect();
+        let mut more: Vec<_> = others.iter().map(|at| self.worst_case(**at)).collect();
+        if let Some(comparison) = comparison {
+            let (first, details) = self.comparison(comparison);
+            result.push(first);
+            more.extend(details);
+        } else if let Some(at) = leading.last() {
+            more.splice(0..0, self.other_variations(**at));
+        }
+        more.extend(self.near_worst());
+        if result.is_empty() {
+            result.push("No run has a value for these metrics.".to_owned());
+        }
+        [result.join(" "), more.join(" ")]
+    }
+
+    fn is_harm(&self, metric: usize) -> bool {
+        crate::record::conclusion::harm(&self.plan.metrics[metric].name).is_some()
+    }
+
+    /// "Faxes refused: 193 at worst, with outage.part=sip."
+    fn worst_case(&self, at @ [variation, policy, metric]: Place) -> String {
+        let plan = self.plan;
+        let (what, value) = (heading(&plan.metrics[metric].name), self.value(at));
+        let what = if what.ends_with("within") { what } else { what + ":" };
+        if !self.table.varies(metric) {
+            return format!("{what} {value} in every run.");
+        }
+        let with = (plan.variations.len() > 1)
+            .then(|| format!("with {}", plan.variations[variation].name));
+        let under = (plan.rules.len() > 1 || with.is_none())
+            .then(|| format!("under {}", plan.rules[policy]));
+        let place: Vec<_> = with.into_iter().chain(under).collect();
+        let extreme = match plan.metrics[metric].better {
+            _ if plan.variations.len() * plan.rules.len() == 1 => "",
+            Some(_) => " at worst,",
+            None => " at most,",
+        };
+        format!("{what} {value}{extreme} {}.", place.join(" "))
+    }
+
+    /// The values of the other variations, from worst to best.
+    fn other_variations(&self, [worst, policy, metric]: Place) -> Option<String> {
+        let others =
+            (0..self.plan.variations.len()).filter(|it| *it != worst && self.table.varies(metric));
+        let mut others: Vec<_> = others.map(|it| [it, policy, metric]).collect();
+        others.stable_sort_by(|one, other| self.badness(*other).total_cmp(&self.badness(*one)));
+        let said = others
+            .iter()
+            .map(|&at| format!("{} with {}", self.value(at), self.plan.variations[at[0]].name));
+        listed(said.collect()).map(|list| format!("The other variations: {list}."))
+    }
+
+    fn near_worst(&self) -> Option<String> {
+        let Conclusion { near_worst, variation, worst, .. } = &self.conclusion;
+        let name = |variation: &usize| self.plan.variations[*variation].name.clone();
+        let near = listed(near_worst.iter().map(name).collect());
+        let near = near.filter(|_| worst.iter().any(|at| self.table.varies(at[2])))?;
+        Some(format!("Within the intervals, {near} may be as bad as {}.", name(variation)))
+    }
+
+    fn badness(&self, at: Place) -> f64 {
+        self.table.badness(self.table.at(at)).unwrap_or(f64::NEG_INFINITY)
+    }
+
+    /// The result of the comparison, and its details.
+    fn comparison(&self, comparison: &Comparison) -> (String, Vec<String>) {
+        let base = self.plan.baseline();
+        match comparison {
+            Comparison::Better { at, worse } => (self.does(*at), self.details(*at, worse)),
+            Comparison::Different(places) => {
+                let is_better = |at: &&Place| self.table.is_better(self.table.at(**at));
+                let real =
+                    if places.iter().any(|at| is_better(&at) == Some(true)) { "real " } else { "" };
+                let mut first: Vec<&Place> = Vec::new();
+                for at in places {
+                    if first.iter().all(|known| known[1] != at[1]) {
+                        first.push(at);
+                    }
+                }
+                let said = first.iter().take(MAX_LISTED).map(|at| {
+                    let how = is_better(at).map_or("different", |is_better| {
+                        if is_better { "better" } else { "worse" }
+                    });
+                    format!("Significantly {how}: {}", self.does(**at))
+                });
+                (format!("No {real}policy is significantly better than {base}."), said.collect())
+            }
+            Comparison::NotSignificant(needed) => {
+                let advice = match *needed {
+                    Some((metric, runs @ ..MAX_ADVISED)) => {
+                        let size = libm::pow(10.0, libm::floor(libm::log10(runs.max(1.0))));
+                        let (runs, name) =
+                            (libm::ceil(runs * 1.2 / size) * size, &self.plan.metrics[metric].name);
+                        format!(
+                            "About {runs} replications would be needed to detect one in {name}."
+                        )
+                    }
+                    Some(_) => {
+                        "More replications would hardly show one; a higher load may.".to_owned()
+                    }
+                    None => "More replications may show one.".to_owned(),
+                };
+                (format!("No significant difference from {base}."), vec![advice])
+            }
+            Comparison::Identical => (
+                "All policies had the same results for these metrics in every run.".to_owned(),
+                vec!["A higher load or a fault may show a difference.".to_owned()],
+            ),
+        }
+    }
+
+    /// The size of a policy's gain, where it is worse, and the other policies' values.
+    fn details(&self, at @ [variation, best, metric]: Place, worse: &[Place]) -> Vec<String> {
+        let (plan, unit) = (self.plan, self.unit(metric));
+        let mut said = Vec::new();
         if let Some(Interval { low, high }) =
-            self.at(*usual, best, metric).difference.and_then(|it| it.interval)
+            self.table.at(at).difference.and_then(|it| it.interval)
         {
             let word = if high < 0.0 { "less" } else { "more" };
-            let (least, most) = (low.abs().min(high.abs()), low.abs().max(high.abs()));
-            let ends = unit.range(Interval { low: least, high: most });
-            more.push(format!("That is {ends}{} {word} on average{place}.", unit.name()));
+            let ends = unit.range(Interval {
+                low: low.abs().min(high.abs()),
+                high: low.abs().max(high.abs()),
+            });
+            let name = if unit.name == "%" { " percentage points".to_owned() } else { unit.name() };
+            said.push(format!(
+                "That is {ends}{name} {word} than under {}, on average.",
+                plan.baseline()
+            ));
         }
-        let [_, worse] = self.told(best, None);
-        more.push(match &worse[..] {
-            [] if plan.variations.len() > 1 => {
-                "Nothing is surely worse in any variation.".to_owned()
+        let mut names: Vec<_> = worse.iter().map(|at| at[2]).collect();
+        names.sort_unstable();
+        names.dedup();
+        let names = listed(names.into_iter().map(|it| plan.metrics[it].name.clone()).collect());
+        let policy = &plan.rules[best];
+        said.push(match (names, plan.variations.len() > 1) {
+            (None, false) => format!("No metric is significantly worse under {policy}."),
+            (None, true) => {
+                format!("No metric is significantly worse under {policy} in any variation.")
             }
-            [] => "Nothing is surely worse.".to_owned(),
-            worse => {
-                let names: Vec<_> =
-                    worse.iter().map(|it| plan.metrics[*it].name.as_str()).collect();
-                let somewhere =
-                    if plan.variations.len() > 1 { ", at least in one variation" } else { "" };
-                format!("It is surely worse at {}{somewhere}.", names.join(", "))
+            (Some(names), false) => format!("{policy} is significantly worse at {names}."),
+            (Some(names), true) => {
+                format!("{policy} is significantly worse at {names} in some variations.")
             }
         });
-        let mean =
-            |rules: usize| self.at(*usual, rules, metric).mean.map_or(f64::NAN, |mean| mean.value);
-        let gain = (mean(best) - mean(plan.baseline)).abs();
-        let near = (0..plan.rules.len()).filter(|&it| {
-            it != best && plan.rules[it] != BOUND && (mean(it) - mean(best)).abs() < gain / 10.0
-        });
-        let near: Vec<_> = near.map(|it| plan.rules[it].as_str()).collect();
-        match &near[..] {
-            [] => {}
-            [one] => more.push(format!("{one} does nearly as well.")),
-            several => more.push(format!("{} do nearly as well.", several.join(" and "))),
-        }
-        [result, more.join(" ")]
+        let others = (0..plan.rules.len()).filter(|it| ![best, plan.baseline].contains(it));
+        let mut others: Vec<_> = others.map(|it| [variation, it, metric]).collect();
+        others.stable_sort_by(|one, other| self.badness(*one).total_cmp(&self.badness(*other)));
+        let others = others.iter().map(|&at| format!("{} {}", plan.rules[at[1]], self.value(at)));
+        said.extend(listed(others.collect()).map(|list| format!("The other policies: {list}.")));
+        said
     }
 
-    /// Where no policy is surely better than the baseline: what is worse, where one is better, or what would tell.
-    fn undecided(&self, place: &str) -> [String; 2] {
-        let Self { plan, usual, .. } = self;
-        let base = plan.baseline();
-        let result = format!("No policy is surely better than {base}{place}.");
-        let real = || (0..plan.rules.len()).filter(|it| self.is_choice(*it));
-        let worse = real().filter(|it| !self.told(*it, Some(*usual))[1].is_empty());
-        let worse: Vec<_> = worse.map(|it| plan.rules[it].as_str()).collect();
-        let mut more = Vec::new();
-        if !worse.is_empty() {
-            more.push(format!("Surely worse at something: {}.", worse.join(", ")));
-        }
-        let elsewhere = (0..plan.variations.len()).flat_map(|at| real().map(move |it| (at, it)));
-        let better = |&(at, rules): &(usize, usize)| self.told(rules, Some(at))[0].first().copied();
-        let found = elsewhere.rev().find_map(|it| Some((it, better(&it)?)));
-        if let Some(((at, rules), metric)) = found {
-            let there = self.does([at, rules, metric]);
-            more.push(format!("At {}, {there}.", plan.variations[at].name));
-        }
-        if !more.is_empty() {
-            return [result, more.join(" ")];
-        }
-        let here = self.findings.iter().filter(|it| it.at[0] == *usual && self.is_choice(it.at[1]));
-        let differ = here.filter_map(|it| Some((it, it.difference?)));
-        let differ: Vec<_> = differ.filter(|(_, it)| it.verdict != Verdict::Same).collect();
-        if differ.is_empty() {
-            let result = format!("It makes no difference which policy you choose{place}.");
-            return [
-                result,
-                "All runs ended the same. A higher load may tell policies apart.".to_owned(),
-            ];
-        }
-        // An interval is half as wide with four times as many runs.
-        let needed = differ.iter().filter_map(|(finding, difference)| {
-            let Interval { low, high } = difference.interval?;
-            let times = (high - low) / 2.0 / difference.value.abs();
-            Some((times * times * finding.mean?.count as f64, finding.at[2]))
-        });
-        let soonest = needed.min_by(|one, other| one.0.total_cmp(&other.0));
-        let advice = match soonest {
-            Some((runs @ ..2_000.0, metric)) => {
-                let size = libm::pow(10.0, libm::floor(libm::log10(runs.max(1.0))));
-                let runs = libm::ceil(runs * 1.2 / size) * size;
-                format!("With some {runs} replications {} may tell.", plan.metrics[metric].name)
+    /// What a policy does, with its value and that of the baseline.
+    fn does(&self, [variation, policy, metric]: Place) -> String {
+        let plan = self.plan;
+        let [value, base] = [policy, plan.baseline].map(|it| self.value([variation, it, metric]));
+        let said =
+            format!("{} {}.", plan.rules[policy], does(&plan.metrics[metric], &value, &base));
+        match plan.variations.len() {
+            1 => said,
+            _ if variation == self.conclusion.variation => {
+                format!("With {}, the worst variation, {said}", plan.variations[variation].name)
             }
-            Some(_) => "More replications would hardly tell; a higher load may.".to_owned(),
-            None => "More replications may tell.".to_owned(),
-        };
-        [result, format!("What differs may be chance. {advice}")]
-    }
-
-    /// What some rules do, with its value and that of the baseline.
-    fn does(&self, [variation, rules, metric]: [usize; 3]) -> String {
-        let unit = self.unit(metric);
-        let means = [rules, self.plan.baseline].map(|it| self.at(variation, it, metric).mean);
-        // Both have the decimals that the less certain one has.
-        let intervals = means.iter().flatten().filter_map(|mean| mean.interval);
-        let widest = intervals
-            .max_by(|one, other| (one.high - one.low).total_cmp(&(other.high - other.low)));
-        let [value, base] = means.map(|mean| {
-            mean.map_or_else(|| "none".to_owned(), |mean| unit.with_name(mean.value, widest))
-        });
-        format!("{} {}", self.plan.rules[rules], does(&self.plan.metrics[metric], &value, &base))
-    }
-
-    /// Whether these rules can be chosen in place of the baseline.
-    fn is_choice(&self, rules: usize) -> bool {
-        let is_only = self.plan.rules.len() == 2;
-        rules != self.plan.baseline && (is_only || self.plan.rules[rules] != BOUND)
-    }
-
-    /// Of a study of one set of rules: how the first metric changes that does.
-    fn alone(&self) -> [String; 2] {
-        let Self { plan, .. } = self;
-        let number = (0..plan.metrics.len()).find(|it| self.differs(*it)).unwrap_or(0);
-        let (unit, metric) = (self.unit(number), heading(&plan.metrics[number].name));
-        let colon = if metric.ends_with("within") { "" } else { ":" };
-        let at = |variation: usize| {
-            let mean = self.at(variation, 0, number).mean;
-            mean.map_or_else(|| "nothing".to_owned(), |it| unit.with_name(it.value, it.interval))
-        };
-        let (rules, last) = (&plan.rules[0], plan.variations.len() - 1);
-        if last == 0 {
-            return [format!("{metric}{colon} {}.", at(0)), format!("Under {rules}.")];
+            _ => format!("With {}, {said}", plan.variations[variation].name),
         }
-        let [one, other] = [0, last].map(|it| &plan.variations[it].name);
-        [
-            format!("{metric}{colon} {} instead of {}.", at(last), at(0)),
-            format!("With {other} instead of {one}, under {rules}."),
-        ]
+    }
+
+    /// A mean with its unit. Sentences and tables show the same digits.
+    pub(crate) fn value(&self, at: Place) -> String {
+        let mean = self.table.at(at).mean;
+        mean.map_or_else(
+            || "no value".to_owned(),
+            |it| self.unit(at[2]).with_name(it.value, it.interval),
+        )
     }
 
     /// The unit in which a metric's means are read well.
     pub(crate) fn unit(&self, metric: usize) -> Unit {
-        let means = self.findings.iter().filter(|it| it.at[2] == metric).filter_map(|it| it.mean);
+        let means =
+            self.table.findings.iter().filter(|it| it.at[2] == metric).filter_map(|it| it.mean);
         let most = means.map(|mean| mean.value.abs()).fold(0.0, f64::max);
-        match self.plan.metrics[metric].unit {
-            "s" => {
-                let (name, size) = unit_of_time(most);
-                Unit { name, size }
-            }
-            "1" => Unit { name: "", size: 1.0 },
-            name => Unit { name, size: 1.0 },
-        }
+        let measured = &self.plan.metrics[metric];
+        let (name, size) = match measured.unit {
+            "s" => unit_of_time(most),
+            "1" if metrics::is_share(&measured.name) => ("%", 0.01),
+            "1" => ("", 1.0),
+            name => (name, 1.0),
+        };
+        Unit { name, size }
     }
 }
 
-/// Whether it is told apart from the baseline.
-pub(crate) fn is_told(finding: &Finding) -> bool {
-    finding.difference.is_some_and(|it| matches!(it.verdict, Verdict::More | Verdict::Less))
+/// The first few items in a list; `None` if there are none.
+fn listed(mut items: Vec<String>) -> Option<String> {
+    if items.len() > MAX_LISTED + 1 {
+        let rest = items.split_off(MAX_LISTED).len();
+        items.push(format!("{rest} more"));
+    }
+    (!items.is_empty()).then(|| words::list(&items))
 }
 
 /// What some rules do, with its value and that of the baseline.
@@ -274,7 +283,7 @@ fn does(measured: &Measured, value: &str, base: &str) -> String {
         "refused" => faxes("refuses"),
         "lost" => faxes("loses"),
         "abandoned" => faxes("gives up"),
-        "blocked" => faxes("blocks"),
+        "blocked" => format!("blocks {value} of faxes instead of {base}"),
         "late" => format!("has {value} late faxes instead of {base}"),
         "jain.carried" => format!("shares the work more evenly: {value} instead of {base}"),
         name if name.ends_with("delivery_time.mean") => {
@@ -308,7 +317,13 @@ pub(crate) fn heading(name: &str) -> String {
         "delivery_time.p95" => return format!("95 % of {faxes} arrived within"),
         "delivery_time.p99" => return format!("99 % of {faxes} arrived within"),
         "jain.carried" => return "How evenly servers share the work (1 is evenly)".to_owned(),
-        _ => return name.to_owned(),
+        _ => {
+            let span = metrics::span(name).filter(|_| rest.starts_with("within("));
+            let in_time = |span| {
+                words::capital(&format!("{faxes} that arrived within {}", span_in_words(span)))
+            };
+            return span.map_or_else(|| name.to_owned(), in_time);
+        }
     };
     let mut faxes = faxes.to_owned();
     faxes[..1].make_ascii_uppercase();
@@ -318,7 +333,7 @@ pub(crate) fn heading(name: &str) -> String {
 /// A unit of values.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Unit {
-    name: &'static str,
+    pub(crate) name: &'static str,
     pub(crate) size: f64,
 }
 

@@ -5,16 +5,17 @@ use std::fmt::Write as _;
 use std::io;
 
 use anstyle::Style;
-use serde_json::{Value as Json, json};
 
 use super::better::Found;
+use super::json::rounded;
 use super::tables::plain;
 use crate::ordering::StableSort as _;
+pub use crate::record::conclusion::same_everywhere;
 use crate::record::metrics::{Better, of_whom};
 use crate::record::revision::REVISION;
 use crate::record::study::{Finding, Measured, Outcome, Plan};
 use crate::statistics::interval::{Interval, LEVEL};
-use crate::statistics::verdict::{Difference, Verdict};
+use crate::statistics::verdict::Verdict;
 
 /// A verdict as files and pages have it: of a metric of which people want less, less is better.
 pub fn words(verdict: Verdict, better: Option<Better>) -> &'static str {
@@ -136,18 +137,6 @@ fn table<'f>(plan: &Plan, measured: &Measured, found: impl Iterator<Item = &'f F
     text
 }
 
-/// The value that a metric has in every run, if it is one.
-pub fn same_everywhere(found: &[&Finding]) -> Option<f64> {
-    let only = |finding: &&Finding| {
-        let mean = finding.mean?;
-        let Interval { low, high } = mean.interval?;
-        (low.total_cmp(&high).is_eq()).then_some(mean.value)
-    };
-    let first = found.first().and_then(only)?;
-    let is_first = |value: f64| value.total_cmp(&first).is_eq();
-    found.iter().all(|finding| only(finding).is_some_and(is_first)).then_some(first)
-}
-
 /// How often each of the rules is what against the baseline.
 fn score(plan: &Plan, found: &[Finding]) -> String {
     let bold = Style::new().bold();
@@ -264,51 +253,7 @@ pub fn csv(plan: &Plan, found: &[Finding], out: impl io::Write) -> csv::Result<(
 
 /// What was found as JSON: the same as the CSV, row by row.
 pub fn json(plan: &Plan, found: &[Finding]) -> String {
-    json_of(REVISION, plan, found)
-}
-
-/// The same of runs that were made with this revision of the model.
-pub(crate) fn json_of(revision: u32, plan: &Plan, found: &[Finding]) -> String {
-    let ends = |interval: Option<Interval>| {
-        interval.map_or(Json::Null, |it| json!([rounded(it.low), rounded(it.high)]))
-    };
-    let rows: Vec<_> = found
-        .iter()
-        .map(|&Finding { at: [variation, rules, metric], mean, difference, correlation }| {
-            let Measured { name, unit, better, .. } = &plan.metrics[metric];
-            let difference = difference.map(|Difference { value, interval, verdict }| {
-                json!({
-                    "mean": rounded(value),
-                    "interval": ends(interval),
-                    "verdict": words(verdict, *better),
-                })
-            });
-            json!({
-                "variation": plan.variations[variation].name,
-                "rules": plan.rules[rules],
-                "metric": name,
-                "unit": unit,
-                "replications": mean.map_or(0, |mean| mean.count),
-                "mean": mean.map(|mean| rounded(mean.value)),
-                "interval": mean.map_or(Json::Null, |mean| ends(mean.interval)),
-                "difference": difference,
-                "correlation": correlation.map(|it| rounded(it.value)),
-            })
-        })
-        .collect();
-    let all = json!({
-        "revision": revision,
-        "baseline": plan.baseline(),
-        "level": LEVEL,
-        "comparisons": plan.comparisons(),
-        "found": rows,
-    });
-    serde_json::to_string_pretty(&all).expect("plain values") + "\n"
-}
-
-/// A number without those of its last digits in which platforms differ.
-fn rounded(value: f64) -> f64 {
-    format!("{value:.9e}").parse().expect("a number that was just written")
+    super::json::study::table(REVISION, plan, found)
 }
 
 fn cell(value: Option<f64>) -> String {

@@ -175,6 +175,23 @@ pub struct Job<'a> {
     pub dials: u32,
 }
 
+/// What the findings of a run count of a job.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct JobCauses<'a> {
+    /// When it was first allowed to be sent.
+    pub(crate) due_s: f64,
+    /// When a server first had all of it.
+    pub(crate) stored_s: Option<f64>,
+    /// Why it was lost, failed or late.
+    pub(crate) reason: Option<&'a str>,
+    /// The failed part behind that.
+    pub(crate) failed_part: Option<String>,
+    /// The time that outages cost it.
+    pub(crate) outage_delay_s: f64,
+    /// The part that caused most of that time.
+    pub(crate) delayed_by: Option<String>,
+}
+
 /// Rows of jobs, written as they come.
 #[derive(Debug)]
 pub struct Jobs<W: Write>(Writer<W>);
@@ -182,8 +199,20 @@ pub struct Jobs<W: Write>(Writer<W>);
 impl<W: Write> Jobs<W> {
     /// No rows yet.
     pub fn new(out: W) -> Result<Self> {
+        Self::with_columns(out, &[])
+    }
+
+    /// The same, with the columns of [`JobCauses`] after the others.
+    pub(crate) fn with_causes(out: W) -> Result<Self> {
+        Self::with_columns(
+            out,
+            &["due_s", "stored_s", "reason", "failed_part", "outage_delay_s", "delayed_by"],
+        )
+    }
+
+    fn with_columns(out: W, more: &[&str]) -> Result<Self> {
         let mut out = csv::WriterBuilder::new().has_headers(false).from_writer(out);
-        out.write_record([
+        let columns = [
             "job",
             "direction",
             "terminal",
@@ -193,13 +222,19 @@ impl<W: Write> Jobs<W> {
             "ended_s",
             "outcome",
             "dials",
-        ])?;
+        ];
+        out.write_record(columns.iter().chain(more))?;
         Ok(Self(out))
     }
 
     /// One row more.
     pub fn write(&mut self, job: &Job<'_>) -> Result<()> {
         self.0.serialize(job)
+    }
+
+    /// One row more of a file that was begun [with causes](Self::with_causes).
+    pub(crate) fn write_with(&mut self, job: &Job<'_>, causes: &JobCauses<'_>) -> Result<()> {
+        self.0.serialize((job, causes))
     }
 
     /// There will be no more.

@@ -1,26 +1,29 @@
-//! What came of a run in a sentence or two: how many faxes arrived, what became of the others, and why. Each sentence
-//! is there only where what was measured says so.
+//! The findings of a run in sentences: the harm first, then its causes.
 
-use crate::ordering::StableSort as _;
-use crate::record::causes::End;
-use crate::record::{Results, Server};
+use super::words::{self, round_span, span};
+use crate::ids::Part;
+use crate::record::causes::{Cause, End};
+use crate::record::events::Direction;
+use crate::record::findings::{
+    Component, FaxCounts, Harm, HarmKind, OutageFinding, PartState, Reason, RunFindings,
+    TimeBreakdown,
+};
+use crate::record::{Record, Results};
+use crate::units::Span;
 
-use super::words::span;
-
-/// The result, and its cause.
+/// The result, and its main causes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Headline {
-    /// How many arrived, and what became of the others.
+    /// The harm, and how many faxes were delivered.
     pub(crate) result: String,
-    /// Why, and who helped; empty where there is nothing to say.
+    /// Empty where there is nothing to say.
     pub(crate) cause: String,
 }
 
 /// Of a run.
 pub(crate) fn of(results: &Results) -> Headline {
-    let (why, whose) = why(results);
-    let sentences: Vec<_> = why.into_iter().chain(help(results, whose)).collect();
-    Headline { result: result(results), cause: sentences.join(" ") }
+    let cause = causes(results, [2, 1]).join(" ");
+    Headline { result: result(&results.run.findings.faxes), cause }
 }
 
 /// "10 callers gave up", with the word for one or for several.
@@ -39,239 +42,256 @@ pub(crate) fn grouped(count: u64) -> String {
     })
 }
 
-fn result(Results { record, run, .. }: &Results) -> String {
-    let all = record.jobs();
-    let mut text = match (run.arrived, all.offered) {
-        (_, 0) => return "No fax was offered.".to_owned(),
-        (1, 1) => "The fax arrived.".to_owned(),
-        (0, 1) => "The fax did not arrive.".to_owned(),
-        (0, all) => format!("None of {} faxes arrived.", grouped(all)),
-        (2, 2) => "Both faxes arrived.".to_owned(),
-        (arrived, all) if arrived == all => format!("All {} faxes arrived.", grouped(all)),
-        (arrived, all) => format!("{} of {} faxes arrived.", grouped(arrived), grouped(all)),
-    };
-    // What is received and not read yet has arrived.
-    let settled = run.arrived + all.refused + all.abandoned + all.lost;
-    let on_their_way = all.offered.saturating_sub(settled);
-    let not_taken = all.refused - record.incoming.refused;
-    let others = [
-        (all.lost, "was lost", "were lost"),
-        (record.incoming.refused, "caller gave up", "callers gave up"),
-        (all.abandoned, "could not be delivered", "could not be delivered"),
-        (not_taken, "was not accepted by a server", "were not accepted by a server"),
-        (on_their_way, "was on its way at the end", "were on their way at the end"),
+/// Lost, duplicated, failed and late faxes, then those that were delivered.
+pub(crate) fn result(faxes: &FaxCounts) -> String {
+    let harms = [
+        (faxes.lost, "fax was lost", "faxes were lost"),
+        (faxes.duplicates, "duplicate was delivered", "duplicates were delivered"),
+        (
+            faxes.duplicate_results,
+            "duplicate result was reported",
+            "duplicate results were reported",
+        ),
+        (faxes.failed, "fax failed", "faxes failed"),
+        (faxes.late, "fax was late", "faxes were late"),
     ];
-    for (count, one, several) in others.into_iter().filter(|(count, ..)| *count > 0) {
-        text.extend([" ", &counted(count, one, several), "."]);
-    }
-    text
-}
-
-/// All lines of a server, as the subject of a sentence.
-fn lines(server: &Server) -> String {
-    match server.lines {
-        1 => format!("The line of {} was", server.name),
-        2 => format!("Both lines of {} were", server.name),
-        lines => format!("All {lines} lines of {} were", server.name),
-    }
-}
-
-/// Why most of the faxes did not arrive that did not, and at which server; where all did, how soon.
-fn why(results: &Results) -> (Option<String>, Option<&str>) {
-    let Results { record, run, servers, .. } = results;
-    let ends = run.causes.iter().flat_map(|causes| &causes.ends);
-    let mut ends: Vec<(End, u64)> = ends.map(|(end, count)| (*end, *count)).collect();
-    ends.stable_sort_by_key(|&(end, count)| (std::cmp::Reverse(count), end));
-    let Some(&(end, count)) = ends.first() else {
-        let times = &record.delivery_time.outgoing;
-        let soon = || format!("95 % of those sent took {} at most.", span(times.p95));
-        return ((times.count > 1).then(soon), None);
-    };
-    let is_all = ends.len() == 1;
-    if end == End::CallerBusy {
-        let mut called =
-            record.servers.iter().zip(servers).filter(|(_, more)| more.always_busy > 0);
-        if let (Some((server, more)), None) = (called.next(), called.next())
-            && more.always_busy == count
-        {
-            let has_trunk = record.trunks.iter().any(|trunk| trunk.blocked > 0);
-            let busy = if has_trunk { format!("{} was", server.name) } else { lines(server) };
-            let when = match (count, is_all) {
-                (1, _) => "each time the caller rang",
-                (_, true) => "each time they rang",
-                (_, false) => "each time the callers rang who gave up",
-            };
-            return (Some(format!("{busy} busy {when}.")), Some(&server.name));
+    let delivered = match (faxes.delivered, faxes.offered) {
+        (_, 0) => return "No fax was offered.".to_owned(),
+        (1, 1) => "The fax was delivered".to_owned(),
+        (0, 1) => "The fax was not delivered".to_owned(),
+        (2, 2) => "Both faxes were delivered".to_owned(),
+        (delivered, all) if delivered == all => {
+            format!("All {} faxes were delivered", grouped(all))
         }
-    }
-    let why = because(end);
-    let of_them = if is_all { String::new() } else { format!(" ({} of them)", grouped(count)) };
-    (Some(format!("{why}{of_them}.")), None)
+        (1, all) => format!("1 of {} faxes was delivered", grouped(all)),
+        (delivered, all) => {
+            format!("{} of {} faxes were delivered", grouped(delivered), grouped(all))
+        }
+    };
+    let open = [
+        (faxes.unread, "is stored but unread", "are stored but unread"),
+        (faxes.under_way, "is still under way", "are still under way"),
+    ];
+    let harms = listed(&harms).map_or_else(String::new, |harms| harms + ". ");
+    let open = listed(&open).map_or_else(String::new, |open| format!("; {open}"));
+    format!("{harms}{delivered}{open}.")
 }
 
-/// Why a fax did not arrive, as a sentence.
-const fn because(end: End) -> &'static str {
-    match end {
-        End::Expired => "The time in which they were to arrive was over",
-        End::Busy => "The numbers called were busy",
-        End::NoAnswer | End::CallerUnanswered => "Nobody answered",
-        End::Broken | End::CallerBroken => "The calls broke off",
-        End::NoLine => "No line was idle, and there was no room to wait for one",
-        End::TooLarge => "There is a storage that is too small for them",
-        End::StorageFailed => "A storage failed",
-        End::Unknown => "Nobody can tell whether they arrived",
-        End::CallerBusy => "The callers heard busy",
-        End::CallerDown => "No server took the calls",
+/// The counts that are not zero.
+fn listed(counts: &[(u64, &str, &str)]) -> Option<String> {
+    let some = counts.iter().filter(|(count, ..)| *count > 0);
+    let some: Vec<_> = some.map(|&(count, one, several)| counted(count, one, several)).collect();
+    (!some.is_empty()).then(|| words::list(&some))
+}
+
+/// A sentence for each of the largest harms, and for each of the outages that mattered most: at most so many of either.
+pub(crate) fn causes(
+    Results { record, run, .. }: &Results,
+    [harms, outages]: [usize; 2],
+) -> Vec<String> {
+    let findings = &run.findings;
+    let harms = findings.harms.iter().take(harms).map(|it| harm(it, findings.late_after));
+    let outages = findings.harmful_outages().take(outages).map(|it| outage(it, record));
+    harms.chain(outages).collect()
+}
+
+/// How many sentences [`causes`] has at most.
+pub(crate) fn count_of_causes(findings: &RunFindings) -> usize {
+    findings.harms.len() + findings.harmful_outages().count()
+}
+
+/// "sent", as in "sent faxes".
+pub(crate) const fn adjective(direction: Direction) -> &'static str {
+    match direction {
+        Direction::Outgoing => "sent",
+        Direction::Incoming => "received",
+        Direction::Internal => "internal",
     }
 }
 
-/// Who helped the server that handed most over, which has been named already if it is `whose`.
-fn help(Results { record, .. }: &Results, whose: Option<&str>) -> Option<String> {
-    let all: u64 = record.takeovers.iter().map(|it| it.count).sum();
-    let most = record.servers.iter().max_by_key(|server| server.handed_over)?;
-    if most.handed_over * 2 <= all {
-        return None;
+fn harm(harm: &Harm, late_after: Span) -> String {
+    let Harm { kind, direction, count, reason, failed, full } = harm;
+    let which = match (kind, direction) {
+        (HarmKind::Failed, Direction::Incoming) => "incoming",
+        _ => adjective(*direction),
+    };
+    let faxes = counted(*count, &format!("{which} fax"), &format!("{which} faxes"));
+    let were = if *count == 1 { "was" } else { "were" };
+    let what = match kind {
+        HarmKind::Lost => format!("{faxes} {were} lost"),
+        HarmKind::Duplicated => {
+            format!(
+                "{} of {which} faxes {were} delivered",
+                counted(*count, "duplicate", "duplicates")
+            )
+        }
+        HarmKind::Failed => format!("{faxes} failed"),
+        HarmKind::Late => {
+            format!("{faxes} {were} late (over {})", round_span(late_after.as_secs_f64()))
+        }
+    };
+    let why = match (*reason, failed, full) {
+        (Reason::Protocol, None, _) => ": no part had failed".to_owned(),
+        (Reason::Protocol, Some(part), _) => {
+            format!(" in the course of the outage of {}", named(part))
+        }
+        (Reason::Delay(Cause::Down), Some(part), _) => format!(" because {}", was(part, "down")),
+        (Reason::Delay(_), Some(part), _) => format!(" because {}", was(part, "impaired")),
+        (Reason::Delay(cause), None, _) => format!(": most of the time went to {}", cause.words()),
+        (Reason::End(End::ServerDown), Some(part), _) => {
+            format!(": stuck on {}, which stayed down", named(part))
+        }
+        (
+            Reason::End(End::StorageFailed),
+            Some(part @ Component { part: Part::Storage(_), .. }),
+            _,
+        ) => {
+            format!(": {} failed", named(part))
+        }
+        (Reason::End(End::CallerBroken), Some(part), _) => {
+            format!(": the call was cut off when {} failed", named(part))
+        }
+        (Reason::End(end @ (End::CallerBusy | End::NoLine)), Some(part), _) => {
+            format!(": {}, with capacity taken by the outage of {}", end.words(), named(part))
+        }
+        (Reason::End(end), Some(part), _) => {
+            format!(": {} because {}", end.words(), was(part, "down"))
+        }
+        (Reason::End(End::CallerBusy), None, Some(full)) => {
+            let what =
+                if matches!(full.part, Part::Trunk(_)) { "channels of trunk" } else { "lines of" };
+            format!(
+                ": all {what} {} were busy at the caller's last attempt (`redials`)",
+                full.owner
+            )
+        }
+        (Reason::End(end), None, _) => format!(": {}", end.words()),
+    };
+    format!("{what}{why}.")
+}
+
+fn outage(outage: &OutageFinding, record: &Record) -> String {
+    let OutageFinding { component, downtime, delayed, delay, lacked_copy } = outage;
+    let state = match downtime.state {
+        PartState::Down => "down",
+        PartState::Drained => "drained",
+        PartState::Slow => "slow",
+    };
+    let length = round_span(downtime.seconds);
+    let from = match record.start {
+        Some(start) => words::clock(start, downtime.first),
+        None if downtime.first > 0.0 => format!("{} into the run", round_span(downtime.first)),
+        None => "the start".to_owned(),
+    };
+    let when = match (downtime.count, downtime.is_open) {
+        (1, true) => format!("from {from} to the end"),
+        (1, false) => format!("for {length} from {from}"),
+        (count, _) => format!("{} times, for {length} in all", grouped(count)),
+    };
+    let mut text = words::capital(&format!("{} {when}", was(component, state)));
+    let all: u64 = delayed.iter().sum();
+    if all > 0 {
+        let some = Direction::ALL.into_iter().zip(delayed).filter(|(_, count)| **count > 0);
+        let some: Vec<_> =
+            some.map(|(it, count)| format!("{} {}", grouped(*count), adjective(it))).collect();
+        let faxes = if all == 1 { "fax" } else { "faxes" };
+        let mean = span(delay / all as f64);
+        text = format!("{text}; this delayed {} {faxes}, by {mean} on average", words::list(&some));
     }
-    let from_it = record.takeovers.iter().filter(|it| it.asker == most.name);
-    let mut helpers: Vec<_> = from_it.map(|it| it.helper.as_str()).collect();
-    helpers.dedup();
-    let is_named = whose == Some(&most.name);
-    let who = match helpers[..] {
-        [helper] => helper.to_owned(),
-        _ if is_named => "Its neighbours".to_owned(),
-        _ => format!("The neighbours of {}", most.name),
+    if *lacked_copy > 0 {
+        let faxes = counted(*lacked_copy, "fax", "faxes");
+        text =
+            format!("{text}. No server could keep the second copy of {faxes} in time (`copies`)");
+    }
+    text + "."
+}
+
+/// A part in a sentence.
+pub(crate) fn named(Component { part, owner, is_queue }: &Component) -> String {
+    match part {
+        _ if owner == part.noun() => format!("the {owner}"),
+        Part::Server(_) if *is_queue => format!("the shared queue ({owner})"),
+        Part::Server(_) | Part::Lan(_) | Part::Bridge(_) | Part::Trunk(_) => {
+            format!("{} {owner}", part.noun())
+        }
+        Part::Unit(_) => format!("the fax unit of {owner}"),
+        Part::Line(_) | Part::Hook(_) => format!("lines of {owner}"),
+        Part::Storage(_) => format!("the disk of {owner}"),
+        Part::Imaging(_) => format!("image processing on {owner}"),
+        Part::Facsimile(_) => format!("remote fax machine {owner}"),
+    }
+}
+
+/// "trunk sip was down".
+fn was(component: &Component, state: &str) -> String {
+    let is_plural = matches!(component.part, Part::Line(_) | Part::Hook(_));
+    format!("{} {} {state}", named(component), if is_plural { "were" } else { "was" })
+}
+
+/// The main delay as a heading.
+pub(crate) fn main_delay(findings: &RunFindings) -> String {
+    let mut outages = findings.outages.iter().filter(|outage| outage.delay > 0.0);
+    match (findings.main_delay(), outages.next(), outages.next()) {
+        (None, ..) => "Most time went to the calls themselves".to_owned(),
+        (Some(Cause::Down), Some(only), None) => {
+            format!("Faxes waited because {}", was(&only.component, "down"))
+        }
+        (Some(Cause::Down), ..) => "Faxes waited because of outages".to_owned(),
+        (Some(cause), ..) => format!("Faxes waited for {}", cause.words()),
+    }
+}
+
+/// Causes that are named for each direction.
+const MAX_CAUSES: usize = 3;
+
+/// Where the time of faxes went, a sentence for each direction.
+pub(crate) fn times(findings: &RunFindings) -> Vec<String> {
+    let sentence = |TimeBreakdown { direction, mean, causes, .. }: &TimeBreakdown| {
+        let all: f64 = causes.iter().map(|(_, seconds)| seconds).sum();
+        let cause = |&(cause, seconds): &(Cause, f64)| {
+            format!("{} {} ({})", cause.words(), span(seconds), words::share(seconds / all))
+        };
+        // A part that takes next to no time is no cause.
+        let notable = causes.iter().take(MAX_CAUSES).filter(|(_, seconds)| *seconds >= all / 100.0);
+        let until = if *direction == Direction::Outgoing { "delivered" } else { "stored" };
+        let causes: Vec<_> = notable.map(cause).collect();
+        let which = words::capital(adjective(*direction));
+        format!(
+            "{which} faxes took {} on average until {until}: {}.",
+            span(*mean),
+            causes.join(", ")
+        )
     };
-    let whose = match helpers[..] {
-        [_] if !is_named => format!("{}'s", most.name),
-        _ => "its".to_owned(),
-    };
-    let faxes = match most.handed_over {
-        1 => "one".to_owned(),
-        count => grouped(count),
-    };
-    Some(format!("{who} took over {faxes} of {whose} faxes."))
+    let disks = findings.disks_filled_by;
+    let disks =
+        disks.map(|cause| format!("Disks were full of faxes that waited for {}.", cause.words()));
+    findings.times.iter().map(sentence).chain(disks).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::record::{Jobs, More};
-    use crate::report::sample;
-
-    /// A hundred faxes, of which half were sent: all arrived, and nobody helped.
-    fn quiet() -> Results {
-        let mut record = sample();
-        let half = Jobs { offered: 50, delivered: 50, ..Jobs::default() };
-        (record.outgoing, record.incoming) = (half, half);
-        record.takeovers.clear();
-        record.servers[0].handed_over = 0;
-        record.servers.push(Server { name: "other".to_owned(), ..record.servers[0].clone() });
-        let run = More { arrived: 100, ..More::default() };
-        Results { record, run, servers: vec![More::default(); 2], traffic: Vec::new() }
-    }
-
-    /// So many callers gave up for this reason.
-    fn give_up(results: &mut Results, count: u64, end: End) {
-        results.run.arrived -= count;
-        results.record.incoming.delivered -= count;
-        results.record.incoming.refused += count;
-        results.run.causes[1].ends.insert(end, count);
-    }
-
-    fn helps(results: &mut Results, helpers: &[&str], counts: [u64; 2]) {
-        results
-            .record
-            .servers
-            .iter_mut()
-            .zip(counts)
-            .for_each(|(it, count)| it.handed_over = count);
-        for (asker, count) in ["a, b", "other"].into_iter().zip(counts) {
-            results.record.takeovers.extend(helpers.iter().map(|helper| {
-                crate::record::Takeovers {
-                    asker: asker.to_owned(),
-                    helper: (*helper).to_owned(),
-                    cause: "line",
-                    way: "lan",
-                    count: count / helpers.len() as u64,
-                }
-            }));
-        }
-    }
-
-    type Change = fn(&mut Results);
-
-    /// Each sentence with a run of which it is true; of the quiet one none is.
-    const SENTENCES: [(&str, Change); 19] = [
-        ("99 of 100 faxes arrived. 1 caller gave up.", |it| give_up(it, 1, End::CallerBusy)),
-        ("90 of 100 faxes arrived. 10 callers gave up.", |it| give_up(it, 10, End::CallerDown)),
-        ("None of 2 faxes arrived. 2 were lost.", |it| {
-            it.record.incoming = Jobs::default();
-            it.record.outgoing = Jobs { offered: 2, lost: 2, ..Jobs::default() };
-            it.run.arrived = 0;
-        }),
-        (" 3 could not be delivered.", |it| {
-            (it.run.arrived, it.record.outgoing.abandoned) = (97, 3);
-        }),
-        (" 3 were not accepted by a server.", |it| {
-            (it.run.arrived, it.record.outgoing.refused) = (97, 3);
-        }),
-        (" 1 was on its way at the end.", |it| it.run.arrived = 99),
-        ("All 4 lines of a, b were busy each time they rang.", |it| {
-            give_up(it, 10, End::CallerBusy);
-            it.servers[0].always_busy = 10;
-        }),
-        ("Both lines of a, b were busy each time the caller rang.", |it| {
-            give_up(it, 1, End::CallerBusy);
-            (it.servers[0].always_busy, it.record.servers[0].lines) = (1, 2);
-        }),
-        ("The line of a, b was busy each time the callers rang who gave up.", |it| {
-            give_up(it, 5, End::CallerBusy);
-            give_up(it, 2, End::CallerBroken);
-            (it.servers[0].always_busy, it.record.servers[0].lines) = (5, 1);
-        }),
-        // At two servers, or not each time: no server is named.
-        ("The callers heard busy.", |it| {
-            give_up(it, 10, End::CallerBusy);
-            (it.servers[0].always_busy, it.servers[1].always_busy) = (5, 5);
-        }),
-        ("No server took the calls.", |it| give_up(it, 1, End::CallerDown)),
-        ("Nobody answered (3 of them).", |it| {
-            give_up(it, 3, End::CallerUnanswered);
-            give_up(it, 1, End::CallerBroken);
-        }),
-        ("The calls broke off.", |it| give_up(it, 2, End::CallerBroken)),
-        ("The numbers called were busy.", |it| give_up(it, 2, End::Busy)),
-        ("The time in which they were to arrive was over.", |it| give_up(it, 2, End::Expired)),
-        ("A storage failed.", |it| give_up(it, 2, End::StorageFailed)),
-        ("Its neighbours took over 6 of its faxes.", |it| {
-            give_up(it, 10, End::CallerBusy);
-            it.servers[0].always_busy = 10;
-            helps(it, &["c", "d"], [6, 2]);
-        }),
-        ("The neighbours of a, b took over 6 of its faxes.", |it| helps(it, &["c", "d"], [6, 2])),
-        ("c took over 6 of a, b's faxes.", |it| helps(it, &["c"], [6, 0])),
-    ];
 
     #[test]
-    fn each_sentence_is_said_where_it_is_so_and_nowhere_else() {
-        let said = |results: &Results| {
-            let Headline { result, cause } = of(results);
-            format!("{result} {cause}")
+    fn harm_comes_first_and_the_worst_before_the_milder() {
+        let quiet = FaxCounts { offered: 30, delivered: 30, ..FaxCounts::default() };
+        assert_eq!(result(&quiet), "All 30 faxes were delivered.");
+        let duplicated = result(&FaxCounts { duplicates: 24, ..quiet });
+        assert_eq!(duplicated, "24 duplicates were delivered. All 30 faxes were delivered.");
+        let counts = FaxCounts {
+            delivered: 20,
+            unread: 4,
+            under_way: 1,
+            lost: 3,
+            failed: 2,
+            late: 1,
+            ..quiet
         };
-        let quiet_says = "All 100 faxes arrived. 95 % of those sent took 1 min 00 s at most.";
-        assert_eq!(said(&quiet()), quiet_says);
-        for (sentence, change) in SENTENCES {
-            let mut run = quiet();
-            change(&mut run);
-            let text = said(&run);
-            assert!(
-                text.contains(sentence) && !quiet_says.contains(sentence),
-                "{sentence}: {text}"
-            );
-        }
-        let mut even = quiet();
-        helps(&mut even, &["c"], [4, 4]);
-        assert_eq!(said(&even), quiet_says, "nobody stands out");
+        assert_eq!(
+            result(&counts),
+            "3 faxes were lost, 2 faxes failed and 1 fax was late. \
+             20 of 30 faxes were delivered; 4 are stored but unread and 1 is still under way."
+        );
     }
 
     #[test]

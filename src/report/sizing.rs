@@ -84,7 +84,9 @@ fn outage_in_words(Outage { clock, after, lasts }: &Outage) -> String {
         || "to the end of the run".to_owned(),
         |lasts| format!("for {}", words::span(lasts.as_secs_f64())),
     );
-    format!("Each server in turn is down from {clock}, {after} into the run, {lasts}\n")
+    format!(
+        "Each server in turn is down from {clock}, {after} into the run, {lasts}. The worst of the whole run, the outage and its busy hour counts\n"
+    )
 }
 
 /// What was tried.

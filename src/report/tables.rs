@@ -7,12 +7,11 @@ use std::fmt::Write as _;
 
 use anstyle::Style;
 
-use super::headline::{self, Headline};
+use super::headline;
 pub use super::lists::{MUTANTS, metrics, mutants};
 pub(crate) use super::plain::plain;
 use super::words;
 use crate::ordering::{CollectByInsertion as _, StableSort as _};
-use crate::record::causes::{Cause, Causes};
 use crate::record::metrics::Value;
 use crate::record::{Bridge, Lan, Record, Results, Server, Traffic, Trunk};
 use crate::units::Span;
@@ -32,61 +31,30 @@ pub fn run_with_all_parts(record: &Record) -> String {
 pub(crate) fn results(results: &Results, has_all_parts: bool) -> String {
     let tables = of_run(&results.record, results.values(), has_all_parts);
     let (about, tables) = tables.split_once("\n\n").unwrap_or(("", &tables));
-    let (bold, Headline { result, cause }) = (Style::new().bold(), headline::of(results));
-    let cause = if cause.is_empty() { cause } else { cause + "\n" };
-    format!("{bold}{result}{bold:#}\n{cause}\n{about}\n\n{}\n{tables}", causes(results))
-}
-
-/// So many causes of a direction's times are named.
-const MOST_CAUSES: usize = 3;
-
-/// What the time of faxes went to, and why some were not delivered.
-pub(crate) fn causes(results: &Results) -> String {
-    let directions = ["sent", "received", "for another PC"].into_iter().zip(&results.run.causes);
-    let mut text = String::new();
-    for (which, causes) in directions.filter(|(_, causes)| causes.faxes > 0) {
-        let times = Cause::ALL.iter().map(|&cause| (cause, causes.mean(cause).unwrap_or_default()));
-        let times = times.filter(|&(_, seconds)| seconds > 0.0);
-        // A fax is there when a server has it; when somebody reads it is no matter of lines.
-        let (readers, mut times): (Vec<_>, Vec<_>) =
-            times.partition(|(cause, _)| *cause == Cause::Reader);
-        times.stable_sort_by(|(_, one), (_, other)| other.total_cmp(one));
-        let all: f64 = times.iter().map(|(_, seconds)| seconds).sum();
-        let cause = |&(cause, seconds): &(Cause, f64)| {
-            format!("{} {} ({})", cause.words(), words::span(seconds), words::share(seconds / all))
-        };
-        let largest: Vec<_> = times.iter().take(MOST_CAUSES).map(cause).collect();
-        let (all, largest) = (words::span(all), largest.join(", "));
-        if !times.is_empty() {
-            let _ = write!(text, "A fax {which} took {all} on average: {largest}.");
-            if let [(_, seconds)] = readers[..] {
-                let _ = write!(text, " Its reader wanted it {} later.", words::span(seconds));
-            }
-            text.push('\n');
-        }
-        for (end, count) in &causes.ends {
-            let (faxes, why) = (causes.faxes, end.words());
-            let _ = writeln!(text, "{count} of {faxes} faxes {which} did not arrive: {why}.");
-        }
-        if let Some(cause) = what_fills_storages(causes) {
-            let what = cause.words();
-            let _ = writeln!(text, "Storages were full of faxes that waited for {what}.");
-        }
+    let (bold, findings) = (Style::new().bold(), &results.run.findings);
+    let mut causes =
+        headline::causes(results, if has_all_parts { [usize::MAX; 2] } else { MAX_CAUSES });
+    let more = headline::count_of_causes(findings) - causes.len();
+    if more > 0 {
+        causes.push(format!(
+            "{} (`--all` shows all).",
+            headline::counted(
+                more as u64,
+                "smaller cause is left out",
+                "smaller causes are left out"
+            )
+        ));
     }
-    text
+    let [causes, times] = [causes, headline::times(findings)]
+        .map(|lines| lines.iter().flat_map(|line| [line, "\n"]).collect::<String>());
+    format!(
+        "{bold}{}{bold:#}\n{causes}\n{about}\n\n{times}\n{tables}",
+        headline::result(&findings.faxes)
+    )
 }
 
-/// Where faxes waited for room most of the time: what those that had it waited for, if there can be more of that.
-fn what_fills_storages(causes: &Causes) -> Option<Cause> {
-    let mean = |cause| causes.mean(cause).unwrap_or_default();
-    let longest = |those: &[Cause]| {
-        those.iter().copied().max_by(|&one, &other| mean(one).total_cmp(&mean(other)))
-    };
-    let of_stored = |cause: &Cause| !matches!(cause, Cause::Storage | Cause::Transfer);
-    let next = longest(&Cause::ALL.iter().copied().filter(of_stored).collect::<Vec<_>>())?;
-    let is_short = longest(Cause::ALL) == Some(Cause::Storage);
-    (is_short && matches!(next, Cause::Coding | Cause::Line | Cause::Channel)).then_some(next)
-}
+/// How many harms and how many outages are explained.
+const MAX_CAUSES: [usize; 2] = [5, 3];
 
 fn of_run(record: &Record, values: Vec<Value>, has_all_parts: bool) -> String {
     let values = values.into_iter().map(|value| (value.name, value.value));
@@ -224,13 +192,14 @@ impl Sheet {
         ];
         let mut all = by_direction.to_vec();
         all.push(("doubled", "doubled", words::count));
-        all.push(("late", "late", words::count));
+        all.push(("late result", "late", words::count));
         let mut rows: Vec<_> = self
             .directions()
             .map(|direction| self.row(direction, &format!("{direction}."), &by_direction))
             .collect();
         rows.push(self.row("all", "", &all));
         Self::table("Jobs", &all, rows)
+            + "incoming: in flight until read; late result: the client had no result within `late-after`\n"
     }
 
     /// What came in time of all that was offered.
@@ -243,7 +212,7 @@ impl Sheet {
         ];
         let rows = self.directions().map(|it| self.row(it, &format!("{it}."), &columns));
         let rows = rows.chain([self.row("all", "", &columns)]);
-        Self::table("Of all offered,\ndelivered within", &columns, rows)
+        Self::table("Of all offered,\narrived within", &columns, rows)
     }
 
     /// How many calls heard busy, where any came in.
@@ -264,7 +233,10 @@ impl Sheet {
         let rows =
             sources.into_iter().map(|it| self.row(&it.name, &format!("{}.", it.name), &columns));
         let rows = rows.chain([self.row("all", "", &columns)]);
-        format!("\n{}{note}", Self::table("Calls", &columns, rows))
+        let [all, busy_hour] = ["calls.incoming.answered", "calls.incoming.answered.busiest_hour"]
+            .map(|name| self.words(name, words::share));
+        let answered = format!("incoming calls answered: {all}; in their busy hour {busy_hour}\n");
+        format!("\n{}{note}{answered}", Self::table("Calls", &columns, rows))
     }
 
     fn times(&self) -> String {

@@ -140,6 +140,21 @@ pub(crate) fn round_span(seconds: f64) -> String {
     text.replace(".0 s", " s")
 }
 
+/// The text with its first letter in upper case.
+pub(crate) fn capital(text: &str) -> String {
+    let mut chars = text.chars();
+    chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
+}
+
+/// "a, b and c".
+pub(crate) fn list(items: &[String]) -> String {
+    match items {
+        [] => String::new(),
+        [only] => only.clone(),
+        [items @ .., last] => format!("{} and {last}", items.join(", ")),
+    }
+}
+
 /// A whole number.
 pub fn count(count: f64) -> String {
     format!("{count:.0}")
@@ -223,6 +238,21 @@ fn decimals_for_three_digits(number: f64) -> usize {
     }
 }
 
+/// A text in lines of at most so many characters, broken at blanks where that is possible.
+pub(crate) fn wrapped(text: &str, width: usize) -> Vec<String> {
+    let (mut lines, mut rest) = (Vec::new(), text);
+    while let Some((end, next)) = rest.char_indices().nth(width.max(1)) {
+        let blank =
+            if next == ' ' { Some(end) } else { rest[..end].rfind(' ').filter(|at| *at > 0) };
+        let end =
+            blank.or_else(|| rest[..end].rfind(['/', '=', '.']).map(|at| at + 1)).unwrap_or(end);
+        lines.push(rest[..end].to_owned());
+        rest = rest[end..].trim_start();
+    }
+    lines.push(rest.to_owned());
+    lines
+}
+
 /// A name in so many characters: of a longer one the beginning and the end, in which like names differ.
 pub(crate) fn abridged(name: &str, most: usize) -> String {
     let (count, end) = (name.chars().count(), most / 3);
@@ -265,6 +295,13 @@ mod tests {
             assert_eq!(quoted_for(text, false), elsewhere);
             assert_eq!(quoted_for(text, true), on_windows);
         }
+    }
+
+    #[test]
+    fn wrapped_texts_lose_nothing() {
+        assert_eq!(wrapped("load=1.5, part=große", 12), ["load=1.5,", "part=große"]);
+        assert_eq!(wrapped("hardened/round-robin", 12), ["hardened/", "round-robin"]);
+        assert_eq!(wrapped("äöüäöüäö", 3), ["äöü", "äöü", "äö"]);
     }
 
     #[test]

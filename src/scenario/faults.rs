@@ -18,6 +18,7 @@ use super::words::{hint, quoted_list};
 pub use crate::ids::Part;
 use crate::ids::ServerId;
 use crate::ordering::CollectByInsertion as _;
+use crate::record::findings::Component;
 use crate::units::{Span, Time};
 
 section! {
@@ -90,6 +91,14 @@ impl Part {
             | Self::Imaging(id)
             | Self::Server(id) => scenario.server_name(id),
         }
+    }
+}
+
+impl Scenario {
+    /// A part with its name.
+    pub(crate) fn component(&self, part: Part) -> Component {
+        let is_queue = part.server() == Some(self.queue_id());
+        Component { part, owner: part.owner(self).to_owned(), is_queue }
     }
 }
 

@@ -50,6 +50,7 @@ mod log;
 mod logs;
 mod names;
 mod numbers;
+mod offered_load;
 mod page_files;
 mod parts;
 mod peers;

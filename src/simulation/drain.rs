@@ -6,6 +6,7 @@ use super::observer::{Observer, TraceEvent};
 use super::{Event, Simulation};
 use crate::ids::ServerId;
 use crate::protocol::Input;
+use crate::record::findings::PartState;
 use crate::scenario;
 use crate::units::{Span, Time};
 
@@ -37,18 +38,22 @@ impl<O: Observer> Simulation<'_, O> {
     pub(super) fn drain(&mut self, index: u32, stage: Stage) {
         let drain = &self.scenario.drains[index as usize];
         let (server, over_at) = (drain.server.id(), drain.at + drain.r#for);
+        let part = scenario::Part::Server(server);
         match stage {
             Stage::Begins => {
                 self.observer.see(self.now, &TraceEvent::DrainBegins(server));
-                self.sites[server.index()].drains += 1;
-                self.give(server, Input::Drain(true));
-                self.submissions_move_on();
+                self.outage_begins(part, PartState::Drained, &mut |it| {
+                    it.sites[server.index()].drains += 1;
+                    it.give(server, Input::Drain(true));
+                    it.submissions_move_on();
+                });
                 self.look_again(index, over_at);
             }
             Stage::Looks if self.is_empty(server) => {
                 *self.faults.drained(index) = true;
                 self.observer.see(self.now, &TraceEvent::Drained(server));
-                self.part_fails_once_more(scenario::Part::Server(server));
+                self.foresee(part);
+                self.switch_off(part);
             }
             Stage::Looks => self.look_again(index, over_at),
             Stage::IsOver => {
@@ -64,8 +69,9 @@ impl<O: Observer> Simulation<'_, O> {
                     self.frees_room(server);
                     self.submissions_move_on();
                 } else if *self.faults.drained(index) {
-                    self.part_is_repaired_once(scenario::Part::Server(server));
+                    self.switch_on(part);
                 }
+                self.outage_ends(part, PartState::Drained);
             }
         }
     }

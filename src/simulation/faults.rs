@@ -11,6 +11,7 @@ use crate::ids::{JobId, LanId, ServerId};
 use crate::network::facsimile::Coding;
 use crate::network::measure::TimeWeighted;
 use crate::protocol::{CallEnd, Input, Part};
+use crate::record::findings::PartState;
 use crate::scenario::{self, Scenario, When};
 use crate::station;
 use crate::systems::Act;
@@ -192,6 +193,7 @@ impl<O: Observer> Simulation<'_, O> {
                     self.observer.see(self.now, &TraceEvent::GoesSlow(server));
                 }
                 self.sites[server.index()].slowed_by.push(index);
+                self.outages.begin(self.now, fault.part, PartState::Slow);
                 self.imaging_changes_pace(server);
             }
             (part, _) => self.part_fails_once_more(part),
@@ -247,6 +249,7 @@ impl<O: Observer> Simulation<'_, O> {
                 if slowed_by.is_empty() {
                     self.observer.see(self.now, &TraceEvent::SlowNoMore(server));
                 }
+                self.outages.end(self.now, fault.part, PartState::Slow);
                 self.imaging_changes_pace(server);
                 self.imaging_is_usable(server);
             }
@@ -325,16 +328,29 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// A part that failed twice needs two repairs.
     pub(super) fn part_fails_once_more(&mut self, part: scenario::Part) {
+        if self.faults.failures.get(&part).is_none_or(|&failures| failures == 0) {
+            self.foresee(part);
+        }
+        self.outage_begins(part, PartState::Down, &mut |it| it.switch_off(part));
+    }
+
+    pub(super) fn part_is_repaired_once(&mut self, part: scenario::Part) {
+        self.switch_on(part);
+        self.outage_ends(part, PartState::Down);
+    }
+
+    /// A part stops working: by a fault, or as planned.
+    pub(super) fn switch_off(&mut self, part: scenario::Part) {
         let failures = self.faults.failures.entry(part).or_default();
         *failures += 1;
         if *failures == 1 {
-            self.foresee(part);
             self.see_fault(part, None);
             self.part_fails(part);
         }
     }
 
-    pub(super) fn part_is_repaired_once(&mut self, part: scenario::Part) {
+    /// The opposite of [`Self::switch_off`].
+    pub(super) fn switch_on(&mut self, part: scenario::Part) {
         let failures = self.faults.failures.entry(part).or_default();
         *failures -= 1;
         if *failures == 0 {
@@ -349,8 +365,9 @@ impl<O: Observer> Simulation<'_, O> {
         while failed.len() < count as usize
             && let Some(line) = self.sites[server.index()].lines.lowest_in_service()
         {
-            self.see_fault(scenario::Part::Line(server), Some(line));
-            self.line_fails(server, line, hang);
+            let part = scenario::Part::Line(server);
+            self.see_fault(part, Some(line));
+            self.outage_begins(part, PartState::Down, &mut |it| it.line_fails(server, line, hang));
             failed.push(line);
         }
         failed
@@ -366,6 +383,7 @@ impl<O: Observer> Simulation<'_, O> {
             site.lines.repair_line(line);
             site.lines.unstick(line);
             self.line_is_idle(server);
+            self.outage_ends(part, PartState::Down);
         }
     }
 
@@ -376,6 +394,7 @@ impl<O: Observer> Simulation<'_, O> {
         let Some(index) = site.pending_stuck_lines.pop_front() else { return false };
         site.lines.stick(self.now, line, call);
         self.see_fault(scenario::Part::Hook(server), Some(line));
+        self.outage_begins(scenario::Part::Hook(server), PartState::Down, &mut |_| {});
         self.faults.all[index as usize].lines.push_back(vec![line]);
         if let Some(span) = self.repair_after(index) {
             self.repair_is_due(index, span);
@@ -502,7 +521,6 @@ impl<O: Observer> Simulation<'_, O> {
             self.sites[server.index()].imaging.repair(self.now);
         }
         self.befalls(server, station::Event::Stops);
-        self.faxes_wait_for(server);
         self.sessions_break(server);
         self.submissions_fail(server);
         self.submissions_move_on();

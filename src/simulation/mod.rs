@@ -16,6 +16,7 @@ mod faxes;
 mod lans;
 mod measures;
 mod observer;
+mod outages;
 mod running;
 mod servers;
 mod telephony;
@@ -36,6 +37,8 @@ pub(crate) use measures::course::results_with_course;
 pub use measures::course::run_with_course;
 pub(crate) use measures::diary::Diary;
 pub use measures::facts::{JobFacts, Levels, ServerFacts};
+pub(crate) use measures::harm::harm_of;
+pub(crate) use measures::windows::measure;
 /// The former name of [`TraceEvent`].
 pub use observer::TraceEvent as Happening;
 pub use observer::{
@@ -56,6 +59,7 @@ use faxes::Faxes;
 use faxes::references::Reference;
 use lans::Lans;
 use lans::audiences::Heartbeats;
+use outages::Outages;
 use servers::events::Steps;
 use servers::site::Site;
 use telephony::Telephony;
@@ -161,6 +165,7 @@ pub struct Simulation<'s, O> {
     telephony: Telephony,
     faxes: Faxes,
     faults: Faults,
+    outages: Outages,
     /// Events handled, but for [`Event::Heartbeats`].
     events: u64,
     digest: Digest,
@@ -249,6 +254,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             telephony: Telephony::new(scenario, sites.len(), &streams),
             faxes: Faxes::new(scenario, &streams),
             faults: Faults::new(scenario, &streams),
+            outages: Outages::default(),
             events: 0,
             digest: Digest::default(),
             observer,
@@ -442,11 +448,16 @@ impl<'s, O: Observer> Simulation<'s, O> {
         self.telephony.reset_measures(self.now);
         self.faxes.reset_measures(self.now);
         self.faults.reset_measures(self.now);
+        self.outages.reset_measures(self.now);
         self.lans.reset_measures(self.now);
     }
 
     fn finish(mut self) -> Finished<O> {
         self.last_verdicts();
+        let waiting = self.faxes.iter().filter(|job| job.outcome.is_none());
+        for id in waiting.map(|job| job.id).collect::<Vec<_>>() {
+            self.charge_backlog(id);
+        }
         let in_flight: Vec<_> = self
             .faxes
             .iter()

@@ -6,6 +6,7 @@ use crate::ids::ServerId;
 use crate::network::facsimile::Coding;
 use crate::protocol::{Act, Input, Way};
 use crate::record::causes::Reckoning;
+use crate::record::events::Annotation;
 pub use crate::record::events::{
     CallOver, Caller, Departure, Dial, Finds, Settlement, Takeover, TraceEvent,
 };
@@ -76,6 +77,10 @@ pub trait Observer {
     /// A job has come to its end, or is in flight when the run ends: what its time went to.
     fn reckon(&mut self, _now: Time, _job: &Settlement, _reckoning: &Reckoning) {}
 
+    /// A detail for faxsim's own findings.
+    #[doc(hidden)]
+    fn annotate(&mut self, _now: Time, _annotation: &Annotation) {}
+
     /// An event has been handled, with what followed from it at its instant: how many there were
     /// so far, and the digest of them all.
     fn after_event(&mut self, _now: Time, _events: u64, _digest: &Digest) {}
@@ -117,6 +122,10 @@ impl<O: Observer + ?Sized> Observer for &mut O {
         (**self).reckon(now, job, reckoning);
     }
 
+    fn annotate(&mut self, now: Time, annotation: &Annotation) {
+        (**self).annotate(now, annotation);
+    }
+
     fn after_event(&mut self, now: Time, events: u64, digest: &Digest) {
         (**self).after_event(now, events, digest);
     }
@@ -150,6 +159,11 @@ impl<A: Observer, B: Observer> Observer for (A, B) {
     fn reckon(&mut self, now: Time, job: &Settlement, reckoning: &Reckoning) {
         self.0.reckon(now, job, reckoning);
         self.1.reckon(now, job, reckoning);
+    }
+
+    fn annotate(&mut self, now: Time, annotation: &Annotation) {
+        self.0.annotate(now, annotation);
+        self.1.annotate(now, annotation);
     }
 
     fn after_event(&mut self, now: Time, events: u64, digest: &Digest) {
@@ -189,6 +203,12 @@ impl<O: Observer> Observer for Option<O> {
     fn reckon(&mut self, now: Time, job: &Settlement, reckoning: &Reckoning) {
         if let Some(observer) = self {
             observer.reckon(now, job, reckoning);
+        }
+    }
+
+    fn annotate(&mut self, now: Time, annotation: &Annotation) {
+        if let Some(observer) = self {
+            observer.annotate(now, annotation);
         }
     }
 

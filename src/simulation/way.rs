@@ -6,12 +6,12 @@
 use super::faxes::causes::end_of;
 use super::faxes::jobs::{Direction, Outcome, PassingOn, Submission};
 use super::lans::sessions::Load;
-use super::observer::{Observer, TraceEvent};
+use super::observer::{Departure, Observer, TraceEvent};
 use super::servers::site;
 use super::telephony::calls::{Call, Far, FarEnd, Kind, Stage};
 use super::telephony::trunks::{Route, Use};
 use super::{Event, Simulation};
-use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::ids::{self, FacsimileId, JobId, ServerId};
 use crate::network::facsimile::negotiate;
 use crate::network::facsimile::t30::CallTimes;
 use crate::protocol::{CallEnd, CallResult, Header, Input, Message, Node, Output, Request, Way};
@@ -38,8 +38,11 @@ impl<O: Observer> Simulation<'_, O> {
 
     pub(super) fn submit_document(&mut self, id: JobId) {
         let server = self.server_for_document(id);
+        let own = self.scenario.terminals[self.faxes.get(id).submitted_for.index()].servers[0];
+        let diverted_by = self.failed(ids::Part::Server(own)).filter(|_| server != own);
         let job = self.faxes.get_mut(id);
-        job.home = server;
+        (job.home, job.attribution.server) = (server, server);
+        job.attribution.met = diverted_by.or(job.attribution.met);
         let request = match job.direction {
             Direction::Internal => Request::Keep(job.terminal),
             Direction::Outgoing | Direction::Incoming => Request::Send(job.facsimile),
@@ -70,6 +73,9 @@ impl<O: Observer> Simulation<'_, O> {
             }
         } else if job.submission() != Submission::Over {
             self.faxes.set_submission(id, Submission::ReceivedBy(server));
+            if self.assumes.copies > 1 {
+                self.goes_to_at(server, id, Cause::SecondCopy);
+            }
         }
     }
 
@@ -77,6 +83,9 @@ impl<O: Observer> Simulation<'_, O> {
     /// or not at all.
     pub(super) fn accept(&mut self, server: ServerId, id: JobId) {
         if self.faxes.get(id).submission() == Submission::ReceivedBy(server) {
+            if self.faxes.get(id).account.cause() == Cause::SecondCopy {
+                self.goes_to(id, Cause::Transfer);
+            }
             self.accepted(server, id);
             self.client_lets_go(id);
         }
@@ -99,8 +108,10 @@ impl<O: Observer> Simulation<'_, O> {
 /// Image processing (62) codes it.
 impl<O: Observer> Simulation<'_, O> {
     pub(super) fn wants_coding(&mut self, server: ServerId, job: JobId) {
-        let is_down = self.sites[server.index()].imaging.is_failed();
-        self.goes_to(job, if is_down { Cause::Down } else { Cause::Coding });
+        self.goes_to_at(server, job, Cause::Coding);
+        if !self.sites[server.index()].slowed_by.is_empty() {
+            self.faxes.get_mut(job).attribution.met = Some(ids::Part::Imaging(server));
+        }
         if self.assumes.one_dispatcher && self.is_shared(job) {
             let is_coded = self.is_coded_at(self.holder(job).unwrap_or(server), job);
             self.befalls(server, station::Event::CodesForPool { job, is_coded });
@@ -134,12 +145,17 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// The document is coded, or in the queue of all servers: from now on it waits for its first call.
-    pub(super) fn is_ready(&mut self, id: JobId) {
-        let now = self.now;
-        let job = self.faxes.get_mut(id);
+    pub(super) fn is_ready(&mut self, server: ServerId, id: JobId) {
+        let job = self.faxes.get(id);
         if job.direction != Direction::Outgoing || job.outcome.is_some() {
             return;
         }
+        // A server would try to dial; a central queue waits without a word.
+        if self.assumes.one_dispatcher || self.is_queue(server) {
+            self.waits_for_line(server, id);
+        }
+        let now = self.now;
+        let job = self.faxes.get_mut(id);
         job.coded_at = match (job.coded_at, job.fetched_at.take()) {
             (None, _) => Some(now),
             (Some(ready), Some(fetched)) => Some(ready + now.since(fetched)),
@@ -183,6 +199,7 @@ impl<O: Observer> Simulation<'_, O> {
         let route = self.route(server, Use::Outgoing, job);
         let line = self.sites[server.index()].lines.seize_lowest(now, token).expect("an idle line");
         self.waits_no_longer(job);
+        self.leave_queue(server, job);
         let this = self.faxes.get_mut(job);
         if this.dials == 0
             && let Some(coded) = this.coded_at
@@ -205,8 +222,7 @@ impl<O: Observer> Simulation<'_, O> {
         };
         let capabilities =
             negotiate(self.sites[server.index()].capabilities, site::capabilities(spec));
-        let call = self.new_call(Kind::Outgoing, Some(job), capabilities, (server, line), far);
-        self.faxes.get_mut(job).call = Some(call);
+        self.new_call(Kind::Outgoing, Some(job), capabilities, (server, line), far);
     }
 
     pub(super) fn connected(&mut self, id: u32) {
@@ -251,21 +267,11 @@ impl<O: Observer> Simulation<'_, O> {
     /// The first page begins: what a facsimile and a server exchange leaves now.
     pub(super) fn first_page(&mut self, id: u32) {
         let call = &self.telephony[id];
-        let (job, server) = (call.job(), Node::Server(call.server));
-        let (terminal, to) = (self.faxes.get(job).terminal, self.faxes.get(job).facsimile);
+        let job = call.job();
         match call.kind {
-            Kind::Incoming => {
-                let message = Message::Image {
-                    job,
-                    request: Request::Keep(terminal),
-                    header: Header::of_client(terminal),
-                };
-                self.depart(Node::Facsimile(to), server, Way::Pstn, message);
-            }
-            Kind::Outgoing => {
-                let header = Header::of_client(terminal);
-                let message = Message::CodedData { job, to, header };
-                self.depart(server, Node::Facsimile(to), Way::Pstn, message);
+            Kind::Incoming | Kind::Outgoing => {
+                let Departure { from, to, way, message, .. } = self.fax_departure(call);
+                self.depart(from, to, way, message);
             }
             Kind::HandOver(_) => {
                 if let Far::Server(to, _) = call.far {
@@ -275,6 +281,20 @@ impl<O: Observer> Simulation<'_, O> {
             Kind::Control(_) | Kind::Heartbeat => {}
         }
         self.page_begins(id, Span::ZERO);
+    }
+
+    /// The fax of a call between a server and a facsimile, as a message.
+    pub(super) fn fax_departure(&self, call: &Call) -> Departure {
+        let (job, server) = (call.job(), Node::Server(call.server));
+        let (terminal, remote) = (self.faxes.get(job).terminal, self.faxes.get(job).facsimile);
+        let header = Header::of_client(terminal);
+        let (from, to, message) = if call.kind == Kind::Incoming {
+            let request = Request::Keep(terminal);
+            (Node::Facsimile(remote), server, Message::Image { job, request, header })
+        } else {
+            (server, Node::Facsimile(remote), Message::CodedData { job, to: remote, header })
+        };
+        Departure { from, to, way: Way::Pstn, message, header_only: false }
     }
 
     /// The next page begins after `pause`, if it has come this far itself.
@@ -364,7 +384,7 @@ impl<O: Observer> Simulation<'_, O> {
         let (counted, direction, again) = (job.counted, job.direction, job.deliveries > 1);
         let span = now.since(job.arrived);
         if again {
-            self.doubled(id, counted);
+            self.doubled(id, false);
         } else {
             self.tell(counted, TraceEvent::Delivered(direction, span));
             self.settle(id, Outcome::Delivered);
@@ -378,6 +398,7 @@ impl<O: Observer> Simulation<'_, O> {
             (Kind::Outgoing, Some(job), _) => {
                 self.call_over(&call, end);
                 self.forget_call(id, job);
+                self.attribute_call(&call, end);
                 if end == CallEnd::Complete {
                     self.call_complete(server, job);
                 } else {
@@ -393,9 +414,9 @@ impl<O: Observer> Simulation<'_, O> {
                 self.call_over(&call, end);
                 if call.is_repeat && end == CallEnd::Complete {
                     // No T.30 call names its document: to the reader this is another one.
-                    self.doubled(job, self.faxes.get(job).counted);
+                    self.doubled(job, false);
                 }
-                self.incoming_call_ended((id, call.stage), server, job, end);
+                self.incoming_call_ended(id, &call, end);
             }
             (Kind::HandOver(_), Some(job), _) => {
                 self.hand_over_call_ended(id, job, end == CallEnd::Complete);
@@ -425,7 +446,7 @@ impl<O: Observer> Simulation<'_, O> {
         job.reports.push(result);
         let (counted, again) = (job.counted, job.reports.len() > 1);
         if again {
-            self.doubled(id, counted);
+            self.doubled(id, true);
         } else {
             self.has_result(id);
             if result == CallResult::Unknown {

@@ -82,11 +82,11 @@ impl Page {
     fn set(&mut self, choices: Vec<usize>) -> Result<Json, String> {
         let Some(site) = &self.site else { return Err("there is no scenario".to_owned()) };
         let loaded = site.with(&choices)?;
-        let question = site.question(&loaded)?;
+        let question = site.question(&loaded, &choices)?;
         if let Some(growing) = self.growing.take() {
             self.known.insert(site.beside_supply(&self.choices), growing.into_known());
         }
-        let known = self.known.remove(&site.beside_supply(&choices)).unwrap_or_default();
+        let known = self.known.remove(&site.beside_supply(&choices));
         self.growing = question.map(|question| Growing::new(question, site.drawn(), known));
         let text = loaded.with_options();
         (self.loaded, self.choices) = (Some(loaded), choices);
@@ -110,7 +110,6 @@ impl Page {
             own_curves: own.as_deref(),
             controls: &site.controls,
             choices: &self.choices,
-            down: site.down(&self.choices),
         };
         json!({ "html": outputs(&shown) })
     }

@@ -4,14 +4,17 @@
 use serde::{Deserialize, Serialize};
 
 use crate::experiment::Source;
+use crate::experiment::answer::situations::default_failure_time;
 use crate::experiment::answer::supply::Supply;
 use crate::experiment::answer::{Question, usual_targets};
-use crate::experiment::busy_hour::busy_hour;
-use crate::record::answer::Kind;
+use crate::experiment::criteria::Targets;
+use crate::record::answer::{Down, Kind, Outage};
 use crate::report::page::what_if::{Control, Form};
-use crate::scenario::{Arrivals, Axis, Claim, Loaded, Overrides, Scenario, Traffic, bare, parse};
+use crate::scenario::{
+    Arrivals, Axis, Claim, Fault, Loaded, Overrides, Scenario, Traffic, When, bare, parse,
+};
 use crate::systems;
-use crate::units::{Span, Time};
+use crate::units::Time;
 
 /// Runs with each number, at most, as with `faxsim plan`.
 const MOST: u32 = 200;
@@ -261,7 +264,7 @@ impl Site {
     /// A fault in the busiest hour, as a table more.
     fn fault(&self, part: &str) -> Result<String, String> {
         let scenario = read(&self.given, &self.given.text, Vec::new())?.scenario;
-        let at = at(&scenario);
+        let at = default_failure_time(&scenario);
         let clock = scenario.start.after(at);
         let is_told = scenario.start.is_given() && at.as_nanos().is_multiple_of(1_000_000_000);
         let at = if is_told { clock.to_string() } else { at.since(Time::ZERO).to_string() };
@@ -271,15 +274,20 @@ impl Site {
         ))
     }
 
-    /// What is out of order with these choices, and from when to when.
-    pub(super) fn down(&self, choices: &[usize]) -> Option<(&str, Time, Time)> {
-        let chosen = self.changes.iter().zip(choices).filter_map(|(of, choice)| of.get(*choice));
-        let part = chosen.into_iter().find_map(|change| match change {
-            Change::Down(part) => Some(part),
-            Change::Set(_) => None,
-        })?;
-        let at = at(&read(&self.given, &self.given.text, Vec::new()).ok()?.scenario);
-        Some((part, at, at + Span::from_secs(HOURS * 3_600)))
+    /// The situation with these choices. The fault of a part that is down is the scenario's last.
+    fn kind(&self, scenario: &Scenario, choices: &[usize]) -> Result<Kind, String> {
+        let mut chosen =
+            self.changes.iter().zip(choices).filter_map(|(of, choice)| of.get(*choice));
+        let is_down = chosen.any(|change| matches!(change, Change::Down(_)));
+        let Some(Fault { part, when: When::At { instants, repair_after }, .. }) =
+            scenario.faults.last().filter(|_| is_down)
+        else {
+            return Ok(Kind::Usual);
+        };
+        let (at, lasts) = (instants[0], *repair_after);
+        let window =
+            scenario.outage_window(at, lasts).ok_or("no measured time falls into that outage")?;
+        Ok(Kind::Down(Outage { part: Down::Given(scenario.component(*part)), at, lasts, window }))
     }
 
     /// What has to hold.
@@ -293,9 +301,15 @@ impl Site {
     }
 
     /// What is asked of this scenario, if there is something to ask.
-    pub(super) fn question(&self, loaded: &Loaded) -> Result<Option<Question>, String> {
+    pub(super) fn question(
+        &self,
+        loaded: &Loaded,
+        choices: &[usize],
+    ) -> Result<Option<Question>, String> {
         let Some(supply) = &self.supply else { return Ok(None) };
-        let situations = vec![(Kind::Usual, self.claims(loaded)?)];
+        let targets =
+            Targets { claims: self.claims(loaded)?, are_default: self.given.targets.is_empty() };
+        let situations = vec![(self.kind(&loaded.scenario, choices)?, targets)];
         let source = Source { name: &self.given.name, text: loaded.text() };
         Question::new(source, &[], &loaded.scenario, supply.clone(), situations, MOST).map(Some)
     }
@@ -317,10 +331,4 @@ impl Site {
 
 fn read(given: &Given, text: &str, set: Vec<String>) -> Result<Loaded, String> {
     parse(&given.name, text, &Overrides { seed: None, set }).map_err(|problem| problem.to_string())
-}
-
-/// When a part fails: a quarter into the busiest hour.
-fn at(scenario: &Scenario) -> Time {
-    let hour = busy_hour(scenario);
-    hour.begin + Span::from_nanos(hour.end.since(hour.begin).as_nanos() / 4)
 }

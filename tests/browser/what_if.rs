@@ -63,14 +63,14 @@ fn a_slider_changes_the_answer_and_the_text() {
     let address = format!("http://{}/", elsewhere.local_addr().unwrap());
     let seen = seen(browser, &page, "useIt", &json!(address));
     let said = |what: &str| seen[what].as_str().unwrap_or_else(|| panic!("{what}: {seen}"));
-    assert!(said("first").starts_with("2 lines for each server "), "{seen}");
-    assert!(said("slid").starts_with("8 lines for each server "), "{seen}");
+    assert!(said("first").contains("2 lines for each server"), "{seen}");
+    assert!(said("slid").contains("8 lines for each server"), "{seen}");
     let text = fs::read_to_string(scenario).unwrap();
     assert_eq!(said("text"), text.replace("\nlines = 2\n", "\nlines = 8\n"));
     assert_eq!(said("address"), "#lines=8");
-    assert!(said("down").starts_with("With server14 down, 8 lines"), "{seen}");
+    assert!(said("down").starts_with("With server server14 down from "), "{seen}");
     assert!(said("problem").starts_with("office-1993.toml:18:10: "), "{seen}");
-    assert!(said("back").starts_with("2 lines for each server "), "{seen}");
+    assert!(said("back").contains("2 lines for each server"), "{seen}");
     // Whoever asks has gone by now.
     elsewhere.set_nonblocking(true).unwrap();
     assert!(elsewhere.accept().is_err(), "something left the page");

@@ -41,20 +41,19 @@ fn the_first_sentence_says_who_is_better_where_that_is_sure() {
         ),
         (
             format!("--rules seed,conventional --replications 8 {time}"),
-            "No policy is surely better than seed.\nSurely worse at something: conventional.\n",
+            "No policy is significantly better than seed.\nSignificantly worse: conventional delivers ",
         ),
         (
             "--rules conventional,hardened --replications 2 --metric refused".to_owned(),
-            "It makes no difference which policy you choose.\nAll runs ended the same. ",
+            "All policies had the same results for these metrics in every run.\n",
         ),
         (
             format!("--rules conventional,seed --replications 2 {time} --set length=15min"),
-            "No policy is surely better than conventional.\nWhat differs may be chance. With some ",
+            "No significant difference from conventional.\nAbout ",
         ),
         (
             format!("--rules conventional,seed --replications 8 {time} --vary load=0.02,0.05,4"),
-            "No policy is surely better than conventional at load=0.05.\nSurely worse at something: seed. At \
-             load=4, seed delivers a fax in ",
+            "With load=4, the worst variation, seed delivers a fax in ",
         ),
         (
             format!("--rules conventional,ideal-pool --replications 8 {time}"),
@@ -62,19 +61,19 @@ fn the_first_sentence_says_who_is_better_where_that_is_sure() {
         ),
         (
             format!("--rules conventional,seed,hardened --replications 8 {time}"),
-            "Nothing is surely worse. hardened does nearly as well.\n",
+            "No metric is significantly worse under seed. The other policies: hardened 32.",
         ),
         (
             format!("--rules conventional,seed --replications 8 {time},outgoing.delivery_time.p50"),
-            "It is surely worse at outgoing.delivery_time.p50.\n",
+            "seed is significantly worse at outgoing.delivery_time.p50.\n",
         ),
         (
             format!("--rules seed --replications 3 --vary load=1,3 {time}"),
-            "on average: 36 s instead of 32.4 s.\nWith load=3 instead of load=1, under seed.\n",
+            "on average: 36 s at worst, with load=3.\nThe other variations: 32.4 s with load=1.",
         ),
         (
             format!("--rules seed --replications 3 {time}"),
-            "Time until faxes sent arrived, on average: 32.4 s.\nUnder seed.\n",
+            "Time until faxes sent arrived, on average: 32.4 s under seed.\n",
         ),
     ] {
         let text = place.faxsim(&format!("compare office.toml {options}")).fine();
@@ -502,7 +501,7 @@ fn the_report_of_a_study_is_the_same_whoever_ran_it() {
     assert!(page.contains("lost: 0 in every run."), "what is the same everywhere has no picture");
     let differences = place.path("one/01-outgoing.delivery_time.mean-differences.svg");
     assert!(page.contains(fs::read_to_string(differences).unwrap().trim_end()));
-    for said in ["surely better", "may be chance"] {
+    for said in ["significantly better", "no significant difference"] {
         assert!(page.contains(&format!(": {said}\"")), "who is better where: {said}");
     }
     // Another study in its place leaves nothing of this one.

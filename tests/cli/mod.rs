@@ -4,6 +4,7 @@
 mod callers;
 mod check;
 mod compare;
+mod failover;
 mod figures;
 mod fuzz;
 mod golden;
@@ -21,6 +22,7 @@ mod plan;
 mod policies;
 mod questions;
 mod records;
+mod recount;
 mod replay;
 mod reporting;
 mod run;
@@ -189,6 +191,12 @@ impl Ran {
     fn fine(self) -> String {
         assert_eq!((self.code, self.stderr.as_str()), (0, ""));
         self.stdout
+    }
+
+    /// What it wrote, as JSON.
+    #[track_caller]
+    fn json(&self) -> serde_json::Value {
+        serde_json::from_str(&self.stdout).unwrap_or_else(|error| panic!("{error}: {self:?}"))
     }
 
     /// It ended with `code`, wrote nothing and complained; what about.

@@ -262,7 +262,7 @@ fn a_page_says_whether_the_lines_are_enough() {
     let text = place.run(ask).fine();
     assert!(text.starts_with("30 lines are enough.\n"), "{text}");
     let page = fs::read_to_string(place.path("answer/index.html")).unwrap();
-    assert!(page.contains("<h1><span>30 lines are enough.</span>"), "{page}");
+    assert!(page.contains("><span>30 lines are enough.</span>"), "{page}");
     assert!(page.contains("Orders &amp; more: 60 faxes an hour."), "{page}");
     assert!(!page.contains("<script"), "a page that only answers needs none");
     // The same command writes the same page.
@@ -291,14 +291,14 @@ fn the_cheapest_number_is_found() {
         place.run(ask.into_iter().chain(costs).chain(more.split_whitespace()))
     };
     let text = costs("19 per 10 h", "--report answer").fine();
-    assert!(text.starts_with("3 lines cost least. 2 lines are only just enough.\n"), "{text}");
+    assert!(text.starts_with("3 lines cost least.\n2 lines are only just enough.\n"), "{text}");
     assert!(text.contains("\nWhat 10 hours cost\n"), "{text}");
     assert!(text.contains("\n    2         38          10          20      58\n"), "{text}");
     let page = fs::read_to_string(place.path("answer/index.html")).unwrap();
     let asked = "A line costs 19 in 10 hours, a lost fax 2: how many lines cost least?";
     assert!(page.contains(asked) && page.contains("<h2>What 10 hours cost</h2>"), "{page}");
     let dear = costs("21 per 10 h", "").fine();
-    assert!(dear.starts_with("1 line costs least. "), "{dear}");
+    assert!(dear.starts_with("1 line costs least.\n"), "{dear}");
     let said = costs("25 a month", "").fails(2);
     assert!(said.contains("--line-cost \"25 a month\": write the price and the time"), "{said}");
     let said = costs("25 per 22 h", "--choose fax.lines=4").fails(2);

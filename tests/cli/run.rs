@@ -80,7 +80,7 @@ fn a_full_storage_names_what_its_faxes_wait_for() {
     );
     let is_coding_named = |set: &[&str]| {
         let text = place.run(["run", "office.toml"].iter().chain(set)).fine();
-        text.contains("Storages were full of faxes that waited for image processing.")
+        text.contains("Disks were full of faxes that waited for image processing.")
     };
     assert!(is_coding_named(&[]));
     assert!(!is_coding_named(&["--set", "fax.imaging-rate=1 Gbit/s"]), "the lines are the limit");
@@ -112,7 +112,10 @@ fn a_folder_holds_the_run_as_files() {
         assert!(metrics.iter().any(|metric| metric == line), "{line}");
     }
     let jobs = lines("jobs.csv");
-    assert_eq!(jobs[0], "job,direction,terminal,server,pages,arrived_s,ended_s,outcome,dials");
+    assert_eq!(
+        jobs[0],
+        "job,direction,terminal,server,pages,arrived_s,ended_s,outcome,dials,due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by"
+    );
     assert_eq!(jobs.len(), 1 + 3);
     assert!(jobs[3].starts_with("3,incoming,pc52,server14,1,600.0,"), "{}", jobs[3]);
     assert_eq!(lines("servers.csv").len(), 1 + 2);
@@ -154,7 +157,10 @@ fn a_report_stands_alone_and_its_values_beside_it() {
         assert!(!page.replace("url(#out)", "").contains(elsewhere), "{elsewhere}");
     }
     let first = said.lines().next().unwrap();
-    assert!(page.contains("<h1>All 3\u{a0}faxes arrived.</h1>") && first == "All 3 faxes arrived.");
+    assert!(
+        page.contains("<h1>All 3\u{a0}faxes were delivered.</h1>")
+            && first == "All 3 faxes were delivered."
+    );
     for name in pictures {
         assert!(page.contains(in_pages(&text(&format!("{name}.svg")))), "{name}");
     }

@@ -42,7 +42,7 @@ const PAGES: f64 = 2.0;
 /// What most sites want of their lines.
 const TARGET: &str = "outgoing.within(5 min) >= 95 %";
 /// What callers want of them.
-const GET_THROUGH: &str = "calls.incoming.busy.busiest_hour < 1 %";
+const GET_THROUGH: &str = "calls.incoming.answered.busiest_hour >= 99 %";
 /// The name of the fault that can be switched on.
 const FAULT: &str = "outage";
 /// The name of the trunk.

@@ -4,15 +4,15 @@ use super::{Plan, claim, usage};
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::fingerprint;
 use crate::cli::reporting::Report;
-use crate::cli::{running, screen, what_if};
+use crate::cli::{screen, what_if};
 use crate::experiment::Source;
 use crate::experiment::answer::supply::Supply;
-use crate::experiment::answer::{Question, Work, answer, situations};
+use crate::experiment::answer::{Question, answer, situations};
+use crate::experiment::criteria::Targets;
 use crate::record::answer::{Answer, Down, Kind};
-use crate::record::sizing::Met;
-use crate::report::answer as words;
 use crate::report::page::{self, answer as page_of_answer, what_if as page_of_changes};
-use crate::scenario::{Axis, Claim, Loaded, Scenario, bare};
+use crate::report::{answer as words, json};
+use crate::scenario::{Axis, Loaded, bare};
 use crate::what_if::Given;
 
 /// Runs with each number, at most, where nobody says so.
@@ -22,7 +22,7 @@ impl Plan {
     pub(super) fn answer(
         &self,
         loaded: &Loaded,
-        claims: &[Claim],
+        targets: &Targets,
         axis: Option<&Axis>,
     ) -> Result<(), Failure> {
         if self.keeping.out.is_some() {
@@ -32,14 +32,8 @@ impl Plan {
         command.blake3 = Some(fingerprint(loaded, ""));
         let begin = |place| Report::begin(place, self.keeping.force, &command);
         let report = self.report.as_deref().map(begin).transpose()?;
-        let question = self.question(loaded, claims, axis)?;
-        let mut runs = |known: &str, scenarios: &[Scenario], work: Work<'_>| {
-            let work = |scenario: &Scenario, go_on: &mut dyn FnMut(()) -> bool| {
-                work(scenario, &mut || go_on(()))
-            };
-            running::all(scenarios, self.keeping.jobs, &format!("runs ({known})"), work)
-        };
-        let answer = answer(&question, &mut runs)?;
+        let question = self.question(loaded, targets, axis)?;
+        let answer = answer(&question, &mut |known, runs, work| self.make_runs(known, runs, work))?;
         if answer.situations[0].faxes <= 0.0 {
             return Err(Failure::new(Exit::Vacuous, "no faxes come, so that any number is enough"));
         }
@@ -60,7 +54,11 @@ impl Plan {
                 page_of_answer::html(&answer, &source, command, files)
             })?;
         }
-        screen::print(&words::text(&answer))?;
+        screen::print(&if self.json {
+            json::plan::of_answer(&answer)
+        } else {
+            words::text(&answer)
+        })?;
         if let (Some(place), true) = (&self.report, self.open) {
             screen::open(&place.join(page::FILE))?;
         }
@@ -70,7 +68,7 @@ impl Plan {
     fn question(
         &self,
         loaded: &Loaded,
-        claims: &[Claim],
+        targets: &Targets,
         axis: Option<&Axis>,
     ) -> Result<Question, Failure> {
         let scenario = &loaded.scenario;
@@ -82,17 +80,22 @@ impl Plan {
             })?,
             None => Supply::of(scenario).map_err(usage)?,
         };
-        let mut situations = vec![(Kind::Usual, claims.to_vec())];
-        if let Some(lasts) = self.survive_server {
-            let down = situations::down(Down::Server, None, lasts, scenario).map_err(usage)?;
-            situations.push((down, claims.to_vec()));
-        }
+        let mut situations = vec![(Kind::Usual, targets.clone())];
         for text in &self.also {
             let wrong = |message: String| usage(format_args!("--also \"{text}\": {message}"));
-            let (kind, targets) = situations::read(text, scenario).map_err(wrong)?;
-            let own = targets.into_iter().map(|target| claim(target, loaded));
-            let own: Vec<_> = own.collect::<Result<_, _>>()?;
-            situations.push((kind, if own.is_empty() { claims.to_vec() } else { own }));
+            let (kind, own) = situations::read(text, scenario).map_err(wrong)?;
+            let claims: Vec<_> =
+                own.into_iter().map(|target| claim(target, loaded)).collect::<Result<_, _>>()?;
+            let own = if claims.is_empty() {
+                targets.clone()
+            } else {
+                Targets { claims, are_default: false }
+            };
+            situations.push((kind, own));
+        }
+        if let Some(lasts) = self.survive_server {
+            let outage = situations::down(Down::Server, None, lasts, scenario).map_err(usage)?;
+            situations.push((Kind::Down(outage), targets.clone()));
         }
         let most = self.replications.unwrap_or(REPLICATIONS);
         let question = Question::new(source, &self.set, scenario, supply, situations, most);
@@ -116,22 +119,20 @@ fn numbers(axis: &Axis) -> Result<Vec<u32>, Failure> {
 
 /// How the command ends: well where it is known how many are enough, as with a range.
 fn decided(answer: &Answer) -> Result<(), Failure> {
-    let unknown = answer.situations.iter().find(|found| found.needed.least.is_none());
+    let judged = answer.situations.iter().filter(|found| !found.present.is_vacuous());
+    let mut unknown = judged.map(|found| &found.needed).filter(|needed| needed.least.is_none());
     let noun = answer.noun;
-    match unknown.map(|found| found.met) {
-        None => Ok(()),
-        Some(Met::Undecided) => {
-            let message =
-                format_args!("it is not decided how many {noun} are enough; raise --replications");
-            Err(Failure::new(Exit::Undecided, message))
-        }
-        Some(_) => {
-            let most = unknown.map_or(answer.have, |found| found.needed.most);
-            let message =
-                format_args!("in one of the situations even {most} {noun} are not enough");
-            Err(Failure::new(Exit::CheckFailed, message))
-        }
+    if let Some(needed) = unknown.clone().find(|needed| needed.is_out_of_reach()) {
+        let message =
+            format_args!("in one of the situations even {} {noun} are not enough", needed.most);
+        return Err(Failure::new(Exit::CheckFailed, message));
     }
+    if unknown.next().is_some() {
+        let message =
+            format_args!("it is not decided how many {noun} are enough; raise --replications");
+        return Err(Failure::new(Exit::Undecided, message));
+    }
+    Ok(())
 }
 
 #[cfg(test)]

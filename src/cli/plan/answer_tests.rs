@@ -2,11 +2,10 @@
 
 use crate::experiment::answer::Question;
 use crate::experiment::answer::tests::{ask, callers, of, question};
-use crate::record::answer::{Assumed, Assumption, Prices};
+use crate::record::answer::{Answer, Assumed, Headroom, Prices};
 use crate::report::answer::costs;
-use crate::report::answer::{
-    assumption, busiest, formula, harms, headline, held_up, needed, why_held_up,
-};
+use crate::report::answer::effects::{self, busiest, formula, headroom, main_wait};
+use crate::report::answer::verdict::{headline, needed};
 use crate::report::origin::Command;
 use crate::report::page::answer::{Source, html};
 use crate::units::Span;
@@ -15,6 +14,11 @@ const BUSY: [&str; 1] = ["calls.busy <= 2 %"];
 
 fn said(text: &str, targets: &[&str], also: &[&str]) -> String {
     headline(&of(text, targets, also)).join(" ")
+}
+
+/// The notes of all situations.
+fn harms(answer: &Answer) -> Vec<String> {
+    answer.situations.iter().flat_map(|found| effects::notes(answer, found)).collect()
 }
 
 /// So many lines for three callers who come at once.
@@ -36,34 +40,53 @@ fn what_is_enough_is_said_first() {
 #[test]
 fn what_no_number_is_enough_for_is_said() {
     let never = ["incoming.within(1 min) >= 95 %"];
-    assert_eq!(said(&three_callers(4), &never, &[]), "4 lines are not enough, nor are 16.");
+    assert_eq!(
+        said(&three_callers(4), &never, &[]),
+        "The target is missed, and more lines do not help: the time goes to calls."
+    );
 }
 
 #[test]
-fn what_chance_decides_is_only_just_enough() {
-    // Erlang B: 15 lines turn away 1.6 % of 9 erlang.
-    let near = said(&callers(15, "180 /h", "redials = 0"), &["calls.busy <= 1.6 %"], &[]);
-    assert!(near.starts_with("15 lines are only just enough, or too few"), "{near}");
-    let also = "20 % more: calls.busy <= 3.9 %";
-    let also = said(&callers(15, "180 /h", "redials = 0"), &["calls.busy <= 20 %"], &[also]);
-    assert!(also.contains("With 20 % more faxes they are only just enough, or too few"), "{also}");
+fn a_borderline_result_is_inconclusive_with_its_margin() {
+    // Erlang B: 15 lines turn away 2.0 % of 9 erlangs, and fewer in a run that begins idle.
+    let near = of(&callers(15, "180 /h", "redials = 0"), &["calls.busy <= 1.6 %"], &[]);
+    let said = headline(&near).join(" ");
+    assert!(said.starts_with("It is inconclusive whether 15 lines are enough ("), "{said}");
+    assert!(said.contains(" % against a target of 98.4 %)"), "{said}");
+    assert!(harms(&near)[0].contains(" percentage points of the target "), "{:?}", harms(&near));
 }
 
 #[test]
-fn other_situations_are_told_of() {
+fn missed_situations_come_first() {
     let ample = callers(40, "180 /h", "redials = 0");
     assert_eq!(
         said(&ample, &BUSY, &["40 % more"]),
         "40 lines are enough, even with 40 % more faxes."
     );
     let more = said(&callers(20, "180 /h", "redials = 0"), &BUSY, &["300 % more"]);
-    assert!(more.starts_with("20 lines are enough. With 300 % more faxes "), "{more}");
-    assert!(more.ends_with(" lines are needed."), "{more}");
+    assert!(more.starts_with("With 300 % more faxes, 20 lines are too few: "), "{more}");
+    assert!(more.ends_with(" are needed. In the baseline, 20 lines are enough."), "{more}");
     let fewer = said(&callers(8, "180 /h", "redials = 0"), &BUSY, &["90 % fewer"]);
-    assert!(fewer.ends_with(" are needed. With 90 % fewer faxes they are enough."), "{fewer}");
-    let never = "10 % more: incoming.within(1 min) >= 95 %";
-    let never = said(&ample, &BUSY, &[never]);
-    assert!(never.ends_with("With 10 % more faxes even 320 lines are not enough."), "{never}");
+    assert!(fewer.ends_with(" are needed. With 90 % fewer faxes, 8 lines are enough."), "{fewer}");
+}
+
+#[test]
+fn an_outage_without_traffic_is_not_met() {
+    let said = said(&three_callers(4), &[], &["server down at 00:30"]);
+    assert!(said.contains("no fax is offered, so there is nothing to judge."), "{said}");
+}
+
+#[test]
+fn default_targets_hold_in_the_outages_of_the_file() {
+    let fault =
+        "redials = 0\n[[faults]]\npart = \"fax\"\nat = \"30 min\"\nrepair-after = \"10 min\"";
+    let said = said(&callers(20, "60 /h", fault), &[], &[]);
+    assert!(
+        said.starts_with(
+            "During the scenario\u{2019}s outage, from 00:30 to 00:40, the target is missed"
+        ),
+        "{said}"
+    );
 }
 
 #[test]
@@ -76,7 +99,7 @@ fn what_is_needed_stands_beside_what_there_is() {
     assert_eq!(needed(3, &BUSY), ["3 needed", "none to spare"]);
     assert_eq!(needed(2, &BUSY), ["3 needed", "1 too few"]);
     let never = ["incoming.within(1 min) >= 95 %"];
-    assert_eq!(needed(4, &never), ["4 are not enough, nor are 16", ""]);
+    assert_eq!(needed(4, &never), ["more do not help", ""]);
 }
 
 /// Faxes sent to numbers that are busy so often.
@@ -96,34 +119,24 @@ fn quick(text: &str) -> String {
 }
 
 #[test]
-fn what_holds_faxes_up_is_named() {
-    let why = |text: &str, also: &[&str]| why_held_up(&of(text, &[], also)).unwrap();
-    let busy = sent(20, 0.2, EVEN);
-    assert_eq!(why(&busy, &[]), "Faxes wait for busy numbers, not for your lines");
-    let silent = busy.replace("busy =", "no-answer =");
-    assert_eq!(
-        why(&silent, &[]),
-        "Faxes wait for numbers that don\u{2019}t answer, not for your lines"
-    );
-    assert_eq!(why(&sent(3, 0.0, EVEN), &[]), "Faxes wait for a free line");
-    assert_eq!(why(&sent(20, 0.0, EVEN), &[]), "Hardly any fax has to wait");
-    let stops = "[[faults]]\npart = \"fax1\"\nat = \"1 h\"\nrepair-after = \"1 h\"";
-    let stops = quick(&sent(20, 0.0, &format!("{EVEN}\n{stops}")));
-    assert_eq!(why(&stops, &[]), "Faxes wait for servers that are down");
-    let slow = sent(20, 0.0, EVEN).replace("count = 2", "count = 2\nimaging-rate = \"20 kbit/s\"");
-    assert_eq!(why(&slow, &[]), "Faxes wait for their server, not for your lines");
-    assert_eq!(why_held_up(&of(&callers(20, "60 /h", ""), &BUSY, &[])), None, "none is sent");
-}
-
-#[test]
-fn causes_that_nothing_has_are_left_out() {
-    let causes = |also: &[&str]| {
-        let answer = of(&quick(&sent(20, 0.0, EVEN)), &["outgoing.within(10 min) >= 20 %"], also);
-        held_up(&answer).into_iter().map(|(cause, _)| cause).collect::<Vec<_>>()
+fn the_main_wait_is_named() {
+    let why = |text: &str| {
+        let answer = of(text, &[], &[]);
+        main_wait(&answer, &answer.situations[0])
     };
-    let usual = ["the number called was busy", "no line was free"];
-    assert_eq!(causes(&[]), usual);
-    assert_eq!(causes(&["server down at 01:00 for 1 h"])[2..], ["their server was down"]);
+    let stops = "[[faults]]\npart = \"fax1\"\nat = \"1 h\"\nrepair-after = \"1 h\"";
+    let slow = sent(20, 0.0, EVEN).replace("count = 2", "count = 2\nimaging-rate = \"20 kbit/s\"");
+    for (text, says) in [
+        (sent(20, 0.2, EVEN), "a busy number or a retry"),
+        (sent(3, 0.0, EVEN), "a free line"),
+        (sent(20, 0.0, EVEN), "Hardly any sent fax has to wait"),
+        (quick(&sent(20, 0.0, &format!("{EVEN}\n{stops}"))), "because of an outage"),
+        (slow, "image processing"),
+    ] {
+        let said = why(&text).unwrap();
+        assert!(said.contains(says), "{said}");
+    }
+    assert_eq!(why(&callers(20, "60 /h", "")), None, "none is sent");
 }
 
 #[test]
@@ -141,27 +154,26 @@ fn faxes_that_wait_for_a_server_are_told_of() {
     let busier = "40 % more: outgoing.within(10 min) >= 20 %";
     let text = sent(20, 0.0, EVEN);
     let stops = harms(&of(&text, &target, &[busier, "server down at 01:00"]));
-    let [lost, wait] = &stops[..] else { panic!("two: {stops:?}") };
-    assert!(lost.starts_with("When a server goes down, about "), "{lost}");
-    assert!(wait.starts_with("While a server is down, about "), "{wait}");
+    assert!(
+        stops.iter().any(|it| it.contains("faxes are lost") && it.contains("faxes are delayed")),
+        "{stops:?}"
+    );
     assert_eq!(harms(&of(&text, &target, &[busier])), [""; 0]);
 }
 
 #[test]
 fn a_formula_is_told_with_what_it_leaves_out() {
     let formula = |text: &str| formula(&of(text, &BUSY, &[])).unwrap();
-    let says =
-        "180 calls of 3 min 00 s in an hour are 9.0 erlang. For these, Erlang B asks for 15 lines.";
+    let says = "180 calls of 3 min 00 s in an hour are 9.0 erlangs. For these, Erlang B asks for 15 lines.";
     let [heading, text] = formula(&callers(20, "180 /h", "redials = 0"));
-    assert_eq!((&*heading, &*text), ("A formula says nearly the same", says));
+    assert!(heading.ends_with(" the same") && text == says, "{heading}: {text}");
     let [_, text] = formula(&callers(20, "180 /h", "redials = 9"));
     assert!(text.starts_with(says), "{text}");
-    assert!(text.ends_with("It leaves out that callers who hear busy dial again."), "{text}");
     // No formula is about three who come at once.
-    assert_eq!(super::words::formula(&of(&three_callers(4), &BUSY, &[])), None);
+    assert_eq!(effects::formula(&of(&three_callers(4), &BUSY, &[])), None);
     let mailing =
         of(&sent(4, 0.0, "at = \"1 min\"\nbatch = 60"), &["outgoing.within(1 h) >= 100 %"], &[]);
-    let [heading, text] = super::words::formula(&mailing).unwrap();
+    let [heading, text] = effects::formula(&mailing).unwrap();
     let says = "60 calls of 3 min 00 s take 3 hours in all. To have them done within 1 hour, 2 lines for each server are needed.";
     assert_eq!((&*heading, &*text), ("Arithmetic says the same", says));
 }
@@ -179,10 +191,10 @@ fn faxes_that_no_line_saves_are_told_of() {
     let large = sent(9, 0.0, EVEN)
         .replace("count = 2", "count = 2\nlow-water = \"10 KiB\"\nstorage = \"30 KiB\"");
     let [large] = &harms(&large, in_time)[..] else { panic!("one") };
-    assert!(large.ends_with("too large for a storage (`storage`)."), "{large}");
+    assert!(large.ends_with("too large for the disk (`storage`)."), "{large}");
     let long = harms(&sent(20, 0.0, EVEN), "outgoing.within(2 min) >= 95 %");
     let says =
-        "A call takes 3 min 00 s on average: no number of lines brings the fax within 2 minutes.";
+        "A call takes 3 min 00 s on average: no number of lines delivers a fax within 2 minutes.";
     assert_eq!(long, [says]);
     assert_eq!(harms(&sent(20, 0.0, EVEN), in_time), [""; 0]);
 }
@@ -194,15 +206,12 @@ fn callers_who_dial_again_or_give_up_are_told_of() {
     };
     let again = harms("redials = 3", &[]);
     assert!(
-        again.starts_with("Callers dial again: ") && again.ends_with(" (`calls.busy`)."),
+        again.starts_with("Callers redial: ") && again.ends_with(" (`calls.busy`)."),
         "{again}"
     );
     assert_eq!(harms("redials = 0", &[]), "");
     let down = harms("redials = 0", &["server down at 00:30"]);
-    assert!(
-        down.starts_with("When a server goes down, about ") && down.ends_with(" callers give up."),
-        "{down}"
-    );
+    assert!(down.contains(" callers give up"), "{down}");
 }
 
 /// The page's own sentences.
@@ -215,26 +224,24 @@ fn a_page_says_how_sure_it_is() {
         html(&answer, &source, &Command::new(["plan".to_owned()], None), &[])
     };
     let clear = page(&three_callers(4), "calls.busy <= 2 %");
-    assert!(clear.contains("Chance may change the last digits above, not the answer."), "{clear}");
-    assert!(clear.contains("<h2>Below 3 lines, too many calls hear busy</h2>"), "{clear}");
+    assert!(
+        clear.contains("<h2>Calls that get a busy signal</h2>") && !clear.contains("inconclusive"),
+        "{clear}"
+    );
     let near = page(&callers(15, "180 /h", "redials = 0"), "calls.busy <= 1.6 %");
-    assert!(near.contains("Where it is too close to tell, chance decides."), "{near}");
-    assert!(near.contains("<h2>Calls that hear busy</h2>"), "{near}");
+    assert!(near.contains("percentage points of the target"), "{near}");
 }
 
 #[test]
-fn how_far_an_assumption_may_be_wrong_is_said() {
-    let say = |lines, until| {
-        let answer = of(&three_callers(lines), &BUSY, &[]);
-        let [what, until] =
-            assumption(&answer, &Assumption { what: Assumed::Pages, is: 2.0, until });
-        assert_eq!(what, "2.0 pages a fax");
-        until
+fn headroom_is_a_range_between_what_is_met_and_missed() {
+    let answer = of(&three_callers(4), &BUSY, &[]);
+    let say = |met_at, missed_at| {
+        headroom(&answer, &Headroom { what: Assumed::Pages, is: 2.0, met_at, missed_at })
     };
-    assert_eq!(say(4, Some(3.0)), "up to 3.0");
-    assert_eq!(say(4, Some(2.0)), "hardly more");
-    assert_eq!(say(4, None), "up to 6.0 and more");
-    assert_eq!(say(2, Some(1.0)), "up to 1.0");
+    assert_eq!(say(1.5, Some(1.6)), ["2.0 pages a fax", "can grow by 50 to 60 % (met at 3.0)"]);
+    assert_eq!(say(1.0, Some(1.1))[1], "can grow by less than 10 % (missed at 2.2)");
+    assert_eq!(say(3.0, None)[1], "can grow by 200 % or more (met at 6.0)");
+    assert_eq!(say(0.5, Some(0.6))[1], "has to fall by up to 50 % (met at 1.0)");
 }
 
 /// Ten callers come at once every hour, and each line saves one of them.

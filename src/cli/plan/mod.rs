@@ -1,8 +1,8 @@
 //! `faxsim plan`: the least of a thing that meets a target, next to what theory and the trade say.
 
 mod answer;
-mod given_up;
 mod prices;
+mod search;
 mod theory;
 mod trial;
 
@@ -11,24 +11,15 @@ use std::path::PathBuf;
 use clap::{Args, value_parser};
 
 use self::prices::PriceOptions;
-use self::trial::{Case, Trial};
-use super::callers::Beside;
 use super::exit::{Exit, Failure};
-use super::study::origin::Origin;
-use super::study::{Keeping, Work, wrong};
+use super::study::Keeping;
 use super::what_if::Varied;
-use super::{examples, file_name, options, running, screen};
-use crate::experiment::Source;
-use crate::experiment::answer::usual_targets;
-use crate::experiment::busy_hour::busy_hour;
-use crate::experiment::design::{Design, variations};
-use crate::experiment::sizing::Search;
-use crate::record::metrics::offered;
-use crate::record::sizing::{Met, Outage, Sizing};
+use super::{examples, file_name, options, running};
+use crate::experiment::answer::{Run, Seen, Work, usual_targets};
+use crate::experiment::criteria::Targets;
 use crate::report::origin::Command;
-use crate::report::sizing;
-use crate::scenario::{Axis, Claim, Combine, Comparison, Loaded, Overrides, Scenario, bare, load};
-use crate::units::{Span, Time};
+use crate::scenario::{Axis, Claim, Comparison, Loaded, Overrides, load};
+use crate::units::Span;
 
 const EXAMPLES: &str = "  faxsim plan office.toml --report answer --open
   faxsim plan office.toml --also \"40 % more\" --also \"server down at 10:00\"
@@ -51,7 +42,7 @@ pub(super) struct Plan {
     #[arg(value_name = "FILE")]
     file: PathBuf,
     /// What the mean over many runs has to meet: a metric, `<`, `<=`, `>` or `>=`, and a limit. Can be
-    /// repeated; then all have to be met. When left out, 99 % of callers have to get through at once in the busiest
+    /// repeated; then all have to be met. When left out, 99 % of incoming calls have to be answered in the busy
     /// hour, and 95 % of the faxes sent to arrive within 10 minutes
     #[arg(long = "target", value_name = "COMPARISON")]
     targets: Vec<String>,
@@ -61,12 +52,13 @@ pub(super) struct Plan {
     choose: Option<String>,
     /// Another situation in which it has to be enough: "40 % more", "server down at 10:00 for 4 h", "provider down for 30
     /// min", or values of the file such as remote.busy=0.2. What has to hold then can follow after a colon: "server
-    /// down: outgoing.within(1 h) >= 95 %". Can be repeated
+    /// down: outgoing.within(1 h) >= 95 %". An outage is judged while it lasts, and in its busy hour. Can be repeated
     #[arg(long, value_name = "SITUATION")]
     also: Vec<String>,
     /// Meet the targets even if a server stops in the busiest hour, for good or for so long
     ///
-    /// Each server is stopped in runs of its own, and the worst case counts. It stops a quarter of an hour
+    /// Each server is stopped in runs of its own, and the worst case counts. The targets also have to hold over the
+    /// outage alone, and in its busy hour. The server stops a quarter of an hour
     /// into the hour with the most faxes, when it has work in hand. It stays down to the end of the run, so
     /// that the answer doesn't depend on how soon somebody repairs it; with a time, such as
     /// --survive-server="4 h", it runs again after that.
@@ -92,24 +84,20 @@ pub(super) struct Plan {
     /// Opens the page in your browser
     #[arg(long, requires = "report")]
     open: bool,
+    /// Prints the findings as JSON, instead of text
+    #[arg(long)]
+    json: bool,
 }
 
 /// How many runs are made of each value, at most, where nobody says so.
 const REPLICATIONS: u32 = 1_000;
-
-/// A study of the values from which one is chosen.
-struct Study {
-    design: Design,
-    /// The variations of each value: one, or one for each server that stops.
-    cases: Vec<Vec<Case>>,
-}
 
 impl Plan {
     pub(super) fn run(&self) -> Result<(), Failure> {
         running::listen_for_interrupts()?;
         let overrides = Overrides { seed: None, set: self.set.clone() };
         let loaded = load(&self.file, &overrides)?;
-        let claims = self.claims(&loaded)?;
+        let targets = self.targets(&loaded)?;
         let axis = |choose: &String| {
             Axis::parse(choose).map_err(|message| usage(format!("--choose {choose}: {message}")))
         };
@@ -118,14 +106,14 @@ impl Plan {
             Some(axis)
                 if self.report.is_none() && self.also.is_empty() && !self.prices.are_given() =>
             {
-                self.search(&loaded, &claims, &axis)
+                self.search(&loaded, &targets, &axis)
             }
-            axis => self.answer(&loaded, &claims, axis.as_ref()),
+            axis => self.answer(&loaded, &targets, axis.as_ref()),
         }
     }
 
     /// What has to hold.
-    fn claims(&self, loaded: &Loaded) -> Result<Vec<Claim>, Failure> {
+    fn targets(&self, loaded: &Loaded) -> Result<Targets, Failure> {
         let usual =
             if self.targets.is_empty() { usual_targets(&loaded.scenario) } else { Vec::new() };
         let usual = usual.into_iter().map(str::to_owned);
@@ -133,85 +121,15 @@ impl Plan {
         if targets.is_empty() {
             return Err(usage("no faxes are sent or received; say with --target what has to hold"));
         }
-        targets.iter().map(|target| claim(target, loaded)).collect()
+        let claims =
+            targets.iter().map(|target| claim(target, loaded)).collect::<Result<_, _>>()?;
+        Ok(Targets { claims, are_default: self.targets.is_empty() })
     }
 
-    /// Looks for the least value in a range that meets the targets.
-    fn search(&self, loaded: &Loaded, claims: &[Claim], axis: &Axis) -> Result<(), Failure> {
-        let outage = self.survive_server.map(|lasts| outage(&loaded.scenario, lasts));
-        let Study { mut design, cases } =
-            self.study(loaded, axis, outage.as_ref(), &metrics(claims))?;
-        let beside = Beside::new(claims.iter().map(|it| &*it.measure), &loaded.scenario);
-        design.also_measures(beside.metrics());
-        let design = &design;
-        let replications = self.replications.unwrap_or(REPLICATIONS);
-        let (plan, most) = (&design.plan, replications);
-        let origin = Origin::new(&self.file, loaded, plan, most, None, &self.command());
-        let place = self.keeping.place(None, origin, loaded)?;
-        let mut work = Work::new(design, &place, None, self.keeping.jobs)?;
-        let most = cases.iter().map(Vec::len).max().unwrap_or(0);
-        let search = Search::new(axis.values.len(), replications);
-        let mut search = search.with_questions(claims.len() * most);
-        let mut tried = Vec::new();
-        let mut takeovers = None;
-        while let Some(value) = search.next() {
-            work.known = known_so_far(&search, axis);
-            let trial = Trial::make(&mut work, &search, &cases[value], claims)?;
-            search.tried(value, trial.met());
-            tried.extend(trial.tried(bare(&axis.values[value]), claims));
-            // The first is the largest.
-            takeovers.get_or_insert(trial.takeovers());
-        }
-        if tried.iter().all(|tried| tried.mean.is_none()) {
-            let message = format_args!("no run has anything to take {} from", claims[0].measure);
-            return Err(Failure::new(Exit::Vacuous, message));
-        }
-        let taken_over = takeovers.unwrap_or(0.0);
-        let others = theory::others(&self.file, loaded, &self.set, axis, claims, taken_over)?;
-        let named = |value: usize| bare(&axis.values[value]).to_owned();
-        let answer = search.answer();
-        let first = tried[0].met;
-        let sizing = Sizing {
-            target: all_of(claims),
-            unit: if let [claim] = claims { claim.unit } else { "1" },
-            tried,
-            answer: answer.map(named),
-            undecided: answer.map_or_else(Vec::new, |_| search.undecided().map(named).collect()),
-            misses: search.undecided().start.checked_sub(1).map(named),
-            path: axis.path.clone(),
-            outage,
-            others,
-        };
-        let told_value = answer.unwrap_or(axis.values.len() - 1);
-        let told: Vec<_> = cases[told_value].iter().map(|case| case.variation as usize).collect();
-        let calls = beside.heard(&place, plan).into_iter().filter_map(|(calls, heard)| {
-            let heard = heard.into_iter().filter(|([variation, _], _)| told.contains(variation));
-            let worst =
-                heard.max_by(|(_, one), (_, other)| one.share().total_cmp(&other.share()))?;
-            let claim = claims.iter().find(|claim| claim.measure == calls.asked)?;
-            let target = Claim { measure: calls.busy.clone(), ..claim.clone() };
-            let said = worst.1.in_words();
-            let with = named(told_value);
-            Some(format!(
-                "Callers dial again: with {with}, {said}; --target \"{target}\" aims at these\n"
-            ))
-        });
-        let largest_miss =
-            sizing.misses.clone().or_else(|| sizing.answer.is_none().then(|| named(told_value)));
-        let given_up =
-            largest_miss.map(|it| given_up::with(&self.file, &self.set, &axis.path, &it));
-        let beside = calls.collect::<String>() + &given_up.transpose()?.unwrap_or_default();
-        screen::print(&sizing::text_with(&sizing, &beside))?;
-        match (answer, first) {
-            (Some(_), _) => Ok(()),
-            (None, Met::No) => {
-                Err(Failure::new(Exit::CheckFailed, "the largest value does not meet the target"))
-            }
-            (None, _) => Err(Failure::new(
-                Exit::Undecided,
-                "whether the largest value meets the target is not decided; raise --replications",
-            )),
-        }
+    /// Makes runs side by side, and shows what is `known` meanwhile.
+    fn make_runs(&self, known: &str, runs: &[Run], work: Work<'_>) -> Result<Vec<Seen>, Failure> {
+        let work = |run: &Run, go_on: &mut dyn FnMut(()) -> bool| work(run, &mut || go_on(()));
+        running::all(runs, self.keeping.jobs, &format!("runs ({known})"), work)
     }
 
     /// What was asked for, but for where it is kept.
@@ -235,36 +153,6 @@ impl Plan {
             ));
         Command::new(words, None)
     }
-
-    fn study(
-        &self,
-        loaded: &Loaded,
-        axis: &Axis,
-        outage: Option<&Outage>,
-        metrics: &[String],
-    ) -> Result<Study, Failure> {
-        let varied = std::slice::from_ref(axis);
-        let values = variations(varied, Combine::Cartesian, &[], &self.set).map_err(usage)?;
-        let count = values.len();
-        let metrics: Vec<_> = metrics.iter().map(String::as_str).collect();
-        let name = self.file.display().to_string();
-        let source = Source { name: &name, text: loaded.text() };
-        let rules = [loaded.scenario.rules];
-        let design = Design::new(source, values, &rules, 0, &metrics).map_err(wrong)?;
-        let Some(Outage { after, lasts, .. }) = outage else {
-            let case = |variation| vec![Case { variation: variation as u32, without: None }];
-            return Ok(Study { design, cases: (0..count).map(case).collect() });
-        };
-        let (design, outages) = design.with_outages(Time::ZERO + *after, *lasts);
-        let mut cases = vec![Vec::new(); count];
-        for (variation, outage) in (0..).zip(outages) {
-            cases[outage.of].push(Case { variation, without: Some(outage.server) });
-        }
-        if cases.iter().any(Vec::is_empty) {
-            return Err(usage("there is no server that could stop; leave out --survive-server"));
-        }
-        Ok(Study { design, cases })
-    }
 }
 
 fn usage(message: impl std::fmt::Display) -> Failure {
@@ -287,59 +175,4 @@ fn claim(target: &str, loaded: &Loaded) -> Result<Claim, Failure> {
         return Ok(claim);
     }
     Err(wrong("a target is on one side of a limit; write <, <=, > or >=".to_owned()))
-}
-
-/// What a search has found while it goes on, such as "fax.lines = 6 is enough, 4 is not".
-fn known_so_far(search: &Search, axis: &Axis) -> String {
-    let value = |at: usize| bare(&axis.values[at]);
-    let few = search.undecided().start.checked_sub(1).map(value);
-    match (search.answer_so_far().map(value), few) {
-        (None, None) => String::new(),
-        (None, Some(few)) => format!("{} = {few} is not enough", axis.path),
-        (Some(enough), None) => format!("{} = {enough} is enough", axis.path),
-        (Some(enough), Some(few)) => format!("{} = {enough} is enough, {few} is not", axis.path),
-    }
-}
-
-/// All targets in a sentence.
-fn all_of(claims: &[Claim]) -> String {
-    let claims: Vec<_> = claims.iter().map(ToString::to_string).collect();
-    claims.join(" and ")
-}
-
-/// When a quarter of the busiest hour is over.
-fn outage(scenario: &Scenario, lasts: Option<Span>) -> Outage {
-    let hour = busy_hour(scenario);
-    let into = Span::from_nanos(hour.end.since(hour.begin).as_nanos() / 4);
-    let at = hour.begin + into;
-    Outage::new(scenario.start.after(at).to_string(), at.since(Time::ZERO), lasts)
-}
-
-/// What is measured: the targets, then how much is taken over.
-fn metrics(claims: &[Claim]) -> Vec<String> {
-    let mut all: Vec<String> = Vec::new();
-    let targets = claims.iter().map(|claim| claim.measure.clone());
-    let offered = claims.iter().map(|claim| offered(&claim.measure));
-    for metric in targets.chain(trial::TAKEOVERS.map(str::to_owned)).chain(offered) {
-        if !all.contains(&metric) {
-            all.push(metric);
-        }
-    }
-    all
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_search_says_what_it_knows_so_far() {
-        let axis = Axis::parse("fax.lines=1..8").unwrap();
-        let mut search = Search::new(8, 100);
-        assert_eq!(known_so_far(&search, &axis), "");
-        search.tried(7, Met::Yes);
-        assert_eq!(known_so_far(&search, &axis), "fax.lines = 8 is enough");
-        search.tried(3, Met::No);
-        assert_eq!(known_so_far(&search, &axis), "fax.lines = 8 is enough, 4 is not");
-    }
 }

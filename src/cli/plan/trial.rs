@@ -2,11 +2,12 @@
 
 use crate::cli::exit::Failure;
 use crate::cli::study::Work;
+use crate::experiment::criteria::Criteria;
 use crate::experiment::design::Unit;
-use crate::experiment::sampling::{self, Check};
+use crate::experiment::sampling;
 use crate::experiment::sizing::Search;
-use crate::record::metrics;
 use crate::record::sizing::{Met, Tried};
+use crate::record::window::Probe;
 use crate::scenario::Claim;
 use crate::statistics::interval::{self, LEVEL};
 
@@ -24,9 +25,9 @@ pub(super) struct Case {
 /// The runs of a value.
 pub(super) struct Trial<'a> {
     cases: &'a [Case],
-    sampled: sampling::Trial<Vec<Option<f64>>>,
-    /// The positions of [`TAKEOVERS`].
-    takeovers: [Option<usize>; 2],
+    criteria: &'a Criteria,
+    /// Each run has the values of the probes, and then those of [`TAKEOVERS`].
+    sampled: sampling::Trial<'a, Vec<Option<f64>>>,
 }
 
 impl<'a> Trial<'a> {
@@ -35,17 +36,13 @@ impl<'a> Trial<'a> {
         work: &mut Work<'_>,
         search: &Search,
         cases: &'a [Case],
-        claims: &[Claim],
+        criteria: &'a Criteria,
     ) -> Result<Self, Failure> {
-        let place = |name: &str| work.design.plan.metrics.iter().position(|it| it.name == name);
-        let check = |claim: &Claim| {
-            let offered = place(&metrics::offered(&claim.measure));
-            let offered = offered.filter(|_| metrics::is_about_jobs(&claim.measure));
-            Some(Check { claim: claim.clone(), value: place(&claim.measure)?, offered })
-        };
-        let takeovers = TAKEOVERS.map(place);
-        let checks = claims.iter().filter_map(check).collect();
-        let mut sampled = sampling::Trial::new(checks, cases.len());
+        let names = criteria.probes.iter().map(Probe::name).chain(TAKEOVERS.map(str::to_owned));
+        let metrics = &work.design.plan.metrics;
+        let places: Vec<_> =
+            names.map(|name| metrics.iter().position(|it| it.name == name)).collect();
+        let mut sampled = sampling::Trial::new(criteria, cases.len());
         sampled.decide(search, &mut |runs| {
             let unit = |&(case, replication): &(usize, u32)| Unit {
                 variation: cases[case].variation,
@@ -53,10 +50,13 @@ impl<'a> Trial<'a> {
             };
             let units: Vec<_> = runs.iter().map(unit).collect();
             work.work_off(&units)?;
-            let values = |unit| Ok::<_, Failure>(work.journal.outcome(unit)?.swap_remove(0));
+            let values = |unit| {
+                let all = work.journal.outcome(unit)?.swap_remove(0);
+                Ok::<_, Failure>(places.iter().map(|&place| all[place?]).collect())
+            };
             units.into_iter().map(values).collect()
         })?;
-        Ok(Self { cases, sampled, takeovers })
+        Ok(Self { cases, criteria, sampled })
     }
 
     /// Whether the value meets all targets in all cases.
@@ -67,24 +67,25 @@ impl<'a> Trial<'a> {
     /// How many documents were taken over, as a share of those that were offered.
     pub(super) fn takeovers(&self) -> f64 {
         let runs = || (0..self.cases.len()).flat_map(|case| self.sampled.runs(case));
-        let sum = |at: Option<usize>| runs().filter_map(|run| run[at?]).sum::<f64>();
-        let [offered, taken_over] = self.takeovers.map(sum);
+        let sum =
+            |at: usize| runs().filter_map(|run| run[self.criteria.probes.len() + at]).sum::<f64>();
+        let [offered, taken_over] = [0, 1].map(sum);
         taken_over / offered.max(1.0)
     }
 
-    /// Each target in its worst case.
-    pub(super) fn tried(&self, value: &str, claims: &[Claim]) -> Vec<Tried> {
+    /// Each target in the case and the window in which it fares worst.
+    pub(super) fn tried(&self, value: &str) -> Vec<Tried> {
         let of_target = |(target, claim): (usize, &Claim)| {
-            let case = self.sampled.worst_case(target);
-            Tried {
+            let (case, check) = self.sampled.worst_of(target)?;
+            Some(Tried {
                 value: value.to_owned(),
                 target: claim.to_string(),
                 unit: claim.unit,
                 without: self.cases[case].without.clone(),
-                mean: interval::of_moments(&self.sampled.moments(case, target), LEVEL),
-                met: self.sampled.verdict_of(case, target),
-            }
+                mean: interval::of_moments(&self.sampled.moments(case, check), LEVEL),
+                met: self.sampled.verdict_of(case, check),
+            })
         };
-        claims.iter().enumerate().map(of_target).collect()
+        self.criteria.claims.iter().enumerate().filter_map(of_target).collect()
     }
 }

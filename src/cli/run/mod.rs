@@ -19,7 +19,7 @@ use super::{ScenarioArguments, examples, options, running, screen, what_if};
 use crate::record::{Record, Results};
 use crate::report::origin::{self, Origin};
 use crate::report::page;
-use crate::report::{csv, tables};
+use crate::report::{csv, json, tables};
 use crate::scenario::Loaded;
 use crate::simulation::Diary;
 use crate::units::Span;
@@ -36,12 +36,16 @@ const FILES: [&str; 5] = ["metrics.csv", "servers.csv", "takeovers.csv", "jobs.c
 /// Run a scenario once and show what came of it
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(super) struct Run {
     #[command(flatten)]
     scenario: ScenarioArguments,
-    /// Shows every server and every LAN. Without it, of more than ten only the three that stand out are shown
+    /// Shows every cause, server and LAN. Without it, of more than ten servers or LANs only the three that stand out are shown
     #[arg(long)]
     all: bool,
+    /// Prints the findings and all metrics as JSON, instead of text
+    #[arg(long)]
+    json: bool,
     /// Writes the results into this folder: metrics.csv, servers.csv, takeovers.csv, jobs.csv, the calls as a
     /// log of HylaFAX (xferfaxlog), and origin.json, which says how they were made. A folder that exists is
     /// replaced only if the same command made it
@@ -72,7 +76,9 @@ impl Run {
             running::run(scenario)?
         };
         refuse_vacuous(&results.record)?;
-        screen::print(&tables::results(&results, self.all))?;
+        let text =
+            if self.json { json::run::text(&results) } else { tables::results(&results, self.all) };
+        screen::print(&text)?;
         match &self.report {
             Some(place) if self.open => screen::open(&place.join(page::FILE)),
             _ => Ok(()),

@@ -34,7 +34,7 @@ pub(super) fn tell(
         };
         (JobId(job.job), Teller::new(Some(JobId(job.job)), hear))
     });
-    let mut watch = Watch::new(scenario, Few { tellers: tellers.collect() });
+    let mut watch = Watch::for_reading(scenario, Few { tellers: tellers.collect() });
     running::look(scenario, &mut watch, &|| true)?;
     for (_, teller) in watch.listener.tellers {
         teller.finish();

@@ -10,8 +10,8 @@ use crate::cli::exit::Failure;
 use crate::experiment::design::Unit;
 use crate::record::study::{Finding, Plan};
 use crate::report::better::Found;
-use crate::report::comparison;
 use crate::report::page::{FILE, study as page};
+use crate::report::{comparison, json};
 
 /// The files that tell what was found.
 const FILES: [&str; 3] = ["runs.csv", "summary.csv", "summary.json"];
@@ -52,7 +52,7 @@ pub(in crate::cli) fn write(
     });
     trouble.map_or(written, Err)?;
     replace(&folder.join(FILES[1]), |out| comparison::csv(plan, found, out))?;
-    let json = comparison::json_of(journal.revision(), plan, found);
+    let json = json::study::table(journal.revision(), plan, found);
     replace(&folder.join(FILES[2]), |out| out.write_all(json.as_bytes()))
 }
 
@@ -80,15 +80,15 @@ pub(in crate::cli) fn write_report(
         }
     }
     let found = Found::new(plan, found);
-    let variation = found.usual as u32;
-    let shown = 1..=made[found.usual].min(RUNS);
+    let variation = found.conclusion.variation as u32;
+    let shown = 1..=made[found.conclusion.variation].min(RUNS);
     let outcomes = shown.map(|replication| journal.outcome(Unit { variation, replication }));
-    let runs = page::runs(found, &outcomes.collect::<Result<Vec<_>, _>>()?);
+    let runs = page::runs(&found, &outcomes.collect::<Result<Vec<_>, _>>()?);
     for (_, picture) in &runs {
         let path = folder.join(format!("{}.svg", picture.name));
         replace(&path, |out| out.write_all(picture.file().as_bytes()))?;
     }
-    let text = page::report(found, &figures, &runs, source);
+    let text = page::report(&found, &figures, &runs, source);
     replace(&folder.join(FILE), |out| out.write_all(text.as_bytes()))
 }
 

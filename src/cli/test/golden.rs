@@ -10,6 +10,7 @@ use super::find::{GOLDEN, LETTERS, STORY};
 use super::judge::Found;
 use super::lines::difference;
 use super::plan::{self, Ran};
+use crate::cli::trace;
 use crate::record::revision::REVISION;
 use crate::record::verdict::Verdict;
 use crate::report::words;
@@ -106,7 +107,7 @@ fn measures(before: &Account, now: &Account) -> String {
 /// Compares a run's story with the file beside its scenario, or writes that.
 pub(super) fn story(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found, Failure> {
     let path = subject.path.with_extension(STORY);
-    let now: Vec<_> = ran.story.iter().flatten().map(|(_, line)| line.clone()).collect();
+    let mut now: Vec<_> = ran.story.iter().flatten().map(|(_, line)| line.clone()).collect();
     if bless {
         return write(&path, &text(&now));
     }
@@ -115,6 +116,17 @@ pub(super) fn story(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found, 
         Err(message) => return Ok(Found::wrong(format!("{}: {message}", path.display()))),
     };
     let before: Vec<_> = before.lines().map(str::to_owned).collect();
+    if before != now {
+        // The file may be as `trace` prints it: with times of day, and with timed calls told when they begin.
+        let scenario = subject.scenario(None);
+        let printed = trace::story::lines(&trace::Run(scenario), None, scenario.known_start())?;
+        let common = |lines: &[String]| {
+            lines.iter().zip(&before).take_while(|(one, other)| one == other).count()
+        };
+        if common(&printed) > common(&now) {
+            now = printed;
+        }
+    }
     Ok(match compared(&path, &before, &now, |same| same + 1) {
         None => Found::passed(format!("{} sentences", now.len())),
         Some(found) => Found { report: found.report + &commands(subject), ..found },

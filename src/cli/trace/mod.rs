@@ -29,7 +29,7 @@ use crate::report::words::At;
 use crate::report::{sequence_mermaid, sequence_svg};
 use crate::scenario::Scenario;
 use crate::simulation::{Departure, Observer, Outcome, Settlement, TraceEvent};
-use crate::units::Time;
+use crate::units::{Span, Time};
 use crate::verify::letters;
 use news::Watch;
 use rows::{Fate, Mark, Row, Rows};
@@ -201,6 +201,11 @@ pub(super) trait Play {
     /// Where an instant of it stands.
     fn at(now: Time) -> At;
 
+    /// The time of the week at its start, if its story has times of day.
+    fn start(&self) -> Option<Span> {
+        None
+    }
+
     /// Plays it as long as more is wanted, and has `see` see its rows: all, or those of one job.
     fn rows(
         &self,
@@ -231,6 +236,10 @@ impl Play for Run<'_> {
         At::Instant(now)
     }
 
+    fn start(&self) -> Option<Span> {
+        self.0.known_start()
+    }
+
     fn rows(
         &self,
         job: Option<JobId>,
@@ -248,7 +257,7 @@ impl Play for Run<'_> {
         teller: &mut Teller<'s, impl FnMut(Time, &Sentence<'s>)>,
         trouble: &Trouble,
     ) -> Result<(), Failure> {
-        running::play(self.0, &mut Watch::new(self.0, teller), trouble)
+        running::play(self.0, &mut Watch::for_reading(self.0, teller), trouble)
     }
 }
 

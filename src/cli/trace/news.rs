@@ -1,11 +1,15 @@
 //! What happens in a run, with what is said of it: one observer makes it, and the story, the charts, the trace for
 //! Perfetto and the film are made from it. Never knows how any of them looks.
 
+use std::collections::HashSet;
+
 use crate::ids::JobId;
+use crate::protocol::Node;
 use crate::record::causes::Reckoning;
+use crate::record::events::{Annotation, Detail};
 use crate::report::story::{Scene, Sentence, sentence};
 use crate::scenario::Scenario;
-use crate::simulation::{Observer, Settlement, TraceEvent};
+use crate::simulation::{Departure, Observer, Settlement, TraceEvent};
 use crate::units::Time;
 
 /// Something that happens.
@@ -51,20 +55,48 @@ impl<'s, A: Listener<'s>, B: Listener<'s>> Listener<'s> for (A, B) {
 /// Watches a run for a listener.
 pub(in crate::cli) struct Watch<'s, L> {
     scene: Scene<'s>,
+    /// Faxes in calls that were told of when the call began; `None` if each is told when its first page leaves.
+    announced: Option<HashSet<JobId>>,
     pub(in crate::cli) listener: L,
 }
 
 impl<'s, L> Watch<'s, L> {
+    /// Each message is told when it leaves. Stored stories have this form.
     pub(in crate::cli) fn new(scenario: &'s Scenario, listener: L) -> Self {
-        Self { scene: Scene::new(scenario), listener }
+        Self { scene: Scene::new(scenario), announced: None, listener }
+    }
+
+    /// The same, but a fax whose call has a given length is told of when that call begins.
+    pub(in crate::cli) fn for_reading(scenario: &'s Scenario, listener: L) -> Self {
+        Self { announced: Some(HashSet::new()), ..Self::new(scenario, listener) }
     }
 }
 
 impl<'s, L: Listener<'s>> Observer for Watch<'s, L> {
     fn see(&mut self, at: Time, happening: &TraceEvent) {
         self.scene.learn(happening);
-        let said = sentence(&self.scene, at, happening);
+        let is_told = self.announced.as_mut().is_some_and(|announced| match *happening {
+            TraceEvent::Departure(Departure { from, to, message, .. }) => {
+                let is_fax = [from, to].iter().any(|end| matches!(end, Node::Facsimile(_)));
+                is_fax && message.job().is_some_and(|job| announced.contains(&job))
+            }
+            TraceEvent::CallOver(call) => {
+                announced.remove(&call.job);
+                false
+            }
+            _ => false,
+        });
+        let said = if is_told { None } else { sentence(&self.scene, at, happening) };
         self.listener.hear(&News { at, what: *happening, said });
+    }
+
+    fn annotate(&mut self, at: Time, annotation: &Annotation) {
+        if let (Detail::TimedCall(departure), Some(announced)) = (annotation.0, &mut self.announced)
+        {
+            announced.extend(departure.message.job());
+            let what = TraceEvent::Departure(departure);
+            self.listener.hear(&News { at, what, said: sentence(&self.scene, at, &what) });
+        }
     }
 
     fn reckon(&mut self, at: Time, job: &Settlement, reckoning: &Reckoning) {

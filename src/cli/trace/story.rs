@@ -24,7 +24,8 @@ pub(super) fn write<P: Play>(play: &P, job: Option<JobId>) -> Result<u64, Failur
     let trouble = Trouble::default();
     let mut out = screen::stream();
     let write = |at, said: &Sentence<'_>| {
-        if let Err(error) = writeln!(out, "{}", story::line(P::at(at), said)) {
+        if let Err(error) = writeln!(out, "{}", story::line_by_clock(play.start(), P::at(at), said))
+        {
             trouble.borrow_mut().get_or_insert_with(|| Failure::printing(&error));
         }
     };

@@ -1,19 +1,20 @@
 //! The number of lines or channels that costs least: one more is worth its price for as long as it saves faxes that would
 //! cost more. Each saves fewer than the one before it, so that the first which isn't worth it ends the search.
 
-use super::Asker;
 use super::formula::dials_again;
+use super::planner::Planner;
+use super::trial::SHOWN;
 use crate::experiment::sizing::Search;
 use crate::record::answer::{Cost, Costs, Count, Kind, Prices};
 use crate::record::sizing::Met;
 use crate::statistics::moments::Moments;
 
-impl<E> Asker<'_, E> {
+impl<E> Planner<'_, '_, E> {
     /// The cheapest number in the usual situation.
     pub(super) fn costs(&mut self, prices: Prices) -> Result<Costs, E> {
-        let scenario = &self.question.situations[0].cases[0].0;
+        let scenario = self.question.situations[0].scenario();
         let supply = &self.question.supply;
-        let numbers = self.numbers(supply.least(scenario), &Kind::Usual);
+        let numbers = self.numbers(&Kind::Usual);
         let shown = scenario.length.saturating_sub(scenario.warm_up);
         // So many times what a run shows is what prices are for.
         let runs = prices.time.as_secs_f64() / shown.as_secs_f64();
@@ -47,7 +48,7 @@ impl<E> Asker<'_, E> {
         let beside = told.saturating_sub(perhaps.len() + 2)..(told + 3).min(numbers.len());
         let mut of = Vec::new();
         for &number in &numbers[beside] {
-            let lost = self.lost(number, self.question.most.min(super::SHOWN), "what they cost")?;
+            let lost = self.lost(number, self.question.most.min(SHOWN), "what they cost")?;
             let faxes = runs * lost.iter().sum::<f64>() / lost.len() as f64;
             of.push(Cost { number, lines: lines(number), faxes, lost: faxes * prices.fax });
         }
@@ -57,10 +58,8 @@ impl<E> Asker<'_, E> {
 
     /// Faxes that are lost with so many, in each of so many runs or more.
     fn lost(&mut self, number: u32, times: u32, known: &str) -> Result<Vec<f64>, E> {
-        let mut trial = self.trial(0, number);
-        self.run(&mut trial, &[0], times, known)?;
-        let lost = trial.sampled.runs(0).iter().map(|seen| seen.count(Count::Lost)).collect();
-        self.trials.insert((0, number), trial);
-        Ok(lost)
+        let (trial, runs) = self.trial(0, number);
+        trial.extend_all(times, runs, known)?;
+        Ok(trial.sampled.runs(0).iter().map(|seen| seen.counts.of(Count::Undelivered)).collect())
     }
 }

@@ -2,48 +2,131 @@
 //! busiest hour, and how long a call with one takes.
 
 use super::supply::Supply;
-
 use crate::experiment::busy_hour::busy_hour;
 use crate::experiment::erlang_sizing::{ErlangTarget, LineGroup};
-use crate::record::answer::{Count, Formula, Found};
+use crate::record::answer::{Formula, Found, Kind};
 use crate::record::metrics;
-use crate::scenario::{Arrivals, Claim, Direction, Route, Scenario, Traffic};
+use crate::record::window::Window;
+use crate::scenario::{Arrivals, Claim, Direction, FacsimileSpec, Route, Scenario, Traffic};
 
-/// What a formula says of the target that decides, or of the first that one is about.
+/// What a formula says of the target that decides, or of the first that one is about. No formula knows of an outage.
 pub(super) fn formula(
     scenario: &Scenario,
     supply: &Supply,
     targets: &[Claim],
     usual: &Found,
 ) -> Option<Formula> {
+    if usual.kind != Kind::Usual {
+        return None;
+    }
     let mut listed = scenario.traffic.iter().filter(|traffic| traffic.active);
     if listed.clone().any(|traffic| matches!(traffic.arrivals, Arrivals::At { .. })) {
         let only = listed.next().filter(|_| listed.next().is_none())?;
         return mailing(scenario, only, supply, usual);
     }
     let hour = busy_hour(scenario);
-    let hours = hour.end.since(hour.begin).as_secs_f64() / 3_600.0;
-    let active = || scenario.traffic.iter().filter(|it| it.active && calls(it));
-    let come = |traffic: &Traffic| {
-        let until = |at| traffic.come_until(scenario.load, at);
-        (until(hour.end) - until(hour.begin)) / hours
-    };
-    let calls: f64 = active().map(come).sum();
-    let measured = usual.counts[Count::CallSeconds as usize] / usual.counts[Count::Calls as usize];
-    let time = |traffic: &Traffic| given_time(scenario, traffic).unwrap_or(measured);
-    let seconds = active().map(|traffic| come(traffic) * time(traffic)).sum::<f64>() / calls;
+    let hour = Window { from: hour.begin, until: hour.end };
+    let mut streams = Vec::new();
+    for traffic in scenario.traffic.iter().filter(|traffic| traffic.active) {
+        let seconds =
+            traffic.call_time(scenario).unwrap_or_else(|| usual.present.counts.call_time());
+        let per_hour = 3_600.0 / hour.length().as_secs_f64();
+        let stream = |(servers, calls): (Vec<usize>, f64)| Stream {
+            servers,
+            calls: calls * per_hour,
+            seconds,
+        };
+        streams.extend(calls_by_servers(scenario, traffic, hour).into_iter().map(stream));
+    }
+    let calls: f64 = streams.iter().map(|stream| stream.calls).sum();
+    let seconds = streams.iter().map(|stream| stream.calls * stream.seconds).sum::<f64>() / calls;
     if !(calls > 0.0 && seconds > 0.0) {
         return None;
     }
-    let offered = calls * seconds / 3_600.0;
+    let groups = line_groups(scenario, supply, &streams)?;
     let mut claims = std::iter::once(&targets[usual.binds]).chain(targets);
-    let group = LineGroup { erlangs: offered, servers: supply.servers(), fixed_lines: 0 };
     let (name, asks_for) = claims.find_map(|claim| {
         let target = ErlangTarget::of(claim, seconds)?;
-        Some((target.name(), target.required(&[group])?))
+        Some((target.name(), target.required(&groups)?))
     })?;
-    let why = usual.needed.least.and_then(|needed| why(scenario, name, asks_for, needed));
-    Some(Formula { name, calls, seconds, within: None, asks_for, why })
+    let leaves_out = left_out(scenario);
+    Some(Formula { name, calls, seconds, within: None, asks_for, groups: groups.len(), leaves_out })
+}
+
+/// Calls that the same servers can carry.
+struct Stream {
+    servers: Vec<usize>,
+    /// In an hour.
+    calls: f64,
+    seconds: f64,
+}
+
+/// The expected calls of a source in a window, by the servers that can carry them.
+fn calls_by_servers(
+    scenario: &Scenario,
+    traffic: &Traffic,
+    window: Window,
+) -> Vec<(Vec<usize>, f64)> {
+    let assumes = scenario.rules_of(scenario.rules).map(|rules| rules.assumptions());
+    let is_pool = assumes.is_some_and(|it| it.one_dispatcher);
+    let shares_lines = is_pool || assumes.is_some_and(|it| it.knows_peers || it.has_queue);
+    let servers = |direction: Direction, terminal: usize| {
+        let terminal = &scenario.terminals[terminal];
+        match direction {
+            Direction::Outgoing if !shares_lines => vec![terminal.servers[0].index()],
+            Direction::Incoming if !is_pool => {
+                terminal.number.servers.iter().map(|it| it.index()).collect()
+            }
+            _ => (0..scenario.servers.len()).collect(),
+        }
+    };
+    if let Arrivals::Log(replay) = &traffic.arrivals {
+        let rows = replay.rows.iter().filter(|row| window.contains(row.at));
+        return rows.map(|row| (servers(row.direction, row.terminal.index()), 1.0)).collect();
+    }
+    let (direction, terminals) = match route(traffic) {
+        Some(Route::ToFacsimile(from, _) | Route::ToAll(_, from, _)) => (Direction::Outgoing, from),
+        Some(Route::ToTerminal(_, to)) => (Direction::Incoming, to),
+        Some(Route::BetweenTerminals(..)) | None => return Vec::new(),
+    };
+    let [before, after] =
+        [window.from, window.until].map(|at| traffic.come_until(scenario.load, at));
+    let each = (after - before) / terminals.len() as f64;
+    terminals.iter().map(|terminal| (servers(direction, terminal.index()), each)).collect()
+}
+
+/// The groups of lines that are sized, with their traffic. Servers that share any traffic are one group. `None` if some of the
+/// traffic does not depend on the number that is sought.
+fn line_groups(scenario: &Scenario, supply: &Supply, streams: &[Stream]) -> Option<Vec<LineGroup>> {
+    let erlangs = |stream: &Stream| stream.calls * stream.seconds / 3_600.0;
+    let Supply::Lines(chosen) = supply else {
+        let all = vec![LineGroup::single(streams.iter().map(erlangs).sum())];
+        let is_shared = (0..scenario.servers.len()).all(|server| supply.serves(scenario, server));
+        return (is_shared && scenario.trunks.len() == 1).then_some(all);
+    };
+    // Each server is labelled with one server of its group.
+    let mut labels: Vec<usize> = (0..scenario.servers.len()).collect();
+    for Stream { servers, .. } in streams {
+        for &server in &servers[1..] {
+            let (from, to) = (labels[server], labels[servers[0]]);
+            if from != to {
+                labels.iter_mut().filter(|label| **label == from).for_each(|label| *label = to);
+            }
+        }
+    }
+    let mut groups = vec![LineGroup { erlangs: 0.0, servers: 0, fixed_lines: 0 }; labels.len()];
+    for (server, &label) in labels.iter().enumerate() {
+        if chosen.contains(&server) {
+            groups[label].servers += 1;
+        } else {
+            groups[label].fixed_lines += scenario.servers[server].lines;
+        }
+    }
+    for stream in streams {
+        groups[labels[stream.servers[0]]].erlangs += erlangs(stream);
+    }
+    groups.retain(|group| group.erlangs > 0.0);
+    groups.iter().all(|group| group.servers > 0).then_some(groups)
 }
 
 /// The lines on which faxes that all come at once go out in time, one after the other.
@@ -53,29 +136,28 @@ fn mailing(
     supply: &Supply,
     usual: &Found,
 ) -> Option<Formula> {
-    let (calls, seconds) = (usual.faxes, given_time(scenario, traffic)?);
+    let (calls, seconds) = (usual.faxes, traffic.call_time(scenario)?);
     let is_one = matches!(&traffic.arrivals, Arrivals::At { instants, .. } if instants.len() == 1);
-    let target = &usual.targets[usual.binds].target;
+    let target = &usual.present.targets[usual.binds].target;
     let within = metrics::span(&target.measure).filter(|_| is_one && !target.wants_less)?;
     let lines = (calls * seconds * target.limit / within.as_secs_f64()).ceil() as u32;
     let asks_for = lines.div_ceil(supply.servers());
-    Some(Formula { name: "Arithmetic", calls, seconds, within: Some(within), asks_for, why: None })
+    let (within, leaves_out) = (Some(within), Vec::new());
+    Some(Formula { name: "Arithmetic", calls, seconds, within, asks_for, groups: 1, leaves_out })
 }
 
-/// Why a formula asks for another number than is needed, as far as the scenario says.
-fn why(scenario: &Scenario, name: &str, asks_for: u32, needed: u32) -> Option<&'static str> {
+/// What a scenario has and Erlang's formulas have not.
+fn left_out(scenario: &Scenario) -> Vec<&'static str> {
     let [sent, received] = ways(scenario);
-    if asks_for >= needed || name != "Erlang B" {
-        return None;
-    }
-    if sent && received {
-        Some(
-            "It leaves out that a fax to be sent waits until one is free, and takes it before the next caller.",
-        )
-    } else {
-        let dials_again = scenario.traffic.iter().any(dials_again);
-        dials_again.then_some("It leaves out that callers who hear busy dial again.")
-    }
+    let fails =
+        |it: &FacsimileSpec| it.busy + it.no_answer + it.fails_before_page + it.fails_in_page > 0.0;
+    let all = [
+        (sent && received, "that waiting faxes take a free line before the next caller"),
+        (scenario.traffic.iter().any(dials_again), "that blocked callers redial"),
+        (scenario.facsimiles.iter().any(|it| fails(it)), "that calls fail and are repeated"),
+        (scenario.faults.iter().any(|fault| fault.active), "the faults in the scenario"),
+    ];
+    all.into_iter().filter(|(has, _)| *has).map(|(_, what)| what).collect()
 }
 
 /// Whether callers who hear busy dial again.
@@ -101,37 +183,5 @@ fn is_received(traffic: &Traffic) -> bool {
 }
 
 fn route(traffic: &Traffic) -> Option<&Route> {
-    match &traffic.arrivals {
-        Arrivals::At { mix, .. }
-        | Arrivals::Poisson { mix, .. }
-        | Arrivals::Renewal { mix, .. }
-        | Arrivals::Sources { mix, .. } => Some(&mix.route),
-        Arrivals::Log(_) => None,
-    }
-}
-
-/// Whether its documents take calls.
-fn calls(traffic: &Traffic) -> bool {
-    route(traffic).is_none_or(|route| !matches!(route, Route::BetweenTerminals(..)))
-}
-
-/// How long a call with one of its documents takes, where the scenario says so.
-fn given_time(scenario: &Scenario, traffic: &Traffic) -> Option<f64> {
-    let mix = match &traffic.arrivals {
-        Arrivals::At { mix, .. }
-        | Arrivals::Poisson { mix, .. }
-        | Arrivals::Renewal { mix, .. }
-        | Arrivals::Sources { mix, .. } => mix,
-        Arrivals::Log(replay) => {
-            let times: Option<Vec<_>> = replay.rows.iter().map(|row| row.call_time).collect();
-            let times = times.filter(|times| !times.is_empty())?;
-            return Some(times.iter().map(|it| it.as_secs_f64()).sum::<f64>() / times.len() as f64);
-        }
-    };
-    let weights: f64 = mix.documents.iter().map(|(_, weight)| weight).sum();
-    let time = |(document, weight): &(usize, f64)| {
-        let law = scenario.documents[*document].holding_time.as_ref()?;
-        Some(law.mean() * weight / weights)
-    };
-    mix.documents.iter().map(time).sum()
+    traffic.mix().map(|mix| &mix.route)
 }

@@ -4,23 +4,50 @@
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 
-use super::watch::{Seen, watch};
-use super::{DRAWN, Question, SHOWN, Work, answer, day_of, first_answer, measures};
-use crate::experiment::busy_hour::busy_hour;
+use super::planner::DRAWN;
+use super::trial::SHOWN;
+use super::watch::Seen;
+use super::{Question, Run, Work, answer, first_answer};
+use crate::experiment::criteria::Criteria;
+use crate::experiment::sampling::Sample;
 use crate::record::answer::Answer;
-use crate::scenario::{Claim, Scenario};
-use crate::statistics::moments::Moments;
 
 /// Runs of each number on a curve before it is looked for how many are needed.
 const SKETCHED: u64 = 2;
 
-/// What was seen of runs, by the number of lines or channels and the seed.
-pub(crate) type Known = BTreeMap<(u32, u64), Seen>;
+/// The runs of one site.
+pub(crate) struct Known {
+    /// What their values are.
+    criteria: Criteria,
+    /// By the number of lines or channels and the seed.
+    runs: BTreeMap<(u32, u64), Seen>,
+}
 
-/// How many runs of a number are known, from the first seed on.
-fn runs_of(known: &Known, number: u32) -> u32 {
-    let seeds = (1..=u32::MAX).take_while(|seed| known.contains_key(&(number, (*seed).into())));
-    seeds.count() as u32
+impl Known {
+    /// How many runs of a number are known, from the first seed on.
+    fn runs_of(&self, number: u32) -> u32 {
+        (1..=u32::MAX).take_while(|seed| self.runs.contains_key(&(number, (*seed).into()))).count()
+            as u32
+    }
+
+    /// For each target, its value in the window where that is worst, over these numbers: from as many runs of each.
+    fn curves(&self, numbers: &[u32]) -> Vec<Vec<(u32, f64)>> {
+        let runs: u64 =
+            numbers.iter().map(|&number| self.runs_of(number)).min().unwrap_or(0).into();
+        let Criteria { claims, checks, .. } = &self.criteria;
+        let point = |target: usize, number: u32| {
+            let means = self.criteria.checks_of(target).filter_map(|check| {
+                let mut values = (1..=runs).map(|seed| self.runs[&(number, seed)].as_ref());
+                Sample::new(&checks[check], &mut values).above(0.0).mean()
+            });
+            Some((
+                number,
+                means.reduce(if claims[target].wants_less() { f64::max } else { f64::min })?,
+            ))
+        };
+        let curve = |target| numbers.iter().filter_map(|&number| point(target, number)).collect();
+        (0..claims.len()).map(curve).collect()
+    }
 }
 
 /// An answer that grows.
@@ -35,11 +62,12 @@ pub(crate) struct Growing {
 }
 
 impl Growing {
-    /// An answer about the usual situation alone, with curves over these numbers, and what is known of other runs.
-    pub(crate) fn new(question: Question, drawn: Vec<u32>, known: Known) -> Self {
-        let have = question.supply.have(&question.situations[0].cases[0].0);
-        let question = Question { curves: false, assumptions: false, prices: None, ..question };
-        Self { question, drawn, have, known, whole: None }
+    /// An answer about one situation with one case, with curves over these numbers, and what is known of other runs.
+    pub(crate) fn new(question: Question, drawn: Vec<u32>, known: Option<Known>) -> Self {
+        let criteria = question.situations[0].criteria.clone();
+        let known = known.unwrap_or(Known { criteria, runs: BTreeMap::new() });
+        let question = Question { curves: false, explores: false, prices: None, ..question };
+        Self { have: question.have(), question, drawn, known, whole: None }
     }
 
     /// What is known of all runs.
@@ -50,26 +78,20 @@ impl Growing {
     /// Makes the run that tells most of what is not known; none if all is known.
     pub(crate) fn run(&mut self) -> bool {
         let Some((number, seed)) = self.next() else { return false };
-        let supply = &self.question.supply;
-        let mut scenario = self.usual().clone();
-        supply.give(&mut scenario, number);
+        let situation = &self.question.situations[0];
+        let mut scenario = situation.scenario().clone();
+        self.question.supply.give(&mut scenario, number);
         scenario.seed = seed;
-        let (measures, day) =
-            (measures(&self.question), day_of(self.usual(), busy_hour(self.usual())));
-        let run = watch(&scenario, supply, &measures, day, &mut || true);
-        self.known.insert((number, seed), run.expect("nobody stops it"));
+        let run = situation.watch(&Run { case: 0, scenario }, &mut || true);
+        self.known.runs.insert((number, seed), run.expect("nobody stops it"));
         true
-    }
-
-    fn usual(&self) -> &Scenario {
-        &self.question.situations[0].cases[0].0
     }
 
     /// The run that is made next: number and seed.
     fn next(&mut self) -> Option<(u32, u64)> {
         let lacks = |numbers: &[u32], runs: u64| {
             let all = (1..=runs).flat_map(|seed| numbers.iter().map(move |number| (*number, seed)));
-            all.into_iter().find(|run| !self.known.contains_key(run))
+            all.into_iter().find(|run| !self.known.runs.contains_key(run))
         };
         let first = lacks(&[self.have], SHOWN.into()).or_else(|| lacks(&self.drawn, SKETCHED));
         if first.is_some() {
@@ -87,10 +109,10 @@ impl Growing {
     /// The answer, or the first run that it lacks.
     fn as_far_as_known(&self) -> Result<Answer, (u32, u64)> {
         let supply = &self.question.supply;
-        let mut runs = |_: &str, scenarios: &[Scenario], _: Work<'_>| {
-            let seen = scenarios.iter().map(|scenario| {
+        let mut runs = |_: &str, wanted: &[Run], _: Work<'_>| {
+            let seen = wanted.iter().map(|Run { scenario, .. }| {
                 let run = (supply.have(scenario), scenario.seed);
-                self.known.get(&run).cloned().ok_or(run)
+                self.known.runs.get(&run).cloned().ok_or(run)
             });
             seen.collect()
         };
@@ -99,7 +121,7 @@ impl Growing {
 
     /// How many runs were made with the number there is.
     pub(crate) fn runs(&self) -> u32 {
-        runs_of(&self.known, self.have)
+        self.known.runs_of(self.have)
     }
 
     /// The answer, or what of it is known after a run or more; whether that is all.
@@ -107,9 +129,9 @@ impl Growing {
         if let Some(whole) = &self.whole {
             return (whole.clone(), true);
         }
-        let mut runs = |_: &str, scenarios: &[Scenario], _: Work<'_>| {
+        let mut runs = |_: &str, wanted: &[Run], _: Work<'_>| {
             let seen =
-                scenarios.iter().map(|scenario| self.known[&(self.have, scenario.seed)].clone());
+                wanted.iter().map(|run| self.known.runs[&(self.have, run.scenario.seed)].clone());
             Ok::<_, Infallible>(seen.collect())
         };
         let Ok(answer) = first_answer(&self.question, self.runs(), &mut runs);
@@ -123,19 +145,7 @@ impl Growing {
 
     /// The same by the runs of another site with the same targets.
     pub(crate) fn curves_of(&self, known: &Known) -> Vec<Vec<(u32, f64)>> {
-        let runs = |number: &u32| runs_of(known, *number);
-        let runs: u64 = self.drawn.iter().map(runs).min().unwrap_or(0).into();
-        let measures = measures(&self.question);
-        let curve = |claim: &Claim| {
-            let measure = measures.iter().position(|it| *it == claim.measure)?;
-            let mean = |number: &u32| {
-                let values = (1..=runs).filter_map(|seed| known[&(*number, seed)].values[measure]);
-                let values: Moments = values.collect();
-                Some((*number, values.mean()?))
-            };
-            Some(self.drawn.iter().filter_map(mean).collect())
-        };
-        self.question.situations[0].targets.iter().filter_map(curve).collect()
+        known.curves(&self.drawn)
     }
 }
 
@@ -150,11 +160,11 @@ mod tests {
         let text = callers(8, "120 /h", "redials = 0");
         let whole = ask(&question(&text, &["calls.busy <= 5 %"], &[]));
         let mut growing =
-            Growing::new(question(&text, &["calls.busy <= 5 %"], &[]), vec![4, 8], Known::new());
+            Growing::new(question(&text, &["calls.busy <= 5 %"], &[]), vec![4, 8], None);
         assert!(growing.run());
         let (first, is_whole) = growing.answer();
         assert_eq!(
-            (first.situations[0].met, first.situations[0].runs, is_whole),
+            (first.situations[0].present.met, first.situations[0].present.runs, is_whole),
             (Met::Undecided, 1, false)
         );
         while growing.run() {}
@@ -164,7 +174,8 @@ mod tests {
         // The next question about the same site has nothing to run.
         let known = growing.into_known();
         assert!(
-            !Growing::new(question(&text, &["calls.busy <= 5 %"], &[]), vec![4, 8], known).run()
+            !Growing::new(question(&text, &["calls.busy <= 5 %"], &[]), vec![4, 8], Some(known))
+                .run()
         );
     }
 }

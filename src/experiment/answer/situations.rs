@@ -1,10 +1,9 @@
 //! Situations as people name them: "40 % more faxes", "server down at 10:00 for 4 h", "provider down", or values of the file
 //! that are different.
 
-use super::is_random;
 use crate::experiment::busy_hour::busy_hour;
-use crate::record::answer::{Down, Kind};
-use crate::scenario::{Fault, Part, Scenario, When};
+use crate::record::answer::{Down, Kind, Outage};
+use crate::scenario::{Arrivals, Fault, Part, Scenario, Traffic, When};
 use crate::units::{Span, Time};
 
 /// What a situation may be.
@@ -57,7 +56,7 @@ fn kind(what: &str, usual: &Scenario) -> Result<Kind, String> {
             _ => return Err(wrong()),
         }
     }
-    down(part, at, lasts, usual)
+    down(part, at, lasts, usual).map(Kind::Down)
 }
 
 /// Such as "10:00", since midnight.
@@ -67,16 +66,22 @@ fn time_of_day(text: &str) -> Option<Span> {
     (hours < 24 && minutes < 60).then(|| Span::from_secs(hours * 3_600 + minutes * 60))
 }
 
-/// Something is down from this time of the busiest day on, or when a quarter of the busiest hour is over.
+/// A quarter into the busy hour, when a server has work in hand.
+pub(crate) fn default_failure_time(scenario: &Scenario) -> Time {
+    let hour = busy_hour(scenario);
+    hour.begin + Span::from_nanos(hour.end.since(hour.begin).as_nanos() / 4)
+}
+
+/// Something is down from this time of the busiest day on, or from the default time.
 pub(crate) fn down(
     part: Down,
     at: Option<Span>,
     lasts: Option<Span>,
     usual: &Scenario,
-) -> Result<Kind, String> {
+) -> Result<Outage, String> {
     let hour = busy_hour(usual);
     let from = match at {
-        None => hour.begin + Span::from_nanos(hour.end.since(hour.begin).as_nanos() / 4),
+        None => default_failure_time(usual),
         Some(at) => {
             const DAY: u64 = 86_400_000_000_000;
             let midnight = (hour.begin.as_nanos() + DAY)
@@ -87,63 +92,64 @@ pub(crate) fn down(
             at.map(Time::from_nanos).ok_or("that is before the run begins")?
         }
     };
-    let end = Time::ZERO + usual.length;
-    if from >= end {
+    if from >= usual.measured().until {
         return Err("that is after the end of the run".to_owned());
     }
-    Ok(Kind::Down(part, from, lasts.map(|lasts| from + lasts).filter(|until| *until < end)))
+    let window =
+        usual.outage_window(from, lasts).ok_or("no measured time falls into that outage")?;
+    Ok(Outage { part, at: from, lasts, window })
 }
 
-/// The scenarios of a situation, each with what is down in it; the worst of them counts.
-pub(super) fn cases(
-    kind: &Kind,
-    usual: &Scenario,
-) -> Result<Vec<(Scenario, Option<String>)>, String> {
-    let mut scenario = usual.clone();
-    match kind {
-        Kind::Usual | Kind::Changed(_) => {}
+/// One scenario of a situation.
+#[derive(Clone, Debug)]
+pub(super) struct Case {
+    pub(super) scenario: Scenario,
+    /// The part whose outage is asked about.
+    pub(super) failed: Option<Part>,
+}
+
+/// Whether a source has a rate, which can be higher.
+pub(super) const fn has_rate(traffic: &Traffic) -> bool {
+    matches!(traffic.arrivals, Arrivals::Poisson { .. })
+}
+
+/// The cases of a situation, of which the worst counts.
+pub(super) fn cases(kind: &Kind, mut scenario: Scenario) -> Result<Vec<Case>, String> {
+    let Outage { part, at, lasts, .. } = match kind {
+        Kind::Down(outage) => outage,
+        Kind::Usual | Kind::Changed(_) => return Ok(vec![Case { scenario, failed: None }]),
         Kind::Busier(times) => {
-            let active = usual.traffic.iter().filter(|traffic| traffic.active);
-            if let Some(other) = active.into_iter().find(|traffic| !is_random(traffic)) {
+            if let Some(other) = scenario.traffic.iter().find(|it| it.active && !has_rate(it)) {
                 return Err(format!(
                     "the faxes of {} come as they are listed, not at a rate that could be higher; `faxsim new \
-                         --from-log` makes a model of a log that has rates",
+                     --from-log` makes a model of a log that has rates",
                     other.name
                 ));
             }
             scenario.load *= times;
+            return Ok(vec![Case { scenario, failed: None }]);
         }
-        Kind::Down(part, from, until) => {
-            let parts: Vec<_> = match part {
-                Down::Server => {
-                    let servers = usual.servers.iter().enumerate();
-                    servers.map(|(at, it)| (Part::Server(at.into()), &it.name)).collect()
-                }
-                Down::Provider => {
-                    let trunks = usual.trunks.iter().enumerate();
-                    trunks.map(|(at, it)| (Part::Trunk(at.into()), &it.name)).collect()
-                }
-            };
-            if parts.is_empty() {
-                return Err("there is no trunk that could be down; add [trunks.NAME]".to_owned());
-            }
-            let case = |(part, name): (Part, &String)| {
-                let repair_after = until.map(|until| until.since(*from));
-                let fault = Fault {
-                    name: format!("{name} stops"),
-                    part,
-                    active: true,
-                    when: When::At { instants: vec![*from], repair_after },
-                    lines: 1,
-                    hangs: false,
-                    slows_to: None,
-                };
-                let mut scenario = usual.clone();
-                scenario.faults.push(fault);
-                (scenario, Some(name.clone()))
-            };
-            return Ok(parts.into_iter().map(case).collect());
-        }
+    };
+    let parts: Vec<_> = match part {
+        Down::Given(component) => return Ok(vec![Case { scenario, failed: Some(component.part) }]),
+        Down::Server => (0..scenario.servers.len()).map(|it| Part::Server(it.into())).collect(),
+        Down::Provider => (0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())).collect(),
+    };
+    if parts.is_empty() {
+        return Err("there is no trunk that could be down; add [trunks.NAME]".to_owned());
     }
-    Ok(vec![(scenario, None)])
+    let case = |part: Part| {
+        let mut scenario = scenario.clone();
+        scenario.faults.push(Fault {
+            name: format!("{} stops", part.owner(&scenario)),
+            part,
+            active: true,
+            when: When::At { instants: vec![*at], repair_after: *lasts },
+            lines: 1,
+            hangs: false,
+            slows_to: None,
+        });
+        Case { scenario, failed: Some(part) }
+    };
+    Ok(parts.into_iter().map(case).collect())
 }

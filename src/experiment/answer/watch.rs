@@ -1,38 +1,30 @@
-//! What is seen of one run when somebody asks whether a site has enough: the measures that are asked for, how many
-//! lines or channels are in use hour by hour, and what held up the faxes that were sent.
+//! What is seen of one run beside its metrics: how many lines or channels are in use hour by hour, the harm that is done, and what
+//! stands in the way of calls and faxes.
 
 use super::supply::Supply;
-use crate::record::answer::{Count, NOTICED};
-use crate::record::causes::{Cause, End, Reckoning};
-use crate::scenario::Scenario;
-use crate::simulation::{
-    self, CallOver, Caller, Direction, Observer, Outcome, Settlement, TraceEvent,
-};
+use crate::record::answer::{Count, Counts};
+use crate::record::causes::{Cause, End, NOTICED, Reckoning};
+use crate::record::events::{Annotation, Detail, Obstacle};
+use crate::record::window::Window;
+use crate::scenario::{Part, Scenario};
+use crate::simulation::{CallOver, Caller, Direction, Observer, Outcome, Settlement, TraceEvent};
 use crate::units::{Span, Time};
 
 /// Hours of a day.
-pub(crate) const HOURS: usize = 24;
+const HOURS: usize = 24;
 
 const HOUR: Span = Span::from_secs(3_600);
 
 /// What was seen of a run.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Seen {
-    /// The measures that were asked for, in that order.
-    pub values: Vec<Option<f64>>,
-    /// What is counted of it, in the order of [`Count`].
-    pub counts: [f64; COUNTS],
+    /// The values of the probes, in their order.
+    pub(super) values: Vec<Option<f64>>,
+    pub(super) counts: Counts,
+    /// How often each obstacle stood in the way.
+    pub(super) obstacles: Vec<(Victim, Obstacle, u32)>,
     /// Lines or channels in use in each hour of the busiest day: on average, and the most at once.
-    pub in_use: Vec<[f64; 2]>,
-}
-
-const COUNTS: usize = Count::CallSeconds as usize + 1;
-
-impl Seen {
-    /// How much of it there was.
-    pub(crate) const fn count(&self, what: Count) -> f64 {
-        self.counts[what as usize]
-    }
+    pub(super) in_use: Vec<[f64; 2]>,
 }
 
 impl AsRef<[Option<f64>]> for Seen {
@@ -41,23 +33,26 @@ impl AsRef<[Option<f64>]> for Seen {
     }
 }
 
-/// Runs a scenario and takes these measures, for as long as `go_on` says so. `day` is when the day begins of which the hours
-/// are shown.
-pub(super) fn watch(
-    scenario: &Scenario,
-    supply: &Supply,
-    measures: &[String],
-    day: Time,
-    go_on: &mut dyn FnMut() -> bool,
-) -> Option<Seen> {
-    let mut watcher = Watcher::new(scenario, supply, day);
-    let finished = simulation::run(scenario, &mut watcher, &mut |_| go_on())?;
-    watcher.passes(Time::ZERO + scenario.length);
-    let values = finished.results(scenario).values();
-    let value = |name: &String| values.iter().find(|value| value.name == *name)?.value;
-    let hours = watcher.hours.iter().map(|hour| [hour.busy / HOUR.as_secs_f64(), hour.most]);
-    let in_use = hours.collect();
-    Some(Seen { values: measures.iter().map(value).collect(), counts: watcher.counts, in_use })
+/// What an obstacle stands in the way of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Victim {
+    /// A call from a facsimile, which is not answered.
+    Call,
+    /// A fax, which fails or is late.
+    Fax(Direction),
+}
+
+/// What a watcher looks at.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Focus {
+    /// The outage, or else the whole run.
+    pub(super) window: Window,
+    /// The part whose outage that is.
+    pub(super) failed: Option<Part>,
+    /// When the day begins of which the hours are shown.
+    pub(super) day: Time,
+    /// A fax that takes longer misses a target.
+    pub(super) deadline: Span,
 }
 
 /// Lines or channels in use in an hour.
@@ -69,44 +64,59 @@ struct Hour {
     most: f64,
 }
 
-struct Watcher {
+pub(super) struct Watcher {
     /// By server: whether its calls count.
     counts_calls_of: Vec<bool>,
-    day: Time,
+    focus: Focus,
     now: Time,
     in_use: u32,
     hours: [Hour; HOURS],
-    counts: [f64; COUNTS],
+    counts: Counts,
+    obstacles: Vec<(Victim, Obstacle, u32)>,
 }
 
 impl Watcher {
-    fn new(scenario: &Scenario, supply: &Supply, day: Time) -> Self {
-        let counts_calls_of =
-            (0..scenario.servers.len()).map(|server| supply.serves(scenario, server)).collect();
+    pub(super) fn new(scenario: &Scenario, supply: Option<&Supply>, focus: Focus) -> Self {
+        let serves = |server| supply.is_some_and(|supply| supply.serves(scenario, server));
         Self {
-            counts_calls_of,
-            day,
+            counts_calls_of: (0..scenario.servers.len()).map(serves).collect(),
+            focus,
             now: Time::ZERO,
             in_use: 0,
             hours: [Hour::default(); HOURS],
-            counts: [0.0; COUNTS],
+            counts: Counts::default(),
+            obstacles: Vec::new(),
         }
     }
 
-    fn add(&mut self, what: Count, amount: f64) {
-        self.counts[what as usize] += amount;
+    /// The run is over, and has these values.
+    pub(super) fn finish(mut self, end: Time, values: Vec<Option<f64>>) -> Seen {
+        self.passes(end);
+        let in_use = self.hours.iter().map(|hour| [hour.busy / HOUR.as_secs_f64(), hour.most]);
+        Seen { values, counts: self.counts, in_use: in_use.collect(), obstacles: self.obstacles }
+    }
+
+    fn count_if(&mut self, what: Count, is_so: bool) {
+        self.counts.add(what, f64::from(u8::from(is_so)));
+    }
+
+    fn meets(&mut self, victim: Victim, obstacle: Obstacle) {
+        match self.obstacles.iter_mut().find(|it| (it.0, it.1) == (victim, obstacle)) {
+            Some((.., count)) => *count += 1,
+            None => self.obstacles.push((victim, obstacle, 1)),
+        }
     }
 
     /// As many are in use until then as now.
     fn passes(&mut self, until: Time) {
         let in_use = f64::from(self.in_use);
         while self.now < until {
-            let Some(into) = self.now.as_nanos().checked_sub(self.day.as_nanos()) else {
-                self.now = until.min(self.day);
+            let Some(into) = self.now.as_nanos().checked_sub(self.focus.day.as_nanos()) else {
+                self.now = until.min(self.focus.day);
                 continue;
             };
             let hour = into / HOUR.as_nanos();
-            let next = until.min(self.day + HOUR * (hour + 1));
+            let next = until.min(self.focus.day + HOUR * (hour + 1));
             let Some(of_hour) = self.hours.get_mut(hour as usize) else { break };
             of_hour.busy += in_use * next.since(self.now).as_secs_f64();
             of_hour.most = of_hour.most.max(in_use);
@@ -126,10 +136,84 @@ impl Watcher {
 
     fn call_is_over(&mut self, now: Time, call: &CallOver) {
         if call.is_complete() {
-            self.add(Count::Calls, 1.0);
-            self.add(Count::CallSeconds, now.since(call.dialled).as_secs_f64());
+            self.counts.add(Count::Calls, 1.0);
+            self.counts.add(Count::CallSeconds, now.since(call.dialled).as_secs_f64());
         }
     }
+
+    fn count_harm(&mut self, job: &Settlement, reckoning: &Reckoning) {
+        let is_incoming = job.direction == Direction::Incoming;
+        let what = match job.outcome {
+            Some(Outcome::Lost) if is_incoming && reckoning.end == Some(End::ServerDown) => {
+                Count::Unread
+            }
+            Some(Outcome::Lost) => Count::Lost,
+            Some(Outcome::Refused | Outcome::Abandoned) if is_incoming => Count::GaveUp,
+            Some(Outcome::Refused | Outcome::Abandoned) => Count::SendFailed,
+            Some(Outcome::Delivered) | None if reckoning.spent.on(Cause::Down) >= NOTICED => {
+                Count::Delayed
+            }
+            Some(Outcome::Delivered) | None => return,
+        };
+        self.counts.add(what, 1.0);
+        let is_cut_off =
+            reckoning.end == Some(End::CallerBroken) && reckoning.failed_part.is_some();
+        self.count_if(Count::CutOff, is_cut_off);
+        for (count, end) in [(Count::Expired, End::Expired), (Count::TooLarge, End::TooLarge)] {
+            self.count_if(count, what == Count::SendFailed && reckoning.end == Some(end));
+        }
+    }
+
+    fn count_waits(&mut self, reckoning: &Reckoning) {
+        let spent = |causes: &[Cause]| {
+            causes.iter().fold(Span::ZERO, |sum, &it| sum + reckoning.spent.on(it))
+        };
+        let at_server = spent(&[Cause::Coding, Cause::Storage, Cause::SecondCopy]);
+        self.counts.add(Count::Sent, 1.0);
+        self.count_if(Count::HeldByNumber, spent(&[Cause::Pause, Cause::Number]) >= NOTICED);
+        self.count_if(Count::HeldByLines, spent(&[Cause::Line, Cause::Channel]) >= NOTICED);
+        self.count_if(Count::HeldByOutage, spent(&[Cause::Down]) >= NOTICED);
+        // Image processing is part of a fax's way, and has held it up only if it is slow beside the call.
+        self.count_if(
+            Count::HeldByServer,
+            at_server >= NOTICED && at_server * 10 >= spent(&[Cause::Call]),
+        );
+    }
+}
+
+/// What made a fax fail, or take longer than the deadline. Calls that come in and are not answered count as calls instead.
+fn obstacle(job: &Settlement, reckoning: &Reckoning, deadline: Span) -> Option<Obstacle> {
+    let spent = reckoning.until_arrival.as_ref().unwrap_or(&reckoning.spent);
+    let has_failed = matches!(job.outcome, Some(Outcome::Refused | Outcome::Abandoned));
+    if !has_failed && job.arrived + spent.all() <= reckoning.due + deadline {
+        return None;
+    }
+    let cause = match (reckoning.end, reckoning.failed_part) {
+        (Some(End::TooLarge), _) => Cause::Storage,
+        (Some(End::NoLine), _) => Cause::Line,
+        (Some(End::TrunkFull), _) => Cause::Channel,
+        (Some(End::Outage), Some(part)) => return Some(Obstacle::Outage(part)),
+        (Some(End::Busy | End::NoAnswer | End::Broken), _) => Cause::Pause,
+        _ => spent.main_delay()?,
+    };
+    Some(match (cause, reckoning.outage) {
+        (Cause::Caller | Cause::Down, _) if job.direction == Direction::Incoming => return None,
+        (Cause::Call, _) if has_failed => return None,
+        (Cause::Down, Some(outage)) if outage.lacked_copy => Obstacle::SecondCopy,
+        (Cause::Down, Some(outage)) if outage.in_backlog * 2 > spent.on(Cause::Down) => {
+            if outage.lacked_channel { Obstacle::Channels(None) } else { Obstacle::Lines(None) }
+        }
+        (Cause::Down, _) if job.stranded => Obstacle::NoFailover,
+        (Cause::Down, Some(outage)) => Obstacle::Outage(outage.part),
+        // A disk that is full of faxes which wait for lines is no limit of its own.
+        (Cause::Storage, _) if spent.on(Cause::Line) >= NOTICED => Obstacle::Lines(None),
+        (Cause::Storage, _) if spent.on(Cause::Channel) >= NOTICED => Obstacle::Channels(None),
+        (Cause::Line, _) => Obstacle::Lines(None),
+        (Cause::Channel, _) => Obstacle::Channels(None),
+        (Cause::Storage, _) => Obstacle::Disk(job.home),
+        (Cause::SecondCopy, _) => Obstacle::SecondCopy,
+        (cause, _) => Obstacle::Other(cause),
+    })
 }
 
 impl Observer for Watcher {
@@ -138,6 +222,9 @@ impl Observer for Watcher {
             TraceEvent::CallBegins(caller) => self.call(now, caller, true),
             TraceEvent::CallEnds(caller) => self.call(now, caller, false),
             TraceEvent::CallOver(ref call) => self.call_is_over(now, call),
+            TraceEvent::Dialled(ref dial) => {
+                self.count_if(Count::IncomingCalls, dial.direction == Direction::Incoming);
+            }
             _ => {}
         }
     }
@@ -146,38 +233,42 @@ impl Observer for Watcher {
         false
     }
 
+    fn annotate(&mut self, now: Time, annotation: &Annotation) {
+        let Focus { window, failed, .. } = self.focus;
+        match annotation.0 {
+            Detail::Unanswered(call) => {
+                self.counts.add(Count::Unanswered, 1.0);
+                if window.contains(call.dialled) {
+                    self.meets(Victim::Call, call.obstacle);
+                }
+            }
+            Detail::Duplicate { is_result: false, during, .. } => {
+                self.count_if(
+                    Count::Duplicates,
+                    window.contains(now) || failed.is_some() && during == failed,
+                );
+            }
+            Detail::Duplicate { .. } | Detail::TimedCall(_) => {}
+        }
+    }
+
     fn reckon(&mut self, _: Time, job: &Settlement, reckoning: &Reckoning) {
         let waits = reckoning.spent.on(Cause::Line) + reckoning.spent.on(Cause::Channel);
-        let is_lost = job.outcome.map_or(waits >= NOTICED, |outcome| outcome != Outcome::Delivered);
-        self.add(Count::Lost, f64::from(u8::from(is_lost)));
-        let has_failed = job.outcome.is_some_and(|outcome| outcome != Outcome::Delivered);
-        if job.direction == Direction::Incoming {
-            self.add(Count::GaveUp, f64::from(u8::from(has_failed)));
-            return self.add(Count::Received, 1.0);
+        let is_undelivered = job.outcome.map_or(waits >= NOTICED, |it| it != Outcome::Delivered);
+        self.count_if(Count::Undelivered, is_undelivered);
+        let Focus { window, failed, deadline, .. } = self.focus;
+        let is_offered = window.contains(job.arrived) || window.contains(reckoning.due);
+        let causes = [reckoning.failed_part, reckoning.outage.map(|outage| outage.part)];
+        if is_offered || failed.is_some() && causes.contains(&failed) {
+            self.count_harm(job, reckoning);
         }
-        if job.direction != Direction::Outgoing {
-            return;
+        if is_offered {
+            if job.direction == Direction::Outgoing {
+                self.count_waits(reckoning);
+            }
+            if let Some(obstacle) = obstacle(job, reckoning, deadline) {
+                self.meets(Victim::Fax(job.direction), obstacle);
+            }
         }
-        self.add(Count::Sent, 1.0);
-        let spent = |causes: &[Cause]| {
-            causes.iter().fold(Span::ZERO, |sum, &cause| sum + reckoning.spent.on(cause))
-        };
-        let held = [
-            (Count::HeldByNumber, spent(&[Cause::Pause, Cause::Number])),
-            (Count::HeldByLines, spent(&[Cause::Line, Cause::Channel])),
-            (Count::HeldByOutage, spent(&[Cause::Down])),
-            (Count::HeldByServer, spent(&[Cause::Coding, Cause::Storage])),
-        ];
-        for (what, span) in held {
-            // Image processing is part of a fax's way, and has held it up only if it is slow beside the call.
-            let is_slow = what != Count::HeldByServer || span * 10 >= spent(&[Cause::Call]);
-            self.add(what, f64::from(u8::from(span >= NOTICED && is_slow)));
-        }
-        for (what, end) in [(Count::Expired, End::Expired), (Count::TooLarge, End::TooLarge)] {
-            self.add(what, f64::from(u8::from(reckoning.end == Some(end))));
-        }
-        self.add(Count::NeverSent, f64::from(u8::from(has_failed)));
-        let is_left = job.outcome.is_none() && spent(&[Cause::Down]) >= NOTICED;
-        self.add(Count::Left, f64::from(u8::from(is_left)));
     }
 }

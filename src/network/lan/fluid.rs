@@ -30,7 +30,7 @@ use super::paths::Paths;
 use super::sharing::{Resource, octets, work};
 use super::{BridgeConfig, LanConfig, LanEvent, Path, Sink};
 use crate::engine::Lookup;
-use crate::ids::{BridgeId, LanId};
+use crate::ids::{BridgeId, LanId, Part};
 use crate::units::{BitRate, Octets, Span, Time};
 
 /// The longest message that goes in one TCP segment on Ethernet: an MTU of 1,500 octets less the
@@ -303,6 +303,17 @@ impl<K: Copy> Fluid<K> {
     /// Whether the LAN interfaces (61) on `lan` find it congested.
     pub fn is_congested(&self, lan: LanId) -> bool {
         self.monitors[lan.index()].is_congested()
+    }
+
+    /// The first LAN or bridge that is down on the path between two LANs.
+    pub(crate) fn failed_hop(&self, from: LanId, to: LanId) -> Option<Part> {
+        let path = self.paths.find(self.paths.place(from, to))?;
+        let mut hops = path.hops.iter().map(|&hop| hop as usize);
+        let hop = hops.find(|&hop| !self.resources[hop].is_up())?;
+        Some(match hop.checked_sub(self.wires.len()) {
+            Some(bridge) => Part::Bridge(bridge.into()),
+            None => Part::Lan(hop.into()),
+        })
     }
 
     /// How long `lan` has been congested, until `now`.

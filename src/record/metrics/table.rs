@@ -34,6 +34,10 @@ pub(super) const MEASURES: &[Measure] = &[
     row("calls.incoming.made", Number, NEITHER, "calls from facsimiles; each redial is a call", Run(|r| count(r.more.incoming_calls.all.made))),
     row("calls.incoming.busy", Share, LESS, "calls.busy, of calls from facsimiles alone", Run(|r| busy(r.more.incoming_calls.all))),
     row("calls.incoming.busy.busiest_hour", Share, LESS, "calls.busy.busiest_hour, of calls from facsimiles alone", Run(|r| busy(r.more.incoming_calls.busiest_hour))),
+    row("calls.incoming.answered", Share, MORE, "calls from facsimiles that got through, as a share of calls.incoming.made; one that gets a busy signal, rings out, meets a dead server or trunk, or is dropped because the server can't store the fax did not", Run(|r| answered(r.more.incoming_calls.all))),
+    row("calls.incoming.answered.busiest_hour", Share, MORE, "calls.incoming.answered in the busy hour, as in calls.busy.busiest_hour", Run(|r| answered(r.more.incoming_calls.busiest_hour))),
+    row("calls.made.busiest_hour", Number, NEITHER, "calls.made in the busy hour, as in calls.busy.busiest_hour", Run(|r| count(r.more.calls.busiest_hour.made))),
+    row("calls.incoming.made.busiest_hour", Number, NEITHER, "calls.incoming.made in the busy hour, as in calls.busy.busiest_hour", Run(|r| count(r.more.incoming_calls.busiest_hour.made))),
     row("calls.engaged", Share, LESS, "calls to a facsimile that was busy with others, as a share of calls.made", Run(|r| ratio(r.more.calls.all.engaged as f64, r.more.calls.all.made))),
     row("stranded", Number, LESS, "jobs whose client or caller found its server down while another ran: they waited, or were given up", Run(|r| count(r.stranded))),
     row("accessibility", Share, MORE, "jobs offered that were not refused, as a share of all: service accessibility (ITU-T E.800)", Run(|r| ratio(r.jobs().offered as f64 - r.jobs().refused as f64, r.jobs().offered))),
@@ -108,26 +112,28 @@ pub(super) const MEASURES: &[Measure] = &[
     row("outgoing.spent.later", Time(""), LESS, "mean time that faxes from terminals to facsimiles waited for the time at which they may be sent", Run(|r| r.more.causes[0].mean(Cause::Later))),
     row("outgoing.spent.pauses", Time(""), LESS, "mean time that faxes from terminals to facsimiles spent in pauses between dials", Run(|r| r.more.causes[0].mean(Cause::Pause))),
     row("outgoing.spent.number", Time(""), LESS, "mean time that faxes from terminals to facsimiles waited for other calls to the same number", Run(|r| r.more.causes[0].mean(Cause::Number))),
-    row("outgoing.spent.down", Time(""), LESS, "mean time that faxes from terminals to facsimiles waited for servers or parts that were down", Run(|r| r.more.causes[0].mean(Cause::Down))),
+    row("outgoing.spent.down", Time(""), LESS, "mean time that faxes from terminals to facsimiles lost to servers or parts that were down, with the retries that these caused and the backlog that they left", Run(|r| r.more.causes[0].mean(Cause::Down))),
     row("outgoing.spent.storage", Time(""), LESS, "mean time that faxes from terminals to facsimiles waited for room in a storage", Run(|r| r.more.causes[0].mean(Cause::Storage))),
     row("outgoing.spent.line", Time(""), LESS, "mean time that faxes from terminals to facsimiles waited for a line", Run(|r| r.more.causes[0].mean(Cause::Line))),
     row("outgoing.spent.channel", Time(""), LESS, "mean time that faxes from terminals to facsimiles waited for a channel of a trunk", Run(|r| r.more.causes[0].mean(Cause::Channel))),
     row("outgoing.spent.peers", Time(""), LESS, "mean time that faxes from terminals to facsimiles waited for answers of other servers", Run(|r| r.more.causes[0].mean(Cause::Peers))),
     row("outgoing.spent.reader", Time(""), LESS, "mean time that faxes from terminals to facsimiles waited for their readers", Run(|r| r.more.causes[0].mean(Cause::Reader))),
     row("outgoing.spent.caller", Time(""), LESS, "mean time that faxes from terminals to facsimiles waited for their callers to dial again", Run(|r| r.more.causes[0].mean(Cause::Caller))),
+    row("outgoing.spent.copy", Time(""), LESS, "mean time that faxes from terminals to facsimiles waited for a second copy before they were accepted", Run(|r| r.more.causes[0].mean(Cause::SecondCopy))),
     row("incoming.spent.calls", Time(""), NEITHER, "mean time that faxes from facsimiles to terminals spent in calls; with all other `incoming.spent` it is their whole time", Run(|r| r.more.causes[1].mean(Cause::Call))),
     row("incoming.spent.lan", Time(""), LESS, "mean time that faxes from facsimiles to terminals spent on their way over the LANs", Run(|r| r.more.causes[1].mean(Cause::Transfer))),
     row("incoming.spent.coding", Time(""), LESS, "mean time that faxes from facsimiles to terminals waited for image processing, or were in it", Run(|r| r.more.causes[1].mean(Cause::Coding))),
     row("incoming.spent.later", Time(""), LESS, "mean time that faxes from facsimiles to terminals waited for the time at which they may be sent", Run(|r| r.more.causes[1].mean(Cause::Later))),
     row("incoming.spent.pauses", Time(""), LESS, "mean time that faxes from facsimiles to terminals spent in pauses between dials", Run(|r| r.more.causes[1].mean(Cause::Pause))),
     row("incoming.spent.number", Time(""), LESS, "mean time that faxes from facsimiles to terminals waited for other calls to the same number", Run(|r| r.more.causes[1].mean(Cause::Number))),
-    row("incoming.spent.down", Time(""), LESS, "mean time that faxes from facsimiles to terminals waited for servers or parts that were down", Run(|r| r.more.causes[1].mean(Cause::Down))),
+    row("incoming.spent.down", Time(""), LESS, "mean time that faxes from facsimiles to terminals lost to servers or parts that were down, with the retries that these caused and the backlog that they left", Run(|r| r.more.causes[1].mean(Cause::Down))),
     row("incoming.spent.storage", Time(""), LESS, "mean time that faxes from facsimiles to terminals waited for room in a storage", Run(|r| r.more.causes[1].mean(Cause::Storage))),
     row("incoming.spent.line", Time(""), LESS, "mean time that faxes from facsimiles to terminals waited for a line", Run(|r| r.more.causes[1].mean(Cause::Line))),
     row("incoming.spent.channel", Time(""), LESS, "mean time that faxes from facsimiles to terminals waited for a channel of a trunk", Run(|r| r.more.causes[1].mean(Cause::Channel))),
     row("incoming.spent.peers", Time(""), LESS, "mean time that faxes from facsimiles to terminals waited for answers of other servers", Run(|r| r.more.causes[1].mean(Cause::Peers))),
     row("incoming.spent.reader", Time(""), LESS, "mean time that faxes from facsimiles to terminals waited for their readers", Run(|r| r.more.causes[1].mean(Cause::Reader))),
     row("incoming.spent.caller", Time(""), LESS, "mean time that faxes from facsimiles to terminals waited for their callers to dial again", Run(|r| r.more.causes[1].mean(Cause::Caller))),
+    row("incoming.spent.copy", Time(""), LESS, "mean time that faxes from facsimiles to terminals waited for a second copy before they were accepted", Run(|r| r.more.causes[1].mean(Cause::SecondCopy))),
     row("wait.mean", Time(OF_CALLED), LESS, "from when a document is ready to be sent (coded, or in the one queue for all servers) until its first call begins, of those called: mean", Run(|r| time(r.wait, |t| t.mean))),
     row("wait.p50", Time(OF_CALLED), LESS, "the same, of those called: median", Run(|r| time(r.wait, |t| t.p50))),
     row("wait.p95", Time(OF_CALLED), LESS, "the same, of those called: 95th percentile", Run(|r| time(r.wait, |t| t.p95))),
@@ -285,6 +291,11 @@ fn share(jobs: InTime) -> Option<f64> {
 
 fn busy(calls: CallCounts) -> Option<f64> {
     ratio(calls.busy as f64, calls.made)
+}
+
+fn answered(calls: CallCounts) -> Option<f64> {
+    // A batch may see the end of a call that was dialled in the one before it.
+    ratio(calls.made.saturating_sub(calls.unanswered) as f64, calls.made)
 }
 
 fn time(times: Times, value: fn(Times) -> f64) -> Option<f64> {

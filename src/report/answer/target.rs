@@ -1,8 +1,9 @@
 //! A target in a reader's words: what is asked of whom.
 
-use crate::record::answer::Target;
+use crate::record::answer::{Held, Target};
 use crate::record::metrics;
-use crate::report::words;
+use crate::record::sizing::Met;
+use crate::report::words::{self, capital};
 use crate::statistics::interval::Mean;
 use crate::units::Span;
 
@@ -16,7 +17,7 @@ pub(crate) struct Words {
     pub(crate) asked: String,
     /// What is to be small, as the title of a curve; what is measured where that is not so.
     pub(crate) bad: String,
-    /// The question, such as "Do 99 % of callers get through at once?".
+    /// The question, such as "Are 99 % of incoming calls answered?".
     pub(crate) question: String,
     /// A share is told by what is left of it: those who get through, not those who don't.
     is_turned: bool,
@@ -27,24 +28,32 @@ pub(crate) struct Words {
 impl Words {
     pub(crate) fn new(target: &Target) -> Self {
         let limit = target.limit;
-        let hour =
-            if target.measure.ends_with("busiest_hour") { " in the busiest hour" } else { "" };
+        let hour = if target.measure.ends_with("busiest_hour") { " in the busy hour" } else { "" };
+        if !target.wants_less && target.measure.contains("calls.incoming.answered") {
+            let asked = percent(limit);
+            return Self {
+                heading: format!("Incoming calls that are answered{hour}"),
+                short: "of calls answered".to_owned(),
+                question: format!("Are {asked} of incoming calls answered{hour}?"),
+                bad: format!("Incoming calls that are not answered{hour}"),
+                asked,
+                is_turned: false,
+                is_curve_turned: true,
+            };
+        }
         if target.unit == "1"
             && target.wants_less
             && target.measure.contains("calls.")
             && target.measure.contains(".busy")
         {
-            let who = if target.measure.contains("incoming.") { "Callers" } else { "Calls" };
+            let calls =
+                if target.measure.contains("incoming.") { "incoming calls" } else { "calls" };
             let asked = percent(1.0 - limit);
             return Self {
-                heading: format!("{who} who get through at once{hour}")
-                    .replace("Calls who", "Calls that"),
-                short: format!("of {} get through", who.to_lowercase()),
-                question: format!(
-                    "Do {asked} of {} get through at once{hour}?",
-                    who.to_lowercase()
-                ),
-                bad: format!("{who} who hear busy{hour}").replace("Calls who", "Calls that"),
+                heading: format!("{} without a busy signal{hour}", capital(calls)),
+                short: format!("of {calls} not busy"),
+                question: format!("Do {asked} of {calls} get no busy signal{hour}?"),
+                bad: format!("{} that get a busy signal{hour}", capital(calls)),
                 asked,
                 is_turned: true,
                 is_curve_turned: false,
@@ -121,6 +130,14 @@ impl Words {
         if rounded >= 10_000.0 { "100 %".to_owned() } else { format!("{:.2} %", rounded / 100.0) }
     }
 
+    /// A distance between two values.
+    pub(super) fn difference(&self, target: &Target, distance: f64) -> String {
+        if target.unit != "1" || metrics::is_number(&target.measure) {
+            return self.shown(target, distance);
+        }
+        format!("{:.2} percentage points", (distance * 10_000.0).ceil() / 100.0)
+    }
+
     /// Between which values the mean surely is, as the heading has them.
     pub(crate) fn range(&self, target: &Target, mean: &Mean) -> Option<String> {
         let interval = mean.interval?;
@@ -182,7 +199,14 @@ pub(crate) fn span_in_words(span: Span) -> String {
     format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
 }
 
-pub(super) fn capital(text: &str) -> String {
-    let mut chars = text.chars();
-    chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
+impl Held {
+    /// Its verdict, to stand beside its value.
+    pub(crate) const fn verdict_in_words(&self) -> &'static str {
+        match self.met {
+            _ if !self.applies => "no traffic",
+            Met::Yes => "target met",
+            Met::No => "target missed",
+            Met::Undecided => "inconclusive",
+        }
+    }
 }

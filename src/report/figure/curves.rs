@@ -4,10 +4,11 @@ use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, VPos};
 
 use super::drawn::{
-    Area, COLOURS, GRID, INK, INTO_A_TEXT, PALE, fine, line, picture_of, shade, shortened, text,
+    Area, COLOURS, GRID, INK, INTO_A_TEXT, LINE, PALE, fine, line, picture_of, put_lines, shade,
+    text, width_of, wrapped,
 };
-use super::{Size, labels, logarithmic_ticks, ticks};
-use crate::report::better::BOUND;
+use super::{Size, ValueAxis, enough_ticks, labels, logarithmic_ticks};
+use crate::record::conclusion::BOUND;
 
 /// A curve.
 #[derive(Clone, Debug)]
@@ -29,42 +30,39 @@ pub struct Axes<'a> {
     pub up: String,
 }
 
-const TOP: i32 = 30;
-const BOTTOM: i32 = 50;
-/// From one name of a curve to the next one below it.
-const ROW: i32 = 20;
+/// The width of a curve's mark before its name.
+const MARK: i32 = 26;
+/// The least height of the curves. A figure whose texts leave less becomes higher.
+const LEAST_HEIGHT: i32 = 70;
 
-/// Where the names of curves stand: beside the curves, or, where there is no room for that, below them.
-struct Names {
-    narrow: bool,
+/// The names of the curves, never abridged: beside the curves, or in rows below them if the figure is narrow.
+struct Legend {
+    /// The lines of each name, and where its mark begins, from the legend's upper left corner.
+    entries: Vec<(Vec<String>, [i32; 2])>,
     width: i32,
     height: i32,
-    rows: i32,
 }
 
-impl Names {
-    /// Of so many curves.
-    const fn new(size: Size, count: i32) -> Self {
-        let [width, height] = size.units;
-        let rows = (count + 1) / 2;
-        Self { narrow: size.is_narrow(), width: width as i32, height: height as i32, rows }
-    }
-
-    /// Room that is left free to the left and the right of the curves, and below them.
-    const fn margins(&self) -> [i32; 3] {
-        if self.narrow { [52, 14, BOTTOM + self.rows * ROW] } else { [78, 206, BOTTOM] }
-    }
-
-    /// Where the name of this number begins, with its mark, and how wide the name may be.
-    const fn place(&self, number: i32) -> ([i32; 2], i32) {
-        let [_, right, _] = self.margins();
-        if self.narrow {
-            let column = (self.width - 2 * 8) / 2;
-            let y = self.height - self.rows * ROW + number / 2 * ROW + 4;
-            ([8 + number % 2 * column, y], column - 30)
-        } else {
-            ([self.width - right + 14, TOP + 8 + ROW * number], right - 46)
+impl Legend {
+    fn new(size: Size, names: &[&str]) -> Self {
+        let whole = size.units[0] as i32;
+        let room = if size.is_narrow() { whole - 16 } else { whole * 2 / 5 };
+        let mut legend = Self { entries: Vec::new(), width: 0, height: 0 };
+        let (mut x, mut y) = (0, 0);
+        for name in names {
+            let lines = wrapped(name, room - MARK, 12);
+            let width = MARK + lines.iter().map(|it| width_of(it, 12)).max().unwrap_or(0);
+            if x > 0 && (!size.is_narrow() || x + width > room) {
+                (x, y) = (0, legend.height);
+            }
+            legend.height = legend
+                .height
+                .max(y + lines.len() as i32 * LINE + if size.is_narrow() { 2 } else { 6 });
+            legend.width = legend.width.max(x + width);
+            legend.entries.push((lines, [x, y]));
+            x += width + 6;
         }
+        legend
     }
 }
 
@@ -95,20 +93,29 @@ pub fn draw_as(
     curves: &[Curve<'_>],
     exact: Option<&Exact<'_>>,
 ) -> String {
-    let names = Names::new(size, curves.len() as i32 + i32::from(exact.is_some()));
-    let [before, margin, below] = names.margins();
-    let known = exact.into_iter().flat_map(|exact| exact.points.iter().flatten().copied());
-    let seen = || {
-        let means =
-            curves.iter().flat_map(|curve| curve.points.iter().flatten().flatten().copied());
-        means.chain(known.clone())
+    let names: Vec<_> = curves.iter().map(|it| it.name).chain(exact.map(|it| it.name)).collect();
+    let legend = Legend::new(size, &names);
+    let known =
+        exact.into_iter().flat_map(|exact| exact.points.iter().flatten().map(|it| [*it; 3]));
+    let points: Vec<_> =
+        curves.iter().flat_map(|it| it.points.iter().flatten().copied()).chain(known).collect();
+    let vertical = ValueAxis::new(&points, false);
+    let [width, height] = size.units.map(|length| length as i32);
+    let titles = [vertical.title(&axes.up), axes.across.clone()]
+        .map(|title| wrapped(&title, width - 16, 12));
+    let top = 16 + titles[0].len() as i32 * LINE;
+    let below = 32 + titles[1].len() as i32 * LINE;
+    let [before, beside, under] =
+        if size.is_narrow() { [52, 0, legend.height] } else { [78, legend.width + 8, 0] };
+    let height = height.max(top + LEAST_HEIGHT + below + under).max(top + legend.height);
+    let corner = if size.is_narrow() { [8, height - under + 5] } else { [width - beside, top + 8] };
+    let entry = |number: usize| {
+        let (lines, [x, y]) = &legend.entries[number];
+        (lines, fine(corner[0] + x), fine(corner[1] + y))
     };
-    let low = seen().fold(0.0, f64::min);
-    let high = seen().fold(low, f64::max);
-    let high = if high > low { high + (high - low) * 0.04 } else { low + 1.0 };
     let (first, last) = (axes.values[0], axes.values[axes.values.len() - 1]);
-    let (left, right) = (fine(before), fine(names.width - margin));
-    let (ceiling, floor) = (fine(TOP), fine(names.height - below));
+    let (left, right) = (fine(before), fine(width - beside - 14));
+    let (ceiling, floor) = (fine(top), fine(height - below - under));
     let about = |length: i32, each: i32| (length / fine(each)).max(3) as u32;
     // Values such as 1, 10 and 100 would crowd at one end otherwise.
     let crowd = axes.values.iter().filter(|&&value| value - first < (last - first) / 10.0).count();
@@ -116,22 +123,21 @@ pub fn draw_as(
     let place =
         |value: f64| if is_logarithmic { libm::log10(value / first) } else { value - first };
     let x = |value: f64| left + (place(value) / place(last) * f64::from(right - left)) as i32;
-    let y = |value: f64| floor - ((value - low) / (high - low) * f64::from(floor - ceiling)) as i32;
-    picture_of(title, size, |area| {
+    let y = |value: f64| floor - (vertical.place(value) * f64::from(floor - ceiling)) as i32;
+    picture_of(title, size.with_height(height as u32), |area| {
         let stroke = |points: Vec<(i32, i32)>, style: ShapeStyle| {
             area.draw(&PathElement::new(points, style)).expect(INTO_A_TEXT);
         };
         let put = |words: &str, at: (i32, i32), style: TextStyle<'_>| {
             area.draw(&Text::new(words, at, style)).expect(INTO_A_TEXT);
         };
-        let up = ticks(low, high, about(floor - ceiling, 48));
-        for (&tick, label) in up.iter().zip(labels(&up)) {
+        for (tick, label) in vertical.ticks(about(floor - ceiling, 48)) {
             stroke(vec![(left, y(tick)), (right, y(tick))], line(GRID, 1.0));
             let style = text(12, PALE, HPos::Right, VPos::Center);
             put(&label, (left - fine(8), y(tick)), style);
         }
         let round: fn(f64, f64, u32) -> Vec<f64> =
-            if is_logarithmic { logarithmic_ticks } else { ticks };
+            if is_logarithmic { logarithmic_ticks } else { enough_ticks };
         let across = round(first, last, about(right - left, 59));
         for (&tick, label) in across.iter().zip(labels(&across)) {
             stroke(vec![(x(tick), floor), (x(tick), floor + fine(5))], line(PALE, 1.0));
@@ -139,11 +145,15 @@ pub fn draw_as(
             put(&label, (x(tick), floor + fine(8)), style);
         }
         stroke(vec![(left, floor), (right, floor)], line(PALE, 1.0));
-        let title = |words: &str| shortened(words, names.width - 16, 12);
-        put(&title(&axes.up), (fine(8), fine(8)), text(12, PALE, HPos::Left, VPos::Top));
-        let middle = i32::midpoint(left, right);
-        let style = text(12, PALE, HPos::Center, VPos::Top);
-        put(&title(&axes.across), (middle, floor + fine(27)), style);
+        put_lines(area, &titles[0], (fine(8), fine(8)), &text(12, PALE, HPos::Left, VPos::Top));
+        let middle = if size.is_narrow() { fine(width / 2) } else { i32::midpoint(left, right) };
+        put_lines(
+            area,
+            &titles[1],
+            (middle, floor + fine(25)),
+            &text(12, PALE, HPos::Center, VPos::Top),
+        );
+        let of_names = text(12, INK, HPos::Left, VPos::Center);
         for (place, curve) in curves.iter().enumerate() {
             let look = if curve.name == BOUND { 6 } else { place % 6 };
             let colour = COLOURS[look];
@@ -158,23 +168,19 @@ pub fn draw_as(
             for point in means {
                 mark(area, look, point);
             }
-            let ([x, y], width) = names.place(place as i32);
-            let [x, y] = [fine(x), fine(y)];
+            let (name, x, y) = entry(place);
             stroke(vec![(x, y), (x + fine(20), y)], line(colour, 2.0));
             mark(area, look, (x + fine(10), y));
-            let name = shortened(curve.name, width, 12);
-            put(&name, (x + fine(26), y), text(12, INK, HPos::Left, VPos::Center));
+            put_lines(area, name, (x + fine(MARK), y), &of_names);
         }
         if let Some(exact) = exact {
             let points = axes.values.iter().zip(exact.points);
             for (at, value) in points.filter_map(|(at, point)| Some((*at, (*point)?))) {
                 cross(area, (x(at), y(value)));
             }
-            let ([x, y], width) = names.place(curves.len() as i32);
-            let [x, y] = [fine(x), fine(y)];
+            let (name, x, y) = entry(curves.len());
             cross(area, (x + fine(10), y));
-            let name = shortened(exact.name, width, 12);
-            put(&name, (x + fine(26), y), text(12, INK, HPos::Left, VPos::Center));
+            put_lines(area, name, (x + fine(MARK), y), &of_names);
         }
     })
 }

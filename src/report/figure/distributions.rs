@@ -15,7 +15,7 @@ pub(in crate::report) const STEPS: [f64; 19] = [
 ];
 
 /// How high the steps are with their axis.
-pub(in crate::report) const HEIGHT: i32 = 194;
+pub(in crate::report) const HEIGHT: i32 = 209;
 
 /// The picture.
 pub fn draw(title: &str, distributions: &[Distribution]) -> String {
@@ -58,7 +58,8 @@ pub(in crate::report) fn steps(curves: &[(&str, &[(f64, f64)])]) -> (Markup, Vec
         @for (_, path, colour, dashes) in &curves {
             (stretched(8, 168, 1_000, &line(colour, dashes, path)))
         }
-        text.s y="20" { "100 %" } text.s y="104" { "50 %" }
+        text.s y="20" { "100 % of faxes" } text.s y="104" { "50 %" } text.s y="172" { "0 %" }
+        text.s.m x="50%" y="205" { "Time taken, at most (log scale)" }
     };
     let signs = curves
         .iter()

@@ -25,7 +25,7 @@ pub(super) const PALE: RGBColor = RGBColor(92, 101, 111);
 /// Lines of a grid.
 pub(super) const GRID: RGBColor = RGBColor(217, 221, 225);
 
-/// The colours of the baseline, of other rules, and of the best possible: as in pages, of Okabe and Ito (2008, Color
+/// The colours of the baseline, of other rules, and of the ideal pool: as in pages, of Okabe and Ito (2008, Color
 /// Universal Design).
 pub(super) const COLOURS: [RGBColor; 7] = [
     RGBColor(74, 83, 92),
@@ -124,10 +124,26 @@ pub(super) fn width_of(words: &str, size: u32) -> i32 {
     (words.chars().count() as u32 * size * 6 / 10) as i32
 }
 
-/// A name as far as it fits into a width.
-pub(super) fn shortened(name: &str, width: i32, size: u32) -> String {
-    // As many as `width_of` says.
-    words::abridged(name, ((width * 10 + 9) / (size as i32 * 6)).max(1) as usize)
+/// A text in lines that fit into a width.
+pub(super) fn wrapped(text: &str, width: i32, size: u32) -> Vec<String> {
+    // As many characters as `width_of` says.
+    words::wrapped(text, ((width * 10 + 9) / (size as i32 * 6)).max(1) as usize)
+}
+
+/// From one line of text to the next.
+pub(super) const LINE: i32 = 14;
+
+/// Draws lines of text, the first at a place that is given in units of the drawing.
+pub(super) fn put_lines(
+    area: &Area<'_>,
+    lines: &[String],
+    (x, y): (i32, i32),
+    style: &TextStyle<'_>,
+) {
+    for (number, line) in (0..).zip(lines) {
+        area.draw(&Text::new(line.as_str(), (x, y + fine(number * LINE)), style))
+            .expect(INTO_A_TEXT);
+    }
 }
 
 #[cfg(test)]

@@ -56,6 +56,78 @@ pub(in crate::report) fn ticks(low: f64, high: f64, about: u32) -> Vec<f64> {
     (first..=last).map(|number| number as f64 * step).collect()
 }
 
+/// As [`ticks`], but three at least.
+pub(in crate::report) fn enough_ticks(low: f64, high: f64, about: u32) -> Vec<f64> {
+    let mut finer = (about..about + 8).map(|about| ticks(low, high, about));
+    finer.find(|ticks| ticks.len() >= 3).unwrap_or_else(|| ticks(low, high, about))
+}
+
+/// The axis of what is measured.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::report) struct ValueAxis {
+    low: f64,
+    high: f64,
+    is_logarithmic: bool,
+}
+
+impl ValueAxis {
+    /// An axis for means, each with the ends of its interval. It is logarithmic if most of them would lie in the lowest fifth of a
+    /// linear one. A linear one begins at 0, or with `may_zoom` near the values if these are all far from 0.
+    pub(in crate::report) fn new(points: &[[f64; 3]], may_zoom: bool) -> Self {
+        let means = || points.iter().map(|[mean, ..]| *mean);
+        let least = means().fold(f64::INFINITY, f64::min);
+        let low = points.iter().map(|it| it[1]).fold(least, f64::min);
+        let high = points.iter().map(|it| it[2]).fold(f64::NEG_INFINITY, f64::max);
+        let crowded = means().filter(|mean| *mean < high / 5.0).count();
+        if least > 0.0 && high >= least * 10.0 && crowded > 1 && crowded * 2 >= points.len() {
+            return Self {
+                low: low.max(least / 2.0) / 1.1,
+                high: high * 1.1,
+                is_logarithmic: true,
+            };
+        }
+        let zooms = may_zoom && low > 0.0 && low >= high * 0.6 && high > low;
+        let low = if zooms {
+            low - (high - low) * 0.1
+        } else if least < 0.0 {
+            low
+        } else {
+            0.0
+        };
+        let high = if high > low { high + (high - low) * 0.04 } else { low + 1.0 };
+        Self { low, high, is_logarithmic: false }
+    }
+
+    /// Where a value lies, from 0 to 1.
+    pub(in crate::report) fn place(self, value: f64) -> f64 {
+        let value = value.clamp(self.low, self.high);
+        if self.is_logarithmic {
+            return libm::log(value / self.low) / libm::log(self.high / self.low);
+        }
+        (value - self.low) / (self.high - self.low)
+    }
+
+    /// About so many ticks and three at least, each with its label.
+    pub(in crate::report) fn ticks(self, about: u32) -> Vec<(f64, String)> {
+        let ticks = if self.is_logarithmic {
+            let coarse = logarithmic_ticks(self.low, self.high, about + 2);
+            if coarse.len() >= 3 {
+                coarse
+            } else {
+                logarithmic_ticks(self.low, self.high, u32::MAX)
+            }
+        } else {
+            enough_ticks(self.low, self.high, about)
+        };
+        ticks.iter().copied().zip(labels(&ticks)).collect()
+    }
+
+    /// The title of the axis.
+    pub(in crate::report) fn title(self, what: &str) -> String {
+        if self.is_logarithmic { format!("{what} (log scale)") } else { what.to_owned() }
+    }
+}
+
 /// A number without noughts that say nothing.
 fn number(value: f64) -> String {
     if value == 0.0 {
@@ -116,6 +188,29 @@ mod tests {
         assert_eq!(labels(&ticks(0.0, 8.0, 4)), ["0", "2", "4", "6", "8"]);
         assert_eq!(labels(&logarithmic_ticks(1.0, 1000.0, 5)), ["1", "10", "100", "1000"]);
         assert_eq!(logarithmic_ticks(1.0, 50.0, 9), [1.0, 2.0, 5.0, 10.0, 20.0, 50.0]);
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn an_axis_has_three_ticks_and_holds_its_means(
+            exponents in proptest::collection::vec(-3.0..5.0_f64, 1..12), spread in 0.0..1.5_f64, about in 3_u32..7,
+        ) {
+            let point = |exponent: &f64| [1.0, 1.0 - spread, 1.0 + spread].map(|it| it * libm::pow(10.0, *exponent));
+            let points: Vec<_> = exponents.iter().map(point).collect();
+            let axis = ValueAxis::new(&points, true);
+            let mut labels: Vec<_> = axis.ticks(about).into_iter().map(|(_, label)| label).collect();
+            labels.dedup();
+            proptest::prop_assert!(labels.len() >= 3, "{axis:?}: {labels:?}");
+            proptest::prop_assert!(points.iter().all(|[mean, ..]| (axis.low..=axis.high).contains(mean)));
+        }
+    }
+
+    #[test]
+    fn curves_that_would_coincide_get_a_log_scale() {
+        let axis = |means: [f64; 4]| ValueAxis::new(&means.map(|mean| [mean; 3]), true);
+        assert!(axis([300.0, 320.0, 400.0, 9_000.0]).is_logarithmic);
+        assert!(!axis([300.0, 3_000.0, 6_000.0, 9_000.0]).is_logarithmic);
+        assert!(!axis([0.0, 320.0, 400.0, 9_000.0]).is_logarithmic, "it has no place for 0");
     }
 
     #[test]

@@ -6,17 +6,23 @@ use std::fmt::Write as _;
 use maud::{Markup, PreEscaped, html};
 
 use super::{page_with, what_if};
-use crate::record::answer::{Answer, Costs, Count, Found, Held, NOTICED};
+use crate::record::answer::{Answer, Costs, Count, Found, Held};
+use crate::record::causes::NOTICED;
 use crate::record::sizing::Met;
-use crate::report::answer::costs as cost_words;
+use crate::report::answer::effects::{self, busiest, formula, main_wait};
+use crate::report::answer::verdict::{headline, needed, warnings};
 use crate::report::answer::{
-    Words, about, asks_the_same, assumption, busiest, counted, faxes, formula, harms, headline,
-    held_up, needed, question, situation, span_in_words, why_held_up,
+    Words, about, asks_the_same, costs as cost_words, faxes, question, situation, situation_name,
+    span_in_words,
 };
 use crate::report::origin::Command;
+use crate::report::words::{self, capital};
 use crate::statistics::interval::LEVEL;
 
 pub(super) const STYLE: &str = include_str!("answer.css");
+
+/// A headline with more characters is set in smaller type.
+const LONG_HEADLINE: usize = 110;
 
 /// The scenario that was asked about.
 pub(crate) struct Source<'s> {
@@ -41,36 +47,22 @@ pub(crate) fn html(
     let body = html! {
         header {
             p.asked { (title) ": " (faxes(answer, usual)) ". " (question(answer)) }
-            h1 { @for sentence in headline(answer) { span { (sentence) } " " } }
+            @let verdicts = headline(answer);
+            h1.long[verdicts.concat().len() > LONG_HEADLINE] { @for sentence in verdicts { span { (sentence) } " " } }
         }
+        @for warning in warnings(answer) { p.note { b { (warning) } } }
         (situations(answer))
         (what_if::link(files))
-        @for harm in harms(answer) { p.note { b { (harm) } } }
+        @for found in &answer.situations {
+            @let notes = effects::notes(answer, found);
+            @if !notes.is_empty() { p.effects { b { (situation_name(answer, found)) "." } " " (notes.join(" ")) } }
+        }
         div.more {
             @if let Some(it) = &answer.costs { section { (costs(answer, it)) } }
             @if usual.curve.len() > 1 { section { (curve(answer)) } }
             @if let Some(hours) = hours(answer) { section { (hours) } }
-            @if let Some(why) = why_held_up(answer) { section { h2 { (why) } (waits(answer)) } }
-            section {
-                h2 { "How sure is this?" }
-                p.pale {
-                    @if answer.situations.iter().all(|it| it.met != Met::Undecided) {
-                        "Chance may change the last digits above, not the answer."
-                    } @else {
-                        "Where it is too close to tell, chance decides."
-                    }
-                    @if !answer.assumptions.is_empty() { " Wrong assumptions could:" }
-                }
-                @if !answer.assumptions.is_empty() {
-                    table.list {
-                        thead { tr { th { "Assumed" } th { (answer.have) " " (noun) " are enough" } } }
-                        @for it in &answer.assumptions {
-                            @let [what, until] = assumption(answer, it);
-                            tr { td { (what) } td { (until) } }
-                        }
-                    }
-                }
-            }
+            @if let Some(waits) = waits(answer) { section { (waits) } }
+            @if !usual.headroom.is_empty() { section { (headroom(answer)) } }
             @if let Some([heading, text]) = formula(answer) { section { h2 { (heading) } p { (text) } } }
             section {
                 h2 { "Repeat it" }
@@ -79,7 +71,7 @@ pub(crate) fn html(
                     "With " a download=(source.name) href=(data(source.text)) { (source.name) }
                     @if let Some(blake3) = &command.blake3 { " (" (blake3.get(..8).unwrap_or_default()) ")" }
                     " and faxsim " (command.version) ". Each share in the first table is the mean of "
-                    (answer.situations.iter().map(|it| it.runs).min().unwrap_or(0)) " simulated runs or more; "
+                    (answer.situations.iter().map(|it| it.present.runs).min().unwrap_or(0)) " simulated runs or more; "
                     (LEVEL * 100.0) " % confidence."
                 }
             }
@@ -106,10 +98,10 @@ pub(super) fn data(text: &str) -> String {
 /// What is needed in each situation, and what came of each target.
 fn situations(answer: &Answer) -> Markup {
     let noun = answer.noun;
-    let clear = answer.situations.iter().filter(|it| it.met != Met::Undecided);
+    let clear = answer.situations.iter().filter(|it| it.present.met != Met::Undecided);
     let most = clear.filter_map(|it| it.needed.least).max().unwrap_or(0);
     let scale = most.max(answer.have);
-    let targets = &answer.situations[0].targets;
+    let targets = &answer.situations[0].present.targets;
     html! {
         table.main {
             thead { tr {
@@ -133,9 +125,9 @@ fn situations(answer: &Answer) -> Markup {
                         @if !spare.is_empty() { ", " b { (spare) } }
                     }
                     @if asks_the_same(answer, found) {
-                        @for held in &found.targets { td { (value(held)) } }
+                        @for held in &found.present.targets { td { (value(held)) } }
                     } @else {
-                        td colspan=(targets.len()) { @for held in &found.targets {
+                        td colspan=(targets.len()) { @for held in &found.present.targets {
                             @let target = Words::new(&held.target);
                             (value(held)) small { (lower(&target.heading)) ": " (target.asked) " asked" }
                         } }
@@ -146,9 +138,18 @@ fn situations(answer: &Answer) -> Markup {
     }
 }
 
-fn capital(text: &str) -> String {
-    let (first, rest) = text.split_at(1);
-    first.to_uppercase() + rest
+/// How far the inputs of the baseline can change.
+fn headroom(answer: &Answer) -> Markup {
+    html! {
+        h2 { "Headroom in the baseline" }
+        table.list {
+            thead { tr { th { "Assumed" } th { "Headroom with " (answer.have) " " (answer.noun) } } }
+            @for it in &answer.situations[0].headroom {
+                @let [what, limit] = effects::headroom(answer, it);
+                tr { td { (what) } td { (limit) } }
+            }
+        }
+    }
 }
 
 fn key(class: &str) -> Markup {
@@ -159,13 +160,14 @@ fn key(class: &str) -> Markup {
 pub(super) fn value(held: &Held) -> Markup {
     let target = Words::new(&held.target);
     let shown = held.mean.map_or_else(|| "-".to_owned(), |it| target.shown(&held.target, it.value));
-    let (class, said, path) = match held.met {
-        Met::Yes => ("sign", "met", "M1 6.5 4.5 10 11 2"),
-        Met::No => ("sign no", "missed", "M2 2 10 10M10 2 2 10"),
-        Met::Undecided => ("sign unclear", "too close to tell", "M1 7q2.5-4 5-1t5-1"),
+    let said = held.verdict_in_words();
+    let (class, path) = match held.met {
+        Met::Yes => ("sign", "M1 6.5 4.5 10 11 2"),
+        Met::No => ("sign no", "M2 2 10 10M10 2 2 10"),
+        Met::Undecided => ("sign unclear", "M1 7q2.5-4 5-1t5-1"),
     };
     html! {
-        (shown) svg class=(class) viewBox="0 0 12 12" aria-hidden="true" { path d=(path) {} } span.said { " " (said) }
+        (shown) svg class=(class) viewBox="0 0 12 12" aria-hidden="true" { path d=(path) {} } span.said { " (" (said) ")" }
         small.short { (target.short) }
     }
 }
@@ -173,9 +175,9 @@ pub(super) fn value(held: &Held) -> Markup {
 /// A box for each line or channel, in tens; a bar where there are too many for that.
 fn cells(have: u32, found: &Found, scale: u32) -> Markup {
     const MOST: u32 = 60;
-    let needed = found.needed.least.unwrap_or(have);
-    // Where it is too close to tell, those there are may be enough.
-    let needed = if found.met == Met::Undecided { needed.min(have) } else { needed };
+    let Some(needed) = found.needed.least else { return html! {} };
+    // Where it is inconclusive, those there are may be enough.
+    let needed = if found.present.met == Met::Undecided { needed.min(have) } else { needed };
     let parts = [
         ("need", 0..needed.min(have)),
         ("spare", needed.min(have)..have),
@@ -228,58 +230,64 @@ const CURVES: usize = 4;
 /// What is measured for the target that decides, over the number of lines or channels.
 pub(super) fn curve(answer: &Answer) -> Markup {
     let usual = &answer.situations[0];
-    let held = &usual.targets[usual.binds];
+    let held = &usual.present.targets[usual.binds];
     let target = Words::new(&held.target);
     let noun = answer.noun;
     let is_share = held.target.unit == "1" && held.target.limit <= 1.0;
     let limit = target.drawn(held.target.limit);
-    let same = answer.situations.iter().filter(|it| it.targets[it.binds].target == held.target);
+    let same =
+        answer.situations.iter().filter(|it| it.present.targets[it.binds].target == held.target);
+    // A curve that no number brings near the limit would lie outside of the picture.
+    let same = same.filter(|it| {
+        std::ptr::eq(*it, usual) || !it.needed.is_out_of_reach() && !it.curve.is_empty()
+    });
     let curves: Vec<_> = same.map(|found| (found, &found.curve)).take(CURVES).collect();
     let points = || curves.iter().flat_map(|(_, curve)| curve.iter());
     let highest = points().map(|(_, value)| target.drawn(*value)).fold(0.0, f64::max);
-    let top =
-        round_above(highest.min(limit * 10.0).max(limit * 1.5), if is_share { 1e-4 } else { 1e-3 });
+    let lowest = usual.curve.iter().map(|(_, value)| target.drawn(*value)).fold(highest, f64::min);
+    let shown = highest.min((limit * 10.0).max(lowest * 2.0)).max(limit * 1.5);
+    let top = round_above(shown, if is_share { 1e-4 } else { 1e-3 });
     let low = points().map(|(number, _)| *number).min().unwrap_or(0);
     let high = points().map(|(number, _)| *number).max().unwrap_or(1).max(low + 1);
     let x = |number: u32| LEFT + (RIGHT - LEFT) * f64::from(number - low) / f64::from(high - low);
     let y = |value: f64| BOTTOM - (BOTTOM - TOP) * value / top;
-    let ticks = [(0.0, ""), (top / 2.0, ""), (top, if is_share { " %" } else { "" })];
+    let unit = if is_share { " %" } else { "" };
+    let ticks = [0.0, top / 2.0, top];
+    let y_title = match held.target.unit {
+        "1" if is_share => "Share in %".to_owned(),
+        "1" => "Mean".to_owned(),
+        unit => format!("Mean in {unit}"),
+    };
+    let x_title = if answer.servers > 1 {
+        format!("{} for each server", capital(noun))
+    } else {
+        capital(noun)
+    };
     let label = |value: f64| {
         if is_share { format!("{}", round(value * 100.0)) } else { format!("{}", round(value)) }
     };
     let step = (round_above(f64::from(high - low) / 6.0, 1.0) as u32).max(1);
     let numbers = (low..=high).filter(|number| number.is_multiple_of(step));
-    let heading = match usual.needed.misses {
-        Some(few) => format!("Below {} {noun}, too many {}", few + 1, lower(&target.bad)),
-        None => target.bad.clone(),
-    };
-    let heading = if is_share { heading } else { target.bad.clone() };
-    let heading = heading
-        .replace("callers who hear", "callers hear")
-        .replace("calls that hear", "calls hear")
-        .replace("that take", "take");
-    let heading = heading.replace(" in the busiest hour", "");
     html! {
-        h2 { (heading) }
+        h2 { (target.bad) }
         p.pale {
-            (target.bad)
             @if curves.len() > 1 {
-                ": "
                 @for (number, (found, _)) in curves.iter().enumerate() {
-                    (named(&format!("dash{number}"), &lower(&situation(answer, found)[0]))) " "
+                    (named(&format!("dash{number}"), &situation_name(answer, found))) " "
                 }
-            } @else { ", " }
+            } @else { (named("dash0", &situation_name(answer, usual))) " " }
             (named("limit", &if is_share { format!("{} % is allowed", label(limit)) } else { "the limit".into() }))
         }
-        svg.plot viewBox="0 0 400 190" role="img" {
+        svg.plot viewBox="0 -10 400 200" role="img" {
             title { (target.bad) " over the number of " (noun) }
             clipPath id="c" { path d=(format!("M{LEFT} 14H400V190H{LEFT}z")) {} }
-            @for (tick, unit) in ticks {
+            @for tick in ticks {
                 path.grid d=(format!("M{LEFT} {:.1}H{RIGHT}", y(tick))) {}
                 text.e x=(LEFT - 6.0) y=(format!("{:.1}", y(tick) + 4.0)) { (label(tick)) (unit) }
             }
             @for number in numbers { text.m x=(format!("{:.1}", x(number))) y="172" { (number) } }
-            text.e x="392" y="187" { (noun) }
+            text.e x="392" y="187" { (x_title) }
+            text x="0" y="2" { (y_title) }
             path.limit d=(format!("M{LEFT} {:.1}H{RIGHT}", y(limit))) {}
             @for (number, (found, curve)) in curves.iter().enumerate() {
                 path class=(format!("curve dash{number}")) clip-path="url(#c)" d=(line(curve.iter().map(|(number, value)| (x(*number), y(target.drawn(*value)))))) {}
@@ -331,7 +339,7 @@ fn line(points: impl Iterator<Item = (f64, f64)>) -> String {
 /// How many lines or channels are in use hour by hour.
 pub(super) fn hours(answer: &Answer) -> Option<Markup> {
     const SECONDS: f64 = 3_600.0;
-    let usual = &answer.situations[0];
+    let usual = &answer.situations[0].present;
     let used = |hour: &[f64; 2]| hour[1] >= 0.05;
     let first = usual.in_use.iter().position(used)?;
     let last = usual.in_use.iter().rposition(used)? + 1;
@@ -348,10 +356,8 @@ pub(super) fn hours(answer: &Answer) -> Option<Markup> {
     let starts = (answer.start.as_secs_f64() + answer.day.as_secs_f64()) / SECONDS;
     let step = if last - first > 12 { 3 } else { 2 };
     let labels = (first..=last).filter(|hour| (*hour + starts as usize).is_multiple_of(step));
-    let busiest_hour = (first..last)
-        .max_by(|one, other| usual.in_use[*one][0].total_cmp(&usual.in_use[*other][0]))?;
     let heading = busiest(answer).unwrap_or_else(|| format!("{} in use", capital(noun)));
-    let [mean, peak] = usual.in_use[busiest_hour];
+    let [mean, peak] = usual.peak_use();
     let of_hour = |hour: usize| [x(hour as f64) + 1.5, x(hour as f64 + 1.0) - 1.5];
     let bars = path(first..last, |hour| {
         let [left, right] = of_hour(hour);
@@ -364,12 +370,14 @@ pub(super) fn hours(answer: &Answer) -> Option<Markup> {
     Some(html! {
         h2 { (heading) }
         p.pale {
-            (capital(noun)) " in use: " (key("need")) " on average, at most " (about(mean)) "; "
+            (situation(answer, &answer.situations[0])[0]) ": " (key("need")) " on average, at most " (about(mean)) "; "
             svg.key viewBox="0 0 11 18" aria-hidden="true" { path.top d="M0 9h11" {} }
             " the most at once, " (about(peak))
         }
-        svg.plot viewBox="0 0 400 190" role="img" {
+        svg.plot viewBox="0 -10 400 200" role="img" {
             title { (capital(noun)) " in use over the day" }
+            text x="0" y="2" { (capital(noun)) " in use" }
+            text.e x="392" y="187" { "Time of day" }
             @for tick in ticks {
                 path.grid d=(format!("M{LEFT} {:.1}H{RIGHT}", y(tick))) {}
                 text.e x=(LEFT - 6.0) y=(format!("{:.1}", y(tick) + 4.0)) { (tick) }
@@ -402,30 +410,30 @@ fn costs(answer: &Answer, costs: &Costs) -> Markup {
     }
 }
 
-/// What held faxes up, and how many.
-pub(super) fn waits(answer: &Answer) -> Markup {
-    let (times, each) = counted(answer);
-    let count = |count: f64| match count / times {
-        0.0 => "0".to_owned(),
-        ..0.5 => "< 1".to_owned(),
-        count => about(count),
+/// The waits of sent faxes in each situation; `None` if no fax is sent.
+pub(super) fn waits(answer: &Answer) -> Option<Markup> {
+    let first = &answer.situations[0];
+    let heading = main_wait(answer, first)?;
+    let heading = if answer.situations.len() > 1 { "What sent faxes wait for" } else { &heading };
+    let share =
+        |found: &Found, kind| found.present.counts.of(kind) / found.present.counts.of(Count::Sent);
+    let sends =
+        || answer.situations.iter().filter(|found| found.present.counts.of(Count::Sent) > 0.0);
+    let is_shown = |kind: &Count| {
+        *kind == Count::HeldByLines || sends().any(|found| share(found, *kind) > 0.0)
     };
-    let causes = held_up(answer);
-    html! {
-        p.pale { "Sent faxes" (each) " that waited " (span_in_words(NOTICED)) " or more, because" }
+    let kinds: Vec<_> = Count::WAITS.into_iter().filter(is_shown).collect();
+    Some(html! {
+        h2 { (heading) }
+        p.pale { "Sent faxes that were delayed by " (span_in_words(NOTICED)) " or more" }
         table.list {
-            thead { tr {
-                th {}
-                @for (cause, _) in &causes { th.n { (cause) } }
-                th.n { "of all sent" }
-            } }
-            @for (at, found) in answer.situations.iter().enumerate() {
+            thead { tr { th {} @for kind in &kinds { th.n { (effects::wait(answer, *kind)) } } } }
+            @for found in sends() {
                 tr {
-                    td { (situation(answer, found)[0]) }
-                    @for (_, counts) in &causes { td.n { (count(counts[at])) } }
-                    td.n.pale { (count(found.counts[Count::Sent as usize])) }
+                    td { (situation_name(answer, found)) }
+                    @for kind in &kinds { td.n { (words::percent(share(found, *kind))) } }
                 }
             }
         }
-    }
+    })
 }

@@ -65,7 +65,8 @@ pub(super) fn draw(run: Run<'_>, day: &Day) -> Picture {
         it.area(&trunk.channels_busy, &[], &[], trunk.channels.into());
         it.broken(&trunk.name, [top, AREA], None);
         it.in_vain(&trunk.turned_away, turned_away);
-        it.y += 22;
+        let has_label = course.outages.iter().any(|outage| outage.of == trunk.name);
+        it.y += if has_label { 38 } else { 22 };
     }
     it.others(run);
     it.finish(run)
@@ -431,6 +432,7 @@ impl Drawing<'_> {
 fn outage_in_words(what: &'static str) -> &'static str {
     match what {
         "server" => "server down",
+        "trunk" => "trunk down",
         "unit" => "fax unit out",
         "imaging" => "coding out",
         "storage" => "storage out",

@@ -1,5 +1,5 @@
-//! Pictures of studies: means with their intervals over what is varied, and single runs side by side. A filled mark is told
-//! apart from the baseline, a hollow one may be chance.
+//! Pictures of studies: means with their intervals over what is varied, and single runs side by side. A filled mark differs
+//! significantly from the baseline, a hollow one does not.
 
 use std::fmt::Write as _;
 
@@ -8,9 +8,12 @@ use maud::{Markup, PreEscaped, html};
 use super::picture::{Picture, Sign, along, percent, stretched};
 use super::study::look;
 use crate::ordering::StableSort as _;
-use crate::report::better::{BOUND, Found, heading, is_told};
-use crate::report::figure::{labels, ticks};
-use crate::report::words::abridged;
+use crate::record::conclusion::{BOUND, is_significant};
+use crate::record::metrics;
+use crate::record::study::Scale;
+use crate::report::better::{Found, heading};
+use crate::report::figure::ValueAxis;
+use crate::report::words::wrapped;
 
 /// Colours and marks of the baseline, of others, and of the bound.
 const LOOKS: [(&str, &str); 7] = [
@@ -24,12 +27,12 @@ const LOOKS: [(&str, &str); 7] = [
 ];
 
 /// How some rules look in all pictures of a study.
-pub(super) fn looks(found: Found<'_>, rules: usize) -> (&'static str, &'static str) {
+pub(super) fn looks(found: &Found<'_>, rules: usize) -> (&'static str, &'static str) {
     LOOKS[look(found.plan, rules)]
 }
 
 /// The mark of some rules beside their name.
-pub(super) fn mark_of(found: Found<'_>, rules: usize) -> Markup {
+pub(super) fn mark_of(found: &Found<'_>, rules: usize) -> Markup {
     html! { svg width="12" height="9" viewBox="-6 -5 12 9" aria-hidden="true" { (mark(looks(found, rules), true)) } " " }
 }
 
@@ -39,17 +42,19 @@ fn mark((colour, path): (&str, &str), is_filled: bool) -> Markup {
 }
 
 /// The rules, each with its mark, and what marks say.
-pub(super) fn legend(found: Found<'_>) -> Vec<Sign> {
-    let rules = found.plan.rules.iter().enumerate().map(|(rules, name)| {
-        let name = if name == BOUND { format!("{name}, the best possible") } else { name.clone() };
-        Sign::centred(&mark(looks(found, rules), true), &name)
-    });
+pub(super) fn legend(found: &Found<'_>) -> Vec<Sign> {
+    let rules = found
+        .plan
+        .rules
+        .iter()
+        .enumerate()
+        .map(|(rules, name)| Sign::centred(&mark(looks(found, rules), true), name));
     let mut signs: Vec<_> = rules.collect();
     if signs.len() > 1 {
-        let differs = format!("surely differs from {}", found.plan.baseline());
+        let differs = format!("differs significantly from {}", found.plan.baseline());
         let any = |is_filled| mark(("ink", LOOKS[0].1), is_filled);
         signs.push(Sign::centred(&any(true), &differs));
-        signs.push(Sign::centred(&any(false), "may be chance"));
+        signs.push(Sign::centred(&any(false), "no significant difference"));
     }
     signs.push(Sign::face("rest", "95 % interval of the mean"));
     let exact = found.plan.metrics.iter().find_map(|metric| metric.exact.as_ref());
@@ -57,116 +62,193 @@ pub(super) fn legend(found: Found<'_>) -> Vec<Sign> {
     signs
 }
 
-/// Where things stand from left to right: by what is varied, or one after the other.
-fn places(found: Found<'_>) -> (Vec<f64>, Vec<String>) {
-    let plan = found.plan;
-    let count = plan.variations.len();
-    if let Some(scale) = plan.scale() {
-        let (first, last) = (scale.values[0], scale.values[count - 1]);
-        let places =
-            scale.values.iter().map(|value| 0.01 + 0.98 * (value - first) / (last - first));
-        let value = |name: &str| name.split_once('=').map_or("", |(_, value)| value).to_owned();
-        return (places.collect(), plan.variations.iter().map(|it| value(&it.name)).collect());
-    }
-    let count = count.min(MOST);
-    let places = (0..count).map(|it| (it as f64 + 0.5) / count as f64);
-    (
-        places.collect(),
-        plan.variations.iter().take(count).map(|it| abridged(&it.name, 24)).collect(),
-    )
-}
-
-/// Variations side by side, at most.
+/// Variations one below the other, at most.
 const MOST: usize = 12;
 
 /// What theory knows.
 const EXACT: &str = "<path class=\"l ink\" stroke-width=\"1.5\" d=\"M-4-4l8 8M4-4l-8 8\"/>";
 
-/// How high a picture of means is.
+/// How high the curves of a picture are.
 const HIGH: f64 = 150.0;
+/// Characters that fit into the narrowest picture.
+const COLUMNS: usize = 42;
+/// From one line of text to the next.
+const LINE: i32 = 14;
+
+/// The title of an axis of what is varied.
+pub(super) fn scale_title(scale: &Scale) -> String {
+    match scale.unit.trim() {
+        "" if scale.path == "load" => "load (1 is the scenario\u{2019}s traffic)".to_owned(),
+        "" => scale.path.clone(),
+        unit => format!("{} in {unit}", scale.path),
+    }
+}
+
+/// The title of an axis of a metric's values.
+fn value_title(found: &Found<'_>, metric: usize, what: &str) -> String {
+    let name = &found.plan.metrics[metric].name;
+    match found.unit(metric).name {
+        "" if metrics::is_number(name) => format!("{what}, as a count"),
+        "" => what.to_owned(),
+        unit => format!("{what} in {unit}"),
+    }
+}
+
+/// A text in as many lines as it takes, the first at this height; and the height of the next line.
+fn lines(text: &str, class: &str, y: i32) -> (Markup, i32) {
+    let lines = wrapped(text, COLUMNS);
+    let x = class.contains('m').then_some("50%");
+    let drawn = html! { @for (number, line) in (0..).zip(&lines) { text class=(class) x=[x] y=(y + number * LINE) { (line) } } };
+    (drawn, y + lines.len() as i32 * LINE)
+}
+
+/// The grid and the labels of a horizontal axis of values; and the height of the picture with them.
+fn axis_below(axis: ValueAxis, title: &str, bottom: i32) -> (Markup, i32) {
+    let ticks = axis.ticks(4);
+    let (title, next) = lines(&axis.title(title), "s m", bottom + 27);
+    let drawn = html! {
+        @for (tick, _) in &ticks {
+            @let x = percent(axis.place(*tick));
+            line.g x1=(x) x2=(x) y1="14" y2=(bottom) {}
+        }
+        (along(bottom + 12, true, ticks.iter().map(|(tick, label)| (axis.place(*tick), label.as_str()))))
+        (title)
+    };
+    (drawn, next - LINE + 4)
+}
+
+/// The means of one metric, in the unit in which they are shown.
+struct Means<'a> {
+    found: &'a Found<'a>,
+    metric: usize,
+    /// The size of that unit.
+    size: f64,
+    /// Those that are drawn.
+    variations: Vec<usize>,
+}
+
+impl Means<'_> {
+    /// A mean with the ends of its interval.
+    fn point(&self, variation: usize, rules: usize) -> Option<[f64; 3]> {
+        let mean = self.found.at(variation, rules, self.metric).mean?;
+        let interval = mean.interval.map_or([mean.value; 2], |it| [it.low.max(0.0), it.high]);
+        Some([mean.value, interval[0], interval[1]].map(|value| value / self.size))
+    }
+
+    fn exact(&self, variation: usize) -> Option<f64> {
+        Some(self.found.plan.metrics[self.metric].exact.as_ref()?.values[variation]? / self.size)
+    }
+
+    fn axis(&self) -> ValueAxis {
+        let policies = 0..self.found.plan.rules.len();
+        let all = self
+            .variations
+            .iter()
+            .flat_map(|&it| policies.clone().filter_map(move |rules| self.point(it, rules)));
+        let exact = self.variations.iter().filter_map(|&it| self.exact(it)).map(|it| [it; 3]);
+        ValueAxis::new(&all.chain(exact).collect::<Vec<_>>(), true)
+    }
+
+    fn mark(&self, variation: usize, rules: usize) -> Markup {
+        let is_filled = rules == self.found.plan.baseline
+            || is_significant(self.found.at(variation, rules, self.metric));
+        mark(looks(self.found, rules), is_filled)
+    }
+
+    /// A curve for each policy over a quantity that is varied; and the height of the picture.
+    fn curves(&self, scale: &Scale) -> (Markup, i32) {
+        let (plan, axis) = (self.found.plan, self.axis());
+        let (first, last) = (scale.values[0], scale.values[scale.values.len() - 1]);
+        let x = |variation: usize| 0.01 + 0.98 * (scale.values[variation] - first) / (last - first);
+        let y = |value: f64| tenth(30.0 + HIGH * (1.0 - axis.place(value)));
+        let points = |rules: usize| {
+            self.variations.iter().filter_map(move |&it| Some((it, self.point(it, rules)?)))
+        };
+        let path = |points: &mut dyn Iterator<Item = (usize, [f64; 3])>, which: usize| {
+            let points =
+                points.map(|(it, values)| format!("{:.0} {}", x(it) * 1_000.0, y(values[which])));
+            points.collect::<Vec<_>>().join("L")
+        };
+        let curve = |rules: usize| {
+            let (above, below) = (path(&mut points(rules), 2), path(&mut points(rules).rev(), 1));
+            let dashes = (plan.rules[rules] == BOUND).then_some("4 3");
+            let (colour, _) = looks(self.found, rules);
+            html! {
+                path.f.(colour) opacity=".16" d={ "M" (above) "L" (below) "z" } {}
+                path.l.n.(colour) stroke-width="1.5" stroke-dasharray=[dashes] d={ "M" (path(&mut points(rules), 0)) } {}
+            }
+        };
+        let ticks = axis.ticks(4);
+        let bottom = HIGH as i32 + 34;
+        let values =
+            plan.variations.iter().map(|it| it.name.split_once('=').map_or("", |(_, value)| value));
+        let (title, next) = lines(&scale_title(scale), "s m", bottom + 27);
+        let body = html! {
+            text.s y="10" { (axis.title(&value_title(self.found, self.metric, "Mean"))) }
+            @for (tick, _) in &ticks { line.g x2="100%" y1=(y(*tick)) y2=(y(*tick)) {} }
+            (stretched(0, bottom, 1_000, &html! { @for rules in 0..plan.rules.len() { (curve(rules)) } }))
+            @for rules in 0..plan.rules.len() { @for (it, [mean, ..]) in points(rules) {
+                svg x=(percent(x(it))) y=(y(mean)) overflow="visible" { (self.mark(it, rules)) }
+            } }
+            @for &it in &self.variations { @if let Some(exact) = self.exact(it) {
+                svg x=(percent(x(it))) y=(y(exact)) overflow="visible" { (PreEscaped(EXACT)) }
+            } }
+            @for (tick, label) in &ticks { text.s y=(tenth(y(*tick) - 4.0)) { (label) } }
+            (along(bottom + 12, true, values.enumerate().map(|(it, value)| (x(it), value))))
+            (title)
+        };
+        (body, next - LINE + 4)
+    }
+
+    /// A row for each policy in each variation, below its whole name; and the height of the picture.
+    fn rows(&self) -> (Markup, i32) {
+        let (plan, axis) = (self.found.plan, self.axis());
+        let x = |value: f64| percent(axis.place(value));
+        let (mut rows, mut y) = (Vec::new(), 11);
+        for &variation in &self.variations {
+            for (rules, policy) in plan.rules.iter().enumerate() {
+                let of_variation = (rules == 0).then(|| &plan.variations[variation].name);
+                if let Some(name) =
+                    if plan.variations.len() == 1 { Some(policy) } else { of_variation }
+                {
+                    let (label, next) = lines(name, "", if rows.is_empty() { y } else { y + 8 });
+                    rows.push(label);
+                    y = next - 4;
+                }
+                rows.push(html! {
+                    @if let Some([mean, low, high]) = self.point(variation, rules) {
+                        line.l.(looks(self.found, rules).0) x1=(x(low)) x2=(x(high)) y1=(y) y2=(y) {}
+                        svg x=(x(mean)) y=(y) overflow="visible" { (self.mark(variation, rules)) }
+                    }
+                    @if let Some(exact) = self.exact(variation) { svg x=(x(exact)) y=(y) overflow="visible" { (PreEscaped(EXACT)) } }
+                });
+                y += 11;
+            }
+        }
+        let (below, height) = axis_below(axis, &value_title(self.found, self.metric, "Mean"), y);
+        (html! { (below) @for row in rows { (row) } }, height)
+    }
+}
 
 /// The means of a metric.
-pub(super) fn means(found: Found<'_>, metric: usize, name: String) -> Picture {
-    let plan = found.plan;
-    let unit = found.unit(metric);
-    let (places, names) = places(found);
-    let of = |variation: usize, rules: usize| {
-        let mean = found.at(variation, rules, metric).mean?;
-        let interval = mean.interval.map_or([mean.value; 2], |it| [it.low.max(0.0), it.high]);
-        Some([mean.value, interval[0], interval[1]].map(|value| value / unit.size))
-    };
-    // Of each of the rules where it is known: the variation, its place, and the mean with its interval.
-    let points = |rules: usize| {
-        let places = places.iter().copied().enumerate();
-        places.filter_map(|(it, place)| Some((it, place, of(it, rules)?))).collect::<Vec<_>>()
-    };
-    let points: Vec<_> = (0..plan.rules.len()).map(points).collect();
-    let all = || points.iter().flatten().map(|(_, _, values)| values);
-    let high = all().map(|it| it[2]).fold(0.0, f64::max);
-    let low = all().map(|it| it[1]).fold(f64::INFINITY, f64::min);
-    // An axis begins at 0 unless all that matters is far from there.
-    let low = if low < high * 0.6 { 0.0 } else { low - (high - low) * 0.1 };
-    let span = (high - low).max(f64::MIN_POSITIVE);
-    let y = |value: f64| tenth(16.0 + HIGH * (1.0 - (value - low) / span));
-    let path = |points: &mut dyn Iterator<Item = (f64, f64)>| {
-        let points = points.map(|(x, value)| format!("{:.0} {}", x * 1_000.0, y(value)));
-        points.collect::<Vec<_>>().join("L")
-    };
-    let has_scale = plan.scale().is_some();
-    let curve = |rules: usize| {
-        let points = &points[rules];
-        let above = path(&mut points.iter().map(|(_, x, it)| (*x, it[2])));
-        let below = path(&mut points.iter().rev().map(|(_, x, it)| (*x, it[1])));
-        let line = path(&mut points.iter().map(|(_, x, it)| (*x, it[0])));
-        let dashes = (plan.rules[rules] == BOUND).then_some("4 3");
-        let (colour, _) = looks(found, rules);
-        html! {
-            path.f.(colour) opacity=".16" d={ "M" (above) "L" (below) "z" } {}
-            path.l.n.(colour) stroke-width="1.5" stroke-dasharray=[dashes] d={ "M" (line) } {}
-        }
-    };
-    let point = |rules: usize, (variation, x, [value, low, high]): (usize, f64, [f64; 3])| {
-        let finding = found.at(variation, rules, metric);
-        let mark = mark(looks(found, rules), rules == plan.baseline || is_told(finding));
-        // Side by side where there are no curves.
-        let aside =
-            if has_scale { 0.0 } else { rules as f64 * 9.0 - (plan.rules.len() - 1) as f64 * 4.5 };
-        let reach = format!("M0 {}V{}", tenth(y(low) - y(value)), tenth(y(high) - y(value)));
-        html! { svg x=(percent(x)) y=(y(value)) overflow="visible" { g transform={ "translate(" (aside) " 0)" } {
-            @if !has_scale { path.l.(looks(found, rules).0) d=(reach) {} }
-            (mark)
-        } } }
-    };
-    let exact = plan.metrics[metric].exact.iter().flat_map(|exact| &exact.values);
-    let exact = places.iter().zip(exact).filter_map(|(x, value)| Some((x, (*value)? / unit.size)));
-    let levels = ticks(low, high, 4);
-    let words = labels(&levels);
-    let height = HIGH as i32 + 20;
-    let body = html! {
-        @for &level in &levels { line.g x2="100%" y1=(y(level)) y2=(y(level)) {} }
-        @if has_scale {
-            (stretched(0, height, 1_000, &html! { @for rules in 0..plan.rules.len() { (curve(rules)) } }))
-        }
-        @for (rules, points) in points.iter().enumerate() { @for it in points { (point(rules, *it)) } }
-        @for (x, value) in exact {
-            svg x=(percent(*x)) y=(y(value.clamp(low, high))) overflow="visible" { (PreEscaped(EXACT)) }
-        }
-        @for (place, &level) in levels.iter().enumerate().filter(|(_, level)| **level > 0.0) {
-            text.s y=(tenth(y(level) - 4.0)) { (words[place]) @if place + 1 == levels.len() { (unit.name()) } }
-        }
-        (along(height + 12, true, places.iter().copied().zip(names.iter().map(String::as_str))))
-    };
-    let title = heading(&plan.metrics[metric].name);
-    let text = format!("{title}: means by variation and rules");
-    Picture {
-        name,
-        text,
-        title,
-        legend: legend(found),
-        height: height + 16,
-        body,
-        values: "summary.csv",
+pub(super) fn means(found: &Found<'_>, metric: usize, name: String) -> Picture {
+    let (plan, scale) = (found.plan, found.plan.scale());
+    let mut variations: Vec<_> = (0..plan.variations.len()).collect();
+    let mut title = heading(&plan.metrics[metric].name);
+    if scale.is_none() && variations.len() > MOST {
+        let badness = |&it: &usize| {
+            let all = (0..plan.rules.len())
+                .filter_map(|rules| found.table.badness(found.at(it, rules, metric)));
+            all.fold(f64::NEG_INFINITY, f64::max)
+        };
+        variations.stable_sort_by(|one, other| badness(other).total_cmp(&badness(one)));
+        variations.truncate(MOST);
+        title = format!("{title} (the worst {MOST} variations)");
     }
+    let means = Means { found, metric, size: found.unit(metric).size, variations };
+    let (body, height) = scale.map_or_else(|| means.rows(), |scale| means.curves(&scale));
+    let text = format!("{title}: means by variation and rules");
+    Picture { name, text, title, legend: legend(found), height, body, values: "summary.csv" }
 }
 
 /// As exact as a picture needs it.
@@ -174,41 +256,33 @@ fn tenth(value: f64) -> f64 {
     libm::round(value * 10.0) / 10.0
 }
 
-/// Single runs of the usual variation: of each of the rules the values of a metric.
-pub(super) fn runs(found: Found<'_>, metric: usize, name: String, values: &[Vec<f64>]) -> Picture {
-    let plan = found.plan;
-    let unit = found.unit(metric);
-    let all = || values.iter().flatten().map(|value| value / unit.size);
-    let (low, high) = (all().fold(f64::INFINITY, f64::min), all().fold(0.0, f64::max));
-    let low = if low < high * 0.6 { 0.0 } else { low };
-    let place = |value: f64| ((value - low) / (high - low).max(f64::MIN_POSITIVE)).clamp(0.0, 1.0);
-    let bottom = values.len() as i32 * 38 + 4;
-    let levels = ticks(low, high, 5);
-    let levels: Vec<_> = levels.iter().map(|it| place(*it)).zip(labels(&levels)).collect();
-    let row = |rules: usize, values: &[f64]| {
-        let y = rules as i32 * 38;
-        let mut sorted = values.to_vec();
+/// Single runs of the worst variation: for each policy the values of a metric.
+pub(super) fn runs(found: &Found<'_>, metric: usize, name: String, values: &[Vec<f64>]) -> Picture {
+    let (plan, unit) = (found.plan, found.unit(metric));
+    let all: Vec<_> = values.iter().flatten().map(|value| [value / unit.size; 3]).collect();
+    let axis = ValueAxis::new(&all, true);
+    let (mut rows, mut y) = (Vec::new(), 11);
+    for (rules, values) in values.iter().enumerate() {
+        let mut sorted = values.clone();
         sorted.stable_sort_by(f64::total_cmp);
         let path = sorted.iter().fold(String::new(), |mut path, value| {
-            let _ = write!(path, "M{:.0} 0v13", place(value / unit.size) * 1_000.0);
+            let _ = write!(path, "M{:.0} 0v13", axis.place(value / unit.size) * 1_000.0);
             path
         });
         let marks =
             html! { path.l.n.(looks(found, rules).0) stroke-width="2" opacity=".75" d=(path) {} };
-        html! {
-            text.b y=(y + 11) { (abridged(&plan.rules[rules], 24)) }
-            @if let Some(median) = sorted.get(sorted.len() / 2) {
-                text.s.e x="100%" y=(y + 11) { "half up to " (unit.value(*median, None)) (unit.name()) }
-            }
-            (stretched(y + 16, 13, 1_000, &marks))
-        }
-    };
-    let body = html! {
-        @for (at, _) in &levels { line.g x1=(percent(*at)) x2=(percent(*at)) y1="14" y2=(bottom) {} }
-        @for (rules, values) in values.iter().enumerate() { (row(rules, values)) }
-        (along(bottom + 12, true, levels.iter().map(|(at, words)| (*at, words.as_str()))))
-    };
+        let median = sorted
+            .get(sorted.len() / 2)
+            .map(|it| format!(", median {}{}", unit.value(*it, None), unit.name()));
+        let (label, next) =
+            lines(&(plan.rules[rules].clone() + &median.unwrap_or_default()), "", y);
+        rows.push(html! { (label) (stretched(next - 9, 13, 1_000, &marks)) });
+        y = next + 24;
+    }
+    let (below, height) =
+        axis_below(axis, &value_title(found, metric, "Value of each run"), y - 12);
+    let body = html! { (below) @for row in rows { (row) } };
     let title = heading(&plan.metrics[metric].name);
     let text = format!("{title}: single runs by rules");
-    Picture { name, text, title, legend: Vec::new(), height: bottom + 16, body, values: "runs.csv" }
+    Picture { name, text, title, legend: Vec::new(), height, body, values: "runs.csv" }
 }

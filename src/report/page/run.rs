@@ -10,6 +10,7 @@ use super::{day, figure, film, folded, head, origin, page, shown, sign, table, t
 use crate::ordering::StableSort as _;
 use crate::record::course::{Course, Outage, Remarkable, Run};
 use crate::record::day::{Day, SOON};
+use crate::record::findings::{FaxCounts, RunFindings};
 use crate::record::verdict::Verdict;
 use crate::record::{InTime, More, Record, Results, Server, Takeovers};
 use crate::report::figure::{Figure, over_time, topology};
@@ -168,7 +169,8 @@ pub fn html(
     files: &[&str],
 ) -> String {
     let record = run.record.clone();
-    let more = More { arrived: record.jobs().delivered, ..More::default() };
+    let findings = RunFindings { faxes: FaxCounts::of_record(&record), ..RunFindings::default() };
+    let more = More { findings, ..More::default() };
     let results = Results { record, run: more, servers: Vec::new(), traffic: Vec::new() };
     let report = Report { run, results: &results, day: &Day::default(), figures, expected };
     report.html(&report.pictures(), command, files)
@@ -203,10 +205,9 @@ impl Report<'_> {
     /// The pictures that the page shows at once, as far as the run has something for them.
     pub(crate) fn pictures(&self) -> Vec<Shown> {
         let Self { run, day, results, .. } = self;
-        let hear_busy = results.run.incoming_calls.all.busy > 0;
         let whole = (!day.faxes.is_empty()).then(|| (day::draw(*run, day), String::new(), ""));
-        let spent = times::spent(&day.took, hear_busy)
-            .map(|(picture, heading)| (picture, heading, "What faxes spent their time on."));
+        let spent = times::spent(&results.run.findings, &day.took)
+            .map(|(picture, heading)| (picture, heading, "Mean time of the faxes that arrived."));
         let soon = times::soon(&day.took).map(|(picture, heading)| {
             (picture, heading, "Share of faxes that had arrived after so long.")
         });
@@ -218,6 +219,7 @@ impl Report<'_> {
         let Self { run: Run { record, course }, results, figures, expected, .. } = *self;
         let title = if record.title.is_empty() { "A run" } else { &record.title };
         let Headline { result, cause } = headline::of(results);
+        let causes = headline::causes(results, [SHOWN; 2]);
         let (wide, small): (Vec<_>, Vec<_>) =
             pictures.iter().partition(|(_, heading, _)| heading.is_empty());
         let failed = course.remarkable.iter().any(|job| job.outcome != "delivered");
@@ -231,9 +233,12 @@ impl Report<'_> {
             @for (picture, heading, what) in wide { (shown(picture, heading, what, &picture.legend)) }
             div.grid {
                 @for (picture, heading, what) in small { (shown(picture, heading, what, &picture.legend)) }
-                (limits(results))
+                (utilisation(record))
             }
             section {
+                @if !causes.is_empty() {
+                    (folded("Harm and outages", "with their causes", &html! { ul { @for it in &causes { li { (it) } } } }))
+                }
                 @if !expected.is_empty() {
                     (folded("What the scenario expects", "of this run", &verdicts(expected)))
                 }
@@ -283,7 +288,7 @@ impl Report<'_> {
         let wrong = record.jobs().lost + record.doubled;
         figures.push((
             html! { (grouped(wrong)) " " (sign(wrong == 0)) },
-            "lost or doubled".to_owned(),
+            "lost or duplicated".to_owned(),
         ));
         figures
     }
@@ -312,26 +317,10 @@ fn verdicts(expected: &[Expected]) -> Markup {
     table(&["expected", "seen", ""], expected.iter().map(row))
 }
 
-/// What servers had too little of, if anything, and how much of it was in use.
-fn limits(Results { record, run, .. }: &Results) -> Markup {
+/// How much of each server's lines, disk and image processing was in use.
+fn utilisation(record: &Record) -> Markup {
     let lines = |it: &Server| it.lines_all_busy;
     let storage = |it: &Server| it.storage_max.get() as f64 / (it.storage.get() as f64).max(1.0);
-    let most = |of: fn(&Server) -> f64| record.servers.iter().map(of).fold(0.0, f64::max);
-    // One in a hundred found no line idle.
-    let for_lines = record.takeovers.iter().filter(|it| it.cause == "line").map(|it| it.count);
-    let found_none = record.waited + run.incoming_calls.all.busy + for_lines.sum::<u64>();
-    let short = [
-        ("Lines", found_none > 0 && found_none * 100 >= record.jobs().offered),
-        ("Storage", most(|it| it.storage_short) > 0.001),
-        ("Image processing", most(|it| it.imaging_busy) >= 0.7),
-    ];
-    let short: Vec<_> = short.into_iter().filter(|it| it.1).map(|it| it.0).collect();
-    let heading = match short[..] {
-        [] => "No server was at a limit".to_owned(),
-        ["Lines"] => "Lines were the limit".to_owned(),
-        [only] => format!("{only} was the limit"),
-        _ => format!("Limits: {}", short.join(", ").to_lowercase()),
-    };
     let mut servers: Vec<_> = record.servers.iter().filter(|it| it.lines > 0).collect();
     let all = servers.len();
     if all > LIMITS {
@@ -345,8 +334,8 @@ fn limits(Results { record, run, .. }: &Results) -> Markup {
     };
     html! {
         figure {
-            h2 { (heading) }
-            p { "Share of the time, and of the storage." }
+            h2 { "Server utilisation" }
+            p { "Share of the time, and of the disk." }
             div.wide { table.full {
                 thead { tr { th { } th { "all lines busy" } th { "storage at most" } th { "coding busy" } } }
                 tbody { @for server in &servers { tr {
@@ -363,7 +352,7 @@ fn limits(Results { record, run, .. }: &Results) -> Markup {
 /// Servers in the table of limits, at most.
 const LIMITS: usize = 6;
 
-/// Askers in the table of takeovers, at most.
+/// Rows of a folded list or table, at most.
 const SHOWN: usize = 40;
 
 /// Who helped whom: askers below one another, helpers beside one another; then why, and which way.

@@ -5,9 +5,10 @@ use maud::{Markup, html};
 use super::picture::{self, Picture};
 use super::{figure, folded, head, means, page, shown};
 use crate::ordering::StableSort as _;
-use crate::record::metrics::{Better, of_whom};
+use crate::record::conclusion::{BOUND, Place, is_significant};
+use crate::record::metrics::{Better, is_share, of_whom};
 use crate::record::study::{Finding, Measured, Outcome, Plan};
-use crate::report::better::{BOUND, Found, heading, is_told};
+use crate::report::better::{Found, heading};
 use crate::report::comparison::{estimate, same_everywhere, words};
 use crate::report::figure::{Figure, Size, curves, intervals};
 use crate::statistics::interval::{Interval, LEVEL, Mean};
@@ -55,7 +56,7 @@ pub fn figures_as(size: Size, plan: &Plan, found: &[Finding]) -> Vec<Figure> {
     of_metric.collect()
 }
 
-/// The number of the colour and mark of some rules: the baseline has the first, the best possible the last.
+/// The number of the colour and mark of some rules: the baseline has the first, the ideal pool the last.
 pub(super) fn look(plan: &Plan, rules: usize) -> usize {
     if rules == plan.baseline {
         return 0;
@@ -70,8 +71,14 @@ fn with_ends(value: f64, interval: Option<Interval>) -> [f64; 3] {
     [value, low, high]
 }
 
+/// The factor with which figures show a metric: shares are percentages.
+fn factor(measured: &Measured) -> f64 {
+    if is_share(&measured.name) { 100.0 } else { 1.0 }
+}
+
 fn with_unit(measured: &Measured) -> String {
     match measured.unit {
+        _ if is_share(&measured.name) => format!("{} in %", measured.name),
         "1" => measured.name.clone(),
         unit => format!("{} in {unit}", measured.name),
     }
@@ -91,8 +98,9 @@ fn of<'f>(found: &[&'f Finding], variation: usize, rules: usize) -> &'f Finding 
     found.iter().find(is_it).expect("one for each of the rules")
 }
 
-fn mean_of(finding: &Finding) -> Option<[f64; 3]> {
-    finding.mean.map(|Mean { value, interval, .. }| with_ends(value, interval))
+fn mean_of(finding: &Finding, metric: &Measured) -> Option<[f64; 3]> {
+    let Mean { value, interval, .. } = finding.mean?;
+    Some(with_ends(value, interval).map(|it| it * factor(metric)))
 }
 
 fn means(size: Size, plan: &Plan, number: usize, metric: &Measured, found: &[&Finding]) -> Figure {
@@ -100,20 +108,22 @@ fn means(size: Size, plan: &Plan, number: usize, metric: &Measured, found: &[&Fi
     let text = format!("Means of {}, by variation and rules.", metric.name);
     let (svg, reading) = if let Some(scale) = plan.scale() {
         let curve = |rules: usize| {
-            let points = (0..plan.variations.len()).map(|it| mean_of(of(found, it, rules)));
+            let points = (0..plan.variations.len()).map(|it| mean_of(of(found, it, rules), metric));
             curves::Curve { name: &plan.rules[rules], points: points.collect() }
         };
         // The baseline is the first, as in the page.
         let mut rules: Vec<_> = (0..plan.rules.len()).collect();
         rules.stable_sort_by_key(|&rules| look(plan, rules));
         let curves: Vec<_> = rules.into_iter().map(curve).collect();
-        let across = format!("{}{}", scale.path, scale.unit);
+        let across = means::scale_title(&scale);
         let axes = curves::Axes { across, values: &scale.values, up: with_unit(metric) };
         let reading = "Each point is the mean over all replications of one variation; the bands are 95\u{a0}% intervals, \
                        each by itself. Where bands lie on each other the differences below may still tell: they \
                        are of the same random numbers. Crosses, where there are any, are what theory knows.";
-        let exact = metric.exact.as_ref();
-        let exact = exact.map(|it| curves::Exact { name: &it.formula, points: &it.values });
+        let known = metric.exact.iter().flat_map(|exact| &exact.values);
+        let known: Vec<_> = known.map(|value| value.map(|it| it * factor(metric))).collect();
+        let exact =
+            metric.exact.as_ref().map(|it| curves::Exact { name: &it.formula, points: &known });
         (curves::draw_as(size, &text, &axes, &curves, exact.as_ref()), reading)
     } else {
         let groups: Vec<_> = plan.variations.iter().take(MOST).enumerate().collect();
@@ -121,7 +131,7 @@ fn means(size: Size, plan: &Plan, number: usize, metric: &Measured, found: &[&Fi
             let dots = plan.rules.iter().enumerate().map(|(rules, name)| intervals::Dot {
                 name,
                 place: look(plan, rules),
-                value: mean_of(of(found, *variation, rules)),
+                value: mean_of(of(found, *variation, rules), metric),
                 said: "",
                 full: true,
             });
@@ -155,7 +165,8 @@ fn differences(
             intervals::Dot {
                 name,
                 place: look(plan, rules),
-                value: difference.map(|it| with_ends(it.value, it.interval)),
+                value: difference
+                    .map(|it| with_ends(it.value, it.interval).map(|it| it * factor(metric))),
                 said: difference.map_or("", |it| words(it.verdict, metric.better)),
                 full: difference
                     .is_some_and(|it| matches!(it.verdict, Verdict::More | Verdict::Less)),
@@ -182,11 +193,11 @@ fn file_name(number: usize, metric: &str, what: &str) -> String {
 
 /// The page of a study, with its figures.
 pub fn html(plan: &Plan, found: &[Finding], figures: &[Figure], source: &Source) -> String {
-    report(Found::new(plan, found), figures, &[], source)
+    report(&Found::new(plan, found), figures, &[], source)
 }
 
 /// Pictures of single runs, where these are given: at what the best rules are better, and how soon faxes arrived.
-pub(crate) fn runs(found: Found<'_>, outcomes: &[Outcome]) -> Vec<(String, Picture)> {
+pub(crate) fn runs(found: &Found<'_>, outcomes: &[Outcome]) -> Vec<(String, Picture)> {
     let plan = found.plan;
     let best = found.best().map(|(_, metric)| metric);
     let times = plan.metrics.iter().position(|metric| metric.name.ends_with("delivery_time.p95"));
@@ -201,7 +212,7 @@ pub(crate) fn runs(found: Found<'_>, outcomes: &[Outcome]) -> Vec<(String, Pictu
         let name = file_name(metric, &plan.metrics[metric].name, "runs");
         let is_worth_it = values.iter().any(|values| values.len() > 1);
         is_worth_it.then(|| {
-            let heading = found.worst(metric, &values);
+            let heading = found.worst_run(metric, &values);
             let picture = means::runs(found, metric, name, &values);
             (heading.unwrap_or_else(|| "Single runs".to_owned()), picture)
         })
@@ -211,7 +222,7 @@ pub(crate) fn runs(found: Found<'_>, outcomes: &[Outcome]) -> Vec<(String, Pictu
 
 /// The page with pictures of single runs.
 pub(crate) fn report(
-    found: Found<'_>,
+    found: &Found<'_>,
     figures: &[Figure],
     runs: &[(String, Picture)],
     source: &Source,
@@ -219,7 +230,8 @@ pub(crate) fn report(
     let plan = found.plan;
     let title = if source.title.is_empty() { "A study" } else { &source.title };
     let [result, more] = found.sentences();
-    let differ: Vec<_> = (0..plan.metrics.len()).filter(|&metric| found.differs(metric)).collect();
+    let differ: Vec<_> =
+        (0..plan.metrics.len()).filter(|&metric| found.table.varies(metric)).collect();
     let of_metric = |&metric: &usize| {
         means::means(found, metric, file_name(metric, &plan.metrics[metric].name, "means"))
     };
@@ -227,7 +239,7 @@ pub(crate) fn report(
     let legend = means::legend(found);
     let usual = match plan.variations.len() {
         1 => String::new(),
-        _ => format!(" with {}", plan.variations[found.usual].name),
+        _ => format!(" with {}", plan.variations[found.conclusion.variation].name),
     };
     let about = html! {
         b { (title) }
@@ -236,7 +248,7 @@ pub(crate) fn report(
     };
     let body = html! {
         (head(&about, &result, &more, &[]))
-        section { (told(found, &differ)) (without_figures(plan, found.findings)) }
+        section { @if plan.rules.len() == 1 { (by_variation(found, &differ)) } @else { (told(found, &differ)) } (without_figures(plan, found.table.findings)) }
         section {
             (picture::legend(&legend))
             div.grid {
@@ -274,39 +286,30 @@ pub(crate) fn report(
 /// Variations that have a sign each in the table, at most.
 const SIGNS: usize = 12;
 
-/// Who is how good at what in the usual variation, and for each variation whether that is surely better than the baseline.
-fn told(found: Found<'_>, metrics: &[usize]) -> Markup {
+/// Who is how good at what in the worst variation, and for each variation whether that is significantly better than the baseline.
+fn told(found: &Found<'_>, metrics: &[usize]) -> Markup {
     let plan = found.plan;
     let several = plan.variations.len() > 1 && plan.variations.len() <= SIGNS;
     let sign = |variation: usize, rules: usize, metric: usize| {
         let finding = found.at(variation, rules, metric);
         let name = &plan.variations[variation].name;
-        let (sign, colour, said) = match found.is_better(finding) {
-            Some(true) => ("■", means::looks(found, rules).0, "surely better"),
-            Some(false) => ("✕", "bad", "surely worse"),
-            None if is_told(finding) => ("■", "rest", "surely different"),
+        let (sign, colour, said) = match found.table.is_better(finding) {
+            Some(true) => ("■", means::looks(found, rules).0, "significantly better"),
+            Some(false) => ("✕", "bad", "significantly worse"),
+            None if is_significant(finding) => ("■", "rest", "significantly different"),
             None if finding.difference.is_some_and(|it| it.verdict == Verdict::Same) => {
                 ("=", "rest", "the same")
             }
-            None => ("–", "rest", "may be chance"),
+            None => ("–", "rest", "no significant difference"),
         };
         html! { span.sign.(colour) title=(format!("{name}: {said}")) { (sign) } }
     };
     let cell = |rules: usize, metric: usize| {
-        let unit = found.unit(metric);
-        let Some(mean) = found.at(found.usual, rules, metric).mean else {
-            return html! { td { "-" } };
-        };
-        let interval = mean.interval.filter(|it| it.low < it.high);
         html! { td {
-            @if mean.value == 0.0 && interval.is_none() { b { "none" } " " span.pale { "in " (mean.count) " runs" } }
-            @else {
-                b { (unit.value(mean.value, interval)) (unit.name()) } " "
-                @if let Some(interval) = interval { span.pale { (unit.range(interval)) } }
-            }
+            (mean(found, [found.conclusion.variation, rules, metric]))
             @if rules != plan.baseline { div {
                 @if several { @for it in 0..plan.variations.len() { (sign(it, rules, metric)) } }
-                @else { (sign(found.usual, rules, metric)) }
+                @else { (sign(found.conclusion.variation, rules, metric)) }
             } }
         } }
     };
@@ -314,7 +317,7 @@ fn told(found: Found<'_>, metrics: &[usize]) -> Markup {
     html! {
         div.wide { table.full.told[plan.rules.len() <= 4] style=(format!("--n:{}", plan.rules.len())) {
             thead { tr {
-                th { @if plan.variations.len() > 1 { "With " (plan.variations[found.usual].name) } }
+                th { @if plan.variations.len() > 1 { "Worst variation: " (plan.variations[found.conclusion.variation].name) } }
                 @for (rules, name) in plan.rules.iter().enumerate() { th { b { (means::mark_of(found, rules)) (name) } } }
             } }
             tbody { @for &metric in metrics { tr {
@@ -327,10 +330,50 @@ fn told(found: Found<'_>, metrics: &[usize]) -> Markup {
         } }
         p.pale { "Means of all runs, with their 95 % intervals. "
             @if plan.rules.len() > 1 {
-                (signs) "■ surely better than " (plan.baseline()) ", ✕ surely worse, = the same, – may be chance."
+                (signs) "■ significantly better than " (plan.baseline()) ", ✕ significantly worse, = the same, – no significant difference."
             }
         }
     }
+}
+
+/// A mean with its interval.
+fn mean(found: &Found<'_>, at: Place) -> Markup {
+    let Some(mean) = found.table.at(at).mean else { return html! { "-" } };
+    let interval = mean.interval.filter(|it| it.low < it.high);
+    html! {
+        @if mean.value == 0.0 && interval.is_none() { b { "none" } " " span.pale { "in " (mean.count) " runs" } }
+        @else {
+            b { (found.value(at)) } " "
+            @if let Some(interval) = interval { span.pale { (found.unit(at[2]).range(interval)) } }
+        }
+    }
+}
+
+/// The table of a single policy: a row for each variation, the worst first.
+fn by_variation(found: &Found<'_>, metrics: &[usize]) -> Markup {
+    let plan = found.plan;
+    let mut variations: Vec<_> = (0..plan.variations.len()).collect();
+    if let Some(&[.., metric]) = found.conclusion.worst.first() {
+        let badness =
+            |it: &usize| found.table.badness(found.at(*it, 0, metric)).unwrap_or(f64::NEG_INFINITY);
+        variations.stable_sort_by(|one, other| badness(other).total_cmp(&badness(one)));
+    }
+    html! { @if !metrics.is_empty() {
+        div.wide { table.full {
+            thead { tr {
+                th { "Under " (plan.rules[0]) }
+                @for &metric in metrics { th { (heading(&plan.metrics[metric].name)) } }
+            } }
+            tbody { @for &variation in variations.iter().take(MOST) { tr {
+                th scope="row" { (plan.variations[variation].name) }
+                @for &metric in metrics { td { (mean(found, [variation, 0, metric])) } }
+            } } }
+        } }
+        p.pale {
+            "Means of all runs, with their 95 % intervals."
+            @if variations.len() > MOST { " The worst " (MOST) " variations are shown; " (VALUES) " has all." }
+        }
+    } }
 }
 
 /// The files beside it.
@@ -344,7 +387,7 @@ fn counted(count: usize, one: &str, several: &str) -> String {
 fn without_figures(plan: &Plan, found: &[Finding]) -> Markup {
     let same = plan.metrics.iter().enumerate().filter_map(|(number, metric)| {
         let of_metric: Vec<_> = found.iter().filter(|it| it.at[2] == number).collect();
-        let [value, _] = estimate(same_everywhere(&of_metric)?, None, "");
+        let [value, _] = estimate(same_everywhere(&of_metric)? * factor(metric), None, "");
         Some(format!("{}: {value} in every run.", with_unit(metric)))
     });
     html! { p.pale { @for sentence in same { (sentence) " " } } }

@@ -4,60 +4,65 @@ use maud::{PreEscaped, html};
 
 use super::picture::{Picture, Sign, percent};
 use crate::record::causes::Cause;
-use crate::record::day::{Spent, Took};
+use crate::record::day::Took;
+use crate::record::events::Direction;
+use crate::record::findings::RunFindings;
 use crate::report::figure::distributions::{HEIGHT, STEPS, steps};
+use crate::report::headline;
 use crate::report::words::{self, span};
 
 /// What the time of faxes goes to, as colours.
 const GROUPS: [(&str, &str, &[Cause]); 5] = [
     ("work", "the call itself", &[Cause::Call]),
     ("bad", "no line free", &[Cause::Line, Cause::Channel]),
-    ("slow", "dialling again", &[Cause::Number, Cause::Pause, Cause::Caller]),
-    ("out", "out of order", &[Cause::Down]),
+    ("slow", "retries", &[Cause::Number, Cause::Pause, Cause::Caller]),
+    ("out", "outages", &[Cause::Down]),
     (
         "rest",
         "the rest",
-        &[Cause::Transfer, Cause::Coding, Cause::Later, Cause::Storage, Cause::Peers],
+        &[
+            Cause::Transfer,
+            Cause::Coding,
+            Cause::Later,
+            Cause::Storage,
+            Cause::Peers,
+            Cause::SecondCopy,
+        ],
     ),
 ];
 
-/// The group of those who wait for a line.
-const LINE: usize = 1;
-
-/// Seconds by group. Callers who hear busy wait for a line; others dial again for another reason.
-fn grouped(spent: &Spent, hear_busy: bool) -> [f64; 5] {
-    let mut sums =
-        GROUPS.map(|(.., causes)| causes.iter().map(|it| spent[*it as usize]).sum::<f64>());
-    if hear_busy {
-        let callers = spent[Cause::Caller as usize];
-        sums[LINE] += callers;
-        sums[LINE + 1] -= callers;
-    }
-    sums
+/// Seconds by group.
+fn grouped(seconds: &dyn Fn(Cause) -> f64) -> [f64; 5] {
+    GROUPS.map(|(.., causes)| causes.iter().map(|&cause| seconds(cause)).sum())
 }
 
-/// What the time of faxes sent and received went to, with what stands out as its heading.
-pub(super) fn spent(took: &[Took; 2], hear_busy: bool) -> Option<(Picture, String)> {
+/// What the time of faxes went to until they arrived, with the main delay as its heading.
+pub(super) fn spent(findings: &RunFindings, took: &[Took; 2]) -> Option<(Picture, String)> {
     let mut body = String::new();
     let mut bars = Vec::new();
-    for (took, which) in took.iter().zip(["Sent", "Received"]) {
-        let slowest = took.slowest(20).map(|it| ("the slowest twentieth".to_owned(), it));
-        let average = took.slowest(1).map(|it| (format!("{which}, on average"), it));
+    for times in &findings.times {
+        let name = match times.direction {
+            Direction::Outgoing => "Sent, until delivered",
+            Direction::Incoming => "Received, until stored",
+            Direction::Internal => "Internal, until stored",
+        };
+        bars.push((name, Some(times.mean), grouped(&|cause| times.seconds(cause))));
+        let slowest = took.get(times.direction as usize).and_then(|took| took.slowest(20));
         bars.extend(
-            average.into_iter().chain(slowest).map(|(name, it)| (name, grouped(&it, hear_busy))),
+            slowest.map(|it| ("the slowest 5 %", None, grouped(&|cause| it[cause as usize]))),
         );
     }
-    let longest = bars.iter().map(|(_, groups)| groups.iter().sum::<f64>()).fold(0.0, f64::max);
+    let longest = bars.iter().map(|(.., groups)| groups.iter().sum::<f64>()).fold(0.0, f64::max);
     if longest <= 0.0 {
         return None;
     }
     let mut y = 0;
-    for (name, groups) in &bars {
-        let is_first = name.ends_with("average");
+    for (name, mean, groups) in &bars {
+        let is_first = mean.is_some();
         y += if is_first && y > 0 { 12 } else { 0 };
         body += &html! {
             text class=[is_first.then_some("b")] y=(y + 11) { (name) }
-            text.e x="100%" y=(y + 11) { (span(groups.iter().sum())) }
+            text.e x="100%" y=(y + 11) { (span(mean.unwrap_or_else(|| groups.iter().sum()))) }
         }
         .0;
         let mut from = 0.0;
@@ -73,7 +78,7 @@ pub(super) fn spent(took: &[Took; 2], hear_busy: bool) -> Option<(Picture, Strin
         }
         y += 40;
     }
-    let is_there = |group: usize| bars.iter().any(|(_, groups)| groups[group] > longest * 0.002);
+    let is_there = |group: usize| bars.iter().any(|(.., groups)| groups[group] > longest * 0.002);
     let signs = GROUPS.iter().enumerate().filter(|(group, _)| is_there(*group));
     let legend = signs.map(|(_, (colour, words, _))| match *colour {
         "out" => Sign::broken(words),
@@ -89,40 +94,7 @@ pub(super) fn spent(took: &[Took; 2], hear_busy: bool) -> Option<(Picture, Strin
         body: PreEscaped(body),
         values: "metrics.csv",
     };
-    Some((picture, waited_for(took, hear_busy)))
-}
-
-/// What faxes waited for most, where that took a tenth of their time or more.
-fn waited_for(took: &[Took; 2], hear_busy: bool) -> String {
-    let seconds = took.each_ref().map(|took| {
-        let mean = took.slowest(1).map_or([0.0; 5], |spent| grouped(&spent, hear_busy));
-        mean.map(|mean| mean * took.arrived() as f64)
-    });
-    let sums: [f64; 5] = std::array::from_fn(|group| seconds[0][group] + seconds[1][group]);
-    let all: f64 = sums.iter().sum();
-    let most = (1..5).max_by(|one, other| sums[*one].total_cmp(&sums[*other])).unwrap_or(1);
-    let are_callers = seconds[1][LINE] > seconds[0][LINE];
-    let waited = match most {
-        _ if sums[most] < all / 10.0 => "Most time went to the calls themselves",
-        LINE if are_callers => "Callers waited for a free line",
-        LINE => "Faxes waited for a free line",
-        2 => "Faxes waited to be dialled again",
-        3 => "Faxes waited for what was out of order",
-        _ => {
-            let of = |cause: Cause| {
-                let mean = |took: &Took| took.slowest(1).map_or(0.0, |spent| spent[cause as usize]);
-                took.iter().map(|took| mean(took) * took.arrived() as f64).sum::<f64>()
-            };
-            let rest = GROUPS[4].2.iter().copied();
-            let largest = rest.max_by(|one, other| of(*one).total_cmp(&of(*other)));
-            return match largest {
-                Some(Cause::Later) => "Faxes waited until they might be sent".to_owned(),
-                Some(cause) => format!("Faxes waited for {}", cause.words()),
-                None => String::new(),
-            };
-        }
-    };
-    waited.to_owned()
+    Some((picture, headline::main_delay(findings)))
 }
 
 /// How soon faxes arrived, with that as its heading.

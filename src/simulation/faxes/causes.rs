@@ -1,7 +1,7 @@
 //! What the time of each fax goes to. Whoever moves a fax on, or lets it wait, says so here; every moment has one
 //! [`Cause`].
 
-use super::jobs::{Direction, Job};
+use super::jobs::Direction;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallResult, Message, Part, Purpose};
 use crate::record::causes::{Cause, End};
@@ -9,43 +9,57 @@ use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// From now on the time of a fax goes to this.
+    /// From now on the time of a fax goes to this, or to the failed part that is behind it.
     pub(crate) fn goes_to(&mut self, id: JobId, cause: Cause) {
-        let now = self.now;
-        let job = self.faxes.get_mut(id);
-        if job.outcome.is_none() {
-            job.account.turn(now, cause);
+        let job = self.faxes.get(id);
+        if job.outcome.is_some() {
+            return;
         }
+        let is_healthy = self.outages.down().is_empty() && job.attribution.failed.is_none();
+        let blocker = if is_healthy { None } else { self.blocker(job, cause) };
+        let job = self.faxes.get_mut(id);
+        // Whether a failed peer delays a second copy shows only when that wait is over.
+        let begun = blocker.filter(|_| cause != Cause::SecondCopy);
+        if let Some(part) = begun.or_else(|| job.account.noticeably_blocked_by(self.now)) {
+            job.attribution.met = Some(part);
+        }
+        job.account.turn(self.now, cause, blocker);
     }
 
-    /// A server has no line for a fax: the first of what a call takes that is not there.
-    pub(crate) fn waits_for_line(&mut self, server: ServerId, id: JobId) {
-        let site = &self.sites[server.index()];
-        let cause = if !site.can_call() || site.lines.in_service() == 0 {
-            Cause::Down
-        } else if site.lines.spare() == 0 {
-            Cause::Line
-        } else {
-            Cause::Channel
-        };
+    /// The same, where it is this server's turn to move the fax on.
+    pub(crate) fn goes_to_at(&mut self, server: ServerId, id: JobId, cause: Cause) {
+        self.faxes.get_mut(id).attribution.server = server;
         self.goes_to(id, cause);
+    }
+
+    /// A fax is ready to be dialled, and is not. In the shared queue it waits for what its client's server lacks.
+    pub(crate) fn waits_for_line(&mut self, server: ServerId, id: JobId) {
+        let job = self.faxes.get(id);
+        let caller = if self.is_queue(server) { job.home } else { server };
+        let channels = self.scenario.traffic[job.flow as usize].channels;
+        let lacks_channel = self.sites[caller.index()].lines.spare() > 0
+            && self.telephony.trunks_are_full(caller, channels);
+        self.goes_to_at(server, id, if lacks_channel { Cause::Channel } else { Cause::Line });
     }
 
     /// A server finds that a part of its own can't be used for a fax.
     pub(crate) fn waits_for_part(&mut self, server: ServerId, id: JobId, part: Part) {
         match part {
-            Part::Line => self.waits_for_line(server, id),
-            Part::Storage => self.goes_to(id, Cause::Storage),
-            Part::Unit | Part::Imaging => self.goes_to(id, Cause::Down),
+            Part::Line | Part::Unit => self.waits_for_line(server, id),
+            Part::Storage => self.goes_to_at(server, id, Cause::Storage),
+            Part::Imaging => self.goes_to_at(server, id, Cause::Coding),
         }
     }
 
     /// A peer can help with a fax: what it waits for from now on are the answers of others, and the hand-over.
     pub(crate) fn is_offered_help(&mut self, id: JobId) {
-        if matches!(
-            self.faxes.get(id).account.cause(),
-            Cause::Line | Cause::Channel | Cause::Storage | Cause::Down
-        ) {
+        let account = &self.faxes.get(id).account;
+        let waits = match account.cause() {
+            Cause::Line | Cause::Channel | Cause::Storage => true,
+            Cause::Coding => account.blocked_by().is_some(),
+            _ => false,
+        };
+        if waits {
             self.goes_to(id, Cause::Peers);
         }
     }
@@ -59,21 +73,16 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// A server stops: faxes wait for it that only it has and that it was to move on.
-    pub(crate) fn faxes_wait_for(&mut self, server: ServerId) {
-        let waits = |job: &Job| match job.account.cause() {
-            // Its call has just broken.
-            Cause::Call => job.call.is_none(),
-            cause => {
-                !matches!(cause, Cause::Reader | Cause::Caller | Cause::Later | Cause::Transfer)
-            }
-        };
-        let is_only_there = |holders: &[ServerId]| holders == [server];
-        let jobs = self.faxes.iter().filter(|job| is_only_there(&job.whole_at));
-        let jobs = jobs.filter(|job| waits(job));
-        for id in jobs.map(|job| job.id).collect::<Vec<_>>() {
-            self.goes_to(id, Cause::Down);
+    /// The transfer of a fax between two servers has broken off: it is no longer on the LAN, and waits for the protocol to go on.
+    pub(crate) fn hand_over_failed(&mut self, id: JobId, from: ServerId, to: ServerId) {
+        let job = self.faxes.get(id);
+        if job.outcome.is_some() || job.account.cause() != Cause::Transfer || job.call.is_some() {
+            return;
         }
+        let blocker = self.outages.failing.or_else(|| self.failure_to_reach(from, to));
+        let job = self.faxes.get_mut(id);
+        job.account.turn(self.now, Cause::Peers, blocker);
+        job.attribution.met = blocker.or(job.attribution.met);
     }
 
     /// Why this job will have come to nothing, if it does.

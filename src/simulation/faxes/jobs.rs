@@ -11,12 +11,13 @@ use smallvec::SmallVec;
 
 use super::causes::first_cause;
 use super::references::{Reference, References};
+use super::root_causes::Attribution;
 use crate::engine::Key;
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{self, FacsimileId, JobId, ServerId, TerminalId};
 use crate::network::facsimile::Coding;
 use crate::network::page::PageSizes;
 use crate::protocol::{CallResult, Handling, Header, Message, Part, Purpose};
-use crate::record::causes::{Account, End};
+use crate::record::causes::{Account, Cause, End, Spent};
 pub use crate::record::events::{Direction, Outcome};
 use crate::scenario::{DocumentSpec, Named, Scenario};
 use crate::station::Tie;
@@ -86,6 +87,9 @@ pub(crate) struct Job {
     pub(crate) outcome: Option<Outcome>,
     /// Account of its time: which cause each moment had.
     pub(crate) account: Account,
+    /// What its time had gone to when it was [`Job::stored`].
+    pub(crate) until_stored: Spent,
+    pub(crate) attribution: Attribution,
     /// Why it was given up, if it was.
     pub(crate) end: Option<End>,
     pub(crate) deliveries: u32,
@@ -214,6 +218,22 @@ impl Job {
     /// The servers have taken it, and no storage holds all of it, nor is it being handed over.
     pub(crate) fn is_gone(&self) -> bool {
         self.accepted && self.whole_at.is_empty() && self.hand_overs.is_empty()
+    }
+
+    /// The impaired part behind the longest delay in `spent`, where `delayed_by` caused its time on [`Cause::Down`].
+    pub(crate) fn cause_of_delay(
+        &self,
+        spent: &Spent,
+        delayed_by: Option<ids::Part>,
+    ) -> Option<ids::Part> {
+        let is_slow_imaging = |part: &ids::Part| matches!(part, ids::Part::Imaging(_));
+        // Most faxes meet no outage.
+        delayed_by.or(self.attribution.met)?;
+        match spent.main_delay()? {
+            Cause::Down => delayed_by,
+            Cause::Coding | Cause::Storage => self.attribution.met.filter(is_slow_imaging),
+            _ => None,
+        }
     }
 
     /// Whether the terminal that sends it keeps it still.
@@ -356,7 +376,9 @@ impl Jobs {
             accepted: false,
             submission: Submission::Over,
             outcome: None,
-            account: Account::new(new.arrived, first_cause(new.direction)),
+            account: Account::new(new.arrived, new.due, first_cause(new.direction)),
+            until_stored: Spent::default(),
+            attribution: Attribution::new(new.home),
             end: None,
             deliveries: 0,
             reports: SmallVec::new(),

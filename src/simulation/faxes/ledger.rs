@@ -3,12 +3,13 @@
 //! doubled.
 
 use super::causes::first_cause;
-use super::jobs::{Job, Outcome};
+use super::jobs::{Direction, Job, Outcome};
 use crate::engine::Grain;
 use crate::ids::{JobId, ServerId};
 use crate::network::measure::TimeWeighted;
 use crate::protocol::CallResult;
 use crate::record::causes::{Account, Reckoning};
+use crate::record::events::{Annotation, Detail};
 use crate::simulation::Simulation;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
 use crate::units::{Span, Time};
@@ -119,9 +120,20 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
 /// What the time of a job has gone to until now.
 pub(crate) fn reckoning(job: &Job, now: Time) -> Reckoning {
     let is_delivered = job.outcome.is_none_or(|outcome| outcome == Outcome::Delivered);
-    let spent = job.account.until(now);
+    let (spent, outage) = job.account.until(now);
     assert_eq!(spent.all(), now.since(job.arrived), "every moment has one cause");
-    Reckoning { spent, end: job.end.filter(|_| !is_delivered) }
+    let until_arrival = match job.direction {
+        Direction::Outgoing => (job.outcome == Some(Outcome::Delivered)).then_some(spent),
+        Direction::Incoming | Direction::Internal => job.stored.map(|_| job.until_stored),
+    };
+    let (failed_part, full_part) = if is_delivered {
+        let delays = until_arrival.as_ref().unwrap_or(&spent);
+        (job.cause_of_delay(delays, outage.map(|outage| outage.part)), None)
+    } else {
+        (job.attribution.failed, job.attribution.full)
+    };
+    let end = job.end.filter(|_| !is_delivered);
+    Reckoning { spent, end, until_arrival, due: job.due, failed_part, full_part, outage }
 }
 
 impl<O: Observer> Simulation<'_, O> {
@@ -143,6 +155,9 @@ impl<O: Observer> Simulation<'_, O> {
             return;
         }
         self.waits_no_longer(id);
+        if outcome != Outcome::Delivered {
+            self.attribute_failure(id, outcome);
+        }
         let counted = self.faxes.get(id).counted;
         self.faxes.census.changes(self.now, counted, Some(outcome));
         self.sender_thinks(self.faxes.get(id).flow);
@@ -156,9 +171,20 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    pub(crate) fn doubled(&mut self, id: JobId, counted: bool) {
+    /// A fax is delivered once more, or only its result is told once more.
+    pub(crate) fn doubled(&mut self, id: JobId, is_result: bool) {
         self.digest.fold(Grain::Outcome, u64::from(id.0) << 8 | 0xff);
-        self.tell(counted, TraceEvent::Doubled(id));
+        self.tell_of(id, TraceEvent::Doubled(id));
+        let job = self.faxes.get(id);
+        let (direction, during) = (job.direction, self.suspect(job));
+        self.annotate(id, Detail::Duplicate { direction, is_result, during });
+    }
+
+    /// Gives the observer a detail about this job, if it counts.
+    pub(crate) fn annotate(&mut self, id: JobId, detail: Detail) {
+        if self.faxes.get(id).counted {
+            self.observer.annotate(self.now, &Annotation(detail));
+        }
     }
 
     /// The servers never took the document.
@@ -215,7 +241,7 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn offered(&mut self, id: JobId) {
         let job = self.faxes.get_mut(id);
         // One that circulates arrives when it is passed on.
-        job.account = Account::new(job.arrived, first_cause(job.direction));
+        job.account = Account::new(job.arrived, job.due, first_cause(job.direction));
         let &mut Job { counted, direction, flow: source, .. } = job;
         self.faxes.census.changes(self.now, counted, None);
         self.observer.see(self.now, &TraceEvent::Offered { job: id, direction, source, counted });

@@ -1,11 +1,13 @@
 //! The faxes of a run, whatever the servers believe: who sends them (`traffic`, `services`), what is true of each (`jobs`),
-//! what its client does about it (`submissions`, `reading`), what its time goes to (`causes`), and how it ended (`ledger`).
+//! what its client does about it (`submissions`, `reading`), what its time goes to (`causes`, `root_causes`, `backlog`), and how it ended (`ledger`).
 
+pub(crate) mod backlog;
 pub(crate) mod causes;
 pub(crate) mod jobs;
 pub(crate) mod ledger;
 pub(crate) mod reading;
 pub(crate) mod references;
+pub(crate) mod root_causes;
 pub(crate) mod services;
 pub(crate) mod submissions;
 pub(crate) mod traffic;

@@ -17,8 +17,10 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn document_has_come(&mut self, id: JobId) {
         let terminal = self.faxes.get(id).terminal;
         let searches = self.scenario.terminals[terminal.index()].search_every.is_some();
-        if self.assumes.clients_look && !searches {
-            self.terminal_is_told(id, None);
+        match (self.assumes.clients_look, searches) {
+            (true, false) => self.terminal_is_told(id, None),
+            (true, true) => self.goes_to(id, Cause::Reader),
+            (false, _) => {}
         }
     }
 
@@ -87,7 +89,7 @@ impl<O: Observer> Simulation<'_, O> {
             *event = next;
             first_asked.get_or_insert(self.now);
         }
-        self.goes_to(id, Cause::Transfer);
+        self.goes_to_at(server, id, Cause::Transfer);
         let message = Message::ImageRequest(id);
         let (from, to) = (Node::Terminal(terminal), Node::Server(server));
         self.submit(from, to, CONTROL, Load::Control(message));

@@ -126,9 +126,7 @@ impl<O: Observer> Simulation<'_, O> {
             }
         }
         let load = self.lans.sessions.get(token).load;
-        let takes_jobs = self.sites[server.index()].takes_jobs();
-        let cause = if takes_jobs { Cause::Storage } else { Cause::Down };
-        self.moves_on(load.job(), &load.message(), cause);
+        self.moves_on(load.job(), &load.message(), Cause::Storage);
         self.sites[server.index()].outside.wait(direction, token, is_submission, priority);
     }
 
@@ -325,7 +323,10 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn whole_copy_at(&mut self, server: ServerId, id: JobId) {
         let now = self.now;
         let job = self.faxes.get_mut(id);
-        job.stored.get_or_insert(now);
+        if job.stored.is_none() {
+            (job.stored, job.attribution.server) = (Some(now), server);
+            (job.until_stored, _) = job.account.until(now);
+        }
         if !job.whole_at.contains(&server) {
             job.whole_at.push(server);
         }

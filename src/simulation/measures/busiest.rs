@@ -21,6 +21,10 @@ pub(crate) const ALL_TIME: Hours = 0;
 pub(crate) struct Spans(Vec<(Time, Time)>);
 
 impl Spans {
+    pub(crate) fn contain(&self, instant: Time) -> bool {
+        self.at(instant).0
+    }
+
     /// Whether an instant lies in them, and until when that stays so.
     fn at(&self, now: Time) -> (bool, Time) {
         let next = self.0.partition_point(|(_, end)| *end <= now);

@@ -9,6 +9,7 @@ use smallvec::SmallVec;
 
 use super::busiest::{ALL_TIME, BusiestHours, Hours, Now, Spans};
 use crate::ids::{ServerId, TerminalId};
+use crate::record::events::UnansweredCall;
 use crate::record::{CallCounts, Calls, More};
 use crate::scenario::{Number, Scenario, which_number};
 use crate::simulation::faxes::jobs::Direction;
@@ -163,6 +164,15 @@ impl Callers {
         traffic[dial.flow as usize].add(dial.finds, hours);
     }
 
+    /// A call from a facsimile has not got through. It counts for the hour in which it was dialled.
+    pub(crate) fn unanswered(&mut self, call: &UnansweredCall) {
+        let tally = &mut self.ends[self.plan.ends.of(&call.dial)];
+        tally.all.unanswered += 1;
+        for (hours, counts) in &mut tally.busiest {
+            counts.unanswered += u64::from(self.plan.spans[*hours].contain(call.dialled));
+        }
+    }
+
     /// Of the whole run, of each server and of each source of traffic.
     pub(crate) fn results(&self) -> (More, Vec<More>, Vec<More>) {
         let more = |part: &Part| {
@@ -202,6 +212,7 @@ struct Counts {
     no_line: u64,
     no_channel: u64,
     engaged: u64,
+    unanswered: u64,
 }
 
 impl Counts {
@@ -259,6 +270,7 @@ fn sum<'a>(
         sum.made += counts.made;
         sum.busy += busy(counts);
         sum.engaged += counts.engaged;
+        sum.unanswered += counts.unanswered;
     };
     for tally in tallies {
         add(&mut calls.all, &tally.all);

@@ -158,19 +158,13 @@ impl Observer for Diary {
             return;
         }
         let took = &mut self.day.took[usize::from(!is_sent)];
-        let Some(arrived) = arrived else {
-            took.failed += 1;
-            return;
-        };
-        let mut spent = Cause::ALL.iter().map(|cause| match cause {
-            // It has arrived already.
-            Cause::Reader => 0.0,
-            cause => reckoning.spent.on(*cause).as_secs_f64(),
-        });
-        took.add(
-            arrived.since(job.arrived).as_secs_f64(),
-            std::array::from_fn(|_| spent.next().expect("one for each cause")),
-        );
+        match reckoning.until_arrival.filter(|_| arrived.is_some()) {
+            Some(spent) => {
+                let seconds = |number: usize| spent.on(Cause::ALL[number]).as_secs_f64();
+                took.add(spent.all().as_secs_f64(), std::array::from_fn(seconds));
+            }
+            None => took.failed += 1,
+        }
     }
 
     fn needs_heartbeats_in_order(&self) -> bool {

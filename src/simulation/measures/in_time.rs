@@ -68,7 +68,7 @@ impl Counts {
     }
 
     /// Since when a job might be sent.
-    fn due(&self, job: &Settlement) -> Time {
+    pub(super) fn due(&self, job: &Settlement) -> Time {
         if job.direction != Direction::Outgoing {
             return job.arrived;
         }

@@ -8,7 +8,9 @@ mod callers;
 pub(crate) mod course;
 pub(crate) mod diary;
 pub(crate) mod facts;
+pub(crate) mod harm;
 mod in_time;
+pub(crate) mod windows;
 
 use std::collections::BTreeMap;
 
@@ -16,15 +18,18 @@ use super::faxes::jobs::{Direction, Outcome};
 use super::observer::{Observer, Settlement, TraceEvent};
 use super::{Finished, Simulation};
 use crate::engine::{Digest, Grain};
-use crate::ids::ServerId;
+use crate::ids::{self, ServerId};
 use crate::protocol::{Message, Part, Way};
 use crate::record::causes::{Cause, Causes, End, Reckoning};
 use crate::record::course::Distribution;
+use crate::record::events::{Annotation, Detail};
+use crate::record::findings::Downtime;
 use crate::record::spans::{Spans, by_direction};
 use crate::record::{self, Calls, Record, Results};
 use crate::scenario::{LanSpec, Scenario};
 use crate::units::{Octets, Span, Time};
 use callers::Callers;
+use harm::HarmCounts;
 use in_time::Counts;
 
 /// Who asked, who helped, why, which way.
@@ -64,6 +69,7 @@ pub struct Measures {
     servers: Vec<ServerCounts>,
     traffic: Vec<record::Traffic>,
     causes: [Causes; 3],
+    harm: HarmCounts,
     callers: Callers,
     arrived: u64,
     /// The server of each terminal that alone answers its number.
@@ -124,6 +130,7 @@ impl Measures {
             servers: vec![ServerCounts::default(); scenario.sites().len()],
             traffic: scenario.traffic.iter().map(|flow| named(&flow.name)).collect(),
             causes: Default::default(),
+            harm: HarmCounts::default(),
             arrived: 0,
             answers_alone: answers_alone(scenario),
         }
@@ -199,17 +206,28 @@ impl Observer for Measures {
 
     fn reckon(&mut self, _: Time, job: &Settlement, reckoning: &Reckoning) {
         self.causes[job.direction as usize].add(reckoning);
+        self.harm.add(job, reckoning, self.late_after);
         let is_there = job.direction != Direction::Outgoing && job.stored.is_some();
         self.arrived += u64::from(match job.outcome {
             Some(outcome) => outcome == Outcome::Delivered,
             None => is_there,
         });
-        let Reckoning { spent, end } = reckoning;
+        let Reckoning { spent, end, .. } = reckoning;
         let has_heard_else = [Cause::Call, Cause::Down].iter().any(|it| spent.on(*it) > Span::ZERO);
         if let (Some(End::CallerBusy), false) = (end, has_heard_else)
             && let Some(server) = self.answers_alone[job.terminal.index()]
         {
             self.servers[server.index()].always_busy += 1;
+        }
+    }
+
+    fn annotate(&mut self, _: Time, annotation: &Annotation) {
+        match annotation.0 {
+            Detail::TimedCall(_) => {}
+            Detail::Unanswered(ref call) => self.callers.unanswered(call),
+            Detail::Duplicate { direction, is_result, during } => {
+                self.harm.add_duplicate(direction, is_result, during);
+            }
         }
     }
 
@@ -313,6 +331,7 @@ pub struct PartMeasures {
     /// Servers that run, mean over time, and shares of the time in which none, one and all do.
     servers_up: [f64; 4],
     first_outage: Option<f64>,
+    downtimes: Vec<(ids::Part, Downtime)>,
 }
 
 #[derive(Debug)]
@@ -401,6 +420,7 @@ impl PartMeasures {
             under_repair_mean: mean(simulation.faults.under_repair(now)),
             servers_up: running.integrals(now).map(mean),
             first_outage: running.first_outage.map(|at| at.since(begin).as_secs_f64()),
+            downtimes: simulation.outages.downtimes(now),
         }
     }
 }
@@ -490,6 +510,7 @@ impl Measures {
             more.always_busy = server.always_busy;
         }
         let record = self.record(parts, scenario, events, digest);
+        run.findings = self.harm.findings(&record, &parts.downtimes, scenario);
         Results { record, run, servers, traffic }
     }
 

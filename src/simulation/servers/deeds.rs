@@ -1,6 +1,6 @@
 //! Carries out what a station does: each [`Deed`] moves one of the models.
 
-use crate::ids::{JobId, ServerId};
+use crate::ids::{self, JobId, ServerId};
 use crate::protocol::{Input, Message, Node, Output, Part, Request, Way};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::Submission;
@@ -26,7 +26,7 @@ impl<O: Observer> Simulation<'_, O> {
             Deed::Tell(server, input) => {
                 self.give(server, input);
                 match input {
-                    Input::Coded(job) => self.is_ready(job),
+                    Input::Coded(job) => self.is_ready(server, job),
                     Input::Restarted => self.todo.push_back(Todo::JournalIsRead(server)),
                     _ => {}
                 }
@@ -57,9 +57,7 @@ impl<O: Observer> Simulation<'_, O> {
             Deed::Deleted(job) => self.copy_leaves(server, job),
             Deed::Dropped((job, Some(from))) => self.set_aside_again(server, job, from),
             Deed::Dropped((job, None)) => self.free_in_store(server, job),
-            Deed::Lost(job) => {
-                self.sites[server.index()].lost_documents.push(self.faxes.refer(job));
-            }
+            Deed::Lost(job) => self.disk_loses(server, job),
             Deed::FreesRoom => self.frees_room(server),
             Deed::WaitsForStore => self.waits_for_store(server),
 
@@ -71,12 +69,22 @@ impl<O: Observer> Simulation<'_, O> {
 
             Deed::Call(job, to) => self.call_facsimile(server, job, to),
             Deed::NotDialled { job, is_overdue } => self.not_dialled(server, job, is_overdue),
-            Deed::WaitsForNumber(job) => self.goes_to(job, Cause::Number),
+            Deed::WaitsForNumber(job) => self.goes_to_at(server, job, Cause::Number),
             Deed::FreesLine => self.line_is_idle(server),
             Deed::FreesNumber(to) => self.todo.push_back(Todo::NumberIsFree(server, to)),
             Deed::DialsOn(server, to) => self.todo.push_front(Todo::NumberIsFree(server, to)),
             Deed::HangUp(job) => self.hang_up(server, job),
             Deed::BreakCalls(end) => self.break_calls(server, end),
+        }
+    }
+
+    fn disk_loses(&mut self, server: ServerId, id: JobId) {
+        self.sites[server.index()].lost_documents.push(self.faxes.refer(id));
+        let job = self.faxes.get_mut(id);
+        let disk = Some(ids::Part::Storage(server));
+        job.attribution.met = disk;
+        if job.whole_at.iter().all(|&holder| holder == server) {
+            job.attribution.failed = disk;
         }
     }
 

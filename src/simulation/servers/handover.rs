@@ -30,6 +30,10 @@ impl<O: Observer> Simulation<'_, O> {
             Way::Pstn if there => self.hand_over_call(from, to, id, message),
             _ => None,
         };
+        if let Some(part) = call.and_then(|_| self.failed_link(from, to)) {
+            // It takes two lines because the LAN is down.
+            self.faxes.get_mut(id).attribution.met = Some(part);
+        }
         self.hand_over_begins(id, HandOver { from, to, message, call, arriving: false });
         if self.is_queue(from) {
             self.is_fetched(id);
@@ -137,8 +141,11 @@ impl<O: Observer> Simulation<'_, O> {
             // The helper gets the pages that are left.
             *by = to;
         }
+        if header.purpose != Purpose::Mirror {
+            self.faxes.get_mut(id).attribution.server = to;
+        }
         if self.is_queue(to) && self.faxes.get(id).due <= self.now {
-            self.is_ready(id);
+            self.is_ready(to, id);
         }
         if header.purpose == Purpose::Mirror {
             self.tell(counted, TraceEvent::Mirrored { from, to, job: id });
@@ -170,8 +177,11 @@ impl<O: Observer> Simulation<'_, O> {
             self.close_call(call);
         }
         self.drop_incoming(to, id, Some(from));
+        if hand_over.header().purpose != Purpose::Mirror {
+            self.hand_over_failed(id, from, to);
+        }
         if self.is_queue(from) {
-            self.is_ready(id);
+            self.is_ready(from, id);
         }
         self.tell(counted, TraceEvent::TransferBroken { from, to, job: id });
         self.tell_of_session(hand_over.tie(id).ends(arriving, false));

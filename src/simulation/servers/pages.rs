@@ -75,6 +75,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// The sender will not wait any longer.
     pub(crate) fn hold_limit_reached(&mut self, id: u32) {
+        self.attribute_drop(id);
         self.break_call(id, CallEnd::Broken);
     }
 
@@ -90,7 +91,13 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(call) = self.held_call(server, job)
             && !std::mem::replace(&mut self.telephony[call].told_held, true)
         {
-            self.goes_to(job, Cause::Storage);
+            let is_stored = self.faxes.get(job).whole_at.contains(&server);
+            let needs_copy = is_stored && self.assumes.copies > 1;
+            self.goes_to_at(
+                server,
+                job,
+                if needs_copy { Cause::SecondCopy } else { Cause::Storage },
+            );
             self.tell_of(job, TraceEvent::Held { server, job });
         }
     }

@@ -15,6 +15,7 @@ use crate::network::pstn::TrunkGroup;
 use crate::network::storage::Occupancy;
 use crate::protocol::{Mutant, Retries, Setup};
 use crate::scenario::{BridgeSpec, FacsimileSpec, LanSpec, Name, Peers, Scenario, ServerSpec};
+use crate::simulation::faxes::backlog::Backlog;
 use crate::simulation::faxes::jobs::Journal;
 use crate::simulation::faxes::references::Reference;
 use crate::simulation::lans::outside::Outside;
@@ -75,6 +76,8 @@ pub(crate) struct Site {
     pub(crate) missed_by: Vec<ServerId>,
     /// Documents that wait for one of its lines.
     pub(crate) waiting_for_line: TimeWeighted,
+    /// What outages have added to the wait for its lines.
+    pub(crate) backlog: Option<Backlog>,
 }
 
 impl Site {
@@ -114,6 +117,7 @@ impl Site {
             stopped_at: None,
             missed_by: Vec::new(),
             waiting_for_line: TimeWeighted::default(),
+            backlog: None,
         }
     }
 

@@ -3,6 +3,7 @@
 use crate::ids::ServerId;
 use crate::protocol::{CallEnd, Output, Timer};
 use crate::record::causes::Cause;
+use crate::simulation::faxes::root_causes::Attribution;
 use crate::simulation::lans::audiences::by_clock;
 use crate::simulation::observer::{Observer, TraceEvent};
 use crate::simulation::{Event, Simulation};
@@ -19,8 +20,13 @@ impl<O: Observer> Simulation<'_, O> {
         };
         let span = pause.unwrap_or(span);
         if let Timer::Redial(job) = timer {
-            let is_due = self.faxes.get(job).due <= self.now;
-            self.goes_to(job, if is_due { Cause::Pause } else { Cause::Later });
+            let this = self.faxes.get(job);
+            let cause = match this.attribution {
+                _ if this.due > self.now => Cause::Later,
+                Attribution { full: Some(_), failed: None, .. } => Cause::Channel,
+                _ => Cause::Pause,
+            };
+            self.goes_to_at(server, job, cause);
         }
         let at = self.now + by_clock(span, self.sites[server.index()].clock);
         match timer {
@@ -60,8 +66,10 @@ impl<O: Observer> Simulation<'_, O> {
             self.tell_of(job, TraceEvent::Elapsed { server, timer });
         }
         self.befalls(server, station::Event::Elapsed(timer));
-        if let (Timer::Redial(job), true) = (timer, self.is_queue(server)) {
-            self.is_ready(job);
+        match timer {
+            Timer::Redial(job) if self.is_queue(server) => self.is_ready(server, job),
+            Timer::Redial(job) if self.assumes.one_dispatcher => self.waits_for_line(server, job),
+            _ => {}
         }
         if let Timer::Expiry(job) = timer {
             self.stops_waiting_for_hours(job, CallEnd::Broken);

@@ -7,12 +7,13 @@ use std::collections::VecDeque;
 use super::failing::Failure;
 use super::trunks::{Taken, Use};
 use crate::engine::Key;
-use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::ids::{FacsimileId, JobId, Part, ServerId};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, Session, negotiate};
 use crate::network::pstn::Line;
 use crate::protocol::{CallEnd, Input, Message};
-use crate::record::causes::{Cause, End};
+use crate::record::causes::Cause;
+use crate::record::events::{Detail, Obstacle};
 use crate::scenario::FacsimileSpec;
 use crate::simulation::connections::Connects;
 use crate::simulation::faxes::references::Reference;
@@ -37,7 +38,7 @@ pub(crate) struct Call {
     /// Trunk channels that it occupies.
     pub(crate) channels: [Option<Taken>; 2],
     pub(crate) far: Far,
-    dialled: Time,
+    pub(crate) dialled: Time,
     pub(crate) answered: Option<Time>,
     pub(crate) stage: Stage,
     /// Where it will break off by chance.
@@ -52,6 +53,10 @@ pub(crate) struct Call {
     pub(crate) hold_limit: Option<Key>,
     /// It has been told that a page is held.
     pub(crate) told_held: bool,
+    /// The failed part that keeps it from getting through, or cut it off.
+    pub(crate) failed_part: Option<Part>,
+    /// Why the server dropped it, if it could not store the fax.
+    pub(crate) not_stored: Option<Obstacle>,
 }
 
 impl Call {
@@ -232,6 +237,8 @@ impl<O: Observer> Simulation<'_, O> {
             times,
             coding,
             told_held: false,
+            failed_part: None,
+            not_stored: None,
             server,
             line,
             channels,
@@ -247,7 +254,12 @@ impl<O: Observer> Simulation<'_, O> {
             hold_limit: None,
         });
         if let (Kind::Incoming | Kind::Outgoing, Some(job)) = (kind, job) {
+            self.faxes.get_mut(job).call = Some(call);
             self.dialled(job, server, far.found());
+            self.attribute_dial(call);
+            if times.before_all_pages().is_some() {
+                self.annotate(job, Detail::TimedCall(self.fax_departure(&self.telephony[call])));
+            }
         }
         if let Some(caller) = self.telephony.calls[call].caller() {
             self.tell_of(caller.job, TraceEvent::CallBegins(caller));
@@ -327,12 +339,7 @@ impl<O: Observer> Simulation<'_, O> {
         let (server, line) = match self.hunt(id, token) {
             Ok(answering) => answering,
             Err(server) => {
-                self.dialled(id, server, self.why_not_answered(id));
-                let counted = self.faxes.get(id).counted;
-                self.tell(counted, TraceEvent::NotAnswered { server, job: id });
-                let works = self.can_be_called(server) && !self.telephony.trunks.are_down(server);
-                self.goes_to(id, if works { Cause::Caller } else { Cause::Down });
-                self.fails_by(id, if works { End::CallerBusy } else { End::CallerDown });
+                self.not_answered(id, server);
                 self.release_far(far, token);
                 return self.redial_or_refuse(id);
             }
@@ -342,8 +349,8 @@ impl<O: Observer> Simulation<'_, O> {
             site::capabilities(&self.scenario.facsimiles[facsimile.index()]),
         );
         self.faxes.get_mut(id).coding = capabilities.coding;
-        let call = self.new_call(Kind::Incoming, Some(id), capabilities, (server, line), far);
-        self.faxes.get_mut(id).call = Some(call);
+        self.attribute_overflow(id, server);
+        self.new_call(Kind::Incoming, Some(id), capabilities, (server, line), far);
     }
 
     /// Continues a call whose next stage is due.
@@ -388,6 +395,7 @@ impl<O: Observer> Simulation<'_, O> {
             with_facsimile && call.server == server && call.about() == Some(job)
         };
         if let Some(&call) = self.telephony.calls.select(server, is_it).first() {
+            self.attribute_drop(call);
             self.break_call(call, CallEnd::Broken);
         }
         self.stops_waiting_for_hours(job, CallEnd::Broken);
@@ -422,6 +430,8 @@ impl<O: Observer> Simulation<'_, O> {
             (false, Kind::Outgoing, _) => end,
             (false, ..) => CallEnd::Broken,
         };
+        let call = &mut self.telephony.calls[id];
+        call.failed_part = self.outages.failing.or(call.failed_part);
         self.end_call(id, end);
     }
 
@@ -434,6 +444,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
         if let Some(caller) = call.caller() {
             self.tell_of(caller.job, TraceEvent::CallEnds(caller));
+        }
+        if matches!(call.kind, Kind::Incoming | Kind::Outgoing) && call.answered.is_some() {
+            self.add_to_backlog(call.server, call.job(), self.now.since(call.dialled));
         }
         self.release_line(call.server, call.line, id);
         self.release_far(call.far, id);
@@ -477,18 +490,11 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    pub(crate) fn incoming_call_ended(
-        &mut self,
-        (id, stage): (u32, Stage),
-        server: ServerId,
-        job: JobId,
-        end: CallEnd,
-    ) {
+    pub(crate) fn incoming_call_ended(&mut self, id: u32, call: &Call, end: CallEnd) {
+        let (server, job) = (call.server, call.job());
         self.forget_call(id, job);
-        if stage == Stage::Unanswered {
-            self.fails_by(job, End::CallerUnanswered);
-        } else {
-            self.fails_by(job, End::CallerBroken);
+        self.attribute_call(call, end);
+        if call.stage != Stage::Unanswered {
             self.give(server, Input::CallEnded { job, end });
         }
         let is_over = end == CallEnd::Complete;

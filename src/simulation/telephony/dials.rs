@@ -21,17 +21,14 @@ impl Far {
 impl<O: Observer> Simulation<'_, O> {
     /// A call for this document is dialled: by this server, or to it.
     pub(crate) fn dialled(&mut self, id: JobId, server: ServerId, finds: Finds) {
+        self.tell_of(id, TraceEvent::Dialled(self.dial(id, server, finds)));
+    }
+
+    /// The latest dial for this document.
+    pub(super) fn dial(&self, id: JobId, server: ServerId, finds: Finds) -> Dial {
         let job = self.faxes.get(id);
-        let dial = Dial {
-            job: id,
-            direction: job.direction,
-            flow: job.flow,
-            terminal: job.terminal,
-            number: job.dials,
-            server,
-            finds,
-        };
-        self.tell(job.counted, TraceEvent::Dialled(dial));
+        let (direction, flow, terminal) = (job.direction, job.flow, job.terminal);
+        Dial { job: id, direction, flow, terminal, number: job.dials, server, finds }
     }
 
     /// What a facsimile has found that no server has answered.

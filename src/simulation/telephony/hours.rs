@@ -41,7 +41,7 @@ impl<O: Observer> Simulation<'_, O> {
             self.queue.push(at, Event::HoursBegin);
         }
         self.telephony.later.0.insert((at, priority, id), (server, self.faxes.refer(id)));
-        self.goes_to(id, Cause::Later);
+        self.goes_to_at(server, id, Cause::Later);
         self.befalls(server, station::Event::Postponed(id));
         true
     }
@@ -82,7 +82,7 @@ impl<O: Observer> Simulation<'_, O> {
             let id = FacsimileId::from(facsimile);
             if let Some(hours) = &self.scenario.facsimiles[facsimile].hours {
                 if !hours.include(self.scenario.start, self.now) {
-                    self.part_fails_once_more(scenario::Part::Facsimile(id));
+                    self.switch_off(scenario::Part::Facsimile(id));
                 }
                 self.schedule_switch(id);
             }
@@ -107,9 +107,9 @@ impl<O: Observer> Simulation<'_, O> {
         let part = scenario::Part::Facsimile(id);
         let hours = self.scenario.facsimiles[id.index()].hours.as_ref();
         if hours.is_none_or(|hours| hours.include(self.scenario.start, self.now)) {
-            self.part_is_repaired_once(part);
+            self.switch_on(part);
         } else {
-            self.part_fails_once_more(part);
+            self.switch_off(part);
         }
         self.schedule_switch(id);
     }

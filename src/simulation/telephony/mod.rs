@@ -3,6 +3,7 @@
 //! How a call goes says `way`, and which step it takes next says `calls`. Who answers is found in `hunting`, which trunk carries a call
 //! in `trunks`, and where one breaks off by chance in `failing`.
 
+mod call_causes;
 pub(crate) mod calls;
 pub(crate) mod dials;
 pub(crate) mod failing;
@@ -15,7 +16,7 @@ use std::ops::{Index, IndexMut};
 
 use super::connections::Connections;
 use crate::engine::Streams;
-use crate::ids::FacsimileId;
+use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::scenario::Scenario;
 use crate::units::Time;
 use calls::{Call, Facsimile};
@@ -46,6 +47,11 @@ impl Telephony {
     /// The call with this number, if it is not over.
     pub(crate) fn call(&self, number: u32) -> Option<&Call> {
         self.calls.get(number)
+    }
+
+    /// The faxes for which this server has a call.
+    pub(crate) fn jobs_in_calls(&self, server: ServerId) -> impl Iterator<Item = JobId> {
+        self.calls.of(server).filter_map(|(_, call)| call.about())
     }
 
     pub(crate) const fn trunks(&self) -> &Trunks {

@@ -166,9 +166,34 @@ impl Trunks {
         }
     }
 
-    /// Whether this server has trunks, and none works.
-    pub(crate) fn are_down(&self, server: ServerId) -> bool {
-        self.of(server).next().is_some() && self.of(server).all(|trunk| !trunk.is_up)
+    /// The first trunk of a server that is up, or the first that is down.
+    fn first(&self, server: ServerId, is_up: bool) -> Option<TrunkId> {
+        let trunks = self.of_server.get(server.index())?;
+        trunks.iter().copied().find(|trunk| self.all[trunk.index()].is_up == is_up)
+    }
+
+    /// A trunk of this server that works.
+    pub(crate) fn working(&self, server: ServerId) -> Option<TrunkId> {
+        self.first(server, true)
+    }
+
+    /// A trunk of this server that is down.
+    pub(crate) fn any_down(&self, server: ServerId) -> Option<TrunkId> {
+        self.first(server, false)
+    }
+
+    /// The first trunk of this server, if none of them works.
+    pub(crate) fn all_down(&self, server: ServerId) -> Option<TrunkId> {
+        self.any_down(server).filter(|_| self.working(server).is_none())
+    }
+
+    /// The share of a server's channels that this trunk has.
+    pub(crate) fn share_of(&self, trunk: TrunkId, server: ServerId) -> f64 {
+        if !self.of_server.get(server.index()).is_some_and(|trunks| trunks.contains(&trunk)) {
+            return 0.0;
+        }
+        let all: u32 = self.of(server).map(|trunk| trunk.channels).sum();
+        f64::from(self.all[trunk.index()].channels) / f64::from(all)
     }
 
     /// By which trunk a call of this server's would go that needs so many channels.

@@ -28,6 +28,9 @@ const MOST_MEASURES: usize = 1_000;
 /// another order of summation.
 const DIGITS: usize = 6;
 
+/// The revision of the model since which the `spent` metrics count root causes.
+const ROOT_CAUSES: u32 = 4;
+
 /// What is kept of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Account {
@@ -81,7 +84,10 @@ impl Account {
         let others: BTreeMap<&str, &str> = pairs(&other.measures).collect_by_insertion();
         let known = pairs(&self.measures)
             .filter_map(|(name, value)| others.get(name).map(|&other| (name, value, other)));
-        known.filter(|(_, value, other)| value != other).collect()
+        // The same events had other causes before root causes were found.
+        let is_recast = (self.revision < ROOT_CAUSES) != (other.revision < ROOT_CAUSES);
+        let compared = known.filter(|(name, ..)| !(is_recast && name.contains(".spent.")));
+        compared.filter(|(_, value, other)| value != other).collect()
     }
 }
 

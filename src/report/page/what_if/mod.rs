@@ -11,11 +11,7 @@ use maud::{Markup, html};
 use super::answer::{curve, hours, path, value, waits};
 use crate::record::answer::{Answer, Found, Kind};
 use crate::record::sizing::Met;
-use crate::report::answer::{
-    Words, about, counted, harms, needed, question, said_of_change, why_held_up,
-};
-use crate::report::words;
-use crate::units::Time;
+use crate::report::answer::{Clock, Words, about, counted, effects, question, verdict};
 
 #[cfg(feature = "cli")]
 pub(crate) use page::page;
@@ -59,8 +55,6 @@ pub(crate) struct Shown<'s> {
     pub(crate) controls: &'s [Control],
     /// What each control is set to.
     pub(crate) choices: &'s [usize],
-    /// What is out of order, and from when to when.
-    pub(crate) down: Option<(&'s str, Time, Time)>,
 }
 
 /// Leads to the page, where it is among these files.
@@ -113,11 +107,11 @@ pub(crate) fn controls(controls: &[Control]) -> String {
 
 /// What changes with each choice and each run, by the element that shows it.
 pub(crate) fn outputs(shown: &Shown<'_>) -> BTreeMap<String, String> {
-    let Shown { answer, is_whole, down, .. } = *shown;
+    let Shown { answer, is_whole, .. } = *shown;
     let mut outputs = BTreeMap::new();
     let mut add = |id: &str, content: Markup| outputs.insert(id.to_owned(), content.0);
     add("asked", html! { (question(answer)) });
-    add("say", html! { (said_of_change(answer, is_whole, down.map(|(part, ..)| part))) });
+    add("say", html! { (verdict::of_change(answer, is_whole)) });
     for (number, (control, &choice)) in shown.controls.iter().zip(shown.choices).enumerate() {
         add(&format!("o{number}"), output(shown, control, choice));
     }
@@ -129,12 +123,13 @@ pub(crate) fn outputs(shown: &Shown<'_>) -> BTreeMap<String, String> {
 
 /// What a control is set to, in words.
 fn output(shown: &Shown<'_>, control: &Control, choice: usize) -> Markup {
-    let Shown { answer, is_whole, down, .. } = *shown;
+    let Shown { answer, is_whole, .. } = *shown;
     let found = &answer.situations[0];
     let value = control.values.get(choice).map_or("", String::as_str);
     match (control.form, &*control.name) {
         (Form::Supply, _) => {
-            let [needed, spare] = if is_whole { needed(answer, found) } else { Default::default() };
+            let [needed, spare] =
+                if is_whole { verdict::needed(answer, found) } else { Default::default() };
             html! { (value) " " small { (needed) @if !spare.is_empty() { ", " b { (spare) } } } }
         }
         (Form::Range, "faxes") => {
@@ -148,11 +143,8 @@ fn output(shown: &Shown<'_>, control: &Control, choice: usize) -> Markup {
             html! { (about(found.faxes / times)) (each) " " small { (than) } }
         }
         (Form::List, _) => {
-            let clock = |at: Time| words::clock(answer.start, at.as_secs_f64());
-            let down = down.filter(|_| control.name == "down");
-            html! { @if let Some((_, from, until)) = down {
-                small { "from " (clock(from)) " to " (clock(until)) }
-            } }
+            let outage = found.kind.outage().filter(|_| control.name == "down");
+            html! { @if let Some(outage) = outage { small { (Clock::of(answer).window(outage.window)) } } }
         }
         (Form::Range, _) => html! { (value) },
     }
@@ -165,7 +157,7 @@ fn boxes(shown: &Shown<'_>) -> Markup {
     let numbers = shown.controls.first().and_then(|control| control.values.last()?.parse().ok());
     let most: u32 = numbers.unwrap_or(have);
     let needed = match found.needed.least {
-        Some(least) if is_whole && found.met != Met::Undecided => least,
+        Some(least) if is_whole && found.present.met != Met::Undecided => least,
         _ => have,
     };
     // As much between two of a few as between two of many.
@@ -188,8 +180,8 @@ fn boxes(shown: &Shown<'_>) -> Markup {
 
 /// What came of each target.
 fn results(shown: &Shown<'_>) -> Markup {
-    let found = &shown.answer.situations[0];
-    html! { @for held in &found.targets {
+    let found = &shown.answer.situations[0].present;
+    html! { @for held in found.targets.iter().filter(|held| held.applies) {
         @let target = Words::new(&held.target);
         p {
             b { (value(held)) }
@@ -218,17 +210,20 @@ fn more(shown: &Shown<'_>) -> Markup {
         found.curve.clone_from(points);
         if let Some(own) = shown.own_curves.and_then(|curves| curves.get(target)) {
             let mut own = Found { curve: own.clone(), ..found.clone() };
-            own.needed.least = None;
+            own.kind = Kind::Usual;
+            (own.needed.misses, own.needed.least) = (None, None);
             found.kind = Kind::Changed(vec!["as set above".to_owned()]);
             answer.situations.push(own);
         }
         curve(&answer)
     });
     html! {
-        @for harm in harms(answer) { p.note { b { (harm) } } }
+        @for warning in verdict::warnings(answer) { p.note { b { (warning) } } }
+        @let notes = effects::notes(answer, &answer.situations[0]);
+        @if !notes.is_empty() { p.effects { (notes.join(" ")) } }
         div.more {
             @for curve in curves { section { (curve) } }
-            @if let Some(why) = why_held_up(answer) { section { h2 { (why) } (waits(answer)) } }
+            @if let Some(waits) = waits(answer) { section { (waits) } }
             @if let Some(hours) = hours(answer) { section { (hours) } }
         }
     }

@@ -1,0 +1,306 @@
+//! `plan --choose`: the least value in a range that meets the targets, from a study whose runs can be kept.
+
+use std::fmt::Write as _;
+
+use super::trial::{self, Case, Trial};
+use super::{Plan, REPLICATIONS, theory, usage};
+use crate::cli::callers::Beside;
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::screen;
+use crate::cli::study::origin::Origin;
+use crate::cli::study::{Place, Work, wrong};
+use crate::experiment::Source;
+use crate::experiment::answer::supply::Supply;
+use crate::experiment::answer::{Situation, assess, situations};
+use crate::experiment::criteria::{Criteria, Period, Targets};
+use crate::experiment::design::{Design, variations};
+use crate::experiment::sizing::Search;
+use crate::record::answer::{Assessment, Down, Kind, Limit};
+use crate::record::metrics::{offered, spelled};
+use crate::record::sizing::{Met, Outage, Sizing};
+use crate::report::answer::{Clock, effects, verdict};
+use crate::report::{json, sizing};
+use crate::scenario::{Axis, Claim, Combine, Loaded, Overrides, Scenario, bare, load};
+use crate::units::{Span, Time};
+
+/// Runs behind the sentences that stand beside the answer.
+const EXPLAINING_RUNS: u32 = 10;
+
+/// A study of the values from which one is chosen.
+struct Study {
+    design: Design,
+    /// The variations of each value: one, or one for each server that stops.
+    cases: Vec<Vec<Case>>,
+}
+
+/// The situations with one value, each with its findings and with what limits it other than that value.
+type Assessed = Vec<(Kind, Assessment, Option<Limit>)>;
+
+impl Plan {
+    /// Looks for the least value in a range that meets the targets.
+    pub(super) fn search(
+        &self,
+        loaded: &Loaded,
+        targets: &Targets,
+        axis: &Axis,
+    ) -> Result<(), Failure> {
+        let (scenario, claims) = (&loaded.scenario, &targets.claims);
+        let outage = self.survive_server.map(|lasts| outage(scenario, lasts));
+        let window =
+            outage.as_ref().and_then(|it| scenario.outage_window(Time::ZERO + it.after, it.lasts));
+        let criteria =
+            Criteria::new(scenario, targets, window.map_or(Period::WholeRun, Period::RunAndOutage));
+        let Study { mut design, cases } =
+            self.study(loaded, axis, outage.as_ref(), &metrics(&criteria))?;
+        design.measure_in_windows(&criteria.probes, window);
+        let beside = Beside::new(claims.iter().map(|it| &*it.measure), scenario);
+        design.also_measures(beside.metrics());
+        let replications = self.replications.unwrap_or(REPLICATIONS);
+        let origin =
+            Origin::new(&self.file, loaded, &design.plan, replications, None, &self.command());
+        let place = self.keeping.place(None, origin, loaded)?;
+        let mut work = Work::new(&design, &place, None, self.keeping.jobs)?;
+        let most = cases.iter().map(Vec::len).max().unwrap_or(0);
+        let mut search = Search::new(axis.values.len(), replications)
+            .with_questions(criteria.checks.len() * most);
+        let mut tried = Vec::new();
+        // Of the first value, which is the largest.
+        let mut largest = None;
+        while let Some(value) = search.next() {
+            work.known = known_so_far(&search, axis);
+            let trial = Trial::make(&mut work, &search, &cases[value], &criteria)?;
+            search.tried(value, trial.met());
+            tried.extend(trial.tried(bare(&axis.values[value])));
+            largest.get_or_insert((trial.met(), trial.takeovers()));
+        }
+        let Some((largest, taken_over)) =
+            largest.filter(|_| tried.iter().any(|it| it.mean.is_some()))
+        else {
+            let message = format_args!("no run has anything to take {} from", claims[0].measure);
+            return Err(Failure::new(Exit::Vacuous, message));
+        };
+        let named = |value: usize| bare(&axis.values[value]).to_owned();
+        let answer = search.answer();
+        let sizing = Sizing {
+            target: all_of(claims),
+            unit: if let [claim] = &claims[..] { claim.unit } else { "1" },
+            tried,
+            answer: answer.map(named),
+            undecided: answer.map_or_else(Vec::new, |_| search.undecided().map(named).collect()),
+            misses: search.undecided().start.checked_sub(1).map(named),
+            path: axis.path.clone(),
+            outage,
+            others: theory::others(&self.file, loaded, &self.set, axis, claims, taken_over)?,
+        };
+        screen::print(&if self.json {
+            json::plan::of_search(&sizing, &self.assess(loaded, targets, axis, None, replications)?)
+        } else {
+            let told = answer.unwrap_or(axis.values.len() - 1);
+            let calls =
+                busy_calls(&beside, (&place, &design), claims, (&named(told), &cases[told]));
+            sizing::text_with(
+                &sizing,
+                &(self.explanation(loaded, targets, axis, &search)? + &calls),
+            )
+        })?;
+        match (answer, largest) {
+            (Some(_), _) => Ok(()),
+            (None, Met::No) => {
+                Err(Failure::new(Exit::CheckFailed, "the largest value does not meet the target"))
+            }
+            (None, _) => Err(Failure::new(
+                Exit::Undecided,
+                "whether the largest value meets the target is not decided; raise --replications",
+            )),
+        }
+    }
+
+    /// The harm with the answer, or with the largest value if there is none; what limits that one; and the faxes that the largest
+    /// value which is too small gives up.
+    fn explanation(
+        &self,
+        loaded: &Loaded,
+        targets: &Targets,
+        axis: &Axis,
+        search: &Search,
+    ) -> Result<String, Failure> {
+        let clock = Clock {
+            start: loaded.scenario.start.since_monday(),
+            end: loaded.scenario.measured().until,
+        };
+        let assess = |value: usize| {
+            self.assess(loaded, targets, axis, Some(&axis.values[value]), EXPLAINING_RUNS)
+        };
+        let told = search.answer().unwrap_or(axis.values.len() - 1);
+        let mut text = String::new();
+        let mut say = |value: usize, sentences: &[String]| {
+            if !sentences.is_empty() {
+                let _ = writeln!(
+                    text,
+                    "At {} = {}: {}",
+                    axis.path,
+                    bare(&axis.values[value]),
+                    sentences.join(" ")
+                );
+            }
+        };
+        let mut assessed = assess(told)?;
+        for (kind, assessment, _) in &assessed {
+            say(told, &verdict::blind_spots(clock, kind, assessment));
+            if kind.outage().is_some() && !assessment.is_vacuous() {
+                say(told, &effects::outage(clock, kind, assessment));
+            }
+        }
+        let limit = assessed
+            .iter()
+            .find_map(|(.., limit)| limit.as_ref())
+            .filter(|_| search.answer().is_none());
+        say(told, &Vec::from_iter(limit.map(|it| format!("{}.", verdict::limit(it)))));
+        if let Some(missed) =
+            search.undecided().start.checked_sub(1).or(search.answer().is_none().then_some(told))
+        {
+            if missed != told {
+                assessed = assess(missed)?;
+            }
+            say(missed, &effects::given_up(&assessed[0].1));
+        }
+        Ok(text)
+    }
+
+    /// Judges the baseline and the outage with one value, or with that of the file.
+    fn assess(
+        &self,
+        loaded: &Loaded,
+        targets: &Targets,
+        axis: &Axis,
+        value: Option<&str>,
+        max_runs: u32,
+    ) -> Result<Assessed, Failure> {
+        let chosen = value.map(|value| format!("{}={value}", axis.path));
+        let set = self.set.iter().cloned().chain(chosen).collect();
+        let scenario = load(&self.file, &Overrides { seed: None, set })?.scenario;
+        let name = self.file.display().to_string();
+        let supply = Supply::of_axis(Source { name: &name, text: loaded.text() }, &self.set, axis);
+        let outage = self
+            .survive_server
+            .map(|lasts| situations::down(Down::Server, None, lasts, &loaded.scenario));
+        let kinds =
+            std::iter::once(Kind::Usual).chain(outage.into_iter().flatten().map(Kind::Down));
+        let assess = |kind: Kind| {
+            let situation = Situation::new(kind.clone(), scenario.clone(), targets, supply.clone())
+                .map_err(usage)?;
+            let (assessment, limit) = assess(&situation, max_runs, &mut |known, runs, work| {
+                self.make_runs(known, runs, work)
+            })?;
+            Ok((kind, assessment, limit))
+        };
+        kinds.map(assess).collect()
+    }
+
+    fn study(
+        &self,
+        loaded: &Loaded,
+        axis: &Axis,
+        outage: Option<&Outage>,
+        metrics: &[String],
+    ) -> Result<Study, Failure> {
+        let varied = std::slice::from_ref(axis);
+        let values = variations(varied, Combine::Cartesian, &[], &self.set).map_err(usage)?;
+        let count = values.len();
+        let metrics: Vec<_> = metrics.iter().map(String::as_str).collect();
+        let name = self.file.display().to_string();
+        let source = Source { name: &name, text: loaded.text() };
+        let rules = [loaded.scenario.rules];
+        let design = Design::new(source, values, &rules, 0, &metrics).map_err(wrong)?;
+        let Some(Outage { after, lasts, .. }) = outage else {
+            let case = |variation| vec![Case { variation: variation as u32, without: None }];
+            return Ok(Study { design, cases: (0..count).map(case).collect() });
+        };
+        let (design, outages) = design.with_outages(Time::ZERO + *after, *lasts);
+        let mut cases = vec![Vec::new(); count];
+        for (variation, outage) in (0..).zip(outages) {
+            cases[outage.of].push(Case { variation, without: Some(outage.server) });
+        }
+        if cases.iter().any(Vec::is_empty) {
+            return Err(usage("there is no server that could stop; leave out --survive-server"));
+        }
+        Ok(Study { design, cases })
+    }
+}
+
+/// The calls that get a busy signal with a value, beside targets that count only the callers who give up.
+fn busy_calls(
+    beside: &Beside,
+    (place, design): (&Place, &Design),
+    claims: &[Claim],
+    (value, cases): (&str, &[Case]),
+) -> String {
+    let lines = beside.heard(place, &design.plan).into_iter().filter_map(|(calls, heard)| {
+        let is_told =
+            |variation: usize| cases.iter().any(|case| case.variation as usize == variation);
+        let heard = heard.into_iter().filter(|([variation, _], _)| is_told(*variation));
+        let (_, worst) =
+            heard.max_by(|(_, one), (_, other)| one.share().total_cmp(&other.share()))?;
+        let claim = claims.iter().find(|claim| claim.measure == calls.asked)?;
+        let target = Claim { measure: calls.busy.clone(), ..claim.clone() };
+        let said = worst.in_words();
+        Some(format!(
+            "Callers dial again: with {value}, {said}; --target \"{target}\" aims at these\n"
+        ))
+    });
+    lines.collect()
+}
+
+/// What a search has found while it goes on, such as "fax.lines = 6 is enough, 4 is not".
+fn known_so_far(search: &Search, axis: &Axis) -> String {
+    let value = |at: usize| bare(&axis.values[at]);
+    let few = search.undecided().start.checked_sub(1).map(value);
+    match (search.answer_so_far().map(value), few) {
+        (None, None) => String::new(),
+        (None, Some(few)) => format!("{} = {few} is not enough", axis.path),
+        (Some(enough), None) => format!("{} = {enough} is enough", axis.path),
+        (Some(enough), Some(few)) => format!("{} = {enough} is enough, {few} is not", axis.path),
+    }
+}
+
+/// All targets in a sentence.
+fn all_of(claims: &[Claim]) -> String {
+    let claims: Vec<_> = claims.iter().map(ToString::to_string).collect();
+    claims.join(" and ")
+}
+
+/// The outage of `--survive-server`.
+fn outage(scenario: &Scenario, lasts: Option<Span>) -> Outage {
+    let at = situations::default_failure_time(scenario);
+    Outage::new(scenario.start.after(at).to_string(), at.since(Time::ZERO), lasts)
+}
+
+/// What is measured over whole runs: the targets, how much is taken over, and what else the criteria need.
+fn metrics(criteria: &Criteria) -> Vec<String> {
+    let mut all: Vec<String> = Vec::new();
+    let targets = criteria.claims.iter().map(|claim| claim.measure.clone());
+    let offered = criteria.claims.iter().map(|claim| offered(&claim.measure));
+    let probes = criteria.probes.iter().map(|probe| probe.metric.clone());
+    for metric in targets.chain(trial::TAKEOVERS.map(str::to_owned)).chain(offered).chain(probes) {
+        if !all.iter().any(|known| spelled(known) == spelled(&metric)) {
+            all.push(metric);
+        }
+    }
+    all
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_search_says_what_it_knows_so_far() {
+        let axis = Axis::parse("fax.lines=1..8").unwrap();
+        let mut search = Search::new(8, 100);
+        assert_eq!(known_so_far(&search, &axis), "");
+        search.tried(7, Met::Yes);
+        assert_eq!(known_so_far(&search, &axis), "fax.lines = 8 is enough");
+        search.tried(3, Met::No);
+        assert_eq!(known_so_far(&search, &axis), "fax.lines = 8 is enough, 4 is not");
+    }
+}

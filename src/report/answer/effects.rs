@@ -1,0 +1,237 @@
+//! The figures beside a verdict. Each belongs to one situation, with the present capacity, in its worst case.
+
+use super::{Clock, Words, about, counted, span_in_words};
+use crate::record::answer::{
+    Answer, Assessment, Assumed, Count, Down, Found, Headroom, Held, Kind,
+};
+use crate::record::causes::End;
+use crate::record::metrics;
+use crate::record::sizing::Met;
+use crate::report::headline::named;
+use crate::report::words;
+
+/// A smaller share of calls is not mentioned.
+const NOTABLE_SHARE: f64 = 0.005;
+/// A smaller mean count is not mentioned.
+const NOTABLE_COUNT: f64 = 0.5;
+
+/// All that there is to say of a situation, but for its verdict, its waits and the baseline's headroom.
+pub(crate) fn notes(answer: &Answer, found: &Found) -> Vec<String> {
+    let (clock, present) = (Clock::of(answer), &found.present);
+    let mut notes = Vec::new();
+    if found.kind.outage().is_some() && !present.is_vacuous() {
+        notes.extend(outage(clock, &found.kind, present));
+        let headroom = found.headroom.iter().map(|it| headroom(answer, it));
+        notes.extend(headroom.map(|[what, limit]| format!("Headroom: {what} {limit}.")));
+    }
+    notes.extend(given_up(present));
+    if found.kind == Kind::Usual {
+        let busy = answer.hear_busy.iter().filter(|(_, share)| *share >= NOTABLE_SHARE);
+        notes.extend(busy.map(|(metric, share)| {
+            format!(
+                "Callers redial: {} of calls get a busy signal (`{metric}`).",
+                words::share(*share)
+            )
+        }));
+    }
+    notes.extend(call_is_too_long(answer, found));
+    notes.extend(present.targets.iter().filter_map(|held| sampling_error(held, present.runs)));
+    notes
+}
+
+/// The worst case of an outage, the windows in which it is judged, and its harm.
+pub(crate) fn outage(clock: Clock, kind: &Kind, assessment: &Assessment) -> Vec<String> {
+    let Assessment { failed, busy_hours, counts, .. } = assessment;
+    let mut said = Vec::new();
+    if let (Some(part), Some(Down::Server | Down::Provider)) =
+        (failed, kind.outage().map(|it| &it.part))
+    {
+        said.push(format!("Worst case: {}.", named(part)));
+    }
+    let hours: Vec<_> = busy_hours.iter().map(|hour| clock.window(*hour)).collect();
+    said.push(match &hours[..] {
+        [] => "Judged over the outage.".to_owned(),
+        _ => format!("Judged over the outage and over its busy hour, {}.", words::list(&hours)),
+    });
+    let cut_off = counts.of(Count::CutOff);
+    let cut_off = if cut_off < NOTABLE_COUNT {
+        String::new()
+    } else {
+        format!(" ({} of them cut off)", about(cut_off))
+    };
+    let harms = [
+        (Count::Lost, "fax is lost", "faxes are lost", ""),
+        (
+            Count::Unread,
+            "received fax stays",
+            "received faxes stay",
+            " unread on the failed server",
+        ),
+        (Count::Duplicates, "duplicate is delivered", "duplicates are delivered", ""),
+        (Count::GaveUp, "caller gives up", "callers give up", &cut_off),
+        (Count::SendFailed, "fax is never sent", "faxes are never sent", ""),
+        (Count::Delayed, "fax is delayed", "faxes are delayed", ""),
+    ];
+    let harms = harms.into_iter().filter(|(what, ..)| counts.of(*what) >= NOTABLE_COUNT);
+    let harm = |(what, one, several, rest): (Count, &str, &str, &str)| {
+        let count = about(counts.of(what));
+        format!("{count} {}{rest}", if count == "1" { one } else { several })
+    };
+    let harms: Vec<_> = harms.map(harm).collect();
+    if !harms.is_empty() {
+        said.push(format!("On average {}.", words::list(&harms)));
+    }
+    let unanswered = counts.of(Count::Unanswered) / counts.of(Count::IncomingCalls);
+    if unanswered >= NOTABLE_SHARE {
+        said.push(format!(
+            "Over the whole run, {} of incoming calls are answered.",
+            words::percent(1.0 - unanswered)
+        ));
+    }
+    said
+}
+
+/// Faxes that are given up because of a key of the scenario.
+pub(crate) fn given_up(Assessment { counts, .. }: &Assessment) -> Vec<String> {
+    let ends = [(Count::Expired, End::Expired), (Count::TooLarge, End::TooLarge)];
+    let ends = ends.into_iter().filter(|(what, _)| counts.of(*what) >= NOTABLE_COUNT);
+    let sentence = |(what, end): (Count, End)| {
+        let [faxes, all] = [what, Count::Sent].map(|it| about(counts.of(it)));
+        let are = if faxes == "1" { "is" } else { "are" };
+        format!("About {faxes} of {all} faxes {are} not sent: {}.", end.words())
+    };
+    ends.map(sentence).collect()
+}
+
+fn call_is_too_long(answer: &Answer, found: &Found) -> Option<String> {
+    let takes = found.present.counts.call_time();
+    let allowed = metrics::span(&found.present.targets[found.binds].target.measure)?;
+    (found.needed.is_out_of_reach() && takes >= allowed.as_secs_f64()).then(|| {
+        let (takes, allowed) = (words::span(takes), span_in_words(allowed));
+        format!(
+            "A call takes {takes} on average: no number of {} delivers a fax within {allowed}.",
+            answer.noun
+        )
+    })
+}
+
+/// The margin within which a target is inconclusive.
+fn sampling_error(held: &Held, runs: u32) -> Option<String> {
+    let margin = held.margin.filter(|_| held.met == Met::Undecided)?;
+    let target = Words::new(&held.target);
+    let margin = target.difference(&held.target, margin);
+    Some(format!(
+        "After {runs} runs, a result within {margin} of the target ({}) is inconclusive.",
+        target.asks()
+    ))
+}
+
+/// An input, and how far it can change before the verdict does.
+pub(crate) fn headroom(answer: &Answer, it: &Headroom) -> [String; 2] {
+    let (times, each) = counted(answer);
+    let value = |factor: f64| match it.what {
+        Assumed::Faxes => about(factor * it.is / times),
+        Assumed::Pages => format!("{:.1}", factor * it.is),
+        Assumed::CallTime => words::span(factor * it.is),
+    };
+    let unit = match it.what {
+        Assumed::Faxes => format!("faxes{each}"),
+        Assumed::Pages => "pages a fax".to_owned(),
+        Assumed::CallTime => "a call".to_owned(),
+    };
+    let percent = |factor: f64| ((factor - 1.0).abs() * 100.0).round();
+    let (met, known) = (percent(it.met_at), value(it.met_at));
+    let limit = match it.missed_at {
+        _ if it.met_at < 1.0 => format!("has to fall by up to {met} % (met at {known})"),
+        Some(missed) if met == 0.0 => {
+            format!("can grow by less than {} % (missed at {})", percent(missed), value(missed))
+        }
+        Some(missed) => format!("can grow by {met} to {} % (met at {known})", percent(missed)),
+        None if met == 0.0 => "may not be able to grow".to_owned(),
+        None => format!("can grow by {met} % or more (met at {known})"),
+    };
+    [format!("{} {unit}", value(1.0)), limit]
+}
+
+/// When the most faxes are expected.
+pub(crate) fn busiest(answer: &Answer) -> Option<String> {
+    let time = |at| Clock::of(answer).time_of_day(at);
+    let times: Vec<_> = answer
+        .busiest
+        .iter()
+        .map(|&(from, to)| format!("from {} to {}", time(from), time(to)))
+        .collect();
+    match &times[..] {
+        [one] => Some(format!("The busiest time is {one}")),
+        [one, other] => Some(format!("The busiest times are {one} and {other}")),
+        _ => None,
+    }
+}
+
+/// What a kind of wait is for.
+pub(crate) fn wait(answer: &Answer, kind: Count) -> String {
+    match kind {
+        Count::HeldByLines => format!("a free {}", answer.noun.trim_end_matches('s')),
+        Count::HeldByOutage => "an outage".to_owned(),
+        Count::HeldByServer => "image processing or disk space".to_owned(),
+        _ => "a busy number or a retry".to_owned(),
+    }
+}
+
+/// The main wait of sent faxes in a situation; `None` if none is sent.
+pub(crate) fn main_wait(answer: &Answer, found: &Found) -> Option<String> {
+    let Assessment { counts, main_wait, failed, .. } = &found.present;
+    (counts.of(Count::Sent) > 0.0).then(|| match (main_wait, failed) {
+        (None, _) => "Hardly any sent fax has to wait".to_owned(),
+        (Some(Count::HeldByOutage), Some(part)) => {
+            format!("Sent faxes mostly wait because {} is down", named(part))
+        }
+        (Some(Count::HeldByOutage), None) => {
+            "Sent faxes mostly wait because of an outage".to_owned()
+        }
+        (Some(kind), _) => {
+            let share = words::percent(counts.of(*kind) / counts.of(Count::Sent));
+            format!("The most frequent wait is for {} ({share} of sent faxes)", wait(answer, *kind))
+        }
+    })
+}
+
+/// What a formula says of the baseline, as a heading and a text.
+pub(crate) fn formula(answer: &Answer) -> Option<[String; 2]> {
+    let formula = answer.formula.as_ref()?;
+    let [fewest, least] = answer.situations[0].needed.range()?;
+    let (noun, asks) = (answer.noun, formula.asks_for);
+    let who = if formula.within.is_some() { "Arithmetic" } else { "A formula" };
+    let agrees = (fewest..=least).contains(&asks);
+    let says = match asks.abs_diff(least) {
+        _ if agrees => "says the same",
+        difference if difference * 10 <= least => "says nearly the same",
+        _ if asks < least => "asks for fewer",
+        _ => "asks for more",
+    };
+    let each = if answer.servers > 1 { " for each server" } else { "" };
+    let calls = format!("{} calls of {}", about(formula.calls), words::span(formula.seconds));
+    let groups = match formula.groups {
+        1 => String::new(),
+        groups => format!(", on {groups} separate groups of lines"),
+    };
+    let text = match formula.within {
+        Some(within) => format!(
+            "{calls} take {} hours in all. To have them done within {}, {asks} {noun}{each} are needed.",
+            about(formula.erlang()),
+            span_in_words(within),
+        ),
+        None => format!(
+            "{calls} in an hour are {:.1} erlangs{groups}. For these, {} asks for {asks} {noun}{each}.",
+            formula.erlang(),
+            formula.name,
+        ),
+    };
+    let left_out: Vec<_> = formula.leaves_out.iter().map(|it| (*it).to_owned()).collect();
+    let text = if agrees || left_out.is_empty() {
+        text
+    } else {
+        format!("{text} It leaves out {}.", words::list(&left_out))
+    };
+    Some([format!("{who} {says}"), text])
+}
