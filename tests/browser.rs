@@ -162,6 +162,13 @@ pub(super) fn assert_readable(folder: &Path) {
     }
 }
 
+/// Checks one page.
+pub(super) fn assert_page_is_readable(page: &Path) {
+    if let Some(browser) = browser() {
+        look_at(browser, &[page.to_owned()]);
+    }
+}
+
 /// Checks how many sheets of paper the main page of a report takes.
 pub(super) fn assert_sheets(report: &Path, expected: usize) {
     if let Some(browser) = browser() {

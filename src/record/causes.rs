@@ -157,6 +157,13 @@ impl Spent {
         delays.copied().filter(|&cause| self.on(cause) > Span::ZERO).max_by_key(|&it| self.on(it))
     }
 
+    /// The time that explains why a fax took longer than `allowed`. An outage is no part of it if the rest is too long by itself.
+    pub(crate) fn behind_lateness(self, allowed: Span) -> Self {
+        let mut rest = self;
+        rest.0[Cause::Down as usize] = Span::ZERO;
+        if rest.all() > allowed { rest } else { self }
+    }
+
     /// The time in queues that a backlog makes longer.
     pub(crate) fn in_queues(&self) -> Span {
         QUEUES.iter().fold(Span::ZERO, |sum, &cause| sum + self.on(cause))
@@ -278,7 +285,7 @@ impl Account {
 
     /// The failed part that has held the fax up for [`NOTICED`] or longer by now.
     pub(crate) fn noticeably_blocked_by(&self, now: Time) -> Option<Part> {
-        self.blocked_by.filter(|_| now.since(self.since) >= NOTICED)
+        self.blocked_by.filter(|_| now >= self.since.max(self.due) + NOTICED)
     }
 
     /// From now on its time goes to this cause, or to the outage of the part that blocks it.

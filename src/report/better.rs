@@ -79,7 +79,7 @@ impl<'a> Found<'a> {
         if let Some(comparison) = comparison {
             let (first, details) = self.comparison(comparison);
             result.push(first);
-            more.extend(details);
+            more.splice(0..0, details);
         } else if let Some(at) = leading.last() {
             more.splice(0..0, self.other_variations(**at));
         }

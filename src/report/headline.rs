@@ -137,7 +137,7 @@ fn harm(harm: &Harm, late_after: Span) -> String {
         }
         (Reason::Delay(Cause::Down), Some(part), _) => format!(" because {}", was(part, "down")),
         (Reason::Delay(_), Some(part), _) => format!(" because {}", was(part, "impaired")),
-        (Reason::Delay(cause), None, _) => format!(": most of the time went to {}", cause.words()),
+        (Reason::Delay(cause), None, _) => format!(": the time went to {}", cause.words()),
         (Reason::End(End::ServerDown), Some(part), _) => {
             format!(": stuck on {}, which stayed down", named(part))
         }
@@ -147,6 +147,9 @@ fn harm(harm: &Harm, late_after: Span) -> String {
             _,
         ) => {
             format!(": {} failed", named(part))
+        }
+        (Reason::End(End::CallerDown), Some(part), _) => {
+            format!(": no call got through because {}", was(part, "down"))
         }
         (Reason::End(End::CallerBroken), Some(part), _) => {
             format!(": the call was cut off when {} failed", named(part))
@@ -179,6 +182,10 @@ fn outage(outage: &OutageFinding, record: &Record) -> String {
     };
     let length = round_span(downtime.seconds);
     let from = match record.start {
+        // Earlier downtime is not measured.
+        _ if record.warm_up > Span::ZERO && downtime.first <= record.warm_up.as_secs_f64() => {
+            "the end of the warm-up".to_owned()
+        }
         Some(start) => words::clock(start, downtime.first),
         None if downtime.first > 0.0 => format!("{} into the run", round_span(downtime.first)),
         None => "the start".to_owned(),
@@ -196,7 +203,9 @@ fn outage(outage: &OutageFinding, record: &Record) -> String {
             some.map(|(it, count)| format!("{} {}", grouped(*count), adjective(it))).collect();
         let faxes = if all == 1 { "fax" } else { "faxes" };
         let mean = span(delay / all as f64);
-        text = format!("{text}; this delayed {} {faxes}, by {mean} on average", words::list(&some));
+        let on_average = if all == 1 { "" } else { " on average" };
+        text =
+            format!("{text}; this delayed {} {faxes}, by {mean}{on_average}", words::list(&some));
     }
     if *lacked_copy > 0 {
         let faxes = counted(*lacked_copy, "fax", "faxes");

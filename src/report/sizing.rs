@@ -27,6 +27,9 @@ pub(crate) fn text_with(sizing: &Sizing, beside: &str) -> String {
     }
     text.push('\n');
     text += &table(sizing, is_one);
+    if sizing.tried.iter().any(|tried| tried.met == Met::Undecided) {
+        text += "± is the 95 % interval of one mean. Verdicts need a wider margin, because all of them hold together.\n";
+    }
     if let Some(others) = &sizing.others {
         text.push('\n');
         let things = if sizing.path.ends_with(".channels") { "channels" } else { "lines" };
@@ -66,7 +69,8 @@ fn binds(Sizing { tried, answer, misses, .. }: &Sizing) -> String {
     let mut text = String::new();
     for Tried { value, target, without, met, .. } in tried {
         if Some(value) == misses.as_ref() && *met == Met::No {
-            let without = without.as_ref().map_or_else(String::new, |it| format!(" without {it}"));
+            let without =
+                without.as_ref().map_or_else(String::new, |it| format!(" with {it} down"));
             let _ = writeln!(text, "What binds is {target}: {value} misses it{without}");
         }
     }

@@ -462,7 +462,12 @@ impl<'s, O: Observer> Simulation<'s, O> {
             .faxes
             .iter()
             .filter(|job| job.outcome.is_none() && job.counted)
-            .map(|job| (faxes::ledger::settlement(job), faxes::ledger::reckoning(job, self.now)))
+            .map(|job| {
+                (
+                    faxes::ledger::settlement(job),
+                    faxes::ledger::reckoning(job, self.now, self.scenario.late_after),
+                )
+            })
             .collect();
         assert_eq!(
             in_flight.len() as u64,

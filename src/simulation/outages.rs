@@ -26,6 +26,8 @@ struct History {
     first: Time,
     count: u64,
     ended: Span,
+    /// When the last outage ended.
+    repaired: Time,
 }
 
 impl Outages {
@@ -37,7 +39,15 @@ impl Outages {
         if state != PartState::Slow {
             self.down.push(part);
         }
-        let none = History { state, open: 0, since: now, first: now, count: 0, ended: Span::ZERO };
+        let none = History {
+            state,
+            open: 0,
+            since: now,
+            first: now,
+            count: 0,
+            ended: Span::ZERO,
+            repaired: now,
+        };
         let history = self.history.entry(part).or_insert(none);
         if history.open == 0 {
             history.since = now;
@@ -60,6 +70,7 @@ impl Outages {
             history.open -= 1;
             if history.open == 0 {
                 history.ended += now.since(history.since);
+                history.repaired = now;
             }
         }
     }
@@ -68,6 +79,25 @@ impl Outages {
     pub(crate) fn any_since(&self, from: Time) -> Option<Part> {
         let repaired = self.last_repair.filter(|&(_, at)| at >= from).map(|(part, _)| part);
         self.down.first().copied().or(repaired)
+    }
+
+    /// Whether this part has been impaired at some time since `from`.
+    pub(crate) fn was_down_since(&self, part: Part, from: Time) -> bool {
+        self.history.get(&part).is_some_and(|history| history.open > 0 || history.repaired >= from)
+    }
+
+    /// Whether this part has only ever been slow, and never out of service.
+    pub(crate) fn is_slow(&self, part: Part) -> bool {
+        self.history.get(&part).is_some_and(|history| history.state == PartState::Slow)
+    }
+
+    /// For how long a part has been out of service: in all, and in its latest outage. One that is only slow has not.
+    pub(crate) fn downtime(&self, part: Part, now: Time) -> [Span; 2] {
+        match self.history.get(&part).filter(|_| !self.is_slow(part)) {
+            Some(it) if it.open > 0 => [it.ended + now.since(it.since), now.since(it.since)],
+            Some(it) => [it.ended, it.repaired.since(it.since)],
+            None => [Span::ZERO; 2],
+        }
     }
 
     /// Forgets the outages that are over.
@@ -81,7 +111,7 @@ impl Outages {
     /// The downtime of each part until now.
     pub(crate) fn downtimes(&self, now: Time) -> Vec<(Part, Downtime)> {
         let downtime = |(&part, history): (&Part, &History)| {
-            let History { state, open, since, first, count, ended } = *history;
+            let History { state, open, since, first, count, ended, .. } = *history;
             let is_open = open > 0;
             let seconds = (if is_open { ended + now.since(since) } else { ended }).as_secs_f64();
             (part, Downtime { state, count, first: first.as_secs_f64(), seconds, is_open })

@@ -185,6 +185,18 @@ fn a_disk_is_named_where_lines_do_not_help() {
 }
 
 #[test]
+fn both_limits_are_named_where_lifting_one_is_not_enough() {
+    let text = "length = \"4 h\"\nrules = \"conventional\"\n[servers.fax]\ncount = 2\nlines = 3\n[trunks.sip]\nchannels = 30\n\
+                [hunt-groups.main]\nservers = [\"fax\"]\n[terminals.a]\nserver = \"fax1\"\nnumber = \"main\"\n\
+                [terminals.b]\nserver = \"fax2\"\nnumber = \"main\"\n[[traffic]]\nfrom = \"remote\"\nto = [\"a\", \"b\"]\n\
+                rate = \"120 /h\"\n[[traffic]]\nfrom = [\"a\", \"b\"]\nrate = \"40 /h\"\n";
+    let remedy = &situations(&Place::new(text), &["server down for 2 h"], &[])[1]["remedy"];
+    let mut limits = [&remedy["limit"], &remedy["next"]["limit"]].map(|it| it.as_str().unwrap());
+    limits.sort_unstable();
+    assert_eq!(limits, ["failover", "lines"]);
+}
+
+#[test]
 fn a_carrier_outage_has_one_value_for_each_figure_on_one_sheet() {
     let place = clinic();
     let also = ["40 % more", "server down at 10:00 for 4 h", "provider down at 15:00 for 30 min"];
@@ -218,7 +230,23 @@ fn retries_at_a_dead_trunk_count_for_the_trunk() {
         );
     }
     assert_says(&page, &["Faxes waited because trunk sip was down"]);
-    crate::browser::assert_readable(&place.path("out"));
+    crate::browser::assert_page_is_readable(&place.path("out/index.html"));
+}
+
+#[test]
+fn a_short_outage_is_not_blamed_for_hours_of_blocked_callers() {
+    let place = site("standby");
+    let overload =
+        ["in.rate=600 /h", "in.redials=3", "failover=false", "faults.1.repair-after=2 min"];
+    let options = overload.into_iter().flat_map(|it| ["--set", it]);
+    let found = place.run(["run", "office.toml", "--json"].into_iter().chain(options)).json();
+    let harms = found["harms"].as_array().unwrap().iter().filter(|it| !it["failed_part"].is_null());
+    let blamed: u64 = harms.map(|it| it["count"].as_u64().unwrap()).sum();
+    // Twenty callers come in two minutes, and some more meet those who redial.
+    assert!(
+        found["faxes"]["failed"].as_u64() > Some(1_000) && (1..100).contains(&blamed),
+        "{blamed}"
+    );
 }
 
 #[test]

@@ -15,7 +15,7 @@ use super::Place;
 
 const POLICIES: [&str; 7] =
     ["conventional", "seed", "static-proxy", "hardened", "hardened", "shared-queue", "ideal-pool"];
-const PARTS: [&str; 12] = [
+const PARTS: [&str; 13] = [
     "s1",
     "s1",
     "s2",
@@ -28,6 +28,7 @@ const PARTS: [&str; 12] = [
     "one",
     "two",
     "bridge",
+    "far",
 ];
 /// The length of a run, and `late-after`, in seconds.
 const LENGTH: f64 = 10_800.0;
@@ -270,14 +271,14 @@ fn single_fault_is_the_cause(seed: u64) -> bool {
         [&before["main_delay"], &json!("down"), &Value::Null].contains(&&findings["main_delay"]),
         "{context}"
     );
-    // No healthy part is charged noticeably more time than without the fault.
+    // No healthy part is charged more time than without the fault, but for the burst of work after a repair.
     for times in list(&findings["times"]) {
         let earlier =
             list(&before["times"]).iter().find(|it| it["direction"] == times["direction"]).unwrap();
         for cause in ["lan", "coding", "storage", "line", "channel"] {
             let [earlier, now] =
                 [earlier, times].map(|it| it["causes_s"][cause].as_f64().unwrap_or(0.0));
-            assert!(now < earlier + NOTICED, "{cause}: {context}");
+            assert!(now < earlier + 30.0, "{cause}: {context}");
         }
     }
     !list(&findings["harms"]).is_empty()
@@ -288,10 +289,58 @@ fn a_single_fault_is_the_cause_that_is_named() {
     assert!(for_seeds(0..100, single_fault_is_the_cause) > 30);
 }
 
+/// A server that sends more than it can, in order, and a fault; whether any fax was charged to it.
+fn no_more_is_charged_than_the_outage_adds(seed: u64) -> bool {
+    let mut random = ChaCha8Rng::seed_from_u64(seed);
+    let lines: u32 = random.random_range(1..=4);
+    let send_at = if random.random_bool(0.3) { "send-at = \"10:00\"\n" } else { "" };
+    let healthy = format!(
+        "start = \"Mon 08:00\"\nrules = \"conventional\"\nlength = \"8 h\"\n[servers.fax]\nlines = {lines}\nstorage = \"1 GiB\"\n\
+         [trunks.sip]\nchannels = 30\n[facsimiles.far]\nlines = 500\n[documents.letter]\npages = [\"itu1\"]\nholding-time = \"2 min\"\n\
+         [[traffic]]\nto = \"far\"\nrate = \"{} /h\"\nexpires-after = \"1 d\"\n{send_at}",
+        lines * random.random_range(35..50),
+    );
+    let minutes: u32 = random.random_range(1..20);
+    let fault = match ["fax", "sip", "slow"].choose(&mut random).unwrap() {
+        &"slow" => "part = \"fax.imaging\"\nslows-to = 0.9".to_owned(),
+        part => format!("part = \"{part}\""),
+    };
+    let text =
+        format!("{healthy}[[faults]]\n{fault}\nat = \"09:30\"\nrepair-after = \"{minutes} min\"\n");
+    let [before, after] = [&healthy, &text].map(|text| {
+        let mut jobs = run(text, seed).1;
+        jobs.sort_by(|one, other| one.arrived_s.total_cmp(&other.arrived_s));
+        jobs
+    });
+    let pairs = before.iter().zip(&after).filter_map(|(before, after)| {
+        Some((after.ended_s? - before.ended_s?, after.outage_delay_s))
+    });
+    let pairs: Vec<_> = pairs.collect();
+    let mean = |of: fn(&(f64, f64)) -> f64| pairs.iter().map(of).sum::<f64>() / pairs.len() as f64;
+    let [added, charged] = [mean(|it| it.0), mean(|it| it.1)];
+    // Retries and cut-off calls make a few minutes of difference.
+    assert!(
+        charged <= 1.5 * added.max(0.0) + 300.0,
+        "{charged} s charged, {added} s added; seed {seed}\n{text}"
+    );
+    let is_harmless = !send_at.is_empty() || fault.contains("slows-to");
+    assert!(
+        !is_harmless || after.iter().all(|job| job.failed_part.is_none()),
+        "seed {seed}\n{text}"
+    );
+    charged > 0.0
+}
+
+#[test]
+fn overload_is_not_blamed_on_an_outage() {
+    assert!(for_seeds(0..60, no_more_is_charged_than_the_outage_adds) > 15);
+}
+
 #[test]
 #[ignore = "makes thousands of runs"]
 fn counts_and_causes_are_right_on_many_sites() {
     assert!(for_seeds(1_000..4_000, run_equals_recount) > 1_500);
     assert!(for_seeds(1_000..1_300, plan_equals_recount) > 150);
+    assert!(for_seeds(1_000..2_000, no_more_is_charged_than_the_outage_adds) > 250);
     assert!(for_seeds(1_000..4_000, single_fault_is_the_cause) > 900);
 }

@@ -26,7 +26,9 @@ impl Plan {
         axis: Option<&Axis>,
     ) -> Result<(), Failure> {
         if self.keeping.out.is_some() {
-            return Err(usage("--out keeps the runs of --choose; --report writes the answer"));
+            return Err(usage(
+                "--out keeps the runs of --choose, without --also, --report or prices; --report writes the answer",
+            ));
         }
         let mut command = self.command();
         command.blake3 = Some(fingerprint(loaded, ""));
@@ -123,8 +125,7 @@ fn decided(answer: &Answer) -> Result<(), Failure> {
     let mut unknown = judged.map(|found| &found.needed).filter(|needed| needed.least.is_none());
     let noun = answer.noun;
     if let Some(needed) = unknown.clone().find(|needed| needed.is_out_of_reach()) {
-        let message =
-            format_args!("in one of the situations even {} {noun} are not enough", needed.most);
+        let message = format_args!("a target is missed even with {} {noun}", needed.most);
         return Err(Failure::new(Exit::CheckFailed, message));
     }
     if unknown.next().is_some() {

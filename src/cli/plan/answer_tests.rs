@@ -42,7 +42,7 @@ fn what_no_number_is_enough_for_is_said() {
     let never = ["incoming.within(1 min) >= 95 %"];
     assert_eq!(
         said(&three_callers(4), &never, &[]),
-        "The target is missed, and more lines do not help: the time goes to calls."
+        "The target is missed, and more lines alone are not enough: the time goes to calls."
     );
 }
 
@@ -99,7 +99,7 @@ fn what_is_needed_stands_beside_what_there_is() {
     assert_eq!(needed(3, &BUSY), ["3 needed", "none to spare"]);
     assert_eq!(needed(2, &BUSY), ["3 needed", "1 too few"]);
     let never = ["incoming.within(1 min) >= 95 %"];
-    assert_eq!(needed(4, &never), ["more do not help", ""]);
+    assert_eq!(needed(4, &never), ["no number is enough", ""]);
 }
 
 /// Faxes sent to numbers that are busy so often.
@@ -122,7 +122,7 @@ fn quick(text: &str) -> String {
 fn the_main_wait_is_named() {
     let why = |text: &str| {
         let answer = of(text, &[], &[]);
-        main_wait(&answer, &answer.situations[0])
+        main_wait(&answer.situations[0])
     };
     let stops = "[[faults]]\npart = \"fax1\"\nat = \"1 h\"\nrepair-after = \"1 h\"";
     let slow = sent(20, 0.0, EVEN).replace("count = 2", "count = 2\nimaging-rate = \"20 kbit/s\"");
@@ -241,7 +241,7 @@ fn headroom_is_a_range_between_what_is_met_and_missed() {
     assert_eq!(say(1.5, Some(1.6)), ["2.0 pages a fax", "can grow by 50 to 60 % (met at 3.0)"]);
     assert_eq!(say(1.0, Some(1.1))[1], "can grow by less than 10 % (missed at 2.2)");
     assert_eq!(say(3.0, None)[1], "can grow by 200 % or more (met at 6.0)");
-    assert_eq!(say(0.5, Some(0.6))[1], "has to fall by up to 50 % (met at 1.0)");
+    assert_eq!(say(0.5, Some(0.6))[1], "must fall by up to 50 % (met at 1.0)");
 }
 
 /// Ten callers come at once every hour, and each line saves one of them.

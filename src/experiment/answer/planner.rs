@@ -140,7 +140,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             lifted.supply = remedy::supply_for(&limit, situation.scenario());
         }
         let Some(supply) = lifted.supply.clone().filter(|_| question.explores) else {
-            return Ok(Some(Remedy { limit, sized: None }));
+            return Ok(Some(Remedy { limit, sized: None, next: None }));
         };
         let numbers =
             if limit == Limit::NoFailover { question.numbers.clone() } else { Vec::new() };
@@ -155,8 +155,9 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             ..*question
         };
         let mut planner = Planner::new(&question, &mut *self.runs);
-        let needed = planner.situation(0)?.needed;
-        Ok(Some(Remedy { limit, sized: Some((planner.have, needed)) }))
+        let Found { needed, remedy, .. } = planner.situation(0)?;
+        let next = remedy.map(|it| it.limit).filter(|next| *next != limit);
+        Ok(Some(Remedy { limit, sized: Some((planner.have, needed)), next }))
     }
 
     /// What is measured for the deciding target, for numbers around what is needed and what there is.

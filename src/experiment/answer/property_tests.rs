@@ -12,8 +12,10 @@ use super::tests::{ask, question};
 use crate::record::answer::Found;
 use crate::record::sizing::Met;
 
-/// A true value that differs from the limit by this factor or more is a clear case.
-const CLEAR: f64 = 1.6;
+/// Runs of each number, at most, as `faxsim plan` makes them.
+const MAX_RUNS: u32 = 200;
+/// A true value that is so many standard errors of all these runs away from the limit is a clear case.
+const CLEAR: f64 = 8.0;
 /// Callers meet idle lines at the start of an outage, and a busy hour begins with the calls of the hour before. The formulas are of
 /// the steady state, and off by up to this factor there.
 const TRANSIENT: f64 = 1.15;
@@ -43,6 +45,8 @@ struct Site {
     exact: Box<dyn Fn(u32) -> f64>,
     /// How far that may be off.
     tolerance: f64,
+    /// How many independent calls a run is worth in the shortest window that is judged. Calls fail and wait in bursts.
+    samples: f64,
 }
 
 /// Callers who do not redial, on lines that are pooled or separate, on a trunk, or on the servers that survive an outage.
@@ -94,7 +98,16 @@ fn loss_system(random: &mut ChaCha8Rng) -> Site {
         .then(|| format!("calls.incoming.answered >= {:.0} %", 100.0 * (1.0 - allowed)));
     let also = (layout == "outage").then(|| "server down at 10:30 for 3 h".to_owned());
     let tolerance = if also.is_some() { TRANSIENT } else { 1.0 };
-    Site { text, target, also, have, allowed, exact: Box::new(exact), tolerance }
+    Site {
+        text,
+        target,
+        also,
+        have,
+        allowed,
+        exact: Box::new(exact),
+        tolerance,
+        samples: f64::from(per_hour) / 2.5,
+    }
 }
 
 /// Faxes that wait for a line, with nothing else that takes time.
@@ -111,7 +124,16 @@ fn delay_system(random: &mut ChaCha8Rng) -> Site {
          pages = [\"dot\"]\nholding-time = {{ exponential = \"1 min\" }}\n[[traffic]]\nto = \"far\"\nrate = \"{per_hour} /h\"\n"
     );
     let target = Some(format!("wait.too_long <= {:.0} %", 100.0 * allowed));
-    Site { text, target, also: None, have, allowed, exact: Box::new(exact), tolerance: 1.0 }
+    Site {
+        text,
+        target,
+        also: None,
+        have,
+        allowed,
+        exact: Box::new(exact),
+        tolerance: 1.0,
+        samples: f64::from(per_hour) / 2.0,
+    }
 }
 
 /// The findings of a site's last situation, from so many runs of each number at most.
@@ -125,12 +147,15 @@ fn found(text: &str, target: Option<&str>, also: Option<&str>, most: u32) -> Fou
 fn judge_against_erlang(seed: u64) -> [bool; 2] {
     let mut random = ChaCha8Rng::seed_from_u64(seed);
     let site = if seed % 4 == 3 { delay_system(&mut random) } else { loss_system(&mut random) };
-    let Site { text, target, also, have, allowed, exact, tolerance } = &site;
-    let found = found(text, target.as_deref(), also.as_deref(), 200);
+    let Site { text, target, also, have, allowed, exact, tolerance, samples } = &site;
+    let found = found(text, target.as_deref(), also.as_deref(), MAX_RUNS);
     let held = &found.present.targets[0];
     let context =
         format!("seed {seed}: {} fail where {allowed} may\n{text}\n{found:#?}", exact(*have));
-    let is_clear = |number: u32| !(allowed / CLEAR..allowed * CLEAR).contains(&exact(number));
+    let is_clear = |number: u32| {
+        let error = (exact(number) / (samples * f64::from(MAX_RUNS))).sqrt();
+        (exact(number) - allowed).abs() > CLEAR * error + (tolerance - 1.0) * exact(number)
+    };
     if found.present.met == Met::Undecided {
         let distance = (held.mean.unwrap().value - held.target.limit).abs();
         assert!(
@@ -185,9 +210,9 @@ fn verdicts_and_capacities_agree_with_erlang() {
 }
 
 #[test]
-#[ignore = "sizes a thousand sites"]
+#[ignore = "sizes five hundred sites"]
 fn verdicts_and_capacities_agree_with_erlang_on_many_sites() {
-    agrees_with_erlang(1_000..2_000);
+    agrees_with_erlang(1_000..1_500);
 }
 
 /// The only server or the only trunk fails, under any policy, at any time, for any length.

@@ -21,7 +21,8 @@ pub(crate) fn notes(answer: &Answer, found: &Found) -> Vec<String> {
     let mut notes = Vec::new();
     if found.kind.outage().is_some() && !present.is_vacuous() {
         notes.extend(outage(clock, &found.kind, present));
-        let headroom = found.headroom.iter().map(|it| headroom(answer, it));
+        let is_relevant = answer.situations[0].present.met == Met::Yes;
+        let headroom = found.headroom.iter().filter(|_| is_relevant).map(|it| headroom(answer, it));
         notes.extend(headroom.map(|[what, limit]| format!("Headroom: {what} {limit}.")));
     }
     notes.extend(given_up(present));
@@ -142,7 +143,7 @@ pub(crate) fn headroom(answer: &Answer, it: &Headroom) -> [String; 2] {
     let percent = |factor: f64| ((factor - 1.0).abs() * 100.0).round();
     let (met, known) = (percent(it.met_at), value(it.met_at));
     let limit = match it.missed_at {
-        _ if it.met_at < 1.0 => format!("has to fall by up to {met} % (met at {known})"),
+        _ if it.met_at < 1.0 => format!("must fall by up to {met} % (met at {known})"),
         Some(missed) if met == 0.0 => {
             format!("can grow by less than {} % (missed at {})", percent(missed), value(missed))
         }
@@ -169,17 +170,17 @@ pub(crate) fn busiest(answer: &Answer) -> Option<String> {
 }
 
 /// What a kind of wait is for.
-pub(crate) fn wait(answer: &Answer, kind: Count) -> String {
+pub(crate) const fn wait(kind: Count) -> &'static str {
     match kind {
-        Count::HeldByLines => format!("a free {}", answer.noun.trim_end_matches('s')),
-        Count::HeldByOutage => "an outage".to_owned(),
-        Count::HeldByServer => "image processing or disk space".to_owned(),
-        _ => "a busy number or a retry".to_owned(),
+        Count::HeldByLines => "a free line or channel",
+        Count::HeldByOutage => "an outage",
+        Count::HeldByServer => "image processing or disk space",
+        _ => "a busy number or a retry",
     }
 }
 
 /// The main wait of sent faxes in a situation; `None` if none is sent.
-pub(crate) fn main_wait(answer: &Answer, found: &Found) -> Option<String> {
+pub(crate) fn main_wait(found: &Found) -> Option<String> {
     let Assessment { counts, main_wait, failed, .. } = &found.present;
     (counts.of(Count::Sent) > 0.0).then(|| match (main_wait, failed) {
         (None, _) => "Hardly any sent fax has to wait".to_owned(),
@@ -191,7 +192,7 @@ pub(crate) fn main_wait(answer: &Answer, found: &Found) -> Option<String> {
         }
         (Some(kind), _) => {
             let share = words::percent(counts.of(*kind) / counts.of(Count::Sent));
-            format!("The most frequent wait is for {} ({share} of sent faxes)", wait(answer, *kind))
+            format!("The most frequent wait is for {} ({share} of sent faxes)", wait(*kind))
         }
     })
 }

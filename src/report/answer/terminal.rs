@@ -71,7 +71,7 @@ fn notes(answer: &Answer, found: &Found) -> Vec<String> {
     let mut notes = effects::notes(answer, found);
     let is_baseline = found.kind == Kind::Usual;
     if is_baseline || found.present.main_wait != answer.situations[0].present.main_wait {
-        notes.extend(effects::main_wait(answer, found).map(|it| it + "."));
+        notes.extend(effects::main_wait(found).map(|it| it + "."));
     }
     if !is_baseline {
         return notes;

@@ -20,6 +20,14 @@ pub(crate) fn headline(answer: &Answer) -> Vec<String> {
     let conditions = met.iter().map(|found| condition(Clock::of(answer), &found.kind));
     let conditions: Vec<_> = conditions.collect();
     let is_enough = enough(answer, met.iter().any(|found| has_none_to_spare(answer, found)));
+    // An outage outside the busy hour can be met where the baseline is not.
+    let is_partial = answer.situations[0].present.met != Met::Yes
+        && met.iter().any(|it| it.kind.outage().is_some());
+    let is_enough = if is_partial {
+        format!("{is_enough}, but only the time of an outage is judged")
+    } else {
+        is_enough
+    };
     said.extend(match &conditions[..] {
         [] => None,
         [only] if answer.situations.len() > 1 => Some(capital(&format!("{only}, {is_enough}."))),
@@ -90,8 +98,10 @@ fn verdict(answer: &Answer, found: &Found) -> String {
         return "no fax is offered, so there is nothing to judge".to_owned();
     }
     if let Some(remedy) = remedy {
+        let is_useless = matches!(remedy.limit, Limit::SinglePoint(_));
+        let more = if is_useless { "do not help" } else { "alone are not enough" };
         return format!(
-            "the target is missed, and more {} do not help: {}",
+            "the target is missed, and more {} {more}: {}",
             answer.noun,
             remedied(answer, remedy)
         );
@@ -157,18 +167,25 @@ pub(crate) fn limit(limit: &Limit) -> String {
 }
 
 /// The same, with the capacity that is needed once it is changed.
-fn remedied(answer: &Answer, Remedy { limit: what, sized }: &Remedy) -> String {
+fn remedied(answer: &Answer, Remedy { limit: what, sized, next }: &Remedy) -> String {
     let said = limit(what);
     let Some((have, Some(range))) = sized.as_ref().map(|(have, needed)| (*have, needed.range()))
     else {
-        return said;
+        return next
+            .as_ref()
+            .map_or_else(|| said.clone(), |next| format!("{said}; besides, {}", limit(next)));
     };
     match what {
         Limit::NoFailover if range[1] <= have => {
             format!("{said}, and {} {} enough", some(answer, have), are(have))
         }
         Limit::NoFailover => {
-            format!("{said}, and raise {} to {}", some(answer, have), numbers(range))
+            format!(
+                "{said}, and then {} {}{} are needed",
+                numbers(range),
+                answer.noun,
+                if answer.servers > 1 { " for each server" } else { "" }
+            )
         }
         Limit::Lines(_) => format!("{said}; each server has {have} and needs {}", numbers(range)),
         _ => format!("{said}; it has {have} and needs {}", numbers(range)),
@@ -194,7 +211,7 @@ fn without_number(answer: &Answer, found: &Found) -> String {
     let Needed { most, .. } = found.needed;
     match found.present.met {
         _ if found.present.is_vacuous() => "no traffic".to_owned(),
-        _ if found.remedy.is_some() => "more do not help".to_owned(),
+        _ if found.remedy.is_some() => "no number is enough".to_owned(),
         _ if found.needed.is_out_of_reach() => format!("{most} {} not enough", are(most)),
         Met::No => format!("more than {} needed", answer.have),
         Met::Yes | Met::Undecided => "inconclusive".to_owned(),

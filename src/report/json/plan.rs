@@ -19,9 +19,10 @@ pub(crate) fn of_answer(answer: &Answer) -> String {
             situation(&found.kind, &found.present, found.remedy.as_ref().map(|it| &it.limit));
         all["needed"] = needed(&found.needed);
         all["headroom"] = found.headroom.iter().map(headroom).collect();
-        if let Some(Remedy { sized: Some((capacity, sized)), .. }) = &found.remedy {
+        if let Some(Remedy { sized: Some((capacity, sized)), next, .. }) = &found.remedy {
             all["remedy"]["capacity"] = json!(capacity);
             all["remedy"]["needed"] = needed(sized);
+            all["remedy"]["next"] = next.as_ref().map_or(Json::Null, remedy);
         }
         all
     };

@@ -413,7 +413,7 @@ fn costs(answer: &Answer, costs: &Costs) -> Markup {
 /// The waits of sent faxes in each situation; `None` if no fax is sent.
 pub(super) fn waits(answer: &Answer) -> Option<Markup> {
     let first = &answer.situations[0];
-    let heading = main_wait(answer, first)?;
+    let heading = main_wait(first)?;
     let heading = if answer.situations.len() > 1 { "What sent faxes wait for" } else { &heading };
     let share =
         |found: &Found, kind| found.present.counts.of(kind) / found.present.counts.of(Count::Sent);
@@ -427,7 +427,7 @@ pub(super) fn waits(answer: &Answer) -> Option<Markup> {
         h2 { (heading) }
         p.pale { "Sent faxes that were delayed by " (span_in_words(NOTICED)) " or more" }
         table.list {
-            thead { tr { th {} @for kind in &kinds { th.n { (effects::wait(answer, *kind)) } } } }
+            thead { tr { th {} @for kind in &kinds { th.n { (effects::wait(*kind)) } } } }
             @for found in sends() {
                 tr {
                     td { (situation_name(answer, found)) }

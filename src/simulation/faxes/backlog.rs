@@ -1,10 +1,12 @@
 //! The delay that an outage adds to the queue of a server that works.
 //!
 //! In a queue served in order, a fax is delayed by the work that the outage has put in front of it. Each call of a fax that the
-//! outage postponed or diverted adds its length, divided by the busy lines, to the server's backlog. While capacity is missing,
-//! every other call adds the missing share. A fax's time in queues counts for the outage up to that backlog, and no further: a site
-//! that is overloaded anyway still has its lines named as the cause.
+//! outage postponed or diverted adds its length, divided by the busy lines, to the server's backlog. While capacity is missing and
+//! the rest is in use, every other call adds the missing share. The backlog never exceeds the work that the failed part could have
+//! done meanwhile. A fax's time in queues counts for the outage up to that backlog, and no further: a site that is overloaded anyway
+//! still has its lines named as the cause.
 
+use super::jobs::Direction;
 use crate::ids::{JobId, Part, ServerId};
 use crate::record::causes::{Cause, NOTICED};
 use crate::simulation::Simulation;
@@ -16,19 +18,50 @@ use crate::units::{Span, Time};
 pub(crate) struct Backlog {
     part: Part,
     delay: Span,
+    /// The part's downtime before the outage that began this backlog.
+    earlier_downtime: Span,
 }
 
 impl<O: Observer> Simulation<'_, O> {
     /// A call for this fax has held a line of the server for so long, and is about to release it.
     pub(crate) fn add_to_backlog(&mut self, server: ServerId, id: JobId, held: Span) {
-        let displaced = self.faxes.get(id).attribution.met.map(|part| (part, 1.0));
+        let job = self.faxes.get(id);
+        let displaced = job.attribution.met.map(|part| (part, 1.0));
         let Some((part, share)) = displaced.or_else(|| self.missing_capacity(server)) else {
             return;
         };
-        let site = &mut self.sites[server.index()];
+        let (spent, outage) = job.account.until(self.now);
+        let postponed =
+            spent.on(Cause::Down).saturating_sub(outage.map_or(Span::ZERO, |it| it.in_backlog));
+        let site = &self.sites[server.index()];
+        let is_saturated = site.lines.spare() == 0 || self.telephony.trunks_are_full(server, 1);
+        if !is_saturated && postponed < NOTICED {
+            return;
+        }
+        let [downtime, latest] = self.outages.downtime(part, self.now);
+        let same = site.backlog.filter(|backlog| backlog.part == part);
+        let earlier_downtime =
+            same.map_or(downtime.saturating_sub(latest), |it| it.earlier_downtime);
+        let lost_work = downtime.saturating_sub(earlier_downtime).as_secs_f64()
+            * self.relative_capacity(part, server);
         let added = held.as_secs_f64() * share / f64::from(site.lines.busy().max(1));
         let before = site.backlog.map_or(Span::ZERO, |backlog| backlog.delay);
-        site.backlog = Some(Backlog { part, delay: before + Span::from_secs_f64(added) });
+        let most = Span::from_secs_f64(lost_work).max(postponed).max(before);
+        let delay = (before + Span::from_secs_f64(added)).min(most);
+        self.sites[server.index()].backlog = Some(Backlog { part, delay, earlier_downtime });
+    }
+
+    /// For how many seconds this server has to work to make up for a second in which the part is down, at most.
+    fn relative_capacity(&self, part: Part, server: ServerId) -> f64 {
+        let lines = |it: ServerId| {
+            f64::from(self.scenario.servers.get(it.index()).map_or(1, |it| it.lines.max(1)))
+        };
+        match part {
+            Part::Server(owner) | Part::Unit(owner) | Part::Line(owner) => {
+                (lines(owner) / lines(server)).max(1.0)
+            }
+            _ => 1.0,
+        }
     }
 
     /// A server dials for a fax. The backlog is over if the fax has neither waited nor met an outage.
@@ -52,7 +85,7 @@ impl<O: Observer> Simulation<'_, O> {
         // The shared queue has no lines of its own.
         let server =
             Some(job.attribution.server).filter(|it| it.index() < self.scenario.servers.len());
-        if let Some(Backlog { part, delay }) =
+        if let Some(Backlog { part, delay, .. }) =
             self.sites[server.unwrap_or(job.home).index()].backlog
         {
             job.account.charge_backlog(self.now, part, delay);
@@ -101,6 +134,12 @@ impl<O: Observer> Simulation<'_, O> {
             let (spent, outage) = job.account.until(self.now);
             let is_delayed = spent.on(Cause::Down) >= NOTICED.max(spent.in_queues());
             let cause = job.attribution.met.or(outage.filter(|_| is_delayed).map(|it| it.part));
+            let cause = cause.filter(|&part| !self.outages.is_slow(part));
+            // A caller who was blocked only after the repair would otherwise pass the blame on for ever.
+            let cause = cause.filter(|&part| {
+                job.direction != Direction::Incoming
+                    || self.outages.was_down_since(part, job.arrived)
+            });
             calls += 1;
             displaced += u32::from(cause.is_some());
             part = part.or(cause);

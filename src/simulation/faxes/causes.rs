@@ -18,8 +18,8 @@ impl<O: Observer> Simulation<'_, O> {
         let is_healthy = self.outages.down().is_empty() && job.attribution.failed.is_none();
         let blocker = if is_healthy { None } else { self.blocker(job, cause) };
         let job = self.faxes.get_mut(id);
-        // Whether a failed peer delays a second copy shows only when that wait is over.
-        let begun = blocker.filter(|_| cause != Cause::SecondCopy);
+        // Whether an outage delays a second copy, or a fax that is not due yet, shows only when that wait is over.
+        let begun = blocker.filter(|_| cause != Cause::SecondCopy && job.due <= self.now);
         if let Some(part) = begun.or_else(|| job.account.noticeably_blocked_by(self.now)) {
             job.attribution.met = Some(part);
         }

@@ -227,8 +227,6 @@ impl Job {
         delayed_by: Option<ids::Part>,
     ) -> Option<ids::Part> {
         let is_slow_imaging = |part: &ids::Part| matches!(part, ids::Part::Imaging(_));
-        // Most faxes meet no outage.
-        delayed_by.or(self.attribution.met)?;
         match spent.main_delay()? {
             Cause::Down => delayed_by,
             Cause::Coding | Cause::Storage => self.attribution.met.filter(is_slow_imaging),

@@ -118,7 +118,7 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
 }
 
 /// What the time of a job has gone to until now.
-pub(crate) fn reckoning(job: &Job, now: Time) -> Reckoning {
+pub(crate) fn reckoning(job: &Job, now: Time, late_after: Span) -> Reckoning {
     let is_delivered = job.outcome.is_none_or(|outcome| outcome == Outcome::Delivered);
     let (spent, outage) = job.account.until(now);
     assert_eq!(spent.all(), now.since(job.arrived), "every moment has one cause");
@@ -127,8 +127,16 @@ pub(crate) fn reckoning(job: &Job, now: Time) -> Reckoning {
         Direction::Incoming | Direction::Internal => job.stored.map(|_| job.until_stored),
     };
     let (failed_part, full_part) = if is_delivered {
-        let delays = until_arrival.as_ref().unwrap_or(&spent);
-        (job.cause_of_delay(delays, outage.map(|outage| outage.part)), None)
+        let delays = || {
+            until_arrival.unwrap_or(spent).behind_lateness(job.due.since(job.arrived) + late_after)
+        };
+        let has_met_outage = outage.is_some() || job.attribution.met.is_some();
+        (
+            has_met_outage
+                .then(|| job.cause_of_delay(&delays(), outage.map(|it| it.part)))
+                .flatten(),
+            None,
+        )
     } else {
         (job.attribution.failed, job.attribution.full)
     };
@@ -163,7 +171,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.sender_thinks(self.faxes.get(id).flow);
         let job = self.faxes.get_mut(id);
         job.outcome = Some(outcome);
-        let (settlement, reckoning) = (settlement(job), reckoning(job, self.now));
+        let (settlement, reckoning) =
+            (settlement(job), reckoning(job, self.now, self.scenario.late_after));
         self.digest.fold(Grain::Outcome, u64::from(id.0) << 8 | outcome as u64);
         self.tell(counted, TraceEvent::Settled(settlement));
         if counted {

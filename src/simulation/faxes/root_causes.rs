@@ -94,7 +94,7 @@ impl<O: Observer> Simulation<'_, O> {
                 Some(call) => self.telephony.call(call).and_then(|call| call.failed_part),
                 None => failed.or_else(is_stuck),
             },
-            Cause::Caller => failed,
+            Cause::Caller => self.failed(Part::Facsimile(job.facsimile)).or(failed),
             Cause::Pause => failed.or_else(is_stuck),
             Cause::Reader => is_stuck().filter(|_| matches!(job.reading, Reading::Unaware)),
             Cause::Later | Cause::Down => is_stuck(),

@@ -49,7 +49,8 @@ pub(crate) fn harm_of(
         Some(Outcome::Delivered) | None => {
             let spent = reckoning.until_arrival.as_ref().unwrap_or(&reckoning.spent);
             let is_late = job.arrived + spent.all() > reckoning.due + late_after;
-            let cause = || spent.main_delay().unwrap_or(Cause::Later);
+            let allowed = reckoning.due.since(job.arrived) + late_after;
+            let cause = || spent.behind_lateness(allowed).main_delay().unwrap_or(Cause::Later);
             is_late.then(|| (HarmKind::Late, Reason::Delay(cause())))
         }
     }

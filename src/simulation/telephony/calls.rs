@@ -329,9 +329,11 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn facsimile_dials(&mut self, id: JobId) {
         let token = self.next_call();
         let facsimile = self.faxes.get(id).facsimile;
-        if self.telephony.facsimiles[facsimile.index()].is_off
-            || !self.telephony.facsimiles[facsimile.index()].seize_line()
-        {
+        let is_off = self.telephony.facsimiles[facsimile.index()].is_off;
+        if is_off {
+            self.goes_to(id, Cause::Caller);
+        }
+        if is_off || !self.telephony.facsimiles[facsimile.index()].seize_line() {
             return self.telephony.facsimiles[facsimile.index()].waiting.push_back(id);
         }
         let far = Far::Facsimile(facsimile, true);
