@@ -16,6 +16,8 @@ use crate::record::sizing::Met;
 const MAX_RUNS: u32 = 200;
 /// A true value that is so many standard errors of all these runs away from the limit is a clear case.
 const CLEAR: f64 = 8.0;
+/// It also has to differ from the limit by this factor.
+const CLEAR_FACTOR: f64 = 1.6;
 /// Callers meet idle lines at the start of an outage, and a busy hour begins with the calls of the hour before. The formulas are of
 /// the steady state, and off by up to this factor there.
 const TRANSIENT: f64 = 1.15;
@@ -154,7 +156,8 @@ fn judge_against_erlang(seed: u64) -> [bool; 2] {
         format!("seed {seed}: {} fail where {allowed} may\n{text}\n{found:#?}", exact(*have));
     let is_clear = |number: u32| {
         let error = (exact(number) / (samples * f64::from(MAX_RUNS))).sqrt();
-        (exact(number) - allowed).abs() > CLEAR * error + (tolerance - 1.0) * exact(number)
+        let is_far = !(allowed / CLEAR_FACTOR..allowed * CLEAR_FACTOR).contains(&exact(number));
+        is_far && (exact(number) - allowed).abs() > CLEAR * error
     };
     if found.present.met == Met::Undecided {
         let distance = (held.mean.unwrap().value - held.target.limit).abs();
