@@ -251,7 +251,7 @@ fn busy_calls(
     lines.collect()
 }
 
-/// What a search has found while it goes on, such as "fax.lines = 6 is enough, 4 is not".
+/// The progress of a search, such as "fax.lines = 6 is enough, 4 is not".
 fn known_so_far(search: &Search, axis: &Axis) -> String {
     let value = |at: usize| bare(&axis.values[at]);
     let few = search.undecided().start.checked_sub(1).map(value);
@@ -275,7 +275,7 @@ fn outage(scenario: &Scenario, lasts: Option<Span>) -> Outage {
     Outage::new(scenario.start.after(at).to_string(), at.since(Time::ZERO), lasts)
 }
 
-/// What is measured over whole runs: the targets, how much is taken over, and what else the criteria need.
+/// The whole-run metrics: those of the targets, the takeover counts, and the probes of the criteria.
 fn metrics(criteria: &Criteria) -> Vec<String> {
     let mut all: Vec<String> = Vec::new();
     let targets = criteria.claims.iter().map(|claim| claim.measure.clone());

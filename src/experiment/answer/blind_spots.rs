@@ -17,7 +17,7 @@ const TOLERATED: [f64; 2] = [0.01, 0.05];
 /// Of the outages in a scenario file, so many are looked at.
 const MAX_OUTAGES: usize = 8;
 
-/// What is measured to find blind spots.
+/// The probes that detect blind spots.
 #[derive(Clone, Debug, Default)]
 pub(super) struct BlindSpotProbes(Vec<Watched>);
 

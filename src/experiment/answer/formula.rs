@@ -9,7 +9,7 @@ use crate::record::metrics;
 use crate::record::window::Window;
 use crate::scenario::{Arrivals, Claim, Direction, FacsimileSpec, Route, Scenario, Traffic};
 
-/// What a formula says of the target that decides, or of the first that one is about. No formula knows of an outage.
+/// The analytic estimate for the limiting target, or for the first target that has a formula. Outages have none.
 pub(super) fn formula(
     scenario: &Scenario,
     supply: &Supply,
@@ -146,7 +146,7 @@ fn mailing(
     Some(Formula { name: "Arithmetic", calls, seconds, within, asks_for, groups: 1, leaves_out })
 }
 
-/// What a scenario has and Erlang's formulas have not.
+/// The features of a scenario that Erlang's formulas ignore.
 fn left_out(scenario: &Scenario) -> Vec<&'static str> {
     let [sent, received] = ways(scenario);
     let fails =

@@ -17,7 +17,7 @@ const SKETCHED: u64 = 2;
 
 /// The runs of one site.
 pub(crate) struct Known {
-    /// What their values are.
+    /// The criteria that define the values of each run.
     criteria: Criteria,
     /// By the number of lines or channels and the seed.
     runs: BTreeMap<(u32, u64), Seen>,

@@ -47,7 +47,7 @@ pub(super) fn headroom<E>(
     Ok(all)
 }
 
-/// What a scenario says of an input; nothing where it says nothing, or more than one thing.
+/// The configured value of an input; `None` if it has none, or several different ones.
 fn present_value(what: Assumed, scenario: &Scenario, faxes: f64) -> Option<f64> {
     let documents = scenario.documents.iter().map(|document| &document.spec);
     match what {

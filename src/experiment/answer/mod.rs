@@ -139,7 +139,7 @@ pub(crate) fn answer<E>(question: &Question, runs: Runs<'_, E>) -> Result<Answer
     Ok(Answer { costs, ..answer })
 }
 
-/// What so many runs with the present number say of the first situation, before others are tried.
+/// A preliminary answer for the first situation, from `made` runs at the present capacity.
 fn first_answer<E>(question: &Question, made: u32, runs: Runs<'_, E>) -> Result<Answer, E> {
     let situation = &question.situations[0];
     let search = situation.search(1, question.most);

@@ -123,7 +123,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         })
     }
 
-    /// What limits a situation in which a target is missed even with `most`.
+    /// The remedy for a situation in which a target is missed even with `most`.
     fn remedy(&mut self, index: usize, most: u32, target: usize) -> Result<Option<Remedy>, E> {
         let question = self.question;
         let situation = &question.situations[index];
@@ -160,7 +160,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         Ok(Some(Remedy { limit, sized: Some((planner.have, needed)), next }))
     }
 
-    /// What is measured for the deciding target, for numbers around what is needed and what there is.
+    /// The limiting target's metric at capacities around the required and the present one.
     fn curve(&mut self, index: usize, found: &Found) -> Result<Vec<(u32, f64)>, E> {
         let (question, have) = (self.question, self.have);
         let needs = found.needed.least.unwrap_or(have);
@@ -185,7 +185,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
 }
 
 impl Found {
-    /// What is known of a situation before other numbers are tried.
+    /// The findings of a situation before other capacities are tried.
     pub(super) fn of_present(situation: &Situation, present: Assessment, have: u32) -> Self {
         Self {
             kind: situation.kind.clone(),
