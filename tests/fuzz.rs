@@ -7,12 +7,11 @@ use std::num::NonZeroUsize;
 use std::process::Command;
 
 use super::pages;
-use faxsim::scenario::{self, Overrides};
+use faxsim::scenario::{self, Overrides, When};
 use faxsim::simulation::{self, Outcome as End};
-use faxsim::units::Span;
+use faxsim::units::{Span, Time};
 use faxsim::verify::fuzz::campaign::{self, Effort, Outcome, SAME_TWICE};
 use faxsim::verify::fuzz::chance;
-use faxsim::verify::fuzz::marks::Mark;
 use faxsim::verify::fuzz::plan::{Action, Kind, Network, Plan};
 use faxsim::verify::fuzz::shrink::shrink;
 use faxsim::verify::fuzz::trial;
@@ -57,7 +56,8 @@ fn a_campaign_goes_on_where_another_has_ended() {
 fn nothing_is_found_in_hardened_and_every_mark_is_reached() {
     let outcome = runs(&office("hardened"), 1, 1_000, 2);
     assert_eq!(outcome.broken, []);
-    let missing: Vec<_> = outcome.marks.missing().map(Mark::name).collect();
+    let missing: Vec<_> =
+        outcome.marks.counts().filter(|(_, runs)| *runs == 0).map(|(name, _)| name).collect();
     assert_eq!(missing, [""; 0]);
 }
 
@@ -365,7 +365,14 @@ fn a_server_that_never_comes_back_is_one_of_two_that_may_fail() {
         with_death += 1;
         let scenario = network.with(&plan).expect("a scenario");
         let storages = |fault: &&&Action| fault.keys["part"].to_string().contains("storage");
-        assert_eq!((deaths, faults.iter().filter(storages).count()), (1, 0), "{seed}");
+        assert_eq!(faults.iter().filter(storages).count(), 0, "{seed}");
+        let is_death =
+            |fault: &&scenario::Fault| matches!(fault.when, When::At { repair_after: None, .. });
+        let times: Vec<_> =
+            scenario.faults.iter().filter(is_death).filter_map(|it| it.when.earliest()).collect();
+        // A second server dies only when there has been time to restore all copies.
+        let has_time = |first, second: Time| second.since(first) >= Span::from_secs(2 * 3_600);
+        assert!(deaths == 1 || deaths == 2 && has_time(times[0], times[1]), "{seed}");
         let rules = scenario.rules_of(scenario.rules).expect("rules");
         assert_eq!(rules.hardened().expect("the rules are hardened").copies, 2);
         assert!(scenario.terminals.iter().all(|it| it.servers.len() == scenario.servers.len()));

@@ -96,7 +96,7 @@ fn hardened_table(within_steps: bool) -> String {
         Some(plain(4, 1, 1)),
         Some(mirrored(1, 1)),
         Some(mirrored(2, 0)),
-        (!within_steps).then(|| System { servers: 3, ..mirrored(1, 0) }),
+        Some(System { servers: 3, ..mirrored(1, 0) }),
         (!within_steps).then(|| two_faxes(0, 1)),
         Some(two_faxes(1, 0)),
         Some(System { room: 1, ..plain(2, 1, 0) }),
@@ -123,8 +123,6 @@ fn published_searches_of_hardened() {
 #[ignore = "searches millions of states"]
 fn published_searches_with_stops_within_steps() {
     pages::check(PAGE, "within-steps", &hardened_table(true));
-    // The known violation that the page names.
-    search(&system("hardened", &json!({ "copies": 2 }), 3, 1, 0), true, &[TOLD_TWICE]);
 }
 
 #[test]

@@ -21,12 +21,13 @@ use crate::report::page::search as page;
 use crate::report::words;
 use crate::scenario::{self, Overrides};
 use crate::systems::{self, Entry, Rules};
-use crate::verify::check::{self, Limits, Reductions, System, timeless};
+use crate::verify::check::{self, ExtraFaults, Limits, Reductions, System, timeless};
 use crate::verify::mutants::Place;
 
 const EXAMPLES: &str = "  faxsim check
   faxsim check --rules seed --out found
   faxsim check --copies 2 --delivery at-most-once
+  faxsim check --copies 2 --pauses
   faxsim check --mutant copy-dropped-early
   faxsim check --servers 3 --faults 2 --losses 2
   faxsim check --rules hardened/threshold --services --room 1
@@ -60,6 +61,9 @@ pub(super) struct Check {
     /// Servers also stop within a step: their journal has it, and any of what follows from it is not done any more
     #[arg(long)]
     stop_within_steps: bool,
+    /// Servers also pause: they freeze, and later continue with their memory, timers and leases. A pause counts as a fault
+    #[arg(long)]
+    pauses: bool,
     /// How many messages, documents and calls may be lost, late or doubled [default: 1]
     #[arg(long, value_name = "N")]
     losses: Option<u8>,
@@ -178,18 +182,15 @@ impl Check {
         let begun = Instant::now();
         let bar = ProgressBar::new_spinner();
         let limits = Limits { states: self.max_states, threads: running::threads(self.jobs) };
-        let go_on = |progress: check::Progress| {
+        let mut go_on = |progress: check::Progress| {
             let check::Progress { states, depth, broken, .. } = progress;
             let laws = if broken > 0 { ", a law is broken" } else { "" };
             bar.set_message(format!("{states} states, {depth} steps deep{laws}"));
             bar.tick();
             !running::interrupted() && (self.mutant.is_none() || broken == 0)
         };
-        let report = if self.stop_within_steps {
-            check::check_within_steps(&system, &limits, go_on)
-        } else {
-            check::check(&system, &limits, go_on)
-        };
+        let extra = ExtraFaults { stops_within_steps: self.stop_within_steps, pauses: self.pauses };
+        let report = check::check_with(&system, extra, &limits, &mut go_on);
         bar.finish_and_clear();
         let took = begun.elapsed();
         if running::interrupted() && report.broken.is_empty() {
@@ -241,6 +242,7 @@ impl Check {
             .chain(options("--room", self.room))
             .chain(options("--faults", self.faults))
             .chain(stops)
+            .chain(self.pauses.then(|| "--pauses".to_owned()))
             .chain(options("--losses", self.losses))
             .chain(options("--copies", self.copies))
             .chain(options("--delivery", delivery))

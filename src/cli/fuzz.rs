@@ -24,7 +24,6 @@ use crate::scenario::{Loaded, Overrides, Scenario, load};
 use crate::simulation;
 use crate::units::Span;
 use crate::verify::fuzz::campaign::{self, Effort, Outcome, SAME_TWICE};
-use crate::verify::fuzz::marks::Mark;
 use crate::verify::fuzz::plan::Network;
 use crate::verify::fuzz::shrink::shrink;
 use crate::verify::invariants::{
@@ -260,7 +259,7 @@ impl Fuzz {
         breaches: &[Breach],
     ) -> Result<(), Failure> {
         let &Outcome { runs, twice, ref marks, ref broken } = outcome;
-        let marks = Mark::ALL.iter().map(|&mark| (mark.name(), marks.of(mark))).collect();
+        let marks = marks.counts().collect();
         let stopped = self.time.is_some() || running::interrupted();
         let (seed, broken) = (self.seed, broken.len());
         let campaign = page::Campaign { title, seed, runs, stopped, twice, broken, marks };
@@ -284,11 +283,11 @@ impl Fuzz {
                 broken.len()
             ),
         };
-        let mut missing = marks.missing().map(Mark::name).peekable();
-        let reached = Mark::ALL.len() - marks.missing().count();
-        let _ = writeln!(text, "{reached} of {} marks reached", Mark::ALL.len());
-        if missing.peek().is_some() {
-            let missing: Vec<_> = missing.collect();
+        let missing: Vec<_> =
+            marks.counts().filter(|(_, runs)| *runs == 0).map(|(name, _)| name).collect();
+        let all = marks.counts().count();
+        let _ = writeln!(text, "{} of {all} marks reached", all - missing.len());
+        if !missing.is_empty() {
             let _ = writeln!(text, "never: {}", missing.join("; "));
         }
         if *runs > 0 && running::interrupted() {
@@ -315,7 +314,7 @@ impl Fuzz {
         if outcome.runs == 0 {
             return Err(Failure::new(Exit::Vacuous, "nothing ran"));
         }
-        let missing = outcome.marks.missing().count();
+        let missing = outcome.marks.counts().filter(|(_, runs)| *runs == 0).count();
         if self.require_marks && missing > 0 {
             let message = format_args!(
                 "{missing} marks were never reached; more --runs may do that, or a network with more \

@@ -421,7 +421,9 @@ fn difference(acts: &[Act], outputs: &[Output]) -> Option<String> {
 impl Observer for Company<'_> {
     fn see(&mut self, now: Time, happening: &TraceEvent) {
         match happening {
-            TraceEvent::FaultBegins { part: Part::Server(server), .. } => self.stops(*server),
+            TraceEvent::FaultBegins { part: Part::Server(server), line: None } => {
+                self.stops(*server);
+            }
             TraceEvent::RunsAgain { server, .. } => self.starts(now, *server),
             TraceEvent::Offered { .. } => self.tally.offered += 1,
             TraceEvent::Settled(Settlement { job, outcome: Some(outcome), .. }) => {

@@ -242,6 +242,53 @@ pub struct Assumptions {
     /// after [`Input::Usable`] is that one. Servers on a shared trunk then keep this order across all their queues, even without
     /// [`Protocol::next_for_line`].
     pub dials_by_priority: bool,
+    /// The driver may hold a [dial](super::Output::Dial) back, until the fax's send window opens or its number is free. If the server
+    /// stops, is drained or can't call any more meanwhile, the driver returns the fax with `Elapsed(Timer::Redial)`, which then means
+    /// that no call was made. After a stop this comes before [`Input::Restarted`]. Otherwise such a fax ends like a broken call.
+    pub takes_back_dials: bool,
+    /// A server without disk space for a client's fax refers the client to a peer that has space. Heartbeats tell which peer has.
+    pub refers_clients: bool,
+    /// A server without a living peer accepts faxes with fewer than [`copies`](Self::copies) copies.
+    pub accepts_one_copy: bool,
+    /// The optional invariants that searches and random runs check.
+    pub guarantees: Guarantees,
+}
+
+/// Invariants that are checked only for protocols that declare them.
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each is declared or not, whatever the others are"
+)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Guarantees {
+    /// No call is made before a fax's `send-at`, or outside its `hours`.
+    pub send_times: bool,
+    /// A server calls at most `dials` times for a fax, however often it restarts. It counts anew when it is given the fax again.
+    pub dial_limit: bool,
+    /// A drain ends while peers can take the work.
+    pub drains_end: bool,
+    /// A lost copy is replaced once a healthy peer has space.
+    pub restores_copies: bool,
+    /// No fax starves for a line, a trunk or disk space that a reachable peer has to spare.
+    pub shares_resources: bool,
+}
+
+impl Guarantees {
+    /// None of them.
+    pub const NONE: Self = Self::uniform(false);
+    /// All of them.
+    pub(crate) const ALL: Self = Self::uniform(true);
+
+    const fn uniform(is_declared: bool) -> Self {
+        Self {
+            send_times: is_declared,
+            dial_limit: is_declared,
+            drains_end: is_declared,
+            restores_copies: is_declared,
+            shares_resources: is_declared,
+        }
+    }
 }
 
 impl Assumptions {
@@ -264,6 +311,10 @@ impl Assumptions {
         waits_end: false,
         names_matter: true,
         dials_by_priority: false,
+        takes_back_dials: false,
+        refers_clients: false,
+        accepts_one_copy: false,
+        guarantees: Guarantees::NONE,
     };
 }
 

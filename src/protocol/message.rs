@@ -242,7 +242,7 @@ pub enum Message {
     Result {
         /// Of this job.
         job: JobId,
-        /// The hand-over that it answers; 0 to a terminal.
+        /// The hand-over that it answers, by the receiver's number. 0 from the job's owner: to a terminal, a mirror or a helper.
         round: HandoverId,
         /// Good or bad, with the reason.
         result: CallResult,

@@ -27,7 +27,7 @@ mod rules;
 mod table;
 
 pub use choice::Choose;
-pub use contract::{Assumptions, Layout, Protocol};
+pub use contract::{Assumptions, Guarantees, Layout, Protocol};
 pub use expression::Expression;
 pub(crate) use expression::Mistake;
 pub use faxes::Faxes;

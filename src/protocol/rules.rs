@@ -6,7 +6,7 @@ use std::sync::Mutex;
 use serde::{Deserialize, Serialize};
 
 use super::choice::Choose;
-use super::contract::Assumptions;
+use super::contract::{Assumptions, Guarantees};
 use super::hardened::{self, Mutant};
 use super::policy::for_good;
 use crate::settings::{Kind, settings};
@@ -231,6 +231,10 @@ impl Rules {
             waits_end: is_hardened,
             names_matter,
             dials_by_priority: true,
+            takes_back_dials: is_hardened,
+            refers_clients: is_hardened,
+            accepts_one_copy: matches!(self, Self::HardenedWith(it) if it.all.accept_one_copy),
+            guarantees: if is_hardened { Guarantees::ALL } else { Guarantees::NONE },
             ..Assumptions::DEFAULT
         }
     }

@@ -316,7 +316,7 @@ pub enum TraceEvent {
     FaultBegins {
         /// Which part.
         part: Failing,
-        /// Of a line: its number, from 0.
+        /// Of a line: its number, from 0. Of a whole server: `Some` for a pause, `None` for a stop.
         line: Option<u32>,
     },
     /// The image processing of this server goes slow.
@@ -327,7 +327,7 @@ pub enum TraceEvent {
     Repaired {
         /// Which part.
         part: Failing,
-        /// Of a line: its number, from 0.
+        /// Of a line: its number, from 0. Of a whole server: `Some` for a pause, `None` for a stop.
         line: Option<u32>,
     },
     /// A server is to be taken out of use as planned, and gets no new jobs.
@@ -340,6 +340,18 @@ pub enum TraceEvent {
     WarmUpOver,
 }
 
+impl TraceEvent {
+    /// A server freezes.
+    pub(crate) const fn pause_begins(server: ServerId) -> Self {
+        Self::FaultBegins { part: Failing::Server(server), line: Some(0) }
+    }
+
+    /// A frozen server continues.
+    pub(crate) const fn pause_ends(server: ServerId) -> Self {
+        Self::Repaired { part: Failing::Server(server), line: Some(0) }
+    }
+}
+
 /// Details for the findings of a run. They are no [`TraceEvent`]s, because programs match those exhaustively.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Annotation(pub(crate) Detail);
@@ -349,6 +361,10 @@ pub(crate) enum Detail {
     Unanswered(UnansweredCall),
     /// A call of a given length begins. Its fax departs like this only when that time is over.
     TimedCall(Departure),
+    /// A fax is accepted without its second copy.
+    OneCopy,
+    /// A client is referred to a peer that has space for its fax.
+    Referred,
     /// Accompanies [`TraceEvent::Doubled`].
     Duplicate {
         direction: Direction,

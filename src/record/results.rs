@@ -39,6 +39,10 @@ pub struct More {
     /// Of a server that alone answers its number: callers who gave up after they had heard busy
     /// each time.
     pub always_busy: u64,
+    /// Of a run: faxes that were accepted without their second copy.
+    pub(crate) with_one_copy: u64,
+    /// Of a run: referrals of clients to a peer with disk space.
+    pub(crate) referred: u64,
     /// Of a run: harm, outages and their causes.
     pub(crate) findings: RunFindings,
 }

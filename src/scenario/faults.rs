@@ -50,7 +50,8 @@ section! {
         mean_time_to_repair: Option<Span> = quantity("1 ms", "36525 d"), optional;
         /// Of a `.line`: how many lines fail at once and are repaired together; 1 when absent.
         lines: Option<u32> = whole(1, 10_000), optional;
-        /// Of a `.line`: its modem hangs. It takes calls and lets them ring, and the server can't call by it.
+        /// Of a `.line`: its modem hangs. It takes calls and lets them ring, and the server can't call by it. Of a whole server: a pause,
+        /// as in a VM migration or a long garbage collection. It freezes instead of stopping, and then continues with its memory.
         hangs: Option<bool> = boolean(), optional;
         /// Of an `.imaging`: it goes on at this share of its rate; when absent it fails altogether.
         slows_to: Option<f64> = share(), optional;
@@ -70,10 +71,20 @@ pub struct Fault {
     pub when: When,
     /// How many lines fail at once, where it is about lines.
     pub lines: u32,
-    /// Lines are not dead, but take calls and let them ring.
+    /// Lines are not dead, but take calls and let them ring. A server does not stop, but pauses.
     pub hangs: bool,
     /// Image processing goes on at this share of its rate; otherwise it fails altogether.
     pub slows_to: Option<f64>,
+}
+
+impl Fault {
+    /// The server that it pauses, if it is a pause.
+    pub(crate) const fn pauses(&self) -> Option<ServerId> {
+        match self.part {
+            Part::Server(server) if self.hangs => Some(server),
+            _ => None,
+        }
+    }
 }
 
 impl Part {
@@ -218,9 +229,23 @@ fn part_called(text: &str, reader: &Reader) -> Result<Part, String> {
 fn resolve_fault(fault: FaultKeys, table: &Table, reader: &Reader) -> Result<Fault, Problem> {
     let when = when(&fault, table, reader)?;
     let FaultKeys { name, part, active, lines, hangs, slows_to, .. } = fault;
-    if hangs.is_some() && !matches!(part, Part::Line(_)) {
-        let message = "only a line's modem hangs, and this part is not `.line`; leave `hangs` out";
+    if hangs.is_some() && !matches!(part, Part::Line(_) | Part::Server(_)) {
+        let message =
+            "only a `.line` or a whole server hangs, and this part is neither; leave `hangs` out";
         return Err(reader.problem_of_keys(table, &["hangs"], message));
+    }
+    if hangs == Some(true) && matches!(part, Part::Server(_)) {
+        if matches!(when, When::Outputs { .. }) {
+            let message = "a server stops before an output, and never pauses there; keep `hangs` or `before-output`";
+            return Err(reader.problem_of_keys(table, &["hangs"], message));
+        }
+        if matches!(
+            when,
+            When::At { repair_after: None, .. } | When::Between { repair_after: None, .. }
+        ) {
+            let message = "a pause has to end; give its length as `repair-after`";
+            return Err(reader.problem_of_keys(table, &["hangs"], message));
+        }
     }
     if lines.is_some() && !matches!(part, Part::Line(_)) {
         let message =

@@ -110,7 +110,8 @@ section! {
         /// Bits in a second that its storage takes in of documents over the LANs; as fast as they come
         /// when absent.
         storage_rate: Option<BitRate> = quantity("1 kbit/s", "1000 Gbit/s"), optional;
-        /// How fast its clock runs: 1 when it is right. All its waits are shorter or longer by that.
+        /// How fast its clock runs: 1 when it is right. All its timeouts are shorter or longer by that. Times of
+        /// day, such as `send-at`, are right on every server.
         clock: f64 = factor(0.1, 10.0), default "1";
         /// The fastest modem mode of its FAX communication control (63).
         modem: Modem = displayed(&Modem::ALL), default r#""14400 V.17""#;

@@ -12,8 +12,8 @@ use super::section::{Description, Section, section};
 use super::shape::table;
 use super::tree::Table;
 pub use crate::protocol::SeedSettings as SeedSection;
-pub use crate::protocol::hardened::Settings as HardenedSection;
-use crate::protocol::{self, Choose, RankedSettings};
+pub use crate::protocol::hardened::Section as HardenedSection;
+use crate::protocol::{self, Choose, RankedSettings, hardened};
 use crate::systems::Rules;
 pub use crate::systems::SharedQueueSettings as SharedQueueSection;
 
@@ -21,6 +21,8 @@ pub use crate::systems::SharedQueueSettings as SharedQueueSection;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Settings {
     shipped: ShippedSettings,
+    /// A setting of `hardened` that [`HardenedSection`] has no field for.
+    accept_one_copy: bool,
     /// All other rules, each with its settings.
     others: Vec<(&'static str, Rules)>,
 }
@@ -43,7 +45,7 @@ impl Section for Settings {
     type Output = Self;
 
     fn description() -> Description {
-        let mut description = ShippedSettings::description();
+        let mut description = SettingsKeys::description();
         description.keys.extend(protocols::keys());
         description
     }
@@ -51,19 +53,19 @@ impl Section for Settings {
     fn read(table: &Table, reader: &Reader) -> Result<Self, Problem> {
         let others = protocols::read(table, reader)?;
         if others.is_empty() {
-            return Ok(Self { shipped: ShippedSettings::read(table, reader)?, others });
+            return Ok(Self::new(SettingsKeys::read(table, reader)?, others));
         }
         let keys: Vec<_> = Self::description().keys.into_iter().map(|key| key.name).collect();
         reader.only_these(table, &keys)?;
         let mut shipped = table.clone();
         shipped.entries.retain(|entry| others.iter().all(|(name, _)| *name != entry.key));
-        Ok(Self { shipped: ShippedSettings::read(&shipped, reader)?, others })
+        Ok(Self::new(SettingsKeys::read(&shipped, reader)?, others))
     }
 }
 
 section! {
     /// Settings of the rules, by their names.
-    pub struct ShippedSettings {
+    struct SettingsKeys {
         /// Settings of the rules `conventional`, which have none.
         conventional: ConventionalSettings = table::<ConventionalSettings>(), default "{}";
         /// Settings of the rules `seed`.
@@ -71,7 +73,7 @@ section! {
         /// Settings of how a helper is picked.
         choose: ChooseSection = table::<ChooseSection>(), default "{}";
         /// Settings of the rules `hardened`.
-        hardened: HardenedSection = table::<HardenedSection>(), default "{}";
+        hardened: hardened::Settings = table::<hardened::Settings>(), default "{}";
         /// Settings of the rules `ranked`.
         ranked: RankedSettings = table::<RankedSettings>(), default "{}";
         /// Settings of the rules `shared-queue`.
@@ -79,6 +81,25 @@ section! {
         /// Settings of the rules `ideal-pool`, which have none.
         ideal_pool: IdealPoolSettings = table::<IdealPoolSettings>(), default "{}";
     }
+}
+
+/// Settings of the rules, by their names.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ShippedSettings {
+    /// Settings of the rules `conventional`, which have none.
+    pub conventional: ConventionalSettings,
+    /// Settings of the rules `seed`.
+    pub seed: SeedSection,
+    /// Settings of how a helper is picked.
+    pub choose: ChooseSection,
+    /// Settings of the rules `hardened`.
+    pub hardened: HardenedSection,
+    /// Settings of the rules `ranked`.
+    pub ranked: RankedSettings,
+    /// Settings of the rules `shared-queue`.
+    pub shared_queue: SharedQueueSection,
+    /// Settings of the rules `ideal-pool`, which have none.
+    pub ideal_pool: IdealPoolSettings,
 }
 
 section! {
@@ -92,6 +113,22 @@ section! {
 }
 
 impl Settings {
+    fn new(keys: SettingsKeys, others: Vec<(&'static str, Rules)>) -> Self {
+        let SettingsKeys { conventional, seed, choose, hardened, ranked, shared_queue, ideal_pool } =
+            keys;
+        let (accept_one_copy, hardened) = (hardened.accept_one_copy, hardened.into());
+        let shipped = ShippedSettings {
+            conventional,
+            seed,
+            choose,
+            hardened,
+            ranked,
+            shared_queue,
+            ideal_pool,
+        };
+        Self { shipped, accept_one_copy, others }
+    }
+
     /// The rules called `name` (one of [`crate::systems::entries`], perhaps with how a helper is picked)
     /// with these settings for them; `None` when there are no such rules. `policy` knows the scenario's own
     /// ways of picking one.
@@ -115,7 +152,10 @@ impl Settings {
             }
             "hardened" => {
                 let choose = choose.unwrap_or(self.hardened.choose);
-                Some(protocol::Rules::from(HardenedSection { choose, ..self.hardened }).into())
+                let accept_one_copy = self.accept_one_copy;
+                let settings =
+                    hardened::Settings { accept_one_copy, choose, ..self.hardened.into() };
+                Some(protocol::Rules::from(settings).into())
             }
             "static-proxy" => Some(protocol::Rules::StaticProxy.into()),
             "ordered-list" => Some(protocol::Rules::OrderedList.into()),

@@ -24,6 +24,9 @@ pub(super) enum Stage {
 /// From one look to the next.
 const BETWEEN_LOOKS: Span = Span::from_secs(1);
 
+/// After so many looks, faxes that wait for their hours go back to the node, which tries again to move them to a peer.
+const LOOKS_BETWEEN_RETRIES: u64 = 60;
+
 impl<O: Observer> Simulation<'_, O> {
     pub(super) fn schedule_drains(&mut self) {
         for (index, drain) in self.scenario.drains.iter().enumerate() {
@@ -45,6 +48,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.outage_begins(part, PartState::Drained, &mut |it| {
                     it.sites[server.index()].drains += 1;
                     it.give(server, Input::Drain(true));
+                    it.return_postponed_dials(server);
                     it.submissions_move_on();
                 });
                 self.look_again(index, over_at);
@@ -55,7 +59,13 @@ impl<O: Observer> Simulation<'_, O> {
                 self.foresee(part);
                 self.switch_off(part);
             }
-            Stage::Looks => self.look_again(index, over_at),
+            Stage::Looks => {
+                let looks = self.now.since(drain.at).as_nanos() / BETWEEN_LOOKS.as_nanos();
+                if looks.is_multiple_of(LOOKS_BETWEEN_RETRIES) {
+                    self.return_postponed_dials(server);
+                }
+                self.look_again(index, over_at);
+            }
             Stage::IsOver => {
                 let site = &mut self.sites[server.index()];
                 site.drains -= 1;
@@ -63,7 +73,7 @@ impl<O: Observer> Simulation<'_, O> {
                 if is_last && !*self.faults.drained(index) {
                     self.observer.see(self.now, &TraceEvent::DrainEnds(server));
                 }
-                if self.sites[server.index()].takes_jobs() {
+                if is_last && self.sites[server.index()].is_up() {
                     self.give(server, Input::Drain(false));
                     self.lines_seen(server);
                     self.frees_room(server);
@@ -87,7 +97,7 @@ impl<O: Observer> Simulation<'_, O> {
     fn is_empty(&self, server: ServerId) -> bool {
         let site = &self.sites[server.index()];
         let view = self.node(server).view_of(server);
-        site.is_up()
+        site.is_responsive()
             && view.jobs == view.mirrored + view.safe
             && view.promised == 0
             && site.lines.busy() == 0

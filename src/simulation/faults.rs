@@ -178,6 +178,13 @@ impl<O: Observer> Simulation<'_, O> {
             return self.sites[server.index()].pending_stuck_lines.push_back(index);
         }
         let repair_after = self.repair_after(index);
+        // A dispatcher can't be frozen: to it, a paused server is a stopped one.
+        if let (Some(server), Some(span), false) =
+            (fault.pauses(), repair_after, self.assumes.one_dispatcher)
+        {
+            self.queue.push(self.now + span, Event::PauseEnds { fault: index });
+            return self.pause(server, self.now + span);
+        }
         match (fault.part, fault.slows_to) {
             (scenario::Part::Line(server), _) => {
                 let lines = self.lines_fail(server, fault.lines, fault.hangs);
@@ -206,6 +213,14 @@ impl<O: Observer> Simulation<'_, O> {
             }
             (None, _) => {}
         }
+    }
+
+    /// A pause ends by itself, without a repair crew.
+    pub(super) fn pause_ends(&mut self, index: u32) {
+        if let Some(server) = self.scenario.faults[index as usize].pauses() {
+            self.resume(server);
+        }
+        self.schedule_next_failure(index);
     }
 
     /// How long a failure that begins now lasts, if not for ever.
@@ -341,6 +356,9 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// A part stops working: by a fault, or as planned.
     pub(super) fn switch_off(&mut self, part: scenario::Part) {
+        if let scenario::Part::Server(server) = part {
+            self.stops_in_pause(server);
+        }
         let failures = self.faults.failures.entry(part).or_default();
         *failures += 1;
         if *failures == 1 {
@@ -506,12 +524,11 @@ impl<O: Observer> Simulation<'_, O> {
 
     fn server_stops(&mut self, server: ServerId) {
         self.keep_journal(server);
+        self.set_running(server, false);
         let site = &mut self.sites[server.index()];
-        site.running.set(self.now, 0);
         site.stopped_at = Some(self.now);
         site.missed_by.clear();
-        self.faults.running.change(self.now, server, -1);
-        let site = &mut self.sites[server.index()];
+        site.unheard_peers.clear();
         site.incarnation += 1;
         site.waiting_pages.clear();
         let imaging_had_failed = site.imaging.is_failed();
@@ -526,8 +543,14 @@ impl<O: Observer> Simulation<'_, O> {
         self.submissions_move_on();
     }
 
+    /// Records that a server stops or begins to run.
+    pub(super) fn set_running(&mut self, server: ServerId, runs: bool) {
+        self.sites[server.index()].running.set(self.now, runs.into());
+        self.faults.running.change(self.now, server, if runs { 1 } else { -1 });
+    }
+
     /// Keeps the jobs in a stopped server's journal until the server has read it.
-    fn keep_journal(&mut self, server: ServerId) {
+    pub(super) fn keep_journal(&mut self, server: ServerId) {
         if self.sessions_tell() && self.sites[server.index()].journal.is_none() {
             self.sites[server.index()].journal = Some(self.faxes.keep_journal());
         }
@@ -543,13 +566,11 @@ impl<O: Observer> Simulation<'_, O> {
     fn server_starts(&mut self, server: ServerId) {
         // Its sessions are connected anew: what peers sent to the stopped server is lost.
         self.sessions_break(server);
-        let site = &mut self.sites[server.index()];
-        site.running.set(self.now, 1);
-        if let Some(at) = site.stopped_at.take() {
+        self.set_running(server, true);
+        if let Some(at) = self.sites[server.index()].stopped_at.take() {
             self.observer
                 .see(self.now, &TraceEvent::RunsAgain { server, after: self.now.since(at) });
         }
-        self.faults.running.change(self.now, server, 1);
         let site = &mut self.sites[server.index()];
         let draining = site.drains > 0;
         let congested = self.lans.model().is_congested(site.lan);

@@ -17,6 +17,7 @@ mod lans;
 mod measures;
 mod observer;
 mod outages;
+mod pauses;
 mod running;
 mod servers;
 mod telephony;
@@ -115,6 +116,10 @@ enum Event {
     Fault { fault: u32 },
     /// A part is repaired.
     Repair { fault: u32 },
+    /// The pause that this fault has begun is over.
+    PauseEnds { fault: u32 },
+    /// A server refers clients whose faxes don't fit to its peers.
+    Refer { server: ServerId },
     /// A server is taken out of use, or into use again.
     Drain { drain: u32, stage: drain::Stage },
     /// The warm-up is over.
@@ -373,6 +378,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
             Event::Stray { stray } => self.stray_arrives(stray),
             Event::Fault { fault } => self.fault(fault),
             Event::Repair { fault } => self.repair(fault),
+            Event::PauseEnds { fault } => self.pause_ends(fault),
+            Event::Refer { server } => self.refer_clients(server),
             Event::Drain { drain, stage } => self.drain(drain, stage),
             Event::WarmUpOver => self.warm_up_over(),
         }

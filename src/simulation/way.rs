@@ -16,6 +16,7 @@ use crate::network::facsimile::negotiate;
 use crate::network::facsimile::t30::CallTimes;
 use crate::protocol::{CallEnd, CallResult, Header, Input, Message, Node, Output, Request, Way};
 use crate::record::causes::{Cause, End};
+use crate::record::events::Detail;
 use crate::station;
 use crate::units::{Span, Time};
 
@@ -37,7 +38,10 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     pub(super) fn submit_document(&mut self, id: JobId) {
-        let server = self.server_for_document(id);
+        self.submit_document_to(self.server_for_document(id), id);
+    }
+
+    pub(super) fn submit_document_to(&mut self, server: ServerId, id: JobId) {
         let own = self.scenario.terminals[self.faxes.get(id).submitted_for.index()].servers[0];
         let diverted_by = self.failed(ids::Part::Server(own)).filter(|_| server != own);
         let job = self.faxes.get_mut(id);
@@ -94,8 +98,12 @@ impl<O: Observer> Simulation<'_, O> {
     /// The servers have taken the responsibility for a document.
     pub(super) fn accepted(&mut self, server: ServerId, id: JobId) {
         let job = self.faxes.get_mut(id);
-        job.accepted = true;
-        let counted = job.counted;
+        let is_new = !std::mem::replace(&mut job.accepted, true);
+        let (counted, has_one_copy) = (job.counted, job.whole_at.iter().all(|&it| it == server));
+        if self.assumes.accepts_one_copy && self.assumes.copies > 1 && is_new && has_one_copy {
+            self.annotate(id, Detail::OneCopy);
+        }
+        let job = self.faxes.get_mut(id);
         // (Of other documents their clients have more to do when their time is over.)
         let is_sent = job.direction == Direction::Outgoing && job.passing_on == PassingOn::Nothing;
         self.tell(counted, TraceEvent::Accepted { server, job: id });

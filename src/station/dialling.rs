@@ -3,7 +3,7 @@
 
 use super::{Deed, Document, Station, Surroundings, Turn};
 use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::protocol::{CallEnd, Input, Part};
+use crate::protocol::{CallEnd, Input, Part, Timer};
 
 impl<K, H> Station<K, H> {
     /// For searches, where a number may have its turn at any time: forgets that it wants one with the next idle line.
@@ -88,6 +88,8 @@ impl<W: Surroundings> Turn<'_, W> {
             if self.world.document(job).is_overdue {
                 self.not_dialled(job, true);
                 self.does(Deed::FreesLine);
+            } else if !self.world.may_be_sent(job) {
+                self.does(Deed::Postpone(job));
             } else if !self.call(job, to) {
                 return self.books.numbers.finds_no_line(to);
             }
@@ -107,7 +109,22 @@ impl<W: Surroundings> Turn<'_, W> {
     pub(super) fn calls_are_over(&mut self, end: CallEnd) {
         let server = self.world.server();
         for job in self.books.numbers.of_such(|(by, _)| *by == server) {
-            self.leaves_number(job, end);
+            if self.world.takes_back_dials() {
+                let Document { to, priority, .. } = self.world.document(job);
+                self.books.numbers.leaves((to, priority, job));
+                self.returns_dial(job);
+            } else {
+                self.leaves_number(job, end);
+            }
+        }
+    }
+
+    /// The node learns that no call was made for this job: at once, or when it starts again.
+    pub(super) fn returns_dial(&mut self, job: JobId) {
+        if self.books.is_up {
+            self.tell(Input::Elapsed(Timer::Redial(job)));
+        } else {
+            self.books.undialled.push(job);
         }
     }
 

@@ -68,6 +68,8 @@ pub(crate) enum Event<'a, K = ()> {
 
     /// A document that was to be dialled has to wait for its hours.
     Postponed(JobId),
+    /// A dial that was held back [goes back to the node](crate::protocol::Assumptions::takes_back_dials).
+    DialReturned(JobId),
     /// A call to this number is over.
     DialEnded(FacsimileId),
     /// The next document that waits for this number may be dialled.
@@ -170,6 +172,8 @@ pub(crate) enum Deed<K = ()> {
     },
     /// The server is calling the document's number already.
     WaitsForNumber(JobId),
+    /// The document's send window has closed while it waited for its number. [`Event::Postponed`] follows.
+    Postpone(JobId),
     /// A line may be idle for the next document.
     FreesLine,
     /// Documents wait for a number whose call has ended. [`Event::NumberIsFree`] follows.
@@ -247,6 +251,16 @@ pub(crate) trait Surroundings {
     fn imaging_works(&self) -> bool;
     /// Lines that are idle, promised or not.
     fn idle_lines(&self) -> u32;
+
+    /// As [`Assumptions::takes_back_dials`](crate::protocol::Assumptions::takes_back_dials).
+    fn takes_back_dials(&self) -> bool {
+        false
+    }
+
+    /// Whether the document's send window is open.
+    fn may_be_sent(&self, _: JobId) -> bool {
+        true
+    }
 
     /// Channels that the server's trunks have left.
     fn idle_channels(&self) -> u32 {

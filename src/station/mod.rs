@@ -79,6 +79,8 @@ pub(crate) struct Books<K, H> {
     was_short: bool,
     /// Jobs that the server accepted in a step within which it stopped.
     unheard: Vec<JobId>,
+    /// Jobs whose dials were still held back when the server stopped.
+    undialled: Vec<JobId>,
 }
 
 impl<K, H> Books<K, H> {
@@ -89,7 +91,7 @@ impl<K, H> Books<K, H> {
 
     /// Whether the node will be told anything before [`Input::Restarted`].
     pub(crate) const fn has_news(&self) -> bool {
-        self.has_lost || !self.unheard.is_empty()
+        self.has_lost || !self.unheard.is_empty() || !self.undialled.is_empty()
     }
 }
 
@@ -115,6 +117,7 @@ impl<K, H> Station<K, H> {
             has_lost: false,
             was_short: false,
             unheard: Vec::new(),
+            undialled: Vec::new(),
         };
         Self { node, books }
     }
@@ -157,6 +160,7 @@ impl<K, H> Station<K, H> {
             Event::Coded(job) => turn.coding_ends(&[job], Input::Coded),
 
             Event::Postponed(job) => turn.needs_no_line(job),
+            Event::DialReturned(job) => turn.returns_dial(job),
             Event::DialEnded(to) => turn.dial_ended(to),
             Event::NumberIsFree(to) => turn.number_is_free(to),
             Event::CallsAreOver(end) => turn.calls_are_over(end),

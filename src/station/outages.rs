@@ -1,7 +1,7 @@
 //! What a stop ends, what a node is told after a start, and what a part takes along when it fails.
 
 use super::{Coding, Deed, Surroundings, Turn};
-use crate::protocol::{CallEnd, Input};
+use crate::protocol::{CallEnd, Input, Timer};
 
 /// What a server is told when it is up again, in this order. If its storage has failed meanwhile, it is told so before: it
 /// must not go on with documents that are gone.
@@ -36,6 +36,9 @@ impl<W: Surroundings> Turn<'_, W> {
         self.books.is_up = true;
         for job in std::mem::take(&mut self.books.unheard) {
             self.does(Deed::TellFirst(Input::Unheard(job)));
+        }
+        for job in std::mem::take(&mut self.books.undialled) {
+            self.does(Deed::TellFirst(Input::Elapsed(Timer::Redial(job))));
         }
         self.tell_of_loss();
         for input in told_after_start(congested, draining) {

@@ -74,9 +74,11 @@ impl Place {
             | Mutant::StorageLossIgnored => Self::of(1, 1, 0),
             Mutant::SentAgain => Self::of(1, 1, 0).at_most_once(),
             Mutant::AcknowledgementIgnored | Mutant::WishIgnored => Self::of(2, 0, 0),
-            Mutant::AnswerTimeIgnored | Mutant::CopyDroppedEarly | Mutant::LeaseIgnored => {
-                Self::of(2, 0, 1)
-            }
+            Mutant::AnswerTimeIgnored
+            | Mutant::CopyDroppedEarly
+            | Mutant::RefusalIgnored
+            | Mutant::HelperDoesNotAnswer
+            | Mutant::LeaseIgnored => Self::of(2, 0, 1),
             Mutant::BusyIsDead
             | Mutant::DrainDrops
             | Mutant::PromiseOutlivesStop
@@ -87,10 +89,7 @@ impl Place {
             }
             Mutant::LinePromisedTwice => Self::of(2, 1, 0).two_faxes(),
             Mutant::VoidIgnored => Self::of(2, 0, 0).two_copies(),
-            Mutant::CopySentOnce
-            | Mutant::RefusalIgnored
-            | Mutant::HelperDoesNotAnswer
-            | Mutant::AskerDoesNotAnswer => Self::of(2, 0, 1).two_copies(),
+            Mutant::CopySentOnce | Mutant::AskerDoesNotAnswer => Self::of(2, 0, 1).two_copies(),
             Mutant::AcceptedBeforeMirrored
             | Mutant::ClaimNotMade
             | Mutant::DeathIgnored

@@ -109,7 +109,8 @@ impl Replay {
     fn that_read(&self, text: &str) -> Vec<Action> {
         let mut world = self.world.clone();
         world.forget_budget();
-        if let Some(action) = Action::stop_within(text).filter(|action| world.fits(action)) {
+        let on_request = Action::stop_within(text).or_else(|| Action::pause_or_resume(text));
+        if let Some(action) = on_request.filter(|action| world.fits(action)) {
             return vec![action];
         }
         let mut actions = Vec::new();

@@ -5,7 +5,7 @@ use std::fmt;
 
 use super::invariants::{self, COMES_TO_AN_END, Violation};
 use super::log::{self, Start, Taken};
-use super::world::{Action, Budget, Kind, Offered, Setting, State, World};
+use super::world::{Action, Budget, Kind, Offered, PAUSE, Setting, State, World};
 use crate::ids::ServerId;
 use crate::protocol::{Part, Timer};
 
@@ -243,7 +243,7 @@ fn happen(world: &mut World, log: &mut Vec<Action>, action: Action) -> Result<()
 
 fn cure(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
     for id in servers(world) {
-        for part in [Part::Storage, Part::Unit, Part::Imaging] {
+        for part in [PAUSE, Part::Storage, Part::Unit, Part::Imaging] {
             happen(world, log, Action::Repair(id, part))?;
         }
         if world.sites()[id.index()].state != State::Gone {

@@ -297,8 +297,11 @@ fn a_story_passes_as_trace_prints_it_and_as_test_stores_it() {
 
 #[test]
 fn duplicates_are_said_first() {
-    let text = site("unit-is-back").faxsim("run office.toml").fine();
-    assert!(text.starts_with("24 duplicates were delivered."), "{text}");
+    let place = site("owner-cut-off");
+    let duplicates = &place.faxsim("run office.toml --json").json()["faxes"]["duplicates"];
+    assert!(duplicates.as_u64() > Some(1), "{duplicates}");
+    let text = place.faxsim("run office.toml").fine();
+    assert!(text.starts_with(&format!("{duplicates} duplicates were delivered.")), "{text}");
 }
 
 #[test]
@@ -310,7 +313,7 @@ fn the_lack_of_a_second_copy_is_named() {
 
 #[test]
 fn a_live_run_counts_lost_faxes_as_a_simulated_one() {
-    let place = site("no-new-mirror");
+    let place = site("both-copies-die");
     let simulated = place.faxsim("run office.toml --set length=13h --json").json();
     let live = place.faxsim("live office.toml --set length=13h").fine();
     assert_eq!(simulated["faxes"]["lost"], 10);

@@ -8,6 +8,7 @@ mod failover;
 mod figures;
 mod fuzz;
 mod golden;
+mod hardened;
 mod headings;
 mod live;
 mod logs;

@@ -17,7 +17,7 @@ use crate::scenario::{self, Scenario};
 use crate::simulation::{Departure, TraceEvent};
 use crate::units::Octets;
 use crate::verify::replay::Watch;
-use crate::verify::world::{Action, Call, Client, Journey, Mail, Parcel, World};
+use crate::verify::world::{Action, Call, Client, Journey, Mail, PAUSE, Parcel, World};
 
 /// The facsimile of the world.
 const FACSIMILE: Node = Node::Facsimile(FacsimileId(0));
@@ -165,6 +165,8 @@ impl<'s> Entries<'s> {
             Action::Die(id) => {
                 self.network_news(server(id), NetworkNews::StopsForGood(self.server(id)));
             }
+            Action::Fail(id, PAUSE) => self.happens(id, TraceEvent::pause_begins(id)),
+            Action::Repair(id, PAUSE) => self.happens(id, TraceEvent::pause_ends(id)),
             Action::Fail(id, of) => {
                 self.happens(id, TraceEvent::FaultBegins { part: part(id, of), line: None });
             }

@@ -248,7 +248,10 @@ impl Observer for Watcher {
                     window.contains(now) || failed.is_some() && during == failed,
                 );
             }
-            Detail::Duplicate { .. } | Detail::TimedCall(_) => {}
+            Detail::Duplicate { .. }
+            | Detail::TimedCall(_)
+            | Detail::OneCopy
+            | Detail::Referred => {}
         }
     }
 

@@ -100,6 +100,12 @@ impl<O: Outbox> Step<'_, O> {
             self.leave_to(id, term);
             return self.say_void(id, link, Side::Taker);
         }
+        if is_for_client && self.untold_result(id).is_some() {
+            // The client has turned here, and gets its result from here alone.
+            let term = Term::over(own);
+            self.is_to_know(id, link.peer, term);
+            return self.send(link.peer, Message::Adopted { job: id, term });
+        }
         let is_own = self.job(id).is_some_and(|job| job.is_owner && job.accepted);
         if is_own || is_former {
             // (Where its own copy is needed no longer it will be told so.)

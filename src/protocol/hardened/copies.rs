@@ -1,6 +1,7 @@
 //! Second copies of this server's jobs: one is accepted when a mirror has its document and header on disk, too.
 
 use super::job::{Copy, HandOver, Link, Page, Reception, SendingPhase, Showing, Task};
+use super::peers::{Peer, Reach};
 use super::{Mutant, Step};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Outbox, Output, Way};
@@ -25,8 +26,8 @@ impl<O: Outbox> Step<'_, O> {
         wanted && !self.is(Mutant::AcceptedBeforeMirrored)
     }
 
-    /// Sends a copy to the next peer, beginning with the one after this server, that is not dead
-    /// and does not work on the job.
+    /// Sends a copy to the next peer, beginning with the one after this server, that is not dead and does not work on the
+    /// job. Peers that are slow or not heard on the LAN come after the others.
     pub(super) fn send_copy(&mut self, id: JobId) {
         let own = self.server.setup.id;
         let Some(job) = self.job(id) else { return };
@@ -40,29 +41,49 @@ impl<O: Outbox> Step<'_, O> {
         let last = job.delegator.map(|link| link.peer);
         let peers = &self.server.peers;
         let first = peers.iter().position(|peer| peer.id > own).unwrap_or(0);
-        let (after, before): (Vec<_>, Vec<_>) = (0..peers.len())
-            .map(|at| peers[(first + at) % peers.len()].id)
-            .partition(|&peer| Some(peer) != last);
-        let ring = after.into_iter().chain(before).enumerate().skip(tried);
-        let mut ring = ring.filter(|&(_, peer)| !self.is_dead(peer) && Some(peer) != helper);
-        let Some((at, peer)) = ring.next() else {
+        // The ring is gone through once for each rank. So a peer that turns out slow does not move the others.
+        let rank = |peer: &Peer| match (Some(peer.id) == last, peer.reach, peer.is_slow) {
+            (true, ..) => 3,
+            (_, Reach::Pstn, _) => 2,
+            (.., is_slow) => usize::from(is_slow),
+        };
+        let ring = peers[first..].iter().chain(&peers[..first]).enumerate();
+        let candidates =
+            ring.filter(|(_, peer)| peer.reach != Reach::Dead && Some(peer.id) != helper);
+        let places = candidates.map(|(at, peer)| (rank(peer) * peers.len() + at, peer.id));
+        let Some((at, peer)) = places.filter(|&(at, _)| at >= tried).min() else {
             // All have been tried: again when the retry timer runs out.
-            if let Some(job) = self.job(id) {
-                job.copy = Copy::wanted();
+            let accepts_alone = self.accepts_alone();
+            let Some(job) = self.job(id) else { return };
+            job.copy = Copy::wanted();
+            if accepts_alone && !job.accepted {
+                return self.accept(id);
             }
             return self.may_refuse(id);
         };
+        self.send_copy_to(id, peer, at + 1);
+    }
+
+    /// Sends a copy in a new round, and goes on at the place `tried` of the ring if that is refused.
+    pub(super) fn send_copy_to(&mut self, id: JobId, peer: ServerId, tried: usize) {
         let round = self.next_round();
         let Some(job) = self.job(id) else { return };
-        job.copy = Copy::Sending { link: Link { peer, round }, tried: at + 1, gone: false };
+        job.copy = Copy::Sending { link: Link { peer, round }, tried, gone: false, timeouts: 0 };
         let message = job.document(round, Purpose::Mirror);
         self.send(peer, message);
+    }
+
+    /// Whether jobs are accepted with one copy, since no peer is left.
+    pub(super) fn accepts_alone(&self) -> bool {
+        self.settings.accept_one_copy && self.living().next().is_none()
     }
 
     /// The copy has left whole, or has broken off.
     pub(super) fn copy_has_left(&mut self, id: JobId, whole: bool) {
         match self.job(id).map(|job| &mut job.copy) {
-            Some(Copy::Sending { gone, .. }) if whole => *gone = true,
+            Some(Copy::Sending { gone, timeouts, .. }) if whole => {
+                (*gone, *timeouts) = (true, (*timeouts).min(1));
+            }
             Some(Copy::Sending { link, .. }) => {
                 let link = *link;
                 self.say_void(id, link, Side::Giver);
@@ -107,8 +128,12 @@ impl<O: Outbox> Step<'_, O> {
     /// The peer has the copy on disk: the job may be accepted.
     pub(super) fn copy_is_there(&mut self, id: JobId, link: Link) {
         let Some(job) = self.job(id) else { return };
+        let is_prompt = matches!(job.copy, Copy::Sending { timeouts: 0, .. });
         job.copy = Copy::At(link);
         let checking = std::mem::take(&mut job.checking);
+        if let Some(peer) = self.peer(link.peer).filter(|_| is_prompt) {
+            peer.is_slow = false;
+        }
         if checking {
             self.resume(id);
         }
@@ -167,7 +192,10 @@ impl<O: Outbox> Step<'_, O> {
     pub(super) fn copy_holder_is_dead(&mut self, id: JobId, peer: ServerId) {
         let Some(job) = self.job(id) else { return };
         match job.copy {
-            Copy::Sending { link, .. } if link.peer == peer => self.copy_is_void(id),
+            Copy::Sending { link, gone, .. } if link.peer == peer => {
+                job.has_former_mirror |= gone;
+                self.copy_is_void(id);
+            }
             Copy::At(link) if link.peer == peer && job.checking && job.is_owner => {
                 if job.as_send().is_some() {
                     // It may have taken the job over, and sent it.

@@ -1,7 +1,7 @@
-//! A planned drain: an administrator takes the server out of use. It accepts nothing new, and finishes its calls. Without
-//! second copies, peers adopt its jobs with their clients. If no peer has room or a line, it works on them itself.
+//! A planned drain: an administrator takes the server out of use. It accepts nothing new, and finishes its calls. Peers adopt
+//! its jobs with their clients. If no peer has room or a line, it works on them itself.
 
-use super::job::{Link, SendingPhase, Task};
+use super::job::{Job, Link, SendingPhase, Task};
 use super::{Mutant, Step};
 use crate::ids::JobId;
 use crate::protocol::interface::{Outbox, Output, Timer};
@@ -11,7 +11,7 @@ use crate::protocol::parts::Part;
 impl<O: Outbox> Step<'_, O> {
     pub(super) fn drain(&mut self, draining: bool) {
         self.server.draining = draining;
-        if !self.gives_jobs_away() {
+        if !draining {
             return;
         }
         for id in self.ids() {
@@ -20,15 +20,25 @@ impl<O: Outbox> Step<'_, O> {
         self.rearm_retry_timers();
     }
 
-    /// Whether peers are to adopt this server's jobs with their clients. With second copies there is no need: mirrors take
-    /// them over when the server stops.
-    pub(super) fn gives_jobs_away(&self) -> bool {
-        self.server.draining && !self.mirrors()
+    /// Whether a drain moves this job to a peer. A received fax with a second copy stays: its mirror takes it over when the
+    /// server stops. An outgoing one would be in doubt then.
+    pub(super) fn gives_away(&self, job: &Job) -> bool {
+        let is_left_to_mirror =
+            || self.mirrors() && job.is_owner && matches!(job.task, Task::Receive(_));
+        self.server.draining && !is_left_to_mirror()
+    }
+
+    /// As [`Self::gives_away`], by the job's id.
+    pub(super) fn is_leaving(&self, id: JobId) -> bool {
+        self.server.draining && self.server.jobs.get(id).is_some_and(|job| self.gives_away(job))
     }
 
     /// Asks peers to adopt the job, unless it is busy.
     pub(super) fn evacuate(&mut self, id: JobId) {
         let drops = self.is(Mutant::DrainDrops);
+        if !self.is_leaving(id) {
+            return;
+        }
         let Some(job) = self.job(id) else { return };
         // What is being sent for a peer comes to its end here.
         let sends_for_peer = job.delegator.is_some() && job.as_send().is_some();

@@ -70,6 +70,8 @@ impl<O: Outbox> Step<'_, O> {
         // Of two copies that cross each other that of the later term is taken.
         let is_copied_there = job.copy_link().is_some_and(|copy| copy.peer == link.peer);
         let crosses = job.is_owner && is_copied_there && job.term > term;
+        // A mirror keeps a job for one owner: the later one.
+        let is_outdated = job.replica_of.is_some_and(|it| it.peer != link.peer) && job.term > term;
         if job.replica_of == Some(link) {
             Verdict::Known
         } else if job.is_owner && job.accepted && !yields {
@@ -78,7 +80,7 @@ impl<O: Outbox> Step<'_, O> {
             Verdict::Refused
         } else if yields {
             Verdict::ChangePlaces
-        } else if takes_new && !crosses {
+        } else if takes_new && !crosses && !is_outdated {
             Verdict::Taken
         } else {
             Verdict::Refused
@@ -103,8 +105,16 @@ impl<O: Outbox> Step<'_, O> {
         }
         // (The peer has it from the same terminal: with this copy there are as many as there are to be.)
         self.accept_submitted(id);
+        if let Some(displaced) =
+            self.job(id).and_then(|job| job.replica_of).filter(|it| it.peer != link.peer)
+        {
+            // That owner must not count on this server any longer.
+            self.say_void(id, displaced, Side::Taker);
+        }
         if verdict == Verdict::ChangePlaces {
-            if self.job(id).is_some_and(|job| matches!(job.copy, Copy::Sending { .. })) {
+            let is_elsewhere =
+                |job: &mut Job| !matches!(job.copy, Copy::At(at) if at.peer == link.peer);
+            if self.job(id).is_some_and(is_elsewhere) {
                 self.drop_copy(id);
             }
             if let Some(job) = self.job(id) {
@@ -167,6 +177,7 @@ impl<O: Outbox> Step<'_, O> {
     fn begin_to_help(&mut self, id: JobId, link: Link, message: Message) {
         let Some(mut job) = Job::handed_over(message, SendingPhase::Diagnosing) else { return };
         self.end_inquiry(id);
+        self.stop_postponing(id);
         // A second copy that was here is the same document.
         let wanted = |former: &Job| (former.replica_of, former.armed);
         if let Some(former) = self.server.jobs.remove(id, wanted) {
@@ -199,6 +210,8 @@ impl<O: Outbox> Step<'_, O> {
             self.send(link.peer, Message::ReceptionComplete { job: id, round: link.round });
         }
         if sends && self.job(id).is_some_and(|job| job.handling.deferred) {
+            // No line is reserved for hours.
+            self.drop_promise(link.peer, id);
             self.start_sending(id);
         } else if sends {
             self.await_expiry(id);

@@ -9,11 +9,13 @@ use super::{Mutant, Step};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Node, Outbox, Output, Way};
 use crate::protocol::message::{CallResult, Message, Purpose, Side, Term};
+use crate::protocol::rules::Delivery;
 
 impl<O: Outbox> Step<'_, O> {
     /// Hands the document and the request to process to the helper.
     pub(super) fn hand_over(&mut self, id: JobId, helper: ServerId, way: Way) {
-        let gives_away = self.gives_jobs_away();
+        // With second copies a helper adopts a job only once it works on it, so that the hand-over never waits for a mirror.
+        let gives_away = self.is_leaving(id) && !self.mirrors();
         self.server.memory.helps(self.settings.choose, helper);
         // A helper that offers knows by now if this job had been taken over from it.
         self.knows_whose_it_is(id, helper);
@@ -113,15 +115,25 @@ impl<O: Outbox> Step<'_, O> {
     }
 
     /// A helper does not know a document that it was to send. The mirror may have taken the job over, and have told the
-    /// helper to drop it. So the mirror is asked first whose the job is. Returns whether it has to be asked.
+    /// helper to drop it. So the mirror is asked first whose the job is. Returns whether the job does not go on here for now.
     pub(super) fn asks_mirror(&mut self, id: JobId, helper: Link) -> bool {
         let Some(job) = self.job(id).filter(|job| job.is_owner) else { return false };
         let is_gone = job.handing().is_some_and(|it| it.gone && it.link == helper);
         let is_with_it = job.helper() == Some(helper);
-        let (Copy::At(copy), Task::Send(sending)) = (job.copy, &mut job.task) else { return false };
+        let Task::Send(sending) = &mut job.task else { return false };
         if !(is_gone || is_with_it) {
             return false;
         }
+        if job.has_former_mirror {
+            // That one can't be asked.
+            self.out.put(Output::InDoubt(id));
+            let gives_up = self.settings.delivery == Delivery::AtMostOnce;
+            if gives_up {
+                self.end(id, CallResult::Unknown);
+            }
+            return gives_up;
+        }
+        let Copy::At(copy) = job.copy else { return false };
         sending.phase = SendingPhase::Asking;
         job.checking = true;
         if self.is_dead(copy.peer) {
@@ -252,7 +264,9 @@ impl<O: Outbox> Step<'_, O> {
             self.send(link.peer, Message::Acknowledged { job: id, round: link.round });
         }
         let Some(job) = self.job(id) else { return };
-        if job.is_only_mirror() && job.replica_of == Some(link) {
+        // An owner names no round. Rounds of two servers are never compared, since each server numbers its own.
+        let is_from_owner = |tie: &Link| link.round == 0 && tie.peer == link.peer;
+        if job.is_only_mirror() && job.replica_of.as_ref().is_some_and(is_from_owner) {
             if let Some(sending) = job.as_send() {
                 sending.phase = SendingPhase::Ended(result);
                 if result == CallResult::Sent {
@@ -261,9 +275,9 @@ impl<O: Outbox> Step<'_, O> {
             }
             return;
         }
-        if job.delegator == Some(link) {
+        if let Some(tie) = job.delegator.filter(is_from_owner) {
             // It is over for whom this server works for.
-            return self.is_withdrawn(id, link);
+            return self.is_withdrawn(id, tie);
         }
         if job.is_ended() || job.as_send().is_none() || job.is_only_mirror() {
             return;

@@ -16,7 +16,7 @@ impl<O: Outbox> Step<'_, O> {
 
     /// Asks the helper about the hand-over, or repeats what it may have missed.
     pub(super) fn ask_helper(&mut self, id: JobId) {
-        let gives_away = self.gives_jobs_away();
+        let wants_adoption = self.server.jobs.get(id).is_some_and(|job| self.wants_adoption(job));
         let Some(job) = self.job(id) else { return };
         if let Some(HandOver { link, purpose, assigned: Some(copy), .. }) = job.handing() {
             let round = link.round;
@@ -24,7 +24,7 @@ impl<O: Outbox> Step<'_, O> {
         } else if let Some(hand_over) = job.handing() {
             self.ask_status(id, hand_over.link, Side::Giver);
         } else if let Some(link) = job.helper() {
-            if gives_away && job.is_owner {
+            if wants_adoption {
                 self.give_away(id, link);
             } else {
                 self.ask_status(id, link, Side::Giver);
@@ -41,7 +41,7 @@ impl<O: Outbox> Step<'_, O> {
         let (round, side) = (link.round, Side::Giver);
         if let Some(result) = self.untold_result(id) {
             // Should this server die before its client knows, the peer tells it.
-            self.send(link.peer, Message::Result { job: id, round, result });
+            self.send(link.peer, Message::Result { job: id, round: 0, result });
         } else if self.job(id).is_some_and(|job| is_owed_by(job, link)) {
             self.send(link.peer, Message::Wanted { job: id, round, side });
         } else {
@@ -197,7 +197,12 @@ impl<O: Outbox> Step<'_, O> {
         // With second copies, this one is kept until there is another besides the helper's.
         let keeps_copy = job.replica_of.is_some() || mirrors && job.is_owner && !other;
         match &mut job.task {
-            Task::Send(sending) => sending.phase = SendingPhase::With(link),
+            Task::Send(sending) => {
+                sending.phase = SendingPhase::With(link);
+                if mirrors {
+                    self.evacuate(id);
+                }
+            }
             Task::Receive(inbound) => {
                 inbound.place = Whereabouts::At(link);
                 let was_last = std::mem::replace(&mut inbound.page, Page::None) != Page::None;
@@ -232,6 +237,7 @@ impl<O: Outbox> Step<'_, O> {
         let Some(job) = self.job(id) else { return self.answer_giver(id, link) };
         if job.delegator.is_none() && job.replica_of == Some(copy) {
             // The mirror's copy becomes the only one, or needs a second one elsewhere.
+            self.stop_postponing(id);
             self.accept_submitted(id);
             self.drop_copy(id);
             let Some(job) = self.job(id) else { return };

@@ -58,7 +58,13 @@ impl<O: Outbox> Step<'_, O> {
     /// A page has come: whether it fits is looked at.
     pub(super) fn page_has_come(&mut self, id: JobId, last: bool) {
         if self.has_document_of_earlier_call(id) {
-            return self.out.put(Output::Store { job: id, confirm: true });
+            // Like any other fax, it is accepted only with its second copy.
+            let confirms = !last || self.is_safe_here(id) || self.accepts_alone();
+            return self.out.put(if confirms {
+                Output::Store { job: id, confirm: true }
+            } else {
+                Output::HangUp(id)
+            });
         }
         let Some(inbound) = self.inbound(id) else { return };
         if matches!(inbound.reception, Reception::Broken | Reception::Over) {

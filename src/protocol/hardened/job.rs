@@ -75,6 +75,9 @@ pub(super) struct Job {
     pub(super) inquiry: Option<Box<Inquiry>>,
     /// Where the second copy is.
     pub(super) copy: Copy,
+    /// A mirror was replaced without a reply. It may still have its copy, and take the job over.
+    #[serde(default)]
+    pub(super) has_former_mirror: bool,
     /// How long the retry timer was set for, while it is armed.
     pub(super) armed: Option<Span>,
 }
@@ -95,6 +98,9 @@ pub(super) struct Sending {
     pub(super) here: bool,
     /// Calls so far that got it nowhere.
     pub(super) failures: Failures,
+    /// Calls that this server has begun. They are counted before they are dialled, so that a stop can't hide one.
+    #[serde(default)]
+    pub(super) calls: u32,
     pub(super) phase: SendingPhase,
     /// While it waits for a line: so many rounds of asking are left to others before its next one.
     #[serde(default)]
@@ -124,7 +130,8 @@ pub(super) enum SendingPhase {
     Handing(HandOver),
     /// A helper has it.
     With(Link),
-    /// It waits for this part of the server's own, or for the next round of asking.
+    /// It waits for this part of the server's own, or for the next round of asking. With [`Part::Unit`], the driver has returned
+    /// it without a call, and it is retried at once.
     Waiting(Part),
     /// It is over: its client is being told.
     Ended(CallResult),
@@ -265,10 +272,18 @@ pub(super) enum Stage {
 pub(super) enum Copy {
     /// There is none, and none is wanted.
     None,
-    /// One is wanted; so many peers have been tried in vain.
+    /// One is wanted; the peers before this place in the ring have been tried in vain.
     Wanted(usize),
     /// It is on its way.
-    Sending { link: Link, tried: usize, gone: bool },
+    Sending {
+        link: Link,
+        tried: usize,
+        /// It has left whole, or a restart has ended its transfer.
+        gone: bool,
+        /// Retry timeouts since it was sent, or has left.
+        #[serde(default)]
+        timeouts: u32,
+    },
     /// It is in the peer's storage.
     At(Link),
 }
@@ -306,6 +321,7 @@ impl Job {
             size: Octets::ZERO,
             inquiry: None,
             copy: Copy::None,
+            has_former_mirror: false,
             armed: None,
         }
     }
@@ -318,8 +334,9 @@ impl Job {
         phase: SendingPhase,
     ) -> Self {
         let failures = Failures::default();
-        let (left_out, has_waited) = (0, false);
-        let sending = Sending { to, coded, here: true, failures, phase, left_out, has_waited };
+        let (calls, left_out, has_waited) = (0, 0, false);
+        let sending =
+            Sending { to, coded, here: true, failures, calls, phase, left_out, has_waited };
         Self::new(id, terminal, handling, Task::Send(sending))
     }
 
@@ -392,6 +409,20 @@ impl Job {
     pub(super) const fn is_about_to_be_sent(&self) -> bool {
         let is_own = self.is_owner && self.accepted && self.delegator.is_none();
         is_own && matches!(self.task, Task::Send(_)) && !self.is_ended()
+    }
+
+    /// Whether the server's own storage has the document.
+    pub(super) const fn has_document(&self) -> bool {
+        match &self.task {
+            Task::Send(sending) => sending.here,
+            Task::Receive(inbound) => inbound.stored,
+        }
+    }
+
+    /// It waits for its `send-at`, or may have to.
+    pub(super) const fn awaits_send_time(&self) -> bool {
+        self.handling.deferred
+            && matches!(self.task, Task::Send(Sending { phase: SendingPhase::Redialling, .. }))
     }
 
     /// The server's own storage has the document from now on.

@@ -24,7 +24,7 @@
 //!   job is next, `places` where a job waits that nobody has an idle line for;
 //! - `promises`, then `from_peers`: a peer sets aside what it offers, and takes the document;
 //! - `handover_status`: either side asks how a hand-over stands;
-//! - `copies` are second copies, `takeover` and `claims` what becomes of a dead server's jobs;
+//! - `copies` are second copies, `mirror_repair` replaces lost ones, `takeover` and `claims` say what becomes of a dead server's jobs;
 //! - `peers` tells the living from the dead, `recovery` is for restarts and failed storage, `drain` for a server that
 //!   is taken out of use.
 
@@ -36,6 +36,7 @@ mod hand_over;
 mod handover_status;
 mod inbound;
 mod job;
+mod mirror_repair;
 mod mutant;
 mod names;
 mod node;
@@ -70,8 +71,8 @@ use crate::ids::{JobId, ServerId};
 use job::{Job, Task};
 
 pub use mutant::Mutant;
-pub(crate) use settings::AllSettings;
-pub use settings::Settings;
+pub use settings::Section;
+pub(crate) use settings::{AllSettings, Settings};
 
 /// A FAX server under the rules `hardened`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -181,18 +182,23 @@ impl<O: Outbox> Step<'_, O> {
     /// Sets the retry timer as the job's state asks for. Every job that a step has changed comes by here after it.
     fn rearm_retry_timer(&mut self, id: JobId) {
         let settings = self.settings;
-        let gives_away = self.gives_jobs_away();
-        let Server { jobs, peers, .. } = &mut *self.server;
-        let Some(job) = jobs.get_mut(id) else { return };
+        let Some(job) = self.server.jobs.get(id) else { return };
         debug_assert_eq!(job.contradiction(), None, "{job:?}");
-        let is_dead = |peer| peers::is_dead(peers, peer);
+        let peers = &self.server.peers;
         let joins_queue = settings.waits_at == WaitsAt::ShortestQueue && job.delegator.is_some();
-        let asks_for_line = !peers.is_empty() && !joins_queue;
-        let wanted = job.retry_delay(settings, gives_away, asks_for_line, is_dead);
+        let context = waits::Context {
+            gives_away: self.gives_away(job),
+            asks_for_line: !peers.is_empty() && !joins_queue,
+            needs_repair: self.copy_repair(job).is_some() || self.wants_adoption(job),
+            polls_mirror: self.mirror_to_poll(job).is_some(),
+        };
+        let wanted = job.retry_delay(settings, context, |peer| peers::is_dead(peers, peer));
         if wanted == job.armed {
             return;
         }
-        job.armed = wanted;
+        if let Some(job) = self.job(id) {
+            job.armed = wanted;
+        }
         let timer = Timer::Retry(id);
         self.out.put(match wanted {
             Some(span) => Output::Arm { timer, span },
@@ -216,6 +222,7 @@ impl<O: Outbox> Step<'_, O> {
     fn forget(&mut self, id: JobId) {
         self.stop_inquiry(id);
         self.leave_queue(id);
+        self.stop_postponing(id);
         let wanted = |job: &Job| (job.armed, job.handling, job.delegator);
         let Some((armed, handling, delegator)) = self.server.jobs.remove(id, wanted) else {
             return;

@@ -83,7 +83,8 @@ impl Protocol for Server {
     }
 
     fn assumptions(settings: &Settings) -> Assumptions {
-        Rules::Hardened(settings.known()).assumptions()
+        let accepts_one_copy = settings.accept_one_copy;
+        Assumptions { accepts_one_copy, ..Rules::Hardened(settings.known()).assumptions() }
     }
 
     fn waiting_for_line(&self) -> Option<usize> {

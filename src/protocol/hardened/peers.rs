@@ -22,6 +22,9 @@ pub(super) struct Peer {
     pub(super) heard: HandoverId,
     /// The round of the last second copy that was taken from it. Earlier ones are stale.
     pub(super) mirrored: HandoverId,
+    /// It has not confirmed a second copy in time, nor any later one.
+    #[serde(default)]
+    pub(super) is_slow: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -36,7 +39,12 @@ pub(super) enum Reach {
 
 impl Peer {
     pub(super) const fn new(id: ServerId) -> Self {
-        Self { id, reach: Reach::Lan, awaits_line: false, heard: 0, mirrored: 0 }
+        Self { id, reach: Reach::Lan, awaits_line: false, heard: 0, mirrored: 0, is_slow: false }
+    }
+
+    /// Whether its heartbeats arrive.
+    pub(super) fn is_on_lan(&self) -> bool {
+        self.reach == Reach::Lan
     }
 }
 
@@ -118,12 +126,16 @@ impl<O: Outbox> Step<'_, O> {
         let Some(peer) = self.peer(id) else { return };
         let before = std::mem::replace(&mut peer.reach, Reach::Lan);
         peer.awaits_line = false;
+        peer.is_slow &= before == Reach::Lan;
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
         if matches!(before, Reach::Pstn | Reach::Dead) {
             self.out.put(Output::Reach { peer: id, way: Some(Way::Lan) });
         }
         if before == Reach::Dead {
             self.peer_is_back(id);
+        } else if before != Reach::Lan && self.mirrors() {
+            // It may replace a dead mirror now.
+            self.rearm_retry_timers();
         }
     }
 
@@ -168,6 +180,7 @@ impl<O: Outbox> Step<'_, O> {
     pub(super) fn peer_called(&mut self, id: ServerId, end: CallEnd) {
         let (check_after, silence) = (self.settings.check_after, self.settings.silence());
         let busy_is_dead = self.is(Mutant::BusyIsDead);
+        let is_isolated = !self.server.peers.iter().any(Peer::is_on_lan);
         let Some(peer) = self.peer(id) else { return };
         let before = peer.reach;
         peer.reach = match (before, end) {
@@ -177,12 +190,15 @@ impl<O: Outbox> Step<'_, O> {
             // A server whose lines are all busy is not dead.
             (_, CallEnd::Complete | CallEnd::Busy) => Reach::Pstn,
             (_, CallEnd::Broken) | (Reach::Dead, _) => Reach::Dead,
-            // It can't be called, again and again: silence is all that there is to go by.
-            (Reach::Silent(times), _) if silence * u64::from(times) >= check_after => Reach::Dead,
-            (Reach::Silent(times), _) => Reach::Silent(times + 1),
-            (Reach::Pstn, _) => {
+            (Reach::Silent(times), _) if silence * u64::from(times) < check_after => {
+                Reach::Silent(times + 1)
+            }
+            // It can't be called, again and again: silence is all that there is to go by. That says nothing to a server that
+            // hears no peer at all, and may itself be cut off.
+            (Reach::Silent(_), _) if !is_isolated => Reach::Dead,
+            (Reach::Silent(_) | Reach::Pstn, _) => {
                 peer.awaits_line = true;
-                Reach::Pstn
+                before
             }
         };
         let now = peer.reach;

@@ -19,7 +19,7 @@ impl Server {
         self.promises.clear();
         self.memory = Memory::default();
         for peer in &mut self.peers {
-            (peer.reach, peer.awaits_line) = (Reach::Lan, false);
+            (peer.reach, peer.awaits_line, peer.is_slow) = (Reach::Lan, false, false);
         }
     }
 }
@@ -58,6 +58,9 @@ impl<O: Outbox> Step<'_, O> {
         self.end_inquiry(id);
         let Some(job) = self.job(id) else { return };
         job.armed = None;
+        if let Copy::Sending { gone, timeouts, .. } = &mut job.copy {
+            (*gone, *timeouts) = (true, 0);
+        }
         // Its time may have come, or be over, since: the clock is asked before it goes on.
         job.handling.deferred |= job.handling.expires;
         if job.is_ended() {
@@ -130,7 +133,7 @@ impl<O: Outbox> Step<'_, O> {
                 SendingPhase::Calling if forgets_call => self.start_sending(id),
                 SendingPhase::Calling => {
                     self.out.put(Output::InDoubt(id));
-                    if at_most_once {
+                    if at_most_once || self.has_used_up_dials(id) {
                         self.end(id, CallResult::Unknown);
                     } else {
                         self.start_sending(id);
@@ -163,6 +166,9 @@ impl<O: Outbox> Step<'_, O> {
             return self.holder_adopts(id, link.peer);
         }
         let Some(job) = self.job(id) else { return };
+        if job.checking && matches!(job.copy, Copy::Sending { .. }) {
+            return self.copy_is_overdue(id);
+        }
         if job.checking {
             return match job.other_side() {
                 Some((link, side)) if !self.is_dead(link.peer) => self.ask_status(id, link, side),
@@ -171,16 +177,23 @@ impl<O: Outbox> Step<'_, O> {
             };
         }
         match job.copy {
-            Copy::Sending { link, .. } => self.ask_status(id, link, Side::Giver),
+            Copy::Sending { .. } => self.copy_is_overdue(id),
             Copy::Wanted(_) if job.is_ended() => job.copy = Copy::None,
             Copy::Wanted(_) => self.send_copy(id),
-            _ => {}
+            Copy::None | Copy::At(_) => {
+                match self.server.jobs.get(id).and_then(|job| self.mirror_to_poll(job)) {
+                    Some(link) => self.ask_status(id, link, Side::Giver),
+                    None => self.replace_dead_mirror(id),
+                }
+            }
         }
         let Some(job) = self.job(id) else { return };
         let only_mirrors = job.is_only_mirror();
         let tie = job.delegator.or(job.replica_of);
         let helper = job.given_to();
+        let awaits_send_time = job.awaits_send_time();
         match &mut job.task {
+            Task::Send(_) if awaits_send_time => self.evacuate(id),
             Task::Send(sending) => match sending.phase {
                 SendingPhase::Handing(_) | SendingPhase::With(_) => {
                     let waits = waits_for_the_dead(sending, settings);
@@ -237,7 +250,7 @@ impl<O: Outbox> Step<'_, O> {
             let round = link.round;
             let message = crate::protocol::Message::TransferComplete { job: id, round };
             return self.send(link.peer, message);
-        } else if self.gives_jobs_away() {
+        } else {
             self.evacuate(id);
         }
         self.remind(id);
@@ -326,6 +339,9 @@ impl<O: Outbox> Step<'_, O> {
                     (Whereabouts::Handing(hand_over), Reception::Over, _) if hand_over.gone => {}
                     (Whereabouts::Here, Reception::Over, Some(link)) => {
                         self.stop_inquiry(id);
+                        if let Some(job) = self.job(id) {
+                            job.claimed_from = None;
+                        }
                         self.rely_on_copy(id, link);
                     }
                     (_, Reception::Over | Reception::Broken, _) => self.is_lost(id),
@@ -345,9 +361,6 @@ impl<O: Outbox> Step<'_, O> {
 
     /// Whether this server's storage has the document.
     pub(super) fn has_document(&mut self, id: JobId) -> bool {
-        self.job(id).is_some_and(|job| match &job.task {
-            Task::Send(sending) => sending.here,
-            Task::Receive(inbound) => inbound.stored,
-        })
+        self.job(id).is_some_and(|job| job.has_document())
     }
 }

@@ -25,6 +25,11 @@ impl<O: Outbox> Step<'_, O> {
     pub(super) fn submitted(&mut self, id: JobId, message: Message) {
         if let Some(job) = self.job(id) {
             let only_mirror = job.is_only_mirror();
+            if !job.is_owner && !only_mirror && job.as_inbound().is_some() {
+                // Its owner has taken it over from this client. No result will tell the client so, and the owner can't know that
+                // the client has turned here.
+                return self.out.put(Output::Accept(id));
+            }
             if job.is_owner && job.accepted {
                 if self.who_has_copy(id).is_some() || !self.mirrors() {
                     self.out.put(Output::Accept(id));
@@ -72,7 +77,7 @@ impl<O: Outbox> Step<'_, O> {
     /// there is nobody to ask, so it goes ahead at once.
     pub(super) fn start_sending(&mut self, id: JobId) {
         let alone = self.living().next().is_none();
-        let gives_away = self.gives_jobs_away();
+        let gives_away = self.is_leaving(id);
         self.leave_queue(id);
         let Some(job) = self.job(id) else { return };
         let moves_out = gives_away && job.is_owner && !job.asked_in_vain();
@@ -88,14 +93,18 @@ impl<O: Outbox> Step<'_, O> {
         if moves_out {
             self.evacuate(id);
         } else if deferred {
-            if let Some(sending) = self.sending(id) {
-                sending.phase = SendingPhase::Redialling;
-            }
-            self.out.put(Output::Await(Timer::Redial(id)));
+            self.await_send_time(id);
         } else if alone {
             self.send_by_own_means(id);
         } else {
             self.diagnose(id);
+        }
+    }
+
+    fn await_send_time(&mut self, id: JobId) {
+        if let Some(sending) = self.sending(id) {
+            sending.phase = SendingPhase::Redialling;
+            self.out.put(Output::Await(Timer::Redial(id)));
         }
     }
 
@@ -117,13 +126,27 @@ impl<O: Outbox> Step<'_, O> {
         }
     }
 
-    /// Codes the document where it is not coded yet, then calls.
+    /// Whether this server has made all the calls for the job that it may.
+    pub(super) fn has_used_up_dials(&mut self, id: JobId) -> bool {
+        let dials = self.server.setup.retries.dials;
+        self.sending(id).is_some_and(|sending| sending.calls >= dials)
+    }
+
+    /// Codes the document where it is not coded yet, then calls. Every call begins here, so the send time and the limit on
+    /// dials are enforced here.
     pub(super) fn send_by_own_means(&mut self, id: JobId) {
+        if self.has_used_up_dials(id) {
+            return self.end(id, CallResult::Broken);
+        }
         let Some(job) = self.job(id) else { return };
+        if job.handling.deferred {
+            return self.await_send_time(id);
+        }
         let delegator = job.delegator;
         let Some(sending) = job.as_send() else { return };
         if sending.coded {
             sending.phase = SendingPhase::Calling;
+            sending.calls += 1;
             let to = sending.to;
             self.out.put(Output::Dial { job: id, to });
             // The line that was set aside for this is being used.
@@ -165,8 +188,9 @@ impl<O: Outbox> Step<'_, O> {
         if self.sending(id).is_none() {
             return self.reception_ended(id, end);
         }
-        if self.in_phase(id, SendingPhase::Calling).is_none() {
-            return;
+        let Some(sending) = self.in_phase(id, SendingPhase::Calling) else { return };
+        if end == CallEnd::NotDialled {
+            sending.calls = sending.calls.saturating_sub(1);
         }
         let counts = self.is(Mutant::BrokenCallCounts);
         let nobody_to_ask = self.living().next().is_none();
@@ -225,7 +249,7 @@ impl<O: Outbox> Step<'_, O> {
             return self.end(id, CallResult::TimedOut);
         }
         let Some(sending) = self.sending(id) else { return };
-        match sending.failures.add(result, &retries) {
+        match sending.failures.add(result, &retries).filter(|_| sending.calls < retries.dials) {
             Some(span) => {
                 sending.phase = SendingPhase::Redialling;
                 self.out.put(Output::Arm { timer: Timer::Redial(id), span });
@@ -243,9 +267,20 @@ impl<O: Outbox> Step<'_, O> {
         }
     }
 
-    /// It is time to dial.
+    /// It is time to dial, or the driver [returns a dial](crate::protocol::Assumptions::takes_back_dials).
     pub(super) fn redial(&mut self, id: JobId) {
-        if self.in_phase(id, SendingPhase::Redialling).is_some() {
+        if self.job(id).is_some_and(|job| job.is_only_mirror()) {
+            self.postponement_ends(id);
+        } else if let Some(sending) = self.in_phase(id, SendingPhase::Calling) {
+            sending.calls = sending.calls.saturating_sub(1);
+            sending.phase = SendingPhase::Waiting(Part::Unit);
+            let delegator = self.job(id).and_then(|job| job.delegator);
+            if let Some(link) = delegator.filter(|_| self.server.draining) {
+                // It could wait for hours here, so its owner gets it back.
+                self.help_is_over(id);
+                self.say_void(id, link, Side::Taker);
+            }
+        } else if self.in_phase(id, SendingPhase::Redialling).is_some() {
             if let Some(job) = self.job(id) {
                 job.handling.deferred = false;
             }
@@ -338,7 +373,7 @@ impl<O: Outbox> Step<'_, O> {
         let copy = self.job(id).map(|job| job.copy);
         if let Some(Copy::At(link) | Copy::Sending { link, gone: true, .. }) = copy {
             // Should this server die before the client knows, its mirror tells it.
-            self.send(link.peer, Message::Result { job: id, round: link.round, result });
+            self.send(link.peer, Message::Result { job: id, round: 0, result });
         } else {
             self.drop_copy(id);
         }

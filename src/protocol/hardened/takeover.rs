@@ -4,8 +4,9 @@
 use super::job::{Copy, Inbound, Job, Link, Page, Reception, Sending, SendingPhase, Showing, Task};
 use super::{Mutant, Step, Takeover};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::interface::{Outbox, Output};
+use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::{Message, Side, Term};
+use crate::protocol::rules::Delivery;
 
 impl<O: Outbox> Step<'_, O> {
     /// The owner of a job has died, for which this server is the mirror or the helper. The mirror takes the job over; without
@@ -14,12 +15,16 @@ impl<O: Outbox> Step<'_, O> {
         if self.is(Mutant::DeathIgnored) {
             return;
         }
-        let mirrors = self.mirrors();
+        let (mirrors, is_postponed) = (self.mirrors(), self.postpones_takeover(id));
         let Some(job) = self.job(id) else { return };
         if job.replica_of.is_some_and(|link| link.peer == home) {
             if job.is_owner {
                 job.replica_of = None;
                 return;
+            }
+            if is_postponed {
+                job.checking = false;
+                return self.out.put(Output::Await(Timer::Redial(id)));
             }
             let is_settled = job.delegator.is_some() || job.is_ended();
             self.takes_over(id, home);
@@ -29,6 +34,32 @@ impl<O: Outbox> Step<'_, O> {
         } else if !mirrors || job.is_owner {
             // (It was about to be this server's in any case where the other gives it away.)
             self.holder_adopts(id, home);
+        }
+    }
+
+    /// At most once, a takeover gives a fax up, since its owner may have sent it. That can't be before its `send-at`, so the
+    /// mirror waits until then for the owner to come back.
+    fn postpones_takeover(&self, id: JobId) -> bool {
+        let may_be_early = |job: &Job| {
+            job.is_only_mirror() && job.handling.deferred && matches!(job.task, Task::Send(_))
+        };
+        self.settings.delivery == Delivery::AtMostOnce
+            && self.server.jobs.get(id).is_some_and(|job| may_be_early(job) && !job.is_ended())
+    }
+
+    /// The `send-at` of a second copy has come.
+    pub(super) fn postponement_ends(&mut self, id: JobId) {
+        let Some(job) = self.job(id) else { return };
+        job.handling.deferred = false;
+        if let Some(link) = job.replica_of.filter(|link| self.is_dead(link.peer)) {
+            self.home_is_dead(id, link.peer);
+        }
+    }
+
+    /// A second copy is deleted or gets another purpose, so that its `send-at` is not waited for.
+    pub(super) fn stop_postponing(&mut self, id: JobId) {
+        if self.postpones_takeover(id) {
+            self.out.put(Output::Disarm(Timer::Redial(id)));
         }
     }
 

@@ -12,13 +12,26 @@ use crate::protocol::parts::Part;
 use crate::protocol::rules::Delivery;
 use crate::units::Span;
 
+/// Facts about the server that a job's wait depends on.
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
+#[derive(Clone, Copy)]
+pub(super) struct Context {
+    /// The server is being drained, and the job is to move to a peer.
+    pub(super) gives_away: bool,
+    /// While the job waits for a line, the peers are asked again.
+    pub(super) asks_for_line: bool,
+    /// The job needs a new mirror or a new owner.
+    pub(super) needs_repair: bool,
+    /// The job's mirror is asked from time to time.
+    pub(super) polls_mirror: bool,
+}
+
 impl Job {
     /// `None` if the driver will report the end of the wait, or another timer is armed for it.
     pub(super) fn retry_delay(
         &self,
         settings: &Settings,
-        gives_away: bool,
-        asks_for_line: bool,
+        Context { gives_away, asks_for_line, needs_repair, polls_mirror }: Context,
         is_dead: impl Fn(ServerId) -> bool,
     ) -> Option<Span> {
         if self.checking {
@@ -36,9 +49,15 @@ impl Job {
         let copy = match self.copy {
             Copy::Sending { .. } => Some(settings.confirm_after),
             Copy::Wanted(_) => Some(settings.ask_again_after),
-            _ => None,
+            _ if needs_repair => Some(settings.confirm_after),
+            _ => polls_mirror.then_some(settings.check_after),
         };
         let task = match &self.task {
+            Task::Send(_)
+                if gives_away && asks_for_line && self.is_owner && self.awaits_send_time() =>
+            {
+                Some(settings.ask_again_after)
+            }
             Task::Send(sending) => sending_retry_delay(sending, settings, asks_for_line, is_dead),
             Task::Receive(inbound) => self.inbound_retry_delay(inbound, settings, gives_away),
         };
@@ -88,6 +107,7 @@ fn sending_retry_delay(
     is_dead: impl Fn(ServerId) -> bool,
 ) -> Option<Span> {
     match sending.phase {
+        SendingPhase::Waiting(Part::Unit) => Some(Span::ZERO),
         // The driver tells of each idle line.
         SendingPhase::Waiting(Part::Line) if !asks_for_line => None,
         SendingPhase::Waiting(Part::Line) => {

@@ -187,6 +187,8 @@ pub(super) const MEASURES: &[Measure] = &[
     row("heartbeats", Number, NEITHER, "heartbeats that left, over the LANs or the public line; they are not among the messages", Run(|r| count(r.heartbeats))),
     row("mirrored", Number, NEITHER, "second copies that arrived at a mirror", Run(|r| count(r.mirrored))),
     row("in_doubt", Number, LESS, "times that nobody could tell whether the facsimile had a document", Run(|r| count(r.in_doubt))),
+    row("accepted_with_one_copy", Number, LESS, "faxes that a server accepted without their second copy, because no peer was left (`accept-one-copy`)", Run(|r| count(r.more.with_one_copy))),
+    row("referred", Number, NEITHER, "times that a server without disk space for a client's fax referred the client to a peer", Run(|r| count(r.more.referred))),
     row("given_up", Number, LESS, "jobs whose clients were told that the result is not known", Run(|r| count(r.given_up))),
     row("adopted", Number, NEITHER, "jobs that a server took over for good, from one that was dead or drained", Run(|r| count(r.adopted))),
     row("events", Number, NEITHER, "events handled, warm-up included; heartbeats don't count", Run(|r| count(r.events))),

@@ -139,6 +139,7 @@ fn thing(scenario: &Scenario, part: scenario::Part, line: Option<u32>) -> Thing<
     let server = |id: ServerId| scenario.name_of(Node::Server(id));
     let line = line.map_or(0, |line| line + 1);
     match part {
+        scenario::Part::Server(id) if line > 0 => Thing::Line(server(id), 0),
         scenario::Part::Server(id) => Thing::Server(server(id)),
         scenario::Part::Line(id) => Thing::Line(server(id), line),
         scenario::Part::Hook(id) => Thing::Hook(server(id), line),

@@ -231,7 +231,7 @@ pub enum Thing<'a> {
     /// A whole server.
     Server(&'a str),
     /// A line of a server, by its number from 1: it is out of order, or somebody else's call is on
-    /// it.
+    /// it. With 0, the whole server is paused.
     Line(&'a str, u32),
     /// The same, when it stays busy after its call.
     Hook(&'a str, u32),
@@ -358,6 +358,7 @@ impl fmt::Display for NetworkNews<'_> {
         match self {
             Self::Fails(thing) => match thing {
                 Thing::Server(_) => write!(f, "{thing} stops."),
+                Thing::Line(server, 0) => write!(f, "{server} pauses."),
                 Thing::Line(..) => write!(f, "{thing} is out of use."),
                 Thing::Hook(..) => write!(f, "{thing} stays busy after its call."),
                 Thing::Storage(_) => write!(f, "{thing} fails and loses everything."),
@@ -368,6 +369,7 @@ impl fmt::Display for NetworkNews<'_> {
             Self::Works(thing) => match thing {
                 Thing::Facsimile(_) => write!(f, "{thing} is switched on."),
                 Thing::Server(_) => write!(f, "{thing} runs again."),
+                Thing::Line(server, 0) => write!(f, "{server} continues after its pause."),
                 Thing::Line(..) => write!(f, "{thing} can be used again."),
                 Thing::Hook(..) => write!(f, "{thing} is idle at last."),
                 _ => write!(f, "{thing} works again."),

@@ -69,8 +69,6 @@ pub(crate) struct Job {
     pub(crate) dials: u32,
     /// How long after its last call it is dialled again, where the scenario gives a list of pauses.
     pub(crate) pause: Option<Span>,
-    /// When its server may call again, if it tried to call outside the hours for calls.
-    pub(crate) held_until: Option<Time>,
     /// When its wait for a first call began: when it was coded, or put into the queue of all servers. The time in which a
     /// server then fetches and codes it is added, since that is no wait.
     pub(crate) coded_at: Option<Time>,
@@ -116,6 +114,8 @@ pub(crate) struct Job {
     pub(crate) reading: Reading,
     /// Its client or caller has found its server down while another ran.
     pub(crate) stranded: bool,
+    /// Its client is being referred to a server that has space for it, where it waits behind nobody.
+    pub(crate) is_referred: bool,
     /// The server that last told the terminal that it has come (**e**).
     pub(crate) told_by: Option<ServerId>,
 }
@@ -366,7 +366,6 @@ impl Jobs {
             redials_left: new.redials,
             dials: 0,
             pause: None,
-            held_until: None,
             coded_at: None,
             fetched_at: None,
             arrived: new.arrived,
@@ -391,6 +390,7 @@ impl Jobs {
             asked: None,
             reading: Reading::Unaware,
             stranded: false,
+            is_referred: false,
             told_by: None,
         };
         let slot = self.slots.insert(job);

@@ -7,6 +7,7 @@ pub(crate) mod jobs;
 pub(crate) mod ledger;
 pub(crate) mod reading;
 pub(crate) mod references;
+mod referrals;
 pub(crate) mod root_causes;
 pub(crate) mod services;
 pub(crate) mod submissions;

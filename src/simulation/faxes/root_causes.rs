@@ -122,7 +122,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// The server that is down with the fax: the one that works on it, or every one that has it.
     fn dead_holder(&self, job: &Job) -> Option<Part> {
-        let is_down = |server: &ServerId| !self.sites[server.index()].is_up();
+        let is_down = |server: &ServerId| !self.sites[server.index()].is_responsive();
         let only_holder = job.whole_at.first().filter(|_| job.whole_at.iter().all(is_down));
         let worker =
             Some(&job.attribution.server).filter(|it| !self.assumes.one_dispatcher && is_down(it));
@@ -132,7 +132,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Why a server can't make or take any call.
     pub(crate) fn failure_to_call(&self, server: ServerId) -> Option<Part> {
         let site = &self.sites[server.index()];
-        if !site.is_up() {
+        if !site.is_responsive() {
             Some(Part::Server(server))
         } else if !site.can_call() {
             Some(Part::Unit(server))

@@ -129,8 +129,10 @@ impl Heartbeats {
         period: Option<(Span, u32)>,
         peers: impl Iterator<Item = &'p [ServerId]>,
     ) -> Self {
-        // What is disturbed is disturbed one by one.
-        let Some((every, misses)) = period.filter(|_| scenario.disturbances.is_empty()) else {
+        // Disturbances and pauses affect each heartbeat by itself.
+        let has_pauses = scenario.faults.iter().any(|it| it.active && it.pauses().is_some());
+        let are_regular = scenario.disturbances.is_empty() && !has_pauses;
+        let Some((every, misses)) = period.filter(|_| are_regular) else {
             return Self::default();
         };
         let place = |peer: &ServerId| {

@@ -5,7 +5,7 @@
 use super::sessions::{Load, Transfer, server as peer};
 use crate::ids::{JobId, LanId, ServerId};
 use crate::network::transport::Direction;
-use crate::protocol::{Input, Message, Node, Request, Way};
+use crate::protocol::{Input, Message, Node, Purpose, Request, Way};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::Submission;
 use crate::simulation::observer::{Departure, Observer, TraceEvent};
@@ -121,6 +121,7 @@ impl<O: Observer> Simulation<'_, O> {
             }
             self.lans.sessions.waits_outside(token);
             self.waits_for_server(server, job);
+            self.schedule_referrals(server);
             if self.assumes.one_dispatcher {
                 self.waits_for_pool(server, job);
             }
@@ -137,9 +138,13 @@ impl<O: Observer> Simulation<'_, O> {
         let outside = &self.sites[server.index()].outside;
         let transfer = self.lans.sessions.get(token);
         let (priority, all) = (transfer.priority(), (true, u8::MAX, u64::MAX));
-        outside.has(direction, priority)
+        let waits = outside.has(direction, priority)
             || transfer.is_submission() && outside.has_submission_before((true, priority, 0))
-            || self.comes_again(token) && outside.has_submission_before(all)
+            || self.comes_again(token) && outside.has_submission_before(all);
+        // A second copy that fits does not wait for a larger one: that may never fit.
+        let is_copy =
+            || transfer.message().header().is_some_and(|it| it.purpose == Purpose::Mirror);
+        waits && !self.faxes.get(transfer.load.job()).is_referred && !is_copy()
     }
 
     /// Whether a terminal submits this document anew.
@@ -223,10 +228,15 @@ impl<O: Observer> Simulation<'_, O> {
     /// Documents that wait at their terminals are submitted anew.
     pub(crate) fn submit_to_others(&mut self, moving: Vec<(JobId, u32)>) {
         for (job, token) in moving {
-            self.take_back(token);
-            self.lans.sessions.remove(token);
+            self.withdraw_submission(token);
             self.submit_document(job);
         }
+    }
+
+    /// A terminal takes back a document that waits outside a server.
+    pub(crate) fn withdraw_submission(&mut self, token: u32) {
+        self.take_back(token);
+        self.lans.sessions.remove(token);
     }
 
     /// A message leaves.
@@ -266,6 +276,11 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// A transfer is where it was to go.
     pub(crate) fn transfer_is_written(&mut self, token: u32) {
+        let receiver = peer(self.lans.sessions.get(token).to);
+        if let Some(until) = receiver.and_then(|server| self.sites[server.index()].paused_until()) {
+            let key = self.queue.push_cancellable(until, Event::Written { transfer: token });
+            return self.lans.sessions.is_written(token, key);
+        }
         let transfer = self.lans.sessions.arrives(token);
         let Transfer { from, to, load, header_only, direction, .. } = transfer;
         let message = load.message();

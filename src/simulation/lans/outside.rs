@@ -59,6 +59,19 @@ impl Outside {
         self.first.range((true, 0, 0)..place).next().is_some()
     }
 
+    /// Whether any document waits that a terminal submits.
+    pub(crate) fn has_submissions(&self) -> bool {
+        self.has_submission_before((true, u8::MAX, u64::MAX))
+    }
+
+    /// The documents that terminals submit, in the order of their places.
+    pub(crate) fn submissions(&self) -> impl Iterator<Item = u32> {
+        let mut all: Vec<_> =
+            self.sessions.values().flatten().filter(|(place, _)| place.0).collect();
+        all.sort_unstable();
+        all.into_iter().map(|&(_, token)| token)
+    }
+
     /// Of the documents that are the first of their sessions the next after this place.
     #[inline]
     pub(crate) fn after(&self, place: Option<Rank>) -> Option<(Rank, u32)> {

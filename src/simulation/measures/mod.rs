@@ -9,6 +9,7 @@ pub(crate) mod course;
 pub(crate) mod diary;
 pub(crate) mod facts;
 pub(crate) mod harm;
+mod health;
 mod in_time;
 pub(crate) mod windows;
 
@@ -64,6 +65,8 @@ pub struct Measures {
     heartbeats: u64,
     mirrored: u64,
     in_doubt: u64,
+    with_one_copy: u64,
+    referred: u64,
     given_up: u64,
     adopted: u64,
     servers: Vec<ServerCounts>,
@@ -125,6 +128,8 @@ impl Measures {
             heartbeats: 0,
             mirrored: 0,
             in_doubt: 0,
+            with_one_copy: 0,
+            referred: 0,
             given_up: 0,
             adopted: 0,
             servers: vec![ServerCounts::default(); scenario.sites().len()],
@@ -224,6 +229,8 @@ impl Observer for Measures {
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
         match annotation.0 {
             Detail::TimedCall(_) => {}
+            Detail::OneCopy => self.with_one_copy += 1,
+            Detail::Referred => self.referred += 1,
             Detail::Unanswered(ref call) => self.callers.unanswered(call),
             Detail::Duplicate { direction, is_result, during } => {
                 self.harm.add_duplicate(direction, is_result, during);
@@ -506,6 +513,7 @@ impl Measures {
         run.causes.clone_from(&self.causes);
         run.stored_time = self.stored_time.times();
         run.arrived = self.arrived;
+        (run.with_one_copy, run.referred) = (self.with_one_copy, self.referred);
         for (more, server) in servers.iter_mut().zip(&self.servers) {
             more.always_busy = server.always_busy;
         }

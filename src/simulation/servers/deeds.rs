@@ -70,6 +70,7 @@ impl<O: Observer> Simulation<'_, O> {
             Deed::Call(job, to) => self.call_facsimile(server, job, to),
             Deed::NotDialled { job, is_overdue } => self.not_dialled(server, job, is_overdue),
             Deed::WaitsForNumber(job) => self.goes_to_at(server, job, Cause::Number),
+            Deed::Postpone(job) => _ = self.waits_for_hours(server, job),
             Deed::FreesLine => self.line_is_idle(server),
             Deed::FreesNumber(to) => self.todo.push_back(Todo::NumberIsFree(server, to)),
             Deed::DialsOn(server, to) => self.todo.push_front(Todo::NumberIsFree(server, to)),
@@ -98,6 +99,9 @@ impl<O: Observer> Simulation<'_, O> {
             Output::InDoubt(job) => self.tell_of(job, TraceEvent::InDoubt { server, job }),
             Output::TakenOver(job) => self.tell_of(job, TraceEvent::Adopted { server, job }),
             Output::Reach { peer, way } => {
+                let unheard = &mut self.sites[server.index()].unheard_peers;
+                unheard.retain(|&other| other != peer);
+                unheard.extend((way != Some(Way::Lan)).then_some(peer));
                 let answers = self.would_answer(server, peer);
                 self.observer.see(self.now, &TraceEvent::Reach { server, peer, way, answers });
             }

@@ -5,7 +5,7 @@ use crate::engine::{Key, Stream, Streams};
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::imaging::Imaging;
 use crate::network::pstn::TrunkGroup;
-use crate::protocol::{Act, DiagnosisReason, Input, Output, Part, Timer};
+use crate::protocol::{Act, Assumptions, DiagnosisReason, Input, Output, Part, Timer};
 use crate::scenario::Scenario;
 use crate::simulation::Simulation;
 use crate::simulation::faxes::Faxes;
@@ -14,6 +14,7 @@ use crate::simulation::faxes::references::Reference;
 use crate::simulation::lans::messages::CONTROL;
 use crate::simulation::observer::Observer;
 use crate::simulation::telephony::Telephony;
+use crate::simulation::telephony::hours::next_window;
 use crate::station::{Deed, Document, Event, Surroundings};
 use crate::systems::Logic;
 use crate::units::{Octets, Time};
@@ -60,11 +61,21 @@ impl<O: Observer> Simulation<'_, O> {
             self.lend_dispatcher(server);
         }
         let store = self.store_of(server).map(|store| self.storage(store).free());
-        let Self { scenario, now, sites, steps, faxes, telephony, .. } = self;
+        let Self { scenario, assumes, now, sites, steps, faxes, telephony, .. } = self;
         let Site { station, lines, imaging, .. } = &mut sites[server.index()];
         let (first, now) = (steps.deeds.len(), *now);
-        let mut around =
-            Around { server, now, scenario, faxes, telephony, lines, imaging, store, steps };
+        let mut around = Around {
+            server,
+            now,
+            scenario,
+            assumes,
+            faxes,
+            telephony,
+            lines,
+            imaging,
+            store,
+            steps,
+        };
         station.take(event, &mut around);
         if self.steps.deeds.len() > first {
             self.do_deeds(server, first);
@@ -92,6 +103,9 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// A node takes an input, and its outputs are carried out.
     pub(crate) fn step(&mut self, id: ServerId, input: Input) {
+        if self.sites[id.index()].pause.is_some() && self.holds_input(id, input) {
+            return;
+        }
         // A dispatcher that sees all hears of servers that are stopped, too.
         if self.sites[id.index()].is_up() || self.assumes.one_dispatcher {
             self.befalls(id, Event::Input(&input));
@@ -152,6 +166,7 @@ struct Around<'a> {
     server: ServerId,
     now: Time,
     scenario: &'a Scenario,
+    assumes: &'a Assumptions,
     faxes: &'a Faxes,
     telephony: &'a Telephony,
     lines: &'a TrunkGroup,
@@ -226,6 +241,14 @@ impl Surroundings for Around<'_> {
 
     fn idle_lines(&self) -> u32 {
         self.lines.idle()
+    }
+
+    fn takes_back_dials(&self) -> bool {
+        self.assumes.takes_back_dials
+    }
+
+    fn may_be_sent(&self, job: JobId) -> bool {
+        next_window(self.scenario, self.faxes.get(job), self.now).is_none()
     }
 
     fn idle_channels(&self) -> u32 {

@@ -19,6 +19,7 @@ use crate::simulation::faxes::backlog::Backlog;
 use crate::simulation::faxes::jobs::Journal;
 use crate::simulation::faxes::references::Reference;
 use crate::simulation::lans::outside::Outside;
+use crate::simulation::pauses::Pause;
 use crate::station::{Station, Storage};
 use crate::systems::{Logic, Rules};
 use crate::units::{BitRate, Octets, Span, Time};
@@ -78,6 +79,14 @@ pub(crate) struct Site {
     pub(crate) waiting_for_line: TimeWeighted,
     /// What outages have added to the wait for its lines.
     pub(crate) backlog: Option<Backlog>,
+    /// Peers that its failure detector does not reach by the LAN.
+    pub(crate) unheard_peers: Vec<ServerId>,
+    /// It is frozen.
+    pub(crate) pause: Option<Pause>,
+    /// The end of a pause that has overlapped a stop.
+    pub(crate) stays_down_until: Option<Time>,
+    /// An event is scheduled that refers waiting clients to peers.
+    pub(crate) is_referring: bool,
 }
 
 impl Site {
@@ -118,6 +127,10 @@ impl Site {
             missed_by: Vec::new(),
             waiting_for_line: TimeWeighted::default(),
             backlog: None,
+            unheard_peers: Vec::new(),
+            pause: None,
+            stays_down_until: None,
+            is_referring: false,
         }
     }
 
@@ -125,14 +138,24 @@ impl Site {
         self.station.is_up
     }
 
+    /// Whether it runs and is not paused.
+    pub(crate) fn is_responsive(&self) -> bool {
+        self.is_up() && self.pause.is_none()
+    }
+
+    /// When its pause ends, if it is paused.
+    pub(crate) fn paused_until(&self) -> Option<Time> {
+        self.pause.as_ref().map(|pause| pause.until)
+    }
+
     /// Whether it takes new jobs: it runs and is not being drained.
     pub(crate) fn takes_jobs(&self) -> bool {
-        self.is_up() && self.drains == 0
+        self.is_responsive() && self.drains == 0
     }
 
     /// Whether it can take or make calls at all.
     pub(crate) fn can_call(&self) -> bool {
-        self.station.can_call()
+        self.station.can_call() && self.pause.is_none()
     }
 
     /// Panics unless every line that is set aside is so for a job, and the room that is promised is set aside.

@@ -13,6 +13,10 @@ use crate::units::Span;
 impl<O: Observer> Simulation<'_, O> {
     /// Arms a timer, by the server's own clock.
     pub(crate) fn arm(&mut self, server: ServerId, timer: Timer, span: Span) {
+        self.arm_by(server, timer, span, self.sites[server.index()].clock);
+    }
+
+    fn arm_by(&mut self, server: ServerId, timer: Timer, span: Span, clock: f64) {
         // A server knows one pause for each cause. If the scenario lists several, the job has the next of them.
         let pause = match timer {
             Timer::Redial(job) => self.faxes.get_mut(job).pause.take(),
@@ -28,7 +32,7 @@ impl<O: Observer> Simulation<'_, O> {
             };
             self.goes_to_at(server, job, cause);
         }
-        let at = self.now + by_clock(span, self.sites[server.index()].clock);
+        let at = self.now + by_clock(span, clock);
         match timer {
             Timer::Silence(peer) if self.waits_with_others(server, peer, at) => {
                 return self.perform(server, Output::Disarm(timer));
@@ -46,7 +50,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.befalls(server, station::Event::Armed(timer, key));
     }
 
-    /// Arms a timer for the time that its document says, if it says one.
+    /// Arms a timer for the time that its document says, if it says one. That is a time of day, which all servers agree on,
+    /// however fast their timers run.
     pub(super) fn await_time(&mut self, server: ServerId, timer: Timer) {
         let Some(job) = timer.job().map(|job| self.faxes.get(job)) else { return };
         let at = match timer {
@@ -54,11 +59,15 @@ impl<O: Observer> Simulation<'_, O> {
             _ => Some(job.due),
         };
         if let Some(at) = at {
-            self.arm(server, timer, at.max(self.now).since(self.now));
+            self.arm_by(server, timer, at.max(self.now).since(self.now), 1.0);
         }
     }
 
     pub(crate) fn timer_elapsed(&mut self, server: ServerId, timer: Timer) {
+        if let Some(until) = self.sites[server.index()].paused_until() {
+            let key = self.queue.push_cancellable(until, Event::Timer { server, timer });
+            return self.befalls(server, station::Event::Armed(timer, key));
+        }
         if let Timer::Silence(peer) = timer {
             self.misses(server, peer);
         }
@@ -72,7 +81,7 @@ impl<O: Observer> Simulation<'_, O> {
             _ => {}
         }
         if let Timer::Expiry(job) = timer {
-            self.stops_waiting_for_hours(job, CallEnd::Broken);
+            self.stops_waiting_for_hours(server, job, CallEnd::Broken);
         }
     }
 

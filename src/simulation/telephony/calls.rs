@@ -11,7 +11,7 @@ use crate::ids::{FacsimileId, JobId, Part, ServerId};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, Session, negotiate};
 use crate::network::pstn::Line;
-use crate::protocol::{CallEnd, Input, Message};
+use crate::protocol::{CallEnd, Input, Message, Purpose};
 use crate::record::causes::Cause;
 use crate::record::events::{Detail, Obstacle};
 use crate::scenario::FacsimileSpec;
@@ -264,7 +264,15 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(caller) = self.telephony.calls[call].caller() {
             self.tell_of(caller.job, TraceEvent::CallBegins(caller));
         }
-        if let (Some(job), false) = (job, matches!(kind, Kind::Control(_))) {
+        // The second copy of an accepted fax does not hold it up.
+        let is_aside = |job| match kind {
+            Kind::HandOver(message) => {
+                self.faxes.get(job).accepted
+                    && message.header().is_some_and(|it| it.purpose == Purpose::Mirror)
+            }
+            _ => matches!(kind, Kind::Control(_)),
+        };
+        if let Some(job) = job.filter(|&job| !is_aside(job)) {
             self.goes_to(job, Cause::Call);
         }
         self.next_step(call, span);
@@ -400,7 +408,7 @@ impl<O: Observer> Simulation<'_, O> {
             self.attribute_drop(call);
             self.break_call(call, CallEnd::Broken);
         }
-        self.stops_waiting_for_hours(job, CallEnd::Broken);
+        self.stops_waiting_for_hours(server, job, CallEnd::Broken);
     }
 
     /// Every call in which this server has a part breaks off.

@@ -5,42 +5,47 @@ use std::collections::BTreeMap;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{CallEnd, Input, Output};
 use crate::record::causes::Cause;
-use crate::scenario;
+use crate::scenario::{self, Scenario};
+use crate::simulation::faxes::jobs::Job;
 use crate::simulation::faxes::references::Reference;
 use crate::simulation::observer::Observer;
 use crate::simulation::{Event, Simulation};
 use crate::station;
 use crate::units::Time;
 
-/// Documents that servers wanted to send outside their hours: when each may be sent, its priority, and its server.
+/// Dials that servers wanted to make outside their documents' hours. Two servers may each wait with one document.
 #[derive(Debug, Default)]
-pub(crate) struct Later(BTreeMap<(Time, u8, JobId), (ServerId, Reference)>);
+pub(crate) struct Later {
+    /// By the time at which each may be made, then by priority.
+    queue: BTreeMap<(Time, u8, JobId, ServerId), Reference>,
+    /// That time, for each document and server.
+    until: BTreeMap<(JobId, ServerId), Time>,
+}
+
+impl Later {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.until.is_empty()
+    }
+}
+
+/// When a document may be sent, if not now.
+pub(crate) fn next_window(scenario: &Scenario, job: &Job, now: Time) -> Option<Time> {
+    let next = scenario.traffic[job.flow as usize].hours.as_ref()?.next(scenario.start, now);
+    (next > now).then_some(next)
+}
 
 impl<O: Observer> Simulation<'_, O> {
-    /// When this document may be sent, if not now.
-    fn may_be_sent_at(&self, id: JobId) -> Option<Time> {
-        let flow = &self.scenario.traffic[self.faxes.get(id).flow as usize];
-        let next = flow.hours.as_ref()?.next(self.scenario.start, self.now);
-        (next > self.now).then_some(next)
-    }
-
     /// Whether a document that a server wants to send has to wait for its hours. It takes no line meanwhile.
     pub(crate) fn waits_for_hours(&mut self, server: ServerId, id: JobId) -> bool {
-        let Some(at) = self.may_be_sent_at(id) else { return false };
-        let job = self.faxes.get_mut(id);
-        job.held_until = Some(at);
-        let priority = job.handling.priority;
-        if self
-            .telephony
-            .later
-            .0
-            .range((at, 0, JobId(0))..=(at, u8::MAX, JobId(u32::MAX)))
-            .next()
-            .is_none()
-        {
+        let job = self.faxes.get(id);
+        let Some(at) = next_window(self.scenario, job, self.now) else { return false };
+        let later = &mut self.telephony.later;
+        let first = later.queue.range((at, 0, JobId(0), ServerId(0))..).next();
+        if first.is_none_or(|(place, _)| place.0 != at) {
             self.queue.push(at, Event::HoursBegin);
         }
-        self.telephony.later.0.insert((at, priority, id), (server, self.faxes.refer(id)));
+        later.queue.insert((at, job.handling.priority, id, server), self.faxes.refer(id));
+        later.until.insert((id, server), at);
         self.goes_to_at(server, id, Cause::Later);
         self.befalls(server, station::Event::Postponed(id));
         true
@@ -49,30 +54,56 @@ impl<O: Observer> Simulation<'_, O> {
     /// Documents may be sent that have waited for that: the most urgent first.
     pub(crate) fn hours_begin(&mut self) {
         while let Some(entry) =
-            self.telephony.later.0.first_entry().filter(|it| it.key().0 <= self.now)
+            self.telephony.later.queue.first_entry().filter(|it| it.key().0 <= self.now)
         {
-            let ((.., id), (server, _)) = entry.remove_entry();
-            let job = self.faxes.get_mut(id);
-            job.held_until = None;
-            let to = job.facsimile;
+            let ((.., id, server), _) = entry.remove_entry();
+            self.telephony.later.until.remove(&(id, server));
+            let to = self.faxes.get(id).facsimile;
             self.perform(server, Output::Dial { job: id, to });
         }
     }
 
-    /// A document does not wait for its hours any longer, if it does.
-    pub(crate) fn stops_waiting_for_hours(&mut self, id: JobId, end: CallEnd) {
-        let job = self.faxes.get_mut(id);
-        let Some(at) = job.held_until.take() else { return };
-        let place = (at, job.handling.priority, id);
-        let (server, _) = self.telephony.later.0.remove(&place).expect("it waits until then");
-        self.give(server, Input::CallEnded { job: id, end });
+    /// Ends a server's wait for the hours of a document. Returns whether there was one.
+    fn leaves_hours(&mut self, server: ServerId, id: JobId) -> bool {
+        let Some(at) = self.telephony.later.until.remove(&(id, server)) else { return false };
+        let priority = self.faxes.get(id).handling.priority;
+        self.telephony.later.queue.remove(&(at, priority, id, server));
+        true
+    }
+
+    /// A server does not wait for the hours of a document any longer, if it does. A dispatcher may say so at any server.
+    pub(crate) fn stops_waiting_for_hours(&mut self, server: ServerId, id: JobId, end: CallEnd) {
+        let first = self.telephony.later.until.range((id, ServerId(0))..).next();
+        let server = match first {
+            Some((&(job, waiting), _)) if job == id && self.assumes.one_dispatcher => waiting,
+            _ => server,
+        };
+        if self.leaves_hours(server, id) {
+            self.give(server, Input::CallEnded { job: id, end });
+        }
+    }
+
+    /// The documents for whose hours this server waits, in their order.
+    fn waiting_for_hours(&self, server: ServerId) -> Vec<JobId> {
+        let places = self.telephony.later.queue.keys();
+        places.filter(|place| place.3 == server).map(|place| place.2).collect()
     }
 
     /// This server can't call any more.
     pub(crate) fn nobody_waits_for_hours(&mut self, server: ServerId, end: CallEnd) {
-        let waiting = self.telephony.later.0.iter().filter(|(_, (by, _))| *by == server);
-        for id in waiting.map(|(&(.., id), _)| id).collect::<Vec<_>>() {
-            self.stops_waiting_for_hours(id, end);
+        self.return_postponed_dials(server);
+        for id in self.waiting_for_hours(server) {
+            self.stops_waiting_for_hours(server, id, end);
+        }
+    }
+
+    /// A node that takes dials back gets those that wait for their hours.
+    pub(crate) fn return_postponed_dials(&mut self, server: ServerId) {
+        if self.assumes.takes_back_dials {
+            for id in self.waiting_for_hours(server) {
+                self.leaves_hours(server, id);
+                self.befalls(server, station::Event::DialReturned(id));
+            }
         }
     }
 

@@ -28,10 +28,12 @@ impl<O: Observer> Simulation<'_, O> {
         let terminal = job.submitted_for;
         if !self.assumes.one_dispatcher {
             let server = self.server_for(terminal);
-            if !self.scenario.failover || self.sites[server.index()].takes_jobs() {
-                return server;
-            }
-            return self.stand_ins(server, id).first().copied().unwrap_or(server);
+            let server = if !self.scenario.failover || self.sites[server.index()].takes_jobs() {
+                server
+            } else {
+                self.stand_ins(server, id).first().copied().unwrap_or(server)
+            };
+            return self.large_enough(server, id);
         }
         self.server_in_pool(id)
     }

@@ -54,6 +54,11 @@ impl Telephony {
         self.calls.of(server).filter_map(|(_, call)| call.about())
     }
 
+    /// Whether any fax waits for its hours.
+    pub(crate) fn has_postponed_dials(&self) -> bool {
+        !self.later.is_empty()
+    }
+
     pub(crate) const fn trunks(&self) -> &Trunks {
         &self.trunks
     }

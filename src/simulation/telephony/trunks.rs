@@ -53,6 +53,9 @@ pub(crate) struct Trunks {
     of_server: Vec<SmallVec<[TrunkId; 2]>>,
     /// The most channels that one call takes.
     most_for_one: u32,
+    /// Servers whose trunks are all down while a peer can call. They have no line, so that their faxes go to that peer. Where no
+    /// peer can call either, a server dials, and its calls fail.
+    cut_off: Vec<ServerId>,
 }
 
 /// Channels that servers share.
@@ -149,6 +152,7 @@ impl Trunks {
             all: trunks.collect(),
             of_server: if scenario.trunks.is_empty() { Vec::new() } else { of_server.collect() },
             most_for_one: scenario.traffic.iter().map(|flow| flow.channels).max().unwrap_or(1),
+            cut_off: Vec::new(),
         }
     }
 
@@ -157,9 +161,14 @@ impl Trunks {
         trunks.map(|trunk| &self.all[trunk.index()])
     }
 
+    /// Whether a server makes no call when its trunks have no idle channel.
+    fn counts_channels(&self, server: ServerId) -> bool {
+        self.of(server).any(Trunk::is_counted) || self.cut_off.contains(&server)
+    }
+
     /// How many calls more this server could make, as far as channels go and it knows of them.
     fn spare(&self, server: ServerId) -> u32 {
-        if self.of(server).any(Trunk::is_counted) {
+        if self.counts_channels(server) {
             self.of(server).map(|trunk| trunk.idle(Use::Outgoing)).sum()
         } else {
             u32::MAX
@@ -203,7 +212,7 @@ impl Trunks {
         match (trunks.iter().find(has_room), trunks.last()) {
             (Some(&trunk), _) => Route::By(Taken { trunk, by, count }),
             (None, None) => Route::Free,
-            (None, Some(_)) if self.of(server).any(Trunk::is_counted) => Route::Full,
+            (None, Some(_)) if self.counts_channels(server) => Route::Full,
             (None, Some(last)) => Route::Rejected(self.all[last.index()].when_full.rejection()),
         }
     }
@@ -394,9 +403,35 @@ impl<O: Observer> Simulation<'_, O> {
         })
     }
 
+    /// Offers each idle line of a server to its node.
+    pub(crate) fn lines_are_usable(&mut self, server: ServerId) {
+        for _ in 0..self.spare_lines(server) {
+            self.line_is_idle(server);
+        }
+    }
+
+    /// Finds the servers that depend on a peer's trunk. Those that no longer do can dial again.
+    fn update_cut_off(&mut self) {
+        let trunks = &self.telephony.trunks;
+        let all = || (0..self.scenario.servers.len()).map(ServerId::from);
+        let can_call = |server| trunks.all_down(server).is_none();
+        let has_way_out = |server| {
+            if self.assumes.has_queue || self.assumes.one_dispatcher {
+                all().any(can_call)
+            } else {
+                self.assumes.knows_peers && self.peers.of(server).into_iter().any(can_call)
+            }
+        };
+        let cut_off = all().filter(|&server| !can_call(server) && has_way_out(server)).collect();
+        for server in std::mem::replace(&mut self.telephony.trunks.cut_off, cut_off) {
+            self.lines_are_usable(server);
+        }
+    }
+
     /// The network of this trunk is out of service, or works again.
     pub(crate) fn set_trunk_up(&mut self, id: TrunkId, is_up: bool) {
         self.telephony.trunks.all[id.index()].is_up = is_up;
+        self.update_cut_off();
         if is_up {
             self.todo.push_back(Todo::ChannelIsIdle(id));
             return;

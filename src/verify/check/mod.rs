@@ -18,7 +18,7 @@ use std::num::NonZeroUsize;
 
 pub use reached::Reached;
 use search::Search;
-pub use system::{Reductions, State, Step, System, timeless};
+pub use system::{ExtraFaults, Reductions, State, Step, System, timeless};
 
 use super::invariants::{COMES_TO_AN_END, Violation};
 use super::log::{self, Start};
@@ -112,7 +112,7 @@ const TOLD: u32 = 512;
 /// Explores everything that can happen in `system`, until a limit is reached or `go_on` returns
 /// false.
 pub fn check(system: &System, limits: &Limits, mut go_on: impl FnMut(Progress) -> bool) -> Report {
-    check_all(system, false, limits, &mut go_on)
+    check_with(system, ExtraFaults::default(), limits, &mut go_on)
 }
 
 /// As [`check`], and servers also stop within steps: before any of their outputs.
@@ -121,20 +121,21 @@ pub fn check_within_steps(
     limits: &Limits,
     mut go_on: impl FnMut(Progress) -> bool,
 ) -> Report {
-    check_all(system, true, limits, &mut go_on)
+    check_with(system, ExtraFaults { stops_within_steps: true, pauses: false }, limits, &mut go_on)
 }
 
-fn check_all(
+/// As [`check`], with more kinds of faults.
+pub fn check_with(
     system: &System,
-    stops_within: bool,
+    extra: ExtraFaults,
     limits: &Limits,
     go_on: &mut dyn FnMut(Progress) -> bool,
 ) -> Report {
-    if !system.exchanges_servers() {
-        return search(system, stops_within, limits, go_on);
+    if !system.exchanges_servers(extra) {
+        return search(system, extra, limits, go_on);
     }
     let mut until_broken = |progress: Progress| progress.broken == 0 && go_on(progress);
-    let report = search(system, stops_within, limits, &mut until_broken);
+    let report = search(system, extra, limits, &mut until_broken);
     if report.broken.is_empty() {
         return report;
     }
@@ -142,16 +143,16 @@ fn check_all(
     // exchanging servers, and may meet twice as many states.
     let reductions = Reductions { exchange: false, ..system.reductions };
     let limits = Limits { states: limits.states.saturating_mul(2), ..*limits };
-    search(&System { reductions, ..*system }, stops_within, &limits, go_on)
+    search(&System { reductions, ..*system }, extra, &limits, go_on)
 }
 
 fn search(
     system: &System,
-    stops_within: bool,
+    extra: ExtraFaults,
     limits: &Limits,
     go_on: &mut dyn FnMut(Progress) -> bool,
 ) -> Report {
-    let mut search = Search::new(system, stops_within);
+    let mut search = Search::new(system, extra);
     let mut broken = 0;
     search.run(limits.threads.get(), |met| {
         let states = met.graph.len() as u32;

@@ -3,7 +3,7 @@
 
 use crate::protocol::{Message, Part, Timer};
 use crate::systems::Rules;
-use crate::verify::world::{Action, Parcel, World};
+use crate::verify::world::{Action, PAUSE, Parcel, World};
 
 /// Which protocols use a kind: shipped ones without a queue other than `hardened`, then `hardened`,
 /// then `shared-queue`.
@@ -109,6 +109,8 @@ fn kind(action: &Action, world: &World) -> Option<u8> {
             Parcel::Told(_) | Parcel::Shown(_) => return None,
         },
         Action::Elapse(_, timer) => return of_timer(*timer),
+        // Only some searches have pauses.
+        Action::Fail(_, PAUSE) => return None,
         Action::Stop(id) | Action::StopWithin(id, _) if world.is_queue(*id) => 45,
         Action::Fail(id, _) if world.is_queue(*id) => 46,
         Action::Stop(_) | Action::StopWithin(..) => 37,

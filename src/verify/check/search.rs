@@ -10,7 +10,7 @@ use std::thread;
 use super::graph::Graph;
 use super::reached::Reached;
 use super::seen::Seen;
-use super::system::{Printed, Reductions, Shared, State, Step, System};
+use super::system::{ExtraFaults, Printed, Reductions, Shared, State, Step, System};
 use crate::verify::invariants::{self, Violation};
 use crate::verify::world::Action;
 
@@ -23,8 +23,7 @@ const AHEAD: usize = 8;
 #[derive(Debug)]
 pub(super) struct Search<'a> {
     system: &'a System,
-    /// Servers stop within steps, too.
-    stops_within: bool,
+    extra: ExtraFaults,
     /// Threads read it while their results are being merged into it.
     seen: RwLock<Seen>,
     pub(super) met: Met,
@@ -82,9 +81,9 @@ struct Successors {
 
 impl<'a> Search<'a> {
     /// A search that has met the initial states.
-    pub(super) fn new(system: &'a System, stops_within: bool) -> Self {
+    pub(super) fn new(system: &'a System, extra: ExtraFaults) -> Self {
         let (mut seen, mut met) = (Seen::new(), Met::default());
-        for (nth, root) in (0..).zip(system.roots_with(stops_within)) {
+        for (nth, root) in (0..).zip(system.roots_with(extra)) {
             let root = Printed::root(root);
             let print = root.print();
             if seen.get(print).is_none() {
@@ -97,7 +96,7 @@ impl<'a> Search<'a> {
                 met.meet(number, root, fate);
             }
         }
-        Self { system, stops_within, seen: RwLock::new(seen), met }
+        Self { system, extra, seen: RwLock::new(seen), met }
     }
 
     /// Whether every state has been expanded.
@@ -169,20 +168,14 @@ impl<'a> Search<'a> {
             reductions: Reductions { rounds: false, ..self.system.reductions },
             ..*self.system
         };
-        let mut at = self.system.roots_with(self.stops_within).swap_remove(root.into());
-        let mut real = plain.roots_with(self.stops_within).swap_remove(root.into());
+        let mut at = self.system.roots_with(self.extra).swap_remove(root.into());
+        let mut real = plain.roots_with(self.extra).swap_remove(root.into());
         let mut steps = Vec::with_capacity(numbers.len());
         for wanted in numbers {
             let mut nexts = Vec::new();
             self.system.steps(&at, |_, next| nexts.push(next));
             at = nexts.swap_remove(wanted.into());
-            let mut wanted = at.clone();
-            wanted.world.forget_last_rounds();
-            let is_wanted = |next: &State| {
-                let mut next = self.system.tidied(next.clone());
-                next.world.forget_last_rounds();
-                next == wanted
-            };
+            let is_wanted = |next: &State| self.system.tidied(next.clone()) == at;
             let mut found = None;
             plain.steps(&real, |step, next| {
                 if found.is_none() && is_wanted(&next) {
@@ -360,7 +353,7 @@ mod tests {
             let reductions = Reductions::ALL;
             let system =
                 System { rules, servers, faxes, services, room, faults, losses, reductions };
-            let mut search = Search::new(&system, false);
+            let mut search = Search::new(&system, ExtraFaults::default());
             search.run(1, |_| true);
             (search.met.graph.len(), search.met.transitions, search.met.broken.len())
         });
@@ -368,18 +361,22 @@ mod tests {
         assert_eq!(own, known);
     }
 
-    /// Despite all reductions, each state can be reached step by step with the real round numbers.
+    /// Despite all reductions, each state can be reached step by step with the real round numbers. That fails if a server compares
+    /// its own rounds with a peer's, as owners and mirrors are the most likely to.
     #[test]
-    fn every_state_has_a_way() {
-        let rules = timeless(protocol::Rules::Hardened(HardenedSettings::default()).into());
-        let (reductions, services, room) = (Reductions::ALL, false, 2);
-        let (servers, faxes, faults, losses) = (2, 1, 1, 2);
-        let system = System { rules, servers, faxes, services, room, faults, losses, reductions };
-        let mut search = Search::new(&system, false);
-        search.run(1, |_| true);
-        for state in (0..search.met.graph.len() as u32).step_by(7) {
-            let (_, steps) = search.trace(state);
-            assert_eq!(steps.len() as u32, search.met.graph.depth(state));
+    fn every_state_can_be_traced() {
+        for (copies, faults, losses, stride) in [(1, 1, 2, 23), (2, 2, 0, 101)] {
+            let settings = HardenedSettings { copies, ..HardenedSettings::default() };
+            let rules = timeless(protocol::Rules::Hardened(settings).into());
+            let (reductions, services, room, servers, faxes) = (Reductions::ALL, false, 2, 2, 1);
+            let system =
+                System { rules, servers, faxes, services, room, faults, losses, reductions };
+            let mut search = Search::new(&system, ExtraFaults::default());
+            search.run(1, |_| true);
+            for state in (0..search.met.graph.len() as u32).step_by(stride) {
+                let (_, steps) = search.trace(state);
+                assert_eq!(steps.len() as u32, search.met.graph.depth(state));
+            }
         }
     }
 }

@@ -44,6 +44,16 @@ pub struct System {
     pub reductions: Reductions,
 }
 
+/// Kinds of faults that a search has only on request.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ExtraFaults {
+    /// Servers also stop within steps: before any of their outputs.
+    pub stops_within_steps: bool,
+    /// Servers also freeze, and continue later with their memory.
+    pub pauses: bool,
+}
+
 /// These rules with equal spans: a search has no clock, and states must not differ in spans alone.
 pub fn timeless(rules: Rules) -> Rules {
     rules.timeless()
@@ -247,20 +257,24 @@ impl System {
         self.settings().iter().map(begin).collect()
     }
 
-    /// As [`System::roots`]; what follows may have servers that stop within steps.
-    pub(super) fn roots_with(&self, stops_within: bool) -> Vec<State> {
+    /// As [`System::roots`], with these faults in what follows.
+    pub(super) fn roots_with(&self, extra: ExtraFaults) -> Vec<State> {
         let mut roots = self.roots();
-        if stops_within {
-            for root in &mut roots {
+        for root in &mut roots {
+            if extra.stops_within_steps {
                 root.world.have_stops_within();
+            }
+            if extra.pauses {
+                root.world.have_pauses();
             }
         }
         roots
     }
 
     /// Whether an initial state has servers that can be exchanged.
-    pub(super) fn exchanges_servers(&self) -> bool {
-        self.reductions.exchange && self.roots().iter().any(|root| root.world.twin().is_some())
+    pub(super) fn exchanges_servers(&self, extra: ExtraFaults) -> bool {
+        self.reductions.exchange
+            && self.roots_with(extra).iter().any(|root| root.world.twin().is_some())
     }
 
     /// The reduced form of a state, which all equivalent states have.
@@ -378,7 +392,10 @@ impl System {
             Runs::Down => false,
             Runs::Gone => true,
         };
-        world.sites().iter().all(well) && invariants::at_rest(world).is_ok()
+        let is_paused = |id: usize| world.is_paused(id.into());
+        world.sites().iter().all(well)
+            && !(0..world.sites().len()).any(is_paused)
+            && invariants::at_rest(world).is_ok()
     }
 }
 
@@ -460,9 +477,7 @@ fn left(state: &State, action: &Action, pace: &Pace) -> Option<(u8, u8)> {
 fn cost(world: &World, action: &Action, pace: &Pace) -> Cost {
     match *action {
         // The peer runs, and its heartbeats are missing: the connection between the two is broken.
-        Action::Elapse(_, Timer::Silence(peer)) if world.sites()[peer.index()].is_up() => {
-            Cost::Fault
-        }
+        Action::Elapse(_, Timer::Silence(peer)) if world.is_responsive(peer) => Cost::Fault,
         // Something quicker should have come before, and is late or lost.
         _ if is_slow(action) && pace.is_overtaken_by(action) => Cost::Loss,
         // A facsimile that is kept waiting hangs up in the end.

@@ -4,14 +4,13 @@
 use toml::{Table, Value};
 
 use super::plan::{Action, Kind, Network, Plan};
-use super::trial;
+use super::{situations, trial};
 use crate::engine::{Stream, Streams};
 use crate::scenario::{Named, Problem, Scenario};
 use crate::systems::Rules;
 use crate::units::{Span, Time};
 
-/// The shortest length of a run that doesn't come to rest earlier. Plans act on it for two hours at
-/// most.
+/// The shortest length of a run that doesn't come to rest earlier. Most plans act on it for less than two hours.
 const LENGTH: Span = Span::from_secs(2 * 3_600 + trial::PATIENCE.as_nanos() / 1_000_000_000);
 
 /// The fewest and the most documents of a run.
@@ -98,9 +97,22 @@ impl Trouble {
 }
 
 /// Whether every server has peers for second copies.
-fn all_are_peers(scenario: &Scenario) -> bool {
+pub(super) fn all_are_peers(scenario: &Scenario) -> bool {
     let has_peers = |peers: &Option<Vec<_>>| peers.as_ref().is_none_or(|it| !it.is_empty());
     scenario.servers.len() > 1 && scenario.servers.iter().all(|server| has_peers(&server.peers))
+}
+
+/// What a network needs to go on without a server: second copies, and terminals that know the other servers.
+pub(super) fn for_survivors(scenario: &Scenario) -> Vec<Action> {
+    let mut actions: Vec<_> = setting(scenario, "copies", 2).into_iter().collect();
+    let servers = names(&scenario.servers);
+    for terminal in &scenario.terminals {
+        let own = &servers[terminal.servers[0].index()];
+        let others = servers.iter().filter(|&other| other != own);
+        let list: Vec<String> = std::iter::once(own).chain(others).cloned().collect();
+        actions.push(Action::set(&["terminals", &terminal.name, "server"], list));
+    }
+    actions
 }
 
 /// The plan that this seed draws for a network.
@@ -117,6 +129,7 @@ pub fn plan(network: &Network, seed: u64) -> Plan {
     actions.extend(resuming(scenario));
     actions.extend(queues(scenario, seed));
     actions.extend(stops_within_steps(scenario, seed));
+    situations::add(scenario, seed, window, &mut actions);
     Plan { seed, length: LENGTH, actions }
 }
 
@@ -170,7 +183,7 @@ fn stops_within_steps(scenario: &Scenario, seed: u64) -> Vec<Action> {
 }
 
 /// Changes a setting of the rules, if they have it and are made for lost messages.
-fn setting(scenario: &Scenario, key: &str, value: impl Into<Value>) -> Option<Action> {
+pub(super) fn setting(scenario: &Scenario, key: &str, value: impl Into<Value>) -> Option<Action> {
     let rules = scenario.rules_of(scenario.rules)?;
     (rules.assumptions().expects_losses && rules.has_setting(key))
         .then(|| Action::set(&["settings", rules.name(), key], value))
@@ -436,23 +449,9 @@ impl Draw<'_> {
             let trouble = self.dice.one_of(&mix);
             actions.extend(self.trouble(trouble));
             if trouble == Trouble::ServerDies {
-                actions.extend(self.for_survivors());
+                actions.extend(for_survivors(self.scenario));
                 mix.retain(|&it| it != trouble);
             }
-        }
-        actions
-    }
-
-    /// What a network needs to go on without a server: second copies, and terminals that know the
-    /// other servers.
-    fn for_survivors(&self) -> Vec<Action> {
-        let mut actions: Vec<_> = setting(self.scenario, "copies", 2).into_iter().collect();
-        let servers = names(&self.scenario.servers);
-        for terminal in &self.scenario.terminals {
-            let own = &servers[terminal.servers[0].index()];
-            let others = servers.iter().filter(|&other| other != own);
-            let list: Vec<String> = std::iter::once(own).chain(others).cloned().collect();
-            actions.push(Action::set(&["terminals", &terminal.name, "server"], list));
         }
         actions
     }
@@ -575,42 +574,42 @@ impl Draw<'_> {
     }
 }
 
-fn names<T>(parts: &[Named<T>]) -> Vec<String> {
+pub(super) fn names<T>(parts: &[Named<T>]) -> Vec<String> {
     parts.iter().map(|part| part.name.clone()).collect()
 }
 
 /// A span as scenario files write it, to the millisecond.
-fn seconds(span: f64) -> String {
+pub(super) fn seconds(span: f64) -> String {
     milliseconds((span * 1_000.0).round().max(1.0) as u64)
 }
 
-fn milliseconds(at: u64) -> String {
+pub(super) fn milliseconds(at: u64) -> String {
     format!("{}.{:03} s", at / 1_000, at % 1_000)
 }
 
 /// The random draws for one run.
-struct Dice(Stream);
+pub(super) struct Dice(pub(super) Stream);
 
 impl Dice {
-    fn chance(&mut self, share: f64) -> bool {
+    pub(super) fn chance(&mut self, share: f64) -> bool {
         self.0.unit_open() < share
     }
 
-    fn below(&mut self, n: u32) -> u32 {
+    pub(super) fn below(&mut self, n: u32) -> u32 {
         self.0.below(n)
     }
 
     /// A number between two bounds. Each order of magnitude is equally likely.
-    fn between(&mut self, low: f64, high: f64) -> f64 {
+    pub(super) fn between(&mut self, low: f64, high: f64) -> f64 {
         low * libm::pow(high / low, self.0.unit_open())
     }
 
-    fn one_of<T: Clone>(&mut self, all: &[T]) -> T {
+    pub(super) fn one_of<T: Clone>(&mut self, all: &[T]) -> T {
         all[self.below(all.len() as u32) as usize].clone()
     }
 
     /// At least one of them, in their order.
-    fn some_of<T: Clone>(&mut self, all: &[T]) -> Vec<T> {
+    pub(super) fn some_of<T: Clone>(&mut self, all: &[T]) -> Vec<T> {
         let sure = self.below(all.len() as u32) as usize;
         let mut some = Vec::new();
         for (number, one) in all.iter().enumerate() {

@@ -71,19 +71,52 @@ marks! {
     HeaderOnly = "header alone sent",
 }
 
+/// More marks: situations that real clusters meet. (Programs match [`Mark`] exhaustively, so it can't get new ones.)
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Situation {
+    SendWindow,
+    HangingLine,
+    LongOutage,
+    CrashLoop,
+    SecondDeath,
+    TrunkOutage,
+    LargeFax,
+    Pause,
+    OneCopy,
+    Referral,
+}
+
+/// The name of each [`Situation`], in order.
+const SITUATIONS: [&str; 10] = [
+    "fax waits for its send window",
+    "line hangs",
+    "outage of more than an hour",
+    "crash loop",
+    "second death after copies were restored",
+    "one of several trunks fails",
+    "fax nearly as large as a disk",
+    "server pauses",
+    "fax accepted with one copy",
+    "client referred to a peer",
+];
+
 /// How often each mark was reached, or in how many runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Marks([u32; Mark::ALL.len()]);
+pub struct Marks([u32; Mark::ALL.len() + SITUATIONS.len()]);
 
 impl Default for Marks {
     fn default() -> Self {
-        Self([0; Mark::ALL.len()])
+        Self([0; Mark::ALL.len() + SITUATIONS.len()])
     }
 }
 
 impl Marks {
     fn reach(&mut self, mark: Mark) {
         self.0[mark as usize] += 1;
+    }
+
+    pub(super) fn meet(&mut self, situation: Situation) {
+        self.0[Mark::ALL.len() + situation as usize] += 1;
     }
 
     /// With so many servers that have stopped within a step. (No event tells of that.)
@@ -97,6 +130,11 @@ impl Marks {
         for (sum, count) in self.0.iter_mut().zip(run.0) {
             *sum += u32::from(count > 0);
         }
+    }
+
+    /// The name and count of every mark: those of [`Mark::ALL`], then the situations that have no [`Mark`].
+    pub fn counts(&self) -> impl Iterator<Item = (&'static str, u32)> {
+        Mark::ALL.iter().map(|mark| mark.name()).chain(SITUATIONS).zip(self.0)
     }
 
     /// How often a mark was reached.
@@ -150,7 +188,7 @@ impl Marker {
             TraceEvent::GivenUp(_) => Mark::ResultUnknown,
             TraceEvent::Drained(_) => Mark::Drained,
             TraceEvent::FaultBegins { part: Part::Storage(_), .. } => Mark::StorageFailed,
-            TraceEvent::FaultBegins { part: Part::Server(_), .. } => Mark::ServerStopped,
+            TraceEvent::FaultBegins { part: Part::Server(_), line: None } => Mark::ServerStopped,
             TraceEvent::Disturbed { effect, .. } => match effect {
                 Effect::Lost => Mark::MessageLost,
                 Effect::Doubled => Mark::MessageDoubled,

@@ -1,16 +1,20 @@
 //! Random runs with the models, in which everything goes wrong that can: random documents, numbers
 //! and faults. The laws are checked after every event.
 //!
-//! `plan` says what is done to a network, `chance` draws plans, `trial` runs one, `laws` and
-//! `watch` judge the run, `marks` lists what it has reached, `campaign` makes many runs, and
+//! `plan` says what is done to a network, `chance` and `situations` draw plans, `trial` runs one, `laws`,
+//! `watch` and `monitor` judge the run, `marks` lists what it has reached, `campaign` makes many runs, and
 //! `shrink` shortens a plan that breaks a law.
 
 pub mod campaign;
 pub mod chance;
+#[cfg(test)]
+mod coverage;
 pub mod laws;
 pub mod marks;
+mod monitor;
 pub mod plan;
 pub mod shrink;
+mod situations;
 pub mod trial;
 mod watch;
 

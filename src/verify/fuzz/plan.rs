@@ -61,22 +61,7 @@ impl Network {
 
     /// The scenario file that a plan makes of this network, with a title for reports.
     pub fn text(&self, plan: &Plan, title: &str) -> String {
-        let mut root = Table::new();
-        root.insert("title".to_owned(), title.into());
-        root.insert("seed".to_owned(), Value::Integer(plan.seed.cast_signed()));
-        root.insert("length".to_owned(), Value::String(plan.length.to_string()));
-        root.extend(self.base.clone());
-        for Action { kind, keys } in &plan.actions {
-            let Some(section) = kind.section() else {
-                merge(&mut root, keys);
-                continue;
-            };
-            let list = root.entry(section).or_insert_with(|| Value::Array(Vec::new()));
-            if let Value::Array(list) = list {
-                list.push(Value::Table(keys.clone()));
-            }
-        }
-        toml::to_string(&root).expect("a table is TOML")
+        toml::to_string(&plan.applied_to(self.base.clone(), title)).expect("a table is TOML")
     }
 
     /// The scenario that a plan makes of this network.
@@ -110,6 +95,26 @@ pub struct Plan {
 }
 
 impl Plan {
+    /// The tables of the scenario that this plan makes of a network's.
+    pub(super) fn applied_to(&self, network: Table, title: &str) -> Table {
+        let mut root = Table::new();
+        root.insert("title".to_owned(), title.into());
+        root.insert("seed".to_owned(), Value::Integer(self.seed.cast_signed()));
+        root.insert("length".to_owned(), Value::String(self.length.to_string()));
+        root.extend(network);
+        for Action { kind, keys } in &self.actions {
+            let Some(section) = kind.section() else {
+                merge(&mut root, keys);
+                continue;
+            };
+            let list = root.entry(section).or_insert_with(|| Value::Array(Vec::new()));
+            if let Value::Array(list) = list {
+                list.push(Value::Table(keys.clone()));
+            }
+        }
+        root
+    }
+
     /// The log of this plan: the network, the options `--set` that were given for it, and the
     /// actions, one a line.
     pub fn log(&self, scenario: &str, set: &[String]) -> String {

@@ -5,6 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::laws::{self, Run};
 use super::marks::Marks;
+use super::monitor::Monitor;
 use super::plan::{Network, Plan};
 use super::watch::Watch;
 use crate::engine::Digest;
@@ -46,11 +47,9 @@ pub fn run_scenario(scenario: &Scenario) -> Trial {
 /// As [`run_scenario`], for a scenario that goes on for its length at least, whatever is at rest before. Where its documents come
 /// again and again for ever, it ends then, and nothing need be at rest.
 pub fn run_whole(scenario: &Scenario) -> Trial {
-    judged(scenario, |run, scenario| {
+    judged(scenario, |run, monitor, scenario| {
         let end = Time::ZERO + scenario.length;
-        while run.advance(end) {
-            laws::always(run)?;
-        }
+        while advance(run, monitor, end)? {}
         let comes_to_an_end = |traffic: &Traffic| {
             !traffic.active || matches!(traffic.arrivals, Arrivals::At { .. } | Arrivals::Log(_))
         };
@@ -59,22 +58,26 @@ pub fn run_whole(scenario: &Scenario) -> Trial {
                 .faults
                 .iter()
                 .any(|it| it.active && matches!(it.when, When::Random { .. }));
-        if has_end { judge(run, scenario) } else { Ok(()) }
+        if has_end { judge(run, monitor, scenario) } else { Ok(()) }
     })
 }
 
 fn judged(
     scenario: &Scenario,
-    judge: impl FnOnce(&mut Run<'_>, &Scenario) -> Result<(), Violation>,
+    judge: impl FnOnce(&mut Run<'_>, &mut Monitor, &Scenario) -> Result<(), Violation>,
 ) -> Trial {
     let mut simulation = match caught(|| Simulation::new(scenario, Watch::new(scenario))) {
         Ok(simulation) => simulation,
         Err(violation) => return Trial { broken: Some(violation), ..Trial::default() },
     };
-    let broken = caught(|| judge(&mut simulation, scenario)).and_then(|judged| judged).err();
+    let mut monitor = Monitor::default();
+    let broken =
+        caught(|| judge(&mut simulation, &mut monitor, scenario)).and_then(|judged| judged).err();
     let stops_within_steps = simulation.stopped_within_steps();
+    let mut marks = simulation.observer().marks().with_stops_within_steps(stops_within_steps);
+    marks.add_run(&monitor.marks);
     Trial {
-        marks: simulation.observer().marks().with_stops_within_steps(stops_within_steps),
+        marks,
         broken,
         end: simulation.now(),
         events: simulation.events(),
@@ -92,20 +95,38 @@ fn caught<T>(run: impl FnOnce() -> T) -> Result<T, Violation> {
     })
 }
 
+/// Handles the next event until `end` and checks the laws, with the monitor's samples that are due before it. Returns whether
+/// there was an event.
+fn advance(run: &mut Run<'_>, monitor: &mut Monitor, end: Time) -> Result<bool, Violation> {
+    loop {
+        let events = run.events();
+        if !run.advance(end.min(monitor.next)) {
+            if monitor.next > end {
+                return Ok(false);
+            }
+            monitor.sample(run)?;
+        } else if run.events() > events {
+            // (Otherwise only heartbeats have left.)
+            laws::always(run)?;
+            return Ok(true);
+        }
+    }
+}
+
 /// Runs until everything is at rest. Otherwise runs for the length of the scenario at least, and
 /// then on for as long as jobs still get settled.
-fn judge(run: &mut Run<'_>, scenario: &Scenario) -> Result<(), Violation> {
+fn judge(run: &mut Run<'_>, monitor: &mut Monitor, scenario: &Scenario) -> Result<(), Violation> {
     let calm = calm_from(scenario);
     let mut end = calm.max(Time::ZERO + scenario.length.saturating_sub(PATIENCE));
     let mut open = None;
     loop {
-        while run.advance(end) {
-            laws::always(run)?;
+        while advance(run, monitor, end)? {
             run.audit();
             if run.now() > calm && laws::is_at_rest(run) {
-                return Ok(());
+                return monitor.check_losses(run);
             }
         }
+        monitor.check_losses(run)?;
         let still = Some(laws::open(run));
         if still == open {
             return laws::at_rest(run);

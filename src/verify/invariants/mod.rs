@@ -2,6 +2,7 @@
 //! hold once everything is calm ([`at_rest`]). The rules `hardened` keep them all. Each law has its
 //! module.
 
+mod calls;
 mod calm;
 mod delivered_once;
 mod drained;
@@ -42,6 +43,11 @@ pub const COMES_TO_AN_END: &str = "every job comes to an end";
 /// Once every job is settled, no server keeps anything.
 pub const NOTHING_IS_LEFT: &str = "nothing is left behind";
 
+/// No fax is dialled before its `send-at`, or outside its `hours`.
+pub(crate) const KEEPS_SEND_TIMES: &str = "no call is made outside the send window";
+/// A server calls at most `dials` times for a fax.
+pub(crate) const LIMITS_DIALS: &str = "no server exceeds the dial limit";
+
 /// So many jobs, in words.
 pub(super) fn jobs(count: usize) -> String {
     if count == 1 { "a job".to_owned() } else { format!("{count} jobs") }
@@ -49,12 +55,14 @@ pub(super) fn jobs(count: usize) -> String {
 
 type Law = (&'static str, fn(&World) -> Option<String>);
 
-const ALWAYS: [Law; 5] = [
+const ALWAYS: [Law; 7] = [
     (NONE_IS_LOST, kept::broken),
     (TOLD_ONCE, told_once::broken),
     (DELIVERED_ONCE, delivered_once::broken),
     ("every wait has a timer", waits::broken),
     (ASKS_FOR_WHAT_IS, sound::broken),
+    (KEEPS_SEND_TIMES, calls::early),
+    (LIMITS_DIALS, calls::surplus),
 ];
 
 const AT_REST: [Law; 2] =

@@ -7,7 +7,7 @@ use crate::verify::world::Setting;
 
 /// The words that follow the verb of an action; some verbs have several shapes. A word in capitals stands for what
 /// [`Word`] says.
-const SHAPES: [(&str, &str); 35] = [
+const SHAPES: [(&str, &str); 37] = [
     ("submit", "job JOB to SERVER"),
     ("arrive", "job JOB"),
     ("call", "job JOB"),
@@ -36,6 +36,8 @@ const SHAPES: [(&str, &str); 35] = [
     ("stop", "SERVER before output NUMBER"),
     ("stop", "SERVER"),
     ("restart", "SERVER"),
+    ("pause", "SERVER"),
+    ("resume", "SERVER"),
     ("die", "SERVER"),
     ("fail", "SERVER PART"),
     ("repair", "SERVER PART"),

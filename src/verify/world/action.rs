@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{Before, Diagnosis, Tie};
+use super::{Before, Diagnosis, PAUSE, Tie};
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, Timer};
 
@@ -87,9 +87,9 @@ pub enum Action {
     Restart(ServerId),
     /// A server stops for good.
     Die(ServerId),
-    /// A part fails.
+    /// A part fails. With [`Part::Line`], the whole server pauses instead.
     Fail(ServerId, Part),
-    /// A part works again.
+    /// A part works again. With [`Part::Line`], a paused server continues.
     Repair(ServerId, Part),
     /// A server's LAN interface measures that congestion begins or ends.
     Congest(ServerId, bool),
@@ -305,6 +305,8 @@ impl fmt::Display for Action {
             Self::StopWithin(id, before) => write!(f, "stop {} before {before}", server(id)),
             Self::Restart(id) => write!(f, "restart {}", server(id)),
             Self::Die(id) => write!(f, "die {}", server(id)),
+            Self::Fail(id, PAUSE) => write!(f, "pause {}", server(id)),
+            Self::Repair(id, PAUSE) => write!(f, "resume {}", server(id)),
             Self::Fail(id, part) => write!(f, "fail {} {part:?}", server(id)),
             Self::Repair(id, part) => write!(f, "repair {} {part:?}", server(id)),
             Self::Congest(id, true) => write!(f, "congest {}", server(id)),

@@ -35,7 +35,7 @@ impl World {
 
     /// The heartbeats that would change something if they came now.
     pub fn heeded_heartbeats(&self) -> SmallVec<[Mail; 4]> {
-        let up = || self.sites.iter().enumerate().filter(|(_, site)| site.is_up());
+        let up = || self.sites.iter().enumerate().filter(|&(id, _)| self.is_responsive(id.into()));
         let mut heeded = SmallVec::new();
         for (id, site) in
             up().filter(|(_, site)| site.station.memory.timers.contains_key(&Timer::Heartbeat))
@@ -73,5 +73,7 @@ impl World {
         self.mail.hash(hasher);
         self.transfers.hash(hasher);
         self.flaw.hash(hasher);
+        self.paused.hash(hasher);
+        self.dials.hash(hasher);
     }
 }

@@ -1,7 +1,7 @@
 //! What can happen next, and whether a given action can.
 
 use super::{
-    Action, Call, Client, Diagnosis, Journey, Mail, NUMBER, Page, Parcel, Stage, State, Tie,
+    Action, Call, Client, Diagnosis, Journey, Mail, NUMBER, PAUSE, Page, Parcel, Stage, State, Tie,
     Transfer, World, size,
 };
 use crate::ids::{JobId, ServerId};
@@ -28,6 +28,10 @@ impl World {
         self.of_transfers(actions);
         for id in (0..self.sites.len()).map(ServerId::from) {
             self.of_site(id, actions);
+        }
+        if !self.paused.is_empty() {
+            actions.retain(|action| !self.is_held_up(action));
+            actions.extend(self.paused.iter().map(|&id| Action::Repair(id, PAUSE)));
         }
     }
 
@@ -103,6 +107,9 @@ impl World {
         for part in PARTS {
             self.add(actions, [Action::Fail(id, part), Action::Repair(id, part)]);
         }
+        if self.has_pauses {
+            self.add(actions, [Action::Fail(id, PAUSE)]);
+        }
         let (congested, draining) = (!site.congested, !site.draining);
         self.add(actions, [Action::Congest(id, congested), Action::Drain(id, draining)]);
     }
@@ -111,6 +118,9 @@ impl World {
     /// storage fails.
     pub fn fits(&self, action: &Action) -> bool {
         match *action {
+            _ if self.is_held_up(action) => false,
+            Action::Fail(id, PAUSE) => self.can_pause(id),
+            Action::Repair(id, PAUSE) => self.is_paused(id),
             Action::Submit(job, to) => {
                 let job = self.job(job);
                 job.sender() == Some(Client::Waits) && self.server_for(job) == Some(to)
@@ -172,26 +182,12 @@ impl World {
                 self.budget.deaths > 0 && self.site(id).state != State::Gone && !self.is_queue(id)
             }
             Action::Fail(id, part) => {
-                let site = self.site(id);
-                site.state != State::Gone
-                    && (part == Part::Storage || !self.is_queue(id))
-                    && match part {
-                        Part::Storage => self.budget.storages > 0 && site.station.storage.works(),
-                        Part::Unit => self.budget.failures > 0 && site.station.unit_works,
-                        Part::Imaging => self.budget.failures > 0 && site.imaging_works,
-                        Part::Line => false,
-                    }
+                let budget =
+                    if part == Part::Storage { self.budget.storages } else { self.budget.failures };
+                let has_part = part == Part::Storage || !self.is_queue(id);
+                budget > 0 && has_part && self.works(id, part) == Some(true)
             }
-            Action::Repair(id, part) => {
-                let site = self.site(id);
-                site.state != State::Gone
-                    && match part {
-                        Part::Storage => !site.station.storage.works(),
-                        Part::Unit => !site.station.unit_works,
-                        Part::Imaging => !site.imaging_works,
-                        Part::Line => false,
-                    }
-            }
+            Action::Repair(id, part) => self.works(id, part) == Some(false),
             Action::Congest(id, congested) => {
                 let site = self.site(id);
                 site.is_up()
@@ -206,6 +202,17 @@ impl World {
                     && !self.is_queue(id)
                     && (self.budget.failures > 0 || !draining)
             }
+        }
+    }
+
+    /// Whether a part works, unless its server is gone for good.
+    fn works(&self, id: ServerId, part: Part) -> Option<bool> {
+        let site = Some(self.site(id)).filter(|site| site.state != State::Gone)?;
+        match part {
+            Part::Storage => Some(site.station.storage.works()),
+            Part::Unit => Some(site.station.unit_works),
+            Part::Imaging => Some(site.imaging_works),
+            Part::Line => None,
         }
     }
 

@@ -8,6 +8,7 @@ use super::{Job, Journey, NUMBER, Transfer, World};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Act, Output, Purpose};
 use crate::station::{Deed, Document, Event, Surroundings};
+use crate::systems::Rules;
 use crate::units::Octets;
 
 /// What a node decides in one step.
@@ -35,10 +36,11 @@ impl World {
         }
         let (idle_lines, imaging_works) =
             (self.idle_lines(server), self.site(server).imaging_works);
-        let Self { sites, jobs, transfers, .. } = self;
+        let Self { sites, jobs, transfers, rules, .. } = self;
         let deeds = &mut SmallVec::new();
         let mut around = Around {
             server,
+            rules,
             jobs,
             transfers,
             idle_lines,
@@ -59,6 +61,7 @@ impl World {
 /// The world as one station sees it.
 struct Around<'a> {
     server: ServerId,
+    rules: &'a Rules,
     jobs: &'a [Arc<Job>],
     transfers: &'a [Transfer],
     idle_lines: u32,
@@ -125,6 +128,10 @@ impl Surroundings for Around<'_> {
 
     fn imaging_works(&self) -> bool {
         self.imaging_works
+    }
+
+    fn takes_back_dials(&self) -> bool {
+        self.rules.assumptions().takes_back_dials
     }
 
     fn idle_lines(&self) -> u32 {

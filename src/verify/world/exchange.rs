@@ -108,6 +108,7 @@ impl World {
             _ if id == second => first,
             _ => id,
         };
+        self.dials.rename(&name);
         let before = self.sites.clone();
         self.sites.swap(first.index(), second.index());
         for (site, before) in self.sites.iter_mut().zip(&before) {

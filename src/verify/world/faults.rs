@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use super::{Client, Site, State, Tie, World};
+use super::{Client, PAUSE, Site, State, Tie, World};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Input, Node, Part};
 use crate::station::Event;
@@ -106,7 +106,7 @@ impl World {
                 let jobs = Vec::from_iter(std::mem::take(&mut site.coding));
                 self.befalls(id, Event::ImagingFails(&jobs));
             }
-            Part::Line => {}
+            PAUSE => self.pause(id),
         }
     }
 
@@ -132,7 +132,7 @@ impl World {
                 self.site_mut(id).imaging_works = true;
                 self.give(id, Input::Usable(Part::Imaging));
             }
-            Part::Line => {}
+            PAUSE => self.resume(id),
         }
     }
 }

@@ -7,7 +7,7 @@ use super::{
 };
 
 use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::protocol::{CallEnd, Header, Input, Message, Node, Part, Request};
+use crate::protocol::{CallEnd, Header, Input, Message, Node, Part, Request, Timer};
 use crate::station::{self, Event, Readings};
 use crate::units::Octets;
 
@@ -75,7 +75,12 @@ impl World {
                 self.dialled_call_ends(server, job, end);
             }
             Action::Probe(server, peer) => self.probe_ends(server, peer),
-            Action::Elapse(server, timer) => self.befalls(server, Event::Elapsed(timer)),
+            Action::Elapse(server, timer) => {
+                if let Timer::Redial(job) = timer {
+                    self.dials.is_due(job);
+                }
+                self.befalls(server, Event::Elapsed(timer));
+            }
             Action::Stop(server) => {
                 self.budget.stops -= 1;
                 self.stop(server, State::Down);
@@ -115,10 +120,16 @@ impl World {
     }
 
     fn submit(&mut self, id: JobId, to: ServerId) {
-        let job = self.job_mut(id);
-        job.copies_lost = 0;
-        if let Some(client) = job.client() {
+        self.is_offered_anew(id);
+        if let Some(client) = self.job_mut(id).client() {
             *client = Client::Sends(to);
+        }
+    }
+
+    /// Copies that were lost before don't count for a document that is offered anew, unless a server may still rely on them.
+    fn is_offered_anew(&mut self, id: JobId) {
+        if self.job(id).copies_lost > 0 && self.holders(id).next().is_none() {
+            self.job_mut(id).copies_lost = 0;
         }
     }
 
@@ -140,6 +151,7 @@ impl World {
         if let Some(client) = job.client() {
             *client = if at_once { Client::Done } else { Client::Sent(to) };
         }
+        self.dials.reset(id, to);
         let octets = self.room_needed(to, id, false);
         self.befalls(to, Event::Comes((id, None), octets));
         self.befalls(to, Event::Whole { document: (id, None), is_coded: false });
@@ -153,9 +165,8 @@ impl World {
 
     /// A redial brings only the pages that were not confirmed, or are no longer stored.
     fn facsimile_calls(&mut self, id: JobId) {
-        let job = self.job_mut(id);
-        let (server, terminal) = (job.home(), job.terminal);
-        job.copies_lost = 0;
+        self.is_offered_anew(id);
+        let (server, terminal) = (self.job(id).home(), self.job(id).terminal);
         let kept = self.pages(server, id);
         if let Journey::Incoming { confirmed, call, .. } = &mut self.job_mut(id).journey {
             *confirmed = kept.min(*confirmed);
@@ -205,7 +216,7 @@ impl World {
     }
 
     pub(super) fn line_is_idle(&mut self, server: ServerId) {
-        if self.site(server).can_call() && self.free_lines(server) > 0 {
+        if self.site(server).can_call() && !self.is_paused(server) && self.free_lines(server) > 0 {
             self.give(server, Input::Usable(Part::Line));
         }
     }
@@ -318,6 +329,7 @@ impl World {
         let Some((message, is_coded)) = transfer else { return };
         self.pages_come(tie, pages);
         self.befalls(to, Event::Whole { document: (job, Some(from)), is_coded });
+        self.dials.reset(job, to);
         let ledger = self.job_mut(job);
         ledger.made_good = ledger.copies_lost > 0;
         self.end_transfer(tie, true);
@@ -383,6 +395,8 @@ impl World {
             CallEnd::NotDialled
         } else if !self.site(peer).is_up() {
             self.mail.retain(|mail| mail.from != Node::Server(peer));
+            CallEnd::Broken
+        } else if self.is_paused(peer) {
             CallEnd::Broken
         } else if !self.site(peer).station.unit_works || self.free_lines(peer) == 0 {
             CallEnd::Busy

@@ -9,6 +9,7 @@
 
 mod action;
 mod canonical;
+mod dial_log;
 mod enabled;
 mod events;
 mod exchange;
@@ -18,14 +19,17 @@ mod idle;
 mod job;
 mod numbers;
 mod offered;
+mod pauses;
 mod perform;
 mod site;
 mod state_reduction;
 mod within_step;
 
 pub use action::{Action, Kind, Mail, Parcel, TimerName};
+pub(in crate::verify) use dial_log::WrongCall;
 pub use job::{Call, Client, Job, Journey, Stage};
 pub use offered::Offered;
+pub(crate) use pauses::PAUSE;
 use site::size;
 pub use site::{Diagnosis, Site, State};
 pub use within_step::Before;
@@ -124,6 +128,11 @@ pub struct World {
     stops_within: Option<(ServerId, Before)>,
     /// A search lets servers stop within steps, too.
     has_stops_within: bool,
+    /// Servers may pause.
+    has_pauses: bool,
+    /// The servers that are paused, in order.
+    paused: SmallVec<[ServerId; 2]>,
+    dials: dial_log::DialLog,
     /// The nodes can be renamed, which symmetry reduction relies on.
     can_rename: bool,
     /// Inputs that the current action has still to give to servers; none between actions.
@@ -163,6 +172,9 @@ impl World {
             flaw: None,
             stops_within: None,
             has_stops_within: false,
+            has_pauses: false,
+            paused: SmallVec::new(),
+            dials: dial_log::DialLog::new(setting),
             can_rename: false,
             todo: VecDeque::new(),
         };
@@ -202,6 +214,8 @@ impl World {
             self.happen(*action);
             self.step_until_idle(watch, &mut choose);
             self.keep_count_of_copies();
+            let sites = &self.sites;
+            self.dials.retain(|job, server| sites[server.index()].station.storage.has(job));
         }
         fits
     }
@@ -271,6 +285,11 @@ impl World {
     /// An impossible request of a server to its driver, if there was one.
     pub const fn flaw(&self) -> Option<&'static str> {
         self.flaw
+    }
+
+    /// A call that a server should not have made, if there was one.
+    pub(in crate::verify) const fn wrong_call(&self) -> Option<WrongCall> {
+        self.dials.wrong
     }
 
     /// How many storages must hold a job before it is accepted.
@@ -441,10 +460,10 @@ impl World {
     /// Where there is a queue, only its own.
     fn server_for(&self, job: &Job) -> Option<ServerId> {
         if self.queue().is_some() {
-            return Some(job.home()).filter(|&home| self.site(home).is_up());
+            return Some(job.home()).filter(|&home| self.is_responsive(home));
         }
         let servers = self.sites.len();
         let all = (0..servers).map(|next| ServerId::from((job.home().index() + next) % servers));
-        all.into_iter().find(|&server| self.site(server).is_up())
+        all.into_iter().find(|&server| self.is_responsive(server))
     }
 }

@@ -64,16 +64,6 @@ impl World {
         }
     }
 
-    /// Forgets which number each server has given last. That may differ in worlds that are the same otherwise: where a server tells
-    /// the result to its mirror, it names a number of its own, which is taken for the mirror's.
-    pub(in crate::verify) fn forget_last_rounds(&mut self) {
-        for site in &mut self.sites {
-            if let Some(last) = Arc::make_mut(site).station.node_mut().last_round_mut() {
-                *last = 0;
-            }
-        }
-    }
-
     fn rounds(&self, mut each: impl FnMut(ServerId, HandoverId)) {
         for (id, site) in self.sites.iter().enumerate() {
             site.logic().rounds(id.into(), &mut |server, &round| each(server, round));

@@ -6,7 +6,9 @@ use super::{
 use smallvec::SmallVec;
 
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{CallEnd, HandoverId, Input, Message, Node, Output, Purpose, Request, Way};
+use crate::protocol::{
+    CallEnd, HandoverId, Input, Message, Node, Output, Purpose, Request, Timer, Way,
+};
 use crate::station::{self, Deed, Event};
 
 /// The hand-over that a document's header names.
@@ -37,7 +39,9 @@ impl World {
         match deed {
             Deed::Tell(server, input) => self.give(server, input),
             Deed::TellFirst(input) => {
-                let first = self.todo.iter().take_while(|(_, it)| matches!(it, Input::Unheard(_)));
+                let is_news =
+                    |it: &Input| matches!(it, Input::Unheard(_) | Input::Elapsed(Timer::Redial(_)));
+                let first = self.todo.iter().take_while(|(_, it)| is_news(it));
                 self.todo.insert(first.count(), (server, input));
             }
             Deed::Note(output) => self.note(server, output),
@@ -82,7 +86,10 @@ impl World {
             Deed::Answer(job) => self.answer(server, job),
             Deed::Confirm { job, is_safe: true } => self.confirm(job),
             Deed::Confirm { .. } => self.flaw = Some("a page is confirmed that nobody has"),
-            Deed::Call(job, _) => _ = self.site_mut(server).calls.insert(job, false),
+            Deed::Call(job, _) => {
+                self.dials.call(job, server);
+                self.site_mut(server).calls.insert(job, false);
+            }
             Deed::NotDialled { .. } => self.site_mut(server).station.forget_wanted_line(NUMBER),
             Deed::FreesLine => self.line_is_idle(server),
             Deed::HangUp(job) => self.hang_up(server, job, CallEnd::Broken),
@@ -102,6 +109,7 @@ impl World {
             | Deed::Relay(..)
             | Deed::Holds(_)
             | Deed::WaitsForNumber(_)
+            | Deed::Postpone(_)
             | Deed::FreesNumber(_)
             | Deed::DialsOn(..) => {}
         }
@@ -127,7 +135,7 @@ impl World {
     /// A server that can't call knows only that the peer is silent.
     fn taken_for_dead(&mut self, by: ServerId, peer: ServerId) {
         let can_call = self.site(by).can_call() && self.free_lines(by) > 0;
-        if can_call && self.site(peer).is_up() {
+        if can_call && self.is_responsive(peer) {
             self.flaw = Some("a server is taken for dead that runs");
         }
     }
@@ -162,7 +170,8 @@ impl World {
     /// Whether a call between servers gets a line on both sides. A line that the receiver has
     /// reserved for the call is used up.
     fn seize_both(&mut self, from: ServerId, to: ServerId, job: JobId) -> bool {
-        if !self.site(from).can_call() || !self.site(to).can_call() || self.free_lines(from) == 0 {
+        let can_call = |id| self.site(id).can_call() && !self.is_paused(id);
+        if !can_call(from) || !can_call(to) || self.free_lines(from) == 0 {
             return false;
         }
         if self.site(to).station.memory.promises.of(from, job).to_be_called {
@@ -214,6 +223,19 @@ impl World {
             let all = *confirmed == job.pages;
             call.stage = if all { Stage::Closing } else { Stage::Paging };
             job.accepted |= all;
+            if all {
+                self.counts_missing_copy(id);
+            }
+        }
+    }
+
+    /// If the protocol may accept a job with one copy, the other counts as lost.
+    fn counts_missing_copy(&mut self, id: JobId) {
+        if self.rules.assumptions().accepts_one_copy
+            && (self.holders(id).count() as u32) < self.copies()
+        {
+            let job = self.job_mut(id);
+            (job.copies_lost, job.made_good) = (job.copies_lost.max(1), false);
         }
     }
 
@@ -223,6 +245,7 @@ impl World {
             Some(client) if *client == Client::Sent(server) => {
                 *client = Client::Done;
                 job.accepted = true;
+                self.counts_missing_copy(id);
             }
             // The terminal already knows the outcome.
             Some(Client::Done) => {}

@@ -21,12 +21,17 @@
    164.003 s  server14 has server15 do the work of job 1 (v, round 3).
    164.003 s  server15 takes server16 for dead.
    164.004 s  server15 confirms to server14 that it has job 1 on disk (d).
+   194.003 s  server14 leaves job 1 to server15 for good (v, round 3).
+   194.003 s  server14 tells pc52 that job 1 has come (e).
+   194.004 s  server15 takes job 1 over for good.
+   194.004 s  server15 gives server14 a second copy of job 1 by the LAN (a).
+   194.004 s  server15 tells pc52 that job 1 has come (e).
+   194.086 s  server14 takes job 1 back from server16 (x, round 2).
+   194.086 s  server14 confirms to server15 that it has the second copy of job 1 on disk (d).
+   194.088 s  server15 tells server14 that it has taken job 1 over for good (z).
+   194.089 s  server14 acknowledges what server15 told it of job 1 (y).
    300.000 s  pc52 asks server14 what has come for it (S).
-   300.001 s  server14 tells pc52 that job 1 has come (e).
-   356.504 s  pc52 asks server14 for the image of job 1 (f).
-   356.505 s  server14 passes on to server15 that pc52 asks for the image of job 1 (g).
-   361.639 s  server15 sends pc52 the image of job 1 (a).
-   362.755 s  Job 1 is delivered, 5 min 53 s after it came.
-   362.755 s  server15 tells server14 that the terminal has the image of job 1 (h).
-   362.757 s  server14 acknowledges what server15 told it of job 1 (y).
-   362.757 s  server14 takes job 1 back from server16 (x, round 2).
+   356.504 s  pc52 asks server15 for the image of job 1 (f).
+   361.638 s  server15 sends pc52 the image of job 1 (a).
+   362.754 s  Job 1 is delivered, 5 min 53 s after it came.
+   362.754 s  server15 tells server14 that its second copy of job 1 is needed no longer (x, round 1).

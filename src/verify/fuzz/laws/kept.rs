@@ -18,6 +18,6 @@ pub(super) fn broken(run: &Run<'_>, job: &JobFacts<'_>) -> Option<String> {
 }
 
 /// Whether no storage has the job, except those that are gone for good with their servers.
-pub(super) fn nobody_has(run: &Run<'_>, job: &JobFacts<'_>) -> bool {
+pub(in crate::verify::fuzz) fn nobody_has(run: &Run<'_>, job: &JobFacts<'_>) -> bool {
     job.whole_at.iter().all(|&server| run.is_gone_for_good(server)) && !job.moves
 }

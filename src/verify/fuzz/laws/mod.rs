@@ -3,8 +3,9 @@
 //! module. They are the [laws of worlds without time](crate::verify::invariants), as far as a run
 //! shows them.
 
+mod calls;
 mod delivered_once;
-mod kept;
+pub(super) mod kept;
 mod reached;
 mod settled;
 mod sound;
@@ -15,29 +16,37 @@ use super::watch::Watch;
 use crate::ids::{JobId, ServerId};
 use crate::simulation::{JobFacts, Simulation};
 use crate::verify::invariants::{
-    ASKS_FOR_WHAT_IS, COMES_TO_AN_END, DELIVERED_ONCE, NONE_IS_LOST, NOTHING_IS_LEFT, TOLD_ONCE,
-    Violation,
+    ASKS_FOR_WHAT_IS, COMES_TO_AN_END, DELIVERED_ONCE, KEEPS_SEND_TIMES, LIMITS_DIALS,
+    NONE_IS_LOST, NOTHING_IS_LEFT, TOLD_ONCE, Violation,
 };
 
 /// A run that is watched.
 pub type Run<'s> = Simulation<'s, Watch>;
 
-/// Whether a job may be lost, since enough storages have failed or are gone with their servers.
-fn may_lose(run: &Run<'_>) -> bool {
-    let watch = run.observer();
+/// How many storages have failed, or are gone with their servers.
+pub(super) fn storages_lost(run: &Run<'_>) -> u32 {
     let servers = (0..run.servers().count()).map(ServerId::from);
     let gone = servers.filter(|&server| run.is_gone_for_good(server)).count() as u32;
-    watch.storages_failed + gone >= watch.copies
+    run.observer().storages_failed + gone
+}
+
+/// Whether a job may be lost, since as many storages are lost as hold it.
+fn may_lose(run: &Run<'_>) -> bool {
+    let watch = run.observer();
+    storages_lost(run) >= if watch.has_single_copies { 1 } else { watch.copies }
 }
 
 /// Says what is wrong with a job, if anything.
 type OfJob = fn(&Run<'_>, &JobFacts<'_>) -> Option<String>;
 
-const OF_JOBS: [(&str, OfJob); 4] = [
+const OF_JOBS: [(&str, OfJob); 7] = [
     (NONE_IS_LOST, kept::broken),
     (TOLD_ONCE, told_once::broken),
     (DELIVERED_ONCE, delivered_once::broken),
     (ASKS_FOR_WHAT_IS, sound::broken),
+    (KEEPS_SEND_TIMES, calls::outside_window),
+    (LIMITS_DIALS, calls::surplus),
+    ("no fax is in doubt without a call", calls::groundless_doubt),
 ];
 
 /// Says what is wrong with the run or with jobs that are no longer known, if anything.

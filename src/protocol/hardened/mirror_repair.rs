@@ -1,0 +1,141 @@
+//! Keeps a job's second copy: replaces a mirror that is dead, slow or does not answer.
+//!
+//! Only a job's owner makes copies. An owner that does not have the document lets its helper adopt the job.
+
+use super::Step;
+use super::job::{Copy, Job, Link, SendingPhase, Task};
+use super::peers::Peer;
+use crate::ids::{JobId, ServerId};
+use crate::protocol::interface::Outbox;
+use crate::protocol::message::Side;
+
+/// How an accepted job gets its second copy back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Repair {
+    /// The owner copies the document to another peer.
+    NewMirror,
+    /// Only the helper has the document, so it becomes the owner.
+    NewOwner,
+}
+
+impl<O: Outbox> Step<'_, O> {
+    /// The repair that a job needs and that is possible now.
+    pub(super) fn copy_repair(&self, job: &Job) -> Option<Repair> {
+        if !self.mirrors() || !job.is_owner {
+            return None;
+        }
+        let is_open = job.checking || job.claimed_from.is_some() || job.delegator.is_some();
+        let helper = job.given_to().map(|link| link.peer);
+        if is_open || !job.accepted || job.is_ended() || helper.is_some_and(|it| self.is_dead(it)) {
+            return None;
+        }
+        let mirror = match job.copy {
+            Copy::Wanted(_) | Copy::Sending { .. } => return None,
+            Copy::At(link) => Some(link.peer).filter(|&peer| !self.is_dead(peer)),
+            Copy::None => None,
+        };
+        if job.has_document() {
+            // Until another peer can take the copy, the dead mirror's counts: it may come back.
+            let is_candidate = |peer: &Peer| peer.is_on_lan() && Some(peer.id) != helper;
+            (mirror.is_none() && self.server.peers.iter().any(is_candidate))
+                .then_some(Repair::NewMirror)
+        } else {
+            (job.helper().is_some() && (mirror.is_none() || mirror == helper))
+                .then_some(Repair::NewOwner)
+        }
+    }
+
+    /// Whether the job's helper is to become its owner: to make a second copy, or since this server is being drained.
+    pub(super) fn wants_adoption(&self, job: &Job) -> bool {
+        job.is_owner
+            && job.helper().is_some_and(|link| !self.is_dead(link.peer))
+            && (self.gives_away(job) || self.copy_repair(job) == Some(Repair::NewOwner))
+    }
+
+    /// The mirror of a job that may rest here for hours. The owner asks it every `check-after` whether it still has the copy, since
+    /// the news that it has not may be lost.
+    pub(super) fn mirror_to_poll(&self, job: &Job) -> Option<Link> {
+        let Copy::At(link) = job.copy else { return None };
+        let rests = match &job.task {
+            Task::Send(sending) => {
+                matches!(sending.phase, SendingPhase::Redialling | SendingPhase::Calling)
+            }
+            Task::Receive(_) => {
+                job.is_safe() && job.helper().is_none_or(|it| !self.is_dead(it.peer))
+            }
+        };
+        (rests && job.is_owner && job.accepted && self.mirrors() && !self.is_dead(link.peer))
+            .then_some(link)
+    }
+
+    /// Makes a new second copy if the mirror is dead.
+    pub(super) fn replace_dead_mirror(&mut self, id: JobId) {
+        if self.server.jobs.get(id).and_then(|job| self.copy_repair(job)) != Some(Repair::NewMirror)
+        {
+            return;
+        }
+        if let Some(job) = self.job(id) {
+            job.has_former_mirror |= job.copy != Copy::None;
+        }
+        self.want_copy(id);
+    }
+
+    /// The retry timer has run out, and the mirror has not confirmed the copy. It is asked, and in the end given up.
+    pub(super) fn copy_is_overdue(&mut self, id: JobId) {
+        let (settings, has_document) = (self.settings, self.has_document(id));
+        let Some(job) = self.job(id) else { return };
+        let (checking, helper) = (job.checking, job.given_to().map(|link| link.peer));
+        let may_renew = has_document && !job.is_ended();
+        let Copy::Sending { link, tried, gone, timeouts } = &mut job.copy else { return };
+        let (link, tried, gone) = (*link, *tried, *gone);
+        // The first timeout may be that of an earlier wait.
+        let was_asked = *timeouts > 0;
+        let is_long_overdue =
+            was_asked && settings.confirm_after * u64::from(*timeouts) >= settings.check_after;
+        *timeouts += u32::from(!is_long_overdue);
+        if let Some(peer) = self.peer(link.peer) {
+            peer.is_slow = true;
+        }
+        // After a restart only this mirror can tell whose the job is. A transfer that is under way is broken off only for a peer
+        // that is not slow, so that one completes even if all are.
+        let is_better = |peer: &&Peer| match (gone, peer.is_slow) {
+            (true, false) => was_asked,
+            (false, true) => false,
+            _ => is_long_overdue,
+        };
+        let next = self
+            .next_mirror(link.peer, helper)
+            .filter(is_better)
+            .filter(|_| !checking)
+            .map(|peer| peer.id);
+        if !may_renew || next.is_none() && !(gone && is_long_overdue) {
+            return self.ask_status(id, link, Side::Giver);
+        }
+        if let Some(job) = self.job(id) {
+            job.has_former_mirror |= gone;
+        }
+        if let Some(peer) = next {
+            if let Some(peer) = self.peer(peer) {
+                // Until it has proved otherwise: it may refuse, and no transfer is to be broken off for it again.
+                peer.is_slow |= !gone;
+            }
+            self.drop_copy(id);
+            self.send_copy_to(id, peer, 0);
+        } else {
+            // The copy may have been lost in a stop. Only a copy carries the term: without it, two servers that have taken the job
+            // over from each other would each wait for the other.
+            self.send_copy_to(id, link.peer, tried);
+        }
+    }
+
+    /// The next peer after this mirror that is heard on the LAN, if possible one that is not slow.
+    fn next_mirror(&self, mirror: ServerId, helper: Option<ServerId>) -> Option<&Peer> {
+        let is_candidate =
+            |peer: &&Peer| peer.is_on_lan() && peer.id != mirror && Some(peer.id) != helper;
+        self.server
+            .peers
+            .iter()
+            .filter(is_candidate)
+            .min_by_key(|peer| (peer.is_slow, peer.id < mirror))
+    }
+}

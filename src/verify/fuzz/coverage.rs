@@ -1,0 +1,145 @@
+//! Every scenario key and every kind of fault is drawn by random plans, or is exempt for a stated reason.
+
+use std::collections::BTreeSet;
+
+use toml::{Table, Value};
+
+use super::chance;
+use super::plan::Network;
+use crate::scenario::{self, Fault, Overrides, Part};
+
+const REPORTS: &str = "only changes what is measured or reported";
+const TOPOLOGY: &str = "is the network, which the user gives";
+const TIMING: &str = "only changes how long things take, as drawn keys do";
+const ARRIVALS: &str =
+    "is another way to make faxes arrive; plans give each arrival, so that they can be shrunk";
+const ENDLESS: &str = "never ends, and a run has to come to rest";
+const POLICY: &str = "chooses the protocol under test, which the user does";
+
+/// Tables, their keys (all for an empty list), and why they are not drawn.
+const EXEMPT: &[(&str, &str, &str)] = &[
+    ("", "warm-up late-after acceptable-wait", REPORTS),
+    ("", "rules", POLICY),
+    ("", "load", ARRIVALS),
+    ("", "setup-time start repair-crews", TIMING),
+    ("[[expect]]", "", REPORTS),
+    ("[study]", "", REPORTS),
+    ("[full]", "", REPORTS),
+    ("[policies.NAME]", "", POLICY),
+    ("[settings.choose]", "", POLICY),
+    ("[settings.ranked]", "", POLICY),
+    ("[settings.seed]", "", POLICY),
+    ("[settings.shared-queue]", "", POLICY),
+    ("[settings.hardened]", "mutant", POLICY),
+    ("[[disturbances]]", "name active", REPORTS),
+    ("[[drains]]", "name active", REPORTS),
+    ("[[faults]]", "name active", REPORTS),
+    ("[[faults]]", "between", "is `at` with a random time, which plans draw themselves"),
+    ("[[faults]]", "mean-time-to-failure mean-time-to-repair", ENDLESS),
+    ("[[traffic]]", "name active", REPORTS),
+    (
+        "[[traffic]]",
+        "rate stages every interval sources think-time batch at-most redial-chance",
+        ARRIVALS,
+    ),
+    (
+        "[[traffic]]",
+        "log xferfaxlog columns fax-numbers date-order time-zone logged-call-times terminals facsimiles",
+        ARRIVALS,
+    ),
+    ("[[traffic]]", "channels other-numbers", TOPOLOGY),
+    ("[bridges.NAME]", "", TOPOLOGY),
+    ("[hunt-groups.NAME]", "", TOPOLOGY),
+    ("[queues.NAME]", "", TOPOLOGY),
+    ("[documents.NAME]", "count resolution holding-time", TIMING),
+    ("[pages.NAME]", "file", TIMING),
+    ("[facsimiles.NAME]", "count", TOPOLOGY),
+    ("[facsimiles.NAME]", "modem ecm coding in-directory", TIMING),
+    ("[facsimiles.NAME]", "hours", "switches the machine off, as a drawn fault does"),
+    ("[lans.NAME]", "count", TOPOLOGY),
+    (
+        "[lans.NAME]",
+        "ideal rate efficiency delay congested-below clear-above congested-after clear-after",
+        TIMING,
+    ),
+    ("[servers.NAME]", "count lan peers proxy call-cost", TOPOLOGY),
+    ("[servers.NAME]", "modem ecm", TIMING),
+    ("[terminals.NAME]", "count lan number", TOPOLOGY),
+    ("[terminals.NAME]", "resolution", TIMING),
+    ("[trunks.NAME]", "incoming-only outgoing-only", TOPOLOGY),
+    ("[trunks.NAME]", "other-traffic other-call-time", ENDLESS),
+];
+
+/// Five servers on two LANs, with nothing else set.
+const NETWORK: &str = "[lans.a]\n[lans.b]\n[bridges.ab]\njoins = ['a', 'b']\n[servers.s]\ncount = 5\nlan = 'a'\n\
+    [terminals.pc]\nlan = 'b'\nserver = 's1'\n[facsimiles.far]\n[documents.letter]\npages = ['itu1']\n";
+
+/// Adds the keys that a file gives, each with its table as [`scenario::keys`] names it.
+fn add_keys(file: &Table, keys: &mut BTreeSet<(String, String)>) {
+    let mut add = |table: String, value: &Value| {
+        let names = value.as_table().into_iter().flat_map(Table::keys);
+        keys.extend(names.map(|name| (table.clone(), name.clone())));
+    };
+    add(String::new(), &file.clone().into());
+    for (name, value) in file {
+        for entry in value.as_array().into_iter().flatten() {
+            add(format!("[[{name}]]"), entry);
+        }
+        for (inner, entry) in value.as_table().into_iter().flatten() {
+            add(format!("[{name}.{}]", if name == "settings" { inner } else { "NAME" }), entry);
+        }
+    }
+}
+
+/// The kind of a fault, by number. A new part needs a number here, and so has to be drawn.
+const fn kind(fault: &Fault, is_queue: bool) -> u32 {
+    match fault.part {
+        Part::Server(_) if is_queue => 0,
+        Part::Server(_) if fault.hangs => 1,
+        Part::Server(_) => 2,
+        Part::Line(_) if fault.hangs => 3,
+        Part::Line(_) => 4,
+        Part::Imaging(_) if fault.slows_to.is_some() => 5,
+        Part::Imaging(_) => 6,
+        Part::Unit(_) => 7,
+        Part::Hook(_) => 8,
+        Part::Storage(_) => 9,
+        Part::Lan(_) => 10,
+        Part::Bridge(_) => 11,
+        Part::Trunk(_) => 12,
+        Part::Facsimile(_) => 13,
+    }
+}
+
+#[test]
+fn every_key_and_fault_is_drawn_or_exempt() {
+    let (mut drawn, mut faults) = (BTreeSet::new(), BTreeSet::new());
+    for rules in ["hardened", "shared-queue"] {
+        let text = format!("rules = '{rules}'\n{NETWORK}");
+        let network = Network::new(
+            "network",
+            &scenario::parse("network", &text, &Overrides::default()).unwrap(),
+        );
+        for seed in 0..200 {
+            let plan = chance::plan(&network, seed);
+            let scenario = network.with(&plan).unwrap();
+            let is_queue = |fault: &Fault| fault.part.server() == Some(scenario.queue_id());
+            faults.extend(scenario.faults.iter().map(|fault| kind(fault, is_queue(fault))));
+            add_keys(&plan.applied_to(Table::new(), ""), &mut drawn);
+        }
+    }
+    assert_eq!(faults, (0..14).collect(), "kinds of faults");
+    let keys: Vec<_> = scenario::keys().into_iter().map(|key| (key.table, key.name)).collect();
+    let exempts = |(table, names, _): &(&str, &str, &str), key: &(String, String)| {
+        *table == key.0 && (names.is_empty() || names.split(' ').any(|name| name == key.1))
+    };
+    let is_exempt = |key: &(String, String)| EXEMPT.iter().any(|entry| exempts(entry, key));
+    let wrong: Vec<_> = keys.iter().filter(|key| drawn.contains(key) == is_exempt(key)).collect();
+    assert!(wrong.is_empty(), "each key has to be either drawn or exempt: {wrong:?}");
+    for (table, names, _) in EXEMPT {
+        let is_known = |name: &str| {
+            keys.iter().any(|key| key.0 == *table && (name.is_empty() || key.1 == name))
+        };
+        assert!(names.split(' ').all(is_known), "{table} has not all of `{names}`");
+    }
+}
