@@ -29,7 +29,12 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn refer_clients(&mut self, server: ServerId) {
         self.sites[server.index()].is_referring = false;
         let mut peers = self.peers.of(server);
-        peers.retain(|&peer| self.is_heard(server, peer) && self.has_space(peer, Octets::ZERO));
+        // A peer that can't call would fill up with faxes that it has to hand over, and crowd out second copies.
+        peers.retain(|&peer| {
+            self.is_heard(server, peer)
+                && self.has_space(peer, Octets::ZERO)
+                && self.sites[peer.index()].can_call()
+        });
         if self.sites[server.index()].takes_jobs() && !peers.is_empty() {
             for job in self.sites[server.index()]
                 .outside
