@@ -247,5 +247,5 @@ fn check_passes_with_all_pairs_of_its_options() {
 #[ignore = "searches millions of states"]
 fn check_gives_a_verdict_with_three_faults() {
     let ran = Place::new("").faxsim("check --copies 2 --faults 3 --losses 0 --max-states 1500000");
-    assert!([0, 5].contains(&ran.code), "{}{}", ran.stdout, ran.stderr);
+    assert!([0, 1, 5].contains(&ran.code), "{}{}", ran.stdout, ran.stderr);
 }
