@@ -45,7 +45,7 @@ fn each_scenario_meets_its_expectations() {
 
 #[test]
 fn former_counterexamples_break_no_invariant() {
-    for name in ["never-accepted", "confirmed-with-one-copy"] {
+    for name in ["never-accepted", "confirmed-with-one-copy", "drained-before-acceptance"] {
         let ran = Place::new("").run(["replay", &format!("{FIXTURES}/{name}.log")]);
         assert_eq!(ran.code, 0, "{name}: {}{}", ran.stdout, ran.stderr);
     }
@@ -247,5 +247,5 @@ fn check_passes_with_all_pairs_of_its_options() {
 #[ignore = "searches millions of states"]
 fn check_gives_a_verdict_with_three_faults() {
     let ran = Place::new("").faxsim("check --copies 2 --faults 3 --losses 0 --max-states 1500000");
-    assert!([0, 1, 5].contains(&ran.code), "{}{}", ran.stdout, ran.stderr);
+    assert!([0, 5].contains(&ran.code), "{}{}", ran.stdout, ran.stderr);
 }

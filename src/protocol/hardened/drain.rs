@@ -39,13 +39,7 @@ impl<O: Outbox> Step<'_, O> {
         if !self.is_leaving(id) {
             return;
         }
-        let Some(job) = self.job(id) else { return };
-        // What is being sent for a peer comes to its end here.
-        let sends_for_peer = job.delegator.is_some() && job.as_send().is_some();
-        let is_open = job.checking || job.is_asking() || !job.accepted;
-        if is_open || sends_for_peer || job.is_only_mirror() {
-            return;
-        }
+        let Some(job) = self.job(id).filter(|job| job.is_movable()) else { return };
         if let Some(link) = job.helper() {
             if job.is_owner {
                 self.give_away(id, link);

@@ -425,6 +425,13 @@ impl Job {
             && matches!(self.task, Task::Send(Sending { phase: SendingPhase::Redialling, .. }))
     }
 
+    /// Whether a drain can move the job now. A fax that is being sent for a peer is finished here.
+    pub(super) fn is_movable(&self) -> bool {
+        let sends_for_peer = self.delegator.is_some() && matches!(self.task, Task::Send(_));
+        let is_unsettled = self.checking || self.is_asking() || !self.accepted;
+        !(is_unsettled || sends_for_peer || self.is_only_mirror())
+    }
+
     /// The server's own storage has the document from now on.
     pub(super) fn mark_stored(&mut self) {
         match &mut self.task {

@@ -80,7 +80,7 @@ impl<O: Outbox> Step<'_, O> {
         let gives_away = self.is_leaving(id);
         self.leave_queue(id);
         let Some(job) = self.job(id) else { return };
-        let moves_out = gives_away && job.is_owner && !job.asked_in_vain();
+        let moves_out = gives_away && job.is_owner && job.is_movable() && !job.asked_in_vain();
         let (deferred, overdue) = (job.handling.deferred, job.overdue);
         let Some(sending) = job.as_send() else { return };
         if overdue {
