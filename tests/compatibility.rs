@@ -167,11 +167,15 @@ fn action_logs_replay_completely_and_end_in_a_violation() {
 
 #[test]
 fn live_journals_are_replayed() {
-    let stored = Stored::of("46c1795");
-    let journals = ["front", "back"].map(|it| stored.read(&format!("live/servers/{it}/journal")));
-    let steps = journals.concat().lines().count();
-    let replayed = stored.faxsim("replay live", 0);
-    assert!(replayed.contains(&format!(" {steps} steps")), "{replayed}");
+    let commits: [(_, &[&str]); 2] =
+        [("46c1795", &["front", "back"]), ("a4aa317", &["server14", "server15", "server16"])];
+    for (commit, servers) in commits {
+        let stored = Stored::of(commit);
+        let journal = |server| stored.read(&format!("live/servers/{server}/journal"));
+        let steps: usize = servers.iter().map(|server| journal(server).lines().count()).sum();
+        let replayed = stored.faxsim("replay live", 0);
+        assert!(replayed.contains(&format!(" {steps} steps")), "{replayed}");
+    }
 }
 
 #[test]

@@ -10,6 +10,7 @@ use super::super::{running, screen, trace};
 use super::{Format, Replay};
 use crate::ids::{JobId, ServerId};
 use crate::live::{JOURNAL, SERVERS, Taken, read_journal};
+use crate::protocol::{Input, Message};
 use crate::report::headline::counted;
 use crate::report::words;
 use crate::scenario::{Overrides, Scenario, load};
@@ -120,6 +121,22 @@ impl Journals {
     }
 }
 
+/// Whether a journal has the input of the simulated server. Older journals give a round in an owner's result and in its
+/// acknowledgement, where there is 0 now.
+fn is_same_input(mut stored: Input, simulated: Input) -> bool {
+    if stored == simulated {
+        return true;
+    }
+    if let Input::Received {
+        message: Message::Result { round, .. } | Message::Acknowledged { round, .. },
+        ..
+    } = &mut stored
+    {
+        *round = 0;
+    }
+    stored == simulated
+}
+
 impl Observer for Journals {
     fn see(&mut self, _: Time, _: &TraceEvent) {}
 
@@ -135,7 +152,9 @@ impl Observer for Journals {
         self.steps += 1;
         let taken = self.left.get_mut(&step.server).and_then(Iterator::next);
         let is_same = taken.as_ref().is_some_and(|it| {
-            it.at == now.as_nanos() && it.input == *step.input && it.drawn == step.drawn
+            it.at == now.as_nanos()
+                && is_same_input(it.input, *step.input)
+                && it.drawn == step.drawn
         });
         if !is_same {
             self.parted.get_or_insert((step.server, now, taken));
