@@ -109,7 +109,7 @@ ends! {
     /// A storage has lost it.
     StorageFailed "disk_failed" "a disk failed",
     /// Nobody knows whether it was delivered.
-    Unknown "outcome_unknown" "the outcome of the last call is unknown",
+    Unknown "outcome_unknown" "no server could tell whether it had been sent",
     /// Its caller found no idle line or channel, and did not dial again.
     CallerBusy "caller_blocked" "the caller got a busy signal (`redials`)",
     /// Its caller heard it ring, and did not dial again.

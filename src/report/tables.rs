@@ -349,7 +349,7 @@ impl Sheet {
         if record.down_time.count > 0 {
             let [mean, max] =
                 ["down_time.mean", "down_time.max"].map(|name| self.words(name, words::span));
-            said.push(format!("down for {mean} on average, {max} at most"));
+            said.push(format!("stops lasted {mean} on average, {max} at most"));
         }
         let said = if said.is_empty() { String::new() } else { said.join("; ") + "\n" };
         format!("\n{table}{said}{}", self.stranded(record))
