@@ -49,6 +49,11 @@ impl<O: Observer> Simulation<'_, O> {
         self.sites[server.index()].storage_rate.is_none_or(|rate| rate.time_for(PAGE) < SLOW_WRITE)
     }
 
+    /// Whether a server's fax unit works.
+    pub(crate) fn can_call(&self, server: ServerId) -> bool {
+        self.sites[server.index()].can_call()
+    }
+
     /// Whether a server could code a fax for a peer, and call with it.
     pub(crate) fn has_spare_line(&self, server: ServerId) -> bool {
         let site = &self.sites[server.index()];

@@ -215,7 +215,7 @@ impl Monitor {
                         // A helper gives no fax back to its owner.
                         run.has_spare_line(peer) && run.owner_of(job.id) != Some(peer)
                     } else {
-                        job.whole_at.contains(&server) || can_copy(peer) && run.has_spare_line(peer)
+                        job.whole_at.contains(&server) || can_copy(peer) && run.can_call(peer)
                     }
             };
             let peers = run.peers_of(server).into_iter().filter(could_help);
