@@ -264,7 +264,7 @@ pub struct Assumptions {
 pub struct Guarantees {
     /// No call is made before a fax's `send-at`, or outside its `hours`.
     pub send_times: bool,
-    /// A server calls at most `dials` times for a fax, however often it restarts. It counts anew when it is given the fax again.
+    /// A server calls at most `dials` times for a fax, however often it restarts. The count is reset when it receives the fax again.
     pub dial_limit: bool,
     /// A drain ends while peers can take the work.
     pub drains_end: bool,

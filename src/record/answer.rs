@@ -173,7 +173,7 @@ pub(crate) struct Remedy {
     /// What runs with the limit lifted say: how many there are and how many are needed, of the resource that is the limit, or
     /// with `failover` of the one that was asked about.
     pub(crate) sized: Option<(u32, Needed)>,
-    /// What still keeps a target from being met in those runs.
+    /// The obstacle that remains in those runs.
     pub(crate) next: Option<Limit>,
 }
 

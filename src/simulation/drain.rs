@@ -24,7 +24,7 @@ pub(super) enum Stage {
 /// From one look to the next.
 const BETWEEN_LOOKS: Span = Span::from_secs(1);
 
-/// After so many looks, faxes that wait for their hours go back to the node, which tries again to move them to a peer.
+/// At this interval, faxes that wait for their send window are returned to the node, which retries moving them to a peer.
 const LOOKS_BETWEEN_RETRIES: u64 = 60;
 
 impl<O: Observer> Simulation<'_, O> {

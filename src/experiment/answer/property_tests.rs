@@ -14,9 +14,9 @@ use crate::record::sizing::Met;
 
 /// Runs of each number, at most, as `faxsim plan` makes them.
 const MAX_RUNS: u32 = 200;
-/// A true value that is so many standard errors of all these runs away from the limit is a clear case.
+/// The minimum distance of a clear case from the limit, in standard errors of all runs.
 const CLEAR: f64 = 8.0;
-/// It also has to differ from the limit by this factor.
+/// The minimum ratio between a clear case and the limit.
 const CLEAR_FACTOR: f64 = 1.6;
 /// Callers meet idle lines at the start of an outage, and a busy hour begins with the calls of the hour before. The formulas are of
 /// the steady state, and off by up to this factor there.

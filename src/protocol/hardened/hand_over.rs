@@ -115,7 +115,7 @@ impl<O: Outbox> Step<'_, O> {
     }
 
     /// A helper does not know a document that it was to send. The mirror may have taken the job over, and have told the
-    /// helper to drop it. So the mirror is asked first whose the job is. Returns whether the job does not go on here for now.
+    /// helper to drop it. So the mirror is asked first whose the job is. Returns whether the job is suspended or given up.
     pub(super) fn asks_mirror(&mut self, id: JobId, helper: Link) -> bool {
         let Some(job) = self.job(id).filter(|job| job.is_owner) else { return false };
         let is_gone = job.handing().is_some_and(|it| it.gone && it.link == helper);
@@ -125,7 +125,7 @@ impl<O: Outbox> Step<'_, O> {
             return false;
         }
         if job.has_former_mirror {
-            // That one can't be asked.
+            // The former mirror may have taken the job over, and can't be asked.
             self.out.put(Output::InDoubt(id));
             let gives_up = self.settings.delivery == Delivery::AtMostOnce;
             if gives_up {

@@ -130,8 +130,8 @@ pub(super) enum SendingPhase {
     Handing(HandOver),
     /// A helper has it.
     With(Link),
-    /// It waits for this part of the server's own, or for the next round of asking. With [`Part::Unit`], the driver has returned
-    /// it without a call, and it is retried at once.
+    /// Waiting for a local part, or for the next request to the peers. [`Part::Unit`] marks a dial that the driver has returned
+    /// without a call, which is retried at once.
     Waiting(Part),
     /// It is over: its client is being told.
     Ended(CallResult),
@@ -272,15 +272,15 @@ pub(super) enum Stage {
 pub(super) enum Copy {
     /// There is none, and none is wanted.
     None,
-    /// One is wanted; the peers before this place in the ring have been tried in vain.
+    /// A copy is needed. The search for a mirror continues at this position in the ring.
     Wanted(usize),
     /// It is on its way.
     Sending {
         link: Link,
         tried: usize,
-        /// It has left whole, or a restart has ended its transfer.
+        /// The transfer is complete, or a restart has ended it.
         gone: bool,
-        /// Retry timeouts since it was sent, or has left.
+        /// Retry timeouts without a confirmation.
         #[serde(default)]
         timeouts: u32,
     },
@@ -419,7 +419,7 @@ impl Job {
         }
     }
 
-    /// It waits for its `send-at`, or may have to.
+    /// Whether the job is deferred and its timer for `send-at` has not fired.
     pub(super) const fn awaits_send_time(&self) -> bool {
         self.handling.deferred
             && matches!(self.task, Task::Send(Sending { phase: SendingPhase::Redialling, .. }))

@@ -52,8 +52,7 @@ impl<O: Outbox> Step<'_, O> {
             && (self.gives_away(job) || self.copy_repair(job) == Some(Repair::NewOwner))
     }
 
-    /// The mirror of a job that may rest here for hours. The owner asks it every `check-after` whether it still has the copy, since
-    /// the news that it has not may be lost.
+    /// The mirror of a job that may rest here for hours. The owner asks it every `check-after` whether it still has the copy, since its report of a lost copy may itself be lost.
     pub(super) fn mirror_to_poll(&self, job: &Job) -> Option<Link> {
         let Copy::At(link) = job.copy else { return None };
         let rests = match &job.task {
@@ -80,7 +79,7 @@ impl<O: Outbox> Step<'_, O> {
         self.want_copy(id);
     }
 
-    /// The retry timer has run out, and the mirror has not confirmed the copy. It is asked, and in the end given up.
+    /// The retry timer has run out, and the mirror has not confirmed the copy. Asks for its status, and replaces the mirror after repeated timeouts.
     pub(super) fn copy_is_overdue(&mut self, id: JobId) {
         let (settings, has_document) = (self.settings, self.has_document(id));
         let Some(job) = self.job(id) else { return };
@@ -96,7 +95,7 @@ impl<O: Outbox> Step<'_, O> {
         if let Some(peer) = self.peer(link.peer) {
             peer.is_slow = true;
         }
-        // After a restart only this mirror can tell whose the job is. A transfer that is under way is broken off only for a peer
+        // After a restart only this mirror knows who owns the job. A transfer in progress is aborted only for a peer
         // that is not slow, so that one completes even if all are.
         let is_better = |peer: &&Peer| match (gone, peer.is_slow) {
             (true, false) => was_asked,
@@ -116,7 +115,7 @@ impl<O: Outbox> Step<'_, O> {
         }
         if let Some(peer) = next {
             if let Some(peer) = self.peer(peer) {
-                // Until it has proved otherwise: it may refuse, and no transfer is to be broken off for it again.
+                // Counts as slow until it confirms. If it refuses, no further transfer is aborted in its favour.
                 peer.is_slow |= !gone;
             }
             self.drop_copy(id);

@@ -22,7 +22,7 @@ pub(super) struct Peer {
     pub(super) heard: HandoverId,
     /// The round of the last second copy that was taken from it. Earlier ones are stale.
     pub(super) mirrored: HandoverId,
-    /// It has not confirmed a second copy in time, nor any later one.
+    /// A second copy to this peer has timed out, and none has been confirmed promptly since.
     #[serde(default)]
     pub(super) is_slow: bool,
 }
@@ -134,7 +134,7 @@ impl<O: Outbox> Step<'_, O> {
         if before == Reach::Dead {
             self.peer_is_back(id);
         } else if before != Reach::Lan && self.mirrors() {
-            // It may replace a dead mirror now.
+            // This peer is now a candidate to replace a dead mirror.
             self.rearm_retry_timers();
         }
     }
@@ -193,8 +193,8 @@ impl<O: Outbox> Step<'_, O> {
             (Reach::Silent(times), _) if silence * u64::from(times) < check_after => {
                 Reach::Silent(times + 1)
             }
-            // It can't be called, again and again: silence is all that there is to go by. That says nothing to a server that
-            // hears no peer at all, and may itself be cut off.
+            // No probe could be made for `check-after`, so the missing heartbeats decide. A server that hears no peer at all may
+            // itself be partitioned, and keeps probing.
             (Reach::Silent(_), _) if !is_isolated => Reach::Dead,
             (Reach::Silent(_) | Reach::Pstn, _) => {
                 peer.awaits_line = true;

@@ -267,7 +267,7 @@ impl<O: Outbox> Step<'_, O> {
         }
     }
 
-    /// It is time to dial, or the driver [returns a dial](crate::protocol::Assumptions::takes_back_dials).
+    /// The redial timer has fired, or the driver [returns a dial](crate::protocol::Assumptions::takes_back_dials).
     pub(super) fn redial(&mut self, id: JobId) {
         if self.job(id).is_some_and(|job| job.is_only_mirror()) {
             self.postponement_ends(id);
@@ -276,7 +276,7 @@ impl<O: Outbox> Step<'_, O> {
             sending.phase = SendingPhase::Waiting(Part::Unit);
             let delegator = self.job(id).and_then(|job| job.delegator);
             if let Some(link) = delegator.filter(|_| self.server.draining) {
-                // It could wait for hours here, so its owner gets it back.
+                // A wait for the send window would block the drain, so the owner gets the fax back.
                 self.help_is_over(id);
                 self.say_void(id, link, Side::Taker);
             }

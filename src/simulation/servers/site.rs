@@ -81,7 +81,7 @@ pub(crate) struct Site {
     pub(crate) backlog: Option<Backlog>,
     /// Peers that its failure detector does not reach by the LAN.
     pub(crate) unheard_peers: Vec<ServerId>,
-    /// It is frozen.
+    /// The current pause, if any.
     pub(crate) pause: Option<Pause>,
     /// The end of a pause that has overlapped a stop.
     pub(crate) stays_down_until: Option<Time>,

@@ -102,7 +102,7 @@ pub(super) fn all_are_peers(scenario: &Scenario) -> bool {
     scenario.servers.len() > 1 && scenario.servers.iter().all(|server| has_peers(&server.peers))
 }
 
-/// What a network needs to go on without a server: second copies, and terminals that know the other servers.
+/// The settings that let a network survive the loss of a server: second copies, and terminals that know the other servers.
 pub(super) fn for_survivors(scenario: &Scenario) -> Vec<Action> {
     let mut actions: Vec<_> = setting(scenario, "copies", 2).into_iter().collect();
     let servers = names(&scenario.servers);

@@ -93,7 +93,7 @@ impl Draw<'_> {
         self.actions.push(Action::set(path, value));
     }
 
-    /// A part fails within the window, for so many seconds.
+    /// A part fails within the window, for `span` seconds.
     fn fault(&mut self, part: String, span: f64) -> Action {
         let at = seconds(self.before(self.window));
         Action::new(Kind::Fault, [("part", part), ("at", at), ("repair-after", seconds(span))])
@@ -113,7 +113,7 @@ impl Draw<'_> {
         )
     }
 
-    /// Faxes that stay for so many seconds: deferred ones, and received ones that nobody reads before. Others keep coming.
+    /// Faxes that stay for `span` seconds: deferred ones, and received ones that nobody reads before. Others keep coming.
     fn lasting_faxes(&mut self, span: f64) {
         self.is_long = true;
         for _ in 0..=self.dice.below(6) {

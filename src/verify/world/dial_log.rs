@@ -44,7 +44,7 @@ impl DialLog {
         self.not_due.retain(|other| *other != job);
     }
 
-    /// A server is given the job anew.
+    /// Resets the count when a server receives the job again.
     pub(super) fn reset(&mut self, job: JobId, server: ServerId) {
         self.calls.retain(|call| *call != (job, server));
     }

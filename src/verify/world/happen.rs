@@ -126,7 +126,7 @@ impl World {
         }
     }
 
-    /// Copies that were lost before don't count for a document that is offered anew, unless a server may still rely on them.
+    /// Copies that were lost before don't count for a resubmitted document, unless a server may still rely on them.
     fn is_offered_anew(&mut self, id: JobId) {
         if self.job(id).copies_lost > 0 && self.holders(id).next().is_none() {
             self.job_mut(id).copies_lost = 0;

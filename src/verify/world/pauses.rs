@@ -11,8 +11,8 @@ use crate::protocol::{Node, Part};
 /// there can be no new one, and lines never fail in a world.
 pub(crate) const PAUSE: Part = Part::Line;
 
-/// Retries would pile up at a paused server without end. So a peer with so many messages there has no further timeouts for its
-/// jobs until the pause is over.
+/// Retries would pile up at a paused server without end. A peer's job timers are therefore suspended while this many of its
+/// messages are queued there.
 const MAX_BACKLOG: usize = 2;
 
 impl Action {
