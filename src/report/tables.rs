@@ -514,7 +514,7 @@ mod tests {
         assert!(text.contains(stops), "{text}");
         record.down_time = Times { count: 2, mean: 60.0, max: 90.0, ..Times::default() };
         let text = plain_text(&record);
-        let down = ", none 0.0 %; down for 1 min 00 s on average, 1 min 30 s at most\n";
+        let down = ", none 0.0 %; stops lasted 1 min 00 s on average, 1 min 30 s at most\n";
         assert!(text.contains(down), "{text}");
     }
 
