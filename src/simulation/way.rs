@@ -95,12 +95,21 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    /// Whether a peer of `server` holds a second copy. An unaccepted upload on a stopped peer is none: the peer discards
+    /// it when it restarts.
+    fn has_second_copy(&self, server: ServerId, id: JobId) -> bool {
+        let mirror = self.node(server).counts_on(id);
+        let mut peers = self.faxes.get(id).whole_at.iter().filter(|&&holder| holder != server);
+        peers.any(|&peer| Some(peer) == mirror || self.sites[peer.index()].is_up())
+    }
+
     /// The servers have taken the responsibility for a document.
     pub(super) fn accepted(&mut self, server: ServerId, id: JobId) {
         let job = self.faxes.get_mut(id);
         let is_new = !std::mem::replace(&mut job.accepted, true);
-        let (counted, has_one_copy) = (job.counted, job.whole_at.iter().all(|&it| it == server));
-        if self.assumes.accepts_one_copy && self.assumes.copies > 1 && is_new && has_one_copy {
+        let counted = job.counted;
+        let may_lack_copy = self.assumes.accepts_one_copy && self.assumes.copies > 1;
+        if is_new && may_lack_copy && !self.has_second_copy(server, id) {
             self.annotate(id, Detail::OneCopy);
         }
         let job = self.faxes.get_mut(id);

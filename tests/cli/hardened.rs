@@ -80,6 +80,16 @@ fn a_pair_accepts_with_one_copy_only_if_told_to() {
     );
 }
 
+/// Wherever the stop falls, the fax is counted unless its mirror had confirmed it.
+#[test]
+fn an_unaccepted_upload_on_a_stopped_server_is_no_second_copy() {
+    // The upload ends at 10.22 s, and the mirror confirms at 10.45 s.
+    for (stop, counted) in [("10.1 s", 1), ("10.3 s", 1), ("10.4 s", 1), ("10.7 s", 0)] {
+        let scenario = changed("stop-during-upload", &[("10.3 s", stop)]);
+        expect(&scenario, &["delivered == 1", &format!("accepted_with_one_copy == {counted}")]);
+    }
+}
+
 #[test]
 fn a_slow_mirror_is_replaced() {
     let servers =
