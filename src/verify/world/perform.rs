@@ -84,7 +84,7 @@ impl World {
             }
             Deed::FreesRoom => self.room_is_free(server),
             Deed::Answer(job) => self.answer(server, job),
-            Deed::Confirm { job, is_safe: true } => self.confirm(job),
+            Deed::Confirm { job, is_safe: true } => self.confirm(server, job),
             Deed::Confirm { .. } => self.flaw = Some("a page is confirmed that nobody has"),
             Deed::Call(job, _) => {
                 self.dials.call(job, server);
@@ -216,7 +216,7 @@ impl World {
     }
 
     /// Confirms the page that was held. With the last one the servers have accepted the document.
-    fn confirm(&mut self, id: JobId) {
+    fn confirm(&mut self, server: ServerId, id: JobId) {
         let job = self.job_mut(id);
         if let Journey::Incoming { confirmed, call: Some(call), .. } = &mut job.journey {
             *confirmed += 1;
@@ -224,16 +224,20 @@ impl World {
             call.stage = if all { Stage::Closing } else { Stage::Paging };
             job.accepted |= all;
             if all {
-                self.counts_missing_copy(id);
+                self.counts_missing_copy(server, id);
             }
         }
     }
 
-    /// If the protocol may accept a job with one copy, the other counts as lost.
-    fn counts_missing_copy(&mut self, id: JobId) {
-        if self.rules.assumptions().accepts_one_copy
-            && (self.holders(id).count() as u32) < self.copies()
-        {
+    /// If the protocol may accept a job with one copy, the other counts as lost. An unaccepted upload on a stopped peer
+    /// is no copy: the peer discards it when it restarts.
+    fn counts_missing_copy(&mut self, server: ServerId, id: JobId) {
+        if !self.rules.assumptions().accepts_one_copy {
+            return;
+        }
+        let mirror = self.site(server).logic().counts_on(id);
+        let is_copy = |&holder: &ServerId| Some(holder) == mirror || self.site(holder).is_up();
+        if (self.holders(id).filter(is_copy).count() as u32) < self.copies() {
             let job = self.job_mut(id);
             (job.copies_lost, job.made_good) = (job.copies_lost.max(1), false);
         }
@@ -245,7 +249,7 @@ impl World {
             Some(client) if *client == Client::Sent(server) => {
                 *client = Client::Done;
                 job.accepted = true;
-                self.counts_missing_copy(id);
+                self.counts_missing_copy(server, id);
             }
             // The terminal already knows the outcome.
             Some(Client::Done) => {}
