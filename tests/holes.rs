@@ -149,8 +149,8 @@ fn measure() -> Vec<Found> {
 }
 
 fn table(found: &[Found], metrics: &[(usize, &str)]) -> String {
-    let mut head = String::from("| hole |");
-    for rules in ["seed", "hardened", "two copies"] {
+    let mut head = String::from("| failure case |");
+    for rules in ["patent", "hardened", "two copies"] {
         for (number, (_, heading)) in metrics.iter().enumerate() {
             let rules = if number == 0 { format!("{rules}: ") } else { String::new() };
             let _ = write!(head, " {rules}{heading} |");
@@ -169,8 +169,8 @@ fn table(found: &[Found], metrics: &[(usize, &str)]) -> String {
 #[ignore = "takes half a minute"]
 fn published_gaps_of_the_patent_lose_faxes_except_under_hardened() {
     let found = measure();
-    let harm = table(&found, &[(LOST, "lost"), (DOUBLED, "doubled"), (PARKED, "parked")]);
-    let price = table(&found, &[(REFUSED, "refused"), (LATE, "late")]);
+    let harm = table(&found, &[(LOST, "lost"), (DOUBLED, "duplicates"), (PARKED, "stuck")]);
+    let price = table(&found, &[(REFUSED, "rejected"), (LATE, "late")]);
     pages::check("reports/policies.md", "holes", &harm);
     pages::check("reports/policies.md", "price", &price);
     let mut broken = Vec::new();

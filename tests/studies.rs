@@ -28,13 +28,13 @@ type Words = fn(f64) -> String;
 
 /// The columns of a table: metric, heading, words.
 const COLUMNS: [(&str, &str, Words); 7] = [
-    ("refused", "refused", words::mean),
+    ("refused", "rejected", words::mean),
     ("lost", "lost", words::mean),
-    ("doubled", "doubled", words::mean),
+    ("doubled", "duplicates", words::mean),
     ("late", "late", words::mean),
     ("takeovers", "takeovers", words::mean),
-    ("outgoing.delivery_time.p50", "outgoing delivery, median", words::span),
-    ("jain.carried", "fairness of traffic", words::index),
+    ("outgoing.delivery_time.p50", "median outgoing delivery time", words::span),
+    ("jain.carried", "fairness", words::index),
 ];
 
 /// A table: a scenario, how often it is replicated, and its variations by name and `--set`.
@@ -49,13 +49,13 @@ const OFFICE: Table = Table {
     replications: 20,
     variations: &[
         ("as it is", &[]),
-        ("server14 with a line only", &["server14.lines=1"]),
+        ("server14 with one line", &["server14.lines=1"]),
         (
-            "server14 with a tenth of its storage",
+            "server14 with a tenth of its disk space",
             &["server14.storage=\"512 KiB\"", "server14.low-water=\"128 KiB\""],
         ),
         (
-            "server15 away from 10:00 to 12:00",
+            "server15 down from 10:00 to 12:00",
             &["restart15.at=\"10:00\"", "restart15.repair-after=\"2 h\""],
         ),
     ],
@@ -83,13 +83,14 @@ impl Table {
         let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
         let mut out = String::new();
         let headings = COLUMNS.map(|(_, heading, _)| heading).join(" | ");
-        let _ = writeln!(out, "| variation | rules | {headings} |");
+        let _ = writeln!(out, "| variation | policy | {headings} |");
         let _ = writeln!(out, "|---|---|{}", "---:|".repeat(COLUMNS.len()));
         for Row { variation, rules, samples } in self.rows(&text) {
             let cells = samples.iter().zip(COLUMNS);
             let cells: Vec<_> =
                 cells.map(|(sample, (.., words))| cell(sample.mean(LEVEL), words)).collect();
-            let _ = writeln!(out, "| {variation} | `{rules}` | {} |", cells.join(" | "));
+            let policy = if rules == "seed" { "patent" } else { &*rules };
+            let _ = writeln!(out, "| {variation} | `{policy}` | {} |", cells.join(" | "));
         }
         out
     }

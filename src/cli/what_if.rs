@@ -20,7 +20,7 @@ const MODULE: &[u8] = &[];
 /// What else can be changed on the page.
 #[derive(Debug, clap::Args)]
 pub(super) struct Varied {
-    /// Another slider on the page what-if.html, such as server1.storage="2..32:2 MiB"; can be repeated
+    /// Add a slider to what-if.html, such as server1.storage="2..32:2 MiB"; can be repeated
     #[arg(long, value_name = "PATH=VALUES", requires = "report")]
     pub(super) vary: Vec<String>,
 }
@@ -33,7 +33,7 @@ pub(super) fn page(file: &Path, loaded: &Loaded, asked: Given) -> Option<String>
     made(&name, loaded, asked)
         .map_err(|why| {
             if is_told {
-                let _ = writeln!(io::stderr(), "note: there is no what-if.html: {why}");
+                let _ = writeln!(io::stderr(), "note: what-if.html was not written: {why}");
             }
         })
         .ok()
@@ -50,11 +50,11 @@ pub(super) fn playground() -> Result<String, String> {
 
 fn made(name: &str, loaded: &Loaded, asked: Given) -> Result<String, String> {
     if MODULE.is_empty() {
-        let how = "this program was built without it; `cargo install --path . --features what-if` builds one with it";
+        let how = "this build does not include the what-if page; rebuild with `cargo install --path . --features what-if`";
         return Err(how.to_owned());
     }
     if systems::added().iter().any(|entry| loaded.scenario.rules == entry.name()) {
-        return Err(format!("it can't have your protocol {}", loaded.scenario.rules));
+        return Err(format!("the page cannot run your custom policy {}", loaded.scenario.rules));
     }
     let (text, rows) = carried(loaded);
     let given = Given { name: name.to_owned(), text, ..asked };

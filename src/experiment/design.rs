@@ -265,7 +265,7 @@ fn measured(
 
 fn no_metric(name: &str, values: &[Value]) -> Trouble {
     let known: Vec<_> = values.iter().map(|value| &value.name).collect();
-    let hint = hint(name, &known, || "`faxsim metrics` lists all there are".to_owned());
+    let hint = hint(name, &known, || "`faxsim metrics` lists all metrics".to_owned());
     Trouble::NoMetric(name.to_owned(), hint)
 }
 
@@ -295,11 +295,11 @@ pub fn variations(
 ) -> Result<Vec<Variation>, String> {
     let mut varied = axes.iter().map(|axis| axis.path.as_str());
     if set.iter().map(|option| path_of(option)).chain(varied.clone()).any(|path| path == "seed") {
-        return Err("every replication has a seed of its own, 1, 2, 3 and so on".to_owned());
+        return Err("`seed` cannot be set or varied: each replication has its own random seed (1, 2, 3 and so on)".to_owned());
     }
     if varied.any(|path| path == "rules") {
         return Err(
-            "rules are no value to vary; compare them with `faxsim compare --rules`".to_owned()
+            "`rules` cannot be varied; compare policies with `faxsim compare --policy`".to_owned()
         );
     }
     let count = match combine {
@@ -308,13 +308,13 @@ pub fn variations(
             .try_fold(1_usize, |count, axis| count.checked_mul(axis.values.len()))
             .filter(|&count| count <= MOST_VARIATIONS)
             .ok_or_else(|| {
-                format!("there are more than {MOST_VARIATIONS} variations; vary less")
+                format!("there are more than {MOST_VARIATIONS} variations; vary fewer values")
             })?,
         Combine::Lockstep => {
             let first = axes.first().map_or(1, |axis| axis.values.len());
             if let Some(axis) = axes.iter().find(|axis| axis.values.len() != first) {
                 return Err(format!(
-                    "in lockstep all have as many values: `{}` has {}, `{}` has {first}",
+                    "in lockstep, all lists must have the same number of values: `{}` has {}, `{}` has {first}",
                     axis.path,
                     axis.values.len(),
                     axes[0].path,
@@ -404,11 +404,14 @@ mod tests {
     fn what_does_not_go_together_is_said() {
         let axes = [axis("a.lines=1..3"), axis("load=1,2")];
         let said = names(&axes, Combine::Lockstep, &[]).unwrap_err();
-        assert_eq!(said, "in lockstep all have as many values: `load` has 2, `a.lines` has 3");
+        assert_eq!(
+            said,
+            "in lockstep, all lists must have the same number of values: `load` has 2, `a.lines` has 3"
+        );
         let many = [axis("a=1..1000"), axis("b=1..1000")];
         let said = names(&many, Combine::Cartesian, &[]).unwrap_err();
-        assert_eq!(said, "there are more than 100000 variations; vary less");
+        assert_eq!(said, "there are more than 100000 variations; vary fewer values");
         let said = names(&[axis("seed=1..3")], Combine::Cartesian, &[]).unwrap_err();
-        assert!(said.starts_with("every replication has a seed of its own"), "{said}");
+        assert!(said.starts_with("`seed` cannot be set or varied"), "{said}");
     }
 }

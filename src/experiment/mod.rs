@@ -89,7 +89,7 @@ impl fmt::Display for Trouble {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Scenario(problem) => problem.fmt(f),
-            Self::NoMetric(name, hint) => write!(f, "there is no metric `{name}` here; {hint}"),
+            Self::NoMetric(name, hint) => write!(f, "this scenario has no metric `{name}`; {hint}"),
         }
     }
 }
@@ -215,7 +215,7 @@ mod tests {
             let odd = Variation { name: "odd".to_owned(), set: vec![set.to_owned()] };
             study(OFFICE, &[odd], &[rules], &[metric], effort(1, 1)).unwrap_err().to_string()
         };
-        let no_metric = "there is no metric `server14.sen` here; did you mean `server14.sent`?";
+        let no_metric = "this scenario has no metric `server14.sen`; did you mean `server14.sent`?";
         assert_eq!(trouble("load=1", "seed", "server14.sen"), no_metric);
         let no_rules = trouble("load=1", "none", "offered");
         assert!(no_rules.starts_with("--set rules=none: "), "{no_rules}");

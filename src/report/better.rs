@@ -1,13 +1,15 @@
 //! The conclusion of a study in sentences: its worst cases first, then how the policies compare.
 
+use std::borrow::Cow;
+
 use super::answer::span_in_words;
 use super::figure::unit_of_time;
 use super::words;
 use crate::ordering::StableSort as _;
-use crate::record::conclusion::{Comparison, Conclusion, Place, Table};
+use crate::record::conclusion::{BOUND, Comparison, Conclusion, Place, Table};
 use crate::record::metrics::{self, Better};
 use crate::record::study::{Finding, Measured, Plan};
-use crate::statistics::interval::Interval;
+use crate::statistics::interval::{Interval, LEVEL};
 
 /// So many values are listed in a sentence, at most.
 const MAX_LISTED: usize = 5;
@@ -26,6 +28,11 @@ impl<'a> Found<'a> {
     pub(crate) fn new(plan: &'a Plan, findings: &'a [Finding]) -> Self {
         let table = Table { plan, findings };
         Self { plan, table, conclusion: Conclusion::new(table) }
+    }
+
+    /// The display name of a policy.
+    pub(crate) fn policy(&self, policy: usize) -> Cow<'a, str> {
+        words::policy(&self.plan.rules[policy])
     }
 
     /// The finding of a metric of a variation under a policy.
@@ -54,10 +61,10 @@ impl<'a> Found<'a> {
         let (with, without) = (worst(best)?, worst(self.plan.baseline)?);
         let is_better = if better == Better::Less { with < without } else { with > without };
         let [with, without] = [with, without].map(|value| self.unit(metric).with_name(value, None));
-        let (runs, policy) = (values[best].len(), &self.plan.rules[best]);
-        is_better.then(|| {
-            format!("The worst of {runs} runs: {with} under {policy} instead of {without}")
-        })
+        let (runs, policy) = (values[best].len(), self.policy(best));
+        let base = self.policy(self.plan.baseline);
+        is_better
+            .then(|| format!("Worst of {runs} runs: {with} under {policy}, {without} under {base}"))
     }
 
     /// The headline, and what else there is to say.
@@ -85,7 +92,7 @@ impl<'a> Found<'a> {
         }
         more.extend(self.near_worst());
         if result.is_empty() {
-            result.push("No run has a value for these metrics.".to_owned());
+            result.push("No run produced a value for these metrics.".to_owned());
         }
         [result.join(" "), more.join(" ")]
     }
@@ -94,25 +101,25 @@ impl<'a> Found<'a> {
         crate::record::conclusion::harm(&self.plan.metrics[metric].name).is_some()
     }
 
-    /// "Faxes refused: 193 at worst, with outage.part=sip."
+    /// "Rejected faxes: 193 on average in the worst case, with outage.part=sip."
     fn worst_case(&self, at @ [variation, policy, metric]: Place) -> String {
         let plan = self.plan;
         let (what, value) = (heading(&plan.metrics[metric].name), self.value(at));
-        let what = if what.ends_with("within") { what } else { what + ":" };
         if !self.table.varies(metric) {
-            return format!("{what} {value} in every run.");
+            return format!("{what}: {value} in every run.");
         }
         let with = (plan.variations.len() > 1)
             .then(|| format!("with {}", plan.variations[variation].name));
         let under = (plan.rules.len() > 1 || with.is_none())
-            .then(|| format!("under {}", plan.rules[policy]));
+            .then(|| format!("under {}", self.policy(policy)));
         let place: Vec<_> = with.into_iter().chain(under).collect();
         let extreme = match plan.metrics[metric].better {
             _ if plan.variations.len() * plan.rules.len() == 1 => "",
-            Some(_) => " at worst,",
-            None => " at most,",
+            Some(_) => " in the worst case,",
+            None => " in the highest case,",
         };
-        format!("{what} {value}{extreme} {}.", place.join(" "))
+        let mean = if metrics::is_number(&plan.metrics[metric].name) { " on average" } else { "" };
+        format!("{what}: {value}{mean}{extreme} {}.", place.join(" "))
     }
 
     /// The values of the other variations, from worst to best.
@@ -124,7 +131,7 @@ impl<'a> Found<'a> {
         let said = others
             .iter()
             .map(|&at| format!("{} with {}", self.value(at), self.plan.variations[at[0]].name));
-        listed(said.collect()).map(|list| format!("The other variations: {list}."))
+        listed(said.collect()).map(|list| format!("Other variations: {list}."))
     }
 
     fn near_worst(&self) -> Option<String> {
@@ -132,7 +139,7 @@ impl<'a> Found<'a> {
         let name = |variation: &usize| self.plan.variations[*variation].name.clone();
         let near = listed(near_worst.iter().map(name).collect());
         let near = near.filter(|_| worst.iter().any(|at| self.table.varies(at[2])))?;
-        Some(format!("Within the intervals, {near} may be as bad as {}.", name(variation)))
+        Some(format!("Within sampling error, {near} may be as bad as {}.", name(variation)))
     }
 
     fn badness(&self, at: Place) -> f64 {
@@ -141,13 +148,16 @@ impl<'a> Found<'a> {
 
     /// The result of the comparison, and its details.
     fn comparison(&self, comparison: &Comparison) -> (String, Vec<String>) {
-        let base = self.plan.baseline();
+        let base = self.policy(self.plan.baseline);
         match comparison {
             Comparison::Better { at, worse } => (self.does(*at), self.details(*at, worse)),
             Comparison::Different(places) => {
                 let is_better = |at: &&Place| self.table.is_better(self.table.at(**at));
-                let real =
-                    if places.iter().any(|at| is_better(&at) == Some(true)) { "real " } else { "" };
+                let who = if places.iter().any(|at| is_better(&at) == Some(true)) {
+                    format!("Only the idealised reference {BOUND}")
+                } else {
+                    "No policy".to_owned()
+                };
                 let mut first: Vec<&Place> = Vec::new();
                 for at in places {
                     if first.iter().all(|known| known[1] != at[1]) {
@@ -158,9 +168,14 @@ impl<'a> Found<'a> {
                     let how = is_better(at).map_or("different", |is_better| {
                         if is_better { "better" } else { "worse" }
                     });
-                    format!("Significantly {how}: {}", self.does(**at))
+                    let variation = &self.plan.variations[at[0]].name;
+                    let with = match self.plan.variations.len() {
+                        1 => String::new(),
+                        _ => format!(" with {variation}"),
+                    };
+                    format!("Significantly {how}{with}: {}", self.against_baseline(**at))
                 });
-                (format!("No {real}policy is significantly better than {base}."), said.collect())
+                (format!("{who} is significantly better than {base}."), said.collect())
             }
             Comparison::NotSignificant(needed) => {
                 let advice = match *needed {
@@ -172,16 +187,15 @@ impl<'a> Found<'a> {
                             "About {runs} replications would be needed to detect one in {name}."
                         )
                     }
-                    Some(_) => {
-                        "More replications would hardly show one; a higher load may.".to_owned()
-                    }
-                    None => "More replications may show one.".to_owned(),
+                    Some(_) => "More replications are unlikely to reveal one; a higher load may."
+                        .to_owned(),
+                    None => "More replications may reveal one.".to_owned(),
                 };
                 (format!("No significant difference from {base}."), vec![advice])
             }
             Comparison::Identical => (
                 "All policies had the same results for these metrics in every run.".to_owned(),
-                vec!["A higher load or a fault may show a difference.".to_owned()],
+                vec!["A higher load or a fault may reveal a difference.".to_owned()],
             ),
         }
     }
@@ -193,50 +207,57 @@ impl<'a> Found<'a> {
         if let Some(Interval { low, high }) =
             self.table.at(at).difference.and_then(|it| it.interval)
         {
-            let word = if high < 0.0 { "less" } else { "more" };
+            let word = if high < 0.0 { "a reduction" } else { "an increase" };
             let ends = unit.range(Interval {
                 low: low.abs().min(high.abs()),
                 high: low.abs().max(high.abs()),
             });
             let name = if unit.name == "%" { " percentage points".to_owned() } else { unit.name() };
+            let level = LEVEL * 100.0;
             said.push(format!(
-                "That is {ends}{name} {word} than under {}, on average.",
-                plan.baseline()
+                "The difference is significant: {word} of {ends}{name}, with {level} % confidence."
             ));
         }
         let mut names: Vec<_> = worse.iter().map(|at| at[2]).collect();
         names.sort_unstable();
         names.dedup();
         let names = listed(names.into_iter().map(|it| plan.metrics[it].name.clone()).collect());
-        let policy = &plan.rules[best];
+        let policy = self.policy(best);
         said.push(match (names, plan.variations.len() > 1) {
             (None, false) => format!("No metric is significantly worse under {policy}."),
             (None, true) => {
                 format!("No metric is significantly worse under {policy} in any variation.")
             }
-            (Some(names), false) => format!("{policy} is significantly worse at {names}."),
+            (Some(names), false) => format!("{policy} is significantly worse on {names}."),
             (Some(names), true) => {
-                format!("{policy} is significantly worse at {names} in some variations.")
+                format!("{policy} is significantly worse on {names} in some variations.")
             }
         });
         let others = (0..plan.rules.len()).filter(|it| ![best, plan.baseline].contains(it));
         let mut others: Vec<_> = others.map(|it| [variation, it, metric]).collect();
         others.stable_sort_by(|one, other| self.badness(*one).total_cmp(&self.badness(*other)));
-        let others = others.iter().map(|&at| format!("{} {}", plan.rules[at[1]], self.value(at)));
-        said.extend(listed(others.collect()).map(|list| format!("The other policies: {list}.")));
+        let others =
+            others.iter().map(|&at| format!("{} for {}", self.value(at), self.policy(at[1])));
+        said.extend(listed(others.collect()).map(|list| format!("Other policies: {list}.")));
         said
     }
 
     /// What a policy does, with its value and that of the baseline.
-    fn does(&self, [variation, policy, metric]: Place) -> String {
+    fn against_baseline(&self, [variation, policy, metric]: Place) -> String {
         let plan = self.plan;
         let [value, base] = [policy, plan.baseline].map(|it| self.value([variation, it, metric]));
-        let said =
-            format!("{} {}.", plan.rules[policy], does(&plan.metrics[metric], &value, &base));
+        let [policy, baseline] = [policy, plan.baseline].map(|it| self.policy(it));
+        let does = does(&plan.metrics[metric], &value);
+        format!("{policy} {does}, compared with {base} for {baseline}.")
+    }
+
+    /// The same, with its variation where there are several.
+    fn does(&self, at @ [variation, ..]: Place) -> String {
+        let (plan, said) = (self.plan, self.against_baseline(at));
         match plan.variations.len() {
             1 => said,
             _ if variation == self.conclusion.variation => {
-                format!("With {}, the worst variation, {said}", plan.variations[variation].name)
+                format!("In the worst variation ({}), {said}", plan.variations[variation].name)
             }
             _ => format!("With {}, {said}", plan.variations[variation].name),
         }
@@ -276,58 +297,69 @@ fn listed(mut items: Vec<String>) -> Option<String> {
     (!items.is_empty()).then(|| words::list(&items))
 }
 
-/// What some rules do, with its value and that of the baseline.
-fn does(measured: &Measured, value: &str, base: &str) -> String {
-    let faxes = |verb: &str| format!("{verb} {value} faxes instead of {base}");
+/// What a policy does, given its value of a metric.
+fn does(measured: &Measured, value: &str) -> String {
+    let noun = if value == "1" { "fax" } else { "faxes" };
+    let faxes = |verb: &str| format!("{verb} {value} {noun} on average");
     match measured.name.as_str() {
-        "refused" => faxes("refuses"),
+        "refused" => faxes("rejects"),
         "lost" => faxes("loses"),
-        "abandoned" => faxes("gives up"),
-        "blocked" => format!("blocks {value} of faxes instead of {base}"),
-        "late" => format!("has {value} late faxes instead of {base}"),
-        "jain.carried" => format!("shares the work more evenly: {value} instead of {base}"),
-        name if name.ends_with("delivery_time.mean") => {
-            format!("delivers a fax in {value} instead of {base}")
+        "abandoned" => faxes("fails to deliver"),
+        "blocked" => format!("blocks {value} of faxes"),
+        "late" => format!("has {value} late {noun} on average"),
+        "jain.carried" => format!("has a load-balancing fairness of {value}"),
+        name if &name[direction(name).len()..] == "delivery_time.mean" => {
+            format!("has a mean {}delivery time of {value}", direction(name))
         }
-        name if name.ends_with("delivery_time.p95") => {
-            format!("delivers 95 % of faxes within {value} instead of {base}")
+        name if &name[direction(name).len()..] == "delivery_time.p95" => {
+            format!("has a 95th percentile {}delivery time of {value}", direction(name))
         }
-        name => format!("has {name} {value} instead of {base}"),
+        name => format!("has {name} = {value}"),
+    }
+}
+
+/// The direction that a metric is about, as an adjective before a noun.
+fn direction(name: &str) -> &'static str {
+    match name.split_once('.') {
+        Some(("outgoing", _)) => "outgoing ",
+        Some(("incoming", _)) => "incoming ",
+        _ => "",
+    }
+}
+
+/// What a metric counts, where prose uses another word than its name.
+pub(crate) fn gloss(name: &str) -> Option<&'static str> {
+    match name {
+        "refused" => Some("rejected faxes"),
+        "abandoned" => Some("failed faxes"),
+        "given_up" => Some("outcome unknown"),
+        "doubled" => Some("duplicates"),
+        _ => None,
     }
 }
 
 /// What a metric is, for a reader who doesn't know its name.
 pub(crate) fn heading(name: &str) -> String {
-    let (part, rest) = name.split_once('.').unwrap_or(("", name));
-    let (faxes, rest) = match part {
-        "outgoing" => ("faxes sent", rest),
-        "incoming" => ("faxes received", rest),
-        _ => ("faxes", name),
+    let direction = direction(name);
+    let rest = &name[direction.len()..];
+    let heading = match rest {
+        "refused" => format!("rejected {direction}faxes"),
+        "abandoned" => format!("failed {direction}faxes"),
+        "lost" | "blocked" | "late" => format!("{rest} {direction}faxes"),
+        "given_up" => format!("{direction}faxes with an unknown outcome"),
+        "doubled" => format!("duplicate {direction}deliveries or reports"),
+        "takeovers" => format!("{direction}faxes taken over by a peer"),
+        "delivery_time.mean" => format!("mean {direction}delivery time"),
+        "delivery_time.p50" => format!("median {direction}delivery time"),
+        "delivery_time.p95" => format!("95th percentile {direction}delivery time"),
+        "delivery_time.p99" => format!("99th percentile {direction}delivery time"),
+        "jain.carried" => "load-balancing fairness (1 = even)".to_owned(),
+        _ => match metrics::span(name).filter(|_| rest.starts_with("within(")) {
+            Some(span) => format!("{direction}faxes delivered within {}", span_in_words(span)),
+            None => return name.to_owned(),
+        },
     };
-    let count = match rest {
-        "refused" => "refused",
-        "lost" => "lost",
-        "abandoned" => "given up",
-        "blocked" => "blocked",
-        "doubled" => "delivered or reported twice",
-        "late" => "that were late",
-        "takeovers" => "taken over by a neighbour",
-        "delivery_time.mean" => return format!("Time until {faxes} arrived, on average"),
-        "delivery_time.p50" => return format!("Half of {faxes} arrived within"),
-        "delivery_time.p95" => return format!("95 % of {faxes} arrived within"),
-        "delivery_time.p99" => return format!("99 % of {faxes} arrived within"),
-        "jain.carried" => return "How evenly servers share the work (1 is evenly)".to_owned(),
-        _ => {
-            let span = metrics::span(name).filter(|_| rest.starts_with("within("));
-            let in_time = |span| {
-                words::capital(&format!("{faxes} that arrived within {}", span_in_words(span)))
-            };
-            return span.map_or_else(|| name.to_owned(), in_time);
-        }
-    };
-    let mut faxes = faxes.to_owned();
-    faxes[..1].make_ascii_uppercase();
-    format!("{faxes} {count}")
+    words::capital(&heading)
 }
 
 /// A unit of values.

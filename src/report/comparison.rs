@@ -6,9 +6,10 @@ use std::io;
 
 use anstyle::Style;
 
-use super::better::Found;
+use super::better::{Found, gloss};
 use super::json::rounded;
 use super::tables::plain;
+use super::words::policy;
 use crate::ordering::StableSort as _;
 pub use crate::record::conclusion::same_everywhere;
 use crate::record::metrics::{Better, of_whom};
@@ -17,7 +18,7 @@ use crate::record::study::{Finding, Measured, Outcome, Plan};
 use crate::statistics::interval::{Interval, LEVEL};
 use crate::statistics::verdict::Verdict;
 
-/// A verdict as files and pages have it: of a metric of which people want less, less is better.
+/// A verdict as CSV and JSON have it: of a metric of which people want less, less is better.
 pub fn words(verdict: Verdict, better: Option<Better>) -> &'static str {
     match (verdict, better) {
         (Verdict::NotToldApart | Verdict::Same, _) => "not told apart",
@@ -29,11 +30,20 @@ pub fn words(verdict: Verdict, better: Option<Better>) -> &'static str {
 }
 
 /// What tables say of a metric that has the same value under both rules in each of the runs.
-const SAME: &str = "the same in every run";
+const SAME: &str = "identical in every run";
+
+/// The verdicts as people read them, in the order of [`ALL_WORDS`].
+const SHOWN: [&str; 5] = ["better", "worse", "higher", "lower", "not significant"];
+
+/// As [`words`], for people.
+pub(super) fn shown_verdict(verdict: Verdict, better: Option<Better>) -> &'static str {
+    let stored = words(verdict, better);
+    ALL_WORDS.iter().position(|it| *it == stored).map_or(stored, |at| SHOWN[at])
+}
 
 /// As [`words`], in tables.
 fn words_in_tables(verdict: Verdict, better: Option<Better>) -> &'static str {
-    if verdict == Verdict::Same { SAME } else { words(verdict, better) }
+    if verdict == Verdict::Same { SAME } else { shown_verdict(verdict, better) }
 }
 
 /// All that can be said of a difference.
@@ -67,15 +77,16 @@ fn batches_that_hang_together(plan: &Plan, found: &[Finding]) -> String {
     let Some((Finding { at: [variation, rules, metric], .. }, correlation)) = told.first() else {
         return String::new();
     };
-    let (variation, rules) = (&plan.variations[*variation].name, &plan.rules[*rules]);
+    let (variation, rules) = (&plan.variations[*variation].name, policy(&plan.rules[*rules]));
     let (metric, value) = (&plan.metrics[*metric].name, correlation.value);
     let others = match told.len() {
         1 => String::new(),
-        count => format!(", and of {} more", count - 1),
+        2 => " One other result is also affected.".to_owned(),
+        count => format!(" {} other results are also affected.", count - 1),
     };
     format!(
-        "\nNeighbouring batches hang together: those of {metric} under {rules} ({variation}) have a \
-         correlation of {value:.2}{others}.\nTheir intervals are too narrow; take longer runs or fewer \
+        "\nConsecutive batches are correlated: {metric} under {rules} ({variation}) has a correlation of \
+         {value:.2}.{others}\nThe confidence intervals are therefore too narrow; use longer runs or fewer \
          batches.\n"
     )
 }
@@ -87,8 +98,8 @@ fn table<'f>(plan: &Plan, measured: &Measured, found: impl Iterator<Item = &'f F
         unit => format!(" in {unit}{}", of_whom(&measured.name)),
     };
     let wanted = match measured.better {
-        Some(Better::Less) => ": less is better",
-        Some(Better::More) => ": more is better",
+        Some(Better::Less) => ": lower is better",
+        Some(Better::More) => ": higher is better",
         None => "",
     };
     let found: Vec<_> = found.collect();
@@ -96,7 +107,8 @@ fn table<'f>(plan: &Plan, measured: &Measured, found: impl Iterator<Item = &'f F
         let [value, _] = estimate(value, None, "");
         return format!("{bold}{}{bold:#}{unit}: {value} in every run\n", measured.name);
     }
-    let mut text = format!("{bold}{}{bold:#}{unit}{wanted}\n", measured.name);
+    let gloss = gloss(&measured.name).map_or_else(String::new, |it| format!(" ({it})"));
+    let mut text = format!("{bold}{}{bold:#}{unit}{wanted}{gloss}\n", measured.name);
     let rows: Vec<_> = found
         .into_iter()
         .map(|Finding { at, mean, difference, .. }| {
@@ -115,7 +127,7 @@ fn table<'f>(plan: &Plan, measured: &Measured, found: impl Iterator<Item = &'f F
             let [value, other_reach] = other;
             vec![
                 variation.to_owned(),
-                plan.rules[rules].clone(),
+                policy(&plan.rules[rules]).into_owned(),
                 mean,
                 reach,
                 value,
@@ -124,10 +136,10 @@ fn table<'f>(plan: &Plan, measured: &Measured, found: impl Iterator<Item = &'f F
             ]
         })
         .collect();
-    let base = format!("against {}", plan.baseline());
+    let base = format!("vs {}", policy(plan.baseline()));
     let single = plan.rules.len() == 1;
     let columns = if single { 4 } else { 7 };
-    let headings = ["variation", "rules", "mean", "", "", "", base.as_str()];
+    let headings = ["variation", "policy", "mean", "", "difference", "", base.as_str()];
     let rows = rows.into_iter().map(|mut row| {
         row.truncate(columns);
         row
@@ -141,9 +153,10 @@ fn table<'f>(plan: &Plan, measured: &Measured, found: impl Iterator<Item = &'f F
 fn score(plan: &Plan, found: &[Finding]) -> String {
     let bold = Style::new().bold();
     let mut text = format!(
-        "{bold}Against {}{bold:#}, by variation and metric (comparisons in all: {})\n",
-        plan.baseline(),
+        "{bold}Compared with {}{bold:#}, over all variations and metrics ({} {})\n",
+        policy(plan.baseline()),
         plan.comparisons(),
+        if plan.comparisons() == 1 { "comparison" } else { "comparisons" },
     );
     let rules = plan.rules.iter().enumerate().filter(|(place, _)| *place != plan.baseline);
     let count = |place: usize, what: &str| {
@@ -155,18 +168,18 @@ fn score(plan: &Plan, found: &[Finding]) -> String {
         said.filter(|said| *said == what).count()
     };
     let has_same = (0..plan.rules.len()).any(|place| count(place, SAME) > 0);
-    let columns = || ALL_WORDS.into_iter().chain(has_same.then_some(SAME));
+    let columns = || SHOWN.into_iter().chain(has_same.then_some(SAME));
     let rows = rules.map(|(place, name)| {
         let counts = columns().map(|what| count(place, what).to_string());
-        std::iter::once(name.clone()).chain(counts).collect()
+        std::iter::once(policy(name).into_owned()).chain(counts).collect()
     });
-    let headings = std::iter::once("rules").chain(columns());
+    let headings = std::iter::once("policy").chain(columns());
     text += &plain(headings, |column| column > 0, rows, None);
     let percent = LEVEL * 100.0;
     let _ = writeln!(
         text,
-        "± is half of a {percent} % interval: of each mean by itself, of all differences together \
-         (Bonferroni).\nDifferences are of the same arrivals, pages and faults, replication by replication."
+        "± is the half-width of a {percent} % confidence interval: individual for means, joint for differences \
+         (Bonferroni).\nDifferences are paired: in each replication, all policies get the same traffic, pages and faults."
     );
     text
 }

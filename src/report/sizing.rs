@@ -10,6 +10,9 @@ use super::words;
 use crate::record::sizing::{Met, Others, Outage, Sizing, Tried};
 use crate::statistics::interval::{Interval, LEVEL};
 
+/// Ends the name of a method that treats the lines of all servers as one group.
+pub(crate) const POOLED: &str = "all servers pooled";
+
 /// The answer, what was tried, and what others say.
 pub fn text(sizing: &Sizing) -> String {
     text_with(sizing, "")
@@ -17,7 +20,7 @@ pub fn text(sizing: &Sizing) -> String {
 
 /// The same, with lines that stand beside the answer.
 pub(crate) fn text_with(sizing: &Sizing, beside: &str) -> String {
-    let mut text = answer(sizing) + beside;
+    let mut text = answer(sizing);
     let is_one = sizing.tried.iter().all(|tried| tried.target == sizing.target);
     if !is_one || sizing.outage.is_some() {
         text += &binds(sizing);
@@ -25,10 +28,11 @@ pub(crate) fn text_with(sizing: &Sizing, beside: &str) -> String {
     if let Some(outage) = &sizing.outage {
         text += &outage_in_words(outage);
     }
+    text += beside;
     text.push('\n');
     text += &table(sizing, is_one);
     if sizing.tried.iter().any(|tried| tried.met == Met::Undecided) {
-        text += "± is the 95 % interval of one mean. Verdicts need a wider margin, because all of them hold together.\n";
+        text += "± is the 95 % confidence interval of one mean. Verdicts use a wider margin, so that all hold jointly.\n";
     }
     if let Some(others) = &sizing.others {
         text.push('\n');
@@ -42,41 +46,44 @@ pub(crate) fn text_with(sizing: &Sizing, beside: &str) -> String {
 fn answer(sizing: &Sizing) -> String {
     let bold = Style::new().bold();
     let Sizing { target, path, answer, undecided, misses, .. } = sizing;
-    let sure = format!("{} % sure", LEVEL * 100.0);
+    let sure = format!("{} % confidence", LEVEL * 100.0);
     let Some(value) = answer else {
-        return format!("{bold}no value of {path} is known to meet{bold:#} {target}\n");
+        return format!("{bold}No value of {path} was shown to meet{bold:#} {target}.\n");
     };
     let may = |less: &str, value: &str| {
+        let are = if undecided.len() == 1 { "is" } else { "are" };
         format!(
-            "{bold}{path} = {less} or {value}{bold:#} is the least that meets {target}: {value} does ({sure}), \
-             {less} may\n"
+            "{bold}{path} = {value}{bold:#} meets {target} ({sure}). The minimum may be lower: {less} {are} \
+             inconclusive.\n"
         )
     };
     match (&undecided[..], misses) {
         ([], Some(_)) => {
-            format!("{bold}{path} = {value}{bold:#} is the least that meets {target} ({sure})\n")
+            format!("{bold}{path} = {value}{bold:#} is the minimum that meets {target} ({sure}).\n")
         }
         ([], None) => format!(
-            "{bold}{path} = {value}{bold:#}, the least that was asked about, meets {target} ({sure})\n"
+            "{bold}{path} = {value}{bold:#}, the smallest value in the range, meets {target} ({sure}).\n"
         ),
         ([first, .., last], _) if undecided.len() > 3 => may(&format!("{first} to {last}"), value),
-        _ => may(&undecided.join(", "), value),
+        _ => may(&words::list(undecided), value),
     }
 }
 
 /// What keeps the answer from being smaller, and what is the worst for the answer itself.
-fn binds(Sizing { tried, answer, misses, .. }: &Sizing) -> String {
+fn binds(Sizing { path, tried, answer, misses, .. }: &Sizing) -> String {
     let mut text = String::new();
     for Tried { value, target, without, met, .. } in tried {
         if Some(value) == misses.as_ref() && *met == Met::No {
             let without =
-                without.as_ref().map_or_else(String::new, |it| format!(" with {it} down"));
-            let _ = writeln!(text, "What binds is {target}: {value} misses it{without}");
+                without.as_ref().map_or_else(String::new, |it| format!(" when {it} is down"));
+            let _ =
+                writeln!(text, "Limiting target: {target}, missed with {path} = {value}{without}.");
         }
     }
     for Tried { value, target, without, .. } in tried {
         if let (true, Some(server)) = (Some(value) == answer.as_ref(), without) {
-            let _ = writeln!(text, "The worst case at {value}: {server} stops ({target})");
+            let _ =
+                writeln!(text, "Worst case for {target} with {path} = {value}: {server} fails.");
         }
     }
     text
@@ -85,11 +92,12 @@ fn binds(Sizing { tried, answer, misses, .. }: &Sizing) -> String {
 fn outage_in_words(Outage { clock, after, lasts }: &Outage) -> String {
     let after = words::span(after.as_secs_f64());
     let lasts = lasts.map_or_else(
-        || "to the end of the run".to_owned(),
+        || "until the end of the run".to_owned(),
         |lasts| format!("for {}", words::span(lasts.as_secs_f64())),
     );
     format!(
-        "Each server in turn is down from {clock}, {after} into the run, {lasts}. The worst of the whole run, the outage and its busy hour counts\n"
+        "Each server in turn fails at {clock} ({after} into the run) and stays down {lasts}.\n\
+         Targets must hold over the whole run, over the outage and in its busy hour.\n"
     )
 }
 
@@ -111,7 +119,7 @@ fn table(Sizing { path, tried, outage, .. }: &Sizing, is_one: bool) -> String {
         let met = match tried.met {
             Met::Yes => "met",
             Met::No => "not met",
-            Met::Undecided => "not decided",
+            Met::Undecided => "inconclusive",
         };
         let runs = tried.mean.map_or(0, |mean| mean.count).to_string();
         let (value, met) = (tried.value.clone(), met.to_owned());
@@ -128,7 +136,7 @@ fn table(Sizing { path, tried, outage, .. }: &Sizing, is_one: bool) -> String {
     } else {
         (vec![path, "target", "mean", "", "", "runs", ""], [2, 5])
     };
-    headings.extend(outage.as_ref().map(|_| "worst without"));
+    headings.extend(outage.as_ref().map(|_| "worst-case failure"));
     plain(headings, |column| numbers.contains(&column), rows, None)
 }
 
@@ -145,8 +153,8 @@ fn say(others: &Others, things: &str) -> String {
     let bold = Style::new().bold();
     let Others { server, own, all, other_lines, holding, pages_a_minute, .. } = others;
     let mut text = format!(
-        "{bold}For comparison{bold:#}, formulas and rules of thumb for the traffic offered: {own:.2} erlang to {server}, \
-         {all:.2} to\nall servers; a call takes {}, and {pages_a_minute:.2} pages come in a minute\n",
+        "{bold}Formulas and rules of thumb, for comparison{bold:#}\nOffered traffic: {own:.2} erlangs and \
+         {pages_a_minute:.2} pages per minute to {server}, {all:.2} erlangs to all servers. Mean call duration: {}.\n",
         words::span(*holding),
     );
     let rows = others.answers.iter().map(|(who, lines)| {
@@ -154,12 +162,15 @@ fn say(others: &Others, things: &str) -> String {
         vec![who.clone(), lines]
     });
     text += &plain(["", things], |column| column == 1, rows, None);
-    if *other_lines > 0 {
+    if *other_lines > 0 && others.answers.iter().any(|(who, _)| who.ends_with(POOLED)) {
         let lines = if *other_lines == 1 { "line" } else { "lines" };
-        let _ = writeln!(text, "(As one: beside the {other_lines} {lines} of the other servers.)");
+        let _ = writeln!(
+            text,
+            "Pooled figures are in addition to the {other_lines} {lines} of the other servers."
+        );
     }
     if !others.differences.is_empty() {
-        let _ = writeln!(text, "What they leave out: {}.", others.differences.join("; "));
+        let _ = writeln!(text, "These methods ignore: {}.", others.differences.join("; "));
     }
     text
 }

@@ -80,7 +80,7 @@ impl Page {
     }
 
     fn set(&mut self, choices: Vec<usize>) -> Result<Json, String> {
-        let Some(site) = &self.site else { return Err("there is no scenario".to_owned()) };
+        let Some(site) = &self.site else { return Err("no scenario is loaded".to_owned()) };
         let loaded = site.with(&choices)?;
         let question = site.question(&loaded, &choices)?;
         if let Some(growing) = self.growing.take() {
@@ -96,7 +96,7 @@ impl Page {
     fn show(&self) -> Json {
         let Some(site) = &self.site else { return json!({}) };
         let Some(growing) = &self.growing else {
-            let said = "Change the scenario below, and see what comes of it.";
+            let said = "Edit the scenario below to see its results.";
             return json!({ "html": { "asked": "", "say": said, "results": "", "more": "" } });
         };
         let (answer, is_whole) = growing.answer();
@@ -149,7 +149,7 @@ mod tests {
         let mut page = Page::default();
         let opened = open(&mut page, OFFICE);
         let controls = opened["html"]["controls"].as_str().unwrap();
-        for said in ["Lines", "Faxes", "Out of order", "server16", "hardened"] {
+        for said in ["Lines", "Faxes", "Outage", "server16", "hardened"] {
             assert!(controls.contains(said), "{said}: {controls}");
         }
         assert_eq!(ask(&mut page, r#"{"do":"run"}"#), json!({ "more": true }));

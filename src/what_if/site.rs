@@ -126,7 +126,7 @@ impl Site {
         let axis = self.given.choose.as_deref().map(Axis::parse).transpose()?;
         let (supply, mut numbers) = if let Some(axis) = &axis {
             let supply = Supply::of_axis(source, &[], axis).ok_or_else(|| {
-                format!("{} is neither lines nor channels; try it with --vary", axis.path)
+                format!("{} is not a number of lines or channels; use --vary for it", axis.path)
             })?;
             (supply, axis.values.iter().filter_map(|value| bare(value).parse().ok()).collect())
         } else {
@@ -164,7 +164,7 @@ impl Site {
         let choices = numbers.iter().map(|number| (number.to_string(), set(number)));
         let label = match &supply {
             Supply::Channels(_) => "Channels".to_owned(),
-            Supply::Lines(servers) if servers.len() > 1 => "Lines of each server".to_owned(),
+            Supply::Lines(servers) if servers.len() > 1 => "Lines per server".to_owned(),
             Supply::Lines(_) if scenario.servers.len() == 1 => "Lines".to_owned(),
             Supply::Lines(servers) => format!("Lines of {}", scenario.servers[servers[0]].name),
         };
@@ -194,7 +194,7 @@ impl Site {
         let parts = parts.map(|part| (part.clone(), Change::Down(part.clone())));
         let nothing = ("nothing".to_owned(), Change::Set(Vec::new()));
         let choices = std::iter::once(nothing).chain(parts).collect();
-        self.add("down", "Out of order", Form::List, 0, choices);
+        self.add("down", "Outage", Form::List, 0, choices);
     }
 
     fn add_rules(&mut self, scenario: &Scenario) {
@@ -285,8 +285,9 @@ impl Site {
             return Ok(Kind::Usual);
         };
         let (at, lasts) = (instants[0], *repair_after);
-        let window =
-            scenario.outage_window(at, lasts).ok_or("no measured time falls into that outage")?;
+        let window = scenario
+            .outage_window(at, lasts)
+            .ok_or("the outage lies outside the measured period")?;
         Ok(Kind::Down(Outage { part: Down::Given(scenario.component(*part)), at, lasts, window }))
     }
 

@@ -63,14 +63,14 @@ fn a_slider_changes_the_answer_and_the_text() {
     let address = format!("http://{}/", elsewhere.local_addr().unwrap());
     let seen = seen(browser, &page, "useIt", &json!(address));
     let said = |what: &str| seen[what].as_str().unwrap_or_else(|| panic!("{what}: {seen}"));
-    assert!(said("first").contains("2 lines for each server"), "{seen}");
-    assert!(said("slid").contains("8 lines for each server"), "{seen}");
+    assert!(said("first").contains("2 lines per server"), "{seen}");
+    assert!(said("slid").contains("8 lines per server"), "{seen}");
     let text = fs::read_to_string(scenario).unwrap();
     assert_eq!(said("text"), text.replace("\nlines = 2\n", "\nlines = 8\n"));
     assert_eq!(said("address"), "#lines=8");
     assert!(said("down").starts_with("With server server14 down from "), "{seen}");
     assert!(said("problem").starts_with("office-1993.toml:18:10: "), "{seen}");
-    assert!(said("back").contains("2 lines for each server"), "{seen}");
+    assert!(said("back").contains("2 lines per server"), "{seen}");
     // Whoever asks has gone by now.
     elsewhere.set_nonblocking(true).unwrap();
     assert!(elsewhere.accept().is_err(), "something left the page");
@@ -112,7 +112,7 @@ fn a_browser_has_the_results_that_the_program_has() {
     let html = fs::read_to_string(&page).unwrap();
     let site = html.split("<script id=\"site\" type=\"application/json\">").nth(1).unwrap();
     let site: Json = serde_json::from_str(site.split("</script>").next().unwrap()).unwrap();
-    assert!(html.contains("In this page stand 9 faxes of a log") && !html.contains("5550304"));
+    assert!(html.contains("This page contains 9 faxes from a log") && !html.contains("5550304"));
     for request in given.iter_mut().filter(|request| request["name"] == replay) {
         request["text"] = site["text"].clone();
     }

@@ -37,11 +37,11 @@ fn the_first_sentence_says_who_is_better_where_that_is_sure() {
     for (options, sentence) in [
         (
             format!("--rules conventional,seed --replications 8 {time}"),
-            "seed delivers a fax in 32.4 s instead of 36.0 s.\nThat is ",
+            "seed has a mean outgoing delivery time of 32.4 s, compared with 36.0 s for conventional.\nThe difference is ",
         ),
         (
             format!("--rules seed,conventional --replications 8 {time}"),
-            "No policy is significantly better than seed.\nSignificantly worse: conventional delivers ",
+            "No policy is significantly better than seed.\nSignificantly worse: conventional has a mean ",
         ),
         (
             "--rules conventional,hardened --replications 2 --metric refused".to_owned(),
@@ -53,27 +53,27 @@ fn the_first_sentence_says_who_is_better_where_that_is_sure() {
         ),
         (
             format!("--rules conventional,seed --replications 8 {time} --vary load=0.02,0.05,4"),
-            "With load=4, the worst variation, seed delivers a fax in ",
+            "In the worst variation (load=4), seed has a mean outgoing delivery time of ",
         ),
         (
             format!("--rules conventional,ideal-pool --replications 8 {time}"),
-            "ideal-pool delivers a fax in ",
+            "ideal-pool has a mean outgoing delivery time of ",
         ),
         (
             format!("--rules conventional,seed,hardened --replications 8 {time}"),
-            "No metric is significantly worse under seed. The other policies: hardened 32.",
+            "No metric is significantly worse under seed. Other policies: 32.",
         ),
         (
             format!("--rules conventional,seed --replications 8 {time},outgoing.delivery_time.p50"),
-            "seed is significantly worse at outgoing.delivery_time.p50.\n",
+            "seed is significantly worse on outgoing.delivery_time.p50.\n",
         ),
         (
             format!("--rules seed --replications 3 --vary load=1,3 {time}"),
-            "on average: 36 s at worst, with load=3.\nThe other variations: 32.4 s with load=1.",
+            "delivery time: 36 s in the worst case, with load=3.\nOther variations: 32.4 s with load=1.",
         ),
         (
             format!("--rules seed --replications 3 {time}"),
-            "Time until faxes sent arrived, on average: 32.4 s under seed.\n",
+            "Mean outgoing delivery time: 32.4 s under seed.\n",
         ),
     ] {
         let text = place.faxsim(&format!("compare office.toml {options}")).fine();
@@ -361,17 +361,20 @@ fn what_is_wrong_is_said_once() {
         ),
         (
             "--vary rules=seed,hardened",
-            "error: rules are no value to vary; compare them with `faxsim compare --rules`\n",
+            "error: `rules` cannot be varied; compare policies with `faxsim compare --policy`\n",
         ),
         ("--set rules=seed", "error: rules are compared; name them with --rules, not with --set\n"),
-        ("--set seed=7", "error: every replication has a seed of its own, 1, 2, 3 and so on\n"),
+        (
+            "--set seed=7",
+            "error: `seed` cannot be set or varied: each replication has its own random seed (1, 2, 3 and so on)\n",
+        ),
         ("--rules sed", "error: --rules sed: there are no such rules; did you mean `seed`?\n"),
         ("--rules seed,seed", "error: the rules `seed` are named twice; name each once\n"),
         (
             "--rules seed --baseline ranked",
             "error: the baseline `ranked` is not among the rules; add it to them\n",
         ),
-        ("--metric lst", "error: there is no metric `lst` here; did you mean `lost`?\n"),
+        ("--metric lst", "error: this scenario has no metric `lst`; did you mean `lost`?\n"),
         (
             "--precision late=few",
             "error: --precision late=few: the share is a percentage such as 5%\n",
@@ -429,11 +432,11 @@ fn batches_that_hang_together_are_told() {
     let study = "compare office.toml --rules conventional --metric outgoing.delivery_time.mean \
                  --set length=8d --set load=4 --set server14.storage=1GiB --batches";
     let short = place.faxsim(&format!("{study} 400")).fine();
-    let said = "Neighbouring batches hang together: those of outgoing.delivery_time.mean under \
-                conventional (as it is) have a correlation of 0.";
+    let said = "Consecutive batches are correlated: outgoing.delivery_time.mean under \
+                conventional (as it is) has a correlation of 0.";
     assert!(short.contains(said), "{short}");
     let long = place.faxsim(&format!("{study} 12")).fine();
-    assert!(!long.contains("hang together"), "{long}");
+    assert!(!long.contains("are correlated"), "{long}");
 }
 
 #[test]

@@ -33,7 +33,7 @@ fn a_target_that_nothing_meets_fails() {
         (1, "error: the largest value does not meet the target\n")
     );
     assert!(
-        ran.stdout.starts_with("no value of server14.lines is known to meet "),
+        ran.stdout.starts_with("No value of server14.lines was shown to meet "),
         "{}",
         ran.stdout
     );
@@ -43,8 +43,7 @@ fn a_target_that_nothing_meets_fails() {
 fn what_runs_do_not_tell_is_not_decided() {
     let place = Place::new(&office());
     let jobs = plan(&place, "offered < 3600", &["--replications", "3"]);
-    let message =
-        "error: whether the largest value meets the target is not decided; raise --replications\n";
+    let message = "error: it is inconclusive whether the largest value meets the target; increase --replications\n";
     assert_eq!((jobs.code, jobs.stderr.as_str()), (5, message));
 }
 
@@ -79,7 +78,7 @@ fn where_theory_is_exact_it_is_found_again() {
     let target = ["plan", "office.toml", "--target", "blocked < 1 %", "--choose", "s.lines=8..24"];
     let less = ["--set", "calls.rate=7 /min", "--set", "length=20 h"];
     let text = place.run(target.into_iter().chain(less)).fine();
-    assert!(text.starts_with("s.lines = 14 is the least that meets blocked < 1 % "), "{text}");
+    assert!(text.starts_with("s.lines = 14 is the minimum that meets blocked < 1 % "), "{text}");
     assert!(text.contains("\nErlang B, s alone "), "{text}");
     let theirs = text.lines().find(|line| line.starts_with("Erlang B, s alone")).unwrap();
     assert!(theirs.ends_with(" 14"), "{text}");
@@ -135,10 +134,10 @@ fn calls_that_spread_over_the_day_need_5_lines() {
     let place = lines_alone("6 h", "rate = \"5000 /d\"");
     let text = chosen(&place, "s.lines=4..5", &[IN_TIME], "").fine();
     assert!(
-        text.starts_with("s.lines = 5 is the least that meets outgoing.within(5 min) "),
+        text.starts_with("s.lines = 5 is the minimum that meets outgoing.within(5 min) "),
         "{text}"
     );
-    assert!(text.contains("\nErlang C, s alone                  5\n"), "{text}");
+    assert!(text.contains("\nErlang C, s alone                 5\n"), "{text}");
 }
 
 #[test]
@@ -147,10 +146,10 @@ fn the_same_calls_within_8_hours_need_12_lines() {
     let place = lines_alone("1 d", IN_8_HOURS);
     let text = chosen(&place, "s.lines=1..20", &[IN_TIME], "").fine();
     assert!(
-        text.starts_with("s.lines = 12 is the least that meets outgoing.within(5 min) "),
+        text.starts_with("s.lines = 12 is the minimum that meets outgoing.within(5 min) "),
         "{text}"
     );
-    assert!(text.contains("\nErlang C in the busiest hour, s alone     12\n"), "{text}");
+    assert!(text.contains("\nErlang C in the busy hour, s alone     12\n"), "{text}");
 }
 
 /// Erlang B of 10.417 erlang is 1.6 % with 17 lines, and 0.985 % with 18.
@@ -160,9 +159,12 @@ fn what_is_near_the_limit_is_not_said_to_be_decided() {
     let more = "--set s.waiting-room=0 --replications 10";
     let text = chosen(&place, "s.lines=8..25", &["blocked < 1 %"], more).fine();
     let answer = text.lines().next().unwrap();
-    assert!(answer.contains(" is the least that meets blocked < 1 %: "), "{text}");
-    assert!(answer.ends_with(" may"), "{text}");
-    assert!(text.contains("\nErlang B, s alone                 18\n"), "{text}");
+    assert!(
+        answer.contains(" meets blocked < 1 % (95 % confidence). The minimum may be lower: "),
+        "{text}"
+    );
+    assert!(answer.ends_with(" inconclusive."), "{text}");
+    assert!(text.contains("\nErlang B, s alone                18\n"), "{text}");
 }
 
 #[test]
@@ -171,14 +173,14 @@ fn lines_for_a_blocking_of_1_percent_are_those_of_the_tables() {
     let place = lines_alone("200 h", "rate = \"625 /h\"");
     let more = "--set s.waiting-room=0 --set warm-up=1h";
     let text = chosen(&place, "s.lines=8..25", &["blocked < 1 %"], more).fine();
-    assert!(text.starts_with("s.lines = 18 is the least that meets blocked < 1 % "), "{text}");
+    assert!(text.starts_with("s.lines = 18 is the minimum that meets blocked < 1 % "), "{text}");
 }
 
 #[test]
 fn a_limit_that_every_run_meets_exactly_is_met_at_once() {
     let place = lines_alone("3 h", "interval = \"1 h\"");
     let text = chosen(&place, "s.lines=1..3", &["s.not_answered <= 0"], "").fine();
-    assert!(text.starts_with("s.lines = 1, the least that was asked about, meets "), "{text}");
+    assert!(text.starts_with("s.lines = 1, the smallest value in the range, meets "), "{text}");
     assert!(text.contains("\n1           0  ± 0    15  met\n"), "{text}");
     // But not where it is to be less, and one run above nothing at all is too much.
     for target in ["s.not_answered < 0", "offered <= 0"] {
@@ -207,10 +209,10 @@ fn theory_is_asked_about_the_traffic_that_is_offered() {
     let calls = "--set call.holding-time=10min --set warm-up=30min --set s.waiting-room=0 --replications 10";
     let ran = chosen(&place, "s.lines=10..20:10", &["blocked < 1 %"], calls);
     assert_eq!(ran.code, 1, "{}", ran.stderr);
-    let offered = "the traffic offered: 30.00 erlang to s, 30.00 to\nall servers; a call takes 10 min 00 s, and \
-                   3.00 pages come in a minute\n";
+    let offered = "Offered traffic: 30.00 erlangs and 3.00 pages per minute to s, 30.00 erlangs to all servers. Mean \
+                   call duration: 10 min 00 s.\n";
     assert!(ran.stdout.contains(offered), "{}", ran.stdout);
-    assert!(ran.stdout.contains("\nErlang B, s alone                 42\n"), "{}", ran.stdout);
+    assert!(ran.stdout.contains("\nErlang B, s alone                42\n"), "{}", ran.stdout);
 }
 
 /// Two servers, each of which stands in for the other.
@@ -245,7 +247,7 @@ fn the_target_holds_although_a_server_stops_in_the_busiest_hour() {
     let place = Place::new(PAIR);
     let target = ["outgoing.within(10 min) >= 90 %"];
     let alone = chosen(&place, "fax.lines=2", &target, "").fine();
-    assert!(alone.starts_with("fax.lines = 2, the least that was asked about, meets "), "{alone}");
+    assert!(alone.starts_with("fax.lines = 2, the smallest value in the range, meets "), "{alone}");
     assert!(alone.contains("\nErlang C, each server of fax alone  "), "{alone}");
     let text = chosen(&place, "fax.lines=2,6", &target, "--survive-server").fine();
     insta::assert_snapshot!(text);
@@ -273,7 +275,7 @@ fn a_page_says_whether_the_lines_are_enough() {
     assert!(few.starts_with("2 lines are too few: "), "{few}");
     let said = place.run(["plan", "office.toml", "--also", "rain"]).fails(2);
     assert!(
-        said.starts_with("error: --also \"rain\": this is no situation; write such as "),
+        said.starts_with("error: --also \"rain\": unknown situation; use a form such as "),
         "{said}"
     );
 }
@@ -292,15 +294,21 @@ fn the_cheapest_number_is_found() {
     };
     let text = costs("19 per 10 h", "--report answer").fine();
     assert!(text.starts_with("3 lines cost least.\n2 lines are only just enough.\n"), "{text}");
-    assert!(text.contains("\nWhat 10 hours cost\n"), "{text}");
-    assert!(text.contains("\n    2         38          10          20      58\n"), "{text}");
+    assert!(text.contains("\nCosts over 10 hours\n"), "{text}");
+    assert!(
+        text.contains("\n    2             38          10                  20     58\n"),
+        "{text}"
+    );
     let page = fs::read_to_string(place.path("answer/index.html")).unwrap();
-    let asked = "A line costs 19 in 10 hours, a lost fax 2: how many lines cost least?";
-    assert!(page.contains(asked) && page.contains("<h2>What 10 hours cost</h2>"), "{page}");
+    let asked = "A line costs 19 for 10 hours and a lost fax costs 2. How many lines cost least?";
+    assert!(page.contains(asked) && page.contains("<h2>Costs over 10 hours</h2>"), "{page}");
     let dear = costs("21 per 10 h", "").fine();
     assert!(dear.starts_with("1 line costs least.\n"), "{dear}");
     let said = costs("25 a month", "").fails(2);
-    assert!(said.contains("--line-cost \"25 a month\": write the price and the time"), "{said}");
+    assert!(
+        said.contains("--line-cost \"25 a month\": give a price and the simulated time"),
+        "{said}"
+    );
     let said = costs("25 per 22 h", "--choose fax.lines=4").fails(2);
     assert!(said.contains("costs need several values to compare"), "{said}");
 }
@@ -316,5 +324,8 @@ fn numbers_that_can_not_be_had_are_no_answer() {
     let text = place.run(ask.into_iter().chain(["isdn.channels=2..8:2"])).fine();
     assert!(text.starts_with("2 channels are too few: 4 are needed.\n"), "{text}");
     let said = place.run(["plan", "office.toml", "--also", "isdn.channels=4"]).fails(2);
-    assert!(said.contains("how many channels there are is the question itself"), "{said}");
+    assert!(
+        said.contains("cannot change the number of channels, which is the value being sized"),
+        "{said}"
+    );
 }

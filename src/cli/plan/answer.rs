@@ -27,7 +27,7 @@ impl Plan {
     ) -> Result<(), Failure> {
         if self.keeping.out.is_some() {
             return Err(usage(
-                "--out keeps the runs of --choose, without --also, --report or prices; --report writes the answer",
+                "--out works only with --choose, and not with --also, --report or costs; use --report to save the result",
             ));
         }
         let mut command = self.command();
@@ -37,7 +37,10 @@ impl Plan {
         let question = self.question(loaded, targets, axis)?;
         let answer = answer(&question, &mut |known, runs, work| self.make_runs(known, runs, work))?;
         if answer.situations[0].faxes <= 0.0 {
-            return Err(Failure::new(Exit::Vacuous, "no faxes come, so that any number is enough"));
+            return Err(Failure::new(
+                Exit::Vacuous,
+                "the scenario has no traffic, so there is nothing to size",
+            ));
         }
         if let Some(mut report) = report {
             let name = self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy();
@@ -78,7 +81,10 @@ impl Plan {
         let source = Source { name: &name, text: loaded.text() };
         let supply = match axis {
             Some(axis) => Supply::of_axis(source, &self.set, axis).ok_or_else(|| {
-                usage(format!("--report tells of lines and channels, not of {}", axis.path))
+                usage(format!(
+                    "--report, --also and costs can size only lines or channels, not {}",
+                    axis.path
+                ))
             })?,
             None => Supply::of(scenario).map_err(usage)?,
         };
@@ -110,7 +116,7 @@ impl Plan {
 /// The numbers of lines or channels that may be chosen.
 fn numbers(axis: &Axis) -> Result<Vec<u32>, Failure> {
     let number = |value: &String| {
-        let wrong = || usage(format_args!("--choose {}: {value} is no number", axis.path));
+        let wrong = || usage(format_args!("--choose {}: {value} is not a whole number", axis.path));
         bare(value).parse::<u32>().map_err(|_| wrong())
     };
     let mut numbers = axis.values.iter().map(number).collect::<Result<Vec<_>, _>>()?;
@@ -130,7 +136,7 @@ fn decided(answer: &Answer) -> Result<(), Failure> {
     }
     if unknown.next().is_some() {
         let message =
-            format_args!("it is not decided how many {noun} are enough; raise --replications");
+            format_args!("it is inconclusive how many {noun} are enough; increase --replications");
         return Err(Failure::new(Exit::Undecided, message));
     }
     Ok(())

@@ -42,7 +42,7 @@ fn what_no_number_is_enough_for_is_said() {
     let never = ["incoming.within(1 min) >= 95 %"];
     assert_eq!(
         said(&three_callers(4), &never, &[]),
-        "The target is missed, and more lines alone are not enough: the time goes to calls."
+        "The target is missed, and more lines alone are not enough: the main delay comes from calls."
     );
 }
 
@@ -73,7 +73,7 @@ fn missed_situations_come_first() {
 #[test]
 fn an_outage_without_traffic_is_not_met() {
     let said = said(&three_callers(4), &[], &["server down at 00:30"]);
-    assert!(said.contains("no fax is offered, so there is nothing to judge."), "{said}");
+    assert!(said.contains("there is no traffic, so the targets cannot be evaluated."), "{said}");
 }
 
 #[test]
@@ -129,9 +129,9 @@ fn the_main_wait_is_named() {
     for (text, says) in [
         (sent(20, 0.2, EVEN), "a busy number or a retry"),
         (sent(3, 0.0, EVEN), "a free line"),
-        (sent(20, 0.0, EVEN), "Hardly any sent fax has to wait"),
+        (sent(20, 0.0, EVEN), "Outgoing faxes rarely have to wait"),
         (quick(&sent(20, 0.0, &format!("{EVEN}\n{stops}"))), "because of an outage"),
-        (slow, "image processing"),
+        (slow, "rendering"),
     ] {
         let said = why(&text).unwrap();
         assert!(said.contains(says), "{said}");
@@ -144,7 +144,7 @@ fn the_busiest_time_is_told_where_there_is_one() {
     let busiest = |arrivals: &str| busiest(&of(&sent(20, 0.0, arrivals), &[], &[]));
     let day = "stages = [{ at = \"00:00\", rate = \"10 /h\" }, { at = \"01:00\", rate = \"60 /h\" }, \
                { at = \"02:00\", rate = \"5 /h\" }]";
-    assert_eq!(busiest(day).as_deref(), Some("The busiest time is from 01:00 to 02:00"));
+    assert_eq!(busiest(day).as_deref(), Some("Traffic peaks from 01:00 to 02:00"));
     assert_eq!(busiest(EVEN), None, "they come evenly");
 }
 
@@ -164,9 +164,9 @@ fn faxes_that_wait_for_a_server_are_told_of() {
 #[test]
 fn a_formula_is_told_with_what_it_leaves_out() {
     let formula = |text: &str| formula(&of(text, &BUSY, &[])).unwrap();
-    let says = "180 calls of 3 min 00 s in an hour are 9.0 erlangs. For these, Erlang B asks for 15 lines.";
+    let says = "180 calls of 3 min 00 s in one hour are 9.0 erlangs. For this traffic, Erlang B gives 15 lines.";
     let [heading, text] = formula(&callers(20, "180 /h", "redials = 0"));
-    assert!(heading.ends_with(" the same") && text == says, "{heading}: {text}");
+    assert!(heading.ends_with(" agrees") && text == says, "{heading}: {text}");
     let [_, text] = formula(&callers(20, "180 /h", "redials = 9"));
     assert!(text.starts_with(says), "{text}");
     // No formula is about three who come at once.
@@ -174,8 +174,8 @@ fn a_formula_is_told_with_what_it_leaves_out() {
     let mailing =
         of(&sent(4, 0.0, "at = \"1 min\"\nbatch = 60"), &["outgoing.within(1 h) >= 100 %"], &[]);
     let [heading, text] = effects::formula(&mailing).unwrap();
-    let says = "60 calls of 3 min 00 s take 3 hours in all. To have them done within 1 hour, 2 lines for each server are needed.";
-    assert_eq!((&*heading, &*text), ("Arithmetic says the same", says));
+    let says = "60 calls of 3 min 00 s take 3 hours in total. Finishing within 1 hour requires 2 lines per server.";
+    assert_eq!((&*heading, &*text), ("A simple calculation agrees", says));
 }
 
 #[test]
@@ -238,10 +238,13 @@ fn headroom_is_a_range_between_what_is_met_and_missed() {
     let say = |met_at, missed_at| {
         headroom(&answer, &Headroom { what: Assumed::Pages, is: 2.0, met_at, missed_at })
     };
-    assert_eq!(say(1.5, Some(1.6)), ["2.0 pages a fax", "can grow by 50 to 60 % (met at 3.0)"]);
-    assert_eq!(say(1.0, Some(1.1))[1], "can grow by less than 10 % (missed at 2.2)");
-    assert_eq!(say(3.0, None)[1], "can grow by 200 % or more (met at 6.0)");
-    assert_eq!(say(0.5, Some(0.6))[1], "must fall by up to 50 % (met at 1.0)");
+    assert_eq!(
+        say(1.5, Some(1.6)),
+        ["fax length (2.0 pages)", "can grow by 50 to 60 % (targets met at 3.0)"]
+    );
+    assert_eq!(say(1.0, Some(1.1))[1], "can grow by less than 10 % (a target is missed at 2.2)");
+    assert_eq!(say(3.0, None)[1], "can grow by 200 % or more (targets met at 6.0)");
+    assert_eq!(say(0.5, Some(0.6))[1], "must fall by up to 50 % (targets met at 1.0)");
 }
 
 /// Ten callers come at once every hour, and each line saves one of them.

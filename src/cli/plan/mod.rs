@@ -29,62 +29,60 @@ const EXAMPLES: &str = "  faxsim plan office.toml --report answer --open
   faxsim plan office.toml --target \"late < 1\" --target \"refused < 1\" --choose server1.lines=1..8 \\
       --survive-server=\"4 h\"";
 
-/// Say whether there are enough lines, or find the least number that meets a target
+/// Check whether there are enough lines, or find the minimum that meets a target
 ///
-/// Without --choose it says whether the channels or lines of the file are enough, and how many are needed. With a
-/// range to choose from it tries the largest value first and then halves the range, each time with as many runs as it takes to
-/// decide. It assumes that more is never worse. The answer is right with 95 % confidence; if a smaller value
-/// might do as well, it says so.
+/// Without --choose, reports whether the scenario has enough lines or channels, and how many are needed. With --choose,
+/// tries the largest value first and then bisects the range, making as many runs of each value as a verdict needs. The
+/// search assumes that more is never worse. The result has 95 % confidence, and smaller values that are inconclusive are
+/// reported.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Plan {
     /// The scenario file
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// What the mean over many runs has to meet: a metric, `<`, `<=`, `>` or `>=`, and a limit. Can be
-    /// repeated; then all have to be met. When left out, 99 % of incoming calls have to be answered in the busy
-    /// hour, and 95 % of the faxes sent to arrive within 10 minutes
+    /// A target for the mean over many runs: a metric, `<`, `<=`, `>` or `>=`, and a limit. Can be repeated; all targets
+    /// must be met. Default: 99 % of incoming calls are answered in the busy hour, and 95 % of outgoing faxes are
+    /// delivered within 10 minutes
     #[arg(long = "target", value_name = "COMPARISON")]
     targets: Vec<String>,
-    /// What to choose, with its range, such as server1.lines=1..8. When left out, the question is whether the
-    /// channels or lines of the file are enough
+    /// The value to size and its range, such as server1.lines=1..8. Default: check the lines or channels that the
+    /// scenario has
     #[arg(long, value_name = "PATH=VALUES")]
     choose: Option<String>,
-    /// Another situation in which it has to be enough: "40 % more", "server down at 10:00 for 4 h", "provider down for 30
-    /// min", or values of the file such as remote.busy=0.2. What has to hold then can follow after a colon: "server
-    /// down: outgoing.within(1 h) >= 95 %". An outage is judged while it lasts, and in its busy hour. Can be repeated
+    /// Another situation to check: "40 % more", "server down at 10:00 for 4 h", "provider down for 30 min" (a carrier
+    /// outage), or changed scenario values such as remote.busy=0.2. Its own targets can follow a colon: "server down:
+    /// outgoing.within(1 h) >= 95 %". An outage is evaluated over its duration and in its busy hour. Can be repeated
     #[arg(long, value_name = "SITUATION")]
     also: Vec<String>,
-    /// Meet the targets even if a server stops in the busiest hour, for good or for so long
+    /// Meet the targets even if one server fails in the busy hour (N+1 redundancy)
     ///
-    /// Each server is stopped in runs of its own, and the worst case counts. The targets also have to hold over the
-    /// outage alone, and in its busy hour. The server stops a quarter of an hour
-    /// into the hour with the most faxes, when it has work in hand. It stays down to the end of the run, so
-    /// that the answer doesn't depend on how soon somebody repairs it; with a time, such as
-    /// --survive-server="4 h", it runs again after that.
+    /// Each server fails in separate runs, and the worst case counts. The targets must also hold over the outage alone,
+    /// and in its busy hour. The server fails 15 minutes into the busy hour, when it has work in progress. By default it
+    /// stays down until the end of the run, so that the result does not depend on the repair time. With a duration,
+    /// such as --survive-server="4 h", it restarts after that time.
     #[arg(long, value_name = "TIME", num_args = 0..=1, require_equals = true, value_parser = span)]
     #[expect(clippy::option_option, reason = "left out, without a time, or with one")]
     survive_server: Option<Option<Span>>,
     #[command(flatten)]
     prices: PriceOptions,
-    /// Changes a value of the file in all runs, such as `rules=hardened`; can be repeated
+    /// Override a scenario value in all runs, such as `rules=hardened`; can be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<String>,
-    /// How many runs to make of each value, at most; 1000 with --choose, otherwise 200
+    /// Maximum number of runs for each value. Default: 1000 for a plain --choose search, otherwise 200
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(2..))]
     replications: Option<u32>,
     #[command(flatten)]
     keeping: Keeping,
-    /// Writes the answer into this folder as a page to print or to send: index.html. On what-if.html readers can change the
-    /// numbers themselves
+    /// Write a one-page report to this folder: index.html, and what-if.html, where readers can change the inputs
     #[arg(long, value_name = "DIR", group = "folder")]
     report: Option<PathBuf>,
     #[command(flatten)]
     varied: Varied,
-    /// Opens the page in your browser
+    /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
-    /// Prints the findings as JSON, instead of text
+    /// Print the findings as JSON instead of text
     #[arg(long)]
     json: bool,
 }
@@ -119,7 +117,9 @@ impl Plan {
         let usual = usual.into_iter().map(str::to_owned);
         let targets: Vec<_> = self.targets.iter().cloned().chain(usual).collect();
         if targets.is_empty() {
-            return Err(usage("no faxes are sent or received; say with --target what has to hold"));
+            return Err(usage(
+                "the scenario sends and receives no faxes, so no default target applies; give one with --target",
+            ));
         }
         let claims =
             targets.iter().map(|target| claim(target, loaded)).collect::<Result<_, _>>()?;
@@ -174,5 +174,5 @@ fn claim(target: &str, loaded: &Loaded) -> Result<Claim, Failure> {
     if is_side {
         return Ok(claim);
     }
-    Err(wrong("a target is on one side of a limit; write <, <=, > or >=".to_owned()))
+    Err(wrong("a target must be an upper or lower limit; use <, <=, > or >=".to_owned()))
 }

@@ -10,18 +10,17 @@ use crate::scenario::Axis;
 use crate::units::Span;
 
 /// How a price for some time is written.
-const EXAMPLE: &str = "write the price and the time in the scenario that it is for. A line for 25 a month costs \"25 per 22 \
-                       h\" where the scenario shows the busiest hour and a month has 22 of them, and \"25 per 22 d\" where it \
-                       shows working days";
+const EXAMPLE: &str = "give a price and the simulated time that it pays for. With 22 working days a month, 25 a month is \
+                       \"25 per 22 h\" if the scenario covers the busy hour, or \"25 per 22 d\" if it covers whole days";
 
 #[derive(Debug, Args)]
 pub(super) struct PriceOptions {
-    /// Find the number of lines or channels that costs least: what one costs, and for how much of the time that the
-    /// scenario shows. For 25 a month that is "25 per 22 h" where it shows the busiest hour of 22 days, and "25 per 22 d"
-    /// where it shows working days
+    /// Find the cheapest number of lines or channels, given the price of one and the simulated time that it pays for.
+    /// With 22 working days a month, 25 a month is "25 per 22 h" if the scenario covers the busy hour, or "25 per 22 d"
+    /// if it covers whole days
     #[arg(long, value_name = "PRICE", requires = "lost_fax_cost")]
     line_cost: Option<String>,
-    /// What a fax costs that never arrives: it is given up, or its caller hears busy to the end
+    /// The cost of a fax that is never delivered, because sending fails or its caller is blocked on every attempt
     #[arg(long, value_name = "PRICE", requires = "line_cost")]
     lost_fax_cost: Option<f64>,
 }
@@ -49,7 +48,7 @@ impl PriceOptions {
             )));
         }
         if !(fax.is_finite() && fax > 0.0) {
-            return Err(usage("--lost-fax-cost: a lost fax has to cost something"));
+            return Err(usage("--lost-fax-cost: the cost must be a number greater than 0"));
         }
         let (line, time) =
             price(text).ok_or_else(|| usage(format_args!("--line-cost \"{text}\": {EXAMPLE}")))?;

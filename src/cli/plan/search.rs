@@ -19,7 +19,7 @@ use crate::record::answer::{Assessment, Down, Kind, Limit};
 use crate::record::metrics::{offered, spelled};
 use crate::record::sizing::{Met, Outage, Sizing};
 use crate::report::answer::{Clock, effects, verdict};
-use crate::report::{json, sizing};
+use crate::report::{json, sizing, words};
 use crate::scenario::{Axis, Claim, Combine, Loaded, Overrides, Scenario, bare, load};
 use crate::units::{Span, Time};
 
@@ -76,7 +76,7 @@ impl Plan {
         let Some((largest, taken_over)) =
             largest.filter(|_| tried.iter().any(|it| it.mean.is_some()))
         else {
-            let message = format_args!("no run has anything to take {} from", claims[0].measure);
+            let message = format_args!("no run produced a value for {}", claims[0].measure);
             return Err(Failure::new(Exit::Vacuous, message));
         };
         let named = |value: usize| bare(&axis.values[value]).to_owned();
@@ -96,8 +96,8 @@ impl Plan {
             json::plan::of_search(&sizing, &self.assess(loaded, targets, axis, None, replications)?)
         } else {
             let told = answer.unwrap_or(axis.values.len() - 1);
-            let calls =
-                busy_calls(&beside, (&place, &design), claims, (&named(told), &cases[told]));
+            let setting = format!("{} = {}", axis.path, named(told));
+            let calls = busy_calls(&beside, (&place, &design), claims, (&setting, &cases[told]));
             sizing::text_with(
                 &sizing,
                 &(self.explanation(loaded, targets, axis, &search)? + &calls),
@@ -110,7 +110,7 @@ impl Plan {
             }
             (None, _) => Err(Failure::new(
                 Exit::Undecided,
-                "whether the largest value meets the target is not decided; raise --replications",
+                "it is inconclusive whether the largest value meets the target; increase --replications",
             )),
         }
     }
@@ -133,15 +133,13 @@ impl Plan {
         };
         let told = search.answer().unwrap_or(axis.values.len() - 1);
         let mut text = String::new();
+        let mut heading = None;
         let mut say = |value: usize, sentences: &[String]| {
-            if !sentences.is_empty() {
-                let _ = writeln!(
-                    text,
-                    "At {} = {}: {}",
-                    axis.path,
-                    bare(&axis.values[value]),
-                    sentences.join(" ")
-                );
+            for sentence in sentences {
+                if heading.replace(value) != Some(value) {
+                    let _ = writeln!(text, "With {} = {}:", axis.path, bare(&axis.values[value]));
+                }
+                let _ = writeln!(text, "  {sentence}");
             }
         };
         let mut assessed = assess(told)?;
@@ -155,7 +153,7 @@ impl Plan {
             .iter()
             .find_map(|(.., limit)| limit.as_ref())
             .filter(|_| search.answer().is_none());
-        say(told, &Vec::from_iter(limit.map(|it| format!("{}.", verdict::limit(it)))));
+        say(told, &Vec::from_iter(limit.map(|it| words::capital(&verdict::limit(it)) + ".")));
         if let Some(missed) =
             search.undecided().start.checked_sub(1).or(search.answer().is_none().then_some(told))
         {
@@ -222,7 +220,9 @@ impl Plan {
             cases[outage.of].push(Case { variation, without: Some(outage.server) });
         }
         if cases.iter().any(Vec::is_empty) {
-            return Err(usage("there is no server that could stop; leave out --survive-server"));
+            return Err(usage(
+                "the scenario has no server that could fail; remove --survive-server",
+            ));
         }
         Ok(Study { design, cases })
     }
@@ -245,7 +245,7 @@ fn busy_calls(
         let target = Claim { measure: calls.busy.clone(), ..claim.clone() };
         let said = worst.in_words();
         Some(format!(
-            "Callers dial again: with {value}, {said}; --target \"{target}\" aims at these\n"
+            "Callers redial: with {value}, {said}. To limit busy signals, use --target \"{target}\".\n"
         ))
     });
     lines.collect()

@@ -10,6 +10,7 @@ use crate::experiment::busy_hour::busy_hour;
 use crate::experiment::erlang_sizing::{ErlangTarget, LineGroup};
 use crate::experiment::offered::{LINES, offered, sum};
 use crate::record::sizing::Others;
+use crate::report::sizing::POOLED;
 use crate::scenario::{Arrivals, Axis, Claim, FacsimileSpec, Loaded, Named, Scenario};
 
 /// An hour with so many times the mean traffic is worth a line of its own.
@@ -60,7 +61,7 @@ pub(super) fn others(
     for target in claims.iter().filter_map(|claim| ErlangTarget::of(claim, holding)) {
         let formula = target.name();
         let least = |erlangs: f64| target.required(&[LineGroup::single(erlangs)]);
-        let busier = busiest.map(|ratio| (ratio, " in the busiest hour"));
+        let busier = busiest.map(|ratio| (ratio, " in the busy hour"));
         for (times, when) in [(1.0, "")].into_iter().chain(busier) {
             let whose = if trunk.is_some() { "all traffic of " } else { "" };
             let alone = if trunk.is_some() { "" } else { " alone" };
@@ -71,14 +72,14 @@ pub(super) fn others(
             if trunk.is_none() && scenario.servers.len() > 1 {
                 let of_each = |lines: u32| lines.saturating_sub(other_lines).div_ceil(count);
                 let as_one = least(all * times).map(of_each);
-                answers.push((format!("{formula}{when}, all servers as one"), as_one));
+                answers.push((format!("{formula}{when}, {POOLED}"), as_one));
             }
         }
     }
     if trunk.is_none() {
         // R. Wildes, Rightsizing your fax server, Dialogic, 2018.
         let by_page = Some(pages_a_minute.ceil() as u32);
-        answers.push(("a line for each page a minute".to_owned(), by_page));
+        answers.push(("one line per page per minute".to_owned(), by_page));
     }
     // Halfin and Whitt 1981, Operations Research 29, 567-588, with a margin of one.
     let by_root = (own_erlang + own_erlang.sqrt()).ceil() as u32;
@@ -105,19 +106,20 @@ fn left_out(scenario: &Scenario, taken_over: f64) -> Vec<String> {
         Arrivals::Renewal { .. } | Arrivals::Sources { .. } => false,
     });
     if varies {
-        all.push("traffic that changes in the course of the day".to_owned());
+        all.push("traffic that varies over the day".to_owned());
     }
     let is_engaged = |facsimile: &Named<FacsimileSpec>| facsimile.busy + facsimile.no_answer > 0.0;
     if scenario.facsimiles.iter().any(is_engaged) || scenario.calls_beside("blocked").is_some() {
-        all.push("calls that are dialled again".to_owned());
+        all.push("retries and redials".to_owned());
     }
     if taken_over > 0.0 {
         let share = taken_over * 100.0;
-        all.push(format!("documents that another server takes over ({share:.1} of 100)"));
+        all.push(format!("takeovers by other servers ({share:.1} % of faxes)"));
     }
     let failing = scenario.faults.iter().filter(|fault| fault.active).count();
     if failing > 0 {
-        all.push(format!("parts that fail ({failing} of the faults are switched on)"));
+        let faults = if failing == 1 { "fault" } else { "faults" };
+        all.push(format!("failures ({failing} active {faults})"));
     }
     all
 }

@@ -24,8 +24,8 @@ impl<E> Planner<'_, '_, E> {
         while let (Some(at), Some(_)) = (search.next(), numbers.get(1)) {
             let [number, more] = [numbers[at], numbers[at + 1]];
             let known = match search.answer_so_far().map(|at| numbers[at]) {
-                Some(enough) => format!("more than {enough} {noun} are not worth it"),
-                None => "what they cost".to_owned(),
+                Some(enough) => format!("more than {enough} {noun} do not pay off"),
+                None => "costs".to_owned(),
             };
             let mut met = Met::Undecided;
             for look in search.looks() {
@@ -48,7 +48,7 @@ impl<E> Planner<'_, '_, E> {
         let beside = told.saturating_sub(perhaps.len() + 2)..(told + 3).min(numbers.len());
         let mut of = Vec::new();
         for &number in &numbers[beside] {
-            let lost = self.lost(number, self.question.most.min(SHOWN), "what they cost")?;
+            let lost = self.lost(number, self.question.most.min(SHOWN), "costs")?;
             let faxes = runs * lost.iter().sum::<f64>() / lost.len() as f64;
             of.push(Cost { number, lines: lines(number), faxes, lost: faxes * prices.fax });
         }

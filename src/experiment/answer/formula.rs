@@ -152,9 +152,9 @@ fn left_out(scenario: &Scenario) -> Vec<&'static str> {
     let fails =
         |it: &FacsimileSpec| it.busy + it.no_answer + it.fails_before_page + it.fails_in_page > 0.0;
     let all = [
-        (sent && received, "that waiting faxes take a free line before the next caller"),
-        (scenario.traffic.iter().any(dials_again), "that blocked callers redial"),
-        (scenario.facsimiles.iter().any(|it| fails(it)), "that calls fail and are repeated"),
+        (sent && received, "queued faxes that take a free line before the next caller"),
+        (scenario.traffic.iter().any(dials_again), "redials by blocked callers"),
+        (scenario.facsimiles.iter().any(|it| fails(it)), "retries of failed calls"),
         (scenario.faults.iter().any(|fault| fault.active), "the faults in the scenario"),
     ];
     all.into_iter().filter(|(has, _)| *has).map(|(_, what)| what).collect()

@@ -175,7 +175,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         let mut curve = Vec::new();
         for number in (low..=high).filter(is_drawn) {
             let (trial, runs) = self.trial(index, number);
-            trial.extend_all(DRAWN, runs, "what the curve shows")?;
+            trial.extend_all(DRAWN, runs, "chart")?;
             let worst = trial.sampled.worst_of(found.binds);
             let mean = worst.and_then(|(case, check)| trial.sampled.moments(case, check).mean());
             curve.extend(mean.map(|mean| (number, mean)));

@@ -7,7 +7,7 @@ use crate::scenario::{Arrivals, Fault, Part, Scenario, Traffic, When};
 use crate::units::{Span, Time};
 
 /// What a situation may be.
-const EXAMPLES: &str = "write such as \"40 % more\", \"server down\", \"server down at 10:00 for 4 h\", \"provider down for \
+const EXAMPLES: &str = "use a form such as \"40 % more\", \"server down\", \"server down at 10:00 for 4 h\", \"provider down for \
                         30 min\" or \"remote.busy=0.2\"";
 
 /// What a text says: what is different, and what has to hold then, where that is something else.
@@ -21,7 +21,7 @@ fn kind(what: &str, usual: &Scenario) -> Result<Kind, String> {
     if what.contains('=') {
         return Ok(Kind::Changed(what.split(" and ").map(|set| set.trim().to_owned()).collect()));
     }
-    let wrong = || format!("this is no situation; {EXAMPLES}");
+    let wrong = || format!("unknown situation; {EXAMPLES}");
     if let Some((share, rest)) = what.split_once('%') {
         let share: f64 = share.trim().parse().map_err(|_| wrong())?;
         let times = match rest.split_whitespace().next() {
@@ -89,14 +89,14 @@ pub(crate) fn down(
             let at = midnight
                 .map(|midnight| midnight + at.as_nanos())
                 .and_then(|at| at.checked_sub(DAY));
-            at.map(Time::from_nanos).ok_or("that is before the run begins")?
+            at.map(Time::from_nanos).ok_or("the outage starts before the run begins")?
         }
     };
     if from >= usual.measured().until {
-        return Err("that is after the end of the run".to_owned());
+        return Err("the outage starts after the run ends".to_owned());
     }
     let window =
-        usual.outage_window(from, lasts).ok_or("no measured time falls into that outage")?;
+        usual.outage_window(from, lasts).ok_or("the outage lies outside the measured period")?;
     Ok(Outage { part, at: from, lasts, window })
 }
 
@@ -121,8 +121,8 @@ pub(super) fn cases(kind: &Kind, mut scenario: Scenario) -> Result<Vec<Case>, St
         Kind::Busier(times) => {
             if let Some(other) = scenario.traffic.iter().find(|it| it.active && !has_rate(it)) {
                 return Err(format!(
-                    "the faxes of {} come as they are listed, not at a rate that could be higher; `faxsim new \
-                     --from-log` makes a model of a log that has rates",
+                    "the traffic {} has no `rate` that could be scaled; `faxsim new --from-log` turns a log into a \
+                     model with rates",
                     other.name
                 ));
             }
@@ -136,7 +136,7 @@ pub(super) fn cases(kind: &Kind, mut scenario: Scenario) -> Result<Vec<Case>, St
         Down::Provider => (0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())).collect(),
     };
     if parts.is_empty() {
-        return Err("there is no trunk that could be down; add [trunks.NAME]".to_owned());
+        return Err("the scenario has no trunk that could fail; add [trunks.NAME]".to_owned());
     }
     let case = |part: Part| {
         let mut scenario = scenario.clone();

@@ -23,10 +23,7 @@ impl Supply {
         let servers = 0..scenario.servers.len();
         let lines = |server: usize| scenario.servers[server].lines;
         let example = |name: &str, key: &str, have: u32| {
-            format!(
-                "say which number is asked about, such as --choose {name}.{key}=1..{}",
-                2 * have
-            )
+            format!("specify what to size, such as --choose {name}.{key}=1..{}", 2 * have)
         };
         match &scenario.trunks[..] {
             [] if servers.clone().all(|server| lines(server) == lines(0)) => {
@@ -40,7 +37,7 @@ impl Supply {
                 Ok(Self::Channels(0))
             }
             [first, ..] => Err(format!(
-                "the servers have no trunk in common; {}",
+                "the servers do not share a single trunk; {}",
                 example(&first.name, "channels", first.channels)
             )),
         }
@@ -75,14 +72,14 @@ impl Supply {
                 Self::Lines((0..servers).collect())
             }
             Self::Lines(_) if servers != usual.servers.len() => {
-                return Err("with other servers it can't be told whose lines are meant".to_owned());
+                return Err("a situation cannot change the number of servers when only some servers' lines are being sized".to_owned());
             }
             _ => self.clone(),
         };
         if same.have(changed) != self.have(usual) {
             let noun = self.noun();
             return Err(format!(
-                "how many {noun} there are is the question itself; change something else"
+                "a situation cannot change the number of {noun}, which is the value being sized"
             ));
         }
         Ok(same)

@@ -8,7 +8,10 @@ use crate::record::answer::{Answer, Cost, Costs};
 pub(super) fn cheapest(answer: &Answer, costs: &Costs) -> String {
     let Some(cheapest) = costs.cheapest else {
         let most = costs.of.iter().map(|cost| cost.number).max().unwrap_or(answer.have);
-        return format!("Which number costs least is not known: it may be more than {most}.");
+        return format!(
+            "The cheapest number of {} is unknown: it may be more than {most}.",
+            answer.noun
+        );
     };
     let cost = if cheapest == 1 { "costs" } else { "cost" };
     match &costs.perhaps[..] {
@@ -19,14 +22,16 @@ pub(super) fn cheapest(answer: &Answer, costs: &Costs) -> String {
 
 /// What the costs are about, as a heading.
 pub(crate) fn heading(costs: &Costs) -> String {
-    format!("What {} cost", span_in_words(costs.prices.time))
+    format!("Costs over {}", span_in_words(costs.prices.time))
 }
 
 /// The columns of the table of costs.
 pub(crate) fn columns(answer: &Answer) -> [String; 5] {
     let noun = answer.noun;
-    let each = if answer.servers > 1 { " for each server" } else { "" };
-    [&format!("{noun}{each}"), "they cost", "lost faxes", "these cost", "in all"].map(str::to_owned)
+    let each = if answer.servers > 1 { " per server" } else { "" };
+    let cost = format!("cost of {noun}");
+    [&format!("{noun}{each}"), &cost, "lost faxes", "cost of lost faxes", "total"]
+        .map(str::to_owned)
 }
 
 /// What a number costs.
@@ -49,6 +54,6 @@ pub(super) fn money(amount: f64, highest: f64) -> String {
 /// What is left out of the costs.
 pub(crate) fn note(costs: &Costs) -> Option<&'static str> {
     costs.dial_again.then_some(
-        "Callers who hear busy dial again, and are lost when they give up. Where they go elsewhere at once, set redials = 0.",
+        "Blocked callers redial, and count as lost only when they give up. If they go elsewhere at once, set redials = 0.",
     )
 }

@@ -47,12 +47,15 @@ pub(crate) fn outage(clock: Clock, kind: &Kind, assessment: &Assessment) -> Vec<
     if let (Some(part), Some(Down::Server | Down::Provider)) =
         (failed, kind.outage().map(|it| &it.part))
     {
-        said.push(format!("Worst case: {}.", named(part)));
+        said.push(format!("Worst case: {} fails.", named(part)));
     }
     let hours: Vec<_> = busy_hours.iter().map(|hour| clock.window(*hour)).collect();
     said.push(match &hours[..] {
-        [] => "Judged over the outage.".to_owned(),
-        _ => format!("Judged over the outage and over its busy hour, {}.", words::list(&hours)),
+        [] => "Targets are evaluated over the outage.".to_owned(),
+        _ => format!(
+            "Targets are evaluated over the outage and over its busy hour, {}.",
+            words::list(&hours)
+        ),
     });
     let cut_off = counts.of(Count::CutOff);
     let cut_off = if cut_off < NOTABLE_COUNT {
@@ -122,7 +125,7 @@ fn sampling_error(held: &Held, runs: u32) -> Option<String> {
     let target = Words::new(&held.target);
     let margin = target.difference(&held.target, margin);
     Some(format!(
-        "After {runs} runs, a result within {margin} of the target ({}) is inconclusive.",
+        "Sampling error: after {runs} runs, a result within {margin} of the target ({}) is inconclusive.",
         target.asks()
     ))
 }
@@ -135,23 +138,29 @@ pub(crate) fn headroom(answer: &Answer, it: &Headroom) -> [String; 2] {
         Assumed::Pages => format!("{:.1}", factor * it.is),
         Assumed::CallTime => words::span(factor * it.is),
     };
-    let unit = match it.what {
-        Assumed::Faxes => format!("faxes{each}"),
-        Assumed::Pages => "pages a fax".to_owned(),
-        Assumed::CallTime => "a call".to_owned(),
+    let input = match it.what {
+        Assumed::Faxes => format!("volume ({} faxes{each})", value(1.0)),
+        Assumed::Pages => format!("fax length ({} pages)", value(1.0)),
+        Assumed::CallTime => format!("call duration ({})", value(1.0)),
     };
     let percent = |factor: f64| ((factor - 1.0).abs() * 100.0).round();
     let (met, known) = (percent(it.met_at), value(it.met_at));
     let limit = match it.missed_at {
-        _ if it.met_at < 1.0 => format!("must fall by up to {met} % (met at {known})"),
+        _ if it.met_at < 1.0 => format!("must fall by up to {met} % (targets met at {known})"),
         Some(missed) if met == 0.0 => {
-            format!("can grow by less than {} % (missed at {})", percent(missed), value(missed))
+            format!(
+                "can grow by less than {} % (a target is missed at {})",
+                percent(missed),
+                value(missed)
+            )
         }
-        Some(missed) => format!("can grow by {met} to {} % (met at {known})", percent(missed)),
-        None if met == 0.0 => "may not be able to grow".to_owned(),
-        None => format!("can grow by {met} % or more (met at {known})"),
+        Some(missed) => {
+            format!("can grow by {met} to {} % (targets met at {known})", percent(missed))
+        }
+        None if met == 0.0 => "may have no room to grow".to_owned(),
+        None => format!("can grow by {met} % or more (targets met at {known})"),
     };
-    [format!("{} {unit}", value(1.0)), limit]
+    [input, limit]
 }
 
 /// When the most faxes are expected.
@@ -163,8 +172,8 @@ pub(crate) fn busiest(answer: &Answer) -> Option<String> {
         .map(|&(from, to)| format!("from {} to {}", time(from), time(to)))
         .collect();
     match &times[..] {
-        [one] => Some(format!("The busiest time is {one}")),
-        [one, other] => Some(format!("The busiest times are {one} and {other}")),
+        [one] => Some(format!("Traffic peaks {one}")),
+        [one, other] => Some(format!("Traffic peaks {one} and {other}")),
         _ => None,
     }
 }
@@ -174,7 +183,7 @@ pub(crate) const fn wait(kind: Count) -> &'static str {
     match kind {
         Count::HeldByLines => "a free line or channel",
         Count::HeldByOutage => "an outage",
-        Count::HeldByServer => "image processing or disk space",
+        Count::HeldByServer => "rendering or disk space",
         _ => "a busy number or a retry",
     }
 }
@@ -183,16 +192,16 @@ pub(crate) const fn wait(kind: Count) -> &'static str {
 pub(crate) fn main_wait(found: &Found) -> Option<String> {
     let Assessment { counts, main_wait, failed, .. } = &found.present;
     (counts.of(Count::Sent) > 0.0).then(|| match (main_wait, failed) {
-        (None, _) => "Hardly any sent fax has to wait".to_owned(),
+        (None, _) => "Outgoing faxes rarely have to wait".to_owned(),
         (Some(Count::HeldByOutage), Some(part)) => {
-            format!("Sent faxes mostly wait because {} is down", named(part))
+            format!("Outgoing faxes mostly wait because {} is down", named(part))
         }
         (Some(Count::HeldByOutage), None) => {
-            "Sent faxes mostly wait because of an outage".to_owned()
+            "Outgoing faxes mostly wait because of an outage".to_owned()
         }
         (Some(kind), _) => {
             let share = words::percent(counts.of(*kind) / counts.of(Count::Sent));
-            format!("The most frequent wait is for {} ({share} of sent faxes)", wait(*kind))
+            format!("The most frequent wait is for {} ({share} of outgoing faxes)", wait(*kind))
         }
     })
 }
@@ -202,28 +211,30 @@ pub(crate) fn formula(answer: &Answer) -> Option<[String; 2]> {
     let formula = answer.formula.as_ref()?;
     let [fewest, least] = answer.situations[0].needed.range()?;
     let (noun, asks) = (answer.noun, formula.asks_for);
-    let who = if formula.within.is_some() { "Arithmetic" } else { "A formula" };
+    let who = if formula.within.is_some() { "A simple calculation" } else { formula.name };
     let agrees = (fewest..=least).contains(&asks);
     let says = match asks.abs_diff(least) {
-        _ if agrees => "says the same",
-        difference if difference * 10 <= least => "says nearly the same",
-        _ if asks < least => "asks for fewer",
-        _ => "asks for more",
+        _ if agrees => "agrees",
+        difference if difference * 10 <= least => "nearly agrees",
+        _ if asks < least => "gives a lower number",
+        _ => "gives a higher number",
     };
-    let each = if answer.servers > 1 { " for each server" } else { "" };
+    let each = if answer.servers > 1 { " per server" } else { "" };
     let calls = format!("{} calls of {}", about(formula.calls), words::span(formula.seconds));
     let groups = match formula.groups {
         1 => String::new(),
         groups => format!(", on {groups} separate groups of lines"),
     };
+    let noun = if asks == 1 { noun.trim_end_matches('s') } else { noun };
+    let hours = about(formula.erlang());
     let text = match formula.within {
         Some(within) => format!(
-            "{calls} take {} hours in all. To have them done within {}, {asks} {noun}{each} are needed.",
-            about(formula.erlang()),
+            "{calls} take {hours} {} in total. Finishing within {} requires {asks} {noun}{each}.",
+            if hours == "1" { "hour" } else { "hours" },
             span_in_words(within),
         ),
         None => format!(
-            "{calls} in an hour are {:.1} erlangs{groups}. For these, {} asks for {asks} {noun}{each}.",
+            "{calls} in one hour are {:.1} erlangs{groups}. For this traffic, {} gives {asks} {noun}{each}.",
             formula.erlang(),
             formula.name,
         ),
@@ -232,7 +243,7 @@ pub(crate) fn formula(answer: &Answer) -> Option<[String; 2]> {
     let text = if agrees || left_out.is_empty() {
         text
     } else {
-        format!("{text} It leaves out {}.", words::list(&left_out))
+        format!("{text} The formula ignores {}.", words::list(&left_out))
     };
     Some([format!("{who} {says}"), text])
 }

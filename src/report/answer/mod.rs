@@ -47,7 +47,7 @@ fn some(answer: &Answer, count: u32) -> String {
     let noun = if count == 1 { noun.trim_end_matches('s') } else { noun };
     match answer.servers {
         1 => format!("{count} {noun}"),
-        _ => format!("{count} {noun} for each server"),
+        _ => format!("{count} {noun} per server"),
     }
 }
 
@@ -97,9 +97,14 @@ pub(crate) fn situation(answer: &Answer, found: &Found) -> [String; 2] {
     match &found.kind {
         Kind::Usual => ["Baseline".to_owned(), String::new()],
         Kind::Busier(_) => [capital(&change(&found.kind)), how_many(answer, found)],
-        Kind::Down(Outage { window, .. }) => {
+        Kind::Down(Outage { part, window, .. }) => {
             let [from, until] = [window.from, window.until].map(|at| Clock::of(answer).instant(at));
-            [capital(&change(&found.kind)), format!("{from} to {until}")]
+            let name = match part {
+                Down::Server => "Server outage".to_owned(),
+                Down::Provider => "Carrier outage".to_owned(),
+                Down::Given(_) => capital(&change(&found.kind)),
+            };
+            [name, format!("{from} to {until}")]
         }
         Kind::Changed(set) => [set.join(", "), String::new()],
     }
@@ -132,7 +137,7 @@ pub(crate) fn faxes(answer: &Answer, found: &Found) -> String {
 /// The same beside a name that speaks of faxes.
 fn how_many(answer: &Answer, found: &Found) -> String {
     match counted(answer) {
-        (times, "") => format!("{} in all", about(found.faxes / times)),
+        (times, "") => format!("{} in total", about(found.faxes / times)),
         (times, each) => format!("{}{each}", about(found.faxes / times)),
     }
 }
@@ -144,7 +149,7 @@ fn change(kind: &Kind) -> String {
         Kind::Busier(times) if *times >= 1.0 => format!("{} more faxes", percent(times - 1.0)),
         Kind::Busier(times) => format!("{} fewer faxes", percent(1.0 - times)),
         Kind::Down(Outage { part: Down::Server, .. }) => "a server down".to_owned(),
-        Kind::Down(Outage { part: Down::Provider, .. }) => "the provider down".to_owned(),
+        Kind::Down(Outage { part: Down::Provider, .. }) => "the carrier down".to_owned(),
         Kind::Down(Outage { part: Down::Given(part), .. }) => format!("{} down", named(part)),
         Kind::Changed(set) => set.join(" and "),
     }
@@ -172,7 +177,7 @@ pub(crate) fn question(answer: &Answer) -> String {
     let costs = answer.costs.as_ref().map(|Costs { prices, .. }| {
         let [line, fax] = [prices.line, prices.fax].map(|price| costs::money(price, price));
         let (one, time) = (noun.trim_end_matches('s'), span_in_words(prices.time));
-        format!("A {one} costs {line} in {time}, a lost fax {fax}: how many {noun} cost least?")
+        format!("A {one} costs {line} for {time} and a lost fax costs {fax}. How many {noun} cost least?")
     });
     let questions = usual.present.targets.iter().map(|held| Words::new(&held.target).question);
     costs.into_iter().chain(questions).collect::<Vec<_>>().join(" ")
@@ -195,7 +200,7 @@ mod tests {
         let shown = |value| Words::new(&busy).shown(&busy, value);
         let shares = [0.000_001, 0.0, 0.01, 0.010_01].map(shown);
         assert_eq!(shares, ["99.99 %", "100 %", "99.00 %", "98.99 %"]);
-        assert_eq!(Words::new(&busy).question, "Do 99 % of calls get no busy signal?");
+        assert_eq!(Words::new(&busy).question, "Do 99 % of calls avoid a busy signal?");
         assert_eq!([4_001.0, 1_234_567.0, 86.4].map(about), ["4,000", "1,230,000", "86"]);
     }
 }

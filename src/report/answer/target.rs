@@ -32,10 +32,10 @@ impl Words {
         if !target.wants_less && target.measure.contains("calls.incoming.answered") {
             let asked = percent(limit);
             return Self {
-                heading: format!("Incoming calls that are answered{hour}"),
+                heading: format!("Incoming calls answered{hour}"),
                 short: "of calls answered".to_owned(),
                 question: format!("Are {asked} of incoming calls answered{hour}?"),
-                bad: format!("Incoming calls that are not answered{hour}"),
+                bad: format!("Incoming calls not answered{hour}"),
                 asked,
                 is_turned: false,
                 is_curve_turned: true,
@@ -51,8 +51,8 @@ impl Words {
             let asked = percent(1.0 - limit);
             return Self {
                 heading: format!("{} without a busy signal{hour}", capital(calls)),
-                short: format!("of {calls} not busy"),
-                question: format!("Do {asked} of {calls} get no busy signal{hour}?"),
+                short: format!("of {calls} not blocked"),
+                question: format!("Do {asked} of {calls} avoid a busy signal{hour}?"),
                 bad: format!("{} that get a busy signal{hour}", capital(calls)),
                 asked,
                 is_turned: true,
@@ -61,16 +61,16 @@ impl Words {
         }
         if let (Some(span), false) = (metrics::span(&target.measure), target.wants_less) {
             let what = match target.measure.split('.').next() {
-                Some("outgoing") => "sent faxes",
-                Some("incoming") => "received faxes",
+                Some("outgoing") => "outgoing faxes",
+                Some("incoming") => "incoming faxes",
                 _ => "faxes",
             };
             let (asked, span) = (percent(limit), span_in_words(span));
             return Self {
-                heading: format!("{} that arrive within {span}", capital(what)),
-                short: format!("of {what} in {span}"),
-                question: format!("Do {asked} of the {what} arrive within {span}?"),
-                bad: format!("{} that take longer than {span}", capital(what)),
+                heading: format!("{} delivered within {span}", capital(what)),
+                short: format!("of {what} within {span}"),
+                question: format!("Are {asked} of {what} delivered within {span}?"),
+                bad: format!("{} not delivered within {span}", capital(what)),
                 asked,
                 is_turned: false,
                 is_curve_turned: true,
@@ -79,9 +79,9 @@ impl Words {
         if target.unit == "1" && target.wants_less && target.measure.ends_with("blocked") {
             let asked = percent(1.0 - limit);
             return Self {
-                heading: "Faxes that get through in the end".to_owned(),
-                short: "of faxes get through in the end".to_owned(),
-                question: format!("Do {asked} of the faxes get through in the end?"),
+                heading: "Faxes that eventually get through".to_owned(),
+                short: "of faxes eventually get through".to_owned(),
+                question: format!("Do {asked} of faxes eventually get through?"),
                 bad: "Faxes that never get through".to_owned(),
                 asked,
                 is_turned: true,
@@ -89,14 +89,15 @@ impl Words {
             };
         }
         let Target { measure, text, .. } = target;
-        let (what, which) = time_in_words(measure).unwrap_or((measure, ""));
-        let name = format!("{what}{which}");
+        let in_words = time_in_words(measure);
+        let the = if in_words.is_some() { "the " } else { "" };
+        let name = in_words.unwrap_or_else(|| measure.clone());
         Self {
             heading: capital(&name),
             short: name.clone(),
             asked: text.clone(),
             bad: capital(&name),
-            question: format!("Is {what} {text}{which}?"),
+            question: format!("Is {the}{name} {text}?"),
             is_turned: false,
             is_curve_turned: false,
         }
@@ -162,23 +163,23 @@ impl Words {
 }
 
 /// A measure of times: how long something takes on average, or at most for a part of the faxes.
-fn time_in_words(measure: &str) -> Option<(&'static str, &'static str)> {
+fn time_in_words(measure: &str) -> Option<String> {
     let (times, which) = measure.rsplit_once('.')?;
     let time = match times {
-        "wait" => "the wait for a line",
-        "delivery_time" => "the time until a fax arrives",
-        "outgoing.delivery_time" => "the time until a sent fax arrives",
+        "wait" => "wait for a line",
+        "delivery_time" => "delivery time",
+        "outgoing.delivery_time" => "outgoing delivery time",
         _ => return None,
     };
     let which = match which {
-        "mean" => " on average",
-        "p50" => " for half of them",
-        "p95" => " for 95 % of them",
-        "p99" => " for 99 % of them",
-        "max" => " at most",
+        "mean" => "mean",
+        "p50" => "median",
+        "p95" => "95th percentile",
+        "p99" => "99th percentile",
+        "max" => "maximum",
         _ => return None,
     };
-    Some((time, which))
+    Some(format!("{which} {time}"))
 }
 
 /// A share of which a person speaks: as many digits as it has, and no more than three after the point.

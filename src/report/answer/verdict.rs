@@ -24,7 +24,7 @@ pub(crate) fn headline(answer: &Answer) -> Vec<String> {
     let is_partial = answer.situations[0].present.met != Met::Yes
         && met.iter().any(|it| it.kind.outage().is_some());
     let is_enough = if is_partial {
-        format!("{is_enough}, but only the time of an outage is judged")
+        format!("{is_enough}, but only the outage period is evaluated")
     } else {
         is_enough
     };
@@ -95,7 +95,7 @@ fn verdict(answer: &Answer, found: &Found) -> String {
     let have = answer.have;
     let has = format!("{} {}", some(answer, have), are(have));
     if present.is_vacuous() {
-        return "no fax is offered, so there is nothing to judge".to_owned();
+        return "there is no traffic, so the targets cannot be evaluated".to_owned();
     }
     if let Some(remedy) = remedy {
         let is_useless = matches!(remedy.limit, Limit::SinglePoint(_));
@@ -109,14 +109,14 @@ fn verdict(answer: &Answer, found: &Found) -> String {
     match (present.met, needed.range()) {
         (Met::No, Some(range)) => format!("{has} too few: {} are needed", numbers(range)),
         (Met::No, None) if needed.is_out_of_reach() && needed.most > have => {
-            format!("{has} not enough, nor {} {}", are(needed.most), needed.most)
+            format!("{has} not enough, and neither {} {}", are(needed.most), needed.most)
         }
         (Met::No, None) => format!("{has} not enough"),
         (_, range) => {
             let value = deciding(present).and_then(against_target);
             let value = value.map_or_else(String::new, |it| format!(" ({it})"));
             let more = range.map(|[_, least]| least).filter(|least| *least > have);
-            let more = more.map_or_else(String::new, |least| format!("; {least} are"));
+            let more = more.map_or_else(String::new, |least| format!("; {least} are enough"));
             format!("it is inconclusive whether {has} enough{value}{more}")
         }
     }
@@ -162,7 +162,7 @@ pub(crate) fn limit(limit: &Limit) -> String {
         Limit::SingleCopy => {
             "faxes exist only on the failed server; keep a second copy (`copies`)".to_owned()
         }
-        Limit::Delay(cause) => format!("the time goes to {}", cause.words()),
+        Limit::Delay(cause) => format!("the main delay comes from {}", cause.words()),
     }
 }
 
@@ -173,18 +173,18 @@ fn remedied(answer: &Answer, Remedy { limit: what, sized, next }: &Remedy) -> St
     else {
         return next
             .as_ref()
-            .map_or_else(|| said.clone(), |next| format!("{said}; besides, {}", limit(next)));
+            .map_or_else(|| said.clone(), |next| format!("{said}; in addition, {}", limit(next)));
     };
     match what {
         Limit::NoFailover if range[1] <= have => {
-            format!("{said}, and {} {} enough", some(answer, have), are(have))
+            format!("{said}, and then {} {} enough", some(answer, have), are(have))
         }
         Limit::NoFailover => {
             format!(
                 "{said}, and then {} {}{} are needed",
                 numbers(range),
                 answer.noun,
-                if answer.servers > 1 { " for each server" } else { "" }
+                if answer.servers > 1 { " per server" } else { "" }
             )
         }
         Limit::Lines(_) => format!("{said}; each server has {have} and needs {}", numbers(range)),
@@ -242,8 +242,11 @@ pub(crate) fn blind_spots(clock: Clock, kind: &Kind, assessment: &Assessment) ->
         };
         let (unseen, harm) = match metrics::span(metric) {
             Some(span) => (
-                "faxes that an outage holds up",
-                format!("of sent faxes do not arrive within {}", super::span_in_words(span)),
+                "faxes delayed by an outage",
+                format!(
+                    "of outgoing faxes are not delivered within {}",
+                    super::span_in_words(span)
+                ),
             ),
             None => ("unanswered calls", "of incoming calls are not answered".to_owned()),
         };

@@ -15,7 +15,8 @@ pub fn draw(title: &str, what: &str, distances: &[f64]) -> String {
     let most = sorted.iter().fold(1.3, |most: f64, it| most.max(it.abs() * 1.08));
     let y = |distance: f64| libm::round(10.0 * HALF * (1.0 - distance / most)) / 10.0;
     let count = sorted.len().max(1) as f64;
-    let levels = [(1.0, "the interval's upper end"), (0.0, "exact value"), (-1.0, "lower end")];
+    let levels =
+        [(1.0, "upper confidence limit"), (0.0, "exact value"), (-1.0, "lower confidence limit")];
     let body = html! {
         rect.lane y=(y(1.0)) width="100%" height=(y(-1.0) - y(1.0)) {}
         line.l.ink x2="100%" y1=(HALF) y2=(HALF) {}

@@ -59,7 +59,7 @@ pub(in crate::report) fn steps(curves: &[(&str, &[(f64, f64)])]) -> (Markup, Vec
             (stretched(8, 168, 1_000, &line(colour, dashes, path)))
         }
         text.s y="20" { "100 % of faxes" } text.s y="104" { "50 %" } text.s y="172" { "0 %" }
-        text.s.m x="50%" y="205" { "Time taken, at most (log scale)" }
+        text.s.m x="50%" y="205" { "Completed within (log scale)" }
     };
     let signs = curves
         .iter()

@@ -24,7 +24,7 @@ pub struct Dot<'a> {
     pub full: bool,
 }
 
-const RIGHT: i32 = 118;
+const RIGHT: i32 = 122;
 const ROW: i32 = 24;
 const HEADING: i32 = 28;
 const TOP: i32 = 10;

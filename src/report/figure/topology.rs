@@ -25,9 +25,9 @@ pub fn draw(title: &str, record: &Record, network: &Network) -> String {
         low_water: 0,
     });
     let terminals = network.lans.iter().enumerate();
-    let terminals = terminals.filter_map(|(lan, it)| Some((counted(it.2, "terminal")?, lan)));
+    let terminals = terminals.filter_map(|(lan, it)| Some((counted(it.2, "client")?, lan)));
     let terminals: Vec<_> = terminals.collect();
-    let facsimiles = counted(network.facsimiles, "facsimile");
+    let facsimiles = counted(network.facsimiles, "fax machine");
     let bridges = network.bridges.iter();
     let on_map = film::Network {
         servers: servers.collect(),

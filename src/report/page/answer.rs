@@ -65,13 +65,13 @@ pub(crate) fn html(
             @if !usual.headroom.is_empty() { section { (headroom(answer)) } }
             @if let Some([heading, text]) = formula(answer) { section { h2 { (heading) } p { (text) } } }
             section {
-                h2 { "Repeat it" }
+                h2 { "Reproduce this result" }
                 code { (command.line()) " --report DIR" }
                 p.pale {
-                    "With " a download=(source.name) href=(data(source.text)) { (source.name) }
+                    "Produced from " a download=(source.name) href=(data(source.text)) { (source.name) }
                     @if let Some(blake3) = &command.blake3 { " (" (blake3.get(..8).unwrap_or_default()) ")" }
-                    " and faxsim " (command.version) ". Each share in the first table is the mean of "
-                    (answer.situations.iter().map(|it| it.present.runs).min().unwrap_or(0)) " simulated runs or more; "
+                    " with faxsim " (command.version) ". Each result in the first table is the mean of at least "
+                    (answer.situations.iter().map(|it| it.present.runs).min().unwrap_or(0)) " simulated runs; verdicts have "
                     (LEVEL * 100.0) " % confidence."
                 }
             }
@@ -112,7 +112,7 @@ fn situations(answer: &Answer) -> Markup {
                 }
                 @for held in targets {
                     @let target = Words::new(&held.target);
-                    th scope="col" { (target.heading) " " b { (target.asked) " asked" } }
+                    th scope="col" { (target.heading) " " b { "target " (target.asked) } }
                 }
             } }
             tbody { @for found in &answer.situations {
@@ -129,7 +129,7 @@ fn situations(answer: &Answer) -> Markup {
                     } @else {
                         td colspan=(targets.len()) { @for held in &found.present.targets {
                             @let target = Words::new(&held.target);
-                            (value(held)) small { (lower(&target.heading)) ": " (target.asked) " asked" }
+                            (value(held)) small { (lower(&target.heading)) ": target " (target.asked) }
                         } }
                     }
                 }
@@ -143,10 +143,10 @@ fn headroom(answer: &Answer) -> Markup {
     html! {
         h2 { "Headroom in the baseline" }
         table.list {
-            thead { tr { th { "Assumed" } th { "Headroom with " (answer.have) " " (answer.noun) } } }
+            thead { tr { th { "Assumption" } th { "Headroom with " (answer.have) " " (answer.noun) } } }
             @for it in &answer.situations[0].headroom {
                 @let [what, limit] = effects::headroom(answer, it);
-                tr { td { (what) } td { (limit) } }
+                tr { td { (capital(&what)) } td { (limit) } }
             }
         }
     }
@@ -254,15 +254,12 @@ pub(super) fn curve(answer: &Answer) -> Markup {
     let unit = if is_share { " %" } else { "" };
     let ticks = [0.0, top / 2.0, top];
     let y_title = match held.target.unit {
-        "1" if is_share => "Share in %".to_owned(),
+        "1" if is_share => "Percentage".to_owned(),
         "1" => "Mean".to_owned(),
         unit => format!("Mean in {unit}"),
     };
-    let x_title = if answer.servers > 1 {
-        format!("{} for each server", capital(noun))
-    } else {
-        capital(noun)
-    };
+    let x_title =
+        if answer.servers > 1 { format!("{} per server", capital(noun)) } else { capital(noun) };
     let label = |value: f64| {
         if is_share { format!("{}", round(value * 100.0)) } else { format!("{}", round(value)) }
     };
@@ -276,10 +273,10 @@ pub(super) fn curve(answer: &Answer) -> Markup {
                     (named(&format!("dash{number}"), &situation_name(answer, found))) " "
                 }
             } @else { (named("dash0", &situation_name(answer, usual))) " " }
-            (named("limit", &if is_share { format!("{} % is allowed", label(limit)) } else { "the limit".into() }))
+            (named("limit", &if is_share { format!("limit: {} %", label(limit)) } else { "limit".into() }))
         }
         svg.plot viewBox="0 -10 400 200" role="img" {
-            title { (target.bad) " over the number of " (noun) }
+            title { (target.bad) " by number of " (noun) }
             clipPath id="c" { path d=(format!("M{LEFT} 14H400V190H{LEFT}z")) {} }
             @for tick in ticks {
                 path.grid d=(format!("M{LEFT} {:.1}H{RIGHT}", y(tick))) {}
@@ -370,9 +367,9 @@ pub(super) fn hours(answer: &Answer) -> Option<Markup> {
     Some(html! {
         h2 { (heading) }
         p.pale {
-            (situation(answer, &answer.situations[0])[0]) ": " (key("need")) " on average, at most " (about(mean)) "; "
+            (situation(answer, &answer.situations[0])[0]) ": " (key("need")) " hourly mean, up to " (about(mean)) "; "
             svg.key viewBox="0 0 11 18" aria-hidden="true" { path.top d="M0 9h11" {} }
-            " the most at once, " (about(peak))
+            " hourly peak, up to " (about(peak))
         }
         svg.plot viewBox="0 -10 400 200" role="img" {
             title { (capital(noun)) " in use over the day" }
@@ -414,7 +411,8 @@ fn costs(answer: &Answer, costs: &Costs) -> Markup {
 pub(super) fn waits(answer: &Answer) -> Option<Markup> {
     let first = &answer.situations[0];
     let heading = main_wait(first)?;
-    let heading = if answer.situations.len() > 1 { "What sent faxes wait for" } else { &heading };
+    let heading =
+        if answer.situations.len() > 1 { "What outgoing faxes wait for" } else { &heading };
     let share =
         |found: &Found, kind| found.present.counts.of(kind) / found.present.counts.of(Count::Sent);
     let sends =
@@ -425,7 +423,7 @@ pub(super) fn waits(answer: &Answer) -> Option<Markup> {
     let kinds: Vec<_> = Count::WAITS.into_iter().filter(is_shown).collect();
     Some(html! {
         h2 { (heading) }
-        p.pale { "Sent faxes that were delayed by " (span_in_words(NOTICED)) " or more" }
+        p.pale { "Outgoing faxes delayed by " (span_in_words(NOTICED)) " or more" }
         table.list {
             thead { tr { th {} @for kind in &kinds { th.n { (effects::wait(*kind)) } } } }
             @for found in sends() {

@@ -13,7 +13,7 @@ use crate::record::metrics;
 use crate::record::study::Scale;
 use crate::report::better::{Found, heading};
 use crate::report::figure::ValueAxis;
-use crate::report::words::wrapped;
+use crate::report::words::{self, wrapped};
 
 /// Colours and marks of the baseline, of others, and of the bound.
 const LOOKS: [(&str, &str); 7] = [
@@ -43,20 +43,19 @@ fn mark((colour, path): (&str, &str), is_filled: bool) -> Markup {
 
 /// The rules, each with its mark, and what marks say.
 pub(super) fn legend(found: &Found<'_>) -> Vec<Sign> {
-    let rules = found
-        .plan
-        .rules
-        .iter()
-        .enumerate()
-        .map(|(rules, name)| Sign::centred(&mark(looks(found, rules), true), name));
+    let rules =
+        found.plan.rules.iter().enumerate().map(|(rules, name)| {
+            Sign::centred(&mark(looks(found, rules), true), &words::policy(name))
+        });
     let mut signs: Vec<_> = rules.collect();
     if signs.len() > 1 {
-        let differs = format!("differs significantly from {}", found.plan.baseline());
+        let differs =
+            format!("differs significantly from {}", words::policy(found.plan.baseline()));
         let any = |is_filled| mark(("ink", LOOKS[0].1), is_filled);
         signs.push(Sign::centred(&any(true), &differs));
         signs.push(Sign::centred(&any(false), "no significant difference"));
     }
-    signs.push(Sign::face("rest", "95 % interval of the mean"));
+    signs.push(Sign::face("rest", "95 % confidence interval"));
     let exact = found.plan.metrics.iter().find_map(|metric| metric.exact.as_ref());
     signs.extend(exact.map(|exact| Sign::centred(&PreEscaped(EXACT), &exact.formula)));
     signs
@@ -78,7 +77,7 @@ const LINE: i32 = 14;
 /// The title of an axis of what is varied.
 pub(super) fn scale_title(scale: &Scale) -> String {
     match scale.unit.trim() {
-        "" if scale.path == "load" => "load (1 is the scenario\u{2019}s traffic)".to_owned(),
+        "" if scale.path == "load" => "load (1 = the scenario\u{2019}s traffic)".to_owned(),
         "" => scale.path.clone(),
         unit => format!("{} in {unit}", scale.path),
     }
@@ -88,7 +87,7 @@ pub(super) fn scale_title(scale: &Scale) -> String {
 fn value_title(found: &Found<'_>, metric: usize, what: &str) -> String {
     let name = &found.plan.metrics[metric].name;
     match found.unit(metric).name {
-        "" if metrics::is_number(name) => format!("{what}, as a count"),
+        "" if metrics::is_number(name) => format!("{what} (count)"),
         "" => what.to_owned(),
         unit => format!("{what} in {unit}"),
     }
@@ -206,8 +205,9 @@ impl Means<'_> {
         let x = |value: f64| percent(axis.place(value));
         let (mut rows, mut y) = (Vec::new(), 11);
         for &variation in &self.variations {
-            for (rules, policy) in plan.rules.iter().enumerate() {
-                let of_variation = (rules == 0).then(|| &plan.variations[variation].name);
+            for rules in 0..plan.rules.len() {
+                let policy = &*self.found.policy(rules);
+                let of_variation = (rules == 0).then(|| plan.variations[variation].name.as_str());
                 if let Some(name) =
                     if plan.variations.len() == 1 { Some(policy) } else { of_variation }
                 {
@@ -247,7 +247,7 @@ pub(super) fn means(found: &Found<'_>, metric: usize, name: String) -> Picture {
     }
     let means = Means { found, metric, size: found.unit(metric).size, variations };
     let (body, height) = scale.map_or_else(|| means.rows(), |scale| means.curves(&scale));
-    let text = format!("{title}: means by variation and rules");
+    let text = format!("{title}: means by variation and policy");
     Picture { name, text, title, legend: legend(found), height, body, values: "summary.csv" }
 }
 
@@ -275,7 +275,7 @@ pub(super) fn runs(found: &Found<'_>, metric: usize, name: String, values: &[Vec
             .get(sorted.len() / 2)
             .map(|it| format!(", median {}{}", unit.value(*it, None), unit.name()));
         let (label, next) =
-            lines(&(plan.rules[rules].clone() + &median.unwrap_or_default()), "", y);
+            lines(&(found.policy(rules).into_owned() + &median.unwrap_or_default()), "", y);
         rows.push(html! { (label) (stretched(next - 9, 13, 1_000, &marks)) });
         y = next + 24;
     }
@@ -283,6 +283,6 @@ pub(super) fn runs(found: &Found<'_>, metric: usize, name: String, values: &[Vec
         axis_below(axis, &value_title(found, metric, "Value of each run"), y - 12);
     let body = html! { (below) @for row in rows { (row) } };
     let title = heading(&plan.metrics[metric].name);
-    let text = format!("{title}: single runs by rules");
+    let text = format!("{title}: individual runs by policy");
     Picture { name, text, title, legend: Vec::new(), height, body, values: "runs.csv" }
 }

@@ -8,9 +8,10 @@ use crate::ordering::StableSort as _;
 use crate::record::conclusion::{BOUND, Place, is_significant};
 use crate::record::metrics::{Better, is_share, of_whom};
 use crate::record::study::{Finding, Measured, Outcome, Plan};
-use crate::report::better::{Found, heading};
-use crate::report::comparison::{estimate, same_everywhere, words};
+use crate::report::better::{Found, gloss, heading};
+use crate::report::comparison::{estimate, same_everywhere, shown_verdict};
 use crate::report::figure::{Figure, Size, curves, intervals};
+use crate::report::words::policy;
 use crate::statistics::interval::{Interval, LEVEL, Mean};
 use crate::statistics::verdict::Verdict;
 
@@ -86,8 +87,8 @@ fn with_unit(measured: &Measured) -> String {
 
 fn wanted(better: Option<Better>) -> &'static str {
     match better {
-        Some(Better::Less) => ": less is better",
-        Some(Better::More) => ": more is better",
+        Some(Better::Less) => ": lower is better",
+        Some(Better::More) => ": higher is better",
         None => "",
     }
 }
@@ -105,11 +106,12 @@ fn mean_of(finding: &Finding, metric: &Measured) -> Option<[f64; 3]> {
 
 fn means(size: Size, plan: &Plan, number: usize, metric: &Measured, found: &[&Finding]) -> Figure {
     let title = format!("{}{}{}", metric.name, of_whom(&metric.name), wanted(metric.better));
-    let text = format!("Means of {}, by variation and rules.", metric.name);
+    let text = format!("Means of {}, by variation and policy.", metric.name);
+    let names: Vec<_> = plan.rules.iter().map(|name| policy(name)).collect();
     let (svg, reading) = if let Some(scale) = plan.scale() {
         let curve = |rules: usize| {
             let points = (0..plan.variations.len()).map(|it| mean_of(of(found, it, rules), metric));
-            curves::Curve { name: &plan.rules[rules], points: points.collect() }
+            curves::Curve { name: &names[rules], points: points.collect() }
         };
         // The baseline is the first, as in the page.
         let mut rules: Vec<_> = (0..plan.rules.len()).collect();
@@ -117,9 +119,9 @@ fn means(size: Size, plan: &Plan, number: usize, metric: &Measured, found: &[&Fi
         let curves: Vec<_> = rules.into_iter().map(curve).collect();
         let across = means::scale_title(&scale);
         let axes = curves::Axes { across, values: &scale.values, up: with_unit(metric) };
-        let reading = "Each point is the mean over all replications of one variation; the bands are 95\u{a0}% intervals, \
-                       each by itself. Where bands lie on each other the differences below may still tell: they \
-                       are of the same random numbers. Crosses, where there are any, are what theory knows.";
+        let reading = "Each point is the mean over all replications of one variation; bands are individual 95\u{a0}% \
+                       confidence intervals. A difference can be significant even where bands overlap, because all \
+                       policies use the same random numbers. Crosses, if any, mark exact values from theory.";
         let known = metric.exact.iter().flat_map(|exact| &exact.values);
         let known: Vec<_> = known.map(|value| value.map(|it| it * factor(metric))).collect();
         let exact =
@@ -128,7 +130,7 @@ fn means(size: Size, plan: &Plan, number: usize, metric: &Measured, found: &[&Fi
     } else {
         let groups: Vec<_> = plan.variations.iter().take(MOST).enumerate().collect();
         let groups = groups.iter().map(|(variation, it)| {
-            let dots = plan.rules.iter().enumerate().map(|(rules, name)| intervals::Dot {
+            let dots = names.iter().enumerate().map(|(rules, name)| intervals::Dot {
                 name,
                 place: look(plan, rules),
                 value: mean_of(of(found, *variation, rules), metric),
@@ -137,9 +139,9 @@ fn means(size: Size, plan: &Plan, number: usize, metric: &Measured, found: &[&Fi
             });
             (it.name.as_str(), dots.collect())
         });
-        let reading = "Dots are means over all replications, lines their 95\u{a0}% intervals, each by itself. Where they \
-                       lie on each other the differences below may still tell: they are of the same random \
-                       numbers.";
+        let reading = "Dots are means over all replications; lines are individual 95\u{a0}% confidence intervals. A \
+                       difference can be significant even where they overlap, because all policies use the same \
+                       random numbers.";
         (
             intervals::draw_as(size, &text, &with_unit(metric), false, &groups.collect::<Vec<_>>()),
             reading,
@@ -158,8 +160,10 @@ fn differences(
     if plan.rules.len() == 1 {
         return None;
     }
+    let names: Vec<_> = plan.rules.iter().map(|name| policy(name)).collect();
+    let base = &names[plan.baseline];
     let groups = plan.variations.iter().take(MOST).enumerate().map(|(variation, it)| {
-        let others = plan.rules.iter().enumerate().filter(|(rules, _)| *rules != plan.baseline);
+        let others = names.iter().enumerate().filter(|(rules, _)| *rules != plan.baseline);
         let dots = others.map(|(rules, name)| {
             let difference = of(found, variation, rules).difference;
             intervals::Dot {
@@ -167,20 +171,20 @@ fn differences(
                 place: look(plan, rules),
                 value: difference
                     .map(|it| with_ends(it.value, it.interval).map(|it| it * factor(metric))),
-                said: difference.map_or("", |it| words(it.verdict, metric.better)),
+                said: difference.map_or("", |it| shown_verdict(it.verdict, metric.better)),
                 full: difference
                     .is_some_and(|it| matches!(it.verdict, Verdict::More | Verdict::Less)),
             }
         });
         (it.name.as_str(), dots.collect())
     });
-    let what = format!("{}, difference from {}", with_unit(metric), plan.baseline());
-    let text = format!("Differences of {} from {}.", metric.name, plan.baseline());
+    let what = format!("{}, difference from {base}", with_unit(metric));
+    let text = format!("Differences in {} from {base}.", metric.name);
     Some(Figure {
         name: file_name(number, &metric.name, "differences"),
-        title: format!("{}: against {}", metric.name, plan.baseline()),
-        reading: "Dots are mean differences, replication by replication; lines are intervals that hold all at once \
-                  with 95\u{a0}% confidence. Full dots: told apart from zero.",
+        title: format!("{}: difference from {base}", metric.name),
+        reading: "Dots are means of paired differences; lines are joint 95\u{a0}% confidence intervals. A filled dot \
+                  marks a significant difference.",
         svg: intervals::draw_as(size, &text, &what, true, &groups.collect::<Vec<_>>()),
         values: VALUES,
     })
@@ -214,7 +218,7 @@ pub(crate) fn runs(found: &Found<'_>, outcomes: &[Outcome]) -> Vec<(String, Pict
         is_worth_it.then(|| {
             let heading = found.worst_run(metric, &values);
             let picture = means::runs(found, metric, name, &values);
-            (heading.unwrap_or_else(|| "Single runs".to_owned()), picture)
+            (heading.unwrap_or_else(|| "Individual runs".to_owned()), picture)
         })
     };
     metrics.into_iter().filter_map(picture).collect()
@@ -228,7 +232,7 @@ pub(crate) fn report(
     source: &Source,
 ) -> String {
     let plan = found.plan;
-    let title = if source.title.is_empty() { "A study" } else { &source.title };
+    let title = if source.title.is_empty() { "Study" } else { &source.title };
     let [result, more] = found.sentences();
     let differ: Vec<_> =
         (0..plan.metrics.len()).filter(|&metric| found.table.varies(metric)).collect();
@@ -243,8 +247,8 @@ pub(crate) fn report(
     };
     let about = html! {
         b { (title) }
-        span { (counted(plan.rules.len(), "set", "sets")) " of rules" }
-        span { (counted(plan.variations.len(), "variation", "variations")) ", " (source.made) " of each" }
+        span { (counted(plan.rules.len(), "policy", "policies")) }
+        span { (counted(plan.variations.len(), "variation", "variations")) ", " (source.made) " each" }
     };
     let body = html! {
         (head(&about, &result, &more, &[]))
@@ -256,23 +260,23 @@ pub(crate) fn report(
             }
         }
         div.grid style="--min:25rem" {
-            @for (heading, it) in runs { (shown(it, heading, &format!("{}. Each mark is a run{usual}.", it.title), &[])) }
+            @for (heading, it) in runs { (shown(it, heading, &format!("{}. Each mark is one run{usual}.", it.title), &[])) }
         }
         section {
             @if plan.rules.len() > 1 {
-                (folded(&format!("All differences from {}", plan.baseline()), "with intervals that hold together", &html! {
+                (folded(&format!("All differences from {}", found.policy(plan.baseline)), "with joint confidence intervals", &html! {
                     @for it in figures.iter().filter(|it| it.name.ends_with("-differences")) { (figure(it)) }
                     @if plan.variations.len() > MOST {
-                        p.pale { "The first " (MOST) " variations are shown; the file has all." }
+                        p.pale { "The first " (MOST) " variations are shown; " (VALUES) " has all of them." }
                     }
                 }))
             }
-            (folded("How this was made", "and all values", &html! {
+            (folded("Method", "and data files", &html! {
                 p {
                     "faxsim " (source.version) ", " (source.scenario) " (BLAKE3 "
-                    (source.blake3.get(..16).unwrap_or_default()) "…), baseline " (plan.baseline()) "; "
-                    (plan.comparisons()) " comparisons, together at " (LEVEL * 100.0) " %. All rules meet the same arrivals, \
-                    pages and faults, run by run."
+                    (source.blake3.get(..16).unwrap_or_default()) "…), baseline " (found.policy(plan.baseline)) "; "
+                    (counted(plan.comparisons(), "comparison", "comparisons")) " at a joint confidence level of "
+                    (LEVEL * 100.0) " %. In each replication, all policies get the same traffic, pages and faults."
                 }
                 p { "Files: " @for (number, file) in FILES.into_iter().enumerate() {
                     @if number > 0 { ", " } a href=(file) { (file) }
@@ -298,7 +302,7 @@ fn told(found: &Found<'_>, metrics: &[usize]) -> Markup {
             Some(false) => ("✕", "bad", "significantly worse"),
             None if is_significant(finding) => ("■", "rest", "significantly different"),
             None if finding.difference.is_some_and(|it| it.verdict == Verdict::Same) => {
-                ("=", "rest", "the same")
+                ("=", "rest", "identical")
             }
             None => ("–", "rest", "no significant difference"),
         };
@@ -313,24 +317,32 @@ fn told(found: &Found<'_>, metrics: &[usize]) -> Markup {
             } }
         } }
     };
-    let signs = if several { "A sign stands for each variation, in their order: " } else { "" };
+    let signs = if several { "One symbol per variation, in order: " } else { "" };
     html! {
         div.wide { table.full.told[plan.rules.len() <= 4] style=(format!("--n:{}", plan.rules.len())) {
             thead { tr {
                 th { @if plan.variations.len() > 1 { "Worst variation: " (plan.variations[found.conclusion.variation].name) } }
-                @for (rules, name) in plan.rules.iter().enumerate() { th { b { (means::mark_of(found, rules)) (name) } } }
+                @for (rules, name) in plan.rules.iter().enumerate() { th { b { (means::mark_of(found, rules)) (policy(name)) } } }
             } }
             tbody { @for &metric in metrics { tr {
                 th scope="row" {
-                    (heading(&plan.metrics[metric].name))
-                    span.pale { (wanted(plan.metrics[metric].better).replace(": ", " ")) }
+                    @let Measured { name, better, .. } = &plan.metrics[metric];
+                    (heading(name))
+                    span.pale {
+                        @if gloss(name).is_some() { " " (name) (wanted(*better)) }
+                        @else { (wanted(*better).replace(": ", " ")) }
+                    }
                 }
                 @for rules in 0..plan.rules.len() { (cell(rules, metric)) }
             } } }
         } }
-        p.pale { "Means of all runs, with their 95 % intervals. "
+        p.pale { "Means of all runs, with 95 % confidence intervals. "
             @if plan.rules.len() > 1 {
-                (signs) "■ significantly better than " (plan.baseline()) ", ✕ significantly worse, = the same, – no significant difference."
+                (signs) "■ significantly better than " (found.policy(plan.baseline)) ", ✕ significantly worse, = identical, – no significant difference."
+            }
+            @if plan.rules.iter().any(|name| name == BOUND) {
+                " " (BOUND) " is an idealised reference that pools all lines and storage at no cost. It is not a bound \
+                 on every metric."
             }
         }
     }
@@ -361,7 +373,7 @@ fn by_variation(found: &Found<'_>, metrics: &[usize]) -> Markup {
     html! { @if !metrics.is_empty() {
         div.wide { table.full {
             thead { tr {
-                th { "Under " (plan.rules[0]) }
+                th { "Policy " (found.policy(0)) }
                 @for &metric in metrics { th { (heading(&plan.metrics[metric].name)) } }
             } }
             tbody { @for &variation in variations.iter().take(MOST) { tr {
@@ -370,8 +382,8 @@ fn by_variation(found: &Found<'_>, metrics: &[usize]) -> Markup {
             } } }
         } }
         p.pale {
-            "Means of all runs, with their 95 % intervals."
-            @if variations.len() > MOST { " The worst " (MOST) " variations are shown; " (VALUES) " has all." }
+            "Means of all runs, with 95 % confidence intervals."
+            @if variations.len() > MOST { " The worst " (MOST) " variations are shown; " (VALUES) " has all of them." }
         }
     } }
 }

@@ -4,6 +4,7 @@
 #[cfg(feature = "cli")]
 mod page;
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
@@ -12,6 +13,7 @@ use super::answer::{curve, hours, path, value, waits};
 use crate::record::answer::{Answer, Found, Kind};
 use crate::record::sizing::Met;
 use crate::report::answer::{Clock, Words, about, counted, effects, question, verdict};
+use crate::report::words;
 
 #[cfg(feature = "cli")]
 pub(crate) use page::page;
@@ -59,7 +61,7 @@ pub(crate) struct Shown<'s> {
 
 /// Leads to the page, where it is among these files.
 pub(super) fn link(files: &[&str]) -> Markup {
-    html! { @if files.contains(&FILE) { a href=(FILE) { "Try other numbers" } } }
+    html! { @if files.contains(&FILE) { a href=(FILE) { "Try other values" } } }
 }
 
 /// The controls of a site.
@@ -74,7 +76,7 @@ pub(crate) fn controls(controls: &[Control]) -> String {
                 (out)
                 select id=(id) name=(it.name) data-now=(it.now) data-values=(values) {
                     @for (at, value) in it.values.iter().enumerate() {
-                        option selected[at == it.now] { (value) }
+                        option selected[at == it.now] { (option(it, value)) }
                     }
                 }
             } };
@@ -103,6 +105,15 @@ pub(crate) fn controls(controls: &[Control]) -> String {
         _ => all.split_at(0),
     };
     html! { @for it in first { (it) } div.two { @for it in others { (it) } } }.0
+}
+
+/// The text of an option. The page's address has its value.
+fn option<'v>(control: &Control, value: &'v str) -> Cow<'v, str> {
+    match (&*control.name, value) {
+        ("rules", _) => words::policy(value),
+        ("down", "nothing") => "none".into(),
+        _ => value.into(),
+    }
 }
 
 /// What changes with each choice and each run, by the element that shows it.
@@ -136,7 +147,7 @@ fn output(shown: &Shown<'_>, control: &Control, choice: usize) -> Markup {
             let (times, each) = counted(answer);
             let share = value.trim_end_matches('%').parse().unwrap_or(100_i32) - 100;
             let than = match share {
-                0 => "as now".to_owned(),
+                0 => "current volume".to_owned(),
                 1.. => format!("{share} % more than now"),
                 _ => format!("{} % fewer than now", -share),
             };
@@ -212,7 +223,7 @@ fn more(shown: &Shown<'_>) -> Markup {
             let mut own = Found { curve: own.clone(), ..found.clone() };
             own.kind = Kind::Usual;
             (own.needed.misses, own.needed.least) = (None, None);
-            found.kind = Kind::Changed(vec!["as set above".to_owned()]);
+            found.kind = Kind::Changed(vec!["Your settings".to_owned()]);
             answer.situations.push(own);
         }
         curve(&answer)

@@ -36,7 +36,7 @@ const tell = data => {
     return stopped || open(site.name, site.text)
   }
   if (data.stopped) {
-    trouble('This scenario is more than a page can do; faxsim itself has more room. (' + data.stopped + ')')
+    trouble('This scenario is too large for the browser; run it with faxsim on the command line. (' + data.stopped + ')')
     busy = stopped = true
     return start()
   }
@@ -90,4 +90,4 @@ const take = async file => { if (file) { $('text').blur(); open(file.name, await
 $('file').onchange = event => take(event.target.files[0])
 addEventListener('dragover', event => event.preventDefault())
 addEventListener('drop', event => { event.preventDefault(); take(event.dataTransfer.files[0]) })
-start().catch(error => trouble('This browser can\u2019t compute here: ' + error))
+start().catch(error => trouble('This browser cannot run the simulation: ' + error))

@@ -20,32 +20,32 @@ pub(crate) fn page(site: &str, title: &str, rows: usize, module: &str) -> String
             p.asked { span id="title" { (title) } " " span id="asked" {} }
             h1 id="say" aria-live="polite" { "What if …?" }
         }
-        noscript { p.note { "This page computes, and needs JavaScript for that." } }
+        noscript { p.note { "This page needs JavaScript to run the simulation." } }
         p.note id="trouble" role="alert" hidden {}
         form id="controls" {}
         div.two.results id="results" {}
         div id="more" {}
         section.text {
-            button id="back" disabled { "Back to how it is" }
+            button id="back" disabled { "Reset" }
             details id="scenario" {
-                summary { "The scenario as text" }
-                p.pale { "Change it here, and the answer follows." }
+                summary { "Scenario file" }
+                p.pale { "Edit it here, and the results update." }
                 textarea id="text" rows="24" spellcheck="false" aria-label="The scenario" {}
                 pre id="problem" role="alert" {}
-                p { a id="save" { "Save it" } ", and faxsim says the same elsewhere:" }
+                p { a id="save" { "Save it" } " to get the same results on the command line:" }
                 code id="command" {}
                 details id="print" {
-                    summary { "What it prints" }
+                    summary { "Output of faxsim run" }
                     pre id="printed" {}
                 }
-                label { "Another scenario: " input id="file" type="file" accept=".toml,text/plain"; }
+                label { "Open another scenario: " input id="file" type="file" accept=".toml,text/plain"; }
             }
             p.pale {
                 @if rows > 0 {
-                    "In this page stand " (rows) " faxes of a log: when each came, its pages and how long its call took; no number \
-                     and no name of the log. "
+                    "This page contains " (rows) @if rows == 1 { " fax" } @else { " faxes" } " from a log: the time, page count and \
+                     call duration of each, but no phone numbers or names. "
                 }
-                "This page works offline and sends nothing anywhere. Its address keeps what you have set."
+                "The page works offline and sends no data. Your settings are kept in its URL."
             }
         }
         script id="site" type="application/json" { (PreEscaped(site.replace('<', "\\u003c"))) }
