@@ -44,11 +44,11 @@ impl Heard {
         self.busy / self.made
     }
 
-    /// Such as "29.4 % of the calls hear busy, 363 of 1234 in a run".
+    /// Such as "29.4 % of calls get a busy signal, 363 of 1234 per run".
     pub(super) fn in_words(&self) -> String {
         let [busy, made] = [self.busy, self.made].map(|it| words::count(it / f64::from(self.runs)));
         let share = words::share(self.share());
-        format!("{share} of the calls hear busy, {busy} of {made} in a run")
+        format!("{share} of calls get a busy signal, {busy} of {made} per run")
     }
 }
 
@@ -142,8 +142,8 @@ impl Beside {
             let [least, most] = [least, most].map(words::share);
             let share = if least == most { most } else { format!("{least} to {most}") };
             Some(format!(
-                "Callers dial again, so that {asked} counts only those who give up: {share} of the calls hear \
-                 busy; --metric {busy} shows these\n"
+                "Callers retry, so {asked} counts only those who give up; {share} of calls get a busy \
+                 signal (see --metric {busy})\n"
             ))
         };
         self.heard(place, plan).into_iter().filter_map(line).collect()

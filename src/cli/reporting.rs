@@ -15,13 +15,13 @@ use crate::report::page;
 /// The options of commands that can write a report.
 #[derive(Debug, Args)]
 pub(super) struct ReportArguments {
-    /// Writes a report into this folder: index.html, with its pictures and their values as CSV beside it
+    /// Write a report to this folder: index.html, its charts, and their data as CSV
     #[arg(long, value_name = "DIR")]
     report: Option<PathBuf>,
-    /// Opens the report in your browser
+    /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
-    /// Replaces the folder even if another faxsim command made it
+    /// Replace the folder even if a different faxsim command created it
     #[arg(long, requires = "report")]
     force: bool,
 }

@@ -200,7 +200,7 @@ pub(super) fn listen_for_interrupts() -> Result<(), Failure> {
         result = ctrlc::set_handler(|| INTERRUPTED.store(true, Ordering::Relaxed));
     });
     result.map_err(|error| {
-        Failure::new(Exit::Vacuous, format_args!("interrupts can't be listened for: {error}"))
+        Failure::new(Exit::Vacuous, format_args!("cannot install the Ctrl-C handler: {error}"))
     })
 }
 

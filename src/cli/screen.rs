@@ -49,8 +49,7 @@ pub(super) fn stream() -> BufWriter<StdoutLock<'static>> {
 /// Shows a page in the user's browser.
 pub(super) fn open(page: &Path) -> Result<(), Failure> {
     ::open::that_detached(page).map_err(|_| {
-        let message =
-            format_args!("{} can't be shown: no browser could be started", page.display());
+        let message = format_args!("cannot open {}: no browser could be started", page.display());
         Failure::new(Exit::Unwritable, message)
     })
 }

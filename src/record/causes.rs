@@ -27,8 +27,8 @@ macro_rules! causes {
                 }
             }
 
-            /// In words: what the fax waited for, or did.
-            pub const fn words(self) -> &'static str {
+            /// As stories have it.
+            pub(crate) const fn story_words(self) -> &'static str {
                 match self {
                     $(Self::$cause => $words,)*
                 }
@@ -84,8 +84,8 @@ macro_rules! ends {
                 }
             }
 
-            /// In words, with the key that decides.
-            pub const fn words(self) -> &'static str {
+            /// As stories have it.
+            pub(crate) const fn story_words(self) -> &'static str {
                 match self {
                     $(Self::$end => $words,)*
                 }
@@ -126,6 +126,34 @@ ends! {
     TrunkFull "trunk_full" "the trunk had no idle channel (`when-full`, `dials`)",
     /// Every server that has it stays down.
     ServerDown "server_down" "stuck on a server that stayed down",
+}
+
+impl Cause {
+    /// In words: what the fax waited for, or did.
+    pub const fn words(self) -> &'static str {
+        match self {
+            Self::Coding => "rendering",
+            Self::Channel => "a trunk channel",
+            Self::Peers => "replies from peers",
+            Self::Reader => "the recipient",
+            _ => self.story_words(),
+        }
+    }
+}
+
+impl End {
+    /// In words, with the key that decides.
+    pub const fn words(self) -> &'static str {
+        match self {
+            Self::Expired => "the time limit expired (`expires-after`)",
+            Self::NoAnswer => "there was no answer (`dials`)",
+            Self::NoLine => "no line was free and the queue was full (`waiting-room`)",
+            Self::Unknown => "the outcome is unknown, as no server could confirm delivery",
+            Self::CallerUnanswered => "the caller got no answer (`redials`)",
+            Self::TrunkFull => "the trunk had no free channel (`when-full`, `dials`)",
+            _ => self.story_words(),
+        }
+    }
 }
 
 const CAUSES: usize = Cause::ALL.len();

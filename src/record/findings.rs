@@ -167,6 +167,8 @@ pub(crate) struct Downtime {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PartState {
     Down,
+    /// A server that froze, and never stopped.
+    Paused,
     Drained,
     Slow,
 }

@@ -338,7 +338,7 @@ mod tests {
         assert_eq!((better("takeovers"), better("nonsense")), (None, None));
         assert!(is_number("server14.lines_busy.max") && !is_number("server14.lines_busy.share"));
         assert!(is_share("server14.lines_busy.share") && !is_share("fairness.traffic.jain"));
-        assert_eq!(of_whom("letters.wait.mean"), ", of those called");
+        assert_eq!(of_whom("letters.wait.mean"), ", dialled faxes only");
         assert!(is_about_jobs("late") && !is_about_jobs("server14.running"));
         let counts = ["letters.blocked", "incoming.lost", "server14.pages", "letters.offered"];
         let offered = ["letters.offered", "incoming.offered", "offered", "offered"];

@@ -56,7 +56,7 @@ pub(crate) fn result(faxes: &FaxCounts) -> String {
         (faxes.late, "fax was late", "faxes were late"),
     ];
     let delivered = match (faxes.delivered, faxes.offered) {
-        (_, 0) => return "No fax was offered.".to_owned(),
+        (_, 0) => return "No faxes were offered.".to_owned(),
         (1, 1) => "The fax was delivered".to_owned(),
         (0, 1) => "The fax was not delivered".to_owned(),
         (2, 2) => "Both faxes were delivered".to_owned(),
@@ -70,7 +70,7 @@ pub(crate) fn result(faxes: &FaxCounts) -> String {
     };
     let open = [
         (faxes.unread, "is stored but unread", "are stored but unread"),
-        (faxes.under_way, "is still under way", "are still under way"),
+        (faxes.under_way, "is still in progress", "are still in progress"),
     ];
     let harms = listed(&harms).map_or_else(String::new, |harms| harms + ". ");
     let open = listed(&open).map_or_else(String::new, |open| format!("; {open}"));
@@ -90,7 +90,7 @@ pub(crate) fn causes(
     [harms, outages]: [usize; 2],
 ) -> Vec<String> {
     let findings = &run.findings;
-    let harms = findings.harms.iter().take(harms).map(|it| harm(it, findings.late_after));
+    let harms = findings.harms.iter().take(harms).map(|it| harm(it, findings));
     let outages = findings.harmful_outages().take(outages).map(|it| outage(it, record));
     harms.chain(outages).collect()
 }
@@ -100,21 +100,20 @@ pub(crate) fn count_of_causes(findings: &RunFindings) -> usize {
     findings.harms.len() + findings.harmful_outages().count()
 }
 
-/// "sent", as in "sent faxes".
-pub(crate) const fn adjective(direction: Direction) -> &'static str {
-    match direction {
-        Direction::Outgoing => "sent",
-        Direction::Incoming => "received",
-        Direction::Internal => "internal",
-    }
+/// Whether all outages of a part were pauses.
+fn only_paused(part: &Component, findings: &RunFindings) -> bool {
+    let mut outages = findings.outages.iter();
+    outages.any(|it| it.component == *part && it.downtime.state == PartState::Paused)
 }
 
-fn harm(harm: &Harm, late_after: Span) -> String {
+/// "server s1 was down", or "was paused".
+fn was_down(part: &Component, findings: &RunFindings) -> String {
+    was(part, if only_paused(part, findings) { "paused" } else { "down" })
+}
+
+fn harm(harm: &Harm, findings: &RunFindings) -> String {
     let Harm { kind, direction, count, reason, failed, full } = harm;
-    let which = match (kind, direction) {
-        (HarmKind::Failed, Direction::Incoming) => "incoming",
-        _ => adjective(*direction),
-    };
+    let (which, late_after) = (direction.name(), findings.late_after);
     let faxes = counted(*count, &format!("{which} fax"), &format!("{which} faxes"));
     let were = if *count == 1 { "was" } else { "were" };
     let what = match kind {
@@ -131,13 +130,15 @@ fn harm(harm: &Harm, late_after: Span) -> String {
         }
     };
     let why = match (*reason, failed, full) {
-        (Reason::Protocol, None, _) => ": no part had failed".to_owned(),
+        (Reason::Protocol, None, _) => ", although no component had failed".to_owned(),
         (Reason::Protocol, Some(part), _) => {
-            format!(" in the course of the outage of {}", named(part))
+            format!(" during the outage of {}", named(part))
         }
-        (Reason::Delay(Cause::Down), Some(part), _) => format!(" because {}", was(part, "down")),
-        (Reason::Delay(_), Some(part), _) => format!(" because {}", was(part, "impaired")),
-        (Reason::Delay(cause), None, _) => format!(": the time went to {}", cause.words()),
+        (Reason::Delay(Cause::Down), Some(part), _) => {
+            format!(" because {}", was_down(part, findings))
+        }
+        (Reason::Delay(_), Some(part), _) => format!(" because {}", was(part, "degraded")),
+        (Reason::Delay(cause), None, _) => format!(": the main delay was time {}", spent_on(cause)),
         (Reason::End(End::ServerDown), Some(part), _) => {
             format!(": stuck on {}, which stayed down", named(part))
         }
@@ -149,16 +150,16 @@ fn harm(harm: &Harm, late_after: Span) -> String {
             format!(": {} failed", named(part))
         }
         (Reason::End(End::CallerDown), Some(part), _) => {
-            format!(": no call got through because {}", was(part, "down"))
+            format!(": no call got through because {}", was_down(part, findings))
         }
         (Reason::End(End::CallerBroken), Some(part), _) => {
-            format!(": the call was cut off when {} failed", named(part))
+            format!(": the call was dropped when {} failed", named(part))
         }
         (Reason::End(end @ (End::CallerBusy | End::NoLine)), Some(part), _) => {
-            format!(": {}, with capacity taken by the outage of {}", end.words(), named(part))
+            format!(": {}, with capacity reduced by the outage of {}", end.words(), named(part))
         }
         (Reason::End(end), Some(part), _) => {
-            format!(": {} because {}", end.words(), was(part, "down"))
+            format!(": {} because {}", end.words(), was_down(part, findings))
         }
         (Reason::End(End::CallerBusy), None, Some(full)) => {
             let what =
@@ -177,6 +178,7 @@ fn outage(outage: &OutageFinding, record: &Record) -> String {
     let OutageFinding { component, downtime, delayed, delay, lacked_copy } = outage;
     let state = match downtime.state {
         PartState::Down => "down",
+        PartState::Paused => "paused",
         PartState::Drained => "drained",
         PartState::Slow => "slow",
     };
@@ -193,14 +195,14 @@ fn outage(outage: &OutageFinding, record: &Record) -> String {
     let when = match (downtime.count, downtime.is_open) {
         (1, true) => format!("from {from} to the end"),
         (1, false) => format!("for {length} from {from}"),
-        (count, _) => format!("{} times, for {length} in all", grouped(count)),
+        (count, _) => format!("{} times, for {length} in total", grouped(count)),
     };
     let mut text = words::capital(&format!("{} {when}", was(component, state)));
     let all: u64 = delayed.iter().sum();
     if all > 0 {
         let some = Direction::ALL.into_iter().zip(delayed).filter(|(_, count)| **count > 0);
         let some: Vec<_> =
-            some.map(|(it, count)| format!("{} {}", grouped(*count), adjective(it))).collect();
+            some.map(|(it, count)| format!("{} {}", grouped(*count), it.name())).collect();
         let faxes = if all == 1 { "fax" } else { "faxes" };
         let mean = span(delay / all as f64);
         let on_average = if all == 1 { "" } else { " on average" };
@@ -209,8 +211,7 @@ fn outage(outage: &OutageFinding, record: &Record) -> String {
     }
     if *lacked_copy > 0 {
         let faxes = counted(*lacked_copy, "fax", "faxes");
-        text =
-            format!("{text}. No server could keep the second copy of {faxes} in time (`copies`)");
+        text = format!("{text}. No server could store a second copy of {faxes} in time (`copies`)");
     }
     text + "."
 }
@@ -223,10 +224,10 @@ pub(crate) fn named(Component { part, owner, is_queue }: &Component) -> String {
         Part::Server(_) | Part::Lan(_) | Part::Bridge(_) | Part::Trunk(_) => {
             format!("{} {owner}", part.noun())
         }
-        Part::Unit(_) => format!("the fax unit of {owner}"),
+        Part::Unit(_) => format!("the fax modem of {owner}"),
         Part::Line(_) | Part::Hook(_) => format!("lines of {owner}"),
         Part::Storage(_) => format!("the disk of {owner}"),
-        Part::Imaging(_) => format!("image processing on {owner}"),
+        Part::Imaging(_) => format!("rendering on {owner}"),
         Part::Facsimile(_) => format!("remote fax machine {owner}"),
     }
 }
@@ -241,12 +242,25 @@ fn was(component: &Component, state: &str) -> String {
 pub(crate) fn main_delay(findings: &RunFindings) -> String {
     let mut outages = findings.outages.iter().filter(|outage| outage.delay > 0.0);
     match (findings.main_delay(), outages.next(), outages.next()) {
-        (None, ..) => "Most time went to the calls themselves".to_owned(),
+        (None, ..) => "Most of the time was spent in calls".to_owned(),
         (Some(Cause::Down), Some(only), None) => {
-            format!("Faxes waited because {}", was(&only.component, "down"))
+            format!("Faxes waited because {}", was_down(&only.component, findings))
         }
         (Some(Cause::Down), ..) => "Faxes waited because of outages".to_owned(),
+        (Some(Cause::Pause), ..) => "Faxes waited between retries".to_owned(),
         (Some(cause), ..) => format!("Faxes waited for {}", cause.words()),
+    }
+}
+
+/// What follows a duration that went to a cause.
+fn spent_on(cause: Cause) -> String {
+    match cause {
+        Cause::Call => "in calls".to_owned(),
+        Cause::Transfer => "on the LAN".to_owned(),
+        Cause::Coding => "in rendering".to_owned(),
+        Cause::Pause => "between retries".to_owned(),
+        Cause::Down => "lost to outages".to_owned(),
+        _ => format!("waiting for {}", cause.words()),
     }
 }
 
@@ -258,22 +272,22 @@ pub(crate) fn times(findings: &RunFindings) -> Vec<String> {
     let sentence = |TimeBreakdown { direction, mean, causes, .. }: &TimeBreakdown| {
         let all: f64 = causes.iter().map(|(_, seconds)| seconds).sum();
         let cause = |&(cause, seconds): &(Cause, f64)| {
-            format!("{} {} ({})", cause.words(), span(seconds), words::share(seconds / all))
+            format!("{} {} ({})", span(seconds), spent_on(cause), words::share(seconds / all))
         };
         // A part that takes next to no time is no cause.
         let notable = causes.iter().take(MAX_CAUSES).filter(|(_, seconds)| *seconds >= all / 100.0);
         let until = if *direction == Direction::Outgoing { "delivered" } else { "stored" };
         let causes: Vec<_> = notable.map(cause).collect();
-        let which = words::capital(adjective(*direction));
+        let which = words::capital(direction.name());
         format!(
-            "{which} faxes took {} on average until {until}: {}.",
+            "{which} faxes took {} on average to be {until}: {}.",
             span(*mean),
             causes.join(", ")
         )
     };
     let disks = findings.disks_filled_by;
     let disks =
-        disks.map(|cause| format!("Disks were full of faxes that waited for {}.", cause.words()));
+        disks.map(|cause| format!("The disks were full of faxes waiting for {}.", cause.words()));
     findings.times.iter().map(sentence).chain(disks).collect()
 }
 
@@ -299,7 +313,7 @@ mod tests {
         assert_eq!(
             result(&counts),
             "3 faxes were lost, 2 faxes failed and 1 fax was late. \
-             20 of 30 faxes were delivered; 4 are stored but unread and 1 is still under way."
+             20 of 30 faxes were delivered; 4 are stored but unread and 1 is still in progress."
         );
     }
 

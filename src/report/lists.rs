@@ -33,7 +33,7 @@ pub(crate) fn page_calls(calls: &PageCalls) -> String {
         let names = names.map(str::to_owned);
         names.into_iter().chain([octets.get().to_string()]).chain(times).collect()
     });
-    let headings = ["Resolution", "coding", "octets"].into_iter().chain(calls.modems);
+    let headings = ["Resolution", "encoding", "bytes"].into_iter().chain(calls.modems);
     plain(headings, |column| column >= 2, rows, None)
 }
 
@@ -50,5 +50,7 @@ pub const MUTANTS: [&str; 7] =
 /// What became of mutants, in the columns of [`MUTANTS`]; sentences are wrapped to fit into `width`
 /// columns.
 pub fn mutants(rows: impl IntoIterator<Item = Vec<String>>, width: Option<u16>) -> String {
-    plain(MUTANTS, |column| column >= 3, rows, width.map(|width| (width, &[1, 2][..])))
+    let mut headings = MUTANTS;
+    headings[1..3].copy_from_slice(&["bug", "violated invariant"]);
+    plain(headings, |column| column >= 3, rows, width.map(|width| (width, &[1, 2][..])))
 }

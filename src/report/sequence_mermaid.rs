@@ -42,8 +42,7 @@ pub(crate) fn write_first(&Drawing { names, rows, .. }: &Drawing<'_>, more: u64)
             Row::Closing(words) => writeln!(text, "  Note over {all}: {}", plain(words)),
         };
         let left_out = (rows.len() - number) as u64 + more;
-        let note =
-            format!("  Note over {all}: {left_out} rows are left out, Mermaid takes no more\n");
+        let note = format!("  Note over {all}: {left_out} more not shown (Mermaid's size limit)\n");
         // One of the next rows may not fit, and then there must be room to say so.
         let room = if left_out > 1 { note.len() } else { 0 };
         if text.len() + room > MOST {
@@ -52,7 +51,7 @@ pub(crate) fn write_first(&Drawing { names, rows, .. }: &Drawing<'_>, more: u64)
         }
     }
     if more > 0 {
-        let _ = writeln!(text, "  Note over {all}: {more} more rows are left out");
+        let _ = writeln!(text, "  Note over {all}: {more} more not shown");
     }
     text
 }
@@ -107,7 +106,7 @@ mod tests {
             let shown = text.matches("stops").count();
             assert!(text.len() <= 50_000, "{count}: {}", text.len());
             if shown < count {
-                let note = format!("{} rows are left out", count - shown);
+                let note = format!("{} more not shown", count - shown);
                 assert!(text.lines().last().unwrap().contains(&note), "{count}: {shown}");
             }
             assert_eq!(shown < count, count > 1_700, "{count}: {shown}");

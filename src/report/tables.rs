@@ -40,8 +40,8 @@ pub(crate) fn results(results: &Results, has_all_parts: bool) -> String {
             "{} (`--all` shows all).",
             headline::counted(
                 more as u64,
-                "smaller cause is left out",
-                "smaller causes are left out"
+                "minor cause is not shown",
+                "minor causes are not shown"
             )
         ));
     }
@@ -99,9 +99,10 @@ fn headline(record: &Record) -> String {
     if !title.is_empty() {
         let _ = writeln!(text, "{bold}{title}{bold:#}");
     }
-    let _ = write!(text, "rules {rules}, seed {seed}, length {length}");
+    let policy = words::policy(rules);
+    let _ = write!(text, "policy {policy}, random seed {seed}, duration {length}");
     if *warm_up > Span::ZERO {
-        let _ = write!(text, ", of which the first {warm_up} don't count");
+        let _ = write!(text, ", including a warm-up of {warm_up}");
     }
     text.push('\n');
     if let Some(start) = record.start {
@@ -142,7 +143,8 @@ impl Sheet {
         let mut all: Vec<_> = parts.iter().map(|part| (value(part), part)).collect();
         all.stable_sort_by(|(one, _), (other, _)| other.total_cmp(one));
         let first = all.into_iter().take(FIRST_PARTS).map(|(_, part)| part).collect();
-        (first, format!("the {FIRST_PARTS} {what} of {} (`--all` shows all)\n", parts.len()))
+        let all = parts.len();
+        (first, format!("showing {FIRST_PARTS} of {all}: {what} (`--all` shows all)\n"))
     }
 
     /// A table whose columns are (heading, metric, words).
@@ -198,8 +200,9 @@ impl Sheet {
             .map(|direction| self.row(direction, &format!("{direction}."), &by_direction))
             .collect();
         rows.push(self.row("all", "", &all));
-        Self::table("Jobs", &all, rows)
-            + "incoming: in flight until read; late result: the client had no result within `late-after`\n"
+        Self::table("Faxes", &all, rows)
+            + "refused: rejected; abandoned: failed after acceptance; doubled: duplicates;\n\
+               late result: none within `late-after`; incoming faxes are in flight until read\n"
     }
 
     /// What came in time of all that was offered.
@@ -212,7 +215,7 @@ impl Sheet {
         ];
         let rows = self.directions().map(|it| self.row(it, &format!("{it}."), &columns));
         let rows = rows.chain([self.row("all", "", &columns)]);
-        Self::table("Of all offered,\narrived within", &columns, rows)
+        Self::table("Offered faxes\ndelivered within", &columns, rows)
     }
 
     /// How many calls heard busy, where any came in.
@@ -221,21 +224,22 @@ impl Sheet {
             return String::new();
         }
         let columns: [(&str, &str, Words); 4] = [
-            ("made", "calls.made", words::count),
-            ("heard\nbusy", "calls.busy", words::share),
-            ("in the\nbusiest hour", "calls.busy.busiest_hour", words::share),
-            ("far end\nengaged", "calls.engaged", words::share),
+            ("attempts", "calls.made", words::count),
+            ("blocked", "calls.busy", words::share),
+            ("blocked in\nbusy hour", "calls.busy.busiest_hour", words::share),
+            ("far-end\nbusy", "calls.engaged", words::share),
         ];
         let busy = |source: &Traffic| self.value(&source.name, "calls.busy");
         let has_calls = |source: &&Traffic| self.value(&source.name, "calls.made") > 0.0;
         let sources: Vec<_> = record.traffic.iter().filter(has_calls).cloned().collect();
-        let (sources, note) = self.shown(&sources, busy, "with the most busy calls");
+        let (sources, note) = self.shown(&sources, busy, "those with the most blocking");
         let rows =
             sources.into_iter().map(|it| self.row(&it.name, &format!("{}.", it.name), &columns));
         let rows = rows.chain([self.row("all", "", &columns)]);
         let [all, busy_hour] = ["calls.incoming.answered", "calls.incoming.answered.busiest_hour"]
             .map(|name| self.words(name, words::share));
-        let answered = format!("incoming calls answered: {all}; in their busy hour {busy_hour}\n");
+        let answered =
+            format!("incoming calls answered: {all} overall, {busy_hour} in the busy hour\n");
         format!("\n{}{note}{answered}", Self::table("Calls", &columns, rows))
     }
 
@@ -262,22 +266,22 @@ impl Sheet {
         .filter(|(what, _)| self.has_internal() || !what.starts_with("internal"))
         .map(|(what, prefix)| self.row(what, prefix, &columns));
         Self::table("Times", &columns, rows)
-            + "delivery: of those delivered; result: of those whose client knows it\n"
+            + "delivery: delivered faxes only; result: until the client is told; reading: image retrieval\n"
     }
 
     fn lines(&self, record: &Record) -> String {
         let columns: [(&str, &str, Words); 8] = [
             ("busy\nmean", "lines_busy.mean", words::mean),
             ("busy\nmax", "lines_busy.max", words::count),
-            ("busy\nshare", "lines_busy.share", words::share),
+            ("mean\nutil.", "lines_busy.share", words::share),
             ("sent", "sent", words::count),
             ("received", "received", words::count),
             ("pages", "pages", words::count),
             ("not\nanswered", "not_answered", words::count),
-            ("imaging\nbusy", "imaging_busy", words::share),
+            ("render\nutil.", "imaging_busy", words::share),
         ];
         let busy = |server: &Server| self.value(&server.name, "lines_busy.share");
-        let (servers, note) = self.shown(&record.servers, busy, "busiest");
+        let (servers, note) = self.shown(&record.servers, busy, "the busiest");
         let parts = servers.into_iter().map(|it| (&it.name, it.lines.to_string()));
         self.parts(["Servers", "lines"], &columns, parts) + &note
     }
@@ -290,12 +294,12 @@ impl Sheet {
         let columns: [(&str, &str, Words); 5] = [
             ("busy\nmean", "channels_busy.mean", words::mean),
             ("busy\nmax", "channels_busy.max", words::count),
-            ("busy\nshare", "channels_busy.share", words::share),
+            ("mean\nutil.", "channels_busy.share", words::share),
             ("all\nbusy", "channels_busy.all", words::share),
             ("not\ncarried", "not_carried", words::count),
         ];
         let busy = |trunk: &Trunk| self.value(&trunk.name, "channels_busy.share");
-        let (trunks, note) = self.shown(&record.trunks, busy, "busiest");
+        let (trunks, note) = self.shown(&record.trunks, busy, "the busiest");
         let parts = trunks.into_iter().map(|it| (&it.name, it.channels.to_string()));
         format!("\n{}{note}", self.parts(["Trunks", "channels"], &columns, parts))
     }
@@ -304,22 +308,22 @@ impl Sheet {
         let columns: [(&str, &str, Words); 7] = [
             ("used\nmean", "storage.mean", words::octets),
             ("used\nmax", "storage.max", words::octets),
-            ("used\nshare", "storage.share", words::share),
-            ("asked", "asked", words::count),
-            ("unhelped", "unhelped", words::count),
+            ("mean\nutil.", "storage.share", words::share),
+            ("asked\npeers", "asked", words::count),
+            ("no peer\nfree", "unhelped", words::count),
             ("handed\nover", "handed_over", words::count),
-            ("helped", "helped", words::count),
+            ("took\nover", "helped", words::count),
         ];
         let used = |server: &Server| self.value(&server.name, "storage.share");
-        let (servers, note) = self.shown(&record.servers, used, "fullest");
+        let (servers, note) = self.shown(&record.servers, used, "the fullest");
         let storage = |it: &Server| words::octets(it.storage.get() as f64);
         let parts = servers.into_iter().map(|it| (&it.name, storage(it)));
-        self.parts(["Servers", "storage"], &columns, parts) + &note
+        self.parts(["Servers", "disk"], &columns, parts) + &note
     }
 
     fn evenness(&self) -> String {
         format!(
-            "Jain's index (1 is even): traffic carried {}, pages {}, storage {}\n",
+            "Load balance (Jain's index, 1 is even): carried traffic {}, pages {}, disk {}\n",
             self.words("jain.carried", words::index),
             self.words("jain.pages", words::index),
             self.words("jain.storage", words::index),
@@ -333,23 +337,23 @@ impl Sheet {
         if stopped.is_empty() {
             return String::new();
         }
-        let columns: [(&str, &str, Words); 1] = [("running", "running", words::share)];
-        let (shown, rest) = self.shown(&stopped, |server| -server.running, "down for longest");
+        let columns: [(&str, &str, Words); 1] = [("availability", "running", words::share)];
+        let (shown, rest) = self.shown(&stopped, |server| -server.running, "the least available");
         let rows = shown
             .into_iter()
             .map(|server| self.row(&server.name, &format!("{}.", server.name), &columns));
-        let table = Self::table("Stopped", &columns, rows) + &rest;
+        let table = Self::table("Outages", &columns, rows) + &rest;
         let mut said = Vec::new();
         // A queue may be all that stopped.
         if record.servers_up.all < 1.0 {
             let [all, none] =
                 ["servers_up.all", "servers_up.none"].map(|name| self.words(name, words::share));
-            said.push(format!("all servers ran {all} of the time, none {none}"));
+            said.push(format!("all servers up {all} of the time, all down {none}"));
         }
         if record.down_time.count > 0 {
             let [mean, max] =
                 ["down_time.mean", "down_time.max"].map(|name| self.words(name, words::span));
-            said.push(format!("stops lasted {mean} on average, {max} at most"));
+            said.push(format!("mean downtime {mean}, longest {max}"));
         }
         let said = if said.is_empty() { String::new() } else { said.join("; ") + "\n" };
         format!("\n{table}{said}{}", self.stranded(record))
@@ -363,8 +367,8 @@ impl Sheet {
             _ => format!("{} faxes", self.words("stranded", words::count)),
         };
         format!(
-            "{faxes} waited for a stopped server or gave up while another ran; with `failover = true` \
-             they go there\n"
+            "{faxes} waited or failed at a server that was down while another was up; \
+             `failover = true` redirects them\n"
         )
     }
 
@@ -383,10 +387,12 @@ impl Sheet {
             let count = kind.count.to_string();
             [&kind.asker, kind.cause, &kind.helper, kind.way, &count].map(str::to_owned).to_vec()
         });
-        let headings = ["Takeovers", "for want of", "helper", "way", "count"];
+        let headings = ["Takeovers from", "reason", "to", "via", "count"];
         let mut text = plain(headings, |column| column == 4, rows, None);
         if kinds.len() > most {
-            let _ = writeln!(text, "and {} rarer kinds", kinds.len() - most);
+            let more = (kinds.len() - most) as u64;
+            let more = headline::counted(more, "less frequent row", "less frequent rows");
+            let _ = writeln!(text, "and {more}");
         }
         let cost = match count("takeovers.cost").as_str() {
             "0" => String::new(),
@@ -394,7 +400,7 @@ impl Sheet {
         };
         let _ = writeln!(
             text,
-            "all {}: storage {}, line {}, unit {}, imaging {}{cost}; by lan {}, by pstn {}",
+            "total {}: storage {}, line {}, unit {}, imaging {}{cost}; via LAN {}, via PSTN {}",
             count("takeovers"),
             count("takeovers.storage"),
             count("takeovers.line"),
@@ -414,7 +420,7 @@ impl Sheet {
         }
         let count = |name| self.words(name, words::count);
         format!(
-            "second copies {}, taken over for good {}; in doubt {}, given up {}\n",
+            "second copies {}, taken over permanently {}; in doubt {}, outcome unknown {}\n",
             count("mirrored"),
             count("adopted"),
             count("in_doubt"),
@@ -435,7 +441,7 @@ impl Sheet {
             columns.push(("with other traffic", "load", words::share));
         }
         let used = |lan: &Lan| self.value(&lan.name, "load");
-        let (shown, note) = self.shown(&record.lans, used, "busiest");
+        let (shown, note) = self.shown(&record.lans, used, "the busiest");
         let rows =
             shown.into_iter().map(|lan| self.row(&lan.name, &format!("{}.", lan.name), &columns));
         let lans = Self::table("LANs", &columns, rows) + &note;
@@ -444,7 +450,7 @@ impl Sheet {
         }
         let columns = [columns[0]];
         let used = |bridge: &Bridge| self.value(&bridge.name, "utilisation");
-        let (shown, note) = self.shown(&record.bridges, used, "busiest");
+        let (shown, note) = self.shown(&record.bridges, used, "the busiest");
         let rows = shown
             .into_iter()
             .map(|bridge| self.row(&bridge.name, &format!("{}.", bridge.name), &columns));
@@ -456,10 +462,10 @@ impl Sheet {
         let [outcome, messages, timing, draws] = record.digest;
         let heartbeats = match record.heartbeats {
             0 => String::new(),
-            _ => format!(", and {} heartbeats", count("heartbeats")),
+            _ => format!("; heartbeats: {}", count("heartbeats")),
         };
         format!(
-            "messages: {} by lan, {} by pstn{heartbeats}\n\
+            "messages: {} via LAN, {} via PSTN{heartbeats}\n\
              events {}, digest {outcome:016x} {messages:016x} {timing:016x} {draws:016x}\n",
             count("messages.lan"),
             count("messages.pstn"),
@@ -485,7 +491,7 @@ mod tests {
         let mut record = sample();
         let text = plain_text(&record);
         assert!(text.contains("\noutgoing result         -       -"), "{text}");
-        assert!(text.contains("first 1 min don't count\n"), "{text}");
+        assert!(text.contains("including a warm-up of 1 min\n"), "{text}");
         assert!(!text.contains("lower cost"), "{text}");
         record.takeovers[0].cause = "lower cost";
         assert!(plain_text(&record).contains(", imaging 0, lower cost 1; "), "{text}");
@@ -498,23 +504,23 @@ mod tests {
     #[test]
     fn servers_that_stopped_are_shown_and_no_others() {
         let mut record = sample();
-        assert!(!plain_text(&record).contains("Stopped"));
+        assert!(!plain_text(&record).contains("Outages"));
         record.servers.push(record::Server {
             name: "down".to_owned(),
             running: 0.75,
             ..record.servers[0].clone()
         });
         // No server, but the queue.
-        let alone = "\nStopped  running\ndown      75.0 %\n\nTakeovers";
+        let alone = "\nOutages  availability\ndown           75.0 %\n\nTakeovers";
         assert!(plain_text(&record).contains(alone), "{}", plain_text(&record));
         record.servers_up = record::ServersUp { none: 0.0, one: 0.25, all: 0.75 };
         let text = plain_text(&record);
-        let stops = "\nStopped  running\ndown      75.0 %\n\
-                     all servers ran 75.0 % of the time, none 0.0 %\n";
+        let stops = "\nOutages  availability\ndown           75.0 %\n\
+                     all servers up 75.0 % of the time, all down 0.0 %\n";
         assert!(text.contains(stops), "{text}");
         record.down_time = Times { count: 2, mean: 60.0, max: 90.0, ..Times::default() };
         let text = plain_text(&record);
-        let down = ", none 0.0 %; stops lasted 1 min 00 s on average, 1 min 30 s at most\n";
+        let down = ", all down 0.0 %; mean downtime 1 min 00 s, longest 1 min 30 s\n";
         assert!(text.contains(down), "{text}");
     }
 
@@ -541,8 +547,8 @@ mod tests {
         let rows: Vec<_> = text[begin + 1..].lines().collect();
         assert!(rows[1].starts_with("server30 ") && rows[1].ends_with(" 30"), "{text}");
         assert!(rows[20].starts_with("server11 "), "{text}");
-        assert_eq!(rows[21], "and 10 rarer kinds");
-        assert!(rows[22].starts_with("all 465: storage 0, line 465,"), "{text}");
+        assert_eq!(rows[21], "and 10 less frequent rows");
+        assert!(rows[22].starts_with("total 465: storage 0, line 465,"), "{text}");
     }
 
     #[test]
@@ -560,7 +566,7 @@ mod tests {
         let text = plain_text(&record);
         let busiest: Vec<_> = text.lines().filter(|line| line.contains("  9  ")).collect();
         assert!(busiest[0].starts_with("s999 ") && busiest[1].starts_with("s1999 "), "{text}");
-        assert!(text.contains("\nthe 3 busiest of 2000 (`--all` shows all)\n"), "{text}");
+        assert!(text.contains("\nshowing 3 of 2000: the busiest (`--all` shows all)\n"), "{text}");
         assert!(text.lines().count() <= 60, "it fits a screen: {text}");
         let all = run_with_all_parts(&record);
         assert!((1..=2_000).all(|number| all.contains(&format!("\ns{number} "))));

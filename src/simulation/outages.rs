@@ -56,6 +56,9 @@ impl Outages {
                 history.state = PartState::Down;
             }
         }
+        if (history.state, state) == (PartState::Paused, PartState::Down) {
+            history.state = state;
+        }
         history.open += 1;
     }
 

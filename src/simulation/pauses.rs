@@ -29,7 +29,7 @@ impl<O: Observer> Simulation<'_, O> {
         if !site.is_up() {
             return self.stays_down(server, until);
         }
-        self.outage_begins(Part::Server(server), PartState::Down, &mut |it| {
+        self.outage_begins(Part::Server(server), PartState::Paused, &mut |it| {
             it.observer.see(it.now, &TraceEvent::pause_begins(server));
             it.keep_journal(server);
             it.sites[server.index()].pause = Some(Pause { until, held: Vec::new() });
@@ -96,7 +96,7 @@ impl<O: Observer> Simulation<'_, O> {
         let pause = self.sites[server.index()].pause.take()?;
         self.observer.see(self.now, &TraceEvent::pause_ends(server));
         self.set_running(server, true);
-        self.outage_ends(Part::Server(server), PartState::Down);
+        self.outage_ends(Part::Server(server), PartState::Paused);
         Some(pause)
     }
 }

@@ -33,34 +33,34 @@ const EXAMPLES: &str = "  faxsim run office.toml
 /// The files in every folder beside `origin.json`.
 const FILES: [&str; 5] = ["metrics.csv", "servers.csv", "takeovers.csv", "jobs.csv", "xferfaxlog"];
 
-/// Run a scenario once and show what came of it
+/// Simulate a scenario once and show the results
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(super) struct Run {
     #[command(flatten)]
     scenario: ScenarioArguments,
-    /// Shows every cause, server and LAN. Without it, of more than ten servers or LANs only the three that stand out are shown
+    /// Show every cause, server and LAN. By default, a table of more than ten servers or LANs shows only the top three
     #[arg(long)]
     all: bool,
-    /// Prints the findings and all metrics as JSON, instead of text
+    /// Print the findings and all metrics as JSON instead of text
     #[arg(long)]
     json: bool,
-    /// Writes the results into this folder: metrics.csv, servers.csv, takeovers.csv, jobs.csv, the calls as a
-    /// log of HylaFAX (xferfaxlog), and origin.json, which says how they were made. A folder that exists is
-    /// replaced only if the same command made it
+    /// Write the results to this folder: metrics.csv, servers.csv, takeovers.csv, jobs.csv, a call log in HylaFAX
+    /// format (xferfaxlog), and origin.json, which records the command. An existing folder is replaced only if
+    /// the same command created it
     #[arg(long, value_name = "DIR", group = "place")]
     out: Option<PathBuf>,
-    /// The same as --out, with a report: index.html shows how the run went, film.html plays it, on what-if.html readers can
-    /// change the numbers, and the pictures lie beside them with their values as CSV
+    /// Write the files of --out plus a report: index.html (summary and charts), film.html (an animation of the run),
+    /// what-if.html (where readers can change the inputs), and each chart as SVG with its data as CSV
     #[arg(long, value_name = "DIR", group = "place")]
     report: Option<PathBuf>,
     #[command(flatten)]
     varied: Varied,
-    /// Opens the report in your browser
+    /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
-    /// Replaces the folder even if another faxsim command made it
+    /// Replace the folder even if a different faxsim command created it
     #[arg(long, requires = "place")]
     force: bool,
 }
@@ -135,6 +135,6 @@ fn refuse_vacuous(record: &Record) -> Result<(), Failure> {
         Span::ZERO => String::new(),
         warm_up => format!(" after the warm-up of {warm_up}"),
     };
-    let message = format!("nothing was offered in this run of {length}{warm_up}");
+    let message = format!("no faxes were offered in this run of {length}{warm_up}");
     Err(Failure::new(Exit::Vacuous, message))
 }

@@ -25,11 +25,12 @@ fn what_piles_up(scenario: &Scenario) {
     };
     let others = match full.len() - 1 {
         0 => String::new(),
-        others => format!(" (and more than {others} other LANs carry)"),
+        1 => " (1 other LAN is overloaded too)".to_owned(),
+        others => format!(" ({others} other LANs are overloaded too)"),
     };
     let _ = writeln!(
         io::stderr(),
-        "note: documents need {load:.1} times what {} carries{others}: more and more wait at their terminals",
+        "note: faxes need {load:.1} times the capacity of {}{others}, so the backlog at the clients keeps growing",
         lan.name
     );
 }
@@ -47,7 +48,7 @@ fn who_watches_whom(scenario: &Scenario) {
     if servers > FEW && watch_all && !is_said {
         let _ = writeln!(
             io::stderr(),
-            "note: each of {servers} servers watches all others; with `neighbours = 8` it watches eight, and the run \
+            "note: each of the {servers} servers monitors all the others; with `neighbours = 8` each monitors eight, and the run \
              takes less time and memory"
         );
     }
@@ -68,7 +69,8 @@ fn what_is_left_out(scenario: &Scenario) {
     let late = all.filter(|(_, at)| *at > end);
     let late: Vec<_> = late.map(|(name, _)| name.as_str()).collect();
     if !late.is_empty() {
-        let _ = writeln!(io::stderr(), "note: the run is over before {}", late.join(", "));
+        let _ =
+            writeln!(io::stderr(), "note: the run ends before the start of {}", late.join(", "));
     }
     for traffic in &scenario.traffic {
         let Arrivals::Log(replay) = &traffic.arrivals else { continue };
@@ -77,7 +79,7 @@ fn what_is_left_out(scenario: &Scenario) {
         if traffic.active && (1..all).contains(&late) {
             let _ = writeln!(
                 io::stderr(),
-                "note: {}: the run is over before {late} of the {all} documents of its log come; without `length` all do",
+                "note: {}: the run ends before {late} of the {all} faxes in its log; remove `length` to replay them all",
                 traffic.name
             );
         }
@@ -85,6 +87,6 @@ fn what_is_left_out(scenario: &Scenario) {
             continue;
         }
         let rows = left_out::words(&replay.left_out);
-        let _ = writeln!(io::stderr(), "note: {}: left out of its log: {rows}", traffic.name);
+        let _ = writeln!(io::stderr(), "note: {}: skipped in its log: {rows}", traffic.name);
     }
 }

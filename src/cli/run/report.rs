@@ -75,7 +75,7 @@ fn expected(scenario: &Scenario, results: &Results) -> Vec<Expected> {
         let value = expect::value_among(claim, &values);
         let judgement = expect::judge(claim, false, &[(results.record.seed, value)]);
         let beside = |it| words::beside_limit(it, claim.unit, claim.limit, &claim.limit_text);
-        let mut seen = value.map_or_else(|| "nothing".to_owned(), beside);
+        let mut seen = value.map_or_else(|| "no value".to_owned(), beside);
         if let Some(calls) = Calls::beside(&claim.measure, scenario) {
             seen += &calls.in_run(&values).map_or_else(String::new, |heard| calls.after(&heard));
         }

@@ -23,8 +23,9 @@ const MOST: usize = 100_000;
 /// Servers in a film, at most: more can't be told apart on a map.
 const SERVERS: usize = 200;
 
-const STOPPED: &str = "▨ stopped";
-const DRAINED: &str = "▲ gets no new jobs";
+const STOPPED: &str = "▨ down";
+const PAUSED: &str = "▨ paused";
+const DRAINED: &str = "▲ draining";
 const CONGESTED: &str = "▲ congested";
 
 /// Plays the run and makes the page of its film, or of what is about one job; none where there are too many servers.
@@ -40,19 +41,19 @@ pub(in crate::cli) fn page(
 pub(in crate::cli) fn animate(scenario: &Scenario, job: Option<JobId>) -> Result<u64, Failure> {
     let too_large = |what: String| {
         let message = format!(
-            "{what}; choose a job's with --job, or a shorter length with --set length=..., or see the page of --report"
+            "{what}; choose one job with --job, shorten the run with --set length=..., or use --report"
         );
         Failure::new(Exit::Usage, message)
     };
     let Some(film) = film(scenario, job)? else {
-        return Err(too_large(format!("a map takes {SERVERS} servers")));
+        return Err(too_large(format!("an animation can show at most {SERVERS} servers")));
     };
     if film.moves.is_empty() {
         return Ok(0);
     }
     let (count, most) = (film.moves.len(), film::MOST);
     let Some(picture) = film::animation(&film) else {
-        let what = format!("{count} messages are too many for an animation, which takes {most}");
+        let what = format!("{count} messages are too many for an animation (at most {most})");
         return Err(too_large(what));
     };
     screen::print(&picture).map(|()| count as u64)
@@ -219,11 +220,11 @@ impl<'s> Camera<'s> {
     fn part(&mut self, part: scenario::Part, begins: bool) {
         let state = match part {
             scenario::Part::Server(_) => STOPPED,
-            scenario::Part::Unit(_) => "▨ FAX unit failed",
-            scenario::Part::Storage(_) => "▨ storage failed",
-            scenario::Part::Imaging(_) => "▨ imaging failed",
-            scenario::Part::Line(_) => "▨ line out of use",
-            scenario::Part::Hook(_) => "▨ line stays busy",
+            scenario::Part::Unit(_) => "▨ modem failed",
+            scenario::Part::Storage(_) => "▨ disk failed",
+            scenario::Part::Imaging(_) => "▨ rendering failed",
+            scenario::Part::Line(_) => "▨ line down",
+            scenario::Part::Hook(_) => "▨ line stuck busy",
             scenario::Part::Lan(id) => {
                 let or_else = if self.congested[id.index()] { CONGESTED } else { "" };
                 return self.link(id.index(), if begins { "▨ failed" } else { or_else });
@@ -235,7 +236,7 @@ impl<'s> Camera<'s> {
             scenario::Part::Trunk(id) => {
                 let servers = (0..self.scenario.servers.len()).map(ServerId::from);
                 for server in servers.filter(|&it| self.scenario.trunks_of(it).any(|of| of == id)) {
-                    self.state(server, "▨ trunk out of service", begins);
+                    self.state(server, "▨ trunk down", begins);
                 }
                 return;
             }
@@ -294,11 +295,12 @@ impl<'s> Camera<'s> {
         self.seen[server] = seen;
         let Server { lines, storage, low_water, .. } = self.film.network.servers[server];
         let stored = levels.stored.get();
-        let failed = states.iter().find(|state| **state == STOPPED).or(states.last());
+        let failed =
+            states.iter().find(|state| [STOPPED, PAUSED].contains(state)).or(states.last());
         let words: Cow<'static, str> = match failed {
             Some(state) => (*state).into(),
-            None if storage.saturating_sub(stored) <= low_water => "▲ short of storage".into(),
-            None if levels.waiting > 0 => format!("▲ {} wait for a line", levels.waiting).into(),
+            None if storage.saturating_sub(stored) <= low_water => "▲ disk space low".into(),
+            None if levels.waiting > 0 => format!("▲ {} queued", levels.waiting).into(),
             None if lines > 0 && levels.lines_busy == lines => "▲ all lines busy".into(),
             None => "".into(),
         };
@@ -326,10 +328,16 @@ impl<'s> Listener<'s> for &RefCell<Camera<'s>> {
         match news.what {
             TraceEvent::Departure(ref departure) => camera.leaves(departure),
             TraceEvent::CallEnds(call) => camera.call_ends(call),
+            TraceEvent::FaultBegins { part: scenario::Part::Server(server), line: Some(_) } => {
+                camera.state(server, PAUSED, true);
+            }
+            TraceEvent::Repaired { part: scenario::Part::Server(server), line: Some(_) } => {
+                camera.state(server, PAUSED, false);
+            }
             TraceEvent::FaultBegins { part, .. } => camera.part(part, true),
             TraceEvent::Repaired { part, .. } => camera.part(part, false),
-            TraceEvent::GoesSlow(server) => camera.state(server, "▲ slow imaging", true),
-            TraceEvent::SlowNoMore(server) => camera.state(server, "▲ slow imaging", false),
+            TraceEvent::GoesSlow(server) => camera.state(server, "▲ slow rendering", true),
+            TraceEvent::SlowNoMore(server) => camera.state(server, "▲ slow rendering", false),
             TraceEvent::DrainBegins(server) => camera.state(server, DRAINED, true),
             TraceEvent::DrainEnds(server) | TraceEvent::Drained(server) => {
                 camera.state(server, DRAINED, false);
@@ -370,10 +378,10 @@ fn kind(said: &Sentence<'_>) -> Kind {
 /// What a message says, in a word or two.
 fn words(message: &Message) -> Cow<'static, str> {
     let words = match message {
-        Message::Notice { trouble: Part::Storage, .. } => "storage?",
-        Message::Notice { trouble: Part::Line, .. } => "a line?",
-        Message::Notice { trouble: Part::Unit, .. } => "a FAX unit?",
-        Message::Notice { trouble: Part::Imaging, .. } => "imaging?",
+        Message::Notice { trouble: Part::Storage, .. } => "disk space?",
+        Message::Notice { trouble: Part::Line, .. } => "free line?",
+        Message::Notice { trouble: Part::Unit, .. } => "fax modem?",
+        Message::Notice { trouble: Part::Imaging, .. } => "rendering?",
         Message::Answer { usable, .. } | Message::LineUseAnswer { usable, .. } => {
             if *usable {
                 "yes"
@@ -381,11 +389,11 @@ fn words(message: &Message) -> Cow<'static, str> {
                 "no"
             }
         }
-        Message::LineUse { .. } => "by phone?",
+        Message::LineUse { .. } => "via PSTN?",
         Message::ReceptionComplete { .. } => "stored",
-        Message::ImageReceived(_) => "a fax has come",
-        Message::ImageRequest(_) | Message::ForwardedRequest { .. } => "show it",
-        Message::TransferComplete { .. } => "shown",
+        Message::ImageReceived(_) => "new fax",
+        Message::ImageRequest(_) | Message::ForwardedRequest { .. } => "fetch fax",
+        Message::TransferComplete { .. } => "displayed",
         Message::Result { result: CallResult::Sent, .. } => "sent",
         Message::Result { .. } => "not sent",
         Message::Assigned { purpose: Purpose::Mirror, .. } => "keep a copy",

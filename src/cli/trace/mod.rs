@@ -22,6 +22,7 @@ use super::running::Trouble;
 use super::{ScenarioArguments, examples, running, screen};
 use crate::ids::JobId;
 use crate::protocol::{Message, Way};
+use crate::report::headline::counted;
 use crate::report::sequence::{self, Arrow};
 use crate::report::sequence_svg::Drawing;
 use crate::report::story::Sentence;
@@ -52,20 +53,20 @@ const PICTURE: u64 = 1_000;
 /// Columns where nobody says how many there are.
 const USUAL_WIDTH: u16 = 100;
 
-/// Show every message of one run as a sequence chart, a story or data
+/// Show every message of one run as a sequence chart, an event log or data
 ///
-/// Charts also show failures, servers that are drained or taken for dead, waiting facsimiles, calls and
-/// transfers that break off, and timers that run out.
+/// Charts also show failures, servers that are drained or presumed dead, waiting remote fax machines,
+/// dropped calls and transfers, and timeouts.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Trace {
     #[command(flatten)]
     scenario: ScenarioArguments,
-    /// Shows only this job's messages, and in charts what happens to the network meanwhile; jobs are numbered
-    /// from 1 in order of arrival
+    /// Show only this job's messages; charts also show network events during the job. Jobs are numbered
+    /// from 1 in the order in which they are offered
     #[arg(long, value_name = "ID")]
     job: Option<u32>,
-    /// How messages are shown
+    /// Output format
     #[arg(long, value_enum, default_value_t, conflicts_with = "report")]
     format: OfRun,
     #[command(flatten)]
@@ -103,13 +104,14 @@ impl ValueEnum for OfRun {
     fn to_possible_value(&self) -> Option<PossibleValue> {
         match self {
             Self::Shown(format) => format.to_possible_value(),
-            Self::Chrome => Some(
-                PossibleValue::new("chrome")
-                    .help("Chrome's trace events, which Perfetto opens: calls on their lines, messages, failures"),
-            ),
+            Self::Chrome => {
+                Some(PossibleValue::new("chrome").help(
+                    "Chrome trace events for Perfetto: calls per line, messages and failures",
+                ))
+            }
             Self::Animation => Some(
                 PossibleValue::new("animation")
-                    .help("A picture (SVG) that plays the run on a map of the network, also in a README"),
+                    .help("An animated SVG of the run on a network map; it also plays in a README"),
             ),
         }
     }
@@ -117,18 +119,18 @@ impl ValueEnum for OfRun {
 
 #[derive(Clone, Copy, Debug, Default, ValueEnum)]
 pub(super) enum Format {
-    /// A sequence chart, or a list where that is too wide
+    /// A sequence chart, or a list if the chart would be too wide
     #[default]
     Text,
-    /// Sentences, one a line: who does what, and why; with what fails meanwhile
+    /// An event log with one sentence per line: who does what and why, and any failures
     Story,
-    /// A line a message: from, to, its letter, lan or pstn
+    /// One line per message: sender, receiver, message letter, and lan or pstn
     Letters,
-    /// A JSON object a line
+    /// One JSON object per line
     Json,
-    /// A sequence chart as a picture, of the first thousand rows
+    /// A sequence chart of the first 1,000 rows, as SVG
     Svg,
-    /// The same as Mermaid, which editors and code hosts draw in a text
+    /// The same chart in Mermaid syntax, which editors and code hosts render in Markdown
     Mermaid,
 }
 
@@ -175,16 +177,17 @@ impl Trace {
                 running::look(scenario, &mut end, &|| true)?;
                 match end.settlement {
                     Some(Settlement { outcome: Some(Outcome::Refused), dials, .. }) => format!(
-                        "job {number} exchanged no message: it was refused after {dials} dials"
+                        "job {number} exchanged no messages: it was rejected after {}",
+                        counted(dials.into(), "call attempt", "call attempts")
                     ),
-                    Some(_) => format!("job {number} exchanged no message"),
+                    Some(_) => format!("job {number} exchanged no messages"),
                     None => format!(
-                        "job {number} is not among those that arrived after the warm-up; jobs are \
-                         numbered from 1 in order of arrival"
+                        "job {number} was not offered after the warm-up; jobs are numbered from 1 \
+                         in the order in which they are offered"
                     ),
                 }
             }
-            None => "no message leaves anybody in this run".to_owned(),
+            None => "no messages were sent in this run".to_owned(),
         };
         Ok(Failure::new(Exit::Vacuous, message))
     }
@@ -226,7 +229,7 @@ pub(super) trait Play {
 pub(super) struct Run<'s>(pub(super) &'s Scenario);
 
 impl Play for Run<'_> {
-    const LESS: &'static str = "a shorter length with --set length=...";
+    const LESS: &'static str = "a shorter run with --set length=...";
 
     fn scenario(&self) -> &Scenario {
         self.0
@@ -400,7 +403,7 @@ fn say_what_is_left_out<P: Play>(count: u64) {
     if count > PICTURE {
         let _ = writeln!(
             io::stderr(),
-            "note: a picture has the first {PICTURE} of {count} rows; choose a job's with --job, or {}",
+            "note: the chart shows the first {PICTURE} of {count} rows; choose one job with --job, or {}",
             P::LESS
         );
     }
@@ -433,7 +436,8 @@ fn svg(drawing: &Drawing<'_>, left_out: u64) -> String {
     if left_out == 0 {
         return sequence_svg::draw(drawing);
     }
-    let closing = sequence_svg::Row::Closing(format!("{left_out} more rows are left out"));
+    let closing =
+        sequence_svg::Row::Closing(counted(left_out, "more row", "more rows") + " not shown");
     let rows = [drawing.rows, &[closing]].concat();
     sequence_svg::draw(&Drawing { rows: &rows, ..*drawing })
 }
@@ -544,7 +548,7 @@ fn words(at: At, departure: &Departure, fate: Fate) -> String {
         }
         Fate::Usual | Fate::Arrives(_) => message.to_string(),
         Fate::Lost(step) => format!("{message}, lost in step {step}"),
-        Fate::Open => format!("{message}, still on its way"),
+        Fate::Open => format!("{message}, still in transit"),
     }
 }
 

@@ -88,11 +88,11 @@ impl Trace {
         let mut end = JobEnd { job: JobId(job), settlement: None };
         running::look(scenario, &mut end, &|| true)?;
         let became = match end.settlement.and_then(|settlement| settlement.outcome) {
-            Some(Outcome::Delivered) => "arrived",
-            Some(Outcome::Refused) => "was refused",
+            Some(Outcome::Delivered) => "was delivered",
+            Some(Outcome::Refused) => "was rejected",
             Some(Outcome::Abandoned) => "could not be delivered",
             Some(Outcome::Lost) => "was lost",
-            None => "was on its way at the end",
+            None => "was still in progress when the run ended",
         };
         Ok(Headline { result: format!("Fax {job} {became}."), cause: String::new() })
     }
@@ -116,14 +116,14 @@ impl Trace {
 
 /// Where the run leaves what is described, which may have gaps.
 fn differs(file: &str, pieces: &[Vec<Letter>], said: &[String]) -> Headline {
-    let result = format!("The run has other messages than {file}.");
+    let result = format!("The run's messages differ from {file}.");
     let [all] = pieces else { return Headline { result, cause: String::new() } };
     let described: Vec<_> = all.iter().map(ToString::to_string).collect();
     let same = described.iter().zip(said).take_while(|(one, other)| one == other).count();
     let [there, here] =
-        [&described, said].map(|all| all.get(same).map_or("nothing more", String::as_str));
+        [&described, said].map(|all| all.get(same).map_or("no further message", String::as_str));
     let cause = format!(
-        "Message {} is described as \u{201c}{there}\u{201d}; the run has \u{201c}{here}\u{201d}.",
+        "Message {} should be \u{201c}{there}\u{201d}, but the run has \u{201c}{here}\u{201d}.",
         same + 1
     );
     Headline { result, cause }
@@ -177,6 +177,6 @@ fn described(scenario: &Scenario, letters: &[Letter]) -> String {
         })
     };
     let rows: Vec<_> = letters.iter().map(arrow).collect();
-    let title = format!("{}, as described", scenario.title);
+    let title = format!("{}, expected sequence", scenario.title);
     sequence_svg::draw(&Drawing { title: &title, names: &names, rows: &rows, bars: &[] })
 }

@@ -80,8 +80,9 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Listener<'r> for Teller<'r, F> {
         // The story of all would have it for each.
         if self.job == Some(job.0) && reckoning.spent.all() > Span::ZERO {
             let times = reckoning.spent.by_size().into_iter();
-            let times = times.map(|(cause, span)| (cause.words(), span.as_secs_f64())).collect();
-            let why = reckoning.end.map(End::words);
+            let times =
+                times.map(|(cause, span)| (cause.story_words(), span.as_secs_f64())).collect();
+            let why = reckoning.end.map(End::story_words);
             self.say(at, Sentence::Job(job.0, JobNews::Reckoned(times, why)));
         }
     }

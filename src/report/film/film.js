@@ -226,7 +226,7 @@ function draw() {
   part('clock').textContent = clock(at);
   part('at').value = now;
   part('at').setAttribute('aria-valuetext', clock(at));
-  part('whom').textContent = job ? `Only fax ${job}. ` : server >= 0 ? map.servers[server].words : '';
+  part('whom').textContent = job ? `Following fax ${job}. ` : server >= 0 ? map.servers[server].words : '';
   part('follow').hidden = !job && server < 0;
 }
 
@@ -285,11 +285,11 @@ function setSpeed(wanted) {
 }
 
 // Marks above the slider: a row of each kind, near ones as one.
-const KINDS = [[2, '▨', 'out of order', 'ink'], [3, '⇄', 'a server helps another', 'help'], [4, '✕', 'a fax did not arrive', 'bad'], [5, '☒', 'a fax is lost or doubled', 'bad']];
+const KINDS = [[2, '▨', 'failure', 'ink'], [3, '⇄', 'takeover', 'help'], [4, '✕', 'fax rejected or failed', 'bad'], [5, '☒', 'fax lost or duplicated', 'bad']];
 function drawMarks() {
   const present = KINDS.filter(([kind]) => marks.some(line => line[3] === kind));
   part('marks').style.height = `${present.length * 17}px`;
-  part('legend').replaceChildren(present.length ? 'Click a mark to go there: ' : '', ...present.flatMap(([, sign, name, colour], row) => {
+  part('legend').replaceChildren(present.length ? 'Click a marker to jump to it: ' : '', ...present.flatMap(([, sign, name, colour], row) => {
     const made = document.createElement('b');
     made.className = colour;
     made.textContent = sign;

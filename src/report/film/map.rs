@@ -91,7 +91,7 @@ impl Map {
     fn filled(mut self, network: &Network<'_>, columns: i32) -> Self {
         let facsimiles = (0..network.facsimiles.len()).map(|it| network.facsimile(it)).collect();
         let room = self.size[0] - 2 * SIDE - PHONE_NAME;
-        for (at, who) in self.put_chips(facsimiles, "facsimiles", [SIDE, 8], room) {
+        for (at, who) in self.put_chips(facsimiles, "fax machines", [SIDE, 8], room) {
             let x = at[0] + CHIP[0] / 2;
             self.ways[1][who] = vec![[x, at[1] + CHIP[1]], [x, PHONE], [8, PHONE]];
             self.join((true, [x, at[1] + CHIP[1]], [x, PHONE]));
@@ -119,7 +119,7 @@ impl Map {
                 above = end[1] + GAP;
             }
             let at = [left, end[1] + LABEL];
-            for (at, who) in self.put_chips(terminals, "terminals", at, end[0] - left) {
+            for (at, who) in self.put_chips(terminals, "clients", at, end[0] - left) {
                 let x = at[0] + WIRE;
                 self.ways[0][who] = vec![[x, at[1]], [x, end[1]], [self.size[0] - 8, end[1]]];
                 self.join((false, [x, end[1]], [x, at[1]]));

@@ -13,13 +13,13 @@ use crate::report::words::{abridged, escaped};
 pub(in crate::report) fn legend() -> Vec<Sign> {
     let way = |class: &str| html! { path.(class) d="M0 4.5h14" {} };
     vec![
-        Sign::new(html! { path.l.ink d="M3 0h6l3 3v6H3z" {} }, "a fax"),
-        Sign::new(html! { rect.l.ink y="1" width="14" height="7" rx="3.5" {} }, "a message"),
-        Sign::new(way("lan"), "by the LAN"),
-        Sign::new(way("pstn"), "by telephone"),
+        Sign::new(html! { path.l.ink d="M3 0h6l3 3v6H3z" {} }, "fax"),
+        Sign::new(html! { rect.l.ink y="1" width="14" height="7" rx="3.5" {} }, "message"),
+        Sign::new(way("lan"), "over the LAN"),
+        Sign::new(way("pstn"), "over the PSTN"),
         Sign::face("work", "lines busy"),
-        Sign::face("rest", "storage in use, short beyond the mark"),
-        Sign::broken("out of order"),
+        Sign::face("rest", "disk used (low on space past the mark)"),
+        Sign::broken("down"),
     ]
 }
 
@@ -113,11 +113,7 @@ pub(in crate::report) fn drawn(network: &Network<'_>, map: &Map, changes: &dyn C
 /// Names of the telephone network, LANs and bridges.
 fn names(svg: &mut String, network: &Network<'_>, map: &Map, changes: &dyn Changes) {
     let [x, y] = map.phone.1;
-    let _ = write!(
-        svg,
-        "<text x=\"{x}\" y=\"{}\" text-anchor=\"end\">public telephone network</text>",
-        y - 8
-    );
+    let _ = write!(svg, "<text x=\"{x}\" y=\"{}\" text-anchor=\"end\">PSTN</text>", y - 8);
     for (row, (lan, [x, y], [end, _])) in map.lans.iter().enumerate() {
         let goes_on = map.lans.get(row + 1).is_some_and(|(next, ..)| next == lan);
         if !goes_on {
@@ -161,7 +157,7 @@ fn card(svg: &mut String, network: &Network<'_>, map: &Map, number: usize, chang
     let full = x + width - 8 - left;
     let low_water = server.storage.saturating_sub(server.low_water);
     let mark = f64::from(full) * low_water as f64 / server.storage.max(1) as f64;
-    for (is_storage, name, down) in [(false, "lines", 43), (true, "storage", 62)] {
+    for (is_storage, name, down) in [(false, "lines", 43), (true, "disk", 62)] {
         let top = y + if map.is_small { 20 + 10 * i32::from(is_storage) } else { down };
         if !map.is_small {
             let _ =

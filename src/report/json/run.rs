@@ -56,7 +56,7 @@ fn outage(outage: &OutageFinding) -> Json {
     json!({
         "part": outage.component.path(),
         "state": match outage.downtime.state {
-            PartState::Down => "down",
+            PartState::Down | PartState::Paused => "down",
             PartState::Drained => "drained",
             PartState::Slow => "slow",
         },

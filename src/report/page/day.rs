@@ -32,6 +32,8 @@ const FINE: usize = 3_600;
 struct Drawing<'a> {
     course: &'a Course,
     start: Option<Span>,
+    /// The servers whose only outages were pauses.
+    paused: &'a [&'a str],
     y: i32,
     body: String,
     has: [bool; 6],
@@ -46,10 +48,16 @@ const MOST: usize = 4;
 const LATER: usize = 5;
 
 /// The picture.
-pub(super) fn draw(run: Run<'_>, day: &Day) -> Picture {
+pub(super) fn draw(run: Run<'_>, day: &Day, paused: &[&str]) -> Picture {
     let Run { record, course } = run;
-    let mut it =
-        Drawing { course, start: record.start, y: 12, body: String::new(), has: [false; 6] };
+    let mut it = Drawing {
+        course,
+        start: record.start,
+        paused,
+        y: 12,
+        body: String::new(),
+        has: [false; 6],
+    };
     it.faxes(day);
     let servers = shown(run, day);
     for &server in &servers {
@@ -58,8 +66,8 @@ pub(super) fn draw(run: Run<'_>, day: &Day) -> Picture {
     it.other_servers(run, &servers);
     for trunk in course.trunks.iter().take(ROWS) {
         let turned_away = trunk.turned_away.iter().sum::<u32>();
-        let notes = noted(turned_away.into(), "call turned away", "calls turned away");
-        let channels = format!("{} channels", trunk.channels);
+        let notes = noted(turned_away.into(), "blocked call", "blocked calls");
+        let channels = counted(trunk.channels.into(), "channel", "channels");
         it.title(&trunk.name, &notes.into_iter().chain([channels]).collect::<Vec<_>>());
         let top = it.y;
         it.area(&trunk.channels_busy, &[], &[], trunk.channels.into());
@@ -72,7 +80,7 @@ pub(super) fn draw(run: Run<'_>, day: &Day) -> Picture {
     it.finish(run)
 }
 
-/// "7 calls in vain": only where there are some.
+/// "7 blocked calls": only where there are some.
 fn noted(count: u64, one: &str, several: &str) -> Option<String> {
     (count > 0).then(|| counted(count, one, several))
 }
@@ -154,10 +162,9 @@ impl Drawing<'_> {
             columns.iter().map(|column| column.iter().sum::<u32>()).max().unwrap_or(0).max(1);
         let lasts = round_span(self.course.stretch * of as f64);
         let are_bricks = most <= BRICKS;
-        let what = if are_bricks { "a brick is one fax, " } else { "" };
-        let notes =
-            [format!("{what}a column {lasts}"), format!("at most {}", grouped(most.into()))];
-        self.title("Faxes that came", &notes);
+        let what = if are_bricks { "one block per fax, " } else { "" };
+        let notes = [format!("{what}{lasts} per column"), format!("peak {}", grouped(most.into()))];
+        self.title("Faxes offered", &notes);
         let top = self.y + 8;
         let high = (most.min(99) as i32 * 12).clamp(24, COLUMNS);
         let height = f64::from(high) / f64::from(most);
@@ -180,7 +187,7 @@ impl Drawing<'_> {
             }
             let from = self.course.from + self.course.stretch * (number * of) as f64;
             let all = counted(column.iter().sum::<u32>().into(), "fax", "faxes");
-            let words = [" later than 5 minutes", " not arrived", " still on their way"];
+            let words = [" took over 5 minutes", " not delivered", " still in progress"];
             let said = column[1..].iter().zip(words).filter(|(count, _)| **count > 0);
             hits += &html! {
                 rect.hit x=(percent(at)) y=(top) width=(percent(width)) height=(high) {
@@ -208,10 +215,15 @@ impl Drawing<'_> {
         let most_busy = of.most_busy.iter().max().unwrap_or(&0);
         let are_lines = day.calls.is_some() && server.lines <= LINES;
         let notes = [
-            noted(in_vain.into(), "call in vain", "calls in vain"),
+            noted(in_vain.into(), "blocked call", "blocked calls"),
             noted(server.handed_over, "fax handed over", "faxes handed over"),
             noted(server.helped, "taken over", "taken over"),
-            (!are_lines).then(|| format!("{} lines, {most_busy} busy at most", server.lines)),
+            (!are_lines).then(|| {
+                format!(
+                    "peak {most_busy} of {} busy",
+                    counted(server.lines.into(), "line", "lines")
+                )
+            }),
         ];
         self.title(&server.name, &notes.into_iter().flatten().collect::<Vec<_>>());
         let top = self.y;
@@ -302,7 +314,7 @@ impl Drawing<'_> {
             return;
         }
         let lines: u32 = others.iter().map(|&it| record.servers[it].lines).sum();
-        let notes = [format!("{} lines", grouped(lines.into()))];
+        let notes = [counted(lines.into(), "line", "lines")];
         self.title(&counted(others.len() as u64, "other server", "other servers"), &notes);
         let busy =
             |stretch: usize| others.iter().map(|&it| course.servers[it].lines_busy[stretch]).sum();
@@ -332,6 +344,11 @@ impl Drawing<'_> {
     fn broken(&mut self, name: &str, [top, height]: [i32; 2], calls: Option<&[&OnLine]>) {
         let outages: Vec<&Outage> =
             self.course.outages.iter().filter(|outage| outage.of == name).collect();
+        let is_paused = self.paused.contains(&name);
+        let in_words = |outage: &Outage| match outage.what {
+            "server" if is_paused => "server paused",
+            what => outage_in_words(what),
+        };
         for outage in &outages {
             let [from, until] = [outage.from, outage.until.unwrap_or(self.course.until())];
             let (mut y, mut high) = (top, height);
@@ -343,10 +360,9 @@ impl Drawing<'_> {
                 y += (0..=height / 11).find(is_idle).unwrap_or(0) * 11;
                 high = 9;
             }
-            self.hatched([from, until], [y, high], outage_in_words(outage.what));
+            self.hatched([from, until], [y, high], in_words(outage));
         }
-        let labels =
-            outages.iter().map(|outage| (self.place(outage.from), outage_in_words(outage.what)));
+        let labels = outages.iter().map(|outage| (self.place(outage.from), in_words(outage)));
         let labels = along(top + height + 18, false, labels);
         self.add(labels);
     }
@@ -372,10 +388,7 @@ impl Drawing<'_> {
         if outages.is_empty() {
             return;
         }
-        self.title(
-            "Network",
-            &["LANs, bridges and fax machines that were out of order".to_owned()],
-        );
+        self.title("Network", &["outages of LANs, bridges and remote fax machines".to_owned()]);
         self.lane(self.y, 9);
         let mut labels = Vec::new();
         for outage in outages {
@@ -403,21 +416,25 @@ impl Drawing<'_> {
         let axis = along(bottom + 13, true, labels);
         let line = html! { path.l.slow d="M0 3h5v4h9" {} };
         let signs = [
-            (true, Sign::face("rest", "arrived within 5 minutes")),
-            (self.has[LATER], Sign::face("slow", "later")),
-            (self.has[GAVE_UP], Sign::cross("did not arrive")),
-            (self.has[IN_VAIN], Sign::ticks("rang in vain")),
+            (true, Sign::face("rest", "delivered within 5 minutes")),
+            (self.has[LATER], Sign::face("slow", "delivered later")),
+            (self.has[GAVE_UP], Sign::cross("not delivered")),
+            (self.has[IN_VAIN], Sign::ticks("blocked calls")),
             (true, Sign::face("work", "line busy with the server's own faxes")),
-            (self.has[PEERS], Sign::face("help", "with a neighbour's")),
-            (self.has[MOST], Sign::new(line, "most lines busy at once")),
-            (self.has[BROKEN], Sign::broken("out of order")),
+            (self.has[PEERS], Sign::face("help", "line busy with a peer's faxes")),
+            (self.has[MOST], Sign::new(line, "peak busy lines")),
+            (self.has[BROKEN], Sign::broken("outage")),
         ];
         let legend = signs.into_iter().filter(|(has, _)| *has).map(|(_, sign)| sign).collect();
         Picture {
             name: "day".to_owned(),
-            title: if record.title.is_empty() { "A run".to_owned() } else { record.title.clone() },
+            title: if record.title.is_empty() {
+                "Simulation run".to_owned()
+            } else {
+                record.title.clone()
+            },
             text: format!(
-                "{}: faxes, calls on the lines of servers, calls in vain and what was out of order, over time.",
+                "{}: faxes offered, calls on each server's lines, blocked calls and outages over time.",
                 record.title
             ),
             legend,
@@ -433,12 +450,12 @@ fn outage_in_words(what: &'static str) -> &'static str {
     match what {
         "server" => "server down",
         "trunk" => "trunk down",
-        "unit" => "fax unit out",
-        "imaging" => "coding out",
-        "storage" => "storage out",
-        "line" => "a line out",
-        "drain" => "taken out of use",
-        "slow imaging" => "coding slow",
+        "unit" => "modem down",
+        "imaging" => "rendering down",
+        "storage" => "disk failed",
+        "line" => "line down",
+        "drain" => "drained",
+        "slow imaging" => "rendering slow",
         other => other,
     }
 }

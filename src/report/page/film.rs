@@ -4,6 +4,7 @@ use maud::{Markup, PreEscaped, html};
 
 use super::{head, page_with, picture};
 use crate::report::film::{Film, for_script, legend};
+use crate::report::words;
 
 /// The page's file.
 pub(crate) const FILE: &str = "film.html";
@@ -14,25 +15,25 @@ const SCRIPT: &str = include_str!("../film/film.js");
 /// Leads to the film, where it is among these files.
 pub(super) fn link(files: &[&str]) -> Markup {
     html! {
-        @if files.contains(&FILE) { a href=(FILE) { "Watch it as a film" } }
+        @if files.contains(&FILE) { a href=(FILE) { "Watch the animation" } }
     }
 }
 
 /// The page.
 pub(crate) fn html(film: &Film<'_>) -> String {
-    let title = if film.title.is_empty() { "A run" } else { film.title };
+    let title = if film.title.is_empty() { "Simulation run" } else { film.title };
     let (maps, data) = for_script(film);
     let looks = html! { style { (PreEscaped(LOOKS)) } };
-    let about = html! { span { "rules " (film.rules) } a href=(super::FILE) { "The report" } };
+    let about = html! { span { "policy " (words::policy(film.rules)) } a href=(super::FILE) { "Back to the report" } };
     let cut = if film.is_cut {
-        " It goes on after this; a film takes so many messages only."
+        " It ends before the run does, because the number of messages is limited."
     } else {
         ""
     };
     let body = html! {
-        (head(&about, title, &format!("The run as a film. Quiet times pass quickly.{cut}"), &[]))
+        (head(&about, title, &format!("An animation of the run. Idle periods are fast-forwarded.{cut}"), &[]))
         (picture::legend(&legend()))
-        noscript { p { "The film needs JavaScript. " a href=(super::FILE) { "The report" } " doesn't." } }
+        noscript { p { "The animation needs JavaScript. " a href=(super::FILE) { "The report" } " does not." } }
         div #stage {
             @for map in &maps { div.of hidden { (PreEscaped(map)) } }
         }
@@ -42,19 +43,19 @@ pub(crate) fn html(film: &Film<'_>) -> String {
             div #marks { }
             input #at type="range" min="0" value="0" step="any" aria-label="Time";
             div.buttons {
-                button #back title="Message before (←)" { "◀◀" }
+                button #back title="Previous message (←)" { "◀◀" }
                 button #play title="Play or pause (space)" { "Play" }
                 button #on title="Next message (→)" { "▶▶" }
                 output #clock { }
                 label { "Speed " select #speed { } }
-                button #before title="Mark before (p)" { "‹ mark" }
-                button #after title="Next mark (n)" { "mark ›" }
+                button #before title="Previous marker (p)" { "‹ marker" }
+                button #after title="Next marker (n)" { "marker ›" }
             }
         }
         div #follow hidden { b #whom { } " " button #all { "Show all" } }
         ol #story { }
         details {
-            summary { "Every server at this instant" }
+            summary { "Current state of each server" }
             div.wide { table #servers {
                 thead { tr { th { "server" } th.n { "busy lines" } th.n { "waiting" } th.n { "stored" } th { } } }
                 tbody { @for server in &film.network.servers {
@@ -63,8 +64,8 @@ pub(crate) fn html(film: &Film<'_>) -> String {
             } }
         }
         p.pale {
-            "Click a fax to follow it, or a server to see what it does. Keys: space plays and stops, ← and → go to the message \
-             before and the next, p and n to a mark, Esc shows all faxes again."
+            "Click a fax to follow it, or a server to see its state. Keys: space plays or pauses, ← and → go to the previous \
+             or next message, p and n to the previous or next marker, and Esc shows all faxes again."
         }
         script #data type="application/json" { (PreEscaped(data)) }
         script { (PreEscaped(SCRIPT)) }

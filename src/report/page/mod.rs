@@ -99,11 +99,8 @@ fn together(text: &str) -> String {
 
 /// Whether something is as it should be.
 fn sign(is_good: bool) -> Markup {
-    let (colour, sign, said) = if is_good {
-        ("good", "✓", "as it should be")
-    } else {
-        ("bad", "✕", "not as it should be")
-    };
+    let (colour, sign, said) =
+        if is_good { ("good", "✓", "OK") } else { ("bad", "✕", "problem") };
     html! { span.sign.(colour) role="img" aria-label=(said) { (sign) } }
 }
 
@@ -139,7 +136,7 @@ fn figure(it: &Figure) -> Markup {
 /// A sequence chart with its heading, what is said of it, and the files that have it.
 fn chart(svg: &str, heading: &str, what: &str, files: &[&str]) -> Markup {
     let name = |file: &str| match file.rsplit('.').next() {
-        Some("svg") => "picture",
+        Some("svg") => "SVG",
         Some("csv") => "messages",
         Some("toml") => "scenario",
         _ => "log",
@@ -152,7 +149,7 @@ fn chart(svg: &str, heading: &str, what: &str, files: &[&str]) -> Markup {
             div.wide { (picture::within(svg)) }
             div.get {
                 @for file in files { a href=(file) { (name(file)) } }
-                @for file in files.iter().filter(|it| name(it) == "picture") { a.png href=(file) { "PNG" } }
+                @for file in files.iter().filter(|it| name(it) == "SVG") { a.png href=(file) { "PNG" } }
             }
         }
     }
@@ -179,9 +176,9 @@ fn origin(command: &Command, files: &[&str], more: &Markup) -> Markup {
     html! {
         pre { (command.line()) " --report DIR" }
         p.pale {
-            "faxsim " (command.version) ", revision " (REVISION) " of the model."
+            "faxsim " (command.version) ", model revision " (REVISION) "."
             @if let Some(blake3) = &command.blake3 {
-                " What it read: BLAKE3 " (blake3.get(..16).unwrap_or_default()) "…."
+                " Input hash: BLAKE3 " (blake3.get(..16).unwrap_or_default()) "…."
             }
             (more)
         }

@@ -152,7 +152,7 @@ pub(crate) fn within(file: &str) -> PreEscaped<&str> {
 /// Links to the values of a picture, and to its files.
 pub(crate) fn links(name: &str, values: &str) -> Markup {
     let file = format!("{name}.svg");
-    html! { div.get { a href=(values) { "values" } a href=(file) { "picture" } a.png href=(file) { "PNG" } } }
+    html! { div.get { a href=(values) { "data" } a href=(file) { "SVG" } a.png href=(file) { "PNG" } } }
 }
 
 /// About how wide a text of this size is, at most.

@@ -10,7 +10,7 @@ use super::{day, figure, film, folded, head, origin, page, shown, sign, table, t
 use crate::ordering::StableSort as _;
 use crate::record::course::{Course, Outage, Remarkable, Run};
 use crate::record::day::{Day, SOON};
-use crate::record::findings::{FaxCounts, RunFindings};
+use crate::record::findings::{FaxCounts, PartState, RunFindings};
 use crate::record::verdict::Verdict;
 use crate::record::{InTime, More, Record, Results, Server, Takeovers};
 use crate::report::figure::{Figure, over_time, topology};
@@ -49,10 +49,10 @@ pub fn figures(run: Run<'_>) -> Vec<Figure> {
     let Run { record, course } = run;
     let mut all = vec![Figure {
         name: "network".to_owned(),
-        title: "The network, and how busy it was".to_owned(),
-        reading: "Bars show the share of a server's lines (blue) and storage (grey) in use, mean over the run; beside \
-                  each LAN stands how much of it the network's own messages took.",
-        svg: topology::draw(&sentence("The network as a map", record), record, &course.network),
+        title: "Network utilisation".to_owned(),
+        reading: "Bars show the mean utilisation of each server's lines (blue) and disk (grey). The figure beside \
+                  each LAN is its utilisation by the fax system.",
+        svg: topology::draw(&sentence("Network map", record), record, &course.network),
         values: SERVERS,
     }];
     let times = over_time::Times { from: course.from, until: course.until(), start: record.start };
@@ -67,23 +67,23 @@ pub fn figures(run: Run<'_>) -> Vec<Figure> {
     let stores: Vec<_> = stores.iter().map(|&server| storage_of(run, server)).collect();
     add(
         "storage",
-        "Storage in use",
-        "Means of short stretches, all to the same scale; the dashed line, where it is near, is at a full storage. Hatched: \
-         the server or its storage was out of order.",
+        "Disk usage",
+        "Averages over short intervals, all on the same scale. A dashed line marks the disk's capacity if it is in range. Hatching: \
+         the server was down or drained, or its disk had failed.",
         &stores,
     );
     add(
         "load",
         "Queues and LANs",
-        "Jobs that have arrived and not come to their end, documents that wait for a line, and how much of each LAN the \
-         network's own messages take. Hatched: that LAN was out of order.",
+        "Faxes in the system, faxes waiting for a line, and the utilisation of each LAN by the \
+         fax system. Hatching: the LAN was down.",
         &load(run, &total_waiting(course)),
     );
     all
 }
 
 fn sentence(what: &str, record: &Record) -> String {
-    format!("{what}. {}, rules {}.", record.title, record.rules)
+    format!("{what}. {}, policy {}.", record.title, words::policy(&record.rules))
 }
 
 fn sum(values: &[f64]) -> f64 {
@@ -147,10 +147,10 @@ fn load<'a>(run: Run<'a>, waiting: &'a [f64]) -> Vec<over_time::Panel<'a>> {
         words: words::mean,
         broken: Vec::new(),
     };
-    let mut panels = vec![count("jobs in the system", &run.course.in_system)];
-    panels.push(count("documents that wait for a line", waiting));
+    let mut panels = vec![count("faxes in the system", &run.course.in_system)];
+    panels.push(count("faxes waiting for a line", waiting));
     panels.extend(run.course.lans.iter().take(PANELS).map(|lan| over_time::Panel {
-        title: format!("{} in use", words::abridged(&lan.name, 24)),
+        title: format!("{} utilisation", words::abridged(&lan.name, 24)),
         values: &lan.utilisation,
         most: None,
         top: run.course.lans.iter().map(|it| highest(&it.utilisation)).fold(0.0, f64::max),
@@ -205,11 +205,15 @@ impl Report<'_> {
     /// The pictures that the page shows at once, as far as the run has something for them.
     pub(crate) fn pictures(&self) -> Vec<Shown> {
         let Self { run, day, results, .. } = self;
-        let whole = (!day.faxes.is_empty()).then(|| (day::draw(*run, day), String::new(), ""));
+        let outages = results.run.findings.outages.iter();
+        let paused = outages.filter(|it| it.downtime.state == PartState::Paused);
+        let paused: Vec<_> = paused.map(|it| it.component.owner.as_str()).collect();
+        let whole =
+            (!day.faxes.is_empty()).then(|| (day::draw(*run, day, &paused), String::new(), ""));
         let spent = times::spent(&results.run.findings, &day.took)
-            .map(|(picture, heading)| (picture, heading, "Mean time of the faxes that arrived."));
+            .map(|(picture, heading)| (picture, heading, "Mean time per delivered fax, by cause."));
         let soon = times::soon(&day.took).map(|(picture, heading)| {
-            (picture, heading, "Share of faxes that had arrived after so long.")
+            (picture, heading, "Percentage of faxes delivered within a given time.")
         });
         whole.into_iter().chain(spent).chain(soon).collect()
     }
@@ -217,18 +221,17 @@ impl Report<'_> {
     /// The page, with these pictures.
     pub(crate) fn html(&self, pictures: &[Shown], command: &Command, files: &[&str]) -> String {
         let Self { run: Run { record, course }, results, figures, expected, .. } = *self;
-        let title = if record.title.is_empty() { "A run" } else { &record.title };
+        let title = if record.title.is_empty() { "Simulation run" } else { &record.title };
         let Headline { result, cause } = headline::of(results);
         let causes = headline::causes(results, [SHOWN; 2]);
         let (wide, small): (Vec<_>, Vec<_>) =
             pictures.iter().partition(|(_, heading, _)| heading.is_empty());
         let failed = course.remarkable.iter().any(|job| job.outcome != "delivered");
-        let worth_a_look =
-            if failed { "Faxes that failed, and the slowest" } else { "The slowest faxes" };
+        let worth_a_look = if failed { "Undelivered and slowest faxes" } else { "Slowest faxes" };
         let body = html! {
             (head(&about(record, files), &result, &cause, &self.key_figures()))
             @for it in expected.iter().filter(|it| it.verdict != Verdict::Passed) {
-                p.harm { b { (it.verdict.word()) } " The scenario expects " (it.claim) ". Seen: " (it.seen) "." }
+                p.harm { b { (it.verdict.word()) } " The scenario expects " (it.claim) ". Observed: " (it.seen) "." }
             }
             @for (picture, heading, what) in wide { (shown(picture, heading, what, &picture.legend)) }
             div.grid {
@@ -237,30 +240,30 @@ impl Report<'_> {
             }
             section {
                 @if !causes.is_empty() {
-                    (folded("Harm and outages", "with their causes", &html! { ul { @for it in &causes { li { (it) } } } }))
+                    (folded("Problems and outages", "with their causes", &html! { ul { @for it in &causes { li { (it) } } } }))
                 }
                 @if !expected.is_empty() {
-                    (folded("What the scenario expects", "of this run", &verdicts(expected)))
+                    (folded("Expectations", "checked against this run", &verdicts(expected)))
                 }
                 @if !course.remarkable.is_empty() {
-                    (folded(worth_a_look, "and what happened to them", &remarkable(&course.remarkable, record.start)))
+                    (folded(worth_a_look, "with their event logs", &remarkable(&course.remarkable, record.start)))
                 }
                 @if !record.takeovers.is_empty() {
-                    (folded("Who helped whom", "and why", &takeovers(&record.takeovers)))
+                    (folded("Takeovers", "by server and reason", &takeovers(&record.takeovers)))
                 }
-                (folded("Storage, queues and LANs", "over time", &html! {
+                (folded("Disks, queues and LANs", "over time", &html! {
                     @for it in figures { (figure(it)) }
                     @if course.servers.len() > PANELS {
-                        p.pale { "Figures over time show the " (PANELS) " busiest of " (course.servers.len())
-                            " servers; the files have all." }
+                        p.pale { "The charts over time show the " (PANELS) " busiest of " (course.servers.len())
+                            " servers; the data files cover all of them." }
                     }
                     @if course.more_outages > 0 {
-                        p.pale { "Of the outages only the first " (course.outages.len()) " are shown; "
-                            (course.more_outages) " more came after." }
+                        p.pale { "Only the first " (course.outages.len()) " outages are shown; "
+                            (course.more_outages) " more followed." }
                     }
                 }))
-                (folded("How this was made", "and all values", &origin(command, files, &html! {
-                    " The run: seed " (record.seed) ", " (record.events) " events, digest "
+                (folded("How to reproduce", "and data files", &origin(command, files, &html! {
+                    " Random seed " (record.seed) ", " (record.events) " events, digest "
                     (record.digest.map(|word| format!("{word:016x}")).join(" ")) "."
                 })))
             }
@@ -272,18 +275,20 @@ impl Report<'_> {
     fn key_figures(&self) -> Vec<(Markup, String)> {
         let record = self.run.record;
         let soon = record.within.iter().find(|it| it.limit.as_secs_f64() == SOON);
-        let soon = soon.map(|it| [(it.outgoing, "sent"), (it.incoming, "received")]);
+        let soon = soon.map(|it| {
+            [(it.outgoing, "outgoing faxes delivered"), (it.incoming, "incoming faxes received")]
+        });
         let soon = soon.into_iter().flatten().filter(|(it, _)| it.offered > 0);
         let mut figures: Vec<_> = soon
             .map(|(InTime { offered, delivered }, which)| {
                 let share = words::percent(delivered as f64 / offered as f64);
-                (html! { (share) }, format!("of faxes {which} arrived within 5 minutes"))
+                (html! { (share) }, format!("of {which} within 5 minutes"))
             })
             .collect();
         let taken_over: u64 = record.takeovers.iter().map(|it| it.count).sum();
         if taken_over > 0 {
-            let what = if taken_over == 1 { "fax was taken over" } else { "faxes were taken over" };
-            figures.push((html! { (grouped(taken_over)) }, format!("{what} by a neighbour")));
+            let what = if taken_over == 1 { "fax taken over" } else { "faxes taken over" };
+            figures.push((html! { (grouped(taken_over)) }, format!("{what} by a peer")));
         }
         let wrong = record.jobs().lost + record.doubled;
         figures.push((
@@ -298,15 +303,15 @@ impl Report<'_> {
 fn about(record: &Record, files: &[&str]) -> Markup {
     let [length, warm_up] = [record.length, record.warm_up].map(Span::as_secs_f64);
     html! {
-        b { @if record.title.is_empty() { "A run" } @else { (record.title) } }
+        b { @if record.title.is_empty() { "Simulation run" } @else { (record.title) } }
         span {
             @match record.start {
                 Some(start) => { (words::clock(start, 0.0)) " to " (words::clock(start, length)) }
                 None => (words::round_span(length)),
             }
-            @if warm_up > 0.0 { ", without the first " (words::round_span(warm_up)) }
+            @if warm_up > 0.0 { ", excluding a warm-up of " (words::round_span(warm_up)) }
         }
-        span { "rules " (record.rules) }
+        span { "policy " (words::policy(&record.rules)) }
         (film::link(files))
         (what_if::link(files))
     }
@@ -314,7 +319,7 @@ fn about(record: &Record, files: &[&str]) -> Markup {
 
 fn verdicts(expected: &[Expected]) -> Markup {
     let row = |it: &Expected| vec![it.claim.clone(), it.seen.clone(), it.verdict.word().to_owned()];
-    table(&["expected", "seen", ""], expected.iter().map(row))
+    table(&["expected", "observed", ""], expected.iter().map(row))
 }
 
 /// How much of each server's lines, disk and image processing was in use.
@@ -335,16 +340,16 @@ fn utilisation(record: &Record) -> Markup {
     html! {
         figure {
             h2 { "Server utilisation" }
-            p { "Share of the time, and of the disk." }
+            p { "Percentage of the time, or of the disk's capacity." }
             div.wide { table.full {
-                thead { tr { th { } th { "all lines busy" } th { "storage at most" } th { "coding busy" } } }
+                thead { tr { th { } th { "all lines busy" } th { "peak disk use" } th { "rendering" } } }
                 tbody { @for server in &servers { tr {
                     th scope="row" { (words::abridged(&server.name, 24)) }
                     (cell(lines(server), "work")) (cell(storage(server), "rest")) (cell(server.imaging_busy, "rest"))
                 } } }
             } }
-            @if all > servers.len() { p.pale { "and " (all - servers.len()) " servers with less" } }
-            div.get { a href=(SERVERS) { "values" } }
+            @if all > servers.len() { p.pale { "and " (all - servers.len()) " less busy servers" } }
+            div.get { a href=(SERVERS) { "data" } }
         }
     }
 }
@@ -372,8 +377,8 @@ fn takeovers(kinds: &[Takeovers]) -> Markup {
     let (shown_askers, shown_helpers) = (askers.len().min(SHOWN), helpers.len().min(PAIRS));
     let shade = |count: u64| format!("--share:{:.0}%", count as f64 / most * 55.0);
     html! {
-            p.pale { "Documents that the server at the left handed over to the one above. "
-                a href="takeovers.csv" { "values" } }
+            p.pale { "Faxes handed over by the server in each row to the server in each column. "
+                a href="takeovers.csv" { "data" } }
             div.wide { table {
                 thead { tr {
                     th { "from" }
@@ -390,9 +395,9 @@ fn takeovers(kinds: &[Takeovers]) -> Markup {
                 } } }
             } }
             @if askers.len() > shown_askers || helpers.len() > shown_helpers {
-                p.pale { "The first servers only; all are in the file." }
+                p.pale { "Only the first servers are shown; the data file has all of them." }
             }
-            (table(&["why", "by the LAN", "by the public line"], by_cause(&causes)))
+            (table(&["reason", "over the LAN", "over the PSTN"], by_cause(&causes)))
     }
 }
 
@@ -403,17 +408,34 @@ fn by_cause(causes: &BTreeMap<(&str, &str), u64>) -> Vec<Vec<String>> {
     let mut names: Vec<_> = causes.keys().map(|(cause, _)| *cause).collect();
     names.dedup();
     let count = |cause, way| causes.get(&(cause, way)).copied().unwrap_or(0).to_string();
-    names.into_iter().map(|it| vec![it.to_owned(), count(it, "lan"), count(it, "pstn")]).collect()
+    let reason = |cause| match cause {
+        "storage" => "disk space",
+        "unit" => "fax modem",
+        "imaging" => "rendering",
+        other => other,
+    };
+    names
+        .into_iter()
+        .map(|it| vec![reason(it).to_owned(), count(it, "lan"), count(it, "pstn")])
+        .collect()
+}
+
+fn outcome_in_words(outcome: &str) -> &str {
+    match outcome {
+        "refused" => "rejected",
+        "abandoned" => "failed",
+        other => other,
+    }
 }
 
 fn remarkable(jobs: &[Remarkable], start: Option<Span>) -> Markup {
     html! {
-        p.pale { "The first that failed in each way, and the slowest that were delivered." }
+        p.pale { "The first faxes with each outcome other than delivery, and the slowest delivered faxes." }
         @for job in jobs {
             details {
                 summary {
-                    "job " (job.job) ", " b { (job.outcome) } " after " (words::span(job.took))
-                    ", arrived "
+                    "job " (job.job) ", " b { (outcome_in_words(job.outcome)) } " after " (words::span(job.took))
+                    ", offered "
                     @match start {
                         Some(start) => (words::clock(start, job.arrived)),
                         None => { "at " (words::span(job.arrived)) }

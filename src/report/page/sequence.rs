@@ -6,6 +6,7 @@ use maud::html;
 use super::{film, folded, head, origin, page};
 use crate::report::headline::Headline;
 use crate::report::origin::Command;
+use crate::report::words;
 
 /// The file that has the chart.
 pub const CHART: &str = "chart.svg";
@@ -46,7 +47,7 @@ pub struct Described {
 pub fn html(sequence: &Sequence<'_>, made: (&Command, &[&str])) -> String {
     report(
         sequence,
-        &Headline { result: "Who says what to whom".to_owned(), cause: String::new() },
+        &Headline { result: "Message sequence".to_owned(), cause: String::new() },
         made,
     )
 }
@@ -58,26 +59,27 @@ pub(crate) fn report(
     (command, files): (&Command, &[&str]),
 ) -> String {
     let Sequence { title, rules, job, chart, described, story } = *sequence;
-    let title = if title.is_empty() { "A run" } else { title };
+    let title = if title.is_empty() { "Simulation run" } else { title };
     let about = html! {
         b { (title) }
-        span { "rules " (rules) @if let Some(job) = job { ", about job " (job) " only" } }
+        span { "policy " (words::policy(rules)) @if let Some(job) = job { ", job " (job) " only" } }
         (film::link(files))
     };
-    let how = "Times count from the beginning. An arrow is drawn where its message leaves.";
+    let how =
+        "Times are from the start of the run. Each arrow is drawn at the time its message is sent.";
     let body = html! {
         (head(&about, result, cause, &[]))
         div.beside[described.is_some()] {
-            (super::chart(chart, "Who says what to whom", how, &[MESSAGES, CHART]))
+            (super::chart(chart, "Message sequence", how, &[MESSAGES, CHART]))
             @if let Some(Described { chart, file, same }) = described {
-                (super::chart(chart, if *same { "As it is described" } else { "It is described otherwise" }, &format!(
-                    "In {file}. {}", if *same { "The run has the same letters." } else { "The letters of the run are not all the same." }
+                (super::chart(chart, if *same { "Expected sequence" } else { "Expected sequence (differs)" }, &format!(
+                    "From {file}. {}", if *same { "The run matches it." } else { "The run does not match it." }
                 ), &[]))
             }
         }
         section {
-            (folded("The story", "line by line", &html! { pre { @for line in story { (line) "\n" } } }))
-            (folded("How this was made", "and all values", &origin(command, files, &html! {})))
+            (folded("Event log", "of the run", &html! { pre { @for line in story { (line) "\n" } } }))
+            (folded("How to reproduce", "and data files", &origin(command, files, &html! {})))
         }
     };
     page(title, &body)
@@ -100,7 +102,7 @@ mod tests {
         let command = Command::new(["trace".to_owned()], None);
         let made: (&Command, &[&str]) = (&command, &[CHART]);
         let alone = html(&sequence, made);
-        assert!(alone.contains("<svg>run</svg>") && alone.contains("about job 7 only"), "{alone}");
+        assert!(alone.contains("<svg>run</svg>") && alone.contains(", job 7 only"), "{alone}");
         assert!(alone.contains("One &lt; two.\n</pre>"), "{alone}");
         assert!(!alone.contains("class=\"beside\""), "{alone}");
         let (chart, file) = ("<svg>text</svg>".to_owned(), "two.letters".to_owned());
@@ -110,8 +112,8 @@ mod tests {
         };
         let both = page(&described);
         assert!(both.contains("class=\"beside\"") && both.contains("<svg>text</svg>"), "{both}");
-        assert!(both.contains("In two.letters. The run has the same letters."), "{both}");
+        assert!(both.contains("From two.letters. The run matches it."), "{both}");
         let other = page(&Described { same: false, ..described });
-        assert!(other.contains("The letters of the run are not all the same."), "{other}");
+        assert!(other.contains("The run does not match it."), "{other}");
     }
 }

@@ -13,13 +13,13 @@ use crate::report::words::{self, span};
 
 /// What the time of faxes goes to, as colours.
 const GROUPS: [(&str, &str, &[Cause]); 5] = [
-    ("work", "the call itself", &[Cause::Call]),
-    ("bad", "no line free", &[Cause::Line, Cause::Channel]),
+    ("work", "in calls", &[Cause::Call]),
+    ("bad", "waiting for a line", &[Cause::Line, Cause::Channel]),
     ("slow", "retries", &[Cause::Number, Cause::Pause, Cause::Caller]),
     ("out", "outages", &[Cause::Down]),
     (
         "rest",
-        "the rest",
+        "other",
         &[
             Cause::Transfer,
             Cause::Coding,
@@ -42,15 +42,13 @@ pub(super) fn spent(findings: &RunFindings, took: &[Took; 2]) -> Option<(Picture
     let mut bars = Vec::new();
     for times in &findings.times {
         let name = match times.direction {
-            Direction::Outgoing => "Sent, until delivered",
-            Direction::Incoming => "Received, until stored",
+            Direction::Outgoing => "Outgoing, until delivered",
+            Direction::Incoming => "Incoming, until stored",
             Direction::Internal => "Internal, until stored",
         };
         bars.push((name, Some(times.mean), grouped(&|cause| times.seconds(cause))));
         let slowest = took.get(times.direction as usize).and_then(|took| took.slowest(20));
-        bars.extend(
-            slowest.map(|it| ("the slowest 5 %", None, grouped(&|cause| it[cause as usize]))),
-        );
+        bars.extend(slowest.map(|it| ("slowest 5 %", None, grouped(&|cause| it[cause as usize]))));
     }
     let longest = bars.iter().map(|(.., groups)| groups.iter().sum::<f64>()).fold(0.0, f64::max);
     if longest <= 0.0 {
@@ -86,8 +84,8 @@ pub(super) fn spent(findings: &RunFindings, took: &[Took; 2]) -> Option<(Picture
     });
     let picture = Picture {
         name: "spent".to_owned(),
-        title: "What faxes spent their time on".to_owned(),
-        text: "What the time of faxes went to, sent and received, on average and of the slowest"
+        title: "Breakdown of delivery time".to_owned(),
+        text: "Breakdown of delivery time for outgoing and incoming faxes: the mean and the slowest 5 %"
             .to_owned(),
         legend: legend.collect(),
         height: y,
@@ -103,11 +101,11 @@ pub(super) fn soon(took: &[Took; 2]) -> Option<(Picture, String)> {
     if points.iter().all(Vec::is_empty) {
         return None;
     }
-    let (body, legend) = steps(&[("sent", &points[0]), ("received", &points[1])]);
+    let (body, legend) = steps(&[("outgoing", &points[0]), ("incoming", &points[1])]);
     let picture = Picture {
         name: "soon".to_owned(),
-        title: "Share of faxes that had arrived after so long".to_owned(),
-        text: "Share of faxes that had arrived after so long, sent and received".to_owned(),
+        title: "Percentage of faxes delivered within a given time".to_owned(),
+        text: "Percentage of outgoing and incoming faxes delivered within a given time".to_owned(),
         legend,
         height: HEIGHT,
         body,
@@ -133,10 +131,10 @@ fn most_within(took: &[Took; 2]) -> String {
         .find(|(_, share)| *share >= 0.9)
         .or_else(|| limits().find(|(_, share)| *share >= 0.5));
     found.map_or_else(
-        || "Most did not arrive".to_owned(),
+        || "Most faxes were not delivered".to_owned(),
         |(limit, share)| {
             let share = if share >= 1.0 { "All".to_owned() } else { words::percent(share) };
-            format!("{share} arrived within {}", words::round_span(limit))
+            format!("{share} delivered within {}", words::round_span(limit))
         },
     )
 }

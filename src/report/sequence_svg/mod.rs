@@ -221,11 +221,11 @@ pub(crate) fn legend(charts: &str) -> Vec<picture::Sign> {
     let way = |class: &str| html! { path.(class) d="M0 4.5h14" {} };
     let timer = html! { circle.timer r="4" {} };
     let signs = [
-        ("lan", Sign::new(way("lan"), "by the LAN")),
-        ("pstn", Sign::new(way("pstn"), "by telephone")),
+        ("lan", Sign::new(way("lan"), "over the LAN")),
+        ("pstn", Sign::new(way("pstn"), "over the PSTN")),
         ("call", Sign::face("work", "in a call")),
-        ("out", Sign::broken("out of order, as a whole or in part")),
-        ("timer", Sign::centred(&timer, "a timer runs out")),
+        ("out", Sign::broken("down or partly failed")),
+        ("timer", Sign::centred(&timer, "timeout")),
     ];
     let is_there = |class: &str| charts.contains(&format!("class=\"{class}\""));
     signs.into_iter().filter(|(class, _)| is_there(class)).map(|(_, sign)| sign).collect()
@@ -331,9 +331,7 @@ mod tests {
         assert_eq!(calls, ["156 324", "75.0 106.0", "34.0 6.0"], "short ones are seen, too");
         let broken = "<rect class=\"out\" x=\"314\" y=\"58.0\" width=\"8\" height=\"34.0\"/>";
         assert!(svg.contains(broken), "{svg}");
-        assert!(
-            svg.contains(">in a call<") && svg.contains(">out of order, as a whole or in part<")
-        );
+        assert!(svg.contains(">in a call<") && svg.contains(">down or partly failed<"));
         let none = drawn("Two", &[row()], &[]);
         assert!(!none.contains(">in a call<") && !none.contains(">out of order"));
     }
