@@ -90,5 +90,5 @@ fn a_server_can_stop_before_each_of_its_outputs_in_turn() {
 fn only_a_whole_server_stops_so() {
     let text = format!("{OFFICE}\n[[faults]]\npart = \"a.unit\"\nbefore-output = 3");
     let problem = scenario::parse("office.toml", &text, &Overrides::default()).unwrap_err();
-    assert!(problem.to_string().contains("only a whole server stops"), "{problem}");
+    assert!(problem.to_string().contains("applies only to a whole server"), "{problem}");
 }

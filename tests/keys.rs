@@ -36,7 +36,7 @@ fn published_reference_lists_every_key_and_metric() {
     let mut text = String::new();
     let keys = list(&["keys"]);
     for keys in keys.chunk_by(|one, other| one[0] == other[0]) {
-        let table = if keys[0][0].is_empty() { "Before all tables" } else { &code(&keys[0][0]) };
+        let table = if keys[0][0].is_empty() { "Top level" } else { &code(&keys[0][0]) };
         write!(text, "\n### {table}\n\n| key | default | value | meaning |\n|---|---|---|---|\n")
             .unwrap();
         for key in keys {

@@ -71,60 +71,60 @@ pub struct LogHead {
 }
 
 section! {
-    /// The head of a log of the world without time.
+    /// The header of an action log of the untimed model.
     struct HeadKeys => LogHead, resolve {
-        /// The rules that the servers follow.
+        /// The policy that the servers follow.
         rules: &'static str = RulesName, required;
-        /// Settings of the rules, by their names.
+        /// Settings of each policy, by policy name.
         settings: Settings = table::<Settings>(), default "{}";
-        /// Ways of picking a helper by their names.
+        /// Custom selection strategies, by name.
         policies: Vec<Named<Order>> = parts::<PolicyKeys>(), default "{}";
-        /// Servers, each with a terminal of the same number.
+        /// Number of servers. Each has one client with the same number.
         servers: u32 = whole(1, 100), required;
-        /// Lines of each server.
+        /// Lines per server.
         lines: u32 = whole(1, 10_000), default "1";
-        /// Pages that each storage holds.
+        /// Disk capacity of each server, in pages.
         room: u32 = whole(1, 1_000_000), required;
-        /// Dials for one job before its client is told that it could not be sent.
+        /// Call attempts per fax before its client is told that it failed.
         dials: u32 = whole(1, 1_000), default "1";
-        /// Jobs, numbered from 1.
+        /// The faxes, numbered from 1.
         jobs: Vec<String> = list(text()).at_least(1), required;
-        /// After each action the world is made tidy, as `faxsim check` does: a heartbeat comes at once or
-        /// not at all, and of two equal messages on their way one is left.
+        /// Normalise the state after each action, as `faxsim check` does: a heartbeat arrives at
+        /// once or never, and identical messages in transit are merged.
         tidied: bool = boolean(), default "false";
-        /// How often things may go wrong in what follows the log by chance.
+        /// Fault budget for the random continuation of the log.
         budget: LogBudget = record::<LogBudget>(), default "{}";
     }
 }
 
 section! {
-    /// The head of a log of what is done to a network with the models.
+    /// The header of an action log of the timed network model.
     pub struct NetworkHead {
-        /// The scenario file of the network; its traffic and its faults are left out.
+        /// The scenario file of the network. Its traffic and faults are ignored.
         scenario: String = text(), required;
-        /// What is different from what that says, as options `--set`.
+        /// Overrides of the scenario, as for `--set`.
         set: Vec<String> = list(text()), default "[]";
-        /// The seed of the run.
+        /// The random seed of the run.
         seed: u64 = whole(0, i64::MAX as u64), default "1";
-        /// How long the run is at most.
+        /// Maximum duration of the run.
         length: Span = quantity("1 ms", "36525 d"), required;
     }
 }
 
 section! {
-    /// How often things may go wrong.
+    /// Maximum number of faults of each kind.
     pub struct LogBudget {
-        /// Messages and documents that get lost, calls that break.
+        /// Lost messages, lost faxes and dropped calls.
         losses: u32 = whole(0, u32::MAX), default "0";
-        /// Messages that come twice.
+        /// Duplicated messages.
         doubles: u32 = whole(0, u32::MAX), default "0";
-        /// Servers that stop and come back.
+        /// Server failures followed by a restart.
         stops: u32 = whole(0, u32::MAX), default "0";
-        /// Servers that stop for good.
+        /// Permanent server failures.
         deaths: u32 = whole(0, u32::MAX), default "0";
-        /// Units and image processing that fail, congestion, drains.
+        /// Fax modem failures, rendering failures, congestion and drains.
         failures: u32 = whole(0, u32::MAX), default "0";
-        /// Storages that fail.
+        /// Disk failures.
         storages: u32 = whole(0, u32::MAX), default "0";
     }
 }
@@ -144,7 +144,7 @@ fn resolve(keys: HeadKeys, table: &Table, reader: &Reader) -> Result<LogHead, Pr
     } = keys;
     let policy = |name: &str| policies::choose(&policies, name, []);
     let Some(rules) = settings.rules_of(name, policy).filter(|rules| !rules.are_ideal()) else {
-        let message = format!("`{name}` has one dispatcher that never fails; write other rules");
+        let message = format!("`{name}` has a single dispatcher that never fails; choose another policy");
         return Err(reader.problem_of_keys(table, &["rules"], &message));
     };
     Ok(LogHead { rules, servers, lines, room, dials, jobs, tidied, budget })
@@ -153,7 +153,7 @@ fn resolve(keys: HeadKeys, table: &Table, reader: &Reader) -> Result<LogHead, Pr
 impl ActionLog {
     /// Reads the log at `path`, but not what it says.
     pub fn load(path: &Path) -> Result<Self, Problem> {
-        let whence = "`faxsim check --out DIR` writes logs of what it finds";
+        let whence = "`faxsim check --out DIR` writes a log for each counterexample";
         let (name, text) = super::file::read(path, "a log", whence, u64::MAX)?;
         Self::parse(&name, &text)
     }
@@ -172,8 +172,7 @@ impl ActionLog {
         let Some((_, end, _)) = lines.by_ref().find(|(.., line)| line.trim_end() == SEPARATOR)
         else {
             let message = format!(
-                "a line `{SEPARATOR}` is missing; it stands between where the log begins and what \
-                 happens"
+                "the `{SEPARATOR}` line between the header and the actions is missing"
             );
             return Err(source(text).problem(&Place::File(text.len()..text.len()), message));
         };
@@ -439,13 +438,13 @@ call job 1   # the first
         let said = |text: &str| head(text).unwrap_err().to_string();
         assert_eq!(
             said("servers = 2"),
-            "a.log:1:12: a line `---` is missing; it stands between where the log begins and what \
-             happens\n1 | servers = 2\n  |            ^"
+            "a.log:1:12: the `---` line between the header and the actions is missing\n1 | \
+             servers = 2\n  |            ^"
         );
         assert_eq!(
             said("rules = \"ideal-pool\"\nservers = 2\nroom = 1\njobs = [\"none\"]\n---\n"),
-            "a.log:1:9: `ideal-pool` has one dispatcher that never fails; write other rules\n\
-             1 | rules = \"ideal-pool\"\n  |         ^^^^^^^^^^^^"
+            "a.log:1:9: `ideal-pool` has a single dispatcher that never fails; choose another \
+             policy\n1 | rules = \"ideal-pool\"\n  |         ^^^^^^^^^^^^"
         );
         assert!(said("rule = 1\n---\n").contains("unknown key `rule`; did you mean `rules`?"));
         assert!(said("---\n").contains("`rules` is missing"));

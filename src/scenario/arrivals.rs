@@ -42,20 +42,20 @@ pub(super) fn resolve_traffic(
 ) -> Result<Traffic, Problem> {
     let given: Vec<_> = WHEN.into_iter().filter(|key| table.get(key).is_some()).collect();
     if let [first, second, ..] = given[..] {
-        let message = format!("`{second}` and `{first}` both say when documents come; keep one");
+        let message = format!("`{second}` and `{first}` both set the arrival times; keep only one");
         return Err(reader.problem_of_keys(table, &[second], &message));
     }
     if keys.every.is_some() && keys.stages.is_none() {
-        let message = "`every` says when stages come again; give `stages`, or leave it out";
+        let message = "`every` repeats `stages`; add `stages` or remove `every`";
         return Err(reader.problem_of_keys(table, &["every"], message));
     }
     if keys.think_time.is_some() != keys.sources.is_some() {
-        let message = "`sources` and `think-time` belong together; give both, or neither";
+        let message = "`sources` and `think-time` must be used together; set both or neither";
         return Err(reader.problem_of_keys(table, &["think-time", "sources"], message));
     }
     let is_log = keys.log.is_some() || keys.xferfaxlog.is_some();
     if !is_log && let Some(entry) = OF_LOGS.iter().find_map(|key| table.entry(key)) {
-        let message = format!("`{}` is for the calls of a `log`; leave it out", entry.key);
+        let message = format!("`{}` applies only to traffic from a `log`; remove it", entry.key);
         return Err(reader.problem(&entry.place, message));
     }
     let arrivals = if is_log {
@@ -71,7 +71,8 @@ pub(super) fn resolve_traffic(
     } else if let Some(interval) = keys.interval.take() {
         if interval.mean() == 0.0 {
             let message =
-                "documents would never cease to come; make `interval` longer than nothing";
+                "`interval` is zero, which would generate faxes without end; make it greater \
+                 than zero";
             return Err(reader.problem_of_keys(table, &["interval"], message));
         }
         Arrivals::Renewal { interval, mix: mix(&mut keys, table, reader)? }
@@ -79,22 +80,23 @@ pub(super) fn resolve_traffic(
         let mix = mix(&mut keys, table, reader)?;
         if !matches!(mix.route, Route::ToFacsimile(..) | Route::BetweenTerminals(..)) {
             let message =
-                "`sources` are senders at terminals, of one document to one receiver each";
+                "`sources` requires faxes that clients send to one recipient each";
             return Err(reader.problem_of_keys(table, &["sources"], message));
         }
         if think_time.mean() == 0.0 {
             let message =
-                "documents would never cease to come; make `think-time` longer than nothing";
+                "`think-time` is zero, which would generate faxes without end; make it greater \
+                 than zero";
             return Err(reader.problem_of_keys(table, &["think-time"], message));
         }
         if keys.batch != Distribution::Constant(1.0) {
-            let message = "each of the `sources` has one document under way; leave `batch` out";
+            let message = "each of the `sources` has only one fax in progress at a time; remove `batch`";
             return Err(reader.problem_of_keys(table, &["batch"], message));
         }
         Arrivals::Sources { sources, think_time, mix }
     } else {
-        let message = "nothing says when these documents come; give one of `at`, `rate`, `stages`, \
-                       `interval`, `sources`, `log`, `xferfaxlog`";
+        let message = "this traffic has no arrival times; add one of `at`, `rate`, `stages`, `interval`, \
+             `sources`, `log`, `xferfaxlog`";
         return Err(reader.problem(&table.place, message));
     };
     let TrafficKeys { name, active, priority, send_at, expires_after, .. } = keys;
@@ -133,8 +135,8 @@ fn replayed(keys: &mut TrafficKeys, table: &Table, reader: &Reader) -> Result<Re
         Log::Calls(log) => {
             refuse_what_rows_say(&WHAT[..2], keys, table, reader)?;
             let Some([(document, _)]) = keys.documents.as_deref() else {
-                let message = "a log knows numbers of pages alone; name in `documents` the one document whose pages they \
-                               are";
+                let message = "a log records only page counts; set `documents` to the one document type \
+                     that supplies the pages";
                 return Err(reader.problem_of_keys(table, &["documents"], message));
             };
             let as_long = keys.logged_call_times == Some(true);
@@ -151,15 +153,15 @@ fn refuse_what_rows_say(
     reader: &Reader,
 ) -> Result<(), Problem> {
     if let Some(entry) = said.iter().find_map(|key| table.entry(key)) {
-        let message = format!("the log's rows say `{}` themselves; leave it out", entry.key);
+        let message = format!("`{}` comes from the rows of the log; remove it", entry.key);
         return Err(reader.problem(&entry.place, message));
     }
     if keys.batch != Distribution::Constant(1.0) {
-        let message = "each row of a log is one document; leave `batch` out";
+        let message = "each row of a log is one fax; remove `batch`";
         return Err(reader.problem_of_keys(table, &["batch"], message));
     }
     if keys.service != Service::Send {
-        let message = "each row of a log is one document to one receiver; leave `service` out";
+        let message = "each row of a log is one fax to one recipient; remove `service`";
         return Err(reader.problem_of_keys(table, &["service"], message));
     }
     Ok(())
@@ -172,13 +174,14 @@ fn mix(keys: &mut TrafficKeys, table: &Table, reader: &Reader) -> Result<Mix, Pr
     else {
         let missing = WHAT.iter().find(|key| table.get(key).is_none()).unwrap_or(&WHAT[0]);
         let message = format!(
-            "`{missing}` is missing; say `from` whom, `to` whom, and which `documents` come"
+            "`{missing}` is missing; traffic needs senders (`from`), recipients (`to`) and \
+             `documents`"
         );
         return Err(reader.problem(&table.place, message));
     };
     for (key, is_given) in [("send-at", keys.send_at.is_some()), ("hours", keys.hours.is_some())] {
         if is_given && to.iter().all(|end| end.facsimile().is_none()) {
-            let message = "this is for documents to facsimiles; leave it out";
+            let message = "this key applies only to faxes sent to remote fax machines; remove it";
             return Err(reader.problem_of_keys(table, &[key], message));
         }
     }
@@ -198,7 +201,7 @@ fn route(
     let service = keys.service;
     let is_named_twice = (1..to.len()).any(|index| to[..index].contains(&to[index]));
     match (Ends::new(from), service, Ends::new(&to)) {
-        (Ends::Mixed, ..) => problem("from", "make `from` all terminals or all facsimiles"),
+        (Ends::Mixed, ..) => problem("from", "`from` mixes clients and remote fax machines; list only one kind"),
         (Ends::Facsimiles(from), Service::Send, Ends::Terminals(to)) => {
             let is_given = |key: &&str| match *key {
                 "priority" => keys.priority != PRIORITY,
@@ -207,15 +210,16 @@ fn route(
             let Some(key) = SUBMITTED.into_iter().find(is_given) else {
                 return Ok(Route::ToTerminal(from, to));
             };
-            let message = format!("`{key}` is for what terminals submit; leave it out");
+            let message = format!("`{key}` applies only to faxes that clients submit; remove it");
             problem(key, &message)
         }
         (Ends::Facsimiles(_), Service::Send, _) => {
-            problem("to", "facsimiles send to terminals; make `to` all terminals")
+            problem("to", "remote fax machines can send only to clients; list only clients in `to`")
         }
         (Ends::Facsimiles(_), ..) => problem(
             "service",
-            "this is for what terminals submit; make `service` send, or `from` terminals",
+            "only clients can use this service; set `service` to `send`, or list only clients in \
+             `from`",
         ),
         (Ends::Terminals(from), Service::Send, Ends::Facsimiles(to)) => {
             Ok(Route::ToFacsimile(from, to))
@@ -225,14 +229,14 @@ fn route(
         }
         (Ends::Terminals(_), Service::Send, Ends::Mixed) => problem(
             "to",
-            "one document goes to a facsimile or to a terminal; make `to` all of one kind, or `service` \
-             broadcast or circulation",
+            "`to` mixes clients and remote fax machines; list only one kind, or set `service` to \
+             `broadcast` or `circulation`",
         ),
         (Ends::Terminals(_), Service::Board, Ends::Facsimiles(_) | Ends::Mixed) => {
-            problem("to", "only terminals look at a board; make `to` all terminals")
+            problem("to", "only clients can read a bulletin board; list only clients in `to`")
         }
         (Ends::Terminals(_), ..) if is_named_twice => {
-            problem("to", "a receiver is named twice; name each once")
+            problem("to", "a recipient is listed twice; list each only once")
         }
         (Ends::Terminals(from), ..) => Ok(Route::ToAll(service, from, to)),
     }
@@ -290,8 +294,8 @@ fn run_time_stages(
         )
     };
     if !stages.iter().all(fits) {
-        let message = "stages that come again have clock times; write them as \"09:30\" with \
-                       every day, as \"Tue 09:30\" with every week";
+        let message = "repeating stages need clock times; use the form \"09:30\" with `every = \"day\"`, \
+             and \"Tue 09:30\" with `every = \"week\"`";
         return Err(reader.problem_of_keys(table, &["stages"], message));
     }
     Ok((shifted(stages, reader.start), Some(every.period())))

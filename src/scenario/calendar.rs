@@ -106,8 +106,8 @@ pub enum Moment {
 
 impl Moment {
     /// What moments look like.
-    pub(super) const EXAMPLES: &str = "a span since the start such as \"90 s\", or a time of day \
-                                       such as \"09:30\" or \"Tue 09:30\"";
+    pub(super) const EXAMPLES: &str = "a time since the start such as \"90 s\", or a time of day such as \"09:30\" or \"Tue \
+         09:30\"";
 
     /// The first such instant at or after `now` of a run that starts when the clock shows `start`; a
     /// span that has passed is `now`.
@@ -166,7 +166,7 @@ impl FromStr for Moment {
             return time_of_day(text).map(Self::Daily);
         }
         text.parse().map(Self::Since).map_err(|error: QuantityError| match error {
-            QuantityError::NoNumber => format!("this is no instant; write {}", Self::EXAMPLES),
+            QuantityError::NoNumber => format!("invalid time; expected {}", Self::EXAMPLES),
             error => error.explain::<Span>(),
         })
     }
@@ -178,7 +178,7 @@ impl FromStr for Clock {
     fn from_str(text: &str) -> Result<Self, String> {
         let example = "such as \"Mon 08:00\"";
         let Some((weekday, time)) = text.split_once(BLANKS) else {
-            return Err(format!("this is no weekday and time of day; write them {example}"));
+            return Err(format!("expected a weekday and a time of day, {example}"));
         };
         let day = self::weekday(weekday).map_err(|message| format!("{message}, {example}"))?;
         Ok(Self::new(DAY * day + time_of_day(time)?))
@@ -188,14 +188,14 @@ impl FromStr for Clock {
 /// The number of a weekday, from 0 for Monday.
 pub(super) fn weekday(name: &str) -> Result<u64, String> {
     let day = WEEKDAYS.iter().position(|known| *known == name);
-    let otherwise = || format!("`{name}` is no weekday; write one of {}", WEEKDAYS.join(", "));
+    let otherwise = || format!("`{name}` is not a weekday; use one of {}", WEEKDAYS.join(", "));
     day.map(|day| day as u64).ok_or_else(otherwise)
 }
 
 /// Reads "09:30" or "09:30:15" into the span since midnight.
 pub(super) fn time_of_day(text: &str) -> Result<Span, String> {
     let error =
-        || format!("`{text}` is no time of day; write one such as \"09:30\" or \"09:30:15\"");
+        || format!("`{text}` is not a time of day; use the form \"09:30\" or \"09:30:15\"");
     let number = |digits: &str, limit: u64, shortest: usize| {
         let is_number = (shortest..=2).contains(&digits.len())
             && digits.bytes().all(|digit| digit.is_ascii_digit());

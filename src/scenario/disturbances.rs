@@ -14,28 +14,28 @@ pub use crate::record::events::Effect;
 use crate::units::{Span, Time};
 
 section! {
-    /// Messages over the LANs that are lost, come twice or come late. One that is about all messages
-    /// between two groups of nodes is a partition, and about one direction only a one-way partition.
+    /// LAN messages that are lost, duplicated or delayed. Losing all messages between two groups of
+    /// nodes models a network partition, which can be one-way.
     pub struct Disturbance {
-        /// Its name; disturbance1, disturbance2 and so on when absent.
+        /// Its name. Default: disturbance1, disturbance2 and so on.
         name: String = text(), filled;
-        /// Whether it happens at all.
+        /// Whether it is enabled.
         active: bool = boolean(), default "true";
-        /// What becomes of the messages: `lost`, `doubled` (they come, and once more later) or `late`
-        /// (others overtake them). Documents between servers, and to terminals, can only be lost:
-        /// their sessions break. What a terminal submits comes whatever happens.
+        /// What happens to the messages: `lost`, `doubled` (a duplicate arrives later) or `late`
+        /// (others overtake them). Fax transfers between servers and to clients can only be lost,
+        /// which breaks their session. Submissions from clients always arrive.
         effect: Effect = choice(&EFFECTS), default r#""lost""#;
-        /// Servers and terminals whose messages they are; those of all when absent.
+        /// The sending servers and clients. Default: all.
         from: Option<Vec<Node>> = one_or_many(Station), optional;
-        /// Servers and terminals for which they are; for all when absent.
+        /// The receiving servers and clients. Default: all.
         to: Option<Vec<Node>> = one_or_many(Station), optional;
-        /// Messages that arrive from this instant on.
+        /// Affects messages that arrive from this time on.
         at: Time = instant(), required;
-        /// For how long.
+        /// Its duration.
         r#for: Span = quantity("1 ms", "36525 d"), required;
-        /// Only the first so many of them; all when absent.
+        /// Affects only this many messages. Default: all.
         messages: Option<u32> = whole(1, 1_000_000), optional;
-        /// How much later those come that are late, or come once more.
+        /// The delay of a late or duplicate message.
         by: Span = quantity("1 ms", "1 d"), default r#""1 s""#;
     }
 }
@@ -68,7 +68,7 @@ impl Shape for Station {
     }
 
     fn wanted(&self) -> String {
-        "the name of a server or terminal".to_owned()
+        "the name of a server or client".to_owned()
     }
 
     fn read(&self, node: &Value, reader: &Reader) -> Result<Node, Problem> {

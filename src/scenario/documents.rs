@@ -18,19 +18,20 @@ pub(super) const RESOLUTIONS: [(&str, Resolution); 2] =
     [("standard", Resolution::Standard), ("fine", Resolution::Fine)];
 
 section! {
-    /// A page kind of the scenario's own, next to the ITU-T test charts itu1 to itu8: the pages of a file, or the sizes of
-    /// one page.
+    /// A custom page type, in addition to the ITU-T test charts itu1 to itu8: the pages of a file,
+    /// or the sizes of one page.
     pub(super) struct PageKeys => PageSpec, resolve_page {
-        /// A black and white TIFF or PBM file, relative to the scenario file. Its pages have their real sizes at the
-        /// `resolution` of the document. A document that names a file of several pages has all of them, in order.
+        /// A black-and-white TIFF or PBM file, relative to the scenario file. Page sizes are
+        /// computed at the document's `resolution`. A multi-page file adds all its pages to a
+        /// document, in order.
         file: Option<Vec<FilePage>> = page_file(), optional;
-        /// Size of the bitmap; needed where there is no `file`, as are the next three.
+        /// Size of the bitmap. Without `file`, this and the next three keys are required.
         raw: Option<Octets> = octets(), optional;
-        /// Size when coded by modified Huffman (T.4 one-dimensional).
+        /// Size with Modified Huffman encoding (T.4 one-dimensional).
         mh: Option<Octets> = octets(), optional;
-        /// Size when coded by modified READ (T.4 two-dimensional).
+        /// Size with Modified READ encoding (T.4 two-dimensional).
         mr: Option<Octets> = octets(), optional;
-        /// Size when coded by modified modified READ (T.6).
+        /// Size with Modified Modified READ encoding (T.6).
         mmr: Option<Octets> = octets(), optional;
     }
 }
@@ -50,18 +51,18 @@ pub struct PageSpec {
 }
 
 section! {
-    /// A kind of document that terminals and facsimiles send.
+    /// A type of document that clients and remote fax machines send.
     pub(super) struct DocumentKeys => DocumentSpec, resolve_document {
-        /// Page kinds: itu1 to itu8 or a name under `pages`.
+        /// Page types: itu1 to itu8, or a name under `pages`.
         pages: Vec<String> = list(page_name()).at_least(1), required;
-        /// How many pages (a draw is rounded, and one at least), each drawn from `pages`; when absent the pages are those listed, in
-        /// order.
+        /// Number of pages (rounded, at least 1), each drawn from `pages`. Default: the listed
+        /// pages, in order.
         count: Option<Distribution> = count_distribution(), optional;
-        /// At which resolution it was scanned: which sizes of itu1 to itu8 and of files are meant (other page kinds have one
-        /// size), and what its image is scaled from.
+        /// The scan resolution. It sets the sizes of itu1 to itu8 and of pages from files (other
+        /// page types have one size), and is the basis for scaling.
         resolution: Resolution = choice(&RESOLUTIONS), default r#""standard""#;
-        /// How long a call with it between a server and a facsimile holds a line in all, dialling included;
-        /// when absent as long as dialling, T.30 and its pages take.
+        /// Total line holding time of a call between a server and a remote fax machine, including
+        /// dialling. Default: the time that dialling, T.30 and the pages take.
         holding_time: Option<Distribution> = time_distribution(), optional;
     }
 }
@@ -88,7 +89,7 @@ fn resolve_page(keys: PageKeys, table: &Table, reader: &Reader) -> Result<PageSp
     let given = SIZES.iter().find(|key| table.get(key).is_some());
     if let Some(pages) = keys.file {
         if let Some(key) = given {
-            let message = format!("`file` says how large its pages are; leave out `{key}`");
+            let message = format!("the page sizes come from `file`; remove `{key}`");
             return Err(reader.problem_of_keys(table, &[key], &message));
         }
         let PageSizes { raw, mh, mr, mmr } = pages[0].at(Resolution::Standard);
@@ -96,7 +97,7 @@ fn resolve_page(keys: PageKeys, table: &Table, reader: &Reader) -> Result<PageSp
     }
     if given.is_none() {
         let message =
-            "it is not said what these pages are; add `file = ...`, the path of a TIFF or PBM file";
+            "this page type has no content; add `file = ...` with the path of a TIFF or PBM file";
         return Err(reader.problem(&table.place, message));
     }
     let size = |key| reader.required(table, key, &octets());
@@ -104,7 +105,8 @@ fn resolve_page(keys: PageKeys, table: &Table, reader: &Reader) -> Result<PageSp
     for (key, coded) in [("mh", page.mh), ("mr", page.mr), ("mmr", page.mmr)] {
         if coded > page.raw {
             let message = format!(
-                "`{key}` is {coded} and `raw` {}; a coded page is not larger than its bitmap",
+                "`{key}` ({coded}) exceeds `raw` ({}); an encoded page cannot be larger than its \
+                 bitmap",
                 page.raw
             );
             return Err(reader.problem_of_keys(table, &[key], &message));

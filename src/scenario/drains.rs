@@ -8,18 +8,18 @@ use crate::ids::ServerId;
 use crate::units::{Span, Time};
 
 section! {
-    /// A server that is taken out of use as planned: from an instant on it takes no new calls and
-    /// documents, it stops when it has nothing left to do, and is put into use again later.
+    /// Planned downtime of a server: it accepts no new calls or faxes, shuts down once it is idle,
+    /// and returns to service later.
     pub struct Drain {
-        /// Its name; drain1, drain2 and so on when absent.
+        /// Its name. Default: drain1, drain2 and so on.
         name: String = text(), filled;
-        /// Which server.
+        /// The server to drain for planned downtime.
         server: Name<ServerId> = name(), required;
-        /// Whether it happens at all.
+        /// Whether it is enabled.
         active: bool = boolean(), default "true";
-        /// When it begins.
+        /// When the drain starts.
         at: Time = instant(), required;
-        /// After how long the server is put into use again, stopped or not.
+        /// Time until the server returns to service, even if it has not shut down.
         r#for: Span = quantity("1 s", "36525 d"), required;
     }
 }

@@ -19,40 +19,40 @@ use crate::units::text::{Quantity, QuantityError};
 use crate::units::{Octets, Span};
 
 section! {
-    /// What `faxsim test` checks of the scenario's runs.
+    /// An expectation that `faxsim test` checks against the scenario's runs.
     pub struct Expectation => Self, check_expectation {
-        /// A measure that `faxsim metrics` lists, a comparison (`<`, `<=`, `>`, `>=`, `==` or `!=`), and a
-        /// limit with the measure's unit, as in `delivery_time.p95 < 120 s` or `lost == 0`; or several. With
-        /// `~` it is to agree with an exact value, which lies in the 99 % interval of the mean.
+        /// One or more conditions: a metric from `faxsim metrics`, an operator (`<`, `<=`, `>`,
+        /// `>=`, `==` or `!=`) and a limit in the metric's unit, as in `delivery_time.p95 < 120 s`.
+        /// `~` requires an exact value to lie in the 99 % confidence interval of the mean.
         that: Vec<Claim> = one_or_many(ClaimText).at_least(0), default "[]";
-        /// Messages that some fax has in this order, with any others in between: each as `faxsim trace --format
-        /// letters` prints it, or its letter alone, as in `["a", "d"]`.
+        /// Messages that some fax must have in this order, with any others in between. Write each
+        /// as `faxsim trace --format letters` prints it, or as its letter, as in `["a", "d"]`.
         messages: Vec<String> = one_or_many(MessageText).at_least(0), default "[]";
-        /// It is about the mean of so many runs, with the seeds 1, 2, 3 and so on: it is met when the
-        /// mean's whole 95 % interval is on the right side, and not met when all of it is on the wrong
-        /// one. When absent it is about the one run of the scenario's own seed.
+        /// Tests the mean of this many runs, with random seeds 1, 2, 3 and so on. It passes if the
+        /// whole 95 % confidence interval meets the limit, and fails if none of it does. Default:
+        /// one run with the scenario's random seed.
         replications: Option<u32> = whole(2, 100_000), optional;
-        /// The rules under which it is to be so; the scenario's own when absent.
+        /// The policies to test. Default: the scenario's own.
         rules: Option<Vec<&'static str>> = one_or_many(RulesName), optional;
-        /// Values that are different in its runs, each as `path=value`, as with `--set`.
+        /// Overrides for its runs, each `path=value` as for `--set`.
         set: Vec<String> = list(text()), default "[]";
-        /// With `~` and `faxsim test --full`: as a share of the exact value, how far the interval may reach to
-        /// either side; when absent 0.01, and 0.05 of a chance below 0.01.
+        /// With `~` and `faxsim test --full`: maximum half-width of the interval, as a fraction of
+        /// the exact value. Default: 0.01, or 0.05 for a probability below 0.01.
         within: Option<f64> = share(), optional;
-        /// With `~`: as a share of the exact value, how far from the interval it may be, where theory is
-        /// about something larger than can be run.
+        /// With `~`: how far the exact value may lie outside the interval, as a fraction of that
+        /// value. For theory about systems too large to simulate.
         allowance: Option<f64> = share(), optional;
-        /// With `~`: it is checked with `faxsim test --full` alone, where a short run says too little.
+        /// With `~`: check it only in `faxsim test --full`, because a short run is too imprecise.
         only_full: bool = boolean(), default "false";
     }
 }
 
 section! {
-    /// What `faxsim test --full` runs instead, for expectations with `~`.
+    /// Overrides that `faxsim test --full` applies to expectations with `~`.
     pub struct Full {
-        /// How long the runs are; as always when absent.
+        /// Duration of each run. Default: unchanged.
         length: Option<Span> = super::shape::quantity("1 ms", "36525 d"), optional;
-        /// How many there are; as many as the expectation says when absent.
+        /// Number of runs. Default: that of the expectation.
         replications: Option<u32> = whole(2, 1_000_000), optional;
     }
 }
@@ -69,20 +69,20 @@ fn check_expectation(
     if that.is_empty() && messages.is_empty() {
         return problem(
             "that",
-            "nothing is expected; add `that = ...`, a measure, a comparison and a limit, such as \
+            "this expectation is empty; add `that = ...` with a condition such as \
              \"delivery_time.p95 < 120 s\", or `messages = ...`",
         );
     }
     if agrees && replications.is_none() {
         return problem(
             "that",
-            "whether a mean agrees with an exact value takes several runs; add `replications = 20`",
+            "comparing a mean with an exact value needs several runs; add `replications = 20`",
         );
     }
     if rules.is_some() && set.iter().any(|option| option.trim_start().starts_with("rules=")) {
         return problem(
             "set",
-            "`rules` says under which rules it is to be so; leave them out here",
+            "`rules` already sets the policy of this expectation; remove it from `set`",
         );
     }
     let given = [
@@ -92,7 +92,7 @@ fn check_expectation(
     ];
     for (key, given) in given {
         if given && !agrees {
-            return problem(key, "this is for comparisons by `~`; leave it out");
+            return problem(key, "this key applies only to comparisons with `~`; remove it");
         }
     }
     Ok(expectation)
@@ -132,8 +132,8 @@ impl Claim {
         let is = |other: f64| limit.total_cmp(&other).is_eq();
         let who = match comparison {
             Comparison::AtLeast if is(0.0) => "every result meets",
-            Comparison::More if is(0.0) && most.is_finite() => "every result but 0 % meets",
-            Comparison::Less if is(most) => "every result but 100 % meets",
+            Comparison::More if is(0.0) && most.is_finite() => "every result except 0 % meets",
+            Comparison::Less if is(most) => "every result except 100 % meets",
             Comparison::AtMost if is(most) => "every result meets",
             Comparison::Less | Comparison::AtMost if *limit > most => "every result meets",
             Comparison::More if is(most) => "no result meets",
@@ -146,7 +146,7 @@ impl Claim {
             let number = if limit_text == "1" { "one" } else { limit_text };
             let _ = write!(
                 said,
-                ": {limit_text} is {percent} %; for {number} per cent write `{limit_text} %`"
+                ": {limit_text} means {percent} %; for {number} per cent, write `{limit_text} %`"
             );
         }
         Some(said)
@@ -231,7 +231,7 @@ impl Shape for ClaimText {
     }
 
     fn wanted(&self) -> String {
-        "a measure, a comparison and a limit, such as \"delivery_time.p95 < 120 s\"".to_owned()
+        "a metric, an operator and a limit, such as \"delivery_time.p95 < 120 s\"".to_owned()
     }
 
     fn read(&self, node: &Node, reader: &Reader) -> Result<Claim, Problem> {
@@ -281,8 +281,8 @@ pub(super) fn read_claim(text: &str, reader: &Reader) -> Result<Claim, String> {
 fn claim<'t>(text: &'t str, reader: &Reader) -> Result<Claim, Wrong<'t>> {
     let wrong = |piece, message: String| Wrong { piece, message };
     let Some((measure, comparison, limit)) = Comparison::split(text) else {
-        let message = "there is no comparison; write a measure, one of <, <=, >, >=, ==, != and \
-                       ~, and a limit, such as \"lost == 0\"";
+        let message = "the comparison operator is missing; expected a metric, one of <, <=, >, >=, ==, != \
+             and ~, and a limit, such as \"lost == 0\"";
         return Err(wrong(text, message.to_owned()));
     };
     let unit = unit_of(measure, reader).map_err(|message| wrong(measure, message))?;
@@ -291,7 +291,7 @@ fn claim<'t>(text: &'t str, reader: &Reader) -> Result<Claim, Wrong<'t>> {
     }
     let value = limit_in(unit, limit).map_err(|message| wrong(limit, message))?;
     if value > 1.0 && metrics::argument(measure).is_some() {
-        let message = format!("`{measure}` is a share, at most 100 %; write one such as 95 %");
+        let message = format!("`{measure}` is a percentage and cannot exceed 100 %; use a limit such as 95 %");
         return Err(wrong(limit, message));
     }
     Ok(Claim {
@@ -325,8 +325,8 @@ fn no_share(measure: &str, limit: &str, reader: &Reader) -> String {
         _ => "within(1 h) >= 95 %".to_owned(),
     };
     format!(
-        "`{measure}` is a number, and {limit} is a share; write a number such as 3, or take a measure \
-         that is a share, as in `{share}`"
+        "`{measure}` is a number, but {limit} is a percentage; use a number such as 3, or a \
+         metric that is a percentage, as in `{share}`"
     )
 }
 
@@ -348,7 +348,7 @@ pub(super) fn unit_of(measure: &str, reader: &Reader) -> Result<&'static str, St
     let is_it = |name| of_part.as_deref() == Some(name) || of_run == Some(name);
     let found = metrics::all().find(|metric| is_it(metric.name)).map(|metric| metric.unit);
     found.ok_or_else(|| {
-        format!("there is no measure `{measure}`; {}", nearest(measure, &measures(reader)))
+        format!("unknown metric `{measure}`; {}", nearest(measure, &measures(reader)))
     })
 }
 
@@ -372,31 +372,32 @@ fn nearest(measure: &str, names: &[String]) -> String {
         .filter(|name| name.strip_prefix(measure).is_some_and(|rest| rest.starts_with(['.', '('])))
         .collect();
     if let ([one], false) = (&below[..], measure.is_empty()) {
-        return format!("write one such as `{one}`");
+        return format!("use a full name such as `{one}`");
     }
     if !measure.is_empty() && !below.is_empty() {
-        return format!("write one of {}", quoted_list(&below));
+        return format!("use one of {}", quoted_list(&below));
     }
     let part = measure.split_once('.').map_or("", |(part, _)| part);
     if is_placeholder(part) {
-        return format!("write the name of one instead of {part}");
+        return format!("replace {part} with a name from the scenario");
     }
-    hint(measure, names, || "`faxsim metrics` lists all there are".to_owned())
+    hint(measure, names, || "`faxsim metrics` lists all metrics".to_owned())
 }
 
 /// A limit in a measure's unit, or what is wrong with it.
 fn limit_in(unit: &str, text: &str) -> Result<f64, String> {
     if text.is_empty() {
-        return Err("there is no limit after the comparison; write one".to_owned());
+        return Err("the limit is missing; add one after the operator".to_owned());
     }
     match unit {
         "s" => quantity::<Span>(text).map(Span::as_secs_f64),
         "B" => quantity::<Octets>(text).map(|octets| octets.get() as f64),
         "1" => share_or_number(text).ok_or_else(|| {
-            format!("`{text}` is not a number, and this measure has no unit; write one such as 0")
+            format!("`{text}` is not a plain number, and this metric has no unit; use a number such \
+                 as 0")
         }),
         unit => text.strip_suffix(unit).and_then(|text| number(text.trim_end())).ok_or_else(|| {
-            format!("`{text}` is not a number of {unit}; write one such as \"1.5 {unit}\"")
+            format!("`{text}` is not a number with the unit {unit}; use the form \"1.5 {unit}\"")
         }),
     }
 }
@@ -472,18 +473,19 @@ mod tests {
         };
         assert_eq!(
             told("blocked < 1"),
-            "every result but 100 % meets blocked < 1: 1 is 100 %; for one per cent write `1 %`"
+            "every result except 100 % meets blocked < 1: 1 means 100 %; for one per cent, write \
+             `1 %`"
         );
         assert_eq!(
             told("blocked <= 2.5"),
-            "every result meets blocked <= 2.5: 2.5 is 250 %; for 2.5 per cent write `2.5 %`"
+            "every result meets blocked <= 2.5: 2.5 means 250 %; for 2.5 per cent, write `2.5 %`"
         );
         assert_eq!(
             told("accessibility >= 99"),
-            "no result meets accessibility >= 99: 99 is 9900 %; for 99 per cent write `99 %`"
+            "no result meets accessibility >= 99: 99 means 9900 %; for 99 per cent, write `99 %`"
         );
         assert_eq!(told("blocked <= 100 %"), "every result meets blocked <= 100 %");
-        assert_eq!(told("within(1 h) > 0"), "every result but 0 % meets within(1 h) > 0");
+        assert_eq!(told("within(1 h) > 0"), "every result except 0 % meets within(1 h) > 0");
         assert_eq!(told("delivery_time.max >= 0 s"), "every result meets delivery_time.max >= 0 s");
         for that in
             ["within(1 h) >= 1", "blocked < 1 %", "lost < 1", "takeovers > 0", "blocked <= 0"]
@@ -495,69 +497,63 @@ mod tests {
     #[test]
     fn what_is_wrong_is_said_where_it_is() {
         let cases = [
-            ("lst == 0", 9, "there is no measure `lst`; did you mean `lost`?"),
+            ("lst == 0", 9, "unknown metric `lst`; did you mean `lost`?"),
             (
                 "delivery_time < 3 s",
                 9,
-                "there is no measure `delivery_time`; write one of \
-              `delivery_time.mean`, `delivery_time.p50`, `delivery_time.p95`, \
-              `delivery_time.p99`, `delivery_time.max`",
+                "unknown metric `delivery_time`; use one of `delivery_time.mean`, \
+                 `delivery_time.p50`, `delivery_time.p95`, `delivery_time.p99`, \
+                 `delivery_time.max`",
             ),
             (
                 "SERVER.sent < 3",
                 9,
-                "there is no measure `SERVER.sent`; write the name of one \
-              instead of SERVER",
+                "unknown metric `SERVER.sent`; replace SERVER with a name from the scenario",
             ),
             (
                 "server41.sent < 3",
                 9,
-                "there is no measure `server41.sent`; did you mean \
-              `server14.sent`?",
+                "unknown metric `server41.sent`; did you mean `server14.sent`?",
             ),
             (
                 "happiness > 3",
                 9,
-                "there is no measure `happiness`; `faxsim metrics` lists all \
-              there are",
+                "unknown metric `happiness`; `faxsim metrics` lists all metrics",
             ),
             (
                 "lost",
                 9,
-                "there is no comparison; write a measure, one of <, <=, >, >=, ==, != and ~, \
-              and a limit, such as \"lost == 0\"",
+                "the comparison operator is missing; expected a metric, one of <, <=, >, >=, ==, \
+                 != and ~, and a limit, such as \"lost == 0\"",
             ),
             (
                 "lost = 0",
                 9,
-                "there is no comparison; write a measure, one of <, <=, >, >=, ==, != and ~, \
-              and a limit, such as \"lost == 0\"",
+                "the comparison operator is missing; expected a metric, one of <, <=, >, >=, ==, \
+                 != and ~, and a limit, such as \"lost == 0\"",
             ),
             (
                 "delivery_time.p95 < 120",
                 29,
-                "the number 120 has no unit; write a span of time, \
-              such as \"120 s\"",
+                "the number 120 has no unit; expected a duration such as \"120 s\"",
             ),
             (
                 "delivery_time.p95 < 2 KiB",
                 29,
-                "`KiB` is not a unit of a span of time; write \
-              one of ns, us, ms, s, min, h, d, such as \"30 s\"",
+                "`KiB` is not a valid unit for a duration; use one of ns, us, ms, s, min, h, d, \
+                 as in \"30 s\"",
             ),
             (
                 "lost == 0 s",
                 17,
-                "`0 s` is not a number, and this measure has no unit; write \
-              one such as 0",
+                "`0 s` is not a plain number, and this metric has no unit; use a number such as 0",
             ),
             (
                 "server14.lines_busy.mean < 2",
                 36,
-                "`2` is not a number of erlang; write one \
-              such as \"1.5 erlang\"",
+                "`2` is not a number with the unit erlang; use the form \"1.5 erlang\"",
             ),
-            ("lost ==", 8, "there is no limit after the comparison; write one"),
+            ("lost ==", 8, "the limit is missing; add one after the operator"),
         ];
         for (text, column, message) in cases {
             let said = read(&format!("that = \"{text}\"\n")).unwrap_err();
@@ -570,7 +566,7 @@ mod tests {
     fn rules_are_said_once() {
         let twice = "that = \"lost == 0\"\nrules = \"seed\"\nset = [\"rules=hardened\"]\n";
         let said = read(twice).unwrap_err();
-        assert!(said.starts_with("a.toml:8:7: `rules` says under which rules"), "{said}");
+        assert!(said.starts_with("a.toml:8:7: `rules` already sets the policy"), "{said}");
     }
 
     #[test]

@@ -22,38 +22,42 @@ use crate::record::findings::Component;
 use crate::units::{Span, Time};
 
 section! {
-    /// A part that fails: at given instants (`at`), once at an instant drawn by chance (`between`),
-    /// again and again at random (`mean-time-to-failure` and `mean-time-to-repair`), or in the middle of what it
-    /// does (`before-output`).
+    /// A component that fails: at fixed times (`at`), once at a random time (`between`), repeatedly
+    /// at random (`mean-time-to-failure` and `mean-time-to-repair`), or in the middle of an
+    /// operation (`before-output`).
     pub(super) struct FaultKeys => Fault, resolve_fault {
-        /// Its name; fault1, fault2 and so on when absent.
+        /// Its name. Default: fault1, fault2 and so on.
         name: String = text(), filled;
-        /// What fails: a server, LAN, bridge, trunk or facsimile by its name, or a part of a server such as
-        /// `server14.unit`, `.line`, `.storage` or `.imaging`. With `server14.hook` the next line
-        /// of the server that ends a call stays busy until it is repaired. The queue and its
-        /// `.storage` fail only where the rules have one.
+        /// What fails: a server, LAN, bridge, trunk or remote fax machine, or a server component:
+        /// `server14.unit` (fax modem), `.line`, `.storage` (disk) or `.imaging` (rendering). With
+        /// `.hook`, the next line to end a call stays busy until repaired. The queue and its
+        /// `.storage` fail only under a policy that has one.
         part: Part = PartName, required;
-        /// Whether it happens at all.
+        /// Whether it is enabled.
         active: bool = boolean(), default "true";
-        /// When it fails.
+        /// When the outage starts.
         at: Option<Vec<Time>> = instants_in_order(), optional;
-        /// It fails once, at an instant between these two, each equally likely.
+        /// Fails once, at a uniformly random time in this range.
         between: Option<(Time, Time)> = interval(), optional;
-        /// Of a server: it stops before it does this, or these: all that it does is numbered from 1, messages, calls and
-        /// timers, but no heartbeats. What it has decided is in its journal by then, but the rest of it never happens.
+        /// Crashes a server just before each of these outputs. Its messages, calls and timers (not
+        /// heartbeats) are numbered from 1. The decision is already in its journal, but the
+        /// remaining outputs never happen.
         before_output: Option<Vec<u32>> = one_or_many(whole(1, u32::MAX)), optional;
-        /// How long after each failure it works again; never when absent.
+        /// Downtime after each failure. Default: never repaired.
         repair_after: Option<Span> = quantity("1 ms", "36525 d"), optional;
-        /// Mean time from the start or the last repair to the next failure (exponential).
+        /// Mean uptime from the start or a repair to the next failure (MTTF, often quoted as MTBF;
+        /// exponential).
         mean_time_to_failure: Option<Span> = quantity("1 s", "36525 d"), optional;
-        /// Mean time from a failure to its repair (exponential).
+        /// Mean downtime per failure (MTTR; exponential). Availability is MTTF / (MTTF + MTTR).
         mean_time_to_repair: Option<Span> = quantity("1 ms", "36525 d"), optional;
-        /// Of a `.line`: how many lines fail at once and are repaired together; 1 when absent.
+        /// For a `.line`: how many lines fail and are repaired together. Default: 1.
         lines: Option<u32> = whole(1, 10_000), optional;
-        /// Of a `.line`: its modem hangs. It takes calls and lets them ring, and the server can't call by it. Of a whole server: a pause,
-        /// as in a VM migration or a long garbage collection. It freezes instead of stopping, and then continues with its memory.
+        /// For a `.line`: its modem hangs, so incoming calls ring unanswered and it cannot dial.
+        /// For a server: it pauses, as in a VM migration or a long garbage collection, then resumes
+        /// with its memory intact.
         hangs: Option<bool> = boolean(), optional;
-        /// Of an `.imaging`: it goes on at this share of its rate; when absent it fails altogether.
+        /// For `.imaging`: rendering continues at this fraction of its rate. Default: it fails
+        /// completely.
         slows_to: Option<f64> = share(), optional;
     }
 }
@@ -184,7 +188,8 @@ impl Shape for PartName {
     }
 
     fn wanted(&self) -> String {
-        "a server, LAN, bridge, trunk or facsimile, or a part of a server such as \"server14.unit\""
+        "a server, LAN, bridge, trunk or remote fax machine, or a component such as \
+         \"server14.unit\""
             .to_owned()
     }
 
@@ -215,15 +220,15 @@ fn part_called(text: &str, reader: &Reader) -> Result<Part, String> {
     if kind == Kind::Queue {
         return match part {
             "storage" => Ok(Part::Storage(reader.queue_id())),
-            _ => Err(format!("a queue has no part `{part}`; its part is `storage`")),
+            _ => Err(format!("a queue has no component `{part}`; its only component is `storage`")),
         };
     }
     if let Some((_, make)) = SERVER_PARTS.iter().find(|(name, _)| *name == part) {
         return Ok(make(number.into()));
     }
     let names = SERVER_PARTS.map(|(name, _)| name);
-    let otherwise = || format!("the parts of a server are {}", quoted_list(&names));
-    Err(format!("a server has no part `{part}`; {}", hint(part, &names, otherwise)))
+    let otherwise = || format!("the components of a server are {}", quoted_list(&names));
+    Err(format!("a server has no component `{part}`; {}", hint(part, &names, otherwise)))
 }
 
 fn resolve_fault(fault: FaultKeys, table: &Table, reader: &Reader) -> Result<Fault, Problem> {
@@ -231,30 +236,30 @@ fn resolve_fault(fault: FaultKeys, table: &Table, reader: &Reader) -> Result<Fau
     let FaultKeys { name, part, active, lines, hangs, slows_to, .. } = fault;
     if hangs.is_some() && !matches!(part, Part::Line(_) | Part::Server(_)) {
         let message =
-            "only a `.line` or a whole server hangs, and this part is neither; leave `hangs` out";
+            "only a `.line` or a whole server can hang; remove `hangs`";
         return Err(reader.problem_of_keys(table, &["hangs"], message));
     }
     if hangs == Some(true) && matches!(part, Part::Server(_)) {
         if matches!(when, When::Outputs { .. }) {
-            let message = "a server stops before an output, and never pauses there; keep `hangs` or `before-output`";
+            let message = "`before-output` crashes a server and cannot pause it; keep either `hangs` or \
+                 `before-output`";
             return Err(reader.problem_of_keys(table, &["hangs"], message));
         }
         if matches!(
             when,
             When::At { repair_after: None, .. } | When::Between { repair_after: None, .. }
         ) {
-            let message = "a pause has to end; give its length as `repair-after`";
+            let message = "a pause must end; set its duration with `repair-after`";
             return Err(reader.problem_of_keys(table, &["hangs"], message));
         }
     }
     if lines.is_some() && !matches!(part, Part::Line(_)) {
         let message =
-            "`lines` says how many lines fail, and this part is not `.line`; leave it out";
+            "`lines` applies only to a `.line` fault; remove it";
         return Err(reader.problem_of_keys(table, &["lines"], message));
     }
     if slows_to.is_some() && !matches!(part, Part::Imaging(_)) {
-        let message = "only image processing slows down, and this part is not `.imaging`; leave \
-                       `slows-to` out";
+        let message = "`slows-to` applies only to an `.imaging` fault; remove it";
         return Err(reader.problem_of_keys(table, &["slows-to"], message));
     }
     let (lines, hangs) = (lines.unwrap_or(1), hangs == Some(true));
@@ -269,12 +274,13 @@ fn when(fault: &FaultKeys, table: &Table, reader: &Reader) -> Result<When, Probl
     let random = (fault.mean_time_to_failure, fault.mean_time_to_repair);
     if let Some(numbers) = &fault.before_output {
         if !matches!(fault.part, Part::Server(_)) {
-            let message = "only a whole server stops before one of its outputs; name the server alone as `part`";
+            let message = "`before-output` applies only to a whole server; set `part` to the server's name";
             return problem(&["before-output"], message);
         }
         if fault.at.is_some() || fault.between.is_some() || random != (None, None) {
             let message =
-                "`before-output` says already when this server stops; keep it or the instants";
+                "`before-output` already sets when this server fails; remove it or the failure \
+                 times";
             return problem(&["before-output"], message);
         }
         let numbers: BTreeSet<_> = numbers.iter().copied().collect_by_insertion();
@@ -283,11 +289,11 @@ fn when(fault: &FaultKeys, table: &Table, reader: &Reader) -> Result<When, Probl
     let given = fault.at.is_some() || fault.between.is_some();
     match (&fault.at, fault.between, random) {
         (Some(_), Some(_), _) => {
-            problem(&["between"], "`at` and `between` both say when this part fails; keep one")
+            problem(&["between"], "`at` and `between` both set the failure time; keep only one")
         }
         (.., (Some(_), _) | (_, Some(_))) if given || repair_after.is_some() => problem(
             &RANDOM,
-            "this fault has both given instants and random ones; keep `at` or `between` with \
+            "this fault mixes scheduled and random failures; keep either `at` or `between` with \
              `repair-after`, or `mean-time-to-failure` with `mean-time-to-repair`",
         ),
         (Some(instants), ..) => Ok(When::At { instants: instants.clone(), repair_after }),
@@ -297,13 +303,13 @@ fn when(fault: &FaultKeys, table: &Table, reader: &Reader) -> Result<When, Probl
         }
         (.., (None, None)) => problem(
             &[],
-            "nothing says when this part fails; give `at` or `between`, or \
-             `mean-time-to-failure` and `mean-time-to-repair`, or for a server `before-output`",
+            "this fault has no failure time; add `at`, `between`, `mean-time-to-failure` with \
+             `mean-time-to-repair`, or (for a server) `before-output`",
         ),
         _ => problem(
             &RANDOM,
-            "a random fault has both `mean-time-to-failure` and `mean-time-to-repair`; give the \
-             other one, too",
+            "a random fault needs both `mean-time-to-failure` and `mean-time-to-repair`; add the \
+             missing one",
         ),
     }
 }

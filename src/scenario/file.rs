@@ -23,7 +23,8 @@ pub(super) fn read(
     let octets = octets(path, what, whence, most).map_err(|message| Problem::of(&name, message))?;
     if let Some(format) = image::format(&octets).filter(|_| str::from_utf8(&octets).is_err()) {
         let message = format!(
-            "this is {format}, and {what} is text; `faxsim explain` says how long the pages of a black and white TIFF take"
+            "this is {format}, but {what} must be text; `faxsim explain` shows the transmission \
+             time of a black-and-white TIFF"
         );
         return Err(Problem::of(&name, message));
     }
@@ -38,16 +39,16 @@ pub(super) fn read(
 /// What is in a file, or why that can't be said; the rest is as for [`read`].
 pub(super) fn octets(path: &Path, what: &str, whence: &str, most: u64) -> Result<Vec<u8>, String> {
     if is_device(path) {
-        return Err("Windows takes this name for a device; give the file another one".to_owned());
+        return Err("Windows reserves this name for a device; use another file name".to_owned());
     }
     up_to(path, most.saturating_mul(1_000_000)).map_err(|error| match error.kind() {
-        ErrorKind::NotFound => format!("there is no such file; {whence}"),
+        ErrorKind::NotFound => format!("file not found; {whence}"),
         // Windows only says that it denies access.
-        _ if path.is_dir() => format!("this is a directory; name {what} file"),
+        _ if path.is_dir() => format!("this is a directory; expected {what} file"),
         ErrorKind::FileTooLarge => {
-            format!("this file has more than {most} MB, and {what} can't; name another one")
+            format!("this file exceeds the limit of {most} MB for {what}; use a smaller file")
         }
-        _ => format!("the file can't be read: {error}"),
+        _ => format!("cannot read the file: {error}"),
     })
 }
 
@@ -77,8 +78,7 @@ fn text(octets: Vec<u8>) -> Result<String, (String, &'static str)> {
     let Some(chars) = utf16(&octets) else {
         return String::from_utf8(octets).map(with_newlines).map_err(|error| {
             let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-            let message = "from here on this is not UTF-8 text, but perhaps Latin-1 or Windows-1252; save the file as \
-                           UTF-8";
+            let message = "invalid UTF-8, possibly Latin-1 or Windows-1252; save the file as UTF-8";
             (with_newlines(String::from_utf8_lossy(valid).into_owned()), message)
         });
     };

@@ -101,7 +101,8 @@ pub(super) fn fill_in(root: &mut Table, source: &Source) -> Result<(), Problem> 
             let Value::Table(own) = &mut node.value else { continue };
             if let Some(count) = own.get(COUNT) {
                 let message = format!(
-                    "`{key}` is one of the group `{group}`, and so can't be several; leave `count` out"
+                    "`{key}` is a member of the group `{group}` and cannot be a group itself; \
+                     remove `count`"
                 );
                 return Err(source.problem(&count.place, message));
             }

@@ -86,7 +86,7 @@ impl FromStr for Hours {
         let mut days = Vec::new();
         for item in text.split(',').map(str::trim) {
             if item.is_empty() {
-                return Err(format!("hours are missing; write {EXAMPLE}"));
+                return Err(format!("an entry is empty; expected {EXAMPLE}"));
             }
             let spans_at = item.find(|c: char| c.is_ascii_digit()).unwrap_or(item.len());
             let (names, span) = item.split_at(spans_at);
@@ -138,13 +138,13 @@ fn days_called(text: &str) -> Result<Vec<u64>, String> {
 /// Begin and end of "17:00-08:30".
 fn span_of_day(text: &str) -> Result<(Span, Span), String> {
     let Some((from, to)) = text.split_once('-') else {
-        return Err(format!("`{text}` has no end; write {EXAMPLE}"));
+        return Err(format!("`{text}` has no end time; expected {EXAMPLE}"));
     };
     let (from, to) = (from.trim(), to.trim());
     let until = if to == "24:00" { DAY } else { time_of_day(to)? };
     let from = time_of_day(from)?;
     if from == until {
-        return Err(format!("`{text}` ends when it begins; write {EXAMPLE}"));
+        return Err(format!("`{text}` starts and ends at the same time; expected {EXAMPLE}"));
     }
     Ok((from, until))
 }

@@ -113,8 +113,9 @@ impl CallTable {
             {
                 let (count, all) = (record.len(), HEADER.join(","));
                 let wanted =
-                    if header.width == 4 { "the four of" } else { "one for each column, with" };
-                let message = format!("this row has {count} fields; write {wanted} {all}");
+                    if header.width == 4 { "the four fields" } else { "one field per column, including" };
+                let plural = if count == 1 { "" } else { "s" };
+                let message = format!("this row has {count} field{plural}; expected {wanted} {all}");
                 return Err(Problem::of(format!("{file}:{line}:1"), message));
             }
             let [at, from, to, document] = header.columns.map(|column| record[column].to_owned());
@@ -234,10 +235,10 @@ impl Header {
         }
         let header = HEADER.join(",");
         Err(match first {
-            None => Problem::of(file, format!("the log is empty; begin with {header}")),
+            None => Problem::of(file, format!("the log is empty; start it with the header {header}")),
             Some(line) => {
                 let message =
-                    format!("this is not a log's header, nor is any row below it; write {header}");
+                    format!("no header found in this row or below it; expected {header}");
                 Problem::of(format!("{file}:{line}:1"), message)
             }
         })
@@ -256,10 +257,10 @@ fn instant(text: &str, date: Option<Written>, day_first: Option<bool>) -> Result
         let either =
             [true, false].map(|day_first| date.date(day_first).map_or(String::new(), Date::day));
         let [one, other] = either;
-        return Err(format!("`{text}` is {one} or {other}; write dates as {one}"));
+        return Err(format!("`{text}` could be {one} or {other}; write dates in the form {one}"));
     }
     let known = date.date(day_first.unwrap_or(true)).map(At::Date);
-    known.ok_or_else(|| format!("`{text}` is no date; write one such as 2026-03-04 09:30"))
+    known.ok_or_else(|| format!("`{text}` is not a date; use the form 2026-03-04 09:30"))
 }
 
 impl Row {
@@ -309,12 +310,13 @@ impl Row {
             }
             (Some((kind, _)), Some(_)) => {
                 let message =
-                    format!("both ends are a {}; write a terminal and a facsimile", kind.noun());
+                    format!("both ends are {}s; one must be a client and the other a remote fax \
+                         machine", kind.noun());
                 return Err(problem(2)(message));
             }
             _ => {
                 let message =
-                    "both ends are numbers; write the name of a terminal for the one that is yours";
+                    "both ends are phone numbers; replace your own with the name of a client";
                 return Err(problem(2)(message.to_owned()));
             }
         };

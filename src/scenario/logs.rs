@@ -58,7 +58,7 @@ impl Shape for LogFiles {
     }
 }
 
-const WANTED: &str = "the path of a log, such as HylaFAX's xferfaxlog or a table of calls";
+const WANTED: &str = "the path of a log, such as HylaFAX's xferfaxlog or a CDR file";
 
 impl Logs {
     /// The log that a source of traffic names, if it names one, and where.
@@ -71,7 +71,7 @@ impl Logs {
         if let Value::Text(rows) = &node.value
             && rows.contains('\n')
         {
-            let name = format!("{}, rows of the log", source.name);
+            let name = format!("{}, inline log", source.name);
             let known = (vec![PathBuf::from(rows)], String::new());
             let read = || CallTable::read(&name, rows).map(|table| Log::Table(Rc::new(table)));
             return Ok(Some((
@@ -80,13 +80,13 @@ impl Logs {
             )));
         }
         let paths = paths(node, source).ok_or_else(|| {
-            source.problem(&node.place, format!("this is {}; write {WANTED}", node.kind()))
+            source.problem(&node.place, format!("expected {WANTED}, found {}", node.kind()))
         })?;
         let reading = reading(traffic, source)?;
         let unreadable = |path: &Path, why: &str| {
             let which =
                 if paths.len() > 1 { format!("{}", path.display()) } else { "the log".to_owned() };
-            source.problem(&node.place, format!("{which} can't be read ({why}); write {WANTED}"))
+            source.problem(&node.place, format!("cannot read {which} ({why}); expected {WANTED}"))
         };
         let mut known = self.0.borrow_mut();
         let log = known

@@ -214,7 +214,7 @@ static DESCRIPTION: LazyLock<Description> = LazyLock::new(Scenario::description)
 
 /// Reads the scenario file at `path`.
 pub fn load(path: &Path, overrides: &Overrides) -> Result<Loaded, Problem> {
-    let whence = "`faxsim new` writes one to start from";
+    let whence = "`faxsim new` creates a starter scenario";
     let (name, text) = file::read(path, "a scenario", whence, file::MOST)?;
     parse(&name, &text, overrides)
 }
@@ -226,7 +226,7 @@ pub fn parse(name: &str, text: &str, overrides: &Overrides) -> Result<Loaded, Pr
         Source { name: name.to_owned(), text: text.to_owned(), sets: overrides.set.clone() };
     let mut root = tree::parse(&source)?;
     if root.entries.is_empty() {
-        let message = "the scenario is empty; `faxsim new` writes one to start from";
+        let message = "the scenario is empty; `faxsim new` creates a starter scenario";
         return Err(Problem::of(format!("{name}:1:1"), message));
     }
     rules::unify_names(&mut root, &source)?;

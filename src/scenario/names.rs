@@ -127,12 +127,12 @@ impl Kind {
             Self::Bridge => "bridge",
             Self::Server => "server",
             Self::Queue => "queue",
-            Self::Policy => "policy",
+            Self::Policy => "selection strategy",
             Self::HuntGroup => "hunt group",
             Self::Trunk => "trunk",
-            Self::Terminal => "terminal",
-            Self::Facsimile => "facsimile",
-            Self::Page => "page kind",
+            Self::Terminal => "client",
+            Self::Facsimile => "remote fax machine",
+            Self::Page => "page type",
             Self::Document => "document",
             Self::Traffic => "traffic",
             Self::Fault => "fault",
@@ -213,30 +213,30 @@ impl Names {
         let noun = kind.noun();
         if !is_name(name) {
             return Err(format!(
-                "`{name}` can't be the name of a {noun}; begin with a letter A to Z and go on \
-                 with letters, digits, - and _"
+                "`{name}` is not a valid {noun} name; start with a letter A to Z and use only \
+                 letters, digits, - and _"
             ));
         }
         if reserved.iter().any(|key| key == name) {
             return Err(format!(
-                "a {noun} can't be called `{name}`, which is a key of the scenario; give it \
-                 another name"
+                "`{name}` is a scenario key and cannot be a {noun} name; choose another name"
             ));
         }
         let offered = format!("{name}.offered");
         if kind == Kind::Traffic && metrics::all().any(|metric| metric.name == offered) {
             return Err(format!(
-                "`{offered}` is the measure of all such documents; give this {noun} another name"
+                "`{offered}` is already a built-in metric; give this {noun} another name"
             ));
         }
         if kind == Kind::Page && charts::NAMES.contains(&name) {
             return Err(format!(
-                "`{name}` is an ITU-T test chart already; give this page kind another name"
+                "`{name}` is already the name of an ITU-T test chart; give this page type \
+                 another name"
             ));
         }
         if kind == Kind::Policy && rules::is_choice(name) {
             return Err(format!(
-                "`{name}` is a way of picking a helper already; give this policy another name"
+                "`{name}` is a built-in selection strategy; give yours another name"
             ));
         }
         match self.known.insert(name.to_owned(), (kind, number, place.clone())) {
@@ -269,12 +269,12 @@ impl Names {
         match self.find(name) {
             Some((kind, number)) if kinds.contains(&kind) => Ok((kind, number)),
             Some((kind, _)) => {
-                Err(format!("`{name}` is a {}; write the name of a {nouns}", kind.noun()))
+                Err(format!("`{name}` is a {}; expected the name of a {nouns}", kind.noun()))
             }
             None if self.groups.contains_key(name) => {
                 let Group { kind, count, .. } = self.groups[name];
                 Err(format!(
-                    "`{name}` is a group of {count}; write the name of one {}, such as `{}`",
+                    "`{name}` is a group of {count}; name a single {}, such as `{}`",
                     kind.noun(),
                     groups::member(name, 1)
                 ))
@@ -283,10 +283,10 @@ impl Names {
                 let known = self.of(kinds);
                 let otherwise = || match known.len() {
                     0 => format!("add a table [{}.NAME] for it", kinds[0].key()),
-                    _ => format!("there is {}", quoted_list(&known)),
+                    _ => format!("the scenario has {}", quoted_list(&known)),
                 };
                 Err(format!(
-                    "there is no {nouns} called `{name}`; {}",
+                    "unknown {nouns} `{name}`; {}",
                     hint(name, &known, otherwise)
                 ))
             }
@@ -305,7 +305,7 @@ pub(super) fn once_each<I: Identity + PartialEq>(
     match names.iter().find(twice) {
         None => Ok(()),
         Some(name) => {
-            let message = format!("`{name}` is named twice; name each {} once", I::KIND.noun());
+            let message = format!("`{name}` is listed twice; list each {} only once", I::KIND.noun());
             Err(reader.problem_of_keys(table, &[key], &message))
         }
     }

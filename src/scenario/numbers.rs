@@ -13,10 +13,10 @@ use super::tree::{Node, Table, Value};
 use crate::ids::{ServerId, TerminalId};
 
 section! {
-    /// A number of the public network that is answered by the first of its servers that can: one
-    /// that runs and is not drained, with a working unit (63) and an idle line.
+    /// A PSTN number answered by the first available server: one that is up and not drained, with a
+    /// working fax modem and an idle line.
     pub struct HuntGroupSpec => Self, check_hunt_group {
-        /// The servers in the order in which they are tried.
+        /// The servers of the hunt group, in the order in which they are tried.
         servers: Vec<Name<ServerId>> = list(name::<ServerId>()).at_least(1), required;
     }
 }

@@ -208,7 +208,7 @@ impl Shape for PageFile {
             return Err(reader.wrong_kind(node, &self.wanted()));
         };
         pages(table).ok_or_else(|| {
-            let message = format!("this is no table of sizes; write {}", self.wanted());
+            let message = format!("invalid table of page sizes; expected {}", self.wanted());
             reader.problem(&node.place, message)
         })
     }

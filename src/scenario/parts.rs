@@ -21,113 +21,112 @@ use crate::protocol::CallEnd;
 use crate::units::{BitRate, DotsPerInch, Octets, Span, Time};
 
 section! {
-    /// A LAN (11, 12, 51).
+    /// A LAN.
     pub struct LanSpec => Self, check_lan {
-        /// How many like ones this table stands for: with `count = 3` the table `NAME` is the three parts
-        /// `NAME1`, `NAME2` and `NAME3`. One when absent, with the table's own name.
+        /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
+        /// Default: one, called `NAME`.
         count: Option<u32> = whole(1, 10_000), optional;
-        /// What is sent over it is there at once, however much it is, as theory has it; then the other
-        /// keys say nothing, and no bridge joins it to others.
+        /// Transfers of any size take no time, as queueing theory assumes. The other keys are then
+        /// ignored, and no bridge can join this LAN.
         ideal: bool = boolean(), default "false";
-        /// Rate on the wire.
+        /// Bandwidth on the wire.
         rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""10 Mbit/s""#;
-        /// Payload's share of what the wire carries. The default is that of full TCP segments on
-        /// Ethernet: 2 x 1,460 octets of 2 x 1,538 and an acknowledgement of 84.
+        /// Fraction of the bandwidth that carries payload. The default is for full TCP segments on
+        /// Ethernet: 2 x 1,460 bytes in 2 x 1,538, plus an acknowledgement of 84.
         efficiency: f64 = share(), default "0.92";
-        /// How long a frame takes from one end to the other, one way.
+        /// One-way latency of a frame, end to end.
         delay: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
-        /// Share of the rate that other stations use, from each instant on; nothing before the
-        /// first one.
+        /// Background load: the fraction of the bandwidth that other stations use from each time
+        /// on. Zero before the first entry.
         other_traffic: Vec<OtherTraffic> = list(record::<OtherTraffic>()), default "[]";
-        /// The LAN interface (61) says "congested" when what a new transfer would get has stayed
-        /// below this fraction of the rate.
+        /// The LAN counts as congested when a new transfer would get less than this fraction of the
+        /// bandwidth.
         congested_below: f64 = share(), default "0.02";
-        /// The LAN interface (61) says "clear" when what a new transfer would get has stayed above
-        /// this fraction of the rate.
+        /// The LAN counts as clear when a new transfer would get more than this fraction of the
+        /// bandwidth.
         clear_above: f64 = share(), default "0.05";
-        /// How long it must stay below before the LAN is congested.
+        /// How long it must stay below `congested-below` to count as congested.
         congested_after: Span = quantity("0 s", "1 d"), default r#""2 s""#;
-        /// How long it must stay above before the LAN is clear again.
+        /// How long it must stay above `clear-above` to count as clear again.
         clear_after: Span = quantity("0 s", "1 d"), default r#""10 s""#;
     }
 }
 
 section! {
-    /// What other stations do on a LAN from an instant on.
+    /// Background load on a LAN from a given time on.
     pub struct OtherTraffic {
-        /// From when on.
+        /// Start time.
         at: Time = instant(), required;
-        /// Share of the LAN's rate that they use, less than 1.
+        /// Fraction of the LAN's bandwidth in use, less than 1.
         load: f64 = part_of_one(), required;
     }
 }
 
 section! {
-    /// A bridge or router (13) that joins LANs.
+    /// A bridge or router that joins LANs.
     pub struct BridgeSpec => Self, check_bridge {
         /// The LANs that it joins, at least two.
         joins: Vec<Name<LanId>> = list(name::<LanId>()).at_least(2), required;
-        /// Rate of what it passes on.
+        /// Forwarding bandwidth.
         rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""10 Mbit/s""#;
-        /// How long it keeps a frame.
+        /// Forwarding latency of a frame.
         delay: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
     }
 }
 
 section! {
-    /// A FAX server (14, 15, 16, 58).
+    /// A fax server.
     pub struct ServerSpec => Self, check_server {
-        /// How many like ones this table stands for: with `count = 3` the table `NAME` is the three parts
-        /// `NAME1`, `NAME2` and `NAME3`. One when absent, with the table's own name.
+        /// Number of identical servers, for capacity or redundancy: `count = 3` turns `NAME` into
+        /// `NAME1`, `NAME2` and `NAME3`. Default: one, called `NAME`.
         count: Option<u32> = whole(1, 10_000), optional;
-        /// The LAN it is on; the only one when absent.
+        /// Its LAN. Default: the only one.
         lan: Name<LanId> = name(), filled;
-        /// The peers that it asks for help and that ask it, in this order; all others when absent.
+        /// The peers that it shares load with, in this order. Default: all other servers.
         peers: Option<Vec<Name<ServerId>>> = list(name::<ServerId>()), optional;
-        /// With the rules `static-proxy`: the server that gets what this one can't send; the next of its
-        /// peers when absent.
+        /// With the policy `static-proxy`: the server that gets the faxes this one cannot send.
+        /// Default: the next peer.
         proxy: Option<Name<ServerId>> = name(), optional;
-        /// With the rules `ranked`, and for policies of your own: what a call costs here, as the time that one
-        /// would wait to save it.
+        /// With the policy `ranked` and custom selection strategies: the cost of a call from here,
+        /// as the waiting time worth spending to avoid it.
         call_cost: Span = quantity("0 s", "30 d"), default r#""0 s""#;
-        /// Lines to the public network (56).
+        /// Lines (ports) to the PSTN. Too few cause blocking and a backlog.
         lines: u32 = whole(1, 10_000), default "1";
-        /// How many of its idle lines it keeps for its own clients: it takes a document over only while it
-        /// has more (trunk reservation).
+        /// Idle lines reserved for its own clients: it takes over a fax only while more are idle
+        /// (trunk reservation).
         own_lines: u32 = whole(0, 10_000), default "0";
-        /// How many documents may wait for a line at once; one more waits at a peer that has been asked,
-        /// where the rules are `seed` and it has a place, or else its client is told at once that there is
-        /// no line. Any number when absent; `shared-queue` and `ideal-pool` don't look at it.
+        /// Maximum backlog of faxes waiting for a line. A further fax is rejected at once, unless
+        /// the policy is `patent` and a peer that was asked can queue it. Default: unlimited.
+        /// Ignored by `shared-queue` and `ideal-pool`.
         waiting_room: Option<u32> = whole(0, 1_000_000), optional;
-        /// Size of its storage (64).
+        /// Size of its spool disk.
         storage: Octets = quantity("1 B", "1000000 GiB"), default r#""20 MiB""#;
-        /// Its storage has no room to spare when this much or less is free.
+        /// The spool counts as full when free space is at or below this.
         low_water: Octets = quantity("0 B", "1000000 GiB"), default r#""256 KiB""#;
-        /// Bits of bitmap that image processing (62) handles in a second.
+        /// Rendering speed, in bitmap bits per second.
         imaging_rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""2 Mbit/s""#;
-        /// How long a diagnosis (17) of its own state takes.
+        /// Duration of a self-diagnosis.
         diagnosis_time: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
-        /// Bits in a second that its storage takes in of documents over the LANs; as fast as they come
-        /// when absent.
+        /// Disk write speed for faxes received over the LANs. Default: unlimited.
         storage_rate: Option<BitRate> = quantity("1 kbit/s", "1000 Gbit/s"), optional;
-        /// How fast its clock runs: 1 when it is right. All its timeouts are shorter or longer by that. Times of
-        /// day, such as `send-at`, are right on every server.
+        /// Speed of its clock; 1 is exact. It scales all its timeouts, but not times of day such as
+        /// `send-at`.
         clock: f64 = factor(0.1, 10.0), default "1";
-        /// The fastest modem mode of its FAX communication control (63).
+        /// The fastest mode of its fax modem.
         modem: Modem = displayed(&Modem::ALL), default r#""14400 V.17""#;
-        /// Whether it can do error correction mode (T.30 Annex A).
+        /// Whether it supports error correction mode (T.30 Annex A).
         ecm: bool = boolean(), default "true";
-        /// How often a facsimile is dialled for one document, in all. This and the next four have the
-        /// defaults of HylaFAX.
+        /// Retry limit: maximum call attempts per outbound fax. This and the next four keys have
+        /// HylaFAX's defaults.
         dials: u32 = whole(1, 1_000), default "12";
-        /// How many calls for one document may be connected and break off.
+        /// Retry limit: maximum calls per fax that connect and then drop.
         tries: u32 = whole(1, 1_000), default "3";
-        /// How long after a call that found the facsimile busy it is dialled again. This and the next two may be lists:
-        /// a pause for each dial, of which the last holds for all that follow.
+        /// Retry interval after a busy signal. This and the next two keys can be lists with one
+        /// interval per attempt; the last one repeats.
         redial_after_busy: Span = first_pause(), default r#""180 s""#;
-        /// How long after a call that nobody answered it is dialled again.
+        /// Retry interval after an unanswered call.
         redial_after_no_answer: Span = first_pause(), default r#""300 s""#;
-        /// How long after a call that broke off it is dialled again.
+        /// Retry interval after a dropped call.
         redial_after_broken: Span = first_pause(), default r#""60 s""#;
     } with {
         /// All pauses where a list gives them.
@@ -183,30 +182,30 @@ impl Shape for FirstPause {
 }
 
 section! {
-    /// A client of a FAX server: a PC or workstation (52 to 55).
+    /// A client of a fax server, such as a PC or workstation.
     pub(super) struct TerminalKeys => TerminalSpec, resolve_terminal {
-        /// How many like ones this table stands for: with `count = 3` the table `NAME` is the three parts
-        /// `NAME1`, `NAME2` and `NAME3`. One when absent, with the table's own name.
+        /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
+        /// Default: one, called `NAME`.
         count: Option<u32> = whole(1, 10_000), optional;
-        /// The LAN it is on; that of its server when absent.
+        /// The client's LAN. Default: that of its server.
         lan: Name<LanId> = name(), filled;
-        /// Its own server, the only one that it deals with. With the rules `hardened` it may be a
-        /// list: when its own, the first, is down or drained, it turns to the next that is not. The
-        /// only server when absent.
+        /// The only server that the client uses. With the policy `hardened` it can be a failover
+        /// list: if the first is down or drained, the client uses the next available one. Default:
+        /// the only server.
         server: Vec<Name<ServerId>> = one_or_many(name::<ServerId>()), filled;
-        /// The number that is called with documents for it: that of a server or hunt group; its
-        /// own server's when absent.
+        /// The server or hunt group whose number is dialled for the client's inbound faxes.
+        /// Default: its own server.
         number: Option<Number> = number(), optional;
-        /// From the notice that a document has come to the request to see it.
+        /// Time from the notification of a fax to the client's request to view it.
         read_after: Distribution = time_distribution(), default r#""5 min""#;
-        /// How long after an unanswered request it asks again.
+        /// Timeout after which the client repeats an unanswered request.
         ask_again_after: Span = quantity("1 s", "30 d"), default r#""10 min""#;
-        /// How often it searches: asks its own server, and those of its number, what has come for
-        /// it. When absent it waits to be told; with the rules `conventional`, where servers tell
-        /// nobody, it knows by itself then.
+        /// How often the client polls its own server, and those of its number, for new faxes.
+        /// Default: it waits for a notification; under `conventional`, which sends none, it is
+        /// assumed to know.
         search_every: Option<Span> = quantity("1 s", "30 d"), optional;
-        /// The resolution of its display or printer, to which the image processing (62) of the
-        /// server that has the document scales the image; when absent it comes as received.
+        /// Resolution of the client's display or printer. The server that holds the fax scales the
+        /// image to it. Default: no scaling.
         resolution: Option<DotsPerInch> = dots_per_inch(), optional;
     }
 }
@@ -232,35 +231,35 @@ pub struct TerminalSpec {
 }
 
 section! {
-    /// A facsimile, or a group of like ones, on the public network (57).
+    /// A remote fax machine on the PSTN, or a group of identical ones.
     pub struct FacsimileSpec => Self, check_facsimile {
-        /// How many like ones this table stands for: with `count = 3` the table `NAME` is the three parts
-        /// `NAME1`, `NAME2` and `NAME3`. One when absent, with the table's own name.
+        /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
+        /// Default: one, called `NAME`.
         count: Option<u32> = whole(1, 10_000), optional;
         /// Its fastest modem mode.
         modem: Modem = displayed(&Modem::ALL), default r#""9600 V.29""#;
-        /// Whether it can do error correction mode (T.30 Annex A).
+        /// Whether it supports error correction mode (T.30 Annex A).
         ecm: bool = boolean(), default "false";
-        /// Its best coding scheme; MMR needs `ecm = true`.
+        /// Its best encoding. MMR needs `ecm = true`.
         coding: Coding = displayed(&Coding::ALL), default r#""MH""#;
-        /// Its lines.
+        /// Its number of lines.
         lines: u32 = whole(1, 10_000), default "1";
-        /// The hours in which it is switched on, such as "Mon-Fri 08:00-18:00"; always when absent. In others nobody answers, and
-        /// what it has to send waits.
+        /// When it is switched on, such as "Mon-Fri 08:00-18:00". At other times it does not
+        /// answer, and its own faxes wait. Default: always.
         hours: Option<Hours> = hours(), optional;
-        /// Chance that a call finds it busy with somebody else's.
+        /// Probability that it is busy with a third party's call (far-end busy).
         busy: f64 = chance(), default "0";
-        /// Chance that nobody answers a call.
+        /// Probability that a call is not answered.
         no_answer: f64 = chance(), default "0";
-        /// Chance that a call with it, whoever calls, breaks off between the answer and the first page.
+        /// Probability that a call to or from it drops between the answer and the first page.
         fails_before_page: f64 = chance(), default "0";
-        /// Chance for each page that the call breaks off while it is sent.
+        /// Probability per page that the call drops during that page.
         fails_in_page: f64 = chance(), default "0";
-        /// Whether it goes on with the pages that are left when it calls a server again after a call that broke
-        /// off; otherwise it begins with the first page.
+        /// Whether its retry after a dropped call sends only the remaining pages. Otherwise it
+        /// restarts from the first page.
         resumes: bool = boolean(), default "false";
-        /// Whether servers know its coding beforehand; otherwise they learn it from the first
-        /// call and code MH until then.
+        /// Whether servers know its encoding in advance. Otherwise they use MH until the first call
+        /// reveals it.
         in_directory: bool = boolean(), default "true";
     }
 }
@@ -268,7 +267,7 @@ section! {
 fn check_lan(lan: LanSpec, table: &Table, reader: &Reader) -> Result<LanSpec, Problem> {
     if lan.clear_above <= lan.congested_below {
         let message = format!(
-            "`clear-above` is {} and `congested-below` {}; make `clear-above` the larger",
+            "`clear-above` ({}) must be greater than `congested-below` ({})",
             lan.clear_above, lan.congested_below
         );
         return Err(reader.problem_of_keys(table, &["clear-above", "congested-below"], &message));
@@ -290,7 +289,7 @@ fn check_bridge(bridge: BridgeSpec, table: &Table, reader: &Reader) -> Result<Br
     };
     if let Some(lan) = bridge.joins.iter().find(is_ideal) {
         let message =
-            format!("`{lan}` is an ideal LAN, which no bridge joins; make one LAN of both");
+            format!("`{lan}` is an ideal LAN and cannot be bridged; merge the LANs into one");
         return Err(reader.problem_of_keys(table, &["joins"], &message));
     }
     Ok(bridge)
@@ -317,7 +316,7 @@ fn check_server(
         return Ok(server);
     }
     let message = format!(
-        "`low-water` is {} and `storage` {}; make `low-water` at most as large",
+        "`low-water` ({}) must not exceed `storage` ({})",
         server.low_water, server.storage
     );
     Err(reader.problem_of_keys(table, &["low-water", "storage"], &message))
@@ -343,7 +342,7 @@ fn check_facsimile(
 ) -> Result<FacsimileSpec, Problem> {
     if facsimile.busy + facsimile.no_answer > 1.0 {
         let message = format!(
-            "`busy` is {} and `no-answer` {}; make their sum at most 1",
+            "the sum of `busy` ({}) and `no-answer` ({}) must not exceed 1",
             facsimile.busy, facsimile.no_answer
         );
         return Err(reader.problem_of_keys(table, &["no-answer", "busy"], &message));
@@ -351,6 +350,6 @@ fn check_facsimile(
     if facsimile.coding != Coding::Mmr || facsimile.ecm {
         return Ok(facsimile);
     }
-    let message = "MMR needs error correction mode (T.30); write `ecm = true`, or coding \"MR\"";
+    let message = "MMR needs error correction mode (T.30); set `ecm = true` or `coding = \"MR\"`";
     Err(reader.problem_of_keys(table, &["coding"], message))
 }

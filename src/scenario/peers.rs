@@ -60,7 +60,8 @@ pub(super) fn neighbours_are_peers(
     let Some(neighbours) = scenario.neighbours else { return Ok(()) };
     if !neighbours.is_multiple_of(2) {
         let message = format!(
-            "half of the neighbours are on either side, and `neighbours` is {neighbours}; write {} or {}",
+            "`neighbours` is {neighbours}, but must be even because half are on each side; use \
+             {} or {}",
             neighbours - 1,
             neighbours + 1
         );
@@ -68,7 +69,7 @@ pub(super) fn neighbours_are_peers(
     }
     if let Some(server) = scenario.servers.iter().find(|server| server.peers.is_some()) {
         let message = format!(
-            "`neighbours` says who is whose peer, and so does `peers` of `{}`; leave one out",
+            "`neighbours` conflicts with the `peers` of `{}`; remove one of them",
             server.name
         );
         return Err(reader.problem_of_keys(table, &["neighbours"], &message));
@@ -115,7 +116,7 @@ mod tests {
     #[test]
     fn what_contradicts_itself_is_refused() {
         let servers = "[servers.a]\npeers = [\"b\"]\n[servers.b]\n[servers.c]\npeers = []\n";
-        for (neighbours, wanted) in [(3, "write 2 or 4"), (2, "`peers` of `a`; leave one out")] {
+        for (neighbours, wanted) in [(3, "use 2 or 4"), (2, "`peers` of `a`; remove one of them")] {
             let text = format!("length = \"1 d\"\nneighbours = {neighbours}\n{servers}");
             let problem = parse("circle.toml", &text, &Overrides::default()).expect_err(wanted);
             let message = problem.to_string();

@@ -19,14 +19,14 @@ use crate::units::Span;
 const TIES: [(&str, bool); 2] = [("chance", true), ("first", false)];
 
 section! {
-    /// A way of picking a helper, for rules such as `hardened/NAME`.
+    /// A custom selection strategy, used as in `hardened/NAME`.
     pub(super) struct PolicyKeys => Order, resolve {
-        /// Who helps: of the peers that offer to, the one for which this expression has the highest value.
-        /// `faxsim facts` lists what it can speak of.
+        /// Custom load balancing: of the peers that offer to take a fax, selects the one for which
+        /// this expression is highest. `faxsim facts` lists its variables.
         highest: Option<Expression> = ExpressionText, optional;
-        /// The same, but the lowest value.
+        /// Like `highest`, but selects the lowest value.
         lowest: Option<Expression> = ExpressionText, optional;
-        /// Who of several with the same value: any of them by `chance`, or the one whose offer came `first`.
+        /// How ties are broken: at random (`chance`) or by the earliest offer (`first`).
         ties: bool = choice(&TIES), default r#""chance""#;
     }
 }
@@ -36,12 +36,12 @@ fn resolve(keys: PolicyKeys, table: &Table, reader: &Reader) -> Result<Order, Pr
         PolicyKeys { highest: Some(it), lowest: None, ties } => Ok(Order::new(it, true, ties)),
         PolicyKeys { highest: None, lowest: Some(it), ties } => Ok(Order::new(it, false, ties)),
         PolicyKeys { highest: Some(_), .. } => {
-            let message = "`highest` is given as well; keep one of the two";
+            let message = "`highest` and `lowest` are both set; keep only one";
             Err(reader.problem_of_keys(table, &["lowest"], message))
         }
         PolicyKeys { .. } => {
             let message =
-                format!("`highest` or `lowest` is missing; write {}", ExpressionText.wanted());
+                format!("`highest` or `lowest` is missing; add one with {}", ExpressionText.wanted());
             Err(reader.problem(&table.place, message))
         }
     }
@@ -128,7 +128,7 @@ impl Shape for ExpressionText {
                     let known = FACTS.map(|fact| fact.name);
                     let all = || format!("`faxsim facts` lists {}", quoted_list(&known));
                     let hint = hint(&name.replace('-', "_"), &known, all);
-                    let message = format!("`{name}` is no fact; {hint}");
+                    let message = format!("unknown fact `{name}`; {hint}");
                     (octets.start..octets.start + name.len(), message)
                 }
             };

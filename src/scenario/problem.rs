@@ -54,7 +54,7 @@ impl From<Wrong> for Problem {
     fn from(wrong: Wrong) -> Self {
         match wrong {
             Wrong::Unreadable(path, why) => {
-                Self::of(path.to_string_lossy(), format!("the log can't be read: {why}"))
+                Self::of(path.to_string_lossy(), format!("cannot read the log: {why}"))
             }
             Wrong::Content { location, message } => Self::of(location, message),
         }

@@ -118,7 +118,7 @@ fn description(entry: &Entry) -> Description {
         let about = entry.about_key(key).map(str::to_owned);
         Key {
             name: key.clone(),
-            about: about.unwrap_or_else(|| format!("A setting of the rules `{}`.", entry.name())),
+            about: about.unwrap_or_else(|| format!("A setting of the policy `{}`.", entry.name())),
             presence: presence(Some(value)),
             schema: schema(value),
             wanted: wanted(value),
@@ -126,7 +126,7 @@ fn description(entry: &Entry) -> Description {
         }
     };
     let keys = usual.as_object().into_iter().flatten().map(key).collect();
-    Description { about: format!("Settings of the rules `{}`.", entry.name()), keys }
+    Description { about: format!("Settings of the policy `{}`.", entry.name()), keys }
 }
 
 /// What a value may be, as far as its default tells.

@@ -13,14 +13,14 @@ use crate::protocol;
 use crate::units::{BitRate, Octets, Span};
 
 section! {
-    /// The node with the queue and the store of the rules `shared-queue`.
+    /// The node that holds the queue and the spool under the policy `shared-queue`.
     pub struct QueueSpec {
-        /// The LAN it is on; that of the first server when absent.
+        /// Its LAN. Default: that of the first server.
         lan: Option<Name<LanId>> = name(), optional;
-        /// Size of its storage; that of all servers together when absent.
+        /// Size of its spool disk. Default: the sum over all servers.
         storage: Option<Octets> = quantity("1 B", "1000000 GiB"), optional;
-        /// Bits of bitmap that it decodes in a second, for terminals; what all servers together
-        /// handle when absent.
+        /// Decoding speed for clients, in bitmap bits per second. Default: the sum over all
+        /// servers.
         imaging_rate: Option<BitRate> = quantity("1 kbit/s", "1000 Gbit/s"), optional;
     }
 }

@@ -19,18 +19,18 @@ pub(super) fn check_scenario(
     reader: &Reader,
 ) -> Result<Scenario, Problem> {
     if scenario.servers.is_empty() {
-        let message = "there is no server; add a table [servers.NAME]";
+        let message = "the scenario has no server; add a table [servers.NAME]";
         return Err(reader.problem_of_keys(table, &["servers"], message));
     }
     if scenario.warm_up >= scenario.length {
         let message = format!(
-            "`warm-up` is {} and `length` {}; make `warm-up` the shorter",
+            "`warm-up` ({}) must be shorter than `length` ({})",
             scenario.warm_up, scenario.length
         );
         return Err(reader.problem_of_keys(table, &["warm-up", "length"], &message));
     }
     if scenario.full.length.is_some_and(|length| scenario.warm_up >= length) {
-        let message = "`length` is not longer than `warm-up`; make it so";
+        let message = "`length` must be longer than `warm-up`";
         let full = table.table("full").unwrap_or(table);
         return Err(reader.problem_of_keys(full, &["length"], message));
     }
@@ -55,14 +55,15 @@ fn mirrors_have_somebody(
         return Ok(());
     }
     if scenario.servers.len() < 2 {
-        let message = "`copies` is 2 and there is one server; a second copy is kept at another, so \
-                       add a server or write `copies = 1`";
+        let message = "`copies` is 2, but there is no other server to hold the second copy; add a server \
+             or set `copies = 1`";
         let settings = table.table("settings").and_then(|settings| settings.table("hardened"));
         return Err(reader.problem_of_keys(settings.unwrap_or(table), &["copies"], message));
     }
     let is_alone = |server: &&Named<ServerSpec>| server.peers.as_ref().is_some_and(Vec::is_empty);
     if let Some(server) = scenario.servers.iter().find(is_alone) {
-        let message = "`copies` is 2, and this server has no peer to keep a second copy; name one";
+        let message = "`copies` is 2, but this server has no peer to hold the second copy; add one to \
+             `peers`";
         let part = table.table("servers").and_then(|parts| parts.table(&server.name));
         return Err(reader.problem_of_keys(part.unwrap_or(table), &["peers"], message));
     }
@@ -90,10 +91,11 @@ fn peers_know_each_other(
         let name = &scenario.servers[server].name;
         let one_sided = |&other: &usize| knows(server, other) && !knows(other, server);
         let message = if scenario.servers[server].peers.is_some() && knows(server, server) {
-            format!("`{name}` is no peer of its own; leave it out")
+            format!("`{name}` cannot be its own peer; remove it from the list")
         } else if let Some(other) = servers.clone().find(|other| are_mutual && one_sided(other)) {
             let other = &scenario.servers[other].name;
-            format!("`{other}` does not list `{name}`; add it there, or leave `{other}` out here")
+            format!("`{other}` does not list `{name}` as a peer; add it there, or remove `{other}` \
+                 here")
         } else {
             continue;
         };
@@ -109,7 +111,7 @@ fn proxies_are_peers(scenario: &Scenario, table: &Table, reader: &Reader) -> Res
     for (id, server) in scenario.servers.iter().enumerate() {
         let Some(proxy) = &server.proxy else { continue };
         if !peers.of(id.into()).contains(&proxy.id()) {
-            let message = format!("`{proxy}` is no peer of `{}`; name one that is", server.name);
+            let message = format!("`{proxy}` is not a peer of `{}`; choose one of its peers", server.name);
             let part = table.table("servers").and_then(|parts| parts.table(&server.name));
             return Err(reader.problem_of_keys(part.unwrap_or(table), &["proxy"], &message));
         }
@@ -120,12 +122,12 @@ fn proxies_are_peers(scenario: &Scenario, table: &Table, reader: &Reader) -> Res
 /// There is one queue, at most; where the rules have one, it has a name of its own.
 fn one_queue(scenario: &Scenario, table: &Table, reader: &Reader) -> Result<(), Problem> {
     if scenario.queues.len() > 1 {
-        let message = "there is more than one queue; keep one";
+        let message = "the scenario has more than one queue; keep only one";
         return Err(reader.problem_of_keys(table, &["queues"], message));
     }
     let rules = scenario.rules_of(scenario.rules);
     if rules.is_some_and(|rules| rules.have_queue()) && scenario.queues.is_empty() {
-        let message = "there is no queue; add a table [queues.NAME]";
+        let message = "this policy needs a queue; add a table [queues.NAME]";
         return Err(reader.problem_of_keys(table, &["rules"], message));
     }
     Ok(())
@@ -138,7 +140,7 @@ fn lines_can_fail(scenario: &Scenario, table: &Table, reader: &Reader) -> Result
             let server = &scenario.servers[server.index()];
             if fault.lines > server.lines {
                 let message = format!(
-                    "{} lines fail at once and `{}` has {}; make `lines` the smaller",
+                    "this fault takes down {} lines, but `{}` has only {}; reduce `lines`",
                     fault.lines, server.name, server.lines
                 );
                 return Err(reader.problem_of_keys(table, &["lines"], &message));
@@ -170,7 +172,7 @@ fn everyone_can_talk(scenario: &Scenario, table: &Table, reader: &Reader) -> Res
         return Ok(());
     };
     let message = format!(
-        "`{name}` on `{lan}` can't reach `{}` on `{}`; add a bridge that joins these LANs",
+        "`{name}` on `{lan}` cannot reach `{}` on `{}`; add a bridge that joins these LANs",
         server.name, server.lan
     );
     let part = table.table(key).and_then(|parts| parts.table(name)).unwrap_or(table);

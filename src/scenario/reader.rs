@@ -61,7 +61,7 @@ impl Reader<'_> {
 
     /// A value that is not of the kind it should be.
     pub(super) fn wrong_kind(&self, node: &Node, wanted: &str) -> Problem {
-        self.problem(&node.place, format!("this is {}; write {wanted}", node.kind()))
+        self.problem(&node.place, format!("expected {wanted}, found {}", node.kind()))
     }
 
     /// A problem between several keys of a table: stands at the first of them that is given, or
@@ -83,10 +83,10 @@ impl Reader<'_> {
             None => Ok(()),
             Some(entry) if keys.is_empty() => Err(self.problem(
                 &entry.place,
-                format!("`{}` is not a key here; this table has no keys", entry.key),
+                format!("unknown key `{}`; this table has no keys", entry.key),
             )),
             Some(entry) => {
-                let known = || format!("the keys here are {}", quoted_list(keys));
+                let known = || format!("valid keys are {}", quoted_list(keys));
                 let hint = hint(&entry.key, keys, known);
                 Err(self.problem(&entry.place, format!("unknown key `{}`; {hint}", entry.key)))
             }
@@ -105,7 +105,7 @@ impl Reader<'_> {
             Some(node) => shape.read(node, self),
             None => Err(self.problem(
                 &table.place,
-                format!("`{key}` is missing; add `{key} = ...`, {}", shape.wanted()),
+                format!("`{key}` is missing; add `{key} = ...` with {}", shape.wanted()),
             )),
         }
     }

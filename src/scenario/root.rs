@@ -23,81 +23,85 @@ use crate::protocol::Order;
 use crate::units::{Date, Span, Time};
 
 section! {
-    /// A fax network, its traffic, its faults and its drains.
+    /// A fax network with its traffic, faults and drains.
     pub struct Scenario => Self, reach::check_scenario {
-        /// What reports call it.
+        /// The title shown in reports.
         title: String = text(), default r#""""#;
-        /// The rules that the servers follow: a system's name, and after a slash, where its servers ask
-        /// their peers, how a helper is picked.
+        /// The policy that the servers follow, optionally with a selection strategy for load
+        /// balancing after a slash. `seed` is the older name of `patent`, still used in CSV and
+        /// JSON.
         rules: &'static str = RulesName, default r#""seed""#;
-        /// Which random numbers are drawn.
+        /// The random seed.
         seed: u64 = whole(0, i64::MAX as u64), default "1";
-        /// How long a run is.
+        /// Simulated duration of a run.
         length: Span = quantity("1 ms", "36525 d"), default r#""1 d""#;
-        /// How much of its beginning is left out of measures.
+        /// Initial period that is excluded from metrics.
         warm_up: Span = quantity("0 s", "36525 d"), default r#""0 s""#;
-        /// How many times as many documents come at random as the rates of `traffic` say.
+        /// Multiplier for the random arrival rates in `traffic`.
         load: f64 = factor(0.0, 1_000.0), default "1.0";
         /// Weekday and time of day at the start.
         start: Clock = clock(), default r#""Mon 00:00""#;
-        /// A job whose result takes longer counts as late.
+        /// A fax whose result takes longer than this counts as late.
         late_after: Span = quantity("1 s", "36525 d"), default r#""30 min""#;
-        /// A document that waits longer for its first call counts as one that waited too long.
+        /// A fax that waits longer than this for its first call counts towards `wait.too_long`.
         acceptable_wait: Span = quantity("0 s", "36525 d"), default r#""20 s""#;
-        /// How many parts can be under repair at once; others wait, in the order in which they failed. Any
-        /// number when absent.
+        /// How many components can be under repair at once. Others wait in order of failure, which
+        /// adds downtime. Default: unlimited.
         repair_crews: Option<u32> = whole(1, 10_000), optional;
-        /// How many peers each server has: the nearest in a circle of all servers, LAN by LAN, half of them on
-        /// either side. All others, or those in its list `peers`, when absent. A server that keeps second copies takes
-        /// no faxes while none of its peers runs and has room: with K of them it outlives the death of any K - 1.
+        /// Number of peers per server: its nearest in a ring of all servers, ordered by LAN, half
+        /// on each side. Default: all others, or its `peers`. With second copies for redundancy, a
+        /// server accepts faxes only while a peer is up and has free space, so K peers tolerate K -
+        /// 1 failures.
         neighbours: Option<u32> = whole(2, 10_000), optional;
-        /// Whether clients and callers of a server that is down or drained turn to its peers that run, each to any
-        /// of them. Otherwise clients wait until it takes jobs again, and nobody answers callers.
+        /// Whether clients and inbound calls fail over to any running peer when their server is
+        /// down or drained, which raises availability. Otherwise clients wait for it and calls go
+        /// unanswered.
         failover: bool = boolean(), default "false";
-        /// On the public network, from off-hook to the answer. Calls by ISDN or SIP take some 10 s: 5 s until it rings, the mean of trunk
-        /// calls by ITU-T E.721, and a ring. Analogue modems wait for the dial tone and dial, and take some 14 s.
+        /// PSTN call setup time, from off-hook to answer. ISDN and SIP calls take about 10 s: 5 s
+        /// until ringing (the ITU-T E.721 mean for trunk calls) plus one ring. Analogue modems wait
+        /// for dial tone and dial, and take about 14 s.
         setup_time: Span = quantity("0 s", "10 min"), default r#""4 s""#;
-        /// Settings of the rules, by their names; those of rules that are not used do nothing.
+        /// Settings of each policy, by policy name. Settings of unused policies have no effect.
         settings: Settings = table::<Settings>(), default "{}";
-        /// Ways of picking a helper by their names.
+        /// Custom selection strategies, by name.
         policies: Vec<Named<Order>> = parts::<PolicyKeys>(), default "{}";
-        /// LANs by their names. Where no server needs one by name, there is one called `lan`.
+        /// LANs, by name. If no server names one, a LAN called `lan` is created.
         lans: Vec<Named<LanSpec>> = parts::<LanSpec>(), default "{}";
-        /// Bridges by their names.
+        /// Bridges, by name.
         bridges: Vec<Named<BridgeSpec>> = parts::<BridgeSpec>(), default "{}";
-        /// FAX servers by their names.
+        /// Fax servers, by name.
         servers: Vec<Named<ServerSpec>> = parts::<ServerSpec>(), default "{}";
-        /// The queue of the rules `shared-queue`, by its name; other rules have none. When it is
-        /// absent, there is one called `queue`.
+        /// The queue of the policy `shared-queue`, by name; other policies have none. Default: one
+        /// called `queue`.
         queues: Vec<Named<QueueSpec>> = parts::<QueueSpec>(), default "{}";
-        /// Numbers of the public network that several servers answer, by their names.
+        /// Hunt groups, by name: PSTN numbers that several servers answer.
         hunt_groups: Vec<Named<HuntGroupSpec>> = parts::<HuntGroupSpec>(), default "{}";
-        /// Channels to the public network that several servers share, by their names.
+        /// Trunks, by name: PSTN channels that several servers share.
         trunks: Vec<Named<TrunkSpec>> = parts::<TrunkSpec>(), default "{}";
-        /// Terminals by their names. Where there is none and traffic leaves out `from` or `to`, each server has
-        /// `clients`.
+        /// Clients, by name. If there are none and traffic omits `from` or `to`, each server gets
+        /// one called `clients`.
         terminals: Vec<Named<TerminalSpec>> = parts::<TerminalKeys>(), default "{}";
-        /// Facsimiles by their names. Where there is none and traffic leaves out `from` or `to`, there is one
-        /// called `remote` with many lines.
+        /// Remote fax machines, by name. If there are none and traffic omits `from` or `to`, one
+        /// called `remote` with many lines is created.
         facsimiles: Vec<Named<FacsimileSpec>> = parts::<FacsimileSpec>(), default "{}";
-        /// Page kinds by their names.
+        /// Page types, by name.
         pages: Vec<Named<PageSpec>> = parts::<PageKeys>(), default "{}";
-        /// Documents by their names. Where there is none and traffic leaves them out, there is one called
-        /// `letter` of two pages on average.
+        /// Document types, by name. If there are none and traffic omits `documents`, one called
+        /// `letter` is created, with two pages on average.
         documents: Vec<Named<DocumentSpec>> = parts::<DocumentKeys>(), default "{}";
-        /// Sources of documents.
+        /// Traffic sources.
         traffic: Vec<Traffic> = tables::<TrafficKeys>(), default "[]";
-        /// Parts that fail.
+        /// Component failures.
         faults: Vec<Fault> = tables::<FaultKeys>(), default "[]";
-        /// Servers that are taken out of use as planned.
+        /// Planned downtime of servers.
         drains: Vec<Drain> = tables::<Drain>(), default "[]";
-        /// Messages over the LANs that are lost, come twice or come late.
+        /// LAN messages that are lost, duplicated or delayed.
         disturbances: Vec<Disturbance> = tables::<Disturbance>(), default "[]";
         /// What `faxsim compare` runs.
         study: Study = table::<Study>(), default "{}";
-        /// What `faxsim test` checks of the runs.
+        /// Expectations that `faxsim test` checks.
         expect: Vec<Expectation> = tables::<Expectation>(), default "[]";
-        /// How the runs are longer, or more, with `faxsim test --full`.
+        /// Longer or more runs for `faxsim test --full`.
         full: Full = table::<Full>(), default "{}";
     }
 }

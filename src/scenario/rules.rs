@@ -20,13 +20,13 @@ use crate::systems::{self, Entry};
 use crate::units::Span;
 
 section! {
-    /// Settings of how a helper is picked.
+    /// Settings of the selection strategies.
     pub struct ChooseSection {
-        /// With `d-peers`: how many peers are asked.
+        /// For load balancing with `d-peers`: how many peers are asked.
         d: u32 = whole(1, 10_000), default "2";
-        /// With `threshold`: how many peers are asked, one by one, at most.
+        /// For load balancing with `threshold`: maximum number of peers asked, one at a time.
         probes: u32 = whole(1, 10_000), default "3";
-        /// With `gossip`: how often each server tells its state to all peers.
+        /// For load balancing with `gossip`: how often each server sends its state to all peers.
         gossip_every: Span = quantity("10 ms", "1 d"), default r#""30 s""#;
     }
 }
@@ -72,13 +72,24 @@ pub(crate) fn as_written(name: &str) -> Cow<'_, str> {
     }
 }
 
+/// A policy's name as messages offer it: `patent` for `seed`.
+fn as_offered(name: &str) -> Cow<'_, str> {
+    match name.strip_prefix("seed") {
+        Some(choose) if choose.is_empty() || choose.starts_with('/') => {
+            format!("{PATENT}{choose}").into()
+        }
+        _ => name.into(),
+    }
+}
+
 /// Settings of the rules after the patent are found under `seed`, whichever of their names a file uses.
 pub(super) fn unify_names(root: &mut Table, source: &Source) -> Result<(), Problem> {
     let Some(settings) = root.existing_table_mut("settings") else { return Ok(()) };
     let has_both = settings.get("seed").is_some();
     match settings.entries.iter_mut().find(|entry| entry.key == PATENT) {
         Some(entry) if has_both => {
-            let message = "`settings.seed` is about the same rules; write all their settings there";
+            let message = "`settings.patent` and `settings.seed` configure the same policy; merge them \
+                 into `settings.patent`";
             Err(source.problem(&entry.place, message))
         }
         Some(entry) => {
@@ -158,10 +169,11 @@ impl Shape for RulesName {
     }
 
     fn wanted(&self) -> String {
-        let systems: Vec<_> = systems::entries().map(Entry::name).collect();
+        let systems: Vec<_> = systems::entries().map(|entry| as_offered(entry.name())).collect();
         let choices: Vec<_> = CHOICES.iter().map(|(name, _)| *name).collect();
         format!(
-            "one of {}; after `seed/` or `hardened/` may stand how a helper is picked: {}, or a policy of your own",
+            "one of {}; `patent/` or `hardened/` can be followed by a selection strategy: {}, or \
+             one of your own",
             quoted_list(&systems),
             quoted_list(&choices)
         )
@@ -177,7 +189,9 @@ impl Shape for RulesName {
         if let Some(name) = names.iter().find(|name| **name == written) {
             return Ok(name);
         }
-        let hint = hint(&written, &names, || format!("write {}", self.wanted()));
-        Err(reader.problem(&node.place, format!("`{text}` is not known here; {hint}")))
+        let offered = names.iter().map(|name| as_offered(name));
+        let known: Vec<_> = offered.chain(names.iter().map(|&name| name.into())).collect();
+        let hint = hint(text, &known, || format!("expected {}", self.wanted()));
+        Err(reader.problem(&node.place, format!("unknown policy `{text}`; {hint}")))
     }
 }

@@ -41,15 +41,15 @@ impl Shape for MessageText {
                 }
                 letter
             }
-            _ => return Err(problem(format!("`{text}` is no message; write {}", self.wanted()))),
+            _ => return Err(problem(format!("`{text}` is not a message; expected {}", self.wanted()))),
         };
         let is_about_fax = letter.len() == 1
             && (letter == "R" || letter.starts_with(|it: char| it.is_ascii_lowercase()))
             && !OF_NO_FAX.contains(&letter);
         if !is_about_fax {
             return Err(problem(format!(
-                "no message about a fax has the letter `{letter}`; `faxsim trace --format letters` \
-                 prints those of a run"
+                "no message about a fax has the letter `{letter}`; `faxsim trace --format \
+                 letters` prints the messages of a run"
             )));
         }
         Ok(words.join(" "))

@@ -45,7 +45,7 @@ fn set(
     place: &Place,
 ) -> Result<(), String> {
     let Some((path, text)) = option.split_once('=') else {
-        return Err("there is no `=`; write path=value, such as server1.lines=6".to_owned());
+        return Err("`=` is missing; expected path=value, such as server1.lines=6".to_owned());
     };
     let mut path: Vec<_> = path.trim().split('.').collect();
     if let ["settings", rules, ..] = path.as_mut_slice()
@@ -71,10 +71,10 @@ fn set(
     let parts: Vec<_> = parts.map(|(name, _)| name).collect();
     let known = [&parts[..], &key_names(description)].concat();
     let otherwise = || match &parts[..] {
-        [] => "begin the path with a key".to_owned(),
-        parts => format!("begin the path with a key or with one of {}", quoted_list(parts)),
+        [] => "start the path with a key".to_owned(),
+        parts => format!("start the path with a key or with one of {}", quoted_list(parts)),
     };
-    Err(format!("`{first}` is no key and no part; {}", hint(first, &known, otherwise)))
+    Err(format!("`{first}` is neither a key nor a name in the scenario; {}", hint(first, &known, otherwise)))
 }
 
 /// A value as TOML, or else as text.
@@ -82,7 +82,7 @@ fn value(text: &str, place: &Place) -> Result<Node, String> {
     match Node::parse(text, place) {
         Some(node) if !matches!(node.value, Value::Datetime(_)) => Ok(node),
         None if text.starts_with(['[', '{', '"', '\'']) => {
-            Err(format!("`{text}` is not TOML; close its brackets and quotes"))
+            Err(format!("`{text}` is not valid TOML; check its brackets and quotes"))
         }
         _ => Ok(Node { value: Value::Text(text.to_owned()), place: place.clone() }),
     }
@@ -97,11 +97,11 @@ fn in_section(
 ) -> Result<(), String> {
     let Some((first, rest)) = path.split_first() else {
         let keys = quoted_list(&key_names(description));
-        return Err(format!("the path ends at a table; go on with one of {keys}"));
+        return Err(format!("the path ends at a table; append one of {keys}"));
     };
     let Some(key) = description.key(first) else {
         let known = key_names(description);
-        let otherwise = || format!("the keys here are {}", quoted_list(&known));
+        let otherwise = || format!("valid keys are {}", quoted_list(&known));
         return Err(format!("unknown key `{first}`; {}", hint(first, &known, otherwise)));
     };
     below_key(table, key, rest, value)
@@ -109,14 +109,14 @@ fn in_section(
 
 /// Sets what `rest` leads to from the value of `key`.
 fn below_key(table: &mut Table, key: &Key, rest: &[&str], value: Node) -> Result<(), String> {
-    let not_a_table = || format!("`{}` is not a table in the file; mend it there", key.name);
+    let not_a_table = || format!("`{}` is not a table in the file; correct it there", key.name);
     match &key.content {
         Content::Value if rest.is_empty() => {
             table.set(&key.name, value);
             Ok(())
         }
         Content::Value => {
-            Err(format!("`{}` is a value; end the path there and set it as a whole", key.name))
+            Err(format!("`{}` is a value, not a table; end the path there and set the whole value", key.name))
         }
         Content::Table(description) => {
             let inner = table.table_mut(&key.name, &value.place).ok_or_else(not_a_table)?;
@@ -164,8 +164,8 @@ fn key_names(description: &Description) -> Vec<&str> {
 /// Which of `names` the path goes on with.
 fn part_number(names: &[String], rest: &[&str], key: &str) -> Result<usize, String> {
     let list = || match names {
-        [] => format!("there is nothing under `{key}` in the file"),
-        _ => format!("go on with one of {}", quoted_list(names)),
+        [] => format!("the file has nothing under `{key}`"),
+        _ => format!("continue the path with one of {}", quoted_list(names)),
     };
     let Some(name) = rest.first() else {
         return Err(format!("the path ends at `{key}`; {}", list()));

@@ -64,21 +64,21 @@ impl Section for Settings {
 }
 
 section! {
-    /// Settings of the rules, by their names.
+    /// Settings of each policy, by policy name.
     struct SettingsKeys {
-        /// Settings of the rules `conventional`, which have none.
+        /// The policy `conventional` has no settings.
         conventional: ConventionalSettings = table::<ConventionalSettings>(), default "{}";
-        /// Settings of the rules `seed`.
+        /// Settings of the policy `patent` (older name: `seed`).
         seed: SeedSection = table::<SeedSection>(), default "{}";
-        /// Settings of how a helper is picked.
+        /// Settings of the selection strategies.
         choose: ChooseSection = table::<ChooseSection>(), default "{}";
-        /// Settings of the rules `hardened`.
+        /// Settings of the policy `hardened`.
         hardened: hardened::Settings = table::<hardened::Settings>(), default "{}";
-        /// Settings of the rules `ranked`.
+        /// Settings of the policy `ranked`.
         ranked: RankedSettings = table::<RankedSettings>(), default "{}";
-        /// Settings of the rules `shared-queue`.
+        /// Settings of the policy `shared-queue`.
         shared_queue: SharedQueueSection = table::<SharedQueueSection>(), default "{}";
-        /// Settings of the rules `ideal-pool`, which have none.
+        /// The policy `ideal-pool` has no settings.
         ideal_pool: IdealPoolSettings = table::<IdealPoolSettings>(), default "{}";
     }
 }
@@ -103,12 +103,12 @@ pub struct ShippedSettings {
 }
 
 section! {
-    /// Settings of the rules `conventional`.
+    /// Settings of the policy `conventional`.
     pub struct ConventionalSettings {}
 }
 
 section! {
-    /// Settings of the rules `ideal-pool`.
+    /// Settings of the policy `ideal-pool`.
     pub struct IdealPoolSettings {}
 }
 

@@ -77,12 +77,12 @@ impl<'a, I: Identity> Ends<'a, I> {
         if count == 0 {
             let (noun, key) = (I::KIND.noun(), self.key);
             let end = if end.is_empty() {
-                "without a name".to_owned()
+                "with an empty name".to_owned()
             } else {
                 format!("called `{end}`")
             };
             return Err(format!(
-                "there is no {noun} {end}; name those that stand in for such in `{key}`"
+                "there is no {noun} {end}; list stand-ins for unknown names in `{key}`"
             ));
         }
         let is_free = |&at: &usize| self.until[at].is_none_or(|until| until <= begin);

@@ -16,37 +16,37 @@ use super::words::hint;
 use crate::record::metrics::spelled;
 
 section! {
-    /// What `faxsim compare` runs where its options don't say otherwise.
+    /// What `faxsim compare` runs, unless its options override it.
     pub struct Study {
-        /// The rules that are compared; all runs meet the same arrivals, pages and faults.
+        /// The policies to compare. All get the same arrivals, pages and faults.
         rules: Option<Vec<&'static str>> = one_or_many(RulesName), optional;
-        /// The rules from which differences are taken; the first when absent.
+        /// The policy that the others are compared with. Default: the first.
         baseline: Option<&'static str> = RulesName, optional;
-        /// The measures that are compared, by the names that `faxsim metrics` lists.
+        /// The metrics to compare, as named by `faxsim metrics`.
         metrics: Option<Vec<String>> = one_or_many(MeasureName), optional;
-        /// Runs of each variation under each of the rules, with the seeds 1, 2, 3 and so on; 20 when
-        /// absent, or 1 with `batches`.
+        /// Runs per variation and policy, with random seeds 1, 2, 3 and so on. Default: 20, or 1
+        /// with `batches`.
         replications: Option<u32> = whole(1, 10_000_000), optional;
-        /// Batches of the same length into which each run's measured time is cut; each counts as a run
-        /// does.
+        /// Splits the measured time of each run into this many equal batches, each counted as a run
+        /// (batch means).
         batches: Option<u32> = whole(2, 10_000), optional;
-        /// The values that are varied.
+        /// The parameters to vary.
         vary: Vec<Axis> = list(record::<AxisKeys>()), default "[]";
-        /// How several of them go together: with `cartesian` every value of one meets every value of
-        /// the others; with `lockstep` the first meets the first, the second the second, and so on.
+        /// How varied parameters are combined: `cartesian` runs every combination; `lockstep` pairs
+        /// the first values, then the second, and so on.
         combine: Combine = choice(&COMBINE), default r#""cartesian""#;
-        /// Which variations are made: those for which all of these hold, such as
-        /// `server14.lines <= server15.lines`.
+        /// Runs only the variations that meet all these constraints, such as `server14.lines <=
+        /// server15.lines`.
         only: Vec<Constraint> = list(ConstraintText), default "[]";
     }
 }
 
 section! {
-    /// A value that is varied.
+    /// A parameter to vary.
     pub(super) struct AxisKeys => Axis, resolve_axis {
-        /// Where it is, as in `--set`: `load`, `server14.lines`.
+        /// Its path, as for `--set`: `load`, `server14.lines`.
         path: String = text(), required;
-        /// A list of values, or a text such as `"1..8"`, `"10..60:10 /h"` (from, to, step, unit) or
+        /// A list of values, or text such as `"1..8"`, `"10..60:10 /h"` (from, to, step, unit) or
         /// `"1,2,4"`.
         values: Vec<String> = AxisValues, required;
     }
@@ -85,7 +85,7 @@ impl Axis {
     /// Reads the option `--vary`: `path=values`.
     pub fn parse(option: &str) -> Result<Self, String> {
         let Some((path, text)) = option.split_once('=') else {
-            return Err("there is no `=`; write path=values, such as load=0.5,1,2".to_owned());
+            return Err("`=` is missing; expected path=values, such as load=0.5,1,2".to_owned());
         };
         Ok(Self { path: path.trim().to_owned(), values: values(text)? })
     }
@@ -104,8 +104,8 @@ impl Constraint {
     pub fn parse(text: &str) -> Result<Self, String> {
         let Some((left, comparison, right)) = super::Comparison::split(text) else {
             return Err(
-                "there is no comparison; write one of <, <=, >, >=, == and != between the \
-                        path of a varied value and another one or a number"
+                "the comparison operator is missing; use <, <=, >, >=, == or != to compare a \
+                 varied path with another one or with a number"
                     .to_owned(),
             );
         };
@@ -120,13 +120,13 @@ impl Constraint {
             let text = varied.map_or(side, |(_, value)| *value);
             number(bare(text)).ok_or_else(|| {
                 let paths: Vec<_> = values.iter().map(|(path, _)| *path).collect();
-                let otherwise = || "write a number or the path of a varied value".to_owned();
-                format!("`{text}` in `{self}` is no number; {}", hint(side, &paths, otherwise))
+                let otherwise = || "use a number or the path of a varied parameter".to_owned();
+                format!("`{text}` in `{self}` is not a number; {}", hint(side, &paths, otherwise))
             })
         };
         let ((left, unit), (right, other)) = (value(&self.left)?, value(&self.right)?);
         if unit != other {
-            return Err(format!("the sides of `{self}` have different units; write the same"));
+            return Err(format!("the two sides of `{self}` have different units; use the same unit"));
         }
         Ok(self.comparison.holds(left, right))
     }
@@ -155,7 +155,7 @@ pub fn bare(value: &str) -> &str {
 fn values(text: &str) -> Result<Vec<String>, String> {
     let items: Vec<_> = top_level(text).into_iter().map(str::trim).collect();
     if items.iter().any(|item| item.is_empty()) {
-        return Err(format!("a value is missing in `{text}`; write them as in 1,2,4 or 1..8"));
+        return Err(format!("a value is missing in `{text}`; use the form 1,2,4 or 1..8"));
     }
     match items[..] {
         [range] if range.contains("..") && !range.starts_with(['[', '{', '"', '\'']) => {
@@ -187,20 +187,20 @@ const MOST_VALUES: f64 = 100_000.0;
 /// From, to (included), step (1 when absent) and unit.
 fn range(text: &str) -> Result<Vec<String>, String> {
     let wrong = |what: &str| {
-        Err(format!("`{text}` is no range: {what}; write one such as 1..8 or 10..60:10 /h"))
+        Err(format!("`{text}` is not a valid range: {what}; use the form 1..8 or 10..60:10 /h"))
     };
     let (low, rest) = text.split_once("..").expect("who calls this has seen it");
     let Some((high, unit)) = number(rest.split(':').next().unwrap_or(rest).trim()) else {
-        return wrong("after the dots there is no number");
+        return wrong("no number after the dots");
     };
     let (step, unit) = match rest.split_once(':').map(|(_, step)| number(step.trim())) {
         None => (1.0, unit),
         Some(Some((step, of_step))) if unit.is_empty() => (step, of_step),
-        Some(_) => return wrong("after the colon there is no number"),
+        Some(_) => return wrong("no number after the colon"),
     };
     let low_text = low;
     let Some((low, _)) = number(low.trim()).filter(|(_, unit)| unit.is_empty()) else {
-        return wrong("before the dots there is no number");
+        return wrong("no number before the dots");
     };
     let count = ((high - low) / step + 1e-9).floor();
     if !(step > 0.0 && count >= 0.0) {
@@ -249,7 +249,7 @@ impl Shape for AxisValues {
             Value::List(items) if !items.is_empty() => {
                 Ok(items.iter().map(Node::to_toml).collect())
             }
-            Value::List(_) => Err(reader.problem(&node.place, "this list is empty; give a value")),
+            Value::List(_) => Err(reader.problem(&node.place, "this list is empty; add at least one value")),
             _ => Err(reader.wrong_kind(node, &self.wanted())),
         }
     }
@@ -288,7 +288,7 @@ impl Shape for MeasureName {
     }
 
     fn wanted(&self) -> String {
-        "the name of a measure that `faxsim metrics` lists".to_owned()
+        "a metric from `faxsim metrics`".to_owned()
     }
 
     fn read(&self, node: &Node, reader: &Reader) -> Result<String, Problem> {
@@ -331,15 +331,15 @@ mod tests {
     #[test]
     fn what_is_wrong_with_values_is_said() {
         let cases = [
-            ("load", "there is no `=`; "),
+            ("load", "`=` is missing; "),
             ("load=1,,2", "a value is missing in `1,,2`; "),
             ("load=", "a value is missing in ``; "),
-            ("load=8..1", "`8..1` is no range: it has no values; "),
-            ("load=1..9:0", "`1..9:0` is no range: it has no values; "),
-            ("load=1..", "`1..` is no range: after the dots there is no number; "),
-            ("load=a..3", "`a..3` is no range: before the dots there is no number; "),
-            ("load=1..3:x", "`1..3:x` is no range: after the colon there is no number; "),
-            ("load=0..1:0.000001", "`0..1:0.000001` is no range: it has too many values; "),
+            ("load=8..1", "`8..1` is not a valid range: it has no values; "),
+            ("load=1..9:0", "`1..9:0` is not a valid range: it has no values; "),
+            ("load=1..", "`1..` is not a valid range: no number after the dots; "),
+            ("load=a..3", "`a..3` is not a valid range: no number before the dots; "),
+            ("load=1..3:x", "`1..3:x` is not a valid range: no number after the colon; "),
+            ("load=0..1:0.000001", "`0..1:0.000001` is not a valid range: it has too many values; "),
         ];
         for (option, message) in cases {
             let said = list(option).unwrap_err();
@@ -356,10 +356,10 @@ mod tests {
         assert_eq!(holds("r == 20 /h"), Ok(true));
         assert_eq!(
             holds("r < 3"),
-            Err("the sides of `r < 3` have different units; write the same".to_owned())
+            Err("the two sides of `r < 3` have different units; use the same unit".to_owned())
         );
         let said = holds("a.line < 3").unwrap_err();
-        assert_eq!(said, "`a.line` in `a.line < 3` is no number; did you mean `a.lines`?");
+        assert_eq!(said, "`a.line` in `a.line < 3` is not a number; did you mean `a.lines`?");
         assert!(Constraint::parse("a.lines").is_err());
     }
 }

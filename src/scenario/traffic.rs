@@ -19,93 +19,97 @@ use crate::ids::{FacsimileId, TerminalId};
 use crate::units::{Date, EventRate, Span, Time};
 
 section! {
-    /// A source of documents; exactly one of `at`, `rate`, `stages`, `interval`,
-    /// `sources`, `log` and `xferfaxlog` says when they come.
+    /// A traffic source. Exactly one of `at`, `rate`, `stages`, `interval`, `sources`, `log` and
+    /// `xferfaxlog` sets its arrival times.
     pub(super) struct TrafficKeys => Traffic, arrivals::resolve_traffic {
-        /// Its name; traffic1, traffic2 and so on when absent.
+        /// Its name. Default: traffic1, traffic2 and so on.
         name: String = text(), filled;
-        /// Whether its documents come at all.
+        /// Whether it is enabled.
         active: bool = boolean(), default "true";
-        /// A terminal or facsimile, or several: each arrival draws one of them. All terminals when absent, or
-        /// all facsimiles where documents go to terminals.
+        /// The senders, drawn at random per arrival: clients, or remote fax machines for inbound
+        /// traffic. Default: all clients, or all remote fax machines if `to` names clients.
         from: Option<Vec<Endpoint>> = one_or_many(endpoint()), optional;
-        /// Facsimiles or terminals: `service` says what they get. With `send` all facsimiles when absent, or all
-        /// terminals where documents come from facsimiles.
+        /// The recipients: remote fax machines (outbound traffic) or clients. Default with `send`:
+        /// all remote fax machines, or all clients if `from` names fax machines.
         to: Option<Vec<Endpoint>> = one_or_many(endpoint()), optional;
-        /// What becomes of a document: with `send` one of `to` gets it, each equally likely; with
-        /// `broadcast` all do, at once; with `circulation` one after the other, each when the one before
-        /// has read it, or is told that it has been sent; with `board` it is put on a board at the sender's
-        /// own server, where those in `to` look at it.
+        /// How a fax is distributed. `send`: to one of `to`, at random. `broadcast`: to all at
+        /// once. `circulation`: to each in turn, once the previous one has read it or its delivery
+        /// is confirmed. `board`: to a bulletin board on the sender's server, read by those in
+        /// `to`.
         service: Service = choice(&SERVICES), default r#""send""#;
-        /// Which of the documents that wait for a line goes first: the one with the lowest.
+        /// Lower values go first wherever faxes queue: for disk space, rendering, a line, a trunk
+        /// channel or a number that is already being called.
         priority: u8 = whole(0, 255), default "127";
-        /// Documents to facsimiles wait at their servers until this time of day, or until so long after the
-        /// start of the run; they are sent at once when absent.
+        /// Outbound faxes wait on their server until this time of day, or time since the start.
+        /// Default: sent at once.
         send_at: Option<Moment> = moment(), optional;
-        /// The hours in which documents to facsimiles are sent, such as "17:00-08:30, Sat, Sun" for cheaper calls; always when
-        /// absent. What has not been called for when they end waits for the next, and `expires-after` counts these hours alone.
+        /// The send window for outbound faxes, such as "17:00-08:30, Sat, Sun" for off-peak rates.
+        /// Faxes not dialled when it closes wait for the next; `expires-after` counts only these
+        /// hours. Default: always.
         hours: Option<Hours> = hours(), optional;
-        /// How long after that a document is dropped that has not been sent, or that a terminal has not
-        /// looked at; one that circulates is passed on then. When absent it is 3 h for a document to a
-        /// facsimile, as with HylaFAX, and for ever for one to a terminal.
+        /// Timeout, from when a fax is due, after which it is discarded if unsent or unread; a
+        /// circulating fax moves on instead. Default: 3 h for outbound faxes, as in HylaFAX; never
+        /// for faxes to clients.
         expires_after: Option<Span> = quantity("1 s", "36525 d"), optional;
-        /// A document, or a table of documents and their weights; the only one when absent.
+        /// A document type, or a table of types and weights. Default: the only one.
         documents: Option<Vec<(usize, f64)>> = document_weights(), optional;
-        /// One document at each of these instants.
+        /// One fax at each of these times.
         at: Option<Vec<Time>> = instants_in_order(), optional;
-        /// Documents at random (Poisson) at this rate.
+        /// Rate of random (Poisson) arrivals.
         rate: Option<EventRate> = quantity("0 /d", "1000 /s"), optional;
-        /// Documents at random (Poisson) at a rate that changes at these instants.
+        /// Random (Poisson) arrivals whose rate changes at these times, for example to model a busy
+        /// hour.
         stages: Option<Vec<StageKeys>> = list(record::<StageKeys>()).at_least(1), optional;
-        /// The stages come again every day or week by the wall clock; when absent the last stage
-        /// holds until the end.
+        /// Repeats the stages every day or week. Default: the last stage lasts until the end.
         every: Option<Every> = choice(&EVERY), optional;
-        /// One document after the other, so long after each other (renewal input).
+        /// Time between consecutive arrivals (renewal process).
         interval: Option<Distribution> = time_distribution(), optional;
-        /// So many senders, each of whom has one document under way at most (finite source): after
-        /// `think-time` from the start, or from the end of the last one, the next comes.
+        /// Number of senders, each with at most one fax in progress (finite source). Each submits a
+        /// fax `think-time` after the start or after its previous fax ends.
         sources: Option<u32> = whole(1, 1_000_000), optional;
-        /// With `sources`: how long each waits before its next document.
+        /// With `sources`: how long each sender waits before its next fax.
         think_time: Option<Distribution> = time_distribution(), optional;
-        /// How many documents come at once each time, to receivers of their own.
+        /// Faxes per arrival, each with its own recipient.
         batch: Distribution = count_distribution(), default "1";
-        /// How many documents come in all, at most.
+        /// Maximum total number of faxes.
         at_most: Option<u64> = whole(1, 1_000_000_000_000_u64), optional;
-        /// Records of calls that are replayed: logs of fax servers and telephone systems, tables of calls, or a table
-        /// with the header at,from,to,document; one file or several, with paths relative to the scenario file, or the lines of
-        /// such a table themselves. Each fax comes once. Where the scenario has no `start` or no `length`, these are those of the log.
+        /// Call detail records (CDRs) to replay: fax server or PBX logs, or a table with the header
+        /// at,from,to,document. Give paths relative to the scenario file, or the table inline. Each
+        /// fax is replayed once. `start` and `length` default to those of the log.
         log: Option<()> = LogFiles, optional;
-        /// The same, for activity logs of HylaFAX.
+        /// Like `log`, for HylaFAX activity logs.
         xferfaxlog: Option<()> = LogFiles, optional;
-        /// Which column of a log says what, where that is not found: `start`, `duration`, `caller`, `callee` and others,
-        /// each with the name of its column or its number from 1, as in "start=1".
+        /// Maps log fields (`start`, `duration`, `caller`, `callee` and others) to a column name or
+        /// number from 1, as in "start=1". Default: detected.
         columns: Option<Vec<String>> = one_or_many(text()), optional;
-        /// The site's fax numbers in a log, where they are not found: calls of others are left out.
+        /// The site's fax numbers in a log; other calls are skipped. Default: detected.
         fax_numbers: Option<Vec<String>> = one_or_many(text()), optional;
-        /// Whether dates such as 03/04/2026 in a log are `day-first` or `month-first`, where that is not found.
+        /// Whether log dates such as 03/04/2026 are `day-first` or `month-first`. Default:
+        /// detected.
         date_order: Option<String> = text(), optional;
-        /// Where the site is, as in "Europe/Berlin", if a log has dates by UTC.
+        /// The site's time zone, such as "Europe/Berlin", for logs in UTC.
         time_zone: Option<String> = text(), optional;
-        /// Whether calls of a log last as long as they did then, or as long as their pages take: true, but for an
-        /// `xferfaxlog` that doesn't say when faxes were submitted.
+        /// Whether replayed calls keep their logged duration instead of one computed from their
+        /// pages. Default: true, except for an `xferfaxlog` without submission times.
         logged_call_times: Option<bool> = boolean(), optional;
-        /// A terminal, or several in turn, for senders and called numbers in a log that are no terminal's name. When
-        /// absent these are further clients of the servers.
+        /// Clients that stand in, in turn, for logged senders and called numbers that match no
+        /// client. Default: additional clients of the servers.
         terminals: Option<Vec<Name<TerminalId>>> = one_or_many(name()), optional;
-        /// A facsimile, or several in turn, for dialled numbers and callers in a log that are no facsimile's name. When
-        /// absent it is one with many lines.
+        /// Remote fax machines that stand in, in turn, for logged destinations and callers that
+        /// match none. Default: one with many lines.
         facsimiles: Option<Vec<Name<FacsimileId>>> = one_or_many(name()), optional;
-        /// How often an incoming call that was not answered or not finished is dialled again. Calls of a log come as
-        /// often as it has them: 0 for these.
+        /// Retry limit for an inbound call that was not answered or not completed. For a log the
+        /// default is 0, so calls occur only as logged.
         redials: u32 = whole(0, 1_000), default "3";
-        /// The chance each time that it is dialled again, as far as it may be: recall probability.
+        /// Probability that the caller makes each permitted retry.
         redial_chance: f64 = chance(), default "1";
-        /// How long after such a call it is dialled again.
+        /// The caller's retry interval.
         redial_after: Distribution = time_distribution(), default r#""3 min""#;
-        /// How many channels of a trunk each of its calls takes: 2 where the exchange forwards it, in by one and out by another.
+        /// Trunk channels per call: 2 if the PBX forwards the call in on one channel and out on
+        /// another.
         channels: u32 = whole(1, 100), default "1";
-        /// Numbers, of servers or hunt groups, that an incoming call is dialled again to: after
-        /// the terminal's number these in turn, then the terminal's number again.
+        /// Alternative numbers (servers or hunt groups) for inbound calls. Each retry dials the
+        /// next one, then the client's own number again.
         other_numbers: Vec<Number> = list(number()), default "[]";
     }
 }
@@ -272,11 +276,11 @@ pub struct LogRow {
 }
 
 section! {
-    /// A rate of documents from an instant on.
+    /// An arrival rate from a given time on.
     pub(super) struct StageKeys {
-        /// When it begins.
+        /// Start time.
         at: Moment = moment(), required;
-        /// Its rate.
+        /// The arrival rate.
         rate: EventRate = quantity("0 /d", "1000 /s"), required;
     }
 }

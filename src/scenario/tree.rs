@@ -52,8 +52,8 @@ impl Node {
             Value::Text(_) => "text",
             Value::Integer(_) => "a whole number",
             Value::Float(_) => "a number",
-            Value::Boolean(_) => "a truth value",
-            Value::Datetime(_) => "a date or time without quotes",
+            Value::Boolean(_) => "a boolean",
+            Value::Datetime(_) => "an unquoted date or time",
             Value::List(_) => "a list",
             Value::Table(_) => "a table",
         }
@@ -252,12 +252,12 @@ fn syntax_problem(source: &Source, error: &toml::de::Error) -> Problem {
     let span = error.span().unwrap_or(0..0);
     let culprit = source.text.get(span.clone()).unwrap_or_default();
     let message = if error.message().starts_with("duplicate key") {
-        format!("`{culprit}` is given twice; keep one of the two")
+        format!("`{culprit}` is set twice; keep only one")
     } else if let Some(message) = not_typed(source.text.get(span.start..).unwrap_or_default()) {
         message.to_owned()
     } else {
         let words: Vec<_> = error.message().split_whitespace().collect();
-        format!("this is not TOML: {}", words.join(" "))
+        format!("invalid TOML: {}", words.join(" "))
     };
     source.problem(&Place::File(span), message)
 }
@@ -267,9 +267,9 @@ fn syntax_problem(source: &Source, error: &toml::de::Error) -> Problem {
 fn not_typed(text: &str) -> Option<&'static str> {
     match text.chars().next()? {
         '“' | '”' | '„' | '‘' | '’' | '«' | '»' => {
-            Some("these are quotes of a word processor; write plain ones, as in \"1 d\"")
+            Some("these are typographic quotes; use straight quotes, as in \"1 d\"")
         }
-        '\u{a0}' | '\u{202f}' => Some("this is a no-break space; write a plain one"),
+        '\u{a0}' | '\u{202f}' => Some("this is a no-break space; use an ordinary space"),
         _ => None,
     }
 }
@@ -346,22 +346,22 @@ mod tests {
         let message = |text: &str| parse(&source(text)).unwrap_err().to_string();
         assert_eq!(
             message("a = 1\n b = \n"),
-            "a.toml:2:6: this is not TOML: string values must be quoted, expected literal string\n\
-             2 |  b =\n  |      ^"
+            "a.toml:2:6: invalid TOML: string values must be quoted, expected literal string\n2 \
+             |  b =\n  |      ^"
         );
         assert_eq!(
             message("length = “1 d”\n"),
-            "a.toml:1:10: these are quotes of a word processor; write plain ones, as in \"1 d\"\n\
-             1 | length = “1 d”\n  |          ^^^^^"
+            "a.toml:1:10: these are typographic quotes; use straight quotes, as in \"1 d\"\n1 | \
+             length = “1 d”\n  |          ^^^^^"
         );
         let said = message("lines =\u{a0}4\n");
         assert!(
-            said.starts_with("a.toml:1:8: this is a no-break space; write a plain one\n"),
+            said.starts_with("a.toml:1:8: this is a no-break space; use an ordinary space\n"),
             "{said}"
         );
         assert_eq!(
             message("[lans.x]\nrate = 1\nrate = 2\n"),
-            "a.toml:3:1: `rate` is given twice; keep one of the two\n3 | rate = 2\n  | ^^^^"
+            "a.toml:3:1: `rate` is set twice; keep only one\n3 | rate = 2\n  | ^^^^"
         );
     }
 

@@ -18,36 +18,38 @@ use crate::protocol::CallEnd;
 use crate::units::{Erlangs, EventRate, Span, Time};
 
 section! {
-    /// Channels to the public network that several servers share, as of a SIP trunk or an ISDN PRI: each of
-    /// their calls, in and out, takes one beside its line. When none is idle, callers hear busy.
+    /// PSTN channels that several servers share, such as a SIP trunk or an ISDN PRI. Every inbound
+    /// or outbound call needs a channel as well as a line. When none is idle, callers get a busy
+    /// signal.
     pub struct TrunkSpec => Self, check_trunk {
-        /// How many calls it carries at once.
+        /// Concurrent calls: 2 for a BRI, 23 (T1) or 30 (E1) for a PRI, or the limit of a SIP
+        /// trunk. Too few cause blocking.
         channels: u32 = whole(1, 100_000), required;
-        /// The servers whose calls it carries; all when absent. A server may have several trunks: each of its calls takes
-        /// the first, in the order of the file, that works and has an idle channel.
+        /// The servers that use it. Default: all. A server can have several trunks for overflow or
+        /// redundancy: each call takes the first in the file that is up and has an idle channel.
         servers: Option<Vec<Name<ServerId>>> = list(name::<ServerId>()).at_least(1), optional;
-        /// What happens to a server's call when no channel is idle. With `wait` the server counts the channels, and the
-        /// document waits as for a line. Otherwise the provider rejects the call, and the server takes that for `busy` or
-        /// for `no-answer`, as its gateway tells it: it has dialled once, and dials again after the pause for that.
+        /// What happens to an outbound call when no channel is idle. With `wait`, the fax queues as
+        /// it would for a line. Otherwise the carrier rejects the call, and the server counts an
+        /// attempt and uses the retry interval for `busy` or `no-answer`.
         when_full: WhenFull = choice(&WHEN_FULL), default r#""wait""#;
-        /// How many of its channels only calls from outside may use.
+        /// Channels reserved for inbound calls.
         incoming_only: u32 = whole(0, 100_000), default "0";
-        /// How many of its channels only calls of the servers may use.
+        /// Channels reserved for outbound calls.
         outgoing_only: u32 = whole(0, 100_000), default "0";
-        /// Other calls that it carries, such as voice, in erlang; or a list of such intensities, each from a time of day on,
-        /// which come again every day. They take any channel that is kept for neither direction; one that finds none is lost.
+        /// Other traffic such as voice, in erlangs, or a list of loads by time of day that repeats
+        /// daily. These calls use any unreserved channel and are lost if none is idle.
         other_traffic: Vec<OtherCalls> = Intensities, default r#""0 erlang""#;
-        /// How long such a call is on average (exponential).
+        /// Mean duration of those calls (exponential).
         other_call_time: Span = quantity("1 s", "1 d"), default r#""3 min""#;
     }
 }
 
 section! {
-    /// Other calls on a trunk from a time on.
+    /// Other traffic on a trunk from a given time on.
     pub struct OtherCalls {
-        /// From when on.
+        /// Start time.
         at: Moment = moment(), required;
-        /// How many there would be at once on average, if none were lost.
+        /// Offered load: the mean number of concurrent calls if none were blocked.
         load: Erlangs = quantity("0 erlang", "100000 erlang"), required;
     }
 }
@@ -104,8 +106,8 @@ impl Shape for Intensities {
         let calls = list(record::<OtherCalls>()).at_least(1).read(node, reader)?;
         let returns = returns_after(&calls).is_some();
         if !returns && !calls.iter().all(|calls| matches!(calls.at, Moment::Since(_))) {
-            let message = "write each `at` in one way: all as \"09:30\", all as \"Tue 09:30\", or all as a \
-                           span since the start";
+            let message = "use the same form for every `at`: \"09:30\", \"Tue 09:30\" or a time since the \
+                 start";
             return Err(reader.problem(&node.place, message));
         }
         let origin = if returns { Clock::default() } else { reader.start };
@@ -131,7 +133,8 @@ fn check_trunk(trunk: TrunkSpec, table: &Table, reader: &Reader) -> Result<Trunk
     let kept = trunk.incoming_only + trunk.outgoing_only;
     if kept > trunk.channels {
         let message = format!(
-            "{kept} channels are kept for one direction, and there are {}; keep fewer",
+            "{kept} channels are reserved for one direction, but the trunk has only {}; reserve \
+             fewer",
             trunk.channels
         );
         return Err(reader.problem_of_keys(table, &["outgoing-only", "incoming-only"], &message));

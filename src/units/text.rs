@@ -42,7 +42,7 @@ pub trait Quantity: Copy + Ord + fmt::Display + FromStr<Err = QuantityError> {
 }
 
 impl Quantity for Span {
-    const WHAT: &'static str = "a span of time";
+    const WHAT: &'static str = "a duration";
     const EXAMPLE: &'static str = "30 s";
     const UNITS: &'static [(&'static str, u64)] = &[
         ("s", 1_000_000_000),
@@ -58,7 +58,7 @@ impl Quantity for Span {
 }
 
 impl Quantity for Octets {
-    const WHAT: &'static str = "a number of octets";
+    const WHAT: &'static str = "a size";
     const EXAMPLE: &'static str = "64 KiB";
     const UNITS: &'static [(&'static str, u64)] = &[
         ("B", 1),
@@ -81,7 +81,7 @@ impl Quantity for BitRate {
 }
 
 impl Quantity for EventRate {
-    const WHAT: &'static str = "a rate of events";
+    const WHAT: &'static str = "a rate";
     const EXAMPLE: &'static str = "20 /h";
     const UNITS: &'static [(&'static str, u64)] = &[
         ("/d", 1_000_000),
@@ -123,36 +123,36 @@ impl QuantityError {
         let example = Q::EXAMPLE;
         match self {
             Self::NoNumber => {
-                format!("this is not {what}; write a number and a unit, such as \"{example}\"")
+                format!("expected {what}: a number and a unit, such as \"{example}\"")
             }
             Self::NoUnit(number) if Q::USUAL == Span::USUAL && since_1970(number).is_some() => {
                 let date = since_1970(number).unwrap_or_default();
                 format!(
-                    "the number {number} has no unit; if it counts seconds since 1970, that is {date}; write {what}, \
-                     such as \"{example}\", or, where dates may stand, the date"
+                    "the number {number} has no unit; as a Unix timestamp it would be {date}; \
+                     expected {what} such as \"{example}\", or a date where dates are allowed"
                 )
             }
             Self::NoUnit(number) => {
                 format!(
-                    "the number {number} has no unit; write {what}, such as \"{number} {}\"",
+                    "the number {number} has no unit; expected {what} such as \"{number} {}\"",
                     Q::USUAL
                 )
             }
             Self::WrongUnit(unit) => {
                 let units = units_by_size::<Q>().join(", ");
                 format!(
-                    "`{unit}` is not a unit of {what}; write one of {units}, such as \"{example}\""
+                    "`{unit}` is not a valid unit for {what}; use one of {units}, as in \
+                     \"{example}\""
                 )
             }
             Self::Negative => {
-                format!("{what} can't be negative; write one such as \"{example}\"")
+                format!("{what} cannot be negative; use a value such as \"{example}\"")
             }
             Self::TooFine => format!(
-                "this is finer than {what} can be told apart here; write fewer decimals, such as \
-                 \"{example}\""
+                "this value is too precise for {what}; use fewer decimals, as in \"{example}\""
             ),
             Self::TooLarge => {
-                format!("this is more than {what} can be; write one such as \"{example}\"")
+                format!("this value is too large for {what}; use a value such as \"{example}\"")
             }
         }
     }
@@ -172,7 +172,7 @@ impl fmt::Display for QuantityError {
             Self::NoUnit(_) => "no unit",
             Self::WrongUnit(_) => "wrong unit",
             Self::Negative => "negative",
-            Self::TooFine => "too fine",
+            Self::TooFine => "too precise",
             Self::TooLarge => "too large",
         })
     }
@@ -364,7 +364,8 @@ mod tests {
     #[test]
     fn seconds_since_1970_are_no_span() {
         let said = |number: &str| QuantityError::NoUnit(number.to_owned()).explain::<Span>();
-        let date = "the number 1772460300 has no unit; if it counts seconds since 1970, that is 2026-03-02 14:05; ";
+        let date = "the number 1772460300 has no unit; as a Unix timestamp it would be 2026-03-02 \
+             14:05; ";
         assert!(said("1772460300").starts_with(date), "{}", said("1772460300"));
         assert!(said("30").ends_with("such as \"30 s\""));
         let octets = QuantityError::NoUnit("1772460300".to_owned()).explain::<Octets>();

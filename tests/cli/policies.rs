@@ -29,16 +29,16 @@ fn a_mistake_in_an_expression_is_shown_where_it_stands() {
     let line = OFFICE.lines().count() + 3;
     let at = |column: usize, what: &str| format!("office.toml:{line}:{column}: {what}\n");
     for (policy, column, what) in [
-        ("highest = \"10 * idle_line\"", 17, "`idle_line` is no fact; did you mean `idle_lines`?"),
-        ("lowest = '-same-lan'", 12, "`same-lan` is no fact; did you mean `same_lan`?"),
+        ("highest = \"10 * idle_line\"", 17, "unknown fact `idle_line`; did you mean `idle_lines`?"),
+        ("lowest = '-same-lan'", 12, "unknown fact `same-lan`; did you mean `same_lan`?"),
         ("lowest = \"free &&load\"", 16, "`&&` is not known here; write `and`"),
         ("lowest = \"\\u0066ree +\"", 10, "a name or a number is missing at the end"),
         (
             "highest = 5",
             11,
-            "this is a whole number; write an expression such as \"idle_lines * 1000 / lines\"",
+            "expected an expression such as \"idle_lines * 1000 / lines\", found a whole number",
         ),
-        ("highest = '1'\nlowest = '1'", 0, "`highest` is given as well; keep one of the two"),
+        ("highest = '1'\nlowest = '1'", 0, "`highest` and `lowest` are both set; keep only one"),
         ("ties = \"first\"", 0, "`highest` or `lowest` is missing; "),
     ] {
         let said = said(policy);
@@ -47,13 +47,13 @@ fn a_mistake_in_an_expression_is_shown_where_it_stands() {
     }
     let place = Place::new(&format!("{OFFICE}{POLICY}"));
     let set = |option: &str| place.run(["run", "office.toml", "--set", option]).fails(2);
-    assert!(set("rules=hardened/by-idle").contains("is not known here; "));
+    assert!(set("rules=hardened/by-idle").contains("unknown policy `hardened/by-idle`; "));
     let said = set("rules=seed/by-idle-shares");
     assert!(said.contains("did you mean `seed/by-idle-share`?"), "{said}");
     let said = set("policies.by-idle-shre.highest=1");
     assert!(said.contains("did you mean `by-idle-share`?"), "{said}");
     let said = set("policies.random.highest=1");
-    assert!(said.contains("`random` is a way of picking a helper already"), "{said}");
+    assert!(said.contains("`random` is a built-in selection strategy"), "{said}");
 }
 
 #[test]

@@ -45,7 +45,7 @@ impl<S: Shape> Shape for List<S> {
     fn wanted(&self) -> String {
         let item = self.item.wanted();
         if self.or_one {
-            format!("{item}, or a list of such")
+            format!("{item}, or a list of these")
         } else {
             format!("a list, each item {item}")
         }
@@ -58,8 +58,9 @@ impl<S: Shape> Shape for List<S> {
             _ => return Err(reader.wrong_kind(node, &self.wanted())),
         };
         if items.len() < self.least {
+            let plural = if items.len() == 1 { "" } else { "s" };
             let message = format!(
-                "this list has {} items; give at least {}, each {}",
+                "this list has {} item{plural}; expected at least {}, each {}",
                 items.len(),
                 self.least,
                 self.item.wanted()
@@ -153,7 +154,7 @@ impl<S: Section> Shape for Sections<S, ByName> {
     }
 
     fn wanted(&self) -> String {
-        "tables with names of their own in single brackets".to_owned()
+        "named tables in single brackets".to_owned()
     }
 
     fn read(&self, node: &Node, reader: &Reader) -> Result<Self::Output, Problem> {
@@ -167,7 +168,7 @@ impl<S: Section> Shape for Sections<S, ByName> {
             _ => Err(reader.problem(
                 &entry.place,
                 format!(
-                    "`{}` is {}; write a table with its name in brackets",
+                    "`{}` is {}; expected a table with its name in brackets",
                     entry.key,
                     entry.node.kind()
                 ),

@@ -59,7 +59,7 @@ impl Base {
     /// A value above zero.
     fn positive(self, node: &Node, reader: &Reader) -> Result<f64, Problem> {
         match self.value(node, reader)? {
-            0.0 => Err(reader.problem(&node.place, "a mean of zero; write one above zero")),
+            0.0 => Err(reader.problem(&node.place, "the mean must be greater than zero")),
             value => Ok(value),
         }
     }
@@ -79,7 +79,7 @@ fn number(node: &Node, low: f64, high: f64, reader: &Reader) -> Result<f64, Prob
         None => Err(reader.wrong_kind(node, &wanted)),
         Some(number) if (low..=high).contains(&number) => Ok(number),
         Some(_) => {
-            Err(reader.problem(&node.place, format!("this is out of bounds; write {wanted}")))
+            Err(reader.problem(&node.place, format!("out of range; expected {wanted}")))
         }
     }
 }
@@ -136,8 +136,8 @@ impl Shape for Distributed {
     fn wanted(&self) -> String {
         match self.base {
             Base::Times => {
-                "a span of time such as \"5 min\", or a distribution such as \
-                            { exponential = \"5 min\" }"
+                "a duration such as \"5 min\", or a distribution such as { exponential = \"5 \
+                 min\" }"
             }
             Base::Counts => "a number such as 3, or a distribution such as { geometric = 2.5 }",
         }
@@ -152,7 +152,7 @@ impl Shape for Distributed {
                 base.value(node, reader).map(Distribution::Constant)
             }
             Value::Float(number) if base == Base::Counts && number.fract() != 0.0 => {
-                let message = "a constant count is whole; write a whole number or a distribution";
+                let message = "a constant count cannot be fractional; use a whole number or a distribution";
                 Err(reader.problem(&node.place, message))
             }
             Value::Integer(_) | Value::Float(_) => {
@@ -167,7 +167,7 @@ impl Distributed {
     /// A distribution by its name: a table with one key.
     fn named(&self, table: &Table, reader: &Reader) -> Result<Distribution, Problem> {
         let [entry] = &table.entries[..] else {
-            let message = format!("a distribution has one key, its name; write {}", self.wanted());
+            let message = format!("a distribution must have exactly one key, its name; expected {}", self.wanted());
             return Err(reader.problem(&table.place, message));
         };
         let (base, node) = (self.base, &entry.node);
@@ -192,12 +192,13 @@ impl Distributed {
             }
             "geometric" => Err(reader.problem(
                 &entry.place,
-                "times have no geometric distribution; write `exponential` or another",
+                "`geometric` applies only to counts; use `exponential` or another distribution \
+                 for durations",
             )),
             other => {
                 let kinds =
                     if base == Base::Counts { &KINDS[..] } else { &KINDS[..KINDS.len() - 1] };
-                let otherwise = || format!("write one of {}", quoted_list(kinds));
+                let otherwise = || format!("use one of {}", quoted_list(kinds));
                 let hint = hint(other, kinds, otherwise);
                 Err(reader.problem(&entry.place, format!("unknown distribution `{other}`; {hint}")))
             }
@@ -205,7 +206,7 @@ impl Distributed {
     }
 
     fn uniform(&self, node: &Node, reader: &Reader) -> Result<Distribution, Problem> {
-        let wanted = "the least and the most in brackets, in this order";
+        let wanted = "a range in the form [minimum, maximum]";
         let Value::List(bounds) = &node.value else {
             return Err(reader.wrong_kind(node, wanted));
         };
@@ -217,7 +218,7 @@ impl Distributed {
                 return Ok(Distribution::Uniform { low: low - half, high: high + half });
             }
         }
-        Err(reader.problem(&node.place, format!("these are not two bounds; write {wanted}")))
+        Err(reader.problem(&node.place, format!("invalid range; expected {wanted}")))
     }
 
     /// A distribution with a mean and one more parameter.
@@ -228,7 +229,7 @@ impl Distributed {
         reader: &Reader,
         make: impl FnOnce(&Node, f64) -> Result<Distribution, Problem>,
     ) -> Result<Distribution, Problem> {
-        let wanted = format!("its parameters, {{ {parameter} = ..., mean = ... }}");
+        let wanted = format!("the parameters {{ {parameter} = ..., mean = ... }}");
         let Value::Table(table) = &node.value else {
             return Err(reader.wrong_kind(node, &wanted));
         };
@@ -236,13 +237,13 @@ impl Distributed {
         match (table.get(parameter), table.get("mean")) {
             (Some(node), Some(mean)) => make(node, self.base.positive(mean, reader)?),
             _ => {
-                Err(reader.problem(&table.place, format!("a parameter is missing; write {wanted}")))
+                Err(reader.problem(&table.place, format!("a parameter is missing; expected {wanted}")))
             }
         }
     }
 
     fn empirical(&self, node: &Node, reader: &Reader) -> Result<Distribution, Problem> {
-        let wanted = "a list of values, or of pairs of a value and its weight";
+        let wanted = "a list of values or of [value, weight] pairs";
         let Value::List(items) = &node.value else {
             return Err(reader.wrong_kind(node, wanted));
         };
@@ -251,13 +252,13 @@ impl Distributed {
                 [value, weight] => {
                     Ok((self.base.value(value, reader)?, number(weight, 0.0, 1e9, reader)?))
                 }
-                _ => Err(reader.problem(&item.place, format!("this is no pair; write {wanted}"))),
+                _ => Err(reader.problem(&item.place, format!("invalid pair; expected {wanted}"))),
             },
             _ => Ok((self.base.value(item, reader)?, 1.0)),
         };
         let values = items.iter().map(item).collect::<Result<Vec<_>, _>>()?;
         if values.iter().all(|&(_, weight)| weight == 0.0) {
-            let message = format!("there is nothing to draw from; write {wanted}, not all zero");
+            let message = format!("no value has a weight above zero; expected {wanted}");
             return Err(reader.problem(&node.place, message));
         }
         Ok(Distribution::Empirical { values })

@@ -67,14 +67,14 @@ impl Shape for Written {
         let message = match &node.value {
             Value::Text(text) => match text.parse() {
                 Ok(Moment::Since(span)) if span > LATEST => {
-                    format!("this is too late; write {} of at most {LATEST}", Span::WHAT)
+                    format!("this time is too late; expected {} of at most {LATEST}", Span::WHAT)
                 }
                 Ok(moment) => return Ok(moment),
                 Err(message) => message,
             },
             Value::Integer(number) => QuantityError::NoUnit(number.to_string()).explain::<Span>(),
             Value::Float(number) => QuantityError::NoUnit(number.to_string()).explain::<Span>(),
-            Value::Datetime(text) => format!("an instant stands in quotes; write \"{text}\""),
+            Value::Datetime(text) => format!("a time must be quoted; write \"{text}\""),
             _ => return Err(reader.wrong_kind(node, &self.wanted())),
         };
         Err(reader.problem(&node.place, message))
@@ -147,7 +147,7 @@ impl Shape for Interval {
     }
 
     fn wanted(&self) -> String {
-        "the earliest and the latest instant in brackets, such as [\"10 min\", \"50 min\"]"
+        "a range of two times, such as [\"10 min\", \"50 min\"]"
             .to_owned()
     }
 
@@ -159,7 +159,7 @@ impl Shape for Interval {
                 Ok((instants[0], instants[1]))
             }
             Value::List(_) => {
-                let message = format!("these are not two instants; write {}", self.wanted());
+                let message = format!("wrong number of times; expected {}", self.wanted());
                 Err(reader.problem(&node.place, message))
             }
             _ => Err(reader.wrong_kind(node, &self.wanted())),
@@ -181,8 +181,8 @@ pub(in crate::scenario) fn in_order(
         _ => &node.place,
     };
     let message = format!(
-        "this comes {} after the start, the one before it {}; list them in order of time (a clock \
-         time is the first one at or after the start, {})",
+        "this time is {} after the start, but the previous one is {} after it; list them in \
+         ascending order (a clock time means its first occurrence at or after the start, {})",
         instants[earlier + 1].since(Time::ZERO),
         instants[earlier].since(Time::ZERO),
         reader.start,

@@ -60,7 +60,7 @@ impl Shape for Text {
     }
 
     fn wanted(&self) -> String {
-        "text in quotes".to_owned()
+        "quoted text".to_owned()
     }
 
     fn read(&self, node: &Node, reader: &Reader) -> Result<String, Problem> {
@@ -112,7 +112,7 @@ impl<T: Clone> Shape for Choice<T> {
         if let Some((_, value)) = self.options.iter().find(|(name, _)| name == text) {
             return Ok(value.clone());
         }
-        let hint = hint(text, &self.names(), || format!("write {}", self.wanted()));
-        Err(reader.problem(&node.place, format!("`{text}` is not known here; {hint}")))
+        let hint = hint(text, &self.names(), || format!("expected {}", self.wanted()));
+        Err(reader.problem(&node.place, format!("unknown value `{text}`; {hint}")))
     }
 }

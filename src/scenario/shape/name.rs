@@ -101,7 +101,7 @@ impl Shape for EndpointName {
     }
 
     fn wanted(&self) -> String {
-        "the name of a terminal or facsimile".to_owned()
+        "the name of a client or remote fax machine".to_owned()
     }
 
     fn read(&self, node: &Node, reader: &Reader) -> Result<Endpoint, Problem> {
@@ -129,7 +129,7 @@ impl Shape for PageName {
     }
 
     fn wanted(&self) -> String {
-        "a page kind such as \"itu1\"".to_owned()
+        "a page type such as \"itu1\"".to_owned()
     }
 
     fn read(&self, node: &Node, reader: &Reader) -> Result<String, Problem> {
@@ -142,9 +142,9 @@ impl Shape for PageName {
         }
         let mut known = charts::NAMES.to_vec();
         known.extend(reader.names.of(&[Kind::Page]));
-        let otherwise = || "write itu1 to itu8 or a name under `pages`".to_owned();
+        let otherwise = || "use itu1 to itu8 or a name under `pages`".to_owned();
         let hint = hint(text, &known, otherwise);
-        Err(reader.problem(&node.place, format!("there is no page kind called `{text}`; {hint}")))
+        Err(reader.problem(&node.place, format!("unknown page type `{text}`; {hint}")))
     }
 }
 
@@ -167,7 +167,7 @@ fn weight(entry: &Entry, reader: &Reader) -> Result<(usize, f64), Problem> {
         Some(weight) if (0.0..=1e9).contains(&weight) => Ok((number, weight)),
         Some(_) => Err(reader.problem(
             &entry.node.place,
-            "this is out of bounds; write a weight from 0 to 1000000000",
+            "out of range; expected a weight from 0 to 1000000000",
         )),
     }
 }
@@ -196,7 +196,7 @@ impl Shape for DocumentWeights {
         let weights = table.entries.iter().map(|entry| weight(entry, reader));
         let weights = weights.collect::<Result<Vec<_>, _>>()?;
         if weights.iter().all(|&(_, weight)| weight == 0.0) {
-            let message = "these weights sum to zero; give a document a weight above zero";
+            let message = "all weights are zero; give at least one document a weight above zero";
             return Err(reader.problem(&node.place, message));
         }
         Ok(weights)

@@ -42,7 +42,7 @@ impl<T: Copy + Into<i128> + TryFrom<i128>> Shape for Whole<T> {
         {
             return Ok(number);
         }
-        let message = format!("this is out of bounds; write {}", self.wanted());
+        let message = format!("out of range; expected {}", self.wanted());
         Err(reader.problem(&node.place, message))
     }
 }
@@ -102,7 +102,7 @@ impl Shape for Real {
         if above && below {
             return Ok(number);
         }
-        let message = format!("this is out of bounds; write {}", self.wanted());
+        let message = format!("out of range; expected {}", self.wanted());
         Err(reader.problem(&node.place, message))
     }
 }
@@ -171,7 +171,7 @@ impl<Q: Quantity> Shape for WithUnit<Q> {
         match text.parse::<Q>() {
             Ok(value) if self.range.contains(&value) => Ok(value),
             Ok(_) => problem(format!(
-                "this is out of bounds; write {} {}",
+                "out of range; expected {} {}",
                 Q::WHAT,
                 range_in_words(&self.range)
             )),

@@ -26,8 +26,8 @@ impl Shape for Dots {
 
     fn wanted(&self) -> String {
         format!(
-            "dots to an inch from 1 to {}, such as \"72 dpi\", or across and down, such as \
-             \"300x600 dpi\"",
+            "dots per inch from 1 to {}, such as \"72 dpi\" or \"300x600 dpi\" (horizontal x \
+             vertical)",
             DotsPerInch::MAX
         )
     }
@@ -36,7 +36,7 @@ impl Shape for Dots {
         let Value::Text(text) = &node.value else {
             return Err(reader.wrong_kind(node, &self.wanted()));
         };
-        let message = || format!("this is no resolution; write {}", self.wanted());
+        let message = || format!("invalid resolution; expected {}", self.wanted());
         text.parse().map_err(|()| reader.problem(&node.place, message()))
     }
 }

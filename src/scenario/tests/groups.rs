@@ -136,9 +136,9 @@ fn options_change_groups_and_their_members() {
     assert_eq!(lines(&["servers.s3.lines=4", "s.lines=3"]), [8, 3, 5, 4]);
     assert_eq!(lines(&["s.count=4"]), [8, 2, 5, 2, 2]);
     let said = |option: &str| with_set(&[option]).unwrap_err().to_string();
-    assert!(said("s4.lines=2").contains("`s4` is no key and no part"), "{}", said("s4.lines=2"));
-    assert!(said("s03.lines=2").contains("`s03` is no key and no part"));
-    assert!(said("s.count=0").starts_with("--set s.count=0: this is out of bounds"));
+    assert!(said("s4.lines=2").contains("`s4` is neither a key nor a name"), "{}", said("s4.lines=2"));
+    assert!(said("s03.lines=2").contains("`s03` is neither a key nor a name"));
+    assert!(said("s.count=0").starts_with("--set s.count=0: out of range"));
     assert!(said("s3.line=2").contains("did you mean `lines`?"));
 }
 
@@ -181,53 +181,55 @@ const SPOILED: &[(&str, &str, &str)] = &[
     (
         "count = 3\nlan = \"branch\"",
         "count = 0\nlan = \"branch\"",
-        "office.toml:17:9: this is out of bounds; write a whole number from 1 to 10000",
+        "office.toml:17:9: out of range; expected a whole number from 1 to 10000",
     ),
     (
         "count = 3\nlan = \"branch\"",
         "count = \"3\"\nlan = \"branch\"",
-        "office.toml:17:9: this is text; write a whole number from 1 to 10000",
+        "office.toml:17:9: expected a whole number from 1 to 10000, found text",
     ),
     (
         "lines = 5",
         "count = 2",
-        "office.toml:22:9: `s2` is one of the group `s`, and so can't be several; leave `count` out",
+        "office.toml:22:9: `s2` is a member of the group `s` and cannot be a group itself; \
+             remove `count`",
     ),
     (
         "servers = [\"s\", \"centre\"]",
         "servers = [\"s\", \"s2\"]",
-        "office.toml:25:11: `s2` is named twice; name each server once",
+        "office.toml:25:11: `s2` is listed twice; list each server only once",
     ),
     (
         "[facsimiles.fax]",
         "[facsimiles.s3]",
-        "office.toml:33:13: `s3` is already the name of a server; give this facsimile another name",
+        "office.toml:33:13: `s3` is already the name of a server; give this remote fax machine \
+             another name",
     ),
     (
         "[facsimiles.fax]",
         "[facsimiles.s]",
-        "office.toml:16:10: `s` is already the name of a facsimile; give this server another name",
+        "office.toml:16:10: `s` is already the name of a remote fax machine; give this server another name",
     ),
     (
         "[terminals.pc]\ncount = 7\n",
         "[terminals.pc]\n",
-        "office.toml:28:7: `branch` is a group of 3; write the name of one LAN, such as `branch1`",
+        "office.toml:28:7: `branch` is a group of 3; name a single LAN, such as `branch1`",
     ),
     (
         "s3.lines_busy.mean",
         "s.lines_busy.mean",
-        "office.toml:61:9: there is no measure `s.lines_busy.mean`; did you mean \
+        "office.toml:61:9: unknown metric `s.lines_busy.mean`; did you mean \
          `s1.lines_busy.mean`?",
     ),
     (
         "part = \"s.unit\"",
         "part = \"s4.unit\"",
-        "office.toml:45:8: there is no server or queue called `s4`; did you mean `s1`?",
+        "office.toml:45:8: unknown server or queue `s4`; did you mean `s1`?",
     ),
     (
         "from = \"s\"",
         "from = \"pc8\"",
-        "office.toml:55:8: there is no server, terminal or queue called `pc8`; did you mean `pc1`?",
+        "office.toml:55:8: unknown server, client or queue `pc8`; did you mean `pc1`?",
     ),
 ];
 

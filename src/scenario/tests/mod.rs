@@ -114,7 +114,7 @@ fn there_is_a_queue_for_rules_that_have_one() {
     assert_eq!(queue.storage, servers.iter().map(|server| server.storage).sum());
     let other = text.replace("sales", "queue");
     let said = parse("office.toml", &other, &overrides).unwrap_err().to_string();
-    assert!(said.contains("there is no queue; add a table [queues.NAME]"), "{said}");
+    assert!(said.contains("this policy needs a queue; add a table [queues.NAME]"), "{said}");
 }
 
 #[test]
@@ -125,14 +125,14 @@ fn a_mirror_needs_a_second_server() {
     let mirrored = format!("{alone}[settings.hardened]\ncopies = 2\n");
     assert_eq!(
         from(&mirrored).unwrap_err().to_string(),
-        "office.toml:7:10: `copies` is 2 and there is one server; a second copy is kept at another, \
-         so add a server or write `copies = 1`\n7 | copies = 2\n  |          ^"
+        "office.toml:7:10: `copies` is 2, but there is no other server to hold the second copy; \
+         add a server or set `copies = 1`\n7 | copies = 2\n  |          ^"
     );
     let lonely =
         "[servers.server]\nlan = \"lan\"\npeers = []\n[servers.other]\nlan = \"lan\"\npeers = []\n";
     let lonely = mirrored.replace("[servers.server]\nlan = \"lan\"\n", lonely);
     let problem = from(&lonely).unwrap_err().to_string();
-    assert!(problem.contains("no peer to keep a second copy"), "{problem}");
+    assert!(problem.contains("no peer to hold the second copy"), "{problem}");
     assert!(from(&mirrored.replace("hardened\"", "seed\"")).is_ok());
 }
 

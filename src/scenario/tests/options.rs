@@ -68,7 +68,7 @@ fn rules_may_be_called_by_the_patent() {
     assert_eq!(loaded.scenario, read(&seed).unwrap().scenario);
     assert_eq!(read(&loaded.explain()).unwrap().scenario, loaded.scenario);
     let problem = read(&(in_file + "[settings.seed]\n")).unwrap_err().to_string();
-    assert!(problem.contains("`settings.seed` is about the same rules"), "{problem}");
+    assert!(problem.contains("`settings.seed` configure the same policy"), "{problem}");
 }
 
 #[test]
@@ -83,11 +83,11 @@ fn a_terminal_says_how_closely_it_prints_and_how_often_it_searches() {
     }
     let searches = changed("pc52.search-every=30 min").terminals[0].search_every;
     assert_eq!(searches, Some(Span::from_secs(1_800)));
-    let wanted = "write dots to an inch from 1 to 10000, such as \"72 dpi\", or across and down, \
-                  such as \"300x600 dpi\"";
+    let wanted = "expected dots per inch from 1 to 10000, such as \"72 dpi\" or \"300x600 dpi\" \
+                  (horizontal x vertical)";
     for wrong in ["300 dots", "0 dpi", "300x20000 dpi", "fine"] {
         let said = with_set(&[&format!("pc52.resolution={wrong}")]).unwrap_err().to_string();
-        assert!(said.contains(&format!("this is no resolution; {wanted}")), "{said}");
+        assert!(said.contains(&format!("invalid resolution; {wanted}")), "{said}");
     }
     let said = with_set(&["pc52.resolution=300"]).unwrap_err().to_string();
     assert!(said.contains(wanted), "{said}");
@@ -119,7 +119,7 @@ fn the_option_seed_holds_over_all_others() {
     );
     let too_large = Overrides { seed: Some(u64::MAX), set: Vec::new() };
     let said = parse("office.toml", FULL, &too_large).unwrap_err().to_string();
-    assert!(said.starts_with("--seed: this is out of bounds"), "{said}");
+    assert!(said.starts_with("--seed: out of range"), "{said}");
 }
 
 #[test]

@@ -292,13 +292,13 @@ fn a_scenario_without_servers_is_refused() {
     let said = |text| from(text).unwrap_err().to_string();
     assert_eq!(
         said("length = \"1 h\"\n"),
-        "office.toml:1:1: there is no server; add a table [servers.NAME]\n\
+        "office.toml:1:1: the scenario has no server; add a table [servers.NAME]\n\
          1 | length = \"1 h\"\n  | ^"
     );
     for empty in ["", "\n", "# nothing\n"] {
         assert_eq!(
             said(empty),
-            "office.toml:1:1: the scenario is empty; `faxsim new` writes one to start from"
+            "office.toml:1:1: the scenario is empty; `faxsim new` creates a starter scenario"
         );
     }
 }
@@ -318,12 +318,12 @@ fn said_of_file(name: &str, content: Option<&[u8]>) -> String {
 fn files_that_are_no_text_are_refused() {
     assert_eq!(
         said_of_file("none.toml", None),
-        "DIRECTORY/none.toml: there is no such file; `faxsim new` writes one to start from"
+        "DIRECTORY/none.toml: file not found; `faxsim new` creates a starter scenario"
     );
-    assert_eq!(said_of_file("", None), "DIRECTORY/: this is a directory; name a scenario file");
+    assert_eq!(said_of_file("", None), "DIRECTORY/: this is a directory; expected a scenario file");
     assert_eq!(
         said_of_file("latin1.toml", Some(b"# fine\ntitle = \"B\xfcro\"\n")),
-        "DIRECTORY/latin1.toml:2:11: from here on this is not UTF-8 text, but perhaps Latin-1 or Windows-1252; save the \
+        "DIRECTORY/latin1.toml:2:11: invalid UTF-8, possibly Latin-1 or Windows-1252; save the \
          file as UTF-8"
     );
 }
@@ -338,7 +338,7 @@ fn a_file_that_is_too_large_is_not_read() {
         file.set_len(length).unwrap();
         load(&path, &Overrides::default()).unwrap_err().message().to_owned()
     };
-    let too_large = "this file has more than 64 MB, and a scenario can't; name another one";
+    let too_large = "this file exceeds the limit of 64 MB for a scenario; use a smaller file";
     assert_eq!(said(2_000_000_000), too_large);
     assert_eq!(said(64_000_001), too_large);
     assert_ne!(said(1_000), too_large);
@@ -376,7 +376,7 @@ fn files_are_read_as_people_save_them() {
 #[test]
 fn sections_in_the_wrong_brackets_are_refused() {
     let said = from(&template().replace("[[faults]]", "[faults]")).unwrap_err().to_string();
-    let expected = ":2: this is a table; write tables in double brackets, such as [[traffic]]\n";
+    let expected = ":2: expected tables in double brackets, such as [[traffic]], found a table\n";
     assert!(said.contains(expected), "{said}");
 }
 
@@ -454,5 +454,5 @@ fn a_log_says_itself_who_sends_what() {
     std::fs::write(&log, "at,from,to,document\n").unwrap();
     let text = FULL.replace("rate = \"0.5 /min\"", &format!("log = '{}'", log.display()));
     let said = from(&text).unwrap_err().to_string();
-    assert!(said.contains(": the log's rows say `from` themselves; leave it out\n"), "{said}");
+    assert!(said.contains(": `from` comes from the rows of the log; remove it\n"), "{said}");
 }
