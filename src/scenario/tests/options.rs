@@ -54,7 +54,7 @@ fn rules_may_be_called_by_the_patent() {
     assert_eq!(changed("rules=patent").rules, "seed");
     assert_eq!(changed("rules=patent/most-free").rules, "seed/most-free");
     let problem = with_set(&["rules=patent/most-fre"]).unwrap_err().to_string();
-    assert!(problem.contains("did you mean `seed/most-free`?"), "{problem}");
+    assert!(problem.contains("did you mean `patent/most-free`?"), "{problem}");
     let settings = changed("settings.patent.answer-time=7 s").settings;
     assert_eq!(settings.seed.answer_time, Span::from_secs(7));
     let scenario = changed("seed=1");
