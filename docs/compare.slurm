@@ -1,6 +1,6 @@
 #!/bin/sh
-# A study as an array job of Slurm: as many tasks as --array says, each a shard of the same study, all of
-# them with the same folder. A task that is lost is started again, and goes on where it was.
+# Runs a study as a Slurm array job. Each task runs one shard, and all tasks share one output folder.
+# An interrupted task is requeued and resumes where it stopped.
 #
 #     sbatch --array=0-7 compare.slurm office.toml study --replications 1000
 #     sbatch --dependency=singleton --job-name=faxsim --wrap "faxsim merge study"

@@ -1,5 +1,5 @@
-# Tests the scenarios in the folder `scenarios` of a repository on every push and pull request, and looks for mistakes in
-# the protocol. Copy this file to .github/workflows/ there.
+# Tests the scenarios in `scenarios/` on every push and pull request, and searches the protocol for bugs.
+# Copy this file to .github/workflows/ in your repository.
 name: scenarios
 
 on: [push, pull_request]
@@ -11,37 +11,36 @@ jobs:
   test:
     runs-on: ubuntu-latest
     env:
-      # Write here where faxsim comes from, and which commit of it. (Variables of the repository would be empty in pull requests
-      # from forks.) If you change the protocol, name a repository of your own.
+      # Set faxsim's repository and commit. (Repository variables would be empty in pull requests from forks.)
+      # If you modify the protocol, use your own fork.
       FAXSIM_REPOSITORY: https://github.com/OWNER/faxsim
       FAXSIM_COMMIT: 0000000000000000000000000000000000000000
     steps:
       - uses: actions/checkout@v6
 
-      # The program is built once for each commit of it.
-      - name: Look for the program
+      # faxsim is built once per commit and cached.
+      - name: Restore faxsim from the cache
         id: program
         uses: actions/cache/restore@v5
         with:
           path: ~/.cargo/bin/faxsim
           key: faxsim-${{ runner.os }}-${{ runner.arch }}-${{ env.FAXSIM_COMMIT }}
-      - name: Build it
+      - name: Build faxsim
         if: steps.program.outputs.cache-hit != 'true'
         run: cargo install --locked --git "$FAXSIM_REPOSITORY" --rev "$FAXSIM_COMMIT" faxsim
-      - name: Keep it
+      - name: Cache faxsim
         if: steps.program.outputs.cache-hit != 'true'
         uses: actions/cache/save@v5
         with:
           path: ~/.cargo/bin/faxsim
           key: ${{ steps.program.outputs.cache-primary-key }}
 
-      # Any change in what your scenarios do, and limits that they miss. Failures are marked in the scenario files of a pull
-      # request, and told on the job's page.
+      # Regressions and failed expectations. Failures appear as annotations and in the job summary.
       - name: Test the scenarios
         timeout-minutes: 2
         run: faxsim test scenarios --junit results.xml --report report
 
-      # Mistakes that need one fax and two servers: every order of messages, timers, a fault and a loss.
+      # Bugs that need one fax and two servers: every ordering of messages and timers, with one fault and one loss.
       - name: Search small systems
         if: ${{ !cancelled() }}
         timeout-minutes: 1
@@ -49,13 +48,13 @@ jobs:
           faxsim check --out found
           faxsim check --copies 2 --delivery at-most-once --out found
 
-      # Mistakes that need many faxes, more faults or full storages. Name the scenario whose network is to be tried.
-      - name: Make random runs
+      # Bugs that need many faxes, more faults or full disks. Name the scenario whose network you want to fuzz.
+      - name: Fuzz
         if: ${{ !cancelled() }}
         timeout-minutes: 3
         run: faxsim fuzz scenarios/office.toml --set rules=hardened --for "2 min" --out found
 
-      - name: Keep the results
+      - name: Upload the results
         if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
         with:
