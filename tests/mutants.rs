@@ -10,6 +10,7 @@ use std::sync::LazyLock;
 use std::thread::available_parallelism;
 
 use super::pages;
+use super::searches::invariants;
 use faxsim::experiment::in_order;
 use faxsim::protocol::Mutant;
 use faxsim::verify::check::{Limits, Report, check};
@@ -37,13 +38,13 @@ fn a_search_finds_every_mutant_and_nothing_without_one() {
 #[ignore = "compares figures in the docs"]
 fn published_counterexamples_of_mutants() {
     let mut table = String::from(
-        "| mutant | what it does wrong | found in | the law it breaks | steps |\n\
+        "| mutant | bug | detected with | violated invariant | steps |\n\
          |---|---|---|---|---:|\n",
     );
     for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCHES) {
         let broken = report.broken.first().expect("every mutant is found");
         let (fault, place) = (mutant.fault(), Place::of_mutant(mutant));
-        let (law, steps) = (broken.violation.law, broken.steps.len());
+        let (law, steps) = (invariants::name(broken.violation.law), broken.steps.len());
         writeln!(table, "| `{mutant}` | {fault} | {place} | {law} | {steps} |").unwrap();
     }
     pages::check("reports/mutants.md", "mutants", &table);
@@ -67,7 +68,7 @@ fn a_stored_log_exposes_every_mutant_and_passes_without_it() {
     for mutant in Mutant::ALL {
         let path = format!("tests/fixtures/mutants/{mutant}.log");
         let (code, errors) = replay(Path::new(&path));
-        assert!(code == Some(1) && errors.contains("a law is broken"), "{path}: {errors}");
+        assert!(code == Some(1) && errors.contains("an invariant is violated"), "{path}: {errors}");
 
         let log = fs::read_to_string(&path).expect("a log");
         let without = setting.replace(&log, "");

@@ -9,6 +9,11 @@ use serde_json::{Value, json};
 use super::checking::{DUPLICATE, IMPOSSIBLE, NO_END, NO_TIMER, laws, never_reached};
 use super::pages;
 
+/// The crate's private table of display names, so that the reports use the same ones.
+#[expect(dead_code, reason = "only the names are needed")]
+#[path = "../src/report/invariants.rs"]
+pub(super) mod invariants;
+
 const PAGE: &str = "reports/searches.md";
 const TOLD_TWICE: &str = "nobody is told twice";
 
@@ -47,8 +52,9 @@ fn grouped(number: impl Into<u64>) -> String {
 /// The broken laws, each with the length of its shortest counterexample.
 fn violations(reports: &[&Report]) -> String {
     let broken = reports.iter().flat_map(|report| &report.broken);
-    let all: Vec<_> =
-        broken.map(|it| format!("{}, {}", it.violation.law, it.steps.len())).collect();
+    let all: Vec<_> = broken
+        .map(|it| format!("{}, {}", invariants::name(it.violation.law), it.steps.len()))
+        .collect();
     if all.is_empty() { "none".to_owned() } else { all.join("; ") }
 }
 
@@ -146,14 +152,14 @@ fn published_searches_of_the_shared_queue() {
         let (system, violations) = (described(&system), violations(&[&report]));
         rows.push(format!("| {system} | {} | {violations} |\n", size(&report)));
     }
-    pages::check(PAGE, "shared-queue", &table("laws broken, in steps", &rows));
+    pages::check(PAGE, "shared-queue", &table("violated invariants, steps", &rows));
 }
 
 #[test]
 #[ignore = "searches millions of states"]
 fn published_searches_with_little_room() {
     let mut rows = vec![
-        "| policy | one server, three faxes | two servers, two faxes | laws broken, in steps |\n"
+        "| policy | one server, three faxes | two servers, two faxes | violated invariants, steps |\n"
             .to_owned(),
         "|---|---:|---:|---|\n".to_owned(),
     ];
@@ -164,6 +170,7 @@ fn published_searches_with_little_room() {
         let two = search(&with(2, 2), false, if policy == "seed" { &[IMPOSSIBLE] } else { &[] });
         let violations = violations(&[&one, &two]);
         let [one, two] = [one, two].map(|report| grouped(report.states));
+        let policy = if policy == "seed" { "patent" } else { policy };
         rows.push(format!("| `{policy}` | {one} | {two} | {violations} |\n"));
     }
     pages::check(PAGE, "little-room", &rows.concat());

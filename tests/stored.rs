@@ -168,5 +168,5 @@ fn shards_of_several_models_are_not_merged() {
 fn a_log_of_actions_breaks_the_same_law() {
     let broken = faxsim(&["replay", "no-end.log"], &stored()).code(1);
     let said = String::from_utf8_lossy(&broken.get_output().stderr).into_owned();
-    assert!(said.contains("every job comes to an end: job 1 is not shown"), "{said}");
+    assert!(said.contains("every job completes. Job 1 never reached its client"), "{said}");
 }

@@ -15,88 +15,91 @@ use super::reporting::{Report, ReportArguments};
 use super::rules::{Checkable, known};
 use super::{examples, file_name, log_file, mutants, options, replay, running, screen};
 use crate::protocol::{Delivery, Mutant};
+use crate::report::headline::counted;
 use crate::report::origin::Command;
 use crate::report::page::breach::Breach;
 use crate::report::page::search as page;
-use crate::report::words;
+use crate::report::{invariants, words};
 use crate::scenario::{self, Overrides};
 use crate::systems::{self, Entry, Rules};
 use crate::verify::check::{self, ExtraFaults, Limits, Reductions, System, timeless};
 use crate::verify::mutants::Place;
 
 const EXAMPLES: &str = "  faxsim check
-  faxsim check --rules seed --out found
+  faxsim check --policy patent --out found
   faxsim check --copies 2 --delivery at-most-once
   faxsim check --copies 2 --pauses
   faxsim check --mutant copy-dropped-early
   faxsim check --servers 3 --faults 2 --losses 2
-  faxsim check --rules hardened/threshold --services --room 1
-  faxsim check --rules hardened/mine --policies office.toml --servers 3
-  faxsim check --rules shared-queue --servers 3 --losses 0
-  faxsim check --rules seed --report seed --open";
+  faxsim check --policy hardened/threshold --services --room 1
+  faxsim check --policy hardened/mine --policies office.toml --servers 3
+  faxsim check --policy shared-queue --servers 3 --losses 0
+  faxsim check --policy patent --report patent --open";
 
-/// Search everything that can happen between a few servers for a fax that is lost or doubled
+/// Model-check a small system for lost, duplicated or stuck faxes
 ///
-/// Tries every order of messages, timers, faults, losses and random choices, shortest ways first
-/// (breadth-first search). If a law is broken, it prints the shortest way there.
+/// Explores every ordering of messages, timers, faults, losses and random choices, breadth first. If an
+/// invariant is violated, prints the shortest counterexample.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Check {
-    /// How many servers; each has one line, one terminal and a storage. Several faxes are also tried with two lines
-    /// [default: 2]
+    /// Number of servers, each with one line, one client and a disk. With several faxes, two lines are also
+    /// tried [default: 2]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..=8))]
     servers: Option<u32>,
-    /// How many faxes of one page, in every mix of sent and received ones [default: 1]
+    /// Number of one-page faxes, in every mix of outgoing and incoming [default: 1]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..=4))]
     faxes: Option<u32>,
-    /// Also documents between terminals, and faxes that are deferred, urgent or of use for some time only
+    /// Include internal faxes, and deferred, urgent and expiring faxes
     #[arg(long)]
     services: bool,
-    /// How many pages each storage holds; one more than there are faxes, unless you say otherwise
+    /// Disk capacity of each server, in pages [default: the number of faxes plus one]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..=9))]
     room: Option<u32>,
-    /// How many failures there may be, of servers, their parts and the queue together [default: 1]
+    /// Maximum number of faults in total, of servers, their components and the queue [default: 1]
     #[arg(long, value_name = "N")]
     faults: Option<u8>,
-    /// Servers also stop within a step: their journal has it, and any of what follows from it is not done any more
+    /// Let servers also crash within a step: after the journal write, but before some or all of the step's
+    /// outputs
     #[arg(long)]
     stop_within_steps: bool,
-    /// Servers also pause: they freeze, and later continue with their memory, timers and leases. A pause counts as a fault
+    /// Let servers also pause: they freeze, then resume with their memory, timers and leases. A pause counts as
+    /// a fault
     #[arg(long)]
     pauses: bool,
-    /// How many messages, documents and calls may be lost, late or doubled [default: 1]
+    /// Maximum number of messages, transfers and calls that are lost, delayed or duplicated [default: 1]
     #[arg(long, value_name = "N")]
     losses: Option<u8>,
-    /// The rules of all servers
-    #[arg(long, default_value = "hardened", value_parser = Checkable)]
+    /// Policy of all servers
+    #[arg(long, visible_alias = "policy", value_name = "POLICY", default_value = "hardened", value_parser = Checkable)]
     rules: String,
-    /// The scenario file that defines a policy of your own, named by `--rules`
+    /// Scenario file that defines the custom policy named by `--policy`
     #[arg(long, value_name = "FILE")]
     policies: Option<PathBuf>,
-    /// Changes a setting of the rules, such as `settings.hardened.misses=2`; can be repeated. Spans don't matter: there
-    /// is no time
+    /// Override a policy setting, such as `settings.hardened.misses=2`; can be repeated. Durations have no
+    /// effect, because the search does not model time
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<String>,
-    /// With `hardened`: how many servers store a fax before it is accepted [default: 1]
+    /// With `hardened`: number of servers that store a fax before it is accepted [default: 1]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..=2))]
     copies: Option<u32>,
-    /// With `hardened`: what to do with a fax when nobody knows whether it has arrived
+    /// With `hardened`: the delivery guarantee for a fax that is in doubt
     /// [default: at-least-once]
     #[arg(long, value_parser = deliveries())]
     delivery: Option<Delivery>,
-    /// Builds this mistake into the rules `hardened`, and stops when a law is broken. Unless other options say
-    /// otherwise, the system is one in which it can show. `faxsim mutants` lists all
+    /// Inject this bug into `hardened`, and stop at the first violation. Other options default to a system that
+    /// exposes the bug. `faxsim mutants` lists the names
     #[arg(long, value_name = "NAME", value_parser = mutants::name(), hide_possible_values = true)]
     mutant: Option<Mutant>,
-    /// Gives up after so many states
+    /// Stop after this many states
     #[arg(long, value_name = "N", default_value_t = 20_000_000, value_parser = value_parser!(u32).range(1..=4_000_000_000))]
     max_states: u32,
-    /// Writes a log for each broken law into this folder, for `faxsim replay`; existing logs stay
+    /// Write a log of each counterexample to this folder, for `faxsim replay`; existing logs are kept
     #[arg(long, value_name = "DIR", conflicts_with = "report")]
     out: Option<PathBuf>,
     #[command(flatten)]
     report: ReportArguments,
-    /// How many threads to use; the answer doesn't depend on it
+    /// Number of threads; does not affect the result
     #[arg(long, value_name = "J")]
     jobs: Option<NonZeroUsize>,
 }
@@ -150,14 +153,14 @@ impl Check {
             let have = |entry: &&Entry| entry.usual().has_setting(key);
             let these: Vec<_> = systems::entries().filter(have).map(Entry::name).collect();
             let these = scenario::quoted_list(&these);
-            let message = format!("--{key} is for the rules {these}, not for `{}`", self.rules);
+            let message =
+                format!("--{key} applies only to {these}, not to `{}`", words::policy(&self.rules));
             return Err(Failure::new(Exit::Usage, message));
         }
         let rules = rules.with(&settings).map_err(|error| Failure::new(Exit::Usage, error))?;
         let servers = self.servers.unwrap_or(place.servers);
         if servers == 1 && rules.assumptions().copies > 1 {
-            let message = "a second copy is kept at another server, and there is one; add --servers 2 \
-                           or leave out --copies 2";
+            let message = "a second copy needs a second server; use --servers 2 or omit --copies 2";
             return Err(Failure::new(Exit::Usage, message));
         }
         let faxes = self.faxes();
@@ -184,8 +187,8 @@ impl Check {
         let limits = Limits { states: self.max_states, threads: running::threads(self.jobs) };
         let mut go_on = |progress: check::Progress| {
             let check::Progress { states, depth, broken, .. } = progress;
-            let laws = if broken > 0 { ", a law is broken" } else { "" };
-            bar.set_message(format!("{states} states, {depth} steps deep{laws}"));
+            let laws = if broken > 0 { ", violation found" } else { "" };
+            bar.set_message(format!("{states} states, depth {depth}{laws}"));
             bar.tick();
             !running::interrupted() && (self.mutant.is_none() || broken == 0)
         };
@@ -214,11 +217,10 @@ impl Check {
             0 if report.is_exhausted => Ok(()),
             0 => {
                 let far = how_far(&report);
-                let message = format_args!("not decided: {far}; --max-states allows more");
+                let message = format_args!("inconclusive: {far}; raise --max-states to continue");
                 Err(Failure::new(Exit::Undecided, message))
             }
-            1 => Err(Failure::new(Exit::CheckFailed, "a law is broken")),
-            laws => Err(Failure::new(Exit::CheckFailed, format_args!("{laws} laws are broken"))),
+            count => Err(Failure::new(Exit::CheckFailed, invariants::violated(count))),
         }
     }
 }
@@ -276,14 +278,13 @@ impl Check {
             let name = self.log_name(broken);
             let log = broken.log();
             let (chart, story) = replay::shown(&name, &log)?;
-            let steps = broken.steps.len();
             let picture = chart.iter().map(|chart| (name.replace(".log", ".svg"), chart.clone()));
             let files = std::iter::once((name.clone(), log)).chain(picture).collect();
             Ok(Breach {
                 law: broken.violation.law,
                 what: broken.violation.what.clone(),
-                told: vec![format!("{steps} steps; there is no shorter way")],
-                actions: broken.to_string().lines().map(str::to_owned).collect(),
+                told: vec![shortest(broken)],
+                actions: counterexample(broken).lines().map(str::to_owned).collect(),
                 chart,
                 story,
                 files,
@@ -293,7 +294,7 @@ impl Check {
         for (name, text) in breaches.iter().flat_map(|breach| &breach.files) {
             page.add_text(name, text)?;
         }
-        let told = format!("{}, {}", self.rules, told(system));
+        let told = format!("{}, {}", words::policy(&self.rules), told(system));
         let &check::Report { states, transitions, depth, octets, is_exhausted, .. } = report;
         let never = report.reached.missing(&system.rules).collect();
         let search =
@@ -305,9 +306,7 @@ impl Check {
 
 /// How far a search came that was stopped.
 fn how_far(&check::Report { states, depth, .. }: &check::Report) -> String {
-    format!(
-        "{states} states were met, and all of those looked at that are less than {depth} steps deep"
-    )
+    format!("{states} states found, and all at a depth below {depth} explored")
 }
 
 /// A system in words.
@@ -316,7 +315,7 @@ fn told(system: &System) -> String {
     let all = [
         (servers, "server", "servers"),
         (faxes, "fax", "faxes"),
-        (room, "page of room in each storage", "pages of room in each storage"),
+        (room, "page of disk space per server", "pages of disk space per server"),
         (faults.into(), "fault", "faults"),
         (losses.into(), "loss", "losses"),
     ];
@@ -325,11 +324,21 @@ fn told(system: &System) -> String {
     all.join(", ")
 }
 
+/// The jobs and steps of a counterexample, without its verdict.
+fn counterexample(broken: &check::Broken) -> String {
+    let text = broken.to_string();
+    text.strip_suffix(&broken.violation.to_string()).unwrap_or(&text).to_owned()
+}
+
+fn shortest(broken: &check::Broken) -> String {
+    format!("Shortest counterexample: {}", counted(broken.steps.len() as u64, "step", "steps"))
+}
+
 fn text(report: &check::Report, logs: &[PathBuf], took: Duration) -> String {
     let mut text = String::new();
     for (number, broken) in report.broken.iter().enumerate() {
-        let steps = broken.steps.len();
-        let _ = writeln!(text, "{broken}\nThis takes {steps} steps; there is no shorter way.");
+        let verdict = invariants::verdict(broken.violation.law, &broken.violation.what);
+        let _ = writeln!(text, "{}{verdict}\n{}.", counterexample(broken), shortest(broken));
         if let Some(log) = logs.get(number) {
             let _ = writeln!(text, "faxsim replay {}", words::file(log));
         }
@@ -337,16 +346,16 @@ fn text(report: &check::Report, logs: &[PathBuf], took: Duration) -> String {
     }
     if report.broken.is_empty() {
         let so_far = if report.is_exhausted { "" } else { " so far" };
-        let _ = writeln!(text, "No law is broken{so_far}.");
+        let _ = writeln!(text, "No invariant is violated{so_far}.");
     }
     let check::Report { states, transitions, depth, octets, .. } = *report;
-    let all = if report.is_exhausted { "all" } else { "not all" };
+    let all = if report.is_exhausted { "search complete" } else { "search incomplete" };
     let seconds = took.as_secs_f64();
     let each = octets as f64 / f64::from(states.max(1));
     let _ = writeln!(
         text,
-        "{states} states ({all}), {transitions} transitions, {depth} steps deep\n\
-         {seconds:.1} s, {each:.0} octets a state"
+        "{states} states ({all}), {transitions} transitions, depth {depth}\n\
+         {seconds:.1} s, {each:.0} bytes per state"
     );
     text
 }
@@ -354,8 +363,8 @@ fn text(report: &check::Report, logs: &[PathBuf], took: Duration) -> String {
 fn never_met(report: &check::Report, rules: &Rules) -> String {
     let missing: Vec<_> = report.reached.missing(rules).collect();
     if missing.is_empty() {
-        return "Every kind of message, timer and fault came up.\n".to_owned();
+        return "The search covered every kind of message, timer and fault.\n".to_owned();
     }
     let lines = missing.iter().map(|kind| format!("  {kind}\n"));
-    format!("Never came up:\n{}", lines.collect::<String>())
+    format!("Not covered by this search:\n{}", lines.collect::<String>())
 }

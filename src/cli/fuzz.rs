@@ -16,6 +16,8 @@ use super::trace::{self, draw};
 use super::{examples, file_name, fingerprint, log_file, options, running, screen};
 use crate::ids::JobId;
 use crate::protocol::Mutant;
+use crate::report::headline::counted;
+use crate::report::invariants;
 use crate::report::origin::Command;
 use crate::report::page::breach::Breach;
 use crate::report::page::campaign as page;
@@ -41,42 +43,40 @@ const EXAMPLES: &str = "  faxsim fuzz office.toml
 /// Seeds of broken runs that are printed for each law.
 const MOST_SEEDS: usize = 8;
 
-/// Run a network many times with random faults, and look for faxes that are lost or doubled
+/// Simulate a network many times with random faults, to find lost or duplicated faxes
 ///
-/// Each run has random documents, settings and faults. After every event the laws are checked: no job is
-/// lost, nobody is told twice, and nothing is delivered twice unless nobody could know that it had arrived.
-/// Once all faults are over, every job must come to its end. The first run that breaks a law is made as small
-/// as possible and written down: as a log for `faxsim replay`, as a scenario for `faxsim run`, and as a
-/// sequence chart.
+/// Each run has random faxes, settings and faults. The invariants are checked after every event, among them: no
+/// fax is lost, at most one result per fax, and no undetected duplicates. Once all faults have ended, every job
+/// must complete. The first run that violates each invariant is shrunk to a minimal counterexample and saved as
+/// a log for `faxsim replay`, a scenario for `faxsim run` and a sequence chart.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Fuzz {
-    /// The scenario file of the network; its own traffic and faults are not used
+    /// Scenario file that defines the network; its traffic and faults are ignored
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// How many runs to make
+    /// Number of runs
     #[arg(long, value_name = "N", default_value_t = 1_000, value_parser = value_parser!(u64).range(1..))]
     runs: u64,
-    /// Goes on for so long instead, such as "10 min"
+    /// Run for this duration instead, such as "10 min"
     #[arg(long = "for", value_name = "TIME", conflicts_with = "runs")]
     time: Option<Span>,
-    /// The seed of the first run; the others have the next ones
+    /// Random seed of the first run; later runs use consecutive seeds
     #[arg(long, value_name = "S", default_value_t = 1, value_parser = value_parser!(u64).range(..1 << 62))]
     seed: u64,
-    /// How many runs to make at the same time; results don't depend on it
+    /// Number of parallel runs; does not affect the results
     #[arg(long, value_name = "J")]
     jobs: Option<NonZeroUsize>,
-    /// Fails unless every kind of event that matters has happened at least once; for `hardened`
+    /// Fail unless every coverage mark (a kind of event worth testing) is reached; `hardened` only
     #[arg(long)]
     require_marks: bool,
-    /// Builds this fault into the rules `hardened`, and stops when it is found; `faxsim mutants` lists
-    /// all
+    /// Inject this bug into `hardened`, and stop when it is found; `faxsim mutants` lists the names
     #[arg(long, value_name = "NAME", value_parser = super::mutants::name(), hide_possible_values = true)]
     mutant: Option<Mutant>,
-    /// Changes a value of the file, such as `rules=hardened`; can be repeated
+    /// Override a scenario value, such as `rules=hardened`; can be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<String>,
-    /// The folder for what breaks a law; with --report it goes there
+    /// Folder for counterexamples; with --report they go to the report's folder
     #[arg(long, value_name = "DIR", default_value = "found", conflicts_with = "report")]
     out: PathBuf,
     #[command(flatten)]
@@ -96,8 +96,8 @@ impl Fuzz {
         let has_mutants = rules.is_some_and(|rules| rules.has_setting("mutant"));
         if !has_mutants && (self.require_marks || self.mutant.is_some()) {
             let message = format_args!(
-                "--require-marks and --mutant are for the rules `hardened`, not for `{}`",
-                loaded.scenario.rules
+                "--require-marks and --mutant apply only to `hardened`, not to `{}`",
+                words::policy(loaded.scenario.rules)
             );
             return Err(Failure::new(Exit::Usage, message));
         }
@@ -171,7 +171,7 @@ impl Fuzz {
         let outcome = campaign::run(network, effort, &mut |outcome| {
             let broken = match outcome.broken.len() {
                 0 => String::new(),
-                count => format!(", {count} broken"),
+                count => format!(", {count} failed"),
             };
             let left = time.map(|time| time.saturating_sub(begun.elapsed()));
             let left = left.map_or(String::new(), |left| format!("{} left", HumanDuration(left)));
@@ -205,21 +205,21 @@ impl Fuzz {
                 let shown: Vec<_> =
                     seeds[1..].iter().take(MOST_SEEDS).map(ToString::to_string).collect();
                 let dots = if more > MOST_SEEDS { ", ..." } else { "" };
-                format!(", and {more} more with {}{dots}", shown.join(", "))
+                format!(", and {more} more: {}{dots}", shown.join(", "))
             }
         };
         let left = small.plan.actions.len();
         let end = words::span(small.trial.end.as_secs_f64());
         let mut told = vec![
             format!("seed     {seed}{others}"),
-            format!("actions  {left} of {actions}, the last event after {end}"),
+            format!("actions  {left}, shrunk from {actions}; last event at {end}"),
         ];
         if running::interrupted() {
-            told.push(format!("smaller  {}", self.only(seed)));
+            told.push(format!("shrink   {}", self.only(seed)));
         }
         let log = small.plan.log(&network.name, &self.all_set());
         // The whole sentence is too long for a small chart.
-        let title = what.law.to_owned();
+        let title = format!("Violated: {}", invariants::name(what.law));
         let scenario = Scenario { title, ..network.with(&small.plan)? };
         let play = Judged::new(&scenario, &small.trial);
         let job = job(what);
@@ -275,23 +275,26 @@ impl Fuzz {
         let Outcome { runs, twice, marks, broken } = outcome;
         let last = self.seed + runs.saturating_sub(1);
         let mut text = match *runs {
-            0 => "no run was finished\n".to_owned(),
-            1 => format!("1 run, with the seed {}; {} broken\n", self.seed, broken.len()),
+            0 => "no run finished\n".to_owned(),
+            1 => format!("1 run with seed {}; {} failed\n", self.seed, broken.len()),
             _ => format!(
-                "{runs} runs with the seeds {} to {last}; {twice} of them run twice; {} broken\n",
+                "{runs} runs with seeds {} to {last}; {twice} repeated to check determinism; {} failed\n",
                 self.seed,
                 broken.len()
             ),
         };
-        let missing: Vec<_> =
-            marks.counts().filter(|(_, runs)| *runs == 0).map(|(name, _)| name).collect();
+        let missing: Vec<_> = marks
+            .counts()
+            .filter(|(_, runs)| *runs == 0)
+            .map(|(name, _)| invariants::mark(name))
+            .collect();
         let all = marks.counts().count();
-        let _ = writeln!(text, "{} of {all} marks reached", all - missing.len());
+        let _ = writeln!(text, "{} of {all} coverage marks reached", all - missing.len());
         if !missing.is_empty() {
-            let _ = writeln!(text, "never: {}", missing.join("; "));
+            let _ = writeln!(text, "not reached: {}", missing.join("; "));
         }
         if *runs > 0 && running::interrupted() {
-            let _ = writeln!(text, "goes on with: --seed {}", last + 1);
+            let _ = writeln!(text, "to continue: --seed {}", last + 1);
         }
         text
     }
@@ -301,24 +304,23 @@ impl Fuzz {
             return Err(Failure::interrupted());
         }
         if outcome.broken.iter().any(|(_, violation)| violation.law == SAME_TWICE) {
-            return Err(Failure::new(Exit::Nondeterminism, SAME_TWICE.to_owned() + " no more"));
+            return Err(Failure::new(
+                Exit::Nondeterminism,
+                "a run is not deterministic: the same seed gave two different results",
+            ));
         }
         match outcome.by_law().len() {
             0 => {}
-            1 => return Err(Failure::new(Exit::CheckFailed, "a law is broken")),
-            laws => {
-                let message = format_args!("{laws} laws are broken");
-                return Err(Failure::new(Exit::CheckFailed, message));
-            }
+            count => return Err(Failure::new(Exit::CheckFailed, invariants::violated(count))),
         }
         if outcome.runs == 0 {
-            return Err(Failure::new(Exit::Vacuous, "nothing ran"));
+            return Err(Failure::new(Exit::Vacuous, "no run finished"));
         }
         let missing = outcome.marks.counts().filter(|(_, runs)| *runs == 0).count();
         if self.require_marks && missing > 0 {
             let message = format_args!(
-                "{missing} marks were never reached; more --runs may do that, or a network with more \
-                 servers"
+                "{} not reached; try more --runs, or a network with more servers",
+                counted(missing as u64, "coverage mark was", "coverage marks were")
             );
             return Err(Failure::new(Exit::Vacuous, message));
         }
@@ -328,7 +330,7 @@ impl Fuzz {
 
 /// What there is to say of a breach; `files` are its log, its scenario and its chart, if they were written.
 fn text(breach: &Breach, files: Option<&Vec<PathBuf>>) -> String {
-    let mut text = format!("FAIL  {}: {}\n", breach.law, breach.what);
+    let mut text = format!("FAIL  {}\n", invariants::verdict(breach.law, &breach.what));
     for line in &breach.told {
         let _ = writeln!(text, "  {line}");
     }

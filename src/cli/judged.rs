@@ -9,6 +9,7 @@ use super::trace::news::Watch;
 use super::trace::rows::{Row, Rows};
 use super::trace::story::Teller;
 use crate::ids::JobId;
+use crate::report::invariants;
 use crate::report::story::{NetworkNews, Sentence};
 use crate::report::words::At;
 use crate::scenario::Scenario;
@@ -28,7 +29,7 @@ pub(super) struct Judged<'s> {
 impl<'s> Judged<'s> {
     /// The run of a scenario of which this has come.
     pub(super) fn new(scenario: &'s Scenario, trial: &Trial) -> Self {
-        let broken = trial.broken.as_ref().map(ToString::to_string);
+        let broken = trial.broken.as_ref().map(|it| invariants::violation(it.law, &it.what));
         Self { scenario, end: trial.end, broken }
     }
 
@@ -63,8 +64,7 @@ impl Play for Judged<'_> {
         self.run(&mut Watch::new(self.scenario, &mut rows), wanted);
         let last = rows.finish();
         if let Some(law) = &self.broken {
-            let closing = Sentence::Network(NetworkNews::LawBroken(law));
-            see(last, &Row::Closing(closing.to_string()));
+            see(last, &Row::Closing(format!("Violated: {law}.")));
         }
         Ok(())
     }

@@ -19,7 +19,7 @@ use crate::ids::{JobId, ServerId};
 use crate::live::{self, Company, Mistake, Options, Pictures, Tally, Trouble};
 use crate::ordering::CollectByInsertion as _;
 use crate::report::headline::{counted, grouped};
-use crate::report::words;
+use crate::report::{invariants, words};
 use crate::scenario::{self, Loaded, Overrides, Scenario, quoted_list};
 use crate::simulation::{Observer, Simulation, Step, TraceEvent};
 use crate::units::{Span, Time};
@@ -27,9 +27,9 @@ use crate::verify::fuzz::trial::{self, Trial};
 
 const EXAMPLES: &str = "  faxsim live scenarios/seed/embodiment-1.toml
   faxsim live office.toml --set rules=hardened --stop server1:25
-  faxsim live office.toml --set rules=hardened --stop server1:1-200 --keep lived
+  faxsim live office.toml --set rules=hardened --stop server1:1-200 --keep live-run
   faxsim live office.toml --set rules=hardened --sweep
-  faxsim replay lived --format story";
+  faxsim replay live-run --format story";
 
 /// The scenario of a live run, in its folder.
 pub(super) const SCENARIO: &str = "scenario.toml";
@@ -40,33 +40,36 @@ const ARRIVED: &str = "arrived";
 /// How long a server that was stopped takes to start again. Its peers may take it for dead meanwhile, or not.
 const STARTS_AFTER: &str = "30 s";
 
-/// Run a scenario's servers as processes that send each other real pages, and kill them
+/// Run the servers as real processes that exchange real pages, and crash-test them
 ///
-/// Each server writes a journal, stores pages, and talks to the others over connections on this machine. The simulator plays the
-/// rest: PCs, fax machines, telephone lines and time. It compares whatever a server does with the simulated one, each page
-/// with the original, and judges what comes of all faxes by the laws of `faxsim fuzz`.
+/// Each server writes a journal, stores pages and talks to its peers over local connections. The simulator
+/// provides the clients, remote fax machines, telephone lines and clock. It compares every action of a server
+/// with that of the simulated server and every page with the original, and checks the invariants of `faxsim
+/// fuzz`.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Live {
     #[command(flatten)]
     scenario: ScenarioArguments,
-    /// Kills a server before it does its Nth thing, such as `server1:25`, or before each of several, `server1:10-40`: messages,
-    /// calls and timers count, heartbeats don't. It starts again after 30 s; can be repeated
+    /// Kill a server before its Nth output (`server1:25`), or before each output in a range (`server1:10-40`).
+    /// Messages, calls and timers count as outputs; heartbeats do not. The server restarts after 30 s; can be
+    /// repeated
     #[arg(long, value_name = "SERVER:N", value_parser = stop)]
     stop: Vec<Stop>,
-    /// Makes a run for each thing that a server does, and kills it before that
+    /// Run once for every output of every server, killing the server just before that output
     #[arg(long, conflicts_with_all = ["stop", "keep"])]
     sweep: bool,
-    /// Lets time pass so many times as fast as in reality; when absent as fast as the servers can
+    /// Run at this multiple of real time [default: as fast as possible]
     #[arg(long, value_name = "X", value_parser = speed)]
     speed: Option<f64>,
-    /// Keeps what the servers leave in this new folder: their journals for `faxsim replay`, and what has arrived as TIFF files
+    /// Keep the servers' files in this new folder: journals for `faxsim replay`, and delivered faxes as TIFF
+    /// files
     #[arg(long, value_name = "DIR")]
     keep: Option<PathBuf>,
-    /// Builds this mistake into the servers, to see that it is found
+    /// Inject this bug into the servers, to confirm that it is detected
     #[arg(long, value_enum)]
     mistake: Option<Mistake>,
-    /// Is the process of the server with this number, with this folder
+    /// Run as the server with this number, in this folder
     #[arg(long, num_args = 2, hide = true)]
     serve: Option<Vec<String>>,
 }
@@ -78,9 +81,9 @@ impl ValueEnum for Mistake {
 
     fn to_possible_value(&self) -> Option<clap::builder::PossibleValue> {
         let (name, help) = match self {
-            Self::SendFirst => ("send-first", "A server sends before its journal says so"),
+            Self::SendFirst => ("send-first", "A server sends before writing to its journal"),
             Self::KeepTorn => {
-                ("keep-torn", "A server writes on behind a line that a stop has left unfinished")
+                ("keep-torn", "A server appends to a journal line that a crash left incomplete")
             }
         };
         Some(clap::builder::PossibleValue::new(name).help(help))
@@ -96,7 +99,7 @@ struct Stop {
 }
 
 fn stop(text: &str) -> Result<Stop, String> {
-    let wanted = "write the server's name and a number from 1, such as server1:25, or several, such as server1:10-40";
+    let wanted = "expected a server name and a number from 1, such as server1:25, or a range, such as server1:10-40";
     let (server, numbers) = text.rsplit_once(':').ok_or(wanted)?;
     let (first, last) = numbers.split_once('-').unwrap_or((numbers, numbers));
     let number = |text: &str| text.parse().ok().filter(|&number: &u32| number > 0).ok_or(wanted);
@@ -109,7 +112,9 @@ fn stop(text: &str) -> Result<Stop, String> {
 
 fn speed(text: &str) -> Result<f64, String> {
     let number = text.parse().ok().filter(|speed| (0.001..=1e6).contains(speed));
-    number.ok_or_else(|| "write how many times as fast, such as 60".to_owned())
+    number.ok_or_else(|| {
+        "expected a multiple of real time from 0.001 to 1000000, such as 60".to_owned()
+    })
 }
 
 impl Live {
@@ -136,7 +141,7 @@ impl Live {
             Some((exit, why)) => Err(Failure::new(exit, why)),
             None if made < wanted as usize => {
                 let message = format_args!(
-                    "only {made} of {} stops came about: the servers did no more than that",
+                    "only {made} of {} requested kills happened: the servers produced too few outputs",
                     grouped(wanted.into())
                 );
                 Err(Failure::new(Exit::Vacuous, message))
@@ -167,17 +172,21 @@ impl Live {
             let (name, at) = (scenario.server_name(it.server), words::instant(it.at));
             match &it.trouble {
                 Trouble::System(why) => {
-                    (Exit::Unwritable, format!("{name} can't go on after {at}: {why}"))
+                    (Exit::Unwritable, format!("{name} cannot continue after {at}: {why}"))
                 }
                 Trouble::Wrong(what) => {
-                    let what = format!("{name} parts from the simulated server after {at}: {what}");
+                    let what =
+                        format!("{name} diverges from the simulated server after {at}: {what}");
                     (Exit::CheckFailed, what)
                 }
             }
         });
         let tally = company.tally();
         drop(company);
-        let law = trial.broken.map(|law| (Exit::CheckFailed, format!("a law is broken: {law}")));
+        let law = trial.broken.map(|it| {
+            let violation = invariants::violation(it.law, &it.what);
+            (Exit::CheckFailed, format!("an invariant is violated: {violation}"))
+        });
         Ok(Lived { servers: scenario.sites().len(), tally, broken: difference.or(law), behind })
     }
 
@@ -257,7 +266,7 @@ impl Live {
             bar.one_more();
             if running::interrupted() {
                 bar.remove();
-                let message = format_args!("{number} of {} runs were made", stops.len());
+                let message = format_args!("{number} of {} runs finished", stops.len());
                 return Err(Failure::interrupted_with(message));
             }
             match lived?.broken {
@@ -270,15 +279,15 @@ impl Live {
         }
         bar.remove();
         let runs = counted(stops.len() as u64, "run", "runs");
-        screen::print(&format!(
-            "{runs}, each with a server stopped before another thing that it does.\n"
-        ))?;
+        screen::print(&format!("{runs}, each killing a server before a different output.\n"))?;
         if broken.is_empty() {
-            return screen::print("All did what simulated servers do, and no law is broken.\n");
+            return screen::print(
+                "All servers matched the simulation. No invariant is violated.\n",
+            );
         }
         screen::print(&broken.concat())?;
         let message = format_args!(
-            "{} of them went wrong; look at one with its --stop and --keep",
+            "{} of the runs failed; to inspect one, repeat it with its --stop and with --keep",
             grouped(broken.len() as u64)
         );
         Err(Failure::new(Exit::CheckFailed, message))
@@ -318,7 +327,7 @@ impl std::fmt::Display for Lived {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { servers, tally, behind, .. } = self;
         let mut text = format!(
-            "{} took {} and sent each other {}.\n",
+            "{} took {} and exchanged {}.\n",
             counted(*servers as u64, "server", "servers"),
             counted(tally.steps as u64, "step", "steps"),
             counted(tally.messages as u64, "message", "messages"),
@@ -327,7 +336,7 @@ impl std::fmt::Display for Lived {
             let stops = counted(tally.stops as u64, "time", "times");
             let _ = writeln!(
                 text,
-                "Servers were stopped {stops}, {} in the middle of a step.",
+                "Servers went down {stops} ({} in the middle of a step).",
                 grouped(tally.cuts as u64)
             );
         }
@@ -341,10 +350,10 @@ impl std::fmt::Display for Lived {
             counted(tally.pages as u64, "page", "pages"),
         );
         let others = [
-            (refused, "refused"),
-            (abandoned, "given up"),
+            (refused, "rejected"),
+            (abandoned, "failed"),
             (lost, "lost"),
-            (under_way, "under way"),
+            (under_way, "in progress"),
         ];
         for (count, what) in others.into_iter().filter(|(count, _)| *count > 0) {
             let _ = write!(text, "; {} {what}", grouped(count));
@@ -358,7 +367,7 @@ impl std::fmt::Display for Lived {
             );
         }
         if self.broken.is_none() {
-            text.push_str("All did what simulated servers do, each page is as it came, and no law is broken.\n");
+            text.push_str("All servers matched the simulation, and every page is intact. No invariant is violated.\n");
         }
         f.write_str(&text)
     }
@@ -384,8 +393,9 @@ fn can_be_lived(scenario: &Scenario) -> Result<(), Failure> {
     let rules = scenario.rules_of(scenario.rules);
     if rules.is_some_and(|rules| rules.assumptions().one_dispatcher) {
         let message = format_args!(
-            "`{}` has one dispatcher that moves faxes at once, as no process can; choose other rules with --set rules=...",
-            scenario.rules
+            "`{}` cannot run live, because its central dispatcher moves faxes instantly; choose another policy \
+             with --set rules=...",
+            words::policy(scenario.rules)
         );
         return Err(Failure::new(Exit::Usage, message));
     }
@@ -400,7 +410,7 @@ fn is_a_server(scenario: &Scenario, name: &str) -> Result<(), Failure> {
         return Ok(());
     }
     let list = quoted_list(&all);
-    let message = format_args!("--stop: no server is called `{name}`; there is {list}");
+    let message = format_args!("--stop: unknown server `{name}`; the scenario has {list}");
     Err(Failure::new(Exit::Usage, message))
 }
 
@@ -435,8 +445,7 @@ impl Place {
             return Ok(Self::Passing(folder));
         };
         if fs::read_dir(folder).is_ok_and(|mut files| files.next().is_some()) {
-            let message =
-                format_args!("{} has files already; choose a new folder", folder.display());
+            let message = format_args!("{} is not empty; choose a new folder", folder.display());
             return Err(Failure::new(Exit::Usage, message));
         }
         fs::create_dir_all(folder).map_err(|error| Failure::writing(folder, error))?;

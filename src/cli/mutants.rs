@@ -13,22 +13,22 @@ use super::{examples, options, running, screen};
 use crate::protocol::Mutant;
 use crate::report::origin::Command;
 use crate::report::page::mutants::{self as page, Looked};
-use crate::report::tables;
+use crate::report::{invariants, tables};
 use crate::verify::mutants;
 
 const EXAMPLES: &str = "  faxsim mutants
   faxsim mutants --filter round
-  faxsim mutants --report bite --open
+  faxsim mutants --report mutants --open
   faxsim check --mutant void-of-any-round";
 
-/// Test the checks themselves: build mistakes into the rules `hardened`, and see which are found
+/// Test the checkers: inject known bugs into `hardened`, and report which are detected
 ///
-/// Each mistake is built in alone, and looked for as `faxsim check` and `faxsim fuzz` do. Columns are
-/// separated by tabs where the output is not a terminal.
+/// Injects one bug (a mutant) at a time, and looks for it with the methods of `faxsim check` and `faxsim fuzz`.
+/// The output is tab-separated unless it goes to a terminal.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Mutants {
-    /// Only mistakes with this in their names
+    /// Test only the mutants whose names contain this text
     #[arg(long, value_name = "TEXT")]
     filter: Option<String>,
     #[command(flatten)]
@@ -59,8 +59,9 @@ impl Mutants {
             let jobs = Some(NonZeroUsize::MIN);
             running::all(&all, jobs, "mutants", |&mutant, go_on| look(mutant, || go_on(())))
         })?;
-        let rows = looked.iter().map(|(looked, took)| row(looked, *took));
-        if stdout().is_terminal() {
+        let is_terminal = stdout().is_terminal();
+        let rows = looked.iter().map(|(looked, took)| row(looked, *took, is_terminal));
+        if is_terminal {
             screen::print(&tables::mutants(rows, screen::width()))?;
         } else {
             let heading = tables::MUTANTS.map(str::to_owned).to_vec();
@@ -76,10 +77,11 @@ impl Mutants {
         }
         match looked.iter().filter(|looked| !looked.is_found()).count() {
             0 => Ok(()),
-            1 => Err(Failure::new(Exit::CheckFailed, "a mutant is not found")),
-            missed => {
-                Err(Failure::new(Exit::CheckFailed, format_args!("{missed} mutants are not found")))
-            }
+            1 => Err(Failure::new(Exit::CheckFailed, "1 mutant was not detected")),
+            missed => Err(Failure::new(
+                Exit::CheckFailed,
+                format_args!("{missed} mutants were not detected"),
+            )),
         }
     }
 }
@@ -104,13 +106,18 @@ fn look(mutant: Mutant, mut go_on: impl FnMut() -> bool) -> Option<(Looked, Dura
     Some((looked, begun.elapsed()))
 }
 
-/// Its row of the table.
-fn row(looked: &Looked, took: Duration) -> Vec<String> {
+/// Its row of the table. Tab-separated output has the invariant's identifier, a terminal its display name.
+fn row(looked: &Looked, took: Duration, is_terminal: bool) -> Vec<String> {
+    let invariant = if is_terminal {
+        looked.law.map_or("none: not detected", invariants::name)
+    } else {
+        looked.law.unwrap_or("none: it is not found")
+    };
     let count = |count: Option<u64>| count.map_or("-".to_owned(), |count| count.to_string());
     vec![
         looked.mutant.to_owned(),
         looked.fault.to_owned(),
-        looked.law.unwrap_or("none: it is not found").to_owned(),
+        invariant.to_owned(),
         count(looked.steps.map(|steps| steps as u64)),
         looked.states.to_string(),
         count(looked.runs),

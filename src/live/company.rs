@@ -50,7 +50,7 @@ impl Process {
         match receive(&mut self.reports) {
             Ok(Some((Report::Fails(trouble), _))) => Err(trouble),
             Ok(Some(report)) => Ok(report),
-            Ok(None) => Err("its process has ended".into()),
+            Ok(None) => Err("its process has exited".into()),
             Err(error) => Err(error.into()),
         }
     }
@@ -192,7 +192,7 @@ impl<'a> Company<'a> {
             match process.ask(&Order::List, &Pages::new()) {
                 Ok((Report::Has(jobs), _)) => {
                     if let Some(job) = jobs.iter().find(|&&job| !holds.contains(&(server, job))) {
-                        let what = format!("it keeps pages of job {}", job.0);
+                        let what = format!("it still stores pages of job {}", job.0);
                         self.differs(now, server, what.into());
                     }
                 }
@@ -220,9 +220,8 @@ impl<'a> Company<'a> {
             Ok((process, port, steps)) => {
                 let known = self.servers[server.index()].steps;
                 if steps != known {
-                    let what = format!(
-                        "its journal has {steps} steps, and it has done something about {known}"
-                    );
+                    let what =
+                        format!("its journal has {steps} steps, but it has acted on {known}");
                     self.differs(now, server, what.into());
                 }
                 let this = &mut self.servers[server.index()];
@@ -239,7 +238,7 @@ impl<'a> Company<'a> {
         let mut child = command.spawn()?;
         let (orders, reports) = (child.stdin.take(), child.stdout.take());
         let (Some(orders), Some(reports)) = (orders, reports) else {
-            return Err("its process can't be spoken to".into());
+            return Err("cannot communicate with its process".into());
         };
         let mut process = Process { child, orders, reports: BufReader::new(reports) };
         let (exchange, Options { key, mistake, .. }) = (self.exchange, self.options);
@@ -338,7 +337,7 @@ impl<'a> Company<'a> {
         let until = (done < acts.len()).then_some(done);
         let pages = self.pages_for(step);
         let this = &mut self.servers[server.index()];
-        let Some(process) = &mut this.process else { return Err("it does not run".into()) };
+        let Some(process) = &mut this.process else { return Err("it is not running".into()) };
         let (report, pages) = process.ask(&Order::Take(taken, until), &pages)?;
         let Report::Done { outputs, left } = report else {
             return Err(unasked(&report));
@@ -347,7 +346,7 @@ impl<'a> Company<'a> {
         this.is_cut = until.is_some();
         self.tally.steps += 1;
         if let Some(what) = difference(acts, &outputs) {
-            return Err(format!("told {input:?}, {what}").into());
+            return Err(format!("on input {input:?}, {what}").into());
         }
         let to_peers =
             |output: &&Output| matches!(output, Output::Send { to: Node::Server(_), .. });
@@ -373,12 +372,12 @@ impl<'a> Company<'a> {
                     (*job, Some(coding_between(self.scenario, server, *to)))
                 }
                 Some(Output::Send { message: Message::Image { job, .. }, .. }) => (*job, None),
-                other => return Err(format!("pages leave with {other:?}")),
+                other => return Err(format!("it sends pages with {other:?}")),
             };
             let (document, kinds) = self.kinds.get(&job).cloned().unwrap_or_default();
             if files.len() != kinds.len() {
                 let (left, all) = (files.len(), kinds.len());
-                return Err(format!("{left} of {all} pages of job {} leave", job.0));
+                return Err(format!("it sends {left} of {all} pages of job {}", job.0));
             }
             let resolution = self.originals.resolution(document);
             let read = |file: &Vec<u8>| match coding {
@@ -390,7 +389,11 @@ impl<'a> Company<'a> {
                 if read.as_ref().is_none_or(|it| {
                     it.bitmap() != self.originals.page(job, (document, &kinds), page).bitmap()
                 }) {
-                    return Err(format!("page {} of job {} is not as it came", page + 1, job.0));
+                    return Err(format!(
+                        "page {} of job {} differs from the original",
+                        page + 1,
+                        job.0
+                    ));
                 }
             }
             let pages: Vec<_> = read.into_iter().flatten().collect();
@@ -403,7 +406,7 @@ impl<'a> Company<'a> {
 
 /// A process has answered something else than it was asked.
 fn unasked(report: &Report) -> Trouble {
-    format!("it says {report:?}").into()
+    format!("unexpected reply {report:?}").into()
 }
 
 /// The first thing that a process does otherwise than the simulated server.
@@ -415,7 +418,7 @@ fn difference(acts: &[Act], outputs: &[Output]) -> Option<String> {
     let place = (0..acts.len().max(outputs.len())).find(|place| !is_same(place))?;
     let theirs = outputs.get(place).map_or("nothing more".to_owned(), |it| format!("{it:?}"));
     let ours = acts.get(place).map_or("nothing more".to_owned(), |it| format!("{it:?}"));
-    Some(format!("it does {theirs}, and the simulated server {ours}"))
+    Some(format!("it outputs {theirs}, but the simulated server outputs {ours}"))
 }
 
 impl Observer for Company<'_> {

@@ -54,8 +54,8 @@ impl Mail {
             }
             let Ok((from, letter, pages)) = self.inbox.recv_timeout(PATIENCE) else {
                 return Err(match document {
-                    Some(_) => format!("{there} of {pages} pages have come with `{message}`"),
-                    None => format!("`{message}` has not come"),
+                    Some(_) => format!("{there} of {pages} pages arrived with `{message}`"),
+                    None => format!("`{message}` did not arrive"),
                 });
             };
             self.take(from, &letter, pages);

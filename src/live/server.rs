@@ -156,7 +156,7 @@ impl<'s> Server<'s> {
         }
         noted.waiting.clear();
         if let Some((job, page)) = store.keep_only(&noted.stored)? {
-            let what = format!("page {} of job {} is not in its storage", page + 1, job.0);
+            let what = format!("page {} of job {} is missing from its spool", page + 1, job.0);
             return Err(what.into());
         }
         let (mail, port) = Mail::open(key)?;
@@ -181,7 +181,7 @@ impl<'s> Server<'s> {
     fn work(&mut self, orders: &mut impl Read, reports: &mut impl Write) -> Result<(), Trouble> {
         while let Some((order, pages)) = receive(orders)? {
             let (report, pages) = match order {
-                Order::Begin { .. } => return Err("it runs already".into()),
+                Order::Begin { .. } => return Err("it is already running".into()),
                 Order::Address(server, port) => {
                     self.addresses.insert(server, port);
                     self.connections.retain(|(to, _), _| *to != server);
@@ -250,7 +250,7 @@ impl<'s> Server<'s> {
             }
             Input::Page { job, .. } => {
                 // It is decoded as it comes in. The journal may say that it is stored, so that it has to be there.
-                let [octets] = &pages[..] else { return Err("a page has got lost".into()) };
+                let [octets] = &pages[..] else { return Err("a page is missing".into()) };
                 let page = Page::decoded(octets, taken.coding(), taken.resolution());
                 let file = store::file(&page.map_err(|error| error.to_string())?);
                 self.store.keep(job, taken.page, &file)?;

@@ -120,7 +120,7 @@ fn number(from: &mut impl Read) -> io::Result<u32> {
     from.read_exact(&mut octets)?;
     match u32::from_le_bytes(octets) {
         number if number < MOST => Ok(number),
-        _ => Err(io::Error::new(ErrorKind::InvalidData, "this is no server of a live run")),
+        _ => Err(io::Error::new(ErrorKind::InvalidData, "the peer is not a server of a live run")),
     }
 }
 

@@ -9,6 +9,7 @@ pub mod figure;
 pub(crate) mod film;
 pub mod github;
 pub(crate) mod headline;
+pub(crate) mod invariants;
 pub(crate) mod json;
 pub mod junit;
 pub(crate) mod lists;

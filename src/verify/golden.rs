@@ -139,15 +139,15 @@ impl Golden {
         checkpoints: &str,
     ) -> Result<Self, String> {
         let short = |word: &str| {
-            u16::from_str_radix(word, 16).map_err(|_| format!("`{word}` is no checkpoint"))
+            u16::from_str_radix(word, 16).map_err(|_| format!("`{word}` is not a valid checkpoint"))
         };
         if !every.is_power_of_two() {
-            return Err(format!("`every` is {every}, and a power of two is wanted"));
+            return Err(format!("`every` is {every}, but must be a power of two"));
         }
         let mut digest = [0; 4];
         for (digest, word) in digest.iter_mut().zip(digests) {
-            *digest =
-                u64::from_str_radix(word, 16).map_err(|_| format!("`{word}` is no digest"))?;
+            *digest = u64::from_str_radix(word, 16)
+                .map_err(|_| format!("`{word}` is not a valid digest"))?;
         }
         let checkpoints = checkpoints.split_whitespace().map(short).collect::<Result<_, _>>()?;
         Ok(Self { digest, events, every, checkpoints })
@@ -225,7 +225,7 @@ mod tests {
         assert!(Golden::parse("outcome = 3").is_err());
         let (golden, _) = run(3, None);
         let odd = golden.to_text("a").replace("every = 1", "every = 3");
-        assert_eq!(Golden::parse(&odd), Err("`every` is 3, and a power of two is wanted".into()));
+        assert_eq!(Golden::parse(&odd), Err("`every` is 3, but must be a power of two".into()));
     }
 
     #[test]

@@ -64,7 +64,7 @@ pub(crate) fn pieces(text: &str) -> Result<Vec<Vec<Letter>>, String> {
         }
         let letter = letter(said, comment).ok_or_else(|| {
             format!(
-                "line {}: `{}` is not `from to letter way`, with the way lan or pstn",
+                "line {}: `{}` is not of the form `from to letter route`, where the route is lan or pstn",
                 number + 1,
                 said.trim()
             )

@@ -267,7 +267,7 @@ pub(super) fn go_on(world: &mut World, log: &mut Vec<Action>) -> Result<(), Viol
             happen(world, log, action)?;
         }
         if log.len() > most {
-            let what = "messages go on for ever".to_owned();
+            let what = "messages are exchanged endlessly".to_owned();
             return Err(Violation { law: COMES_TO_AN_END, what });
         }
     }

@@ -23,13 +23,14 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     let path = folder.join(SCENARIO);
     if !path.exists() {
         let message = format_args!(
-            "{} is no folder of `faxsim live --keep`: it has no {SCENARIO}",
+            "{} is not a folder from `faxsim live --keep`: it has no {SCENARIO}",
             folder.display()
         );
         return Err(Failure::new(Exit::Usage, message));
     }
     if replay.tail.is_some() {
-        let message = "--tail is for logs of `check` and `fuzz`; what servers have left has an end";
+        let message =
+            "--tail applies only to logs of `check` and `fuzz`, not to journals of `live`";
         return Err(Failure::new(Exit::Usage, message));
     }
     let scenario = load(&path, &Overrides::default())?.scenario;
@@ -50,13 +51,11 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
         None if parted.is_some() => {}
         None => {
             let said = counted(steps as u64, "step", "steps");
-            let law = if trial.broken.is_none() { ", and no law is broken" } else { "" };
-            screen::print(&format!(
-                "The journals have {said}, as simulated servers take them{law}.\n"
-            ))?;
+            let law = if trial.broken.is_none() { " No invariant is violated." } else { "" };
+            screen::print(&format!("The journals have {said} and match the simulation.{law}\n"))?;
         }
         Some(Format::Log) => {
-            let message = "journals are a log already; choose another format";
+            let message = "--format log does not apply to journals; choose another format";
             return Err(Failure::new(Exit::Usage, message));
         }
         Some(Format::Animation) => {
@@ -70,8 +69,8 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     match trial.broken {
         None => Ok(()),
         Some(law) => {
-            let message =
-                format_args!("a law is broken after {}: {law}", words::instant(trial.end));
+            let (after, violation) = (words::instant(trial.end), super::described(&law));
+            let message = format_args!("an invariant is violated after {after}: {violation}");
             Err(Failure::new(Exit::CheckFailed, message))
         }
     }
@@ -108,12 +107,12 @@ impl Journals {
         let what = match taken {
             None => {
                 format!(
-                    "the journal of {name} ends before {after}: there the live run was cut short"
+                    "the journal of {name} ends before {after}: the live run was interrupted there"
                 )
             }
             Some(taken) => format!(
-                "the journal of {name} parts from the simulated server after {after}, with {:?}: a step is missing there, \
-                 or another version of faxsim has written it",
+                "the journal of {name} diverges from the simulation after {after}, at {:?}: a step is missing, \
+                 or another version of faxsim wrote the journal",
                 taken.input
             ),
         };

@@ -16,38 +16,40 @@ use super::exit::{Exit, Failure};
 use super::trace;
 use super::{examples, screen};
 use crate::ids::JobId;
+use crate::report::invariants;
 use crate::scenario::{ActionLog, LogLine, Problem};
+use crate::verify::invariants::Violation;
 use crate::verify::log::{self, Line, Start};
 use crate::verify::replay::{Outcome, Place, Skipped, Tail, replay};
 use entries::Entries;
 use played::Played;
 
-const EXAMPLES: &str = "  faxsim replay found/seed-every-job-comes-to-an-end.log
-  faxsim replay found/seed-every-job-comes-to-an-end.log --format story
-  faxsim replay found/seed-every-job-comes-to-an-end.log --tail 7 --steps 50
-  faxsim replay lived --format animation > lived.svg";
+const EXAMPLES: &str = "  faxsim replay found/27.log
+  faxsim replay found/27.log --format story
+  faxsim replay found/27.log --tail 7 --steps 50
+  faxsim replay live-run --format animation > live-run.svg";
 
-/// Play a log of `check` or `fuzz`, or the journals of `live`, again, step by step, and check every law
+/// Replay a log of `check` or `fuzz`, or the journals of `live`, and check every invariant
 ///
-/// Lines that can't happen are skipped, and it says which. If no law is broken, all faults are repaired at
-/// the end, and every job must come to its end.
+/// Actions that are not possible are skipped and reported. If the log violates no invariant, all faults are
+/// then repaired, and every job must complete.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Replay {
-    /// The log, as `faxsim check --out DIR` or `faxsim fuzz` writes it, or changed by hand; or the folder of
-    /// `faxsim live --keep`
+    /// Log from `faxsim check --out DIR` or `faxsim fuzz`, which you may edit, or a folder from `faxsim live
+    /// --keep`
     #[arg(value_name = "LOG")]
     log: PathBuf,
-    /// After the log, goes on with random actions, drawn with this seed
+    /// Continue after the log with random actions, using this random seed
     #[arg(long, value_name = "SEED")]
     tail: Option<u64>,
-    /// How many random actions
+    /// Number of random actions
     #[arg(long, value_name = "N", default_value_t = 100, requires = "tail")]
     steps: u32,
-    /// Shows only this job
+    /// Show only this job
     #[arg(long, value_name = "ID", requires = "format")]
     job: Option<u32>,
-    /// Shows what happens
+    /// Show the run in this format
     #[arg(long, value_enum)]
     format: Option<Format>,
 }
@@ -79,11 +81,11 @@ impl ValueEnum for Format {
             Self::Chart(format) => format.to_possible_value(),
             Self::Log => Some(
                 clap::builder::PossibleValue::new("log")
-                    .help("A log of what has happened, with the actions by chance"),
+                    .help("An action log of the replay, including any random actions"),
             ),
             Self::Animation => Some(
                 clap::builder::PossibleValue::new("animation")
-                    .help("A picture (SVG) that plays a run on a map of the network"),
+                    .help("An SVG animation of the run on a map of the network"),
             ),
         }
     }
@@ -92,7 +94,8 @@ impl ValueEnum for Format {
 impl Replay {
     pub(super) fn run(&self) -> Result<(), Failure> {
         if let (Some(Format::Log), Some(_)) = (self.format, self.job) {
-            let message = "--job shows one job's messages; a log always has all that happens";
+            let message =
+                "--job cannot be used with --format log, because a log always covers all jobs";
             return Err(Failure::new(Exit::Usage, message));
         }
         if self.log.is_dir() {
@@ -115,11 +118,11 @@ impl Replay {
             None => screen::print(&summary(&log, &outcome))?,
             Some(Format::Log) => screen::print(&again(&log, &lines, &start, &outcome))?,
             Some(Format::Animation) => {
-                let message = "a log of `check` has steps and no time, and a film needs that; choose another format";
+                let message = "an animation needs times, and a log of `check` has only steps; choose another format";
                 return Err(Failure::new(Exit::Usage, message));
             }
             Some(Format::Chart(format)) => {
-                let broken = outcome.broken.as_ref().map(|(_, violation)| violation.to_string());
+                let broken = outcome.broken.as_ref().map(|(_, violation)| described(violation));
                 let played = Played::new(&scenario, entries.all(), broken);
                 self.show(&played, format)?;
             }
@@ -128,15 +131,16 @@ impl Replay {
             None => all_was_done(outcome.skipped.is_empty()),
             Some((place, violation)) => {
                 let by = match place {
-                    Place::Line(line) => format!("by {}", named(&log, *line)),
+                    Place::Line(line) => format!("at {}", named(&log, *line)),
                     Place::Tail => {
                         let last = outcome.taken.last().map(ToString::to_string);
-                        format!("by chance, with `{}`", last.unwrap_or_default())
+                        format!("by the random action `{}`", last.unwrap_or_default())
                     }
-                    Place::WayToRest => "on the way to rest".to_owned(),
-                    Place::Rest => "when nothing more comes".to_owned(),
+                    Place::WayToRest => "during recovery".to_owned(),
+                    Place::Rest => "in the final state".to_owned(),
                 };
-                let message = format_args!("a law is broken {by}: {violation}");
+                let message =
+                    format_args!("an invariant is violated {by}: {}", described(violation));
                 Err(Failure::new(Exit::CheckFailed, message))
             }
         }
@@ -155,9 +159,14 @@ impl Replay {
     }
 }
 
+/// The invariant's display name and what violates it.
+fn described(violation: &Violation) -> String {
+    invariants::violation(violation.law, &violation.what)
+}
+
 /// A log in which no law is broken says little where not all of it could happen.
 fn all_was_done(it_was: bool) -> Result<(), Failure> {
-    let message = "no law is broken, but not all of the log was done; mend what was skipped";
+    let message = "no invariant is violated, but part of the log was skipped; correct those lines";
     if it_was { Ok(()) } else { Err(Failure::new(Exit::Vacuous, message)) }
 }
 
@@ -169,7 +178,7 @@ pub(super) fn shown(name: &str, text: &str) -> Result<(Option<String>, Vec<Strin
     let scenario = played::scenario(title, &start.setting);
     let mut entries = Entries::new(&scenario);
     let outcome = replay(&start, &lines, None, &mut entries);
-    let broken = outcome.broken.map(|(_, violation)| violation.to_string());
+    let broken = outcome.broken.as_ref().map(|(_, violation)| described(violation));
     let played = Played::new(&scenario, entries.all(), broken);
     Ok((trace::draw(&played, None)?.whole(), trace::story::lines(&played, None, None)?))
 }
@@ -192,10 +201,10 @@ fn named(log: &ActionLog, line: usize) -> String {
 fn reason(line: &Line, skipped: &Skipped) -> String {
     match &skipped.near {
         Some(near) if *near == line.action => {
-            "it can happen here, but not with what stands in parentheses".to_owned()
+            "possible here, but not with the choice in parentheses".to_owned()
         }
-        Some(near) => format!("it can't happen here; what can is `{near}`"),
-        None => "it can't happen here".to_owned(),
+        Some(near) => format!("not possible here; the closest possible action is `{near}`"),
+        None => "not possible here".to_owned(),
     }
 }
 
@@ -211,7 +220,7 @@ fn actions(count: usize) -> String {
 
 fn summary(log: &ActionLog, outcome: &Outcome) -> String {
     let Outcome { taken, of_log, skipped, calm, broken } = outcome;
-    let mut text = format!("{} of the log", actions(*of_log));
+    let mut text = format!("{} replayed", actions(*of_log));
     match skipped.len() {
         0 => text.push_str(", none skipped\n"),
         count => {
@@ -222,13 +231,13 @@ fn summary(log: &ActionLog, outcome: &Outcome) -> String {
         }
     }
     if taken.len() > *of_log {
-        let _ = writeln!(text, "{} by chance", actions(taken.len() - of_log));
+        let _ = writeln!(text, "{} added at random", actions(taken.len() - of_log));
     }
     if matches!(broken, None | Some((Place::WayToRest | Place::Rest, _))) {
-        let _ = writeln!(text, "{} once everything is cured", actions(calm.len()));
+        let _ = writeln!(text, "{} after all faults were repaired", actions(calm.len()));
     }
     if broken.is_none() {
-        text.push_str("Everything has come to rest, and no law is broken.\n");
+        text.push_str("The system is idle. No invariant is violated.\n");
     }
     text
 }
@@ -245,7 +254,7 @@ fn again(log: &ActionLog, lines: &[Line], start: &Start, outcome: &Outcome) -> S
             text.push_str(&log::remark(what));
         }
         if number == *of_log && taken.len() > *of_log {
-            text.push_str(&log::remark("By chance:"));
+            text.push_str(&log::remark("Random actions:"));
         }
         if let Some(line) = taken.get(number) {
             let _ = writeln!(text, "{line}");
@@ -254,7 +263,7 @@ fn again(log: &ActionLog, lines: &[Line], start: &Start, outcome: &Outcome) -> S
     text.push_str(&log::rest_as_remarks(calm));
     text.push_str(&match broken {
         Some((_, violation)) => log::law(violation),
-        None => log::remark("Everything has come to rest, and no law is broken."),
+        None => log::remark("The system is idle. No invariant is violated."),
     });
     text
 }

@@ -21,8 +21,8 @@ pub(super) fn replay(replay: &Replay, log: &ActionLog, head: NetworkHead) -> Res
     let NetworkHead { scenario, set, seed, length } = head;
     let overrides = Overrides { seed: None, set: set.clone() };
     let file = found(&scenario, &replay.log).ok_or_else(|| {
-        let message = "there is no such scenario, neither from here nor from the log's folder or one \
-                       above it; write where it is, or run this where it can be found";
+        let message = "scenario not found in the current folder, the log's folder or any folder above the log; \
+                       correct the path, or run the command from where the path is valid";
         log.problem_of_key("scenario", message)
     })?;
     let network = Network::new(&scenario, &load(&file, &overrides)?);
@@ -66,7 +66,8 @@ pub(super) fn replay(replay: &Replay, log: &ActionLog, head: NetworkHead) -> Res
         None => super::all_was_done(skipped.is_empty()),
         Some(law) => {
             let after = words::span(trial.end.as_secs_f64());
-            let message = format_args!("a law is broken after {after}: {law}");
+            let message =
+                format_args!("an invariant is violated after {after}: {}", super::described(law));
             Err(Failure::new(Exit::CheckFailed, message))
         }
     }
@@ -80,7 +81,7 @@ fn found(scenario: &str, log: &Path) -> Option<PathBuf> {
 }
 
 fn summary(plan: &Plan, of_log: usize, skipped: &[String], trial: &Trial) -> String {
-    let mut text = format!("{} of the log", super::actions(of_log));
+    let mut text = format!("{} replayed", super::actions(of_log));
     if skipped.is_empty() {
         text.push_str(", none skipped\n");
     } else {
@@ -90,14 +91,14 @@ fn summary(plan: &Plan, of_log: usize, skipped: &[String], trial: &Trial) -> Str
         }
     }
     if plan.actions.len() > of_log {
-        let _ = writeln!(text, "{} by chance", super::actions(plan.actions.len() - of_log));
+        let _ = writeln!(text, "{} added at random", super::actions(plan.actions.len() - of_log));
     }
     let disturbances = plan.actions.iter().filter(|action| action.kind == Kind::Disturbance);
     for (action, _) in disturbances.zip(&trial.disturbed).filter(|&(_, &count)| count == 0) {
-        let _ = writeln!(text, "disturbs nothing: {action}");
+        let _ = writeln!(text, "had no effect: {action}");
     }
     if trial.broken.is_none() {
-        text.push_str("Everything has come to rest, and no law is broken.\n");
+        text.push_str("The system is idle. No invariant is violated.\n");
     }
     text
 }

@@ -86,7 +86,7 @@ impl<'s> Played<'s> {
 }
 
 impl Play for Played<'_> {
-    const LESS: &'static str = "fewer --steps by chance, or a shorter log";
+    const LESS: &'static str = "fewer random --steps, or a shorter log";
 
     fn scenario(&self) -> &Scenario {
         self.scenario
@@ -131,8 +131,8 @@ impl Play for Played<'_> {
                 }
             }
         }
-        if let Some(closing) = self.closing() {
-            see(self.last(), &Row::Closing(closing.to_string()));
+        if let Some(law) = &self.broken {
+            see(self.last(), &Row::Closing(format!("Violated: {law}.")));
         }
         Ok(())
     }

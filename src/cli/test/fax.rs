@@ -54,7 +54,7 @@ impl Wrong<'_> {
         let options = self.subject.options(self.variant);
         let arguments = arguments(&self.subject.file, self.seed, &options);
         let mut told = vec![format!(
-            "fax       job {}, as told by faxsim trace {arguments} --job {} --format story",
+            "fax       job {}, from faxsim trace {arguments} --job {} --format story",
             job.0, job.0
         )];
         let (first, last) = SHOWN;

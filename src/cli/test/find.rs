@@ -54,7 +54,7 @@ pub(super) fn scenarios(paths: &[PathBuf]) -> Result<Vec<Found>, Failure> {
 fn unreadable(path: &Path, error: &io::Error) -> Failure {
     let message = match error.kind() {
         io::ErrorKind::NotFound => {
-            format!("{}: there is no such file or folder", path.display())
+            format!("{}: no such file or folder", path.display())
         }
         _ => format!("{} can't be read: {error}", path.display()),
     };

@@ -48,28 +48,28 @@ pub(super) fn record(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found,
         Err(message) => {
             let shown = path.display();
             let mend = bless_command(subject);
-            return Ok(Found::wrong(format!("{shown}: {message}; `{mend}` writes it anew")));
+            return Ok(Found::wrong(format!("{shown}: {message}; `{mend}` rewrites it")));
         }
     };
     let differing = before.differing(now);
     if differing.is_empty() {
         return Ok(Found::passed(format!("{} messages and outcomes", now.account.len())));
     }
-    let seen = format!("it differs in {}", differing.join(", "));
+    let seen = format!("differs in {}", differing.join(", "));
     let how = match &before {
         Kept::Version1(_) => {
-            "first     not known: the record is of version 1, which holds digests only\n".to_owned()
+            "first     unknown: a version 1 record holds only digests\n".to_owned()
         }
         Kept::Version2(before) => lines(subject, before, now)? + &measures(before, &now.account),
     };
     let model = match before.revision() {
         REVISION => String::new(),
         other => format!(
-            "model     revision {other} then, {REVISION} in this faxsim; the changelog says what was corrected\n"
+            "model     revision {other} in the record, {REVISION} in this faxsim; see the changelog for what changed\n"
         ),
     };
     let report = format!(
-        "expected  as {}\nseen      {seen}\n{how}{model}{}",
+        "expected  a match with {}\nseen      {seen}\n{how}{model}{}",
         path.display(),
         commands(subject)
     );
@@ -101,7 +101,7 @@ fn measures(before: &Account, now: &Account) -> String {
         all if all > MEASURES => lines.push(format!("    and {} more", all - MEASURES)),
         _ => {}
     }
-    format!("measures  that differ\n{}", text(&lines))
+    format!("metrics   that differ\n{}", text(&lines))
 }
 
 /// Compares a run's story with the file beside its scenario, or writes that.
@@ -162,12 +162,12 @@ pub(super) fn letters(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found
     };
     let file = words::file(&subject.file);
     let mend = if has_comments {
-        "by hand: --bless would lose comments and gaps".to_owned()
+        "edit the file by hand: --bless would lose its comments and gaps".to_owned()
     } else {
         bless_command(subject)
     };
     let report = format!(
-        "{}replay    faxsim trace {file} --format letters\nif right  {mend}\n",
+        "{}replay    faxsim trace {file} --format letters\nto accept {mend}\n",
         found.report
     );
     Ok(Found { report, ..found })
@@ -176,9 +176,10 @@ pub(super) fn letters(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found
 /// These messages of a file do not come behind so many of the run's.
 fn not_there(path: &Path, piece: &[Letter], after: usize) -> Found {
     let line = piece.first().map_or(1, |letter| letter.line);
-    let seen = format!("what stands from line {line} on does not come after message {after}");
+    let seen = format!("the messages from line {line} on do not occur after message {after}");
     let lines: Vec<_> = piece.iter().take(MISSING).map(|letter| format!("  - {letter}")).collect();
-    let report = format!("expected  as {}\nseen      {seen}\n{}", path.display(), text(&lines));
+    let report =
+        format!("expected  a match with {}\nseen      {seen}\n{}", path.display(), text(&lines));
     Found::new(Verdict::Failed, seen, report)
 }
 
@@ -196,8 +197,9 @@ fn compared(
     number: impl Fn(usize) -> usize,
 ) -> Option<Found> {
     let (same, shown) = difference(before, now)?;
-    let seen = format!("it differs from line {} on", number(same));
-    let report = format!("expected  as {}\nseen      {seen}\n{}", path.display(), text(&shown));
+    let seen = format!("differs from line {} on", number(same));
+    let report =
+        format!("expected  a match with {}\nseen      {seen}\n{}", path.display(), text(&shown));
     Some(Found::new(Verdict::Failed, seen, report))
 }
 
@@ -205,13 +207,13 @@ fn compared(
 fn where_it_begins(difference: Difference, story: &[(Time, String)]) -> String {
     let Difference { same, same_at, differs } = difference;
     let Some((differs, differs_at)) = differs else {
-        return format!("first     after line {same}, the last that was marked\n");
+        return format!("first     after line {same}, the last checkpoint\n");
     };
     let instant = words::instant(differs_at);
     let mut lines = vec![match differs - same {
-        1 => format!("first     in line {differs}, at {instant} (> is what happens now)"),
+        1 => format!("first     in line {differs}, at {instant} (> marks the current run)"),
         _ => format!(
-            "first     in the lines {} to {differs}, until {instant} (> is what happens now)",
+            "first     in lines {} to {differs}, until {instant} (> marks the current run)",
             same + 1
         ),
     }];
@@ -224,7 +226,7 @@ fn where_it_begins(difference: Difference, story: &[(Time, String)]) -> String {
     let here = from.iter().take_while(|(at, _)| *at <= differs_at).count().clamp(1, MOST_SHOWN);
     lines.extend(from.iter().take(here).map(|(_, line)| format!("  > {line}")));
     if from.is_empty() {
-        lines.push("  > nothing more that is told".to_owned());
+        lines.push("  > no more events".to_owned());
     }
     lines.join("\n") + "\n"
 }
@@ -236,14 +238,14 @@ fn bless_command(subject: &Subject) -> String {
 /// How to see it again, and what to do if it is right.
 fn commands(subject: &Subject) -> String {
     format!(
-        "replay    faxsim trace {} --format story\nif right  {}\n",
+        "replay    faxsim trace {} --format story\nto accept {}\n",
         words::file(&subject.file),
         bless_command(subject)
     )
 }
 
 fn read(path: &Path) -> Result<String, String> {
-    fs::read_to_string(path).map_err(|error| format!("it can't be read: {error}"))
+    fs::read_to_string(path).map_err(|error| format!("cannot be read: {error}"))
 }
 
 /// Writes a file, if it is not as it should be already.
@@ -256,5 +258,5 @@ fn write(path: &Path, text: &str) -> Result<Found, Failure> {
 }
 
 fn as_it_was() -> Found {
-    Found::passed("as it was")
+    Found::passed("unchanged")
 }

@@ -104,10 +104,11 @@ fn forgive_misses(checks: &mut [Check], agreements: &[Option<Agreement>]) {
     for (check, _) in
         checks.iter_mut().zip(agreements).filter(|(_, it)| **it == Some(Agreement::Missed))
     {
-        let note =
-            format!("outside; {missed} of {values} values are, and {allowed} may be by chance");
+        let note = format!(
+            "outside the interval; misses: {missed} of {values}, sampling error allows {allowed}"
+        );
         check.seen = format!("{} ({note})", check.seen);
-        check.report.insert_str(0, &format!("chance    {note}\n"));
+        check.report.insert_str(0, &format!("sampling  {note}\n"));
         if missed <= allowed {
             check.verdict = Verdict::Passed;
         }
@@ -120,7 +121,7 @@ fn nothing(subject: &Subject, problem: &Problem) -> Found {
         return Found::wrong(problem.to_string());
     }
     Found::wrong(format!(
-        "there is a golden record and no {}; delete the record, or name it after its scenario",
+        "a golden record exists, but {} does not; delete the record, or rename it to match its scenario",
         subject.file
     ))
 }
@@ -128,7 +129,7 @@ fn nothing(subject: &Subject, problem: &Problem) -> Found {
 /// A scenario that was named and says nothing of how it should be.
 fn no_checks(subject: &Subject) -> Found {
     if !subject.options(None).is_empty() {
-        let report = "it expects nothing, and with --set no golden record is compared\n";
+        let report = "the scenario has no expectations, and --set skips golden records\n";
         return Found::new(
             Verdict::Vacuous,
             "there is nothing to check".to_owned(),
@@ -136,7 +137,7 @@ fn no_checks(subject: &Subject) -> Found {
         );
     }
     let report = format!(
-        "it expects nothing and has no golden record; write a table [[expect]] into it, or\n\
+        "the scenario has no expectations and no golden record; add an [[expect]] table, or run\n\
          faxsim test {} --bless\n",
         words::file(&subject.file)
     );
@@ -166,8 +167,8 @@ fn claim<'r>(
     let seen = match judgement.mean {
         Some(mean) if is_about_mean => mean_in_words(that, mean),
         Some(mean) => amount(that, mean.value),
-        None if !runs.iter().any(|ran| ran.offered) => "nothing was offered".to_owned(),
-        None => format!("no value of {} was there to take", that.measure),
+        None if !runs.iter().any(|ran| ran.offered) => "no faxes were submitted".to_owned(),
+        None => format!("{} has no value", that.measure),
     };
     let heard = runs.iter().filter_map(|ran| ran.heard(about)).reduce(|one, other| one + other);
     let calls = Calls::beside(&that.measure, subject.scenario(about.variant)).zip(heard);
@@ -178,7 +179,7 @@ fn claim<'r>(
     let of_mean = about.replications.map_or(String::new(), |of| format!(", the mean of {of} runs"));
     let options = subject.options(about.variant);
     let rules = options.iter().find_map(|option| option.strip_prefix("rules="));
-    let under = rules.map_or(String::new(), |rules| format!(", under {rules}"));
+    let under = rules.map_or(String::new(), |rules| format!(", under {}", words::policy(rules)));
     let mut lines = vec![format!("expected  {that}{of_mean}{under}"), format!("seen      {seen}")];
     if let Some((seed, value)) = worst {
         lines.push(format!("worst     {}, with seed {seed}", amount(that, value)));
@@ -186,9 +187,11 @@ fn claim<'r>(
     if judgement.verdict == Verdict::Undecided {
         lines.push(if agrees {
             let width = precise(that, width);
-            format!("mend      make more or longer runs: the interval is to be within {width}")
+            format!(
+                "fix       use more or longer runs: the confidence interval must be within {width}"
+            )
         } else {
-            "mend      raise `replications`, or move the limit away from the mean".to_owned()
+            "fix       raise `replications`, or move the limit away from the mean".to_owned()
         });
     }
     let of_worst = worst.map(|(seed, _)| seed);
@@ -234,7 +237,7 @@ fn messages<'r>(
     let ran = run(which);
     let farthest = ran.farthest(about);
     let (verdict, seen) = match farthest {
-        _ if !ran.offered => (Verdict::Vacuous, "nothing was offered".to_owned()),
+        _ if !ran.offered => (Verdict::Vacuous, "no faxes were submitted".to_owned()),
         None => (Verdict::Failed, format!("no fax has {}", expected[0])),
         Some((job, count)) => {
             let (had, next) = (&expected[count - 1], &expected[count]);
@@ -261,7 +264,9 @@ fn mean_in_words(that: &Claim, Mean { value, interval, .. }: Mean) -> String {
         _ => (amount, 95),
     };
     let mean = amount(that, value);
-    let Some(Interval { low, high }) = interval else { return format!("{mean}, of one run only") };
+    let Some(Interval { low, high }) = interval else {
+        return format!("{mean}, from a single run");
+    };
     format!("{mean}, {level} % interval {} to {}", amount(that, low), amount(that, high))
 }
 
@@ -286,7 +291,11 @@ fn replay(file: &str, seed: Option<u64>, options: &[String]) -> String {
 /// What says which run, behind a verb.
 pub(super) fn arguments(file: &str, seed: Option<u64>, options: &[String]) -> String {
     let seed = seed.map_or(String::new(), |seed| format!(" --seed {seed}"));
-    let options = options.iter().flat_map(|it| [" --set ".to_owned(), quoted(it)]);
+    let shown = |option: &String| match option.strip_prefix("rules=") {
+        Some(policy) => format!("rules={}", words::policy(policy)),
+        None => option.clone(),
+    };
+    let options = options.iter().flat_map(|it| [" --set ".to_owned(), quoted(&shown(it))]);
     format!("{}{seed}{}", words::file(file), options.collect::<String>())
 }
 

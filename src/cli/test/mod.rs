@@ -41,42 +41,42 @@ const EXAMPLES: &str = "  faxsim test office.toml
   faxsim test office.toml --bless
   faxsim test scenarios --rerun-failed";
 
-/// Check that the runs of scenarios are as they should be
+/// Check scenarios against their expectations and golden records
 ///
-/// Checks the tables `[[expect]]` of a scenario, and compares its run with the records beside its file.
-/// Of office.toml these are office.golden (messages, outcomes and measures; --bless writes it),
-/// office.story (its story) and office.letters (its messages). In a folder, every scenario is checked
-/// that has any of these, or that can't be read.
+/// Checks each scenario's `[[expect]]` tables, and compares its run with the records stored next to it. For
+/// office.toml these are office.golden (messages, outcomes and metrics; written by --bless), office.story (the
+/// event log) and office.letters (the message sequence). In a folder, checks every scenario that has any of
+/// these, and reports those that cannot be read.
 #[expect(clippy::struct_excessive_bools, reason = "each is an option of its own")]
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Test {
-    /// Scenario files, and folders of such; the current folder when there are none
+    /// Scenario files or folders [default: the current folder]
     #[arg(value_name = "FILE|FOLDER")]
     paths: Vec<PathBuf>,
-    /// Makes only the checks whose names, as --list prints them, contain this
+    /// Run only the checks whose names (see --list) contain this text
     #[arg(long, value_name = "TEXT")]
     filter: Option<String>,
-    /// Makes only the checks that did not pass when they were last made in the current folder; it
-    /// keeps their names in the file .faxsim-failed, except where the variable CI is set
+    /// Run only the checks that did not pass last time in the current folder. Their names are kept in
+    /// .faxsim-failed, unless the CI environment variable is set
     #[arg(long)]
     rerun_failed: bool,
-    /// Prints the names of the checks and makes none
+    /// List the checks without running them
     #[arg(long)]
     list: bool,
-    /// Writes the golden record of each scenario file that is named. In a folder it only renews those that
-    /// are there. Letters with comments stay as they are; refused where the variable CI is set
+    /// Write the golden record of each named scenario file; in a folder, update only existing records. Leaves
+    /// .letters files with comments unchanged. Not allowed if the CI environment variable is set
     #[arg(long, conflicts_with = "list")]
     bless: bool,
-    /// Changes a value of all files, such as `rules=hardened`; can be repeated. Golden records are not
-    /// compared then
+    /// Override a value in every scenario, such as `rules=hardened`; can be repeated. Golden records are then
+    /// skipped
     #[arg(long, value_name = "PATH=VALUE", conflicts_with = "bless")]
     set: Vec<String>,
-    /// Checks exact values (`~`) by runs as long and as many as the scenario's table `full` says, and asks
-    /// for narrow intervals
+    /// Check exact values (`~`) with the duration and replications in the scenario's `[full]` table, and
+    /// require narrow confidence intervals
     #[arg(long)]
     full: bool,
-    /// Writes the outcome into this file, as JUnit XML
+    /// Write the results to this file as JUnit XML
     #[arg(long, value_name = "FILE", conflicts_with = "list")]
     junit: Option<PathBuf>,
     #[command(flatten)]
@@ -86,8 +86,8 @@ pub(super) struct Test {
 impl Test {
     pub(super) fn run(&self) -> Result<(), Failure> {
         if self.bless && is_set("CI") {
-            let message = "golden records are not written where the variable CI is set; bless them \
-                           by hand, read what has changed, and commit that";
+            let message = "--bless is not allowed when the CI environment variable is set; run it locally, \
+                           review the changes, and commit them";
             return Err(Failure::new(Exit::Usage, message));
         }
         if let Some(path) = &self.junit {
@@ -173,17 +173,17 @@ impl Test {
     fn vacuous(&self) -> Failure {
         let message = match self {
             Self { rerun_failed: true, filter: Some(filter), .. } => {
-                format!("no check that failed has `{filter}` in its name; leave out --filter")
+                format!("no failed check has `{filter}` in its name; omit --filter")
             }
             Self { rerun_failed: true, .. } => {
-                "none of the checks here failed when it was last made; leave out --rerun-failed"
+                "none of these checks failed last time; omit --rerun-failed"
                     .to_owned()
             }
             Self { filter: Some(filter), .. } => {
                 format!("no check has `{filter}` in its name; --list prints all names")
             }
-            _ => "there is nothing to check; write [[expect]] into a scenario, or have --bless \
-                  write its golden record"
+            _ => "there is nothing to check; add [[expect]] to a scenario, or write its golden record \
+                  with --bless"
                 .to_owned(),
         };
         Failure::new(Exit::Vacuous, message)
@@ -221,9 +221,9 @@ fn sum(checks: &[Check]) -> String {
     let verdicts = [
         (Verdict::Passed, "passed"),
         (Verdict::Failed, "failed"),
-        (Verdict::Undecided, "not decided"),
+        (Verdict::Undecided, "undecided"),
         (Verdict::Vacuous, "vacuous"),
-        (Verdict::Wrong, "wrong"),
+        (Verdict::Wrong, "invalid"),
     ];
     let count = |verdict| checks.iter().filter(|check| check.verdict == verdict).count();
     let counts = verdicts.map(|(verdict, word)| (count(verdict), word)).into_iter();
@@ -286,7 +286,7 @@ fn is_free_for_junit(path: &Path) -> Result<(), Failure> {
         return Ok(());
     }
     let message =
-        format_args!("{} is there and is no XML; give --junit a file of its own", path.display());
+        format_args!("{} exists and is not XML; choose another file for --junit", path.display());
     Err(Failure::new(Exit::Usage, message))
 }
 

@@ -40,80 +40,79 @@ macro_rules! mutants {
 }
 
 mutants! {
-    /// A call that broke counts as one in which the facsimile has confirmed every page.
+    /// A dropped call is treated as if the remote fax machine had confirmed every page.
     BrokenCallCounts = "broken-call-counts",
-    /// A server that stopped in a call sends again as if there had been none.
+    /// A server that crashed during a call resends as if the call had never happened.
     CallForgotten = "call-forgotten",
-    /// A server that stopped in a call sends again, though documents are sent at most once.
+    /// A server that crashed during a call resends despite at-most-once delivery.
     SentAgain = "sent-again",
-    /// A facsimile that could not be reached is not dialled again.
+    /// A remote fax machine that could not be reached is not redialled.
     RedialForgotten = "redial-forgotten",
-    /// A terminal is told its result once, and not again when that gets lost.
+    /// A result is sent to the client once, and not resent if it is lost.
     ResultToldOnce = "result-told-once",
-    /// A page that does not fit is confirmed as if it were stored.
+    /// A page that does not fit on the disk is confirmed as if it were stored.
     PageConfirmedUnstored = "page-confirmed-unstored",
-    /// The last page that goes on to a helper is confirmed when it goes, and not when the helper has the
-    /// document.
+    /// The last page forwarded to a peer is confirmed when it is sent, before the peer has the fax.
     LastPageConfirmedEarly = "last-page-confirmed-early",
-    /// The copy of a received document is deleted when it has left, and not when the helper has it.
+    /// The local copy of a received fax is deleted when it is sent, before the peer has it.
     CopyDroppedEarly = "copy-dropped-early",
-    /// A helper ignores that a terminal wants its image.
+    /// A peer ignores a client's request for its image.
     WishIgnored = "wish-ignored",
-    /// A received document is kept though its terminal has it.
+    /// A received fax is kept after its client has retrieved it.
     ShownIgnored = "shown-ignored",
-    /// Peers that do not answer are waited for without end.
+    /// A server waits indefinitely for peers that do not reply.
     AnswerTimeIgnored = "answer-time-ignored",
-    /// A helper that does not say whether its line can be used is waited for without end.
+    /// A server waits indefinitely for a peer to say whether its line can be used.
     LineUseTimeIgnored = "line-use-time-ignored",
-    /// An offer holds though its lease is over.
+    /// An offer stays valid after its lease has expired.
     LeaseIgnored = "lease-ignored",
-    /// What does not come is not asked for.
+    /// A server never retries when an expected message does not arrive.
     RetryIgnored = "retry-ignored",
-    /// A helper that is asked how a hand-over stands does not answer.
+    /// A peer does not reply to a status request for a handover.
     HelperDoesNotAnswer = "helper-does-not-answer",
-    /// A server that is asked whether what it has given to a peer is still wanted does not answer.
+    /// A server does not reply when a peer asks whether a handed-over fax is still needed.
     AskerDoesNotAnswer = "asker-does-not-answer",
-    /// A server keeps what its peer does not want any more.
+    /// A server keeps a fax that its peer no longer needs.
     VoidIgnored = "void-ignored",
-    /// A document is given up though it is another hand-over of it that is void.
+    /// A fax is discarded when a different handover of it is cancelled.
     VoidOfAnyRound = "void-of-any-round",
-    /// An asking server ignores that its document was refused.
+    /// A requesting server ignores that the peer rejected its fax.
     RefusalIgnored = "refusal-ignored",
-    /// A helper forgets a result before it is acknowledged.
+    /// A peer discards a result before it is acknowledged.
     ResultNotKept = "result-not-kept",
-    /// A helper goes on telling what has been acknowledged.
+    /// A peer keeps resending a message that has been acknowledged.
     AcknowledgementIgnored = "acknowledgement-ignored",
-    /// A server that is up again does not go on with the jobs in its journal.
+    /// A restarted server does not resume the jobs in its journal.
     JournalNotRead = "journal-not-read",
-    /// A server that is up again deletes the second copies that it has for peers.
+    /// A restarted server deletes the second copies that it holds for peers.
     CopiesDroppedAtRestart = "copies-dropped-at-restart",
-    /// A server whose storage has failed goes on as if its documents were there.
+    /// A server whose disk has failed continues as if it still had its faxes.
     StorageLossIgnored = "storage-loss-ignored",
-    /// Nobody looks after a peer whose heartbeats are missing.
+    /// Missed heartbeats from a peer are ignored.
     SilenceIgnored = "silence-ignored",
-    /// A peer whose heartbeats are missing is taken for dead without a call.
+    /// A peer that misses heartbeats is declared dead without a probe call.
     SilenceIsDeath = "silence-is-death",
-    /// A peer that is busy when it is called is taken for dead.
+    /// A peer whose line is busy when it is probed is declared dead.
     BusyIsDead = "busy-is-dead",
-    /// The mirror of a dead server does not take its jobs over.
+    /// The mirror of a dead server does not take over its jobs.
     DeathIgnored = "death-ignored",
-    /// A server deletes what it has of a dead server's jobs.
+    /// A server deletes its copies of a dead server's jobs.
     DroppedWithTheDead = "dropped-with-the-dead",
-    /// The mirror of a dead server sends without asking who works on the job.
+    /// The mirror of a dead server sends a fax without asking who else is working on it.
     ClaimNotMade = "claim-not-made",
-    /// The mirror of a dead server sends what that may have sent, though documents are sent at most once.
+    /// The mirror of a dead server resends a fax that is in doubt, despite at-most-once delivery.
     MirrorSendsAgain = "mirror-sends-again",
-    /// A job is accepted before its second copy is there.
+    /// A job is accepted before its second copy is stored.
     AcceptedBeforeMirrored = "accepted-before-mirrored",
-    /// A second copy that did not get across is not sent again.
+    /// A second copy whose transfer failed is not resent.
     CopySentOnce = "copy-sent-once",
-    /// A server that is taken out of use deletes the documents that rest there.
+    /// A draining server deletes the faxes stored on it.
     DrainDrops = "drain-drops",
-    /// What a server has promised to a peer stays set aside though the server has stopped.
+    /// A reservation for a peer survives a crash of the server that made it.
     PromiseOutlivesStop = "promise-outlives-stop",
-    /// A line that is promised to one peer is promised to another as well.
+    /// A line is reserved for two peers at once.
     LinePromisedTwice = "line-promised-twice",
-    /// The first timer for a fax that a server starts after a restart never runs out.
+    /// The first timer that a server starts for a fax after a restart never fires.
     TimerLostAtRestart = "timer-lost-at-restart",
 }
 

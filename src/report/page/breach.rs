@@ -4,6 +4,7 @@ use maud::{Markup, html};
 
 use super::{chart, folded};
 use crate::ordering::StableSort as _;
+use crate::report::invariants;
 
 /// A way to break a law.
 #[derive(Clone, Debug)]
@@ -27,21 +28,21 @@ pub struct Breach {
 /// What can go wrong where a law is broken, the worst first.
 const HARMS: [(&str, &str); 9] = [
     ("no job is lost", "a fax can get lost"),
-    ("no document is doubled without a doubt", "a fax can arrive twice"),
+    ("no document is doubled without a doubt", "a fax can be delivered twice"),
     ("every job comes to an end", "a fax can get stuck"),
-    ("nobody is told twice", "a sender can be told twice what became of a fax"),
+    ("nobody is told twice", "a client can get two results for one fax"),
     ("every wait has a timer", "a server can wait for ever"),
-    ("servers ask only for what can be", "a server can be asked for what it doesn't have"),
-    ("nothing is left behind", "a server can keep what nobody needs"),
-    ("the same plan gives the same run", "the same run can end in two ways"),
-    ("nothing panics", "the program can stop with an error"),
+    ("servers ask only for what can be", "a server can request an invalid operation"),
+    ("nothing is left behind", "a server can leak state"),
+    ("the same plan gives the same run", "the same seed can give different results"),
+    ("nothing panics", "the program can crash"),
 ];
 
 /// How bad it is that a law is broken, from 0 for the worst; and what that means.
 fn harm(law: &str) -> (usize, String) {
     let known = HARMS.iter().position(|(of, _)| *of == law);
     known.map_or_else(
-        || (HARMS.len(), format!("a law can be broken: {law}")),
+        || (HARMS.len(), format!("an invariant can be violated: {}", invariants::name(law))),
         |it| (it, HARMS[it].1.to_owned()),
     )
 }
@@ -88,18 +89,19 @@ pub(super) fn all(breaches: &[Breach]) -> Markup {
 fn way(it: &Breach) -> Markup {
     let files: Vec<_> = it.files.iter().map(|(file, _)| file.as_str()).collect();
     let told: Vec<_> = it.told.iter().map(|line| capital(line)).collect();
-    let told = format!("{}. The law: {}.", told.join(". "), it.law);
+    let told = format!("Violated: {}. {}.", invariants::name(it.law), told.join(". "));
+    let what = invariants::sentence(&it.what);
     html! {
         @match &it.chart {
-            Some(svg) => (chart(svg, &capital(&it.what), &told, &files)),
-            None => { h2 { (capital(&it.what)) } p { (told) } }
+            Some(svg) => (chart(svg, &what, &told, &files)),
+            None => { h2 { (what) } p { (told) } }
         }
         details open[it.chart.is_none()] {
             summary { "Step by step" }
             pre { @for action in &it.actions { (action) "\n" } }
         }
         @if !it.story.is_empty() {
-            details { summary { "As a story" } pre { @for line in &it.story { (line) "\n" } } }
+            details { summary { "Event log" } pre { @for line in &it.story { (line) "\n" } } }
         }
     }
 }
@@ -128,8 +130,9 @@ mod tests {
         }
         let both = "A fax can get lost. Also, a fax can get stuck.";
         assert_eq!(said(&[HARMS[2].0, HARMS[0].0]), both);
-        let three = "A fax can get lost. Also, a fax can arrive twice, and a fax can get stuck.";
+        let three =
+            "A fax can get lost. Also, a fax can be delivered twice, and a fax can get stuck.";
         assert_eq!(said(&[HARMS[2].0, HARMS[1].0, HARMS[0].0]), three);
-        assert_eq!(said(&["mine"]), "A law can be broken: mine. ");
+        assert_eq!(said(&["mine"]), "An invariant can be violated: mine. ");
     }
 }

@@ -8,6 +8,7 @@ use super::breach::{self, Breach};
 use super::{figure, folded, head, origin, page, sign};
 use crate::report::figure::{Figure, bars};
 use crate::report::headline::{counted, grouped};
+use crate::report::invariants;
 use crate::report::origin::Command;
 
 /// The file that has the marks.
@@ -44,15 +45,18 @@ pub fn marks(campaign: &Campaign<'_>, out: impl Write) -> csv::Result<()> {
 
 /// The figures.
 pub fn figures(campaign: &Campaign<'_>) -> Vec<Figure> {
-    let bar = |&(name, runs): &(&'static str, u32)| bars::Bar { name, count: Some(runs.into()) };
+    let bar = |&(name, runs): &(&'static str, u32)| bars::Bar {
+        name: invariants::mark(name),
+        count: Some(runs.into()),
+    };
     vec![Figure {
         name: "marks".to_owned(),
-        title: "What was reached".to_owned(),
-        reading: "In how many of the runs each of these came up. Laws say little of what never did. The length of bars \
-                  grows by the logarithm.",
-        svg: bars::draw(
-            "In how many runs each mark was reached",
-            "runs",
+        title: "Coverage".to_owned(),
+        reading: "Number of runs in which each kind of event occurred (logarithmic scale). Events that never occurred \
+            are untested.",
+        svg: super::mutants::counts(
+            "Runs that reached each coverage mark",
+            "run",
             "never",
             &campaign.marks.iter().map(bar).collect::<Vec<_>>(),
         ),
@@ -69,10 +73,13 @@ pub fn html(
 ) -> String {
     let Campaign { title, seed, runs, stopped, twice, broken, marks } = campaign;
     let title = if title.is_empty() { "A network" } else { title };
+    let noun = |runs: u64| if runs == 1 { "run" } else { "runs" };
     let reached = marks.iter().filter(|(_, runs)| *runs > 0).count();
     let none = match runs {
-        0 => "No run was finished.".to_owned(),
-        _ => format!("No law is broken in {}.", counted(*runs, "random run", "random runs")),
+        0 => "No run finished.".to_owned(),
+        _ => {
+            format!("No invariant is violated in {}.", counted(*runs, "random run", "random runs"))
+        }
     };
     let [result, others] = breach::found(breaches, &none);
     let about = html! {
@@ -82,21 +89,21 @@ pub fn html(
     let figures_of_all = [
         (
             html! { (grouped(*runs)) },
-            "runs with documents, numbers and faults by chance".to_owned(),
+            format!("{} with random faxes, settings and faults", noun(*runs)),
         ),
-        (html! { (broken) " " (sign(*broken == 0)) }, "of them broke a law".to_owned()),
-        (html! { (reached) " of " (marks.len()) }, "kinds of trouble came up".to_owned()),
-        (html! { (grouped(*twice)) }, "runs were made twice, with the same result".to_owned()),
+        (html! { (broken) " " (sign(*broken == 0)) }, "violated an invariant".to_owned()),
+        (html! { (reached) " of " (marks.len()) }, "coverage marks reached".to_owned()),
+        (html! { (grouped(*twice)) }, format!("{} repeated to check determinism", noun(*twice))),
     ];
     let body = html! {
         (head(&about, &result, &others, &figures_of_all))
         (breach::all(breaches))
         section {
             @for it in figures {
-                @if breaches.is_empty() { (figure(it)) } @else { (folded(&it.title, "in how many runs", &figure(it))) }
+                @if breaches.is_empty() { (figure(it)) } @else { (folded(&it.title, "runs per kind of event", &figure(it))) }
             }
-            (folded("How this was made", "and all values", &origin(command, files, &html! {
-                @if *stopped { " It was stopped after " (runs) " runs; with " code { "--runs " (runs) } " it ends there." }
+            (folded("How to reproduce", "and data files", &origin(command, files, &html! {
+                @if *stopped { " Fuzzing stopped after " (runs) " " (noun(*runs)) "; use " code { "--runs " (runs) } " to stop at the same point." }
             })))
         }
     };

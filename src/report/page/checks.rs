@@ -65,12 +65,15 @@ pub fn figures(checks: &[Check]) -> Vec<Figure> {
     }
     vec![Figure {
         name: "exact-values".to_owned(),
-        title: "How near exact values were met".to_owned(),
-        reading: "A dot for each exact value, from the lowest to the highest: how far the mean was from it, in halves \
-                  of the width of its 99\u{a0}% interval. One in a hundred may lie outside by chance.",
+        title: "Agreement with exact values".to_owned(),
+        reading: "Each dot is the simulated mean minus the exact value, in half-widths of the 99\u{a0}% confidence \
+            interval, sorted by size. About one in a hundred is expected to lie outside the interval.",
         svg: agreements::draw(
-            "Distances of means from exact values, in halves of their intervals' widths",
-            &format!("{} exact values, in order of distance", distances.len()),
+            "Deviation of means from exact values, in confidence interval half-widths",
+            &format!(
+                "{}, sorted by deviation",
+                counted(distances.len() as u64, "exact value", "exact values")
+            ),
             &distances,
         ),
         values: EXACT,
@@ -108,10 +111,10 @@ pub fn html(
         @for it in figures { (figure(it)) }
         section {
             (folded("All checks", "by scenario", &html! {
-                p.pale { a href=(CHECKS) { "values" } }
+                p.pale { a href=(CHECKS) { "CSV" } }
                 @for of_file in of_files { (of_one(of_file)) }
             }))
-            (folded("How this was made", "and all values", &origin(command, files, &html! {})))
+            (folded("How to reproduce", "and data files", &origin(command, files, &html! {})))
         }
     };
     page(&format!("Checks: {sum}"), &body)
@@ -128,24 +131,28 @@ fn said(all: usize, not_passed: &[&Check]) -> [String; 2] {
         return [result, String::new()];
     };
     let failed = not_passed.iter().filter(|it| it.verdict >= Verdict::Failed).count();
+    let checks = if all == 1 { "check" } else { "checks" };
     let result = match (failed, not_passed.len()) {
-        (0, open) => format!("{open} of {all} checks could not be judged."),
-        (failed, _) => format!("{failed} of {all} checks failed."),
+        (0, open) => format!("{open} of {all} {checks} could not be decided."),
+        (failed, _) => format!("{failed} of {all} {checks} failed."),
     };
-    [result, format!("{}: {}. Seen: {}.", first.file, first.name, first.seen.trim_end_matches('.'))]
+    [
+        result,
+        format!("{}: {}. Observed: {}.", first.file, first.name, first.seen.trim_end_matches('.')),
+    ]
 }
 
-/// All there is to say of a check that did not pass: a picture of what happened where there is one.
+/// Details of a check that did not pass: a picture of what happened where there is one.
 fn told(check: &Check, drawn: Option<&Chart>) -> Markup {
     let line = check.line.map_or_else(String::new, |line| format!(":{line}"));
-    let place = format!("{}{line}. Seen: {}.", check.file, check.seen);
+    let place = format!("{}{line}. Observed: {}.", check.file, check.seen);
     let heading = format!("{} {}", check.verdict.word(), check.name);
     html! {
         @match drawn {
             Some(Chart { svg, file, .. }) => (chart(svg, &heading, &place, &[file])),
             None => { h2 { (heading) } p { (place) } }
         }
-        details open[drawn.is_none()] { summary { "All there is to say" } pre { (check.report) } }
+        details open[drawn.is_none()] { summary { "Details" } pre { (check.report) } }
     }
 }
 
@@ -156,7 +163,7 @@ fn of_one(checks: &[Check]) -> Markup {
         details {
             summary { (sign(passed == checks.len())) " " (checks[0].file) ": " (passed) " of " (checks.len()) " passed" }
             div.wide { table {
-                thead { tr { th { "check" } th { "verdict" } th { "seen" } } }
+                thead { tr { th { "check" } th { "verdict" } th { "observed" } } }
                 tbody { @for check in checks { tr {
                     td { (check.name) }
                     td class=[(check.verdict != Verdict::Passed).then_some("sign bad")] { (check.verdict.word()) }
@@ -184,8 +191,8 @@ mod tests {
         };
         let [failed, open] = [Verdict::Failed, Verdict::Undecided].map(check);
         assert_eq!(said(7, &[]), ["All 7 checks passed.", ""]);
-        let seen = "office.toml: lost == 0. Seen: 3.";
+        let seen = "office.toml: lost == 0. Observed: 3.";
         assert_eq!(said(7, &[&failed, &open]), ["1 of 7 checks failed.", seen]);
-        assert_eq!(said(7, &[&open]), ["1 of 7 checks could not be judged.", seen]);
+        assert_eq!(said(7, &[&open]), ["1 of 7 checks could not be decided.", seen]);
     }
 }

@@ -9,6 +9,7 @@ use super::{figure, folded, head, origin, page, sign};
 use crate::ordering::StableSort as _;
 use crate::report::figure::{Figure, bars};
 use crate::report::headline::grouped;
+use crate::report::invariants;
 use crate::report::origin::Command;
 
 /// The file that has all of them.
@@ -61,20 +62,25 @@ pub fn figures(looked: &[Looked]) -> Vec<Figure> {
     vec![
         Figure {
             name: "states".to_owned(),
-            title: "By a search".to_owned(),
-            reading: "How many states of a small system were met until a law was broken, by the logarithm.",
-            svg: bars::draw("States until each mutant was found", "states", "not found", &states),
+            title: "Exhaustive search".to_owned(),
+            reading: "States of a small system explored before the first violation (logarithmic scale).",
+            svg: counts("States until each mutant was detected", "state", "not detected", &states),
             values: MUTANTS,
         },
         Figure {
             name: "runs".to_owned(),
-            title: "By random runs".to_owned(),
-            reading: "How many runs of an office in which everything goes wrong it took until one broke a law, by the \
-                      logarithm.",
-            svg: bars::draw("Runs until each mutant was found", "runs", "not found", &runs),
+            title: "Random runs".to_owned(),
+            reading: "Runs of an office with random faults before the first violation (logarithmic scale).",
+            svg: counts("Runs until each mutant was detected", "run", "not detected", &runs),
             values: MUTANTS,
         },
     ]
+}
+
+/// A bar chart of counts of `noun`, which is singular beside a count of 1.
+pub(super) fn counts(title: &str, noun: &str, none: &str, bars: &[bars::Bar<'_>]) -> String {
+    let svg = bars::draw(title, &format!("{noun}s"), none, bars);
+    svg.replace(&format!(">1 {noun}s<"), &format!(">1 {noun}<"))
 }
 
 /// The page.
@@ -89,16 +95,18 @@ pub fn html(
         html! { (count) " " (sign(count == looked.len())) }
     };
     let figures_of_all = [
-        (found(|it| it.law.is_some()), "found by a search".to_owned()),
-        (found(|it| it.runs.is_some()), "found by random runs".to_owned()),
+        (found(|it| it.law.is_some()), "detected by exhaustive search".to_owned()),
+        (found(|it| it.runs.is_some()), "detected by random runs".to_owned()),
     ];
     let about = html! {
-        b { "Do the checks bite?" } span { "small mistakes built into the rules hardened, one at a time" }
+        b { "Mutation testing" } span { "small bugs injected into the hardened policy, one at a time" }
     };
     let most = |of: fn(&Looked) -> u64| looked.iter().map(of).max().unwrap_or(0).max(9) as f64;
     let (states, runs) = (most(|it| it.states.into()), most(|it| it.runs.unwrap_or(0)));
     let bar = |count: Option<u64>, most: f64| {
-        let Some(count) = count else { return html! { td { b { "not found " (sign(false)) } } } };
+        let Some(count) = count else {
+            return html! { td { b { "not detected " (sign(false)) } } };
+        };
         let width = format!("--v:{}", percent(libm::log1p(count as f64) / libm::log1p(most)));
         html! { td { (grouped(count)) i.bar.work style=(width) {} } }
     };
@@ -109,35 +117,34 @@ pub fn html(
         (head(&about, &result, &more, &figures_of_all))
         section { div.wide { table.full {
             thead { tr {
-                th { "mistake" } th { "the law it breaks, and in how many steps" } th { "states until found" } th { "random runs until found" }
+                th { "bug" } th { "violated invariant, steps" } th { "states until detected" } th { "random runs until detected" }
             } }
             tbody { @for it in sorted { tr {
                 th scope="row" { (it.mutant) span.pale { (it.fault) } }
-                td { @if let (Some(law), Some(steps)) = (it.law, it.steps) { (law) ", " (steps) } @else { "-" } }
+                td { @if let (Some(law), Some(steps)) = (it.law, it.steps) { (invariants::name(law)) ", " (steps) } @else { "-" } }
                 (bar(it.law.map(|_| it.states.into()), states)) (bar(it.runs, runs))
             } } }
         } } }
         section {
-            @for it in figures { (folded(&it.title, "as a picture", &figure(it))) }
-            (folded("How this was made", "and all values", &origin(command, files, &html! {})))
+            @for it in figures { (folded(&it.title, "chart", &figure(it))) }
+            (folded("How to reproduce", "and data files", &origin(command, files, &html! {})))
         }
     };
-    page("Do the checks bite?", &body)
+    page("Mutation testing", &body)
 }
 
 /// Whether all were found, and which was the hardest to find or was not.
 fn said(looked: &[Looked]) -> [String; 2] {
     let missed: Vec<_> = looked.iter().filter(|it| !it.is_found()).map(|it| it.mutant).collect();
     if !missed.is_empty() {
-        let result =
-            format!("{} of {} built-in mistakes are not found.", missed.len(), looked.len());
-        return [result, format!("Not found: {}.", missed.join(", "))];
+        let result = format!("Injected bugs not detected: {} of {}.", missed.len(), looked.len());
+        return [result, format!("Missed: {}.", missed.join(", "))];
     }
     let hardest = looked.iter().max_by_key(|it| it.runs).filter(|_| looked.len() > 1);
     let hardest = hardest.and_then(|it| Some((it.mutant, it.runs.filter(|runs| *runs > 1)?)));
     let result = match looked {
-        [only] => format!("The built-in mistake {} is found.", only.mutant),
-        _ => format!("All {} built-in mistakes are found.", looked.len()),
+        [only] => format!("The injected bug {} was detected.", only.mutant),
+        _ => format!("All {} injected bugs were detected.", looked.len()),
     };
     let more = hardest
         .map(|(name, runs)| format!("The hardest, {name}, took {} random runs.", grouped(runs)));
@@ -161,9 +168,9 @@ mod tests {
         let [easy, hard, missed] =
             [looked("easy", Some(1)), looked("hard", Some(4_429)), looked("missed", None)];
         let hardest = "The hardest, hard, took 4,429 random runs.";
-        assert_eq!(said(&[easy, hard]), ["All 2 built-in mistakes are found.", hardest]);
-        assert_eq!(said(&[easy]), ["The built-in mistake easy is found.", ""]);
-        let not_found = ["1 of 3 built-in mistakes are not found.", "Not found: missed."];
+        assert_eq!(said(&[easy, hard]), ["All 2 injected bugs were detected.", hardest]);
+        assert_eq!(said(&[easy]), ["The injected bug easy was detected.", ""]);
+        let not_found = ["Injected bugs not detected: 1 of 3.", "Missed: missed."];
         assert_eq!(said(&[easy, hard, missed]), not_found);
     }
 }

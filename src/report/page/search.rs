@@ -51,13 +51,13 @@ pub fn figures(depths: &[u32]) -> Vec<Figure> {
     let points = depths.iter().map(|&states| Some([f64::from(states); 3])).collect();
     let axes =
         curves::Axes { across: "steps".to_owned(), values: &values, up: "states".to_owned() };
-    let curve = curves::Curve { name: "states met", points };
+    let curve = curves::Curve { name: "states found", points };
     vec![Figure {
         name: "states".to_owned(),
-        title: "How deep it went".to_owned(),
-        reading: "States that are so many steps from the beginning, or fewer. Of the deepest of a search that was \
-                  stopped not all are known.",
-        svg: curves::draw("States met, by steps from the beginning", &axes, &[curve], None),
+        title: "Search depth".to_owned(),
+        reading: "States reachable within each number of steps. If the search stopped early, the count for the \
+            greatest depth is incomplete.",
+        svg: curves::draw("States found, by steps from the initial state", &axes, &[curve], None),
         values: DEPTHS,
     }]
 }
@@ -70,31 +70,32 @@ pub fn html(
     (command, files): (&Command, &[&str]),
 ) -> String {
     let Search { system, states, transitions, depth, octets, is_exhausted, never } = search;
-    let none = if *is_exhausted { "No fax can get lost or stuck." } else { "Not decided." };
+    let none = if *is_exhausted { "No fax can get lost or stuck." } else { "Inconclusive." };
     let [result, others] = breach::found(breaches, none);
     let more = match breaches {
-        [] if *is_exhausted => "Whatever happens in this system, no law is broken.",
-        [] => "No law is broken so far, but not all was looked at: allow more states.",
+        [] if *is_exhausted => "No invariant is violated in any reachable state of this system.",
+        [] => "No invariant is violated so far, but the search is incomplete. Raise --max-states.",
         _ => &others,
     };
-    let about = html! { b { "Everything that can happen" } span { "with " (system) } };
-    let whole = if *is_exhausted { "states: all there are" } else { "states: not all there are" };
+    let about = html! { b { "Exhaustive search" } span { "policy " (system) } };
+    let whole =
+        if *is_exhausted { "states (search complete)" } else { "states (search incomplete)" };
     let figures_of_all = [
         (html! { (grouped((*states).into())) }, whole.to_owned()),
-        (html! { (grouped(*transitions)) }, "steps between them".to_owned()),
+        (html! { (grouped(*transitions)) }, "transitions".to_owned()),
         (html! { (depth) }, "steps to the deepest state".to_owned()),
-        (html! { (octets / (*states).max(1) as usize) }, "octets a state".to_owned()),
+        (html! { (octets / (*states).max(1) as usize) }, "bytes per state".to_owned()),
     ];
     let body = html! {
         (head(&about, &result, more, &figures_of_all))
         (breach::all(breaches))
         section {
             @if !never.is_empty() {
-                (folded("What never came up", "and nothing is said of", &html! { ul { @for kind in never { li { (kind) } } } }))
+                (folded("Not covered", "messages, timers and faults that never occurred", &html! { ul { @for kind in never { li { (kind) } } } }))
             }
             @for it in figures { (folded(&it.title, "", &figure(it))) }
-            (folded("How this was made", "and all values", &origin(command, files, &html! {})))
+            (folded("How to reproduce", "and data files", &origin(command, files, &html! {})))
         }
     };
-    page("Everything that can happen", &body)
+    page("Exhaustive search", &body)
 }

@@ -98,7 +98,10 @@ fn one(network: &Network, seed: u64) -> Result<(Trial, bool), Problem> {
     if twice {
         let again = breach(network, seed)?.trial;
         if (again.events, again.digest) != (trial.events, trial.digest) {
-            let what = format!("{} is not {}", again.digest, trial.digest);
+            let what = format!(
+                "two runs with the same seed have the digests {} and {}",
+                again.digest, trial.digest
+            );
             trial.broken = Some(Violation { law: SAME_TWICE, what });
         }
     }

@@ -56,7 +56,7 @@ impl Network {
             (_, true) => "documents",
             _ => return Ok(()),
         };
-        Err(format!("there are no {missing} in {}; add a table [{missing}.NAME]", self.name))
+        Err(format!("{} has no [{missing}.NAME] table; fuzzing needs at least one", self.name))
     }
 
     /// The scenario file that a plan makes of this network, with a title for reports.
@@ -192,13 +192,16 @@ impl Action {
         let (word, keys) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
         let Some(&(kind, ..)) = KINDS.iter().find(|kind| kind.1 == word) else {
             let known = KINDS.map(|kind| kind.1).join(", ");
-            return Err(format!("`{word}` is no action; a line begins with one of {known}"));
+            return Err(format!(
+                "`{word}` is not an action; a line must begin with one of {known}"
+            ));
         };
-        let table: Table = toml::from_str(&format!("keys = {{ {keys} }}"))
-            .map_err(|_| format!("`{keys}` are no keys; write key = value, separated by commas"))?;
+        let table: Table = toml::from_str(&format!("keys = {{ {keys} }}")).map_err(|_| {
+            format!("cannot parse `{keys}`; expected key = value pairs, separated by commas")
+        })?;
         match table.get("keys") {
             Some(Value::Table(keys)) => Ok(Self { kind, keys: keys.clone() }),
-            _ => Err("there are no keys".to_owned()),
+            _ => Err("the action has no keys".to_owned()),
         }
     }
 }

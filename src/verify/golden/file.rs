@@ -64,7 +64,7 @@ impl Kept {
         match file.version {
             None => Golden::parse(text).map(Self::Version1),
             Some(2) => Account::parse(text).map(Self::Version2),
-            Some(other) => Err(format!("it is of version {other}, which this faxsim can't read")),
+            Some(other) => Err(format!("this faxsim cannot read records of version {other}")),
         }
     }
 
@@ -129,15 +129,16 @@ impl Account {
             (None, Some(packed)) => {
                 unpack(&packed).map_err(|error| format!("`packed` is damaged: {error}"))?
             }
-            _ => return Err("either `text` or `packed` is wanted".to_owned()),
+            _ => return Err("expected exactly one of `text` and `packed`".to_owned()),
         };
         let [timing, draws] = [Grain::Timing, Grain::Draws].map(|grain| Digest::EMPTY.get(grain));
         let [timing, draws] = [timing, draws].map(|digest| format!("{digest:x}"));
         let digests = [&*file.outcome, &*file.messages, &*timing, &*draws];
         let (every, checkpoints) = (file.every.unwrap_or(1), file.checkpoints.unwrap_or_default());
         let measure = |line: &str| {
-            let (name, value) =
-                line.split_once(" = ").ok_or_else(|| format!("`{line}` is no measure"))?;
+            let (name, value) = line
+                .split_once(" = ")
+                .ok_or_else(|| format!("`{line}` is not of the form `metric = value`"))?;
             Ok((name.to_owned(), value.to_owned()))
         };
         Ok(Self {

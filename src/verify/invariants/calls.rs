@@ -10,5 +10,5 @@ pub(super) fn early(world: &World) -> Option<String> {
 
 pub(super) fn surplus(world: &World) -> Option<String> {
     let WrongCall::Surplus(job, server) = world.wrong_call()? else { return None };
-    Some(format!("s{} dials job {} once too often", server.0, job.0))
+    Some(format!("s{} dials job {} more often than allowed", server.0, job.0))
 }

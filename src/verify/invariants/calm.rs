@@ -52,7 +52,7 @@ pub(super) fn unsettled(world: &World) -> Option<String> {
         let job = world.job(id);
         let why = match &job.journey {
             _ if excused(world, job) => return None,
-            _ if job.sender().is_some_and(|client| client != Client::Done) => "is not accepted",
+            _ if job.sender().is_some_and(|client| client != Client::Done) => "was never accepted",
             // The job has expired.
             Journey::Incoming { .. } if job.given_up => return None,
             Journey::Outgoing { .. } if !job.accepted => return None,
@@ -62,11 +62,13 @@ pub(super) fn unsettled(world: &World) -> Option<String> {
             {
                 return None;
             }
-            Journey::Outgoing { reports, .. } if reports.is_empty() => "is not reported",
+            Journey::Outgoing { reports, .. } if reports.is_empty() => {
+                "has no result at its client"
+            }
             Journey::Incoming { shown: true, .. } | Journey::Outgoing { .. } => return None,
-            Journey::Incoming { .. } if job.accepted => "is not shown",
+            Journey::Incoming { .. } if job.accepted => "never reached its client",
             Journey::Incoming { given_up: true, .. } => return None,
-            Journey::Incoming { .. } => "is not accepted",
+            Journey::Incoming { .. } => "was never accepted",
         };
         Some(format!("job {} {why}", id.0))
     })
@@ -80,20 +82,28 @@ pub(super) fn left_behind(world: &World) -> Option<String> {
         let view = site.logic().view();
         if let Some((asker, job, what)) = site.station.memory.promises.all().next() {
             let (pages, lines) = (what.room.get(), what.lines());
-            let what = format!("{pages} pages and {lines} lines");
-            return Some(format!("s{number} sets {what} aside for s{}'s job {}", asker.0, job.0));
+            let what =
+                format!("{} and {}", super::counted(pages, "page"), super::counted(lines, "line"));
+            return Some(format!(
+                "s{number} still reserves {what} for s{}'s job {}",
+                asker.0, job.0
+            ));
         }
         if view.promised > 0 {
-            return Some(format!("s{number} promises something"));
+            return Some(format!("s{number} still holds a reservation"));
         }
         if let Some(job) = site.station.storage.jobs().find(|&job| !excuses(job) && !waits(job)) {
             let pages = world.pages(number.into(), job);
-            return Some(format!("s{number} keeps {pages} pages of job {}", job.0));
+            return Some(format!(
+                "s{number} still stores {} of job {}",
+                super::counted(pages, "page"),
+                job.0
+            ));
         }
         if view.jobs > 0 && nobody_waits {
             return Some(format!("s{number} still has {}", super::jobs(view.jobs)));
         }
     }
     let moving = world.transfers().iter().find(|transfer| !waits(transfer.tie.job));
-    moving.map(|transfer| format!("{} is on its way", transfer.tie))
+    moving.map(|transfer| format!("the transfer {} is still in progress", transfer.tie))
 }

@@ -9,6 +9,6 @@ pub(super) fn broken(world: &World) -> Option<String> {
         let job = world.job(id);
         let Journey::Outgoing { deliveries, .. } = job.journey else { return None };
         (deliveries > 1 && (at_most_once || !job.in_doubt))
-            .then(|| format!("job {} was delivered {deliveries} times", id.0))
+            .then(|| format!("job {} was delivered {}", id.0, super::times(deliveries)))
     })
 }

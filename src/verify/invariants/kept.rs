@@ -24,7 +24,10 @@ pub(super) fn broken(world: &World) -> Option<String> {
             || world.holders(id).next().is_some()
             || world.whole_on_its_way(id);
         (!kept).then(|| {
-            format!("job {} is accepted, and nobody has it; {} copies gone", id.0, job.copies_lost)
+            format!(
+                "job {} was accepted, but no server has it (copies lost to faults: {})",
+                id.0, job.copies_lost
+            )
         })
     })
 }

@@ -16,9 +16,12 @@ pub(super) fn broken(world: &World) -> Option<String> {
             reports.iter().map(|&(_, result)| result).collect_by_insertion();
         let may_come_twice = job.in_doubt || job.taken_over;
         if results.len() > 1 && !job.in_doubt || reports.len() > 1 && !may_come_twice {
-            return Some(format!("the client of job {} is told {reports:?}", id.0));
+            return Some(format!(
+                "the client of job {} received several results: {reports:?}",
+                id.0
+            ));
         }
         let not_sent = results.contains(&CallResult::Sent) && *deliveries == 0;
-        not_sent.then(|| format!("job {} is reported and was not sent", id.0))
+        not_sent.then(|| format!("job {} was reported as sent, but never delivered", id.0))
     })
 }

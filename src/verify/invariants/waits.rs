@@ -34,8 +34,13 @@ fn jobs(world: &World, id: ServerId) -> Option<String> {
     // A job that waits for a line gets the next one that is idle.
     let jobs = view.jobs - view.waiting_for_line;
     let with_an_end = || world.job_ids().filter(|&job| has_an_end(world, id, job)).count();
-    (jobs > 0 && jobs > with_an_end())
-        .then(|| format!("one of the {} jobs of s{} waits for nothing", view.jobs, id.0))
+    (jobs > 0 && jobs > with_an_end()).then(|| {
+        format!(
+            "a job on s{} is waiting with no timer or pending event ({} there)",
+            id.0,
+            super::counted(view.jobs as u64, "job")
+        )
+    })
 }
 
 fn set_aside(world: &World, id: ServerId) -> Option<String> {
@@ -47,7 +52,10 @@ fn set_aside(world: &World, id: ServerId) -> Option<String> {
             || world.transfers().iter().any(|transfer| transfer.begun && is_its(transfer.tie))
     };
     let (asker, job, _) = site.station.memory.promises.all().find(|promise| !ends(promise))?;
-    Some(format!("s{} sets something aside for s{}'s job {} for ever", id.0, asker.0, job.0))
+    Some(format!(
+        "s{} holds a reservation for s{}'s job {} that never expires",
+        id.0, asker.0, job.0
+    ))
 }
 
 fn peers(world: &World, id: ServerId) -> Option<String> {
@@ -61,7 +69,7 @@ fn peers(world: &World, id: ServerId) -> Option<String> {
     let is_watched =
         |peer| site.station.memory.timers.contains_key(&Timer::Silence(peer)) || is_unheard(peer);
     let unwatched = others.into_iter().find(|&peer| !is_watched(peer));
-    unwatched.map(|peer| format!("s{} does not watch s{}", id.0, peer.0))
+    unwatched.map(|peer| format!("s{} has no heartbeat timeout for s{}", id.0, peer.0))
 }
 
 /// Whether a job's wait at this server has an end.

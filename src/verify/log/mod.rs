@@ -63,12 +63,12 @@ impl Start {
     pub fn read(log: &ActionLog) -> Result<Self, Problem> {
         let LogHead { rules, servers, lines, room, dials, jobs, tidied, budget } = log.head()?;
         let job = |(number, job): (usize, &String)| {
-            let wrong = |what: &str| log.problem_of_job(number, format!("this is no job; {what}"));
+            let wrong = |what: &str| log.problem_of_job(number, format!("invalid job; {what}"));
             let offered: Offered = job.parse().map_err(wrong)?;
             match offered.terminal() {
                 Some(terminal) if terminal.0 >= servers => {
-                    let terminals = shape::numbers("terminal", 't', servers);
-                    let message = format!("there is no terminal t{}; {terminals}", terminal.0);
+                    let terminals = shape::numbers("client", 't', servers);
+                    let message = format!("there is no client t{}; {terminals}", terminal.0);
                     Err(log.problem_of_job(number, message))
                 }
                 _ => Ok(offered),
@@ -119,7 +119,7 @@ pub fn remark(what: impl fmt::Display) -> String {
 pub fn rest_as_remarks(calm: &[Action]) -> String {
     let mut text = String::new();
     if !calm.is_empty() {
-        text.push_str(&remark("Everything is cured, and comes to rest:"));
+        text.push_str(&remark("All faults are repaired, and the system runs until idle:"));
     }
     calm.iter().take(MOST_SHOWN).for_each(|action| text.push_str(&remark(action)));
     if calm.len() > MOST_SHOWN {
@@ -131,7 +131,7 @@ pub fn rest_as_remarks(calm: &[Action]) -> String {
 
 /// The law that does not hold, as a line for people.
 pub fn law(violation: &Violation) -> String {
-    remark(format_args!("A law is broken: {violation}"))
+    remark(format_args!("Invariant violated: {violation}"))
 }
 
 impl Line {
@@ -157,8 +157,8 @@ impl Line {
             None => (text, Vec::new()),
             Some((action, _)) => {
                 let wrong = || {
-                    let wanted = "write what was chosen as in `(by chance: [0, 2])`, at the end of \
-                                  the line";
+                    let wanted =
+                        "write random choices at the end of the line, as in `(by chance: [0, 2])`";
                     (action.len() + 1..text.len(), wanted.to_owned())
                 };
                 let numbers = text[action.len()..].strip_prefix(CHOICES);
@@ -180,7 +180,7 @@ impl Line {
         if let Some((which, of)) = which
             && !(1..=of).contains(&which)
         {
-            let message = "write which of the actions that read so it is, as in `(1 of 2)`";
+            let message = "say which of the identical actions is meant, as in `(1 of 2)`";
             return Err((action.len() + 1..text.len(), message.to_owned()));
         }
         Ok(Self { action: action.to_owned(), which, choices })

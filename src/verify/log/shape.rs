@@ -81,7 +81,7 @@ impl Word {
             b"MESSAGE" => Self::Rest(&[], "a message, such as `b (memory none) of job 1 round 1`"),
             b"DIAGNOSIS" => Self::Rest(
                 &["look", "reserve"],
-                "what is diagnosed, such as `look at {Storage} for job 1`",
+                "a diagnosis, such as `look at {Storage} for job 1`",
             ),
             b"TIMER" => Self::Rest(
                 &[
@@ -126,25 +126,25 @@ impl Word {
             Self::Literal(literal) => format!("`{literal}`"),
             Self::Server => format!("a server; {}", numbers("server", 's', setting.sites())),
             Self::Node => {
-                "a server, a terminal or the facsimile, such as `s0`, `t0` or `f0`".into()
+                "a server, a client or the remote fax machine, such as `s0`, `t0` or `f0`".into()
             }
             Self::Job => match setting.jobs.len() {
-                1 => "the number of a job; there is job 1".to_owned(),
-                jobs => format!("the number of a job; there are 1 to {jobs}"),
+                1 => "a job number; the only job is 1".to_owned(),
+                jobs => format!("a job number from 1 to {jobs}"),
             },
-            Self::Round => "the number of a round".to_owned(),
-            Self::Number => "a number; the first is 1".to_owned(),
+            Self::Round => "a round number".to_owned(),
+            Self::Number => "a number, starting at 1".to_owned(),
             Self::Choice(words) => format!("one of {}", quoted_list(words)),
             Self::Rest(_, wanted) => (*wanted).to_owned(),
         }
     }
 }
 
-/// "there are servers s0 to s2".
+/// "the servers are s0 to s2".
 pub(super) fn numbers(noun: &str, letter: char, count: u32) -> String {
     match count {
-        1 => format!("there is {noun} {letter}0"),
-        _ => format!("there are {noun}s {letter}0 to {letter}{}", count - 1),
+        1 => format!("the only {noun} is {letter}0"),
+        _ => format!("the {noun}s are {letter}0 to {letter}{}", count - 1),
     }
 }
 
@@ -168,7 +168,7 @@ pub(super) fn check(text: &str, setting: &Setting) -> Result<(), Wrong> {
     Err(wrong.unwrap_or_else(|| {
         let mut verbs = SHAPES.map(|(verb, _)| verb).to_vec();
         verbs.dedup();
-        let hint = hint(verb, &verbs, || "`deliver`, `elapse` and `stop` are some".to_owned());
+        let hint = hint(verb, &verbs, || "examples are `deliver`, `elapse` and `stop`".to_owned());
         (0..verb.len(), format!("`{verb}` is not an action; {hint}"))
     }))
 }
@@ -187,11 +187,11 @@ fn check_shape(text: &str, shape: &'static str, setting: &Setting) -> Result<(),
         let (place, word) = words.next().unwrap_or((text.len()..text.len(), ""));
         if !part.fits(word, setting) {
             let here = if word.is_empty() {
-                "something is missing here".to_owned()
+                "incomplete action".to_owned()
             } else {
-                format!("`{word}` does not fit here")
+                format!("`{word}` is not valid here")
             };
-            let message = format!("{here}: write {}", part.wanted(setting));
+            let message = format!("{here}: expected {}", part.wanted(setting));
             return Err((place, message));
         }
         if matches!(part, Word::Rest(..)) {
@@ -201,7 +201,7 @@ fn check_shape(text: &str, shape: &'static str, setting: &Setting) -> Result<(),
     match words.next() {
         None => Ok(()),
         Some((place, word)) => {
-            let message = format!("`{word}` does not fit here: the action ends before it");
+            let message = format!("`{word}` is not valid here: the action ends before it");
             Err((place.start..text.len(), message))
         }
     }
@@ -230,34 +230,38 @@ mod tests {
         let found = |text: &str| check(text, &setting()).unwrap_err();
         let cases = [
             ("delivr s0 > s1 t", 0..6, "`delivr` is not an action; did you mean `deliver`?"),
-            ("stop s2", 5..7, "`s2` does not fit here: write a server; there are servers s0 to s1"),
-            ("stop", 4..4, "something is missing here: write a server; there are servers s0 to s1"),
-            ("stop s0 now", 8..11, "`now` does not fit here: the action ends before it"),
+            (
+                "stop s2",
+                5..7,
+                "`s2` is not valid here: expected a server; the servers are s0 to s1",
+            ),
+            ("stop", 4..4, "incomplete action: expected a server; the servers are s0 to s1"),
+            ("stop s0 now", 8..11, "`now` is not valid here: the action ends before it"),
             (
                 "stop s0 before output 0",
                 22..23,
-                "`0` does not fit here: write a number; the first is 1",
+                "`0` is not valid here: expected a number, starting at 1",
             ),
-            ("code s0 jb 1", 8..10, "`jb` does not fit here: write `job`"),
+            ("code s0 jb 1", 8..10, "`jb` is not valid here: expected `job`"),
             (
                 "call job 2",
                 9..10,
-                "`2` does not fit here: write the number of a job; there is job 1",
+                "`2` is not valid here: expected a job number; the only job is 1",
             ),
             (
                 "elapse s0 redail of job 1",
                 10..16,
-                "`redail` does not fit here: write a timer, such as `redial of job 1`",
+                "`redail` is not valid here: expected a timer, such as `redial of job 1`",
             ),
             (
                 "fail s0 Line",
                 8..12,
-                "`Line` does not fit here: write one of `Storage`, `Unit`, `Imaging`",
+                "`Line` is not valid here: expected one of `Storage`, `Unit`, `Imaging`",
             ),
             (
                 "lose s0 > f1 t",
                 10..12,
-                "`f1` does not fit here: write a server, a terminal or the facsimile, such as `s0`, \
+                "`f1` is not valid here: expected a server, a client or the remote fax machine, such as `s0`, \
                  `t0` or `f0`",
             ),
         ];

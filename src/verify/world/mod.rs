@@ -370,7 +370,7 @@ impl World {
                 self.stops_now();
             }
         }
-        self.flaw = Some("an action has no end");
+        self.flaw = Some("an action never terminates");
         self.todo.clear();
     }
 

@@ -75,12 +75,11 @@ impl FromStr for Offered {
 
     /// Reads the text that it is displayed as. The error says what would be right.
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        const WANTED: &str = "write `none`, or a document such as `2 pages from t0`, `2 pages to t0` \
-                              or `2 pages for t0`: from a terminal, between terminals, or from a \
-                              facsimile";
-        const HANDLING: &str = "after a document from or to a terminal may stand `, priority 3`, \
-                                `, deferred` and `, expires`; after one from a terminal also \
-                                `, the same document`, if it is that of the job before";
+        const WANTED: &str = "expected `none`, or a fax such as `2 pages from t0` (outgoing), \
+                              `2 pages to t0` (internal) or `2 pages for t0` (incoming)";
+        const HANDLING: &str = "an outgoing or internal fax may be followed by `, priority 3`, \
+                                `, deferred` and `, expires`; an outgoing one also by \
+                                `, the same document`, if it shares the previous job's document";
         let (text, is_same) = match text.split_once(SAME) {
             Some((before, after)) => (format!("{before}{after}"), true),
             None => (text.to_owned(), false),

@@ -52,7 +52,7 @@ impl World {
                 if let (Message::Image { job, .. }, true) = (message, message.is_document())
                     && self.pages(server, job) != self.job(job).pages
                 {
-                    self.flaw = Some("a terminal is sent a document that is not there");
+                    self.flaw = Some("a server sends a client a fax that it does not have");
                 }
                 let parcel = Parcel::Message(message);
                 self.post(Mail { from: Node::Server(server), to, parcel });
@@ -79,13 +79,15 @@ impl World {
             Deed::Code(job) => _ = self.site_mut(server).coding.insert(job),
             Deed::Promised { .. } => {
                 if self.site(server).station.memory.promises.lines() > self.idle_lines(server) {
-                    self.flaw = Some("more lines are promised than are idle");
+                    self.flaw = Some("more lines are reserved than are idle");
                 }
             }
             Deed::FreesRoom => self.room_is_free(server),
             Deed::Answer(job) => self.answer(server, job),
             Deed::Confirm { job, is_safe: true } => self.confirm(server, job),
-            Deed::Confirm { .. } => self.flaw = Some("a page is confirmed that nobody has"),
+            Deed::Confirm { .. } => {
+                self.flaw = Some("a server confirms a page that is not stored anywhere")
+            }
             Deed::Call(job, _) => {
                 self.dials.call(job, server);
                 self.site_mut(server).calls.insert(job, false);
@@ -136,20 +138,20 @@ impl World {
     fn taken_for_dead(&mut self, by: ServerId, peer: ServerId) {
         let can_call = self.site(by).can_call() && self.free_lines(by) > 0;
         if can_call && self.is_responsive(peer) {
-            self.flaw = Some("a server is taken for dead that runs");
+            self.flaw = Some("a live server is declared dead");
         }
     }
 
     fn send_to_server(&mut self, from: ServerId, to: ServerId, message: Message, way: Way) {
         if let Some((job, round, purpose)) = hand_over(&message) {
             if !self.site(from).station.storage.has(job) && self.job(job).call_at(from).is_none() {
-                self.flaw = Some("a server is sent a document that is not there");
+                self.flaw = Some("a server hands over a fax that it does not have");
             }
             let in_call = way == Way::Pstn && self.seize_both(from, to, job);
             let broken = !self.site(to).is_up();
             let tie = Tie { from, to, job, round, purpose };
             if self.transfer(tie).is_some() {
-                self.flaw = Some("a hand-over is begun twice");
+                self.flaw = Some("a handover is started twice");
                 return;
             }
             // There is one way for a document between two servers.
@@ -183,10 +185,10 @@ impl World {
     /// Whoever calls has the document, and is not calling with it.
     pub(super) fn has_what_it_calls_for(&mut self, server: ServerId, job: JobId) {
         if self.pages(server, job) != self.job(job).pages {
-            self.flaw = Some("a facsimile is called for a document that is not there");
+            self.flaw = Some("a server dials for a fax that it does not have");
         }
         if self.site(server).calls.contains_key(&job) {
-            self.flaw = Some("a facsimile is called twice at once by one server");
+            self.flaw = Some("a server makes two simultaneous calls for one fax");
         }
     }
 
@@ -253,7 +255,7 @@ impl World {
             }
             // The terminal already knows the outcome.
             Some(Client::Done) => {}
-            _ => self.flaw = Some("a document is accepted for which no terminal waits"),
+            _ => self.flaw = Some("a server accepts a fax that no client is submitting"),
         }
     }
 

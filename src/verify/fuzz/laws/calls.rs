@@ -8,7 +8,7 @@ pub(super) fn outside_window(run: &Run<'_>, job: &JobFacts<'_>) -> Option<String
     let server =
         run.calls_outside_window(job.id).filter(|_| run.observer().guarantees.send_times)?;
     Some(format!(
-        "{} dials job {} before its send-at or outside its hours",
+        "{} dials job {} before its `send-at` time or outside its `hours`",
         run.name_of(server),
         job.id.0
     ))
@@ -20,9 +20,10 @@ pub(super) fn surplus(run: &Run<'_>, job: &JobFacts<'_>) -> Option<String> {
     let limit = run.scenario().servers[server.index()].dials;
     (calls > limit).then(|| {
         format!(
-            "{} dials job {} {calls} times, and may {limit} times",
+            "{} dials job {} {}, but the limit is {limit}",
             run.name_of(server),
-            job.id.0
+            job.id.0,
+            crate::verify::invariants::times(calls)
         )
     })
 }
@@ -35,5 +36,5 @@ pub(super) fn groundless_doubt(run: &Run<'_>, job: &JobFacts<'_>) -> Option<Stri
         && watch.storages_failed == 0
         && watch.copies == 1;
     (can_know && watch.in_doubt.contains(&job.id) && !watch.have_left.contains(&job.id))
-        .then(|| format!("job {} is in doubt, and was never dialled or handed over", job.id.0))
+        .then(|| format!("job {} is in doubt, but was never dialled or handed over", job.id.0))
 }

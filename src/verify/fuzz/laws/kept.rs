@@ -8,13 +8,13 @@ use crate::simulation::JobFacts;
 /// A job that was lost and is not known any more.
 pub(super) fn lost(run: &Run<'_>) -> Option<String> {
     let job = run.observer().lost.filter(|_| !may_lose(run))?;
-    Some(format!("job {} is lost", job.0))
+    Some(format!("job {} was lost", job.0))
 }
 
 pub(super) fn broken(run: &Run<'_>, job: &JobFacts<'_>) -> Option<String> {
     let is_gone = job.accepted && job.outcome.is_none() && nobody_has(run, job);
     (is_gone && !may_lose(run) && !run.is_being_told(job.id))
-        .then(|| format!("job {} is accepted, and nobody has it", job.id.0))
+        .then(|| format!("job {} was accepted, but no server has it", job.id.0))
 }
 
 /// Whether no storage has the job, except those that are gone for good with their servers.

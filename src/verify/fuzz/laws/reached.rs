@@ -4,5 +4,5 @@ use super::Run;
 
 pub(super) fn broken(run: &Run<'_>) -> Option<String> {
     let (by, peer) = run.observer().buried?;
-    Some(format!("{} takes {} for dead, which runs", run.name_of(by), run.name_of(peer)))
+    Some(format!("{} declared {} dead while it was up", run.name_of(by), run.name_of(peer)))
 }

@@ -31,9 +31,9 @@ fn may_wait(run: &Run<'_>, job: &JobFacts<'_>) -> bool {
 pub(super) fn unsettled(run: &Run<'_>) -> Option<String> {
     let job = run.jobs().find(|job| !is_settled(run, job))?;
     let what = match job.outcome {
-        Some(_) => "is over, and its client does not know",
-        None if job.accepted => "is not delivered",
-        None => "is not accepted",
+        Some(_) => "has ended, but its client has no result",
+        None if job.accepted => "was never delivered",
+        None => "was never accepted",
     };
     Some(format!("job {} {what}; {}", job.id.0, why(run, &job)))
 }
@@ -42,18 +42,18 @@ pub(super) fn unsettled(run: &Run<'_>) -> Option<String> {
 fn why(run: &Run<'_>, job: &JobFacts<'_>) -> String {
     let holders: Vec<_> = job.whole_at.iter().map(|&server| run.name_of(server)).collect();
     let mut parts = vec![match &holders[..] {
-        [] => "no storage has it".to_owned(),
-        holders => format!("it is at {}", holders.join(" and ")),
+        [] => "no disk holds it".to_owned(),
+        holders => format!("it is stored on {}", holders.join(" and ")),
     }];
     if job.moves {
-        parts.push("it is on its way between servers".to_owned());
+        parts.push("it is in transit between servers".to_owned());
     }
     for (number, _) in run.servers().enumerate() {
         let server = ServerId::from(number);
         let timers = waits(run, server, job.id);
         if !timers.is_empty() {
             parts.push(format!(
-                "{} has armed its timer for {}",
+                "{} has a timer running for {}",
                 run.name_of(server),
                 timers.join(", ")
             ));
@@ -79,9 +79,9 @@ pub(super) fn left_behind(run: &Run<'_>) -> Option<String> {
             return Some(format!("{name} still has {}", jobs(view.jobs)));
         }
         if view.promised > 0 || server.sets_aside {
-            return Some(format!("{name} promises something"));
+            return Some(format!("{name} still holds a reservation"));
         }
         let stored = server.stored.get();
-        (stored > 0).then(|| format!("{name} keeps {stored} octets of no job"))
+        (stored > 0).then(|| format!("{name} still stores {stored} bytes that belong to no job"))
     })
 }

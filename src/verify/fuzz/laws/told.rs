@@ -5,5 +5,5 @@ use super::{Run, may_lose};
 
 pub(super) fn broken(run: &Run<'_>) -> Option<String> {
     (run.observer().never_told && !may_lose(run))
-        .then(|| "a job is over and forgotten, and its client does not know".to_owned())
+        .then(|| "a job ended and was discarded, but its client never got a result".to_owned())
 }

@@ -8,8 +8,11 @@ use crate::simulation::JobFacts;
 pub(super) fn broken(run: &Run<'_>, job: &JobFacts<'_>) -> Option<String> {
     let watch = run.observer();
     if job.reports.len() > 1 && !watch.in_doubt.contains(&job.id) {
-        return Some(format!("the client of job {} is told {:?}", job.id.0, job.reports));
+        return Some(format!(
+            "the client of job {} received several results: {:?}",
+            job.id.0, job.reports
+        ));
     }
     let not_sent = job.deliveries == 0 && job.reports.contains(&CallResult::Sent);
-    not_sent.then(|| format!("job {} is reported and was not sent", job.id.0))
+    not_sent.then(|| format!("job {} was reported as sent, but never delivered", job.id.0))
 }
