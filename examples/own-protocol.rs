@@ -1,10 +1,10 @@
-//! A protocol of one's own, complete: a fax that finds no line goes to the next server in a ring. Every command of faxsim
-//! knows it by its name:
+//! A complete custom protocol: a fax that finds no idle line overflows to the next server in a ring. Every faxsim
+//! command accepts it as a policy:
 //!
-//!     cargo run --example own-protocol -- compare scenarios/office-1993.toml --rules ring,hardened
+//!     cargo run --example own-protocol -- compare scenarios/office-1993.toml --policy ring,hardened
 //!
-//! What every server does with its faxes is done by `Faxes`. Here stands what servers do for each other, and one
-//! mistake, which `check --rules ring` finds.
+//! `Faxes` implements the fax handling that all servers have in common. This file adds the load sharing between
+//! servers, and one deliberate bug, which `check --policy ring` finds.
 
 use std::process::ExitCode;
 
@@ -17,14 +17,14 @@ use faxsim::units::Span;
 use serde::{Deserialize, Serialize};
 
 fn main() -> ExitCode {
-    let about = "a fax that finds no line goes to the next server in a ring";
+    let about = "a fax that finds no idle line overflows to the next server in a ring";
     faxsim::cli::main_with(&[Entry::new::<Server>("ring", about).with_keys(&[
-        ("ask-again", "How long a fax waits for a line before the next server is asked again."),
-        ("queue", "Faxes that may wait for a line at a server that takes one more."),
+        ("ask-again", "Retry interval for asking the next server to take over a queued fax."),
+        ("queue", "Maximum queue length at which a server still takes over a fax."),
     ])])
 }
 
-/// What a scenario may say in `[settings.ring]`.
+/// The settings that a scenario can give in `[settings.ring]`.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
 struct Settings {
@@ -38,14 +38,14 @@ impl Default for Settings {
     }
 }
 
-/// All that a server knows. It is what a restart finds.
+/// The complete state of a server. It survives a restart.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Server {
     next: Option<ServerId>,
     faxes: Faxes,
 }
 
-/// Messages of the ring's own: "Can you take this fax?" and "Yes."
+/// The protocol's own messages: "Can you take this fax?" and "Yes."
 const QUESTION: char = '?';
 const YES: char = '!';
 
@@ -87,7 +87,7 @@ impl Protocol for Server {
 }
 
 impl Server {
-    /// Asks the next server to take a fax that waits for a line. One that has come from a server goes no further.
+    /// Asks the next server to take over a fax that is queued for a line. A fax is handed over only once.
     fn ask_next(&self, job: JobId, settings: &Settings, out: &mut impl Outbox) {
         if let Some(next) = self.next
             && self.faxes.waits_for_line(job)

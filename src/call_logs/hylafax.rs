@@ -90,7 +90,7 @@ impl<'l> Row<'l> {
         let fields = Fields::new(line);
         let count = fields.0.len();
         if count == 1 {
-            let message = "this row has no tabs; write at least 14 fields with tabs between";
+            let message = "this row has no tabs; expected at least 14 tab-separated fields";
             return Err(Wrong { column: 1, message: message.to_owned() });
         }
         let direction = match fields.text(field::KIND) {
@@ -107,7 +107,7 @@ impl<'l> Row<'l> {
         };
         if count < FIELDS {
             let message =
-                format!("this row has {count} fields; write at least 14, with tabs between");
+                format!("this row has {count} fields; expected at least 14, separated by tabs");
             return Err(Wrong { column: 1, message });
         }
         let date = fields.value(field::DATE, date)?;
@@ -200,7 +200,7 @@ fn other_kind(text: &str) -> Result<&'static str, String> {
     let kinds =
         ["SEND", "RECV", "SUBMIT"].into_iter().chain(OTHER_KINDS).map(|kind| format!("`{kind}`"));
     let kinds = kinds.collect::<Vec<_>>().join(", ");
-    Err(format!("`{text}` is no kind of row; write one of {kinds}"))
+    Err(format!("`{text}` is not a record type; expected one of {kinds}"))
 }
 
 /// A date. An empty field, or one with only zeros, has none.
@@ -217,7 +217,7 @@ fn pages(text: &str) -> Result<u32, String> {
         return Ok(0);
     }
     text.parse().ok().filter(|&pages| pages <= MOST_PAGES).ok_or_else(|| {
-        format!("`{text}` is no number of pages; write a whole one from 0 to {MOST_PAGES}")
+        format!("`{text}` is not a page count; expected a whole number from 0 to {MOST_PAGES}")
     })
 }
 
@@ -236,7 +236,7 @@ fn duration(text: &str) -> Result<Option<Span>, String> {
         && rest.iter().all(is_sixtieth)
         && (rest.len() == 2 || first.len() <= 2);
     if !fits {
-        return Err(format!("`{text}` is no duration; write H:MM:SS or MM:SS"));
+        return Err(format!("`{text}` is not a duration; expected H:MM:SS or MM:SS"));
     }
     let seconds = parts.iter().fold(0, |sum, part| sum * 60 + part.parse::<u64>().unwrap_or(0));
     Ok(Some(Span::from_secs(seconds)))

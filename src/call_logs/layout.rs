@@ -27,37 +27,37 @@ const SAMPLE: usize = 200;
 /// - Its template `opencdrrate`, which has no start.
 const FORMS: [(&str, &str); 4] = [
     (
-        "Asterisk's Master.csv",
+        "Asterisk Master.csv",
         "accountcode,src,dst,dcontext,clid,channel,dstchannel,lastapp,lastdata,start,answer,end,duration,billsec,\
          disposition,amaflags",
     ),
     (
-        "Asterisk's Master.csv",
+        "Asterisk Master.csv",
         "clid,src,dst,dcontext,channel,dstchannel,lastapp,lastdata,start,answer,end,duration,billsec,disposition,amaflags",
     ),
     (
-        "FreeSWITCH's Master.csv",
+        "FreeSWITCH Master.csv",
         "caller_id_name,caller_id_number,destination_number,context,start_stamp,answer_stamp,end_stamp,duration,billsec,\
          hangup_cause",
     ),
     (
-        "FreeSWITCH's Master.csv",
+        "FreeSWITCH Master.csv",
         "uuid,signal_bond,direction,ani,destination_number,answer_stamp,end_stamp,billsec",
     ),
 ];
 
 /// Tables with a header: a name in it that no others have.
 const HEADERS: [(&str, &str); 4] = [
-    ("Cisco's CDR file", "cdrRecordType"),
-    ("FusionPBX's call records", "xml_cdr_uuid"),
-    ("FusionPBX's list of faxes", "fax_file_uuid"),
-    ("Asterisk's table of calls", "dstchannel"),
+    ("Cisco CDR file", "cdrRecordType"),
+    ("FusionPBX CDR export", "xml_cdr_uuid"),
+    ("FusionPBX fax list", "fax_file_uuid"),
+    ("Asterisk CDR table", "dstchannel"),
 ];
 
 /// The message for a file that is none of these.
-const NONE: &str = "this is no record of calls that faxsim knows. It reads HylaFAX's xferfaxlog, Master.csv of Asterisk and \
-                    FreeSWITCH, and tables whose header names columns such as start, duration, caller and callee. Name those \
-                    of others in `columns`: start=1,duration=2,caller=3,callee=4";
+const NONE: &str = "unrecognised call log format. faxsim reads HylaFAX xferfaxlog files, Asterisk and FreeSWITCH Master.csv \
+     files, and tables whose header has columns such as start, duration, caller and callee. For other tables, \
+     map the columns with `columns`: start=1,duration=2,caller=3,callee=4";
 
 /// A column of a table.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -139,7 +139,7 @@ impl Layout {
     fn with_header(text: &str, top: &Top, delimiter: u8) -> Option<Self> {
         let (Record { cells: header, end, line }, columns) = named(text, top, delimiter)?;
         let has = |name: &str| header.iter().any(|cell| cell.eq_ignore_ascii_case(name));
-        let form = HEADERS.iter().find(|(_, name)| has(name)).map_or("a table", |(form, _)| form);
+        let form = HEADERS.iter().find(|(_, name)| has(name)).map_or("CDR table", |(form, _)| form);
         lacking(&columns).is_none().then(|| Self {
             form: form.to_owned(),
             delimiter,
@@ -212,7 +212,7 @@ impl Layout {
                 let (begin, line) = if is_row { (top.begin, top.line - 1) } else { (end, line) };
                 let header = if is_row { Vec::new() } else { header };
                 return Ok(Self {
-                    form: "a table".to_owned(),
+                    form: "CDR table".to_owned(),
                     delimiter,
                     begin,
                     line,
@@ -222,7 +222,7 @@ impl Layout {
             }
         }
         let named: Vec<_> = reading.columns.iter().map(|(_, column)| column.as_str()).collect();
-        Err(format!("no line has the columns {}, with a date under `start`", named.join(", ")))
+        Err(format!("no line has the columns {} with a date in the `start` column", named.join(", ")))
     }
 
     /// The column with the start of calls, or else with their answer or end.
@@ -284,14 +284,14 @@ fn lack(text: &str, tops: &[Top]) -> Option<String> {
     let (Record { end, line, .. }, columns) = headers.max_by_key(|(_, columns)| columns.len())?;
     if text[end..].trim().is_empty() {
         return Some(format!(
-            "there is no call below the header in line {line}; name a log that has some"
+            "there are no calls below the header in line {line}; use a log that contains calls"
         ));
     }
     let known: Vec<_> = columns.iter().map(|column| column.field.name()).collect();
     let lacking = lacking(&columns).filter(|_| known.len() > 1)?;
     Some(format!(
-        "the header in line {line} has {}, but no column that is known to say {lacking}. Name it in `columns`, with the \
-         others, as in start=1,duration=2,caller=3,callee=4",
+        "the header in line {line} has {}, but no recognised column for {lacking}. Map all the columns with \
+         `columns`, such as start=1,duration=2,caller=3,callee=4",
         known.join(", ")
     ))
 }
@@ -465,11 +465,11 @@ fn lacking(columns: &[Column]) -> Option<&'static str> {
     let has_length = has(&[Field::Duration, Field::Talk, Field::Pages, Field::AllPages])
         || has(&[Field::End]) && has(&[Field::Start, Field::Answer]);
     if start(columns).is_none() {
-        Some("when calls began (`start`)")
+        Some("the start time (`start`)")
     } else if !has(&[Field::Caller, Field::Callee, Field::Remote]) {
-        Some("who called or was called (`caller`, `callee`)")
+        Some("the calling or called number (`caller`, `callee`)")
     } else if !has_length && !has(&[Field::Direction]) {
-        Some("how long calls were (`duration`)")
+        Some("the call duration (`duration`)")
     } else {
         None
     }

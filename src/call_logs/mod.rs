@@ -271,7 +271,7 @@ impl CallLog {
                 paths.iter().map(|path| path.to_string_lossy()).collect::<Vec<_>>().join(", ");
             return Err(Wrong::of_file(
                 &names,
-                "the log is empty; name one with calls in it".to_owned(),
+                "the log is empty; use a log that contains calls".to_owned(),
             ));
         }
         log.finish(rows, &table, reading)
@@ -376,7 +376,7 @@ impl CallLog {
         let is_activity = !rows.are_dated.is_empty();
         if is_activity {
             self.date_the_undated(rows.are_dated)?;
-            self.forms.push("HylaFAX's xferfaxlog".to_owned());
+            self.forms.push("HylaFAX xferfaxlog".to_owned());
             self.fields = vec!["date", "duration", "sender", "number", "pages", "reason"];
         }
         self.known.submissions = !rows.submitted.is_empty();
@@ -385,7 +385,7 @@ impl CallLog {
             self.add_table(table, reading, is_activity)?;
         }
         if self.calls.is_empty() {
-            let message = "there is no SEND and no RECV in this log; name one that has some";
+            let message = "this log has no SEND or RECV records; use a log that contains some";
             return Err(Wrong::of_file(&self.files.join(", "), message.to_owned()));
         }
         self.calls.stable_sort_by_key(|call| call.date);
@@ -442,7 +442,7 @@ impl CallLog {
         let (sides, numbers) = sides::sides(&table.rows, &self.texts, &reading.numbers)
             .map_err(|why| Wrong::of_file(&files, why))?;
         if numbers.is_empty() {
-            let message = "nothing tells which end of these calls is yours; name your fax numbers in `fax-numbers`";
+            let message = "cannot tell which end of these calls is your site; list your fax numbers in `fax-numbers`";
             return Err(Wrong::of_file(&files, message.to_owned()));
         }
         let known = table.known();

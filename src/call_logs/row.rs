@@ -155,8 +155,8 @@ impl<'l> Reader<'l> {
             let [one, other] = [true, false]
                 .map(|day_first| written.date(day_first).map_or(String::new(), Date::day));
             let message = format!(
-                "`{text}` is {one} or {other}, and no other date tells; write `date-order` with `day-first` or \
-                 `month-first`"
+                "`{text}` could be {one} or {other}, and no other date settles the order; set `date-order` to \
+                 `day-first` or `month-first`"
             );
             return Err(BadCell { line: Some(line), ..BadCell::new(start.at, message) });
         }
@@ -309,13 +309,13 @@ impl Said {
 /// The error for a cell that isn't what its column needs.
 fn no(column: &Column, text: &str, what: &str) -> BadCell {
     let (field, text) = (column.field.name(), text.replace(char::is_control, " "));
-    BadCell::new(column.at, format!("the {field} `{text}` is no {what}"))
+    BadCell::new(column.at, format!("the {field} `{text}` is not a valid {what}"))
 }
 
 fn span(column: &Column, text: &str) -> Result<Option<Span>, BadCell> {
     let span = values::duration(text, column.unit);
     if span.is_none() && !text.is_empty() && text != "-" && !values::is_nobody(text) {
-        return Err(no(column, text, "duration, such as 248 or 0:04:08"));
+        return Err(no(column, text, "duration; expected a value such as 248 or 0:04:08"));
     }
     Ok(span)
 }
@@ -323,7 +323,8 @@ fn span(column: &Column, text: &str) -> Result<Option<Span>, BadCell> {
 fn number(column: &Column, text: &str, texts: &mut Texts) -> Result<Text, BadCell> {
     if values::is_cut_short(text) {
         let message = format!(
-            "a spreadsheet has cut the number `{text}` short; open the file with this column as text, and save it again"
+            "a spreadsheet has truncated the number `{text}`; import the file with this column as text and save \
+             it again"
         );
         return Err(BadCell::new(column.at, message));
     }

@@ -37,7 +37,7 @@ pub(super) fn sides(rows: &[Row], texts: &Texts, given: &[String]) -> Result<Fou
         && !rows.iter().any(|row| own.contains(&row.caller) || own.contains(&row.callee))
     {
         return Err(format!(
-            "no call is from or to {}; name the site's fax numbers as the records have them",
+            "no call is from or to {}; give the site's fax numbers as they appear in the call records",
             given.join(" or ")
         ));
     }

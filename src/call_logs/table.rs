@@ -70,7 +70,7 @@ impl Table {
             }
         }
         if self.rows.len() == first {
-            let why = "there is no call in this table; name one that has some";
+            let why = "this table contains no calls; use one that does";
             return Err(Wrong::of_file(name, why.to_owned()));
         }
         if others > 3 {

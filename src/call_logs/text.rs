@@ -14,11 +14,11 @@ const MOST: u64 = 8 << 30;
 const GZIP: &[u8] = &[0x1f, 0x8b];
 /// The first octets of other files that are no text, and what to do about them.
 const OTHERS: [(&[u8], &str); 5] = [
-    (b"\xfd7zXZ\0", "it is packed by xz; unpack it with `xz -d`"),
-    (b"BZh", "it is packed by bzip2; unpack it with `bzip2 -d`"),
-    (b"\x28\xb5\x2f\xfd", "it is packed by zstd; unpack it with `zstd -d`"),
-    (b"PK\x03\x04", "it is a zip file or a workbook; unpack it, or save the sheet as CSV"),
-    (b"\xd0\xcf\x11\xe0", "it is a workbook; save the sheet as CSV"),
+    (b"\xfd7zXZ\0", "the file is compressed with xz; decompress it with `xz -d`"),
+    (b"BZh", "the file is compressed with bzip2; decompress it with `bzip2 -d`"),
+    (b"\x28\xb5\x2f\xfd", "the file is compressed with zstd; decompress it with `zstd -d`"),
+    (b"PK\x03\x04", "the file is a zip archive or a workbook; extract it, or save the sheet as CSV"),
+    (b"\xd0\xcf\x11\xe0", "the file is a workbook; save the sheet as CSV"),
 ];
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
@@ -43,12 +43,12 @@ impl LogText {
             let mut text = Vec::new();
             let mut unpacked = MultiGzDecoder::new(&content[..]).take(MOST + 1);
             unpacked.read_to_end(&mut text).map_err(|error| {
-                format!("it is packed by gzip, and damaged ({error}); take a whole copy")
+                format!("the gzip file is corrupt ({error}); use an intact copy")
             })?;
             content = text;
         }
         if content.len() as u64 > MOST {
-            return Err("it has more than 8 GiB of text; split it".to_owned());
+            return Err("the file contains more than 8 GiB of text; split it".to_owned());
         }
         if let Some((_, what)) = OTHERS.iter().find(|(begin, _)| content.starts_with(begin)) {
             return Err((*what).to_owned());
@@ -118,8 +118,8 @@ pub(crate) fn utf16(octets: &[u8]) -> Option<impl Iterator<Item = Result<char, &
     };
     let (pairs, rest) = octets.as_chunks();
     let chars = char::decode_utf16(pairs.iter().map(move |pair| unit(*pair)));
-    let broken = "from here on this is broken UTF-16; save the file as UTF-8";
-    let half = "this is UTF-16 with half a character at its end; save the file as UTF-8";
+    let broken = "invalid UTF-16 from this point on; save the file as UTF-8";
+    let half = "the UTF-16 text ends in the middle of a character; save the file as UTF-8";
     let rest = (!rest.is_empty()).then_some(Err(half));
     Some(chars.map(move |char| char.map_err(|_| broken)).chain(rest))
 }

@@ -12,11 +12,11 @@ const EXAMPLES: &str =
   faxsim completions fish > ~/.config/fish/completions/faxsim.fish
   faxsim completions powershell >> $PROFILE";
 
-/// Print the completions of the command line for a shell
+/// Print a shell completion script
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Completions {
-    /// The shell
+    /// Shell to generate the script for
     #[arg(value_enum)]
     shell: Shell,
 }

@@ -58,13 +58,13 @@ impl Exit {
 
     const fn meaning(self) -> &'static str {
         match self {
-            Self::Fine => "fine",
+            Self::Fine => "success",
             Self::CheckFailed => "a check failed",
-            Self::Usage => "the command line or the scenario is wrong",
-            Self::Nondeterminism => "two runs that had to be the same were not",
-            Self::Vacuous => "nothing ran, or what ran says nothing",
-            Self::Undecided => "not decided within the budget",
-            Self::Unwritable => "output can't be written",
+            Self::Usage => "invalid command line or scenario",
+            Self::Nondeterminism => "nondeterminism: two runs that should be identical differed",
+            Self::Vacuous => "nothing ran, or the result is vacuous",
+            Self::Undecided => "inconclusive within the budget",
+            Self::Unwritable => "cannot write the output",
             Self::Interrupted => "interrupted",
         }
     }
@@ -112,11 +112,11 @@ impl Failure {
         // Windows lets nobody replace a file that is open in a spreadsheet: ERROR_ACCESS_DENIED, ERROR_SHARING_VIOLATION.
         let is_in_use = ["(os error 5)", "(os error 32)"].iter().any(|end| error.ends_with(end));
         let hint = if cfg!(windows) && is_in_use {
-            "; if another program has it open, close it there"
+            "; close it if it is open in another program"
         } else {
             ""
         };
-        let message = format_args!("{} can't be written: {error}{hint}", path.display());
+        let message = format_args!("cannot write {}: {error}{hint}", path.display());
         Self::new(Exit::Unwritable, message)
     }
 
@@ -125,7 +125,7 @@ impl Failure {
         if error.kind() == ErrorKind::BrokenPipe {
             return Self { exit: Exit::Fine, message: String::new() };
         }
-        let message = format_args!("standard output can't be written: {error}");
+        let message = format_args!("cannot write to standard output: {error}");
         Self::new(Exit::Unwritable, message)
     }
 
@@ -158,7 +158,7 @@ mod tests {
     fn help_lists_every_code_once() {
         let help = Exit::help();
         assert_eq!(help.lines().count(), Exit::ALL.len() + 1);
-        assert!(help.contains("\n    0  fine\n"), "{help}");
+        assert!(help.contains("\n    0  success\n"), "{help}");
         assert!(help.ends_with("\n  130  interrupted"), "{help}");
     }
 

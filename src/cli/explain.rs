@@ -10,14 +10,15 @@ use crate::scenario::page_calls;
 
 const EXAMPLES: &str = "  faxsim explain office.toml
   faxsim explain office.toml --set server1.lines=6 | grep -- --set
-  faxsim explain office.toml > whole.toml
+  faxsim explain office.toml > full.toml
   faxsim explain invoice.tif";
 
-/// Print a scenario with every key, its value, and where the value came from; or how long the pages of a file take
+/// Print every key of a scenario with its value and source, or the transmission time of an image file
 ///
-/// The output is a scenario file with the same meaning. Keep it in the same folder if it names logs or pages.
+/// The output is an equivalent scenario file. Keep it in the same folder if it refers to logs or page images.
 ///
-/// Of a black and white TIFF or PBM file it prints how many octets its pages have and how long a call with them takes.
+/// For a black-and-white TIFF or PBM file, print the encoded size of its pages in bytes and the duration of a call that
+/// sends them.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Explain {
@@ -32,13 +33,13 @@ impl Explain {
             return screen::print(&self.scenario.load()?.explain());
         };
         if seed.is_some() || !set.is_empty() {
-            let message = "pages have nothing to set; leave out --seed and --set";
+            let message = "--seed and --set do not apply to an image file; remove them";
             return Err(Failure::new(Exit::Usage, message));
         }
         let (name, pages) = (file_name(file), counted(calls.pages as u64, "page", "pages"));
         screen::print(&format!(
-            "{name} has {pages}. From the answer to its end, a call takes\n\n{}\nMMR is sent with error correction, MH \
-             and MR without.\n",
+            "{name} has {pages}. Call duration from answer to hang-up:\n\n{}\nMMR is sent with error correction \
+             (ECM), MH and MR without.\n",
             lists::page_calls(&calls)
         ))
     }

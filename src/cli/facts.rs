@@ -12,13 +12,14 @@ use crate::report::lists;
 
 const EXAMPLES: &str = "  faxsim facts
   faxsim facts lines
-  faxsim compare office.toml --rules hardened/most-free,hardened/mine \\
+  faxsim compare office.toml --policy hardened/most-free,hardened/mine \\
       --set \"policies.mine.highest=idle_lines * 1000 / lines\"";
 
-/// List the facts that a policy of your own can use
+/// List the variables (facts) that a custom selection strategy can use
 ///
-/// Such a policy picks the server that helps: it is an expression like `idle_lines * 1000 / lines`, and the server with
-/// the highest value gets the fax. Columns are separated by tabs where the output is not a terminal.
+/// A selection strategy picks the peer that takes over a fax. Define one under `[policies]` as an expression such as
+/// `idle_lines * 1000 / lines`; the peer with the highest value gets the fax. Columns are tab-separated if the output
+/// is not a terminal.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Facts {

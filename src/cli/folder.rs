@@ -136,7 +136,7 @@ fn may_be_replaced(place: &Path, force: bool, command: &Command) -> Result<(), F
         Ok(names) => names,
         Err(_) if fs::symlink_metadata(place).is_err() => return Ok(()),
         Err(error) if error.kind() == ErrorKind::NotADirectory => {
-            return refuse("is not a folder; name one that is not there yet");
+            return refuse("is not a folder; choose a new folder name");
         }
         Err(error) => return Err(Failure::writing(place, error)),
     };
@@ -146,14 +146,14 @@ fn may_be_replaced(place: &Path, force: bool, command: &Command) -> Result<(), F
     };
     if let Some(other) = names.iter().find(|name| !ours(name)) {
         return refuse(&format!(
-            "holds {other}, which faxsim did not write, so it is never replaced; name another one"
+            "contains {other}, which faxsim did not write, so it will not be overwritten; choose another folder"
         ));
     }
     match origin {
         Some(origin)
             if !force && !origin.command.words.is_empty() && origin.command != *command =>
         {
-            refuse("holds the outcome of another command; name another one, or --force")
+            refuse("contains the output of a different command; choose another folder or use --force")
         }
         _ => Ok(()),
     }

@@ -2,23 +2,28 @@
 
 /// Kinds of rows with their numbers, and why they are left out.
 pub(super) fn words(rows: &[(&'static str, u32)]) -> String {
-    let words = rows.iter().map(|(kind, count)| format!("{count} {kind} ({})", why(kind)));
+    let words = rows.iter().map(|&(kind, count)| {
+        let s = if count == 1 { "" } else { "s" };
+        format!("{count} {}", describe(kind, s))
+    });
     words.collect::<Vec<_>>().join(", ")
 }
 
-fn why(kind: &str) -> &'static str {
+/// What rows of this kind are; `s` is the plural ending.
+fn describe(kind: &str, s: &str) -> String {
+    let record = |what: &str| format!("{kind} record{s} ({what})");
     match kind {
-        "CALL" => "calls that came in; those with a fax have a row of their own",
-        "POLL" => "faxes that were fetched",
-        "PAGE" => "messages to pagers",
-        "UNSENT" | "KILLED" => "jobs that ended without a call",
-        "PROXY" => "faxes that another server sent",
-        "inside" => "calls between the site's own numbers",
-        "other calls" => "those of the site's other numbers, or that are no faxes by their records",
-        "other rows" => "below the last call",
-        "legs" => "rows of calls that have one already",
-        "doubles" => "rows that stand in two files",
-        "cut off" => "a last row that is not whole",
-        _ => "rows of kinds that are not known",
+        "CALL" => record("incoming calls; received faxes have their own records"),
+        "POLL" => record("polled faxes"),
+        "PAGE" => record("pager messages"),
+        "UNSENT" | "KILLED" => record("jobs that ended without a call"),
+        "PROXY" => record("faxes sent by another server"),
+        "inside" => format!("internal call{s} (between the site's own numbers)"),
+        "other calls" => format!("other call{s} (on the site's other numbers, or not logged as fax)"),
+        "other rows" => format!("trailing row{s} (after the last call)"),
+        "legs" => format!("extra call leg{s} (of calls already counted)"),
+        "doubles" => format!("duplicate row{s} (present in two files)"),
+        "cut off" => format!("truncated row{s} (at the end of a file)"),
+        _ => record("unknown record type"),
     }
 }

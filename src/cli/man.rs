@@ -8,11 +8,11 @@ use super::{Cli, examples, screen};
 const EXAMPLES: &str = "  faxsim man > faxsim.1
   faxsim man run > faxsim-run.1";
 
-/// Print the manual page of faxsim, or of one of its commands
+/// Print the man page for faxsim or one of its commands
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Man {
-    /// The command
+    /// Command to print the man page for
     #[arg(value_name = "COMMAND")]
     command: Option<String>,
 }
@@ -36,7 +36,7 @@ impl Man {
         all.find_subcommand(name).cloned().ok_or_else(|| {
             Failure::new(
                 Exit::Usage,
-                format_args!("there is no command `{name}`; `faxsim --help` lists all"),
+                format_args!("unknown command `{name}`; `faxsim --help` lists the commands"),
             )
         })
     }

@@ -1,6 +1,7 @@
 //! A word about policies that compare queues, where faxes may not join the queue of another server.
 
 use crate::protocol::Choose;
+use crate::report::words;
 use crate::scenario::{Scenario, quoted_list};
 
 /// Says of such rules why they are all alike, and which key lets faxes wait elsewhere.
@@ -15,12 +16,13 @@ pub(super) fn none_is_joined<'r>(
             || settings.get("waiting-threshold").is_some_and(|it| it != 0);
         !joins && matches!(rules.choose(), Some(Choose::Policy(it)) if it.compares_queues())
     };
-    let those: Vec<_> = rules.into_iter().filter(in_vain).collect();
+    let those: Vec<_> = rules.into_iter().filter(in_vain).map(words::policy).collect();
+    let those: Vec<&str> = those.iter().map(AsRef::as_ref).collect();
     let system = those.first()?.split('/').next()?;
     let compare = if those.len() == 1 { "compares" } else { "compare" };
     Some(format!(
-        "{} {compare} `waiting` only among servers with an idle line, where no fax waits; with \
-         settings.{system}.waits-at=\"shortest-queue\" a fax may wait at another server",
+        "{} {compare} queue lengths (`waiting`) only among servers with an idle line, whose queues are empty; \
+         set settings.{system}.waits-at=\"shortest-queue\" to let faxes queue at another server",
         quoted_list(&those)
     ))
 }

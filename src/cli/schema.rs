@@ -7,7 +7,7 @@ use super::{examples, screen};
 use crate::scenario;
 
 const EXAMPLES: &str = "  faxsim schema > faxsim.schema.json
-      then write `#:schema faxsim.schema.json` as the first line of a scenario";
+      then add `#:schema faxsim.schema.json` as the first line of a scenario";
 
 /// Print the JSON Schema of scenario files, for editors
 #[derive(Debug, Args)]

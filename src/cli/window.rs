@@ -20,11 +20,11 @@ pub(super) fn is_own() -> bool {
 pub(super) fn stay() -> Exit {
     let program = words::program();
     println!(
-        "{program} is a command, and this window is for typing it.\n\
-         A day at an office, shown in your browser:\n\n  \
+        "{program} is a command-line program. You can type its commands in this window.\n\
+         To simulate a day at an office and open the report in your browser:\n\n  \
          {program} new office.toml\n  \
          {program} run office.toml --report monday --open\n\n\
-         The first line writes a file that you can edit. A list of all commands:\n\n  \
+         The first command writes a scenario file that you can edit. To list all commands:\n\n  \
          {program} --help\n"
     );
     // Ctrl-C is for the commands that are typed.
@@ -37,7 +37,7 @@ pub(super) fn stay() -> Exit {
     if Command::new("cmd").arg("/K").env("PATH", path).status().is_ok() {
         return Exit::Fine;
     }
-    println!("No command line could be started here. Open PowerShell in this folder.");
+    println!("Could not start a command prompt. Open PowerShell in this folder.");
     let _ = std::io::stdin().read_line(&mut String::new());
     Exit::Usage
 }

@@ -78,10 +78,10 @@ const FORMATS: [(&[u8], &str); 11] = [
     (b"P4", "a PBM file"),
     (b"%PDF", "a PDF file"),
     (b"%!", "a PostScript file"),
-    (b"\xFF\xD8\xFF", "a JPEG picture"),
-    (b"\x89PNG", "a PNG picture"),
-    (b"GIF8", "a GIF picture"),
-    (b"BM", "a BMP picture"),
+    (b"\xFF\xD8\xFF", "a JPEG image"),
+    (b"\x89PNG", "a PNG image"),
+    (b"GIF8", "a GIF image"),
+    (b"BM", "a BMP image"),
     (b"PK", "a document or archive"),
     (b"{\\rtf", "a text document"),
 ];
@@ -170,7 +170,7 @@ impl std::error::Error for Error {}
 impl fmt::Display for Error {
     /// What is wrong, and what to do.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        const SAVE: &str = "save it as a black and white TIFF";
+        const SAVE: &str = "save it as a black-and-white TIFF";
         let place = |page: &usize, line: &Option<u32>| match line {
             Some(line) => format!("line {line} of page {page}"),
             None => format!("page {page}"),
@@ -178,21 +178,21 @@ impl fmt::Display for Error {
         match self {
             Self::Format(Some(format)) => write!(f, "this is {format}; {SAVE}"),
             Self::Format(None) => write!(f, "this is neither a TIFF nor a PBM file; {SAVE}"),
-            Self::Colour(page) => write!(f, "page {page} is grey or in colour; {SAVE}"),
+            Self::Colour(page) => write!(f, "page {page} is greyscale or colour; {SAVE}"),
             Self::Way(page, way) => {
                 write!(
                     f,
-                    "page {page} is stored {way}, which faxsim can't read; {SAVE} with Group 4 compression"
+                    "page {page} is stored {way}, which faxsim cannot read; {SAVE} with Group 4 compression"
                 )
             }
             Self::Short(page, line) => {
-                write!(f, "this is cut short in {}; copy or save it again", place(page, line))
+                write!(f, "the file is truncated in {}; copy or save it again", place(page, line))
             }
             Self::Damaged(page, line) => {
-                write!(f, "{} is damaged; copy or save it again", place(page, line))
+                write!(f, "{} is corrupt; copy or save the file again", place(page, line))
             }
             Self::Large(page) => {
-                write!(f, "page {page} is larger than any paper; {SAVE} of its true size")
+                write!(f, "page {page} is larger than any paper size; {SAVE} at its actual size")
             }
         }
     }

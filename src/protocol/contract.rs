@@ -177,10 +177,10 @@ pub struct Layout<'a> {
     /// The server that each terminal deals with, by terminal; empty where nobody knows.
     pub homes: &'a [ServerId],
     /// Always false.
-    #[deprecated(note = "it is a setting of the rules `hardened`, and no other protocol's")]
+    #[deprecated(note = "this setting applies only to the `hardened` policy")]
     pub ask_in_turn: bool,
     /// Always [`WaitsAt::Home`].
-    #[deprecated(note = "it is a setting of the rules `hardened`, and no other protocol's")]
+    #[deprecated(note = "this setting applies only to the `hardened` policy")]
     pub waits_at: WaitsAt,
 }
 

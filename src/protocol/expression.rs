@@ -115,7 +115,7 @@ impl Expression {
         parser.expression(0)?;
         match parser.word() {
             "" => {}
-            ")" => return Err(parser.wrong("there is no `(` for this; take it out")),
+            ")" => return Err(parser.wrong("this `)` has no matching `(`; remove it")),
             word => {
                 let missing = || format!("an operator such as + is missing before `{word}`");
                 return Err(parser.foreign().unwrap_or_else(|| parser.wrong(missing())));
@@ -224,12 +224,12 @@ impl<'t> Parser<'t> {
     /// What is wrong with a sign of another language.
     fn foreign(&self) -> Option<Mistake> {
         let (sign, here) = FOREIGN.iter().find(|(sign, _)| *sign == self.word())?;
-        Some(self.wrong(format!("`{sign}` is not known here; write `{here}`")))
+        Some(self.wrong(format!("`{sign}` is not supported; use `{here}`")))
     }
 
     fn put(&mut self, step: Step) -> Result<(), Mistake> {
         if self.steps.len() >= MOST_STEPS {
-            return Err(self.wrong("this is too long; leave something out"));
+            return Err(self.wrong("the expression is too long; simplify it"));
         }
         self.steps.push(step);
         Ok(())
@@ -250,7 +250,7 @@ impl<'t> Parser<'t> {
     fn expression(&mut self, least: u8) -> Result<(), Mistake> {
         self.depth += 1;
         if self.depth > MOST_DEPTH {
-            return Err(self.wrong("this stands too deep in brackets; take some out"));
+            return Err(self.wrong("the expression is nested too deeply; remove some parentheses"));
         }
         self.operand()?;
         let mut compared = false;
@@ -259,7 +259,7 @@ impl<'t> Parser<'t> {
         {
             if compared && power == COMPARISON {
                 return Err(
-                    self.wrong("one comparison can't follow another; put `and` between two")
+                    self.wrong("comparisons cannot be chained; join them with `and`")
                 );
             }
             compared = power == COMPARISON;
@@ -321,9 +321,9 @@ impl<'t> Parser<'t> {
             _ if word.starts_with(|c: char| c.is_ascii_digit()) => {
                 let number = word.replace('_', "").parse().map_err(|_| {
                     self.wrong(if word.bytes().all(|c| c.is_ascii_digit() || c == b'_') {
-                        format!("this is too large; write {} at most", i64::MAX)
+                        format!("this number is too large; the maximum is {}", i64::MAX)
                     } else {
-                        format!("`{word}` is no whole number; write digits alone, without a unit")
+                        format!("`{word}` is not a whole number; use digits only, without a unit")
                     })
                 })?;
                 self.put(Step::Number(number))?;

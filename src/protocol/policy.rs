@@ -167,27 +167,28 @@ macro_rules! facts {
 
 /// Everything that an expression can speak of.
 pub(crate) const FACTS: [Fact; 16] = facts![
-    lines, "1", "the peer's lines that work", |it, _| it.free.lines_in_all.into();
-    idle_lines, "1", "those of them that it would lend: idle, promised to nobody, and not kept for its own clients",
+    lines, "1", "number of working lines on the peer", |it, _| it.free.lines_in_all.into();
+    idle_lines, "1", "lines that the peer can offer: idle, not reserved, and not held back for its own clients",
         |it, _| it.free.lines.into();
-    storage, "B", "the size of its storage", |it, _| whole(it.free.memory_in_all.get());
-    free_storage, "B", "what is free of that, and promised to nobody", |it, _| whole(it.free.memory.get());
-    free, "1 or B", "`free_storage` where the asking server lacks storage, else `idle_lines`", |it, _| it.left();
-    load, "1/1000", "how much is in use of its storage, or else of its lines, likewise", |it, _| it.load();
-    waiting, "1", "documents that wait for a line there", |it, _| it.free.waiting.into();
-    call_cost, "s", "its `call-cost`, in whole seconds", |it, policy| {
+    storage, "B", "size of the peer's disk", |it, _| whole(it.free.memory_in_all.get());
+    free_storage, "B", "free disk space on the peer that is not reserved", |it, _| whole(it.free.memory.get());
+    free, "1 or B", "`free_storage` if the requesting server is short of disk space, otherwise `idle_lines`", |it, _| it.left();
+    load, "1/1000", "the peer's disk utilisation if the requesting server is short of disk space, otherwise its line utilisation", |it, _| it.load();
+    waiting, "1", "number of faxes queued for a line on the peer", |it, _| it.free.waiting.into();
+    call_cost, "s", "the peer's `call-cost`, in whole seconds", |it, policy| {
         let cost = policy.0.call_costs.get(it.id.index()).copied().unwrap_or_default();
         whole(cost.as_nanos() / 1_000_000_000)
     };
-    same_lan, "1", "1 if it is on the asking server's LAN, else 0", |it, _| it.is_near().into();
-    place, "1", "its place in the asking server's list `peers`, from 1", |it, _| it.place();
-    turn, "1", "the same, where the list begins after the peer that helped last", |it, _| it.turn();
-    size, "B", "the size of the document, as far as it has come", |it, _| whole(it.need.size.get());
-    storage_trouble, "1", "1 if the asking server lacks storage, or is drained and keeps a document, else 0", |it, _| it.is_in_trouble(Part::Storage);
-    line_trouble, "1", "1 if it has no idle line, else 0", |it, _| it.is_in_trouble(Part::Line);
-    unit_trouble, "1", "1 if its FAX communication control has failed, or it is drained and has a document to send, else 0",
+    same_lan, "1", "1 if the peer is on the same LAN as the requesting server, otherwise 0", |it, _| it.is_near().into();
+    place, "1", "the peer's position in the requesting server's `peers` list, starting at 1", |it, _| it.place();
+    turn, "1", "like `place`, but counted from after the peer that last took over a fax (round robin)", |it, _| it.turn();
+    size, "B", "size of the fax, or of the part received so far", |it, _| whole(it.need.size.get());
+    storage_trouble, "1", "1 if the requesting server is short of disk space, or is being drained and holds a fax, otherwise 0", |it, _| it.is_in_trouble(Part::Storage);
+    line_trouble, "1", "1 if the requesting server has no idle line, otherwise 0", |it, _| it.is_in_trouble(Part::Line);
+    unit_trouble, "1", "1 if the requesting server's fax modem has failed, or the server is being drained and has a fax to \
+         send, otherwise 0",
         |it, _| it.is_in_trouble(Part::Unit);
-    imaging_trouble, "1", "1 if its image processing has failed, else 0", |it, _| it.is_in_trouble(Part::Imaging);
+    imaging_trouble, "1", "1 if rendering has failed on the requesting server, otherwise 0", |it, _| it.is_in_trouble(Part::Imaging);
 ];
 
 #[cfg(test)]

@@ -32,22 +32,22 @@ pub enum Rules {
 }
 
 settings! {
-    /// Settings of the rules `seed`.
+    /// Settings of the `patent` policy.
     pub struct SeedSettings {
-        /// How long a server in trouble waits for its peers' answers.
+        /// Timeout for peers to answer a request to take over a fax.
         answer_time: Span = Span::from_secs(30), Time("1 ms", "1 d");
-        /// What goes over the public network when the LAN is congested: the image data alone
-        /// (`image`), or control messages as well (`everything`).
+        /// What is sent over the PSTN when the LAN is congested: image data only (`image`), or control messages too
+        /// (`everything`).
         when_congested: WhenCongested = WhenCongested::Everything, WhenCongested::kind();
-        /// Where a document waits that no server that was asked has an idle line for: at its own server
-        /// (`home`), or where the fewest wait (`shortest-queue`).
+        /// Load balancing when none of the servers asked has an idle line: a fax queues at its own server (`home`) or
+        /// at the server with the shortest queue (`shortest-queue`).
         waits_at: WaitsAt = WaitsAt::Home, WaitsAt::kind();
-        /// A document that finds no idle line just waits, and no peer is asked, while fewer than so many
-        /// wait at its server already; and a peer at which fewer wait takes it over though no line is idle
-        /// there (threshold policy).
+        /// Queue length threshold for load sharing. A fax that finds no idle line queues locally, without asking peers,
+        /// while the local queue is shorter than this. A peer whose queue is shorter than this takes over a fax even if
+        /// it has no idle line.
         waiting_threshold: u32 = 0, Whole(0, 1_000_000);
     } with {
-        /// How a helper is picked; part of the rules' name.
+        /// The selection strategy, which is part of the policy name.
         choose: Choose = Choose::FirstOffer;
     }
 }
@@ -67,13 +67,13 @@ pub enum WaitsAt {
 }
 
 settings! {
-    /// Settings of the rules `ranked`.
+    /// Settings of the `ranked` policy.
     pub struct RankedSettings {
-        /// How often a server tells its state to its peers.
+        /// Interval at which each server reports its state to its peers, for load balancing.
         tell_every: Span = Span::from_secs(30), Time("10 ms", "1 d");
-        /// How long a call is taken to last.
+        /// Assumed duration of a call, used to rank the servers.
         call_time: Span = Span::from_secs(60), Time("0 s", "1 d");
-        /// How long it is taken to last until a peer has a document.
+        /// Assumed duration of a handover to a peer, used to rank the servers.
         hand_over_time: Span = Span::from_secs(5), Time("0 s", "1 d");
     }
 }

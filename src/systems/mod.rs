@@ -40,35 +40,35 @@ pub struct System {
 pub const ALL: [System; 8] = [
     System {
         name: "conventional",
-        about: "figures 6 and 7 of the patent: servers that know no peers",
+        about: "standalone servers with no load sharing (figures 6 and 7 of the patent)",
     },
     System {
         name: "seed",
-        about: "the patent taken literally: servers that ask their peers to take over",
+        about: "the patent as written: servers ask their peers to take over faxes",
     },
     System {
         name: "hardened",
-        about: "the patent with its holes filled: a takeover that loses nothing",
+        about: "a fault-tolerant version of the patent: takeovers lose no faxes",
     },
     System {
         name: "static-proxy",
-        about: "what a server can't send goes to one other, always the same",
+        about: "faxes that a server cannot send overflow to one fixed peer",
     },
     System {
         name: "ordered-list",
-        about: "what a server can't send goes to the first of a list that takes it",
+        about: "faxes that a server cannot send overflow to the first listed peer that accepts",
     },
     System {
         name: "ranked",
-        about: "documents go where they cost least, by what servers have told of themselves",
+        about: "load balancing by lowest cost, based on the state that servers report",
     },
     System {
         name: "shared-queue",
-        about: "servers that work from one queue and store, which can fail",
+        about: "servers share one central queue and store, which can fail",
     },
     System {
         name: "ideal-pool",
-        about: "a dispatcher that sees all, without delay: the bound of all others",
+        about: "an idealised dispatcher with full knowledge and no delay, as a reference",
     },
 ];
 

@@ -49,7 +49,7 @@ fn to_json(settings: &impl Serialize) -> Json {
 fn no_settings(settings: &Json, rules: impl Into<Rules>) -> Result<Rules, String> {
     match settings.as_object() {
         Some(keys) if keys.is_empty() => Ok(rules.into()),
-        _ => Err("there are no settings".to_owned()),
+        _ => Err("this policy has no settings".to_owned()),
     }
 }
 
@@ -132,7 +132,7 @@ pub fn register(entries: &[Entry]) {
     for (number, name) in names().enumerate() {
         assert!(
             !names().take(number).any(|other| other == name),
-            "two protocols are called `{name}`"
+            "two protocols are named `{name}`"
         );
     }
     ADDED.set(entries.to_vec()).expect("protocols are added before anything asks for one");

@@ -13,8 +13,8 @@ use crate::scenario::SiteLog;
 
 #[derive(Debug, Args)]
 pub(super) struct FromLog {
-    /// Makes it behave like the site of these records of calls, and says how well: HylaFAX's xferfaxlog, Master.csv of
-    /// Asterisk or FreeSWITCH, Cisco's CDR files, or any table that says when calls were and who called whom
+    /// Fit the scenario to call detail records (CDRs) and report how well it fits. Reads HylaFAX xferfaxlog, Asterisk
+    /// or FreeSWITCH Master.csv, Cisco CDR files, and any table of call times and numbers
     #[arg(
         long = "from-log",
         value_name = "LOG",
@@ -22,20 +22,20 @@ pub(super) struct FromLog {
         conflicts_with_all = ["servers", "lines", "faxes", "pages"]
     )]
     logs: Vec<PathBuf>,
-    /// Keeps the names that the logs give servers; else they are numbered
+    /// Keep the server names from the logs instead of numbering the servers
     #[arg(long, requires = "logs")]
     keep_names: bool,
-    /// Says which column of a log is what, where that is not found: by its name or its number, as in
+    /// Map fields to columns by name or number if they are not detected, such as
     /// start=1,duration=3,caller=From,callee=To
-    #[arg(long, requires = "logs", value_name = "WHAT=COLUMN", value_delimiter = ',')]
+    #[arg(long, requires = "logs", value_name = "FIELD=COLUMN", value_delimiter = ',')]
     columns: Vec<String>,
-    /// Your fax numbers, where a log doesn't tell them from telephones
+    /// Your fax numbers, if the log does not distinguish fax calls from voice calls
     #[arg(long, requires = "logs", value_name = "NUMBER", value_delimiter = ',')]
     fax_numbers: Vec<String>,
-    /// How dates such as 03/04/2026 are meant, where no other date tells: day-first or month-first
+    /// Order of ambiguous dates such as 03/04/2026: day-first or month-first
     #[arg(long, requires = "logs", value_name = "ORDER")]
     date_order: Option<String>,
-    /// Where you are, as in Europe/Berlin, if a log has dates by UTC
+    /// Local time zone, such as Europe/Berlin, for logs with UTC timestamps
     #[arg(long, requires = "logs", value_name = "ZONE")]
     time_zone: Option<String>,
 }
@@ -58,7 +58,7 @@ impl FromLog {
         left_out.retain(|(kind, _)| *kind != OTHER_CALLS);
         if !left_out.is_empty() {
             let rows = left_out::words(&left_out);
-            let _ = writeln!(io::stderr(), "note: left out of the log: {rows}");
+            let _ = writeln!(io::stderr(), "note: skipped in the log: {rows}");
         }
         let text = log.model(self.keep_names);
         Ok(Some(Model { log, text }))

@@ -26,7 +26,7 @@ const SOURCES: [&str; 2] = [
 
 #[derive(Debug, Args)]
 pub(super) struct Protocol {
-    /// Makes the new folder FILE a program with a protocol of your own, which scenarios call NAME
+    /// Create a Rust crate for a custom protocol in the new folder FILE; scenarios select it as the policy NAME
     #[arg(
         id = "protocol",
         long = "protocol",
@@ -35,8 +35,7 @@ pub(super) struct Protocol {
         conflicts_with_all = ["servers", "lines", "faxes", "pages", "logs"]
     )]
     name: Option<String>,
-    /// Where that program has faxsim from: a folder, or the URL of a Git repository [default: where this one
-    /// was built]
+    /// Source of the crate's faxsim dependency: a folder or a Git URL [default: the source of this build]
     #[arg(long, value_name = "PATH|URL", requires = "protocol")]
     source: Option<String>,
 }
@@ -49,13 +48,13 @@ impl Protocol {
         let cargo = format!(
             "[package]\nname = \"{name}\"\nversion = \"0.1.0\"\nedition = \"2024\"\n\n[dependencies]\n\
              faxsim = {}\nserde = {{ version = \"1\", features = [\"derive\"] }}\n\n\
-             # It belongs to no other workspace.\n[workspace]\n",
+             # Keep this crate out of any enclosing workspace.\n[workspace]\n",
             self.dependency()?
         );
         fs::create_dir(folder).map_err(|error| match error.kind() {
             std::io::ErrorKind::AlreadyExists => {
                 let folder = folder.display();
-                usage(format!("{folder} is there already; name another folder"))
+                usage(format!("{folder} already exists; choose another folder"))
             }
             _ => Failure::writing(folder, error),
         })?;
@@ -75,9 +74,9 @@ impl Protocol {
         written?;
         let folder = words::file(folder);
         Ok(Some(format!(
-            "{folder} is a program with the rules `{name}`:\n\n  cd {folder}\n  \
-             cargo run -- compare office.toml --rules {name},hardened\n  \
-             cargo run -- check --rules {name}\n"
+            "Created the crate {folder} with the policy `{name}`. To try it:\n\n  cd {folder}\n  \
+             cargo run -- compare office.toml --policy {name},hardened\n  \
+             cargo run -- check --policy {name}\n"
         )))
     }
 
@@ -86,7 +85,7 @@ impl Protocol {
         let given = self.source.as_deref();
         let is_there = |source: &&str| is_url(source) || Path::new(source).is_dir();
         let Some(source) = given.or_else(|| SOURCES.into_iter().find(is_there)) else {
-            return Err(usage("say with --source where faxsim is: a folder or a URL".to_owned()));
+            return Err(usage("cannot find the faxsim source; give its folder or Git URL with --source".to_owned()));
         };
         if is_url(source) {
             return Ok(format!("{{ git = {} }}", toml::Value::from(source)));
@@ -94,7 +93,7 @@ impl Protocol {
         let path: PathBuf = whole(Path::new(source))
             .ok()
             .filter(|path| path.join("src/systems/registry.rs").is_file())
-            .ok_or_else(|| usage(format!("--source {source}: faxsim is not there")))?;
+            .ok_or_else(|| usage(format!("--source {source}: this folder does not contain the faxsim source")))?;
         Ok(format!("{{ path = {} }}", toml::Value::from(path.to_string_lossy().as_ref())))
     }
 }
@@ -113,11 +112,11 @@ fn check_name(name: &str) -> Result<(), Failure> {
         && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-');
     if !is_fine || ["faxsim", "serde", "test"].contains(&name) {
         return Err(usage(format!(
-            "a protocol can't be called `{name}`; write small letters, digits and -, such as my-ring"
+            "`{name}` is not a valid protocol name; use lower-case letters, digits and hyphens, such as my-ring"
         )));
     }
     if systems::ALL.iter().any(|system| system.name == name) {
-        return Err(usage(format!("`{name}` are rules of faxsim already; take another name")));
+        return Err(usage(format!("`{name}` is the name of a built-in policy; choose another name")));
     }
     Ok(())
 }
@@ -128,7 +127,7 @@ fn program(name: &str) -> String {
         ("cargo run --example own-protocol --", "cargo run --"),
         ("scenarios/office-1993.toml", "office.toml"),
         (&format!("\"{NAME}\""), &format!("\"{name}\"")),
-        (&format!("--rules {NAME}"), &format!("--rules {name}")),
+        (&format!("--policy {NAME}"), &format!("--policy {name}")),
         (&format!("settings.{NAME}"), &format!("settings.{name}")),
     ]
     .iter()

@@ -50,25 +50,25 @@ const TRUNK: &str = "trunk";
 /// The name of the server, or of the group of them.
 const SERVER: &str = "fax";
 
-/// The numbers of a site
+/// Site parameters
 #[derive(Clone, Debug, Args)]
 pub(super) struct Numbers {
-    /// Fax servers
+    /// Number of fax servers
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
     servers: Option<u32>,
-    /// Lines of all servers together
+    /// Total number of lines across all servers
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000_000))]
     lines: Option<u32>,
-    /// Channels of the SIP trunk or ISDN access that all servers share
+    /// Number of channels on the SIP trunk, PRI or BRI that all servers share
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
     channels: Option<u32>,
-    /// Faxes that are sent on a business day, such as 3000/day
+    /// Outgoing faxes per business day, such as 3000/day
     #[arg(long, value_name = "N/day", value_parser = faxes)]
     faxes: Option<u64>,
-    /// Faxes that are received on a business day
+    /// Incoming faxes per business day
     #[arg(long, value_name = "N/day", value_parser = faxes)]
     received: Option<u64>,
-    /// Pages of a fax on average, such as 2.5
+    /// Mean pages per fax, such as 2.5
     #[arg(long, value_name = "N", value_parser = pages)]
     pages: Option<f64>,
 }
@@ -81,16 +81,16 @@ fn faxes(text: &str) -> Result<u64, String> {
     match (number, unit.trim()) {
         (Some(number), "day" | "d") => Ok(number),
         (Some(number), _) => Err(format!(
-            "faxes are counted by the day, and the scenario spreads them over its hours; write {number}/day"
+            "give the volume per day, such as {number}/day; the scenario spreads it over business hours"
         )),
-        (None, _) => Err(format!("write a whole number from 1 to {MOST}, such as 3000/day")),
+        (None, _) => Err(format!("expected a whole number from 1 to {MOST}, such as 3000/day")),
     }
 }
 
 /// A mean number of pages.
 fn pages(text: &str) -> Result<f64, String> {
     let number = text.parse().ok().filter(|number| (1.0..=1_000.0).contains(number));
-    number.ok_or_else(|| "write a number from 1 to 1000, such as 2.5".to_owned())
+    number.ok_or_else(|| "expected a number from 1 to 1000, such as 2.5".to_owned())
 }
 
 /// How many lines take so many faxes a day by the rule of thumb.
@@ -139,12 +139,12 @@ impl Numbers {
         let wrong = |message: String| Err(Failure::new(Exit::Usage, message));
         if lines < servers {
             return wrong(format!(
-                "{servers} servers can't share {lines} lines; each needs one, so write --lines {servers} or more"
+                "each of the {servers} servers needs a line, but --lines is {lines}; use --lines {servers} or more"
             ));
         }
         if lines.div_ceil(servers) > MOST_LINES {
             return wrong(format!(
-                "{lines} lines are more than {servers} servers can have, which is {MOST_LINES} each; raise --servers"
+                "{lines} lines exceed the limit of {MOST_LINES} per server with --servers {servers}; raise --servers"
             ));
         }
         let at_once = channels.map_or(lines, |channels| channels.min(lines));
@@ -186,66 +186,65 @@ impl Site {
         let mut draft = Draft::default();
         let mut about = format!("{}.", self.title());
         if !self.assumed.is_empty() {
-            let _ = write!(about, " Not given, and so assumed: {}.", self.assumed.join(", "));
+            let _ = write!(about, " Assumed because not specified: {}.", self.assumed.join(", "));
         }
-        about += "\n`faxsim explain` prints every key with its value and where that came from.";
+        about += "\n`faxsim explain` prints every key with its value and source.";
         draft.comment(&about);
         draft
             .key("title", self.title())
             .noted(
                 "rules",
                 "conventional",
-                "each server works for itself; \"hardened\": they help each other",
+                "standalone servers; \"hardened\" adds load sharing",
             )
-            .noted("start", "Mon 00:00", "what the clock on the wall shows when a run begins")
-            .noted("length", "1 d", "of a run")
+            .noted("start", "Mon 00:00", "day and time at which the run starts")
+            .noted("length", "1 d", "simulated duration")
             .noted(
                 "setup-time",
                 SETUP_TIME,
-                "of a call: 5 s until it rings, and a ring; analogue modems take some 14 s",
+                "call setup: 5 s until ringing, plus one ring; about 14 s with analogue modems",
             );
         if self.servers > 1 {
-            draft.noted("failover", true, "who finds a server down turns to another");
+            draft.noted("failover", true, "clients and incoming calls fail over to another server");
             draft.table(&["settings", "hardened"]).noted(
                 "ask-in-turn",
                 true,
-                "faxes that wait for a line; else each asks the other servers by itself",
+                "queued faxes take turns asking peers for a line, instead of each polling",
             );
         }
         self.write_servers(&mut draft);
         if let Some(channels) = self.channels {
             draft
-                .comment("All servers share the channels to the public network.")
+                .comment("All servers share one trunk to the PSTN.")
                 .table(&["trunks", TRUNK])
-                .noted("channels", channels, "of a SIP trunk, or ISDN B channels");
+                .noted("channels", channels, "SIP trunk channels or ISDN B channels");
         }
         draft
-            .comment("The fax machines of others, as one group.")
+            .comment("All remote fax machines, as one group.")
             .table(&["facsimiles", "remote"])
-            .noted("lines", 10_000, "so many that none waits for another")
+            .noted("lines", 10_000, "enough that calls never compete for a remote line")
             .noted("modem", "14400 V.17", "")
             .key("ecm", true)
             .key("coding", "MMR")
-            .noted("busy", 0.05, "chance that a call finds it busy: assumed");
+            .noted("busy", 0.05, "probability that the far end is busy (assumed)");
         draft
             .table(&["documents", "letter"])
             .noted(
                 "pages",
                 vec!["itu1", "itu4", "itu5"],
-                "test charts of the ITU-T: a letter, dense text, a paper",
+                "ITU-T test charts: a letter, dense text, a technical paper",
             )
             .key("resolution", "fine");
         if self.pages > 1.0 {
             let geometric = Table::from_iter([("geometric".to_owned(), number(self.pages))]);
-            draft.noted("count", geometric, "pages on average, each drawn from the list");
+            draft.noted("count", geometric, "mean page count; each page is drawn from the list");
         } else {
-            draft.noted("count", 1, "page, drawn from the list");
+            draft.noted("count", 1, "one page, drawn from the list");
         }
-        let mut about = "How faxes spread over a business day is a plain assumption: two peaks, and 13 % of the day in the \
-                         busiest hour."
+        let mut about = "The daily traffic profile is an assumption: two peaks, with 13 % of the day's faxes in the busy hour."
             .to_owned();
         if self.received == 0 {
-            about += " Faxes that come in take lines, too: write a copy of this table with from = \"remote\".";
+            about += " Incoming faxes also occupy lines. To add them, copy this table and set from = \"remote\".";
         }
         let traffic = [("sent", None, self.faxes), ("received", Some("remote"), self.received)];
         for (name, from, faxes) in traffic.into_iter().filter(|(.., faxes)| *faxes > 0) {
@@ -254,14 +253,14 @@ impl Site {
             }
             draft.item("traffic").key("name", name);
             if let Some(from) = from {
-                draft.noted("from", from, "who hears busy dials again, three times at most");
+                draft.noted("from", from, "callers retry up to 3 times after a busy signal");
             }
             draft.key("stages", stages(faxes)).key("every", "day");
         }
         let first = if self.servers > 1 { format!("{SERVER}1") } else { SERVER.to_owned() };
         draft
             .comment(&format!(
-                "What if a server fails? With --set {FAULT}.active=true this one stops in the busiest hour."
+                "To simulate a server failure in the busy hour, run with --set {FAULT}.active=true."
             ))
             .item("faults")
             .key("name", FAULT)
@@ -276,11 +275,11 @@ impl Site {
     pub(super) fn next(&self, path: &Path) -> String {
         let file = words::file(path);
         let day =
-            format!("{file}: {}\n\nWhat happens on a day?\n  faxsim run {file}\n", self.title());
+            format!("{file}: {}\n\nSimulate a day:\n  faxsim run {file}\n", self.title());
         if self.channels.is_some() || self.lines.is_multiple_of(self.servers) {
             let what = if self.channels.is_some() { "channels" } else { "lines" };
             return format!(
-                "{day}Are there enough {what}, and how many are needed?\n  faxsim plan {file} --report answer\n"
+                "{day}Find out how many {what} are needed:\n  faxsim plan {file} --report answer\n"
             );
         }
         let by_rule = by_rule(self.faxes + self.received, self.pages);
@@ -289,7 +288,8 @@ impl Site {
         let targets = targets.iter().filter(|(faxes, _)| *faxes > 0);
         let targets = targets.fold(String::new(), |all, (_, it)| all + "--target \"" + it + "\" ");
         format!(
-            "{day}How many lines does each server need?\n  faxsim plan {file} {targets}--choose {SERVER}.lines=1..{}\n",
+            "{day}Find out how many lines each server needs:\n  faxsim plan {file} {targets}--choose \
+             {SERVER}.lines=1..{}\n",
             most.clamp(8, MOST_LINES),
         )
     }
@@ -300,7 +300,7 @@ impl Site {
         let (each, more) = (lines / servers, lines % servers);
         if servers > 1 {
             let mut about = format!(
-                "{servers} servers, {SERVER}1 to {SERVER}{servers}, each with clients of its own."
+                "{servers} servers, {SERVER}1 to {SERVER}{servers}, each with its own clients."
             );
             if more > 0 {
                 let first = if more == 1 {
@@ -310,8 +310,8 @@ impl Site {
                 };
                 let _ = write!(
                     about,
-                    " {lines} lines can't be split evenly: {first} one more, in a table of its own below. Delete that to \
-                     give all the same."
+                    " {lines} lines do not divide evenly, so {first} one extra line, set separately below. \
+                     Remove each override to make all servers equal."
                 );
             }
             draft.comment(&about);
@@ -321,14 +321,14 @@ impl Site {
             draft.key("count", servers);
         }
         let whose = match (self.channels, servers) {
-            (Some(_), _) => "as many calls as there are channels",
-            (None, 1) => "to the public network",
-            (None, _) => "of each server, to the public network",
+            (Some(_), _) => "concurrent calls, up to the trunk's channels",
+            (None, 1) => "PSTN lines",
+            (None, _) => "PSTN lines per server",
         };
         draft
             .noted("lines", each, whose)
-            .noted("storage", "20 GiB", "for faxes under way: assumed")
-            .noted("imaging-rate", "400 Mbit/s", "of bitmaps that are coded: assumed");
+            .noted("storage", "20 GiB", "spool for faxes in progress (assumed)")
+            .noted("imaging-rate", "400 Mbit/s", "rendering and encoding speed, in bitmap data (assumed)");
         for server in 1..=more {
             draft.table(&["servers", &format!("{SERVER}{server}")]).key("lines", each + 1);
         }

@@ -23,25 +23,34 @@ pub(super) fn understood(site: &SiteLog) -> String {
     let (log, known) = (&site.log, site.known());
     let all = site.measures();
     let busy = log.calls.iter().filter(|call| call.end == End::Busy).count();
-    let mut text =
-        format!("read {}: {}; {} faxes", log.forms.join(", "), log.fields.join(", "), all.faxes());
+    let count = |number: usize, one: &str, many: &str| {
+        format!("{number} {}", if number == 1 { one } else { many })
+    };
+    let mut text = format!(
+        "Read {} ({}): {}",
+        log.forms.join(", "),
+        log.fields.join(", "),
+        count(all.faxes() as usize, "fax", "faxes")
+    );
     if known.failures {
-        let _ = write!(text, ", {busy} calls that found busy");
+        let _ = write!(text, ", {} to a busy number", count(busy, "call", "calls"));
     }
     let failed = site.failed_receptions();
     if failed > 0 {
-        let _ = write!(text, ", {failed} calls that came in and failed before the first page");
+        let calls = count(failed, "incoming call", "incoming calls");
+        let _ = write!(text, ", {calls} that failed before the first page");
     }
     if !log.others.is_empty() {
-        let _ = write!(text, ", {} other calls on the same trunk", log.others.len());
+        let calls = count(log.others.len(), "other call", "other calls");
+        let _ = write!(text, ", {calls} on the same trunk");
     }
     text.push('\n');
     if log.numbers.len() > 1 {
         let shown =
-            log.numbers.iter().take(3).map(|(number, calls)| format!("{number} ({calls} calls)"));
+            log.numbers.iter().take(3).map(|(number, calls)| format!("{number} ({})", count(*calls as usize, "call", "calls")));
         let _ = writeln!(
             text,
-            "your fax numbers: {}{}; if some are telephones, name the others with --fax-numbers",
+            "Your fax numbers: {}{}. If some of these are voice numbers, list only the fax numbers with --fax-numbers.",
             shown.collect::<Vec<_>>().join(", "),
             if log.numbers.len() > 3 {
                 format!(" and {} more", log.numbers.len() - 3)
@@ -51,17 +60,17 @@ pub(super) fn understood(site: &SiteLog) -> String {
         );
     }
     if known.utc {
-        text += "its times are by UTC; --time-zone Europe/Berlin, say, shows them by your clock\n";
+        text += "The log's times are in UTC. For local time, add an option such as --time-zone Europe/Berlin.\n";
     }
     let lacks = [
-        (known.failures, "busy calls and times of delivery: it has only calls that were answered"),
-        (known.pages, "pages: times of calls stand for them"),
-        (known.durations, "how long calls were: that follows from their pages"),
-        (known.submissions, "how long faxes waited for their first call"),
-        (false, "callers who found all lines busy"),
+        (known.failures, "busy calls and delivery times (it has only answered calls)"),
+        (known.pages, "page counts (call durations are used instead)"),
+        (known.durations, "call durations (estimated from page counts)"),
+        (known.submissions, "queueing time before the first attempt"),
+        (false, "incoming calls blocked because all lines were busy"),
     ];
     let lacks = lacks.into_iter().filter(|(is_known, _)| !is_known).map(|(_, what)| what);
-    let _ = write!(text, "not in it: {}\n\n", lacks.collect::<Vec<_>>().join("; "));
+    let _ = write!(text, "Not in the log: {}\n\n", lacks.collect::<Vec<_>>().join("; "));
     text
 }
 
@@ -89,11 +98,11 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
             let verdict = if log.is_nan() || !is_judged {
                 String::new()
             } else if (log - model).abs() <= reach.max(1e-9) {
-                "within chance".to_owned()
+                "no significant difference".to_owned()
             } else if log == 0.0 {
-                "off".to_owned()
+                "differs".to_owned()
             } else {
-                format!("off by {:+.0} %", (model / log - 1.0) * 100.0)
+                format!("differs by {:+.0} %", (model / log - 1.0) * 100.0)
             };
             let mut row = vec![what.to_owned(), words(value(&all))];
             if parts.is_some() {
@@ -106,8 +115,8 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
         shown(what, value, words, true)
     };
     let all_busy = match site.all_lines {
-        1 => "the line was busy for".to_owned(),
-        lines => format!("all {lines} lines were busy for"),
+        1 => "time with the line busy".to_owned(),
+        lines => format!("time with all {lines} lines busy"),
     };
     let minutes = |value: f64| words::span(value * 60.0);
     let mut rows = vec![
@@ -119,19 +128,19 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
         rows.push(row("pages", |it| it.pages, words::count));
     }
     rows.extend([
-        row("minutes of lines", |it| it.line_minutes, words::count),
-        row("faxes in the busiest hour", |it| it.busiest_hour, words::count),
+        row("line minutes", |it| it.line_minutes, words::count),
+        row("faxes in the busy hour", |it| it.busiest_hour, words::count),
         // What is rare differs too much by chance to tell anything.
-        shown("calls at once, at most", |it| it.at_once, words::count, false),
+        shown("peak concurrent calls", |it| it.at_once, words::count, false),
         shown(&all_busy, |it| it.all_busy, minutes, false),
     ]);
     if known.failures && all.sent > 0.0 {
-        let since = if known.submissions { "submission" } else { "first dial" };
+        let since = if known.submissions { "submission" } else { "first attempt" };
         rows.extend([
-            row("calls that found a number busy", |it| it.busy, words::share),
+            row("far-end busy", |it| it.busy, words::share),
             row("delivered within 5 min", |it| it.in_time, words::share),
-            row(&format!("{since} to delivery, half within"), |it| it.delivery[0], words::span),
-            row("95 % within", |it| it.delivery[1], words::span),
+            row(&format!("{since} to delivery, median"), |it| it.delivery[0], words::span),
+            row("95th percentile", |it| it.delivery[1], words::span),
         ]);
     }
     let days = (hours(late) / 86_400.0).ceil();
@@ -145,9 +154,10 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
     let count = header.len();
     let table = tables::plain(header, |column| column > 0 && column + 1 < count, rows, None);
     let note = if parts.is_some() {
-        "The model of this comparison is made from the days before."
+        "For this comparison, the model was fitted to the earlier days only."
     } else {
-        "The log is too short for a model of its first days to be tried on its last ones."
+        "The log is too short to hold back days for validation, so the model is compared with the data it was \
+         fitted to."
     };
     Ok(format!("{table}{note}\n"))
 }

@@ -9,48 +9,52 @@ use crate::units::Span;
 macro_rules! hardened_settings {
     ($vis:vis struct $name:ident { $($later:tt)* }) => {
         settings! {
-            /// Settings of the rules `hardened`.
+            /// Settings of the `hardened` policy.
             $vis struct $name {
-                /// How long a server in trouble waits for its peers' answers.
+                /// Timeout for peers to answer a request to take over a fax.
                 answer_time: Span = Span::from_secs(30), Time("1 ms", "1 d");
-                /// What goes over the public network when the LAN is congested: the image data alone
-                /// (`image`), or control messages as well (`everything`).
+                /// What is sent over the PSTN when the LAN is congested: image data only (`image`), or control messages
+                /// too (`everything`).
                 when_congested: WhenCongested = WhenCongested::Everything, WhenCongested::kind();
-                /// How long an offer to a peer holds what it offers, unless the document begins to come.
+                /// How long an offer to a peer reserves a line or disk space. The lease expires unless the transfer of
+                /// the fax has started.
                 lease: Span = Span::from_secs(120), Time("1 s", "1 d");
-                /// From a round in which no peer helped to the next one.
+                /// Retry interval after a round of requests in which no peer took over the fax.
                 ask_again_after: Span = Span::from_secs(60), Time("1 s", "30 d");
-                /// Whether faxes that wait for a line take turns in asking the peers: the next one asks as soon as a helper was found
-                /// or has sent a fax, and without that all ask about as often as ten would. Otherwise each asks by itself, every
-                /// `ask-again-after`.
+                /// Whether faxes queued for a line take turns asking the peers. The next fax asks as soon as a peer has
+                /// been found or has sent a fax; apart from that, the whole queue asks about as often as ten faxes
+                /// would. If false, each fax asks independently, every `ask-again-after`.
                 ask_in_turn: bool = false, Truth;
-                /// Where a fax waits that no server has an idle line for: at its own server (`home`), or where the fewest wait
-                /// (`shortest-queue`). A policy of your own whose expression speaks of `waiting` decides instead of the number
-                /// of those that wait, its own server's included.
+                /// Load balancing when no server has an idle line: a fax queues at its own server (`home`) or at the
+                /// server with the shortest queue (`shortest-queue`). A custom selection strategy that uses `waiting`
+                /// replaces queue length as the criterion, and also rates the fax's own server.
                 waits_at: WaitsAt = WaitsAt::Home, WaitsAt::kind();
-                /// How long an expected confirmation may be missing before it is asked for.
+                /// Timeout after which a missing confirmation is requested again.
                 confirm_after: Span = Span::from_secs(30), Time("1 s", "1 d");
-                /// How often a server that has a job for another makes sure that it is still wanted.
+                /// Interval at which a server that holds a fax for a peer checks that the peer still needs it.
                 check_after: Span = Span::from_secs(600), Time("1 s", "30 d");
-                /// Between two heartbeats to a peer.
+                /// Interval between heartbeats to each peer.
                 heartbeat: Span = Span::from_secs(5), Time("10 ms", "1 d");
-                /// Heartbeats in a row that are missed before the LAN to a peer counts as broken.
+                /// Number of consecutive missed heartbeats after which the LAN path to a peer is considered down
+                /// (failure detection for failover).
                 misses: u32 = 3, Whole(1, 1_000);
-                /// Storages that hold a job before it is accepted: 1, or 2 with a mirror at a peer.
+                /// Redundancy: the number of disks that must hold a fax before it is accepted. 1, or 2 for replication
+                /// to a mirror on a peer.
                 copies: u32 = 1, Whole(1, 2);
                 $($later)*
-                /// What happens to a job when nobody knows whether the facsimile has it: it is sent again,
-                /// perhaps twice (`at-least-once`), or not, perhaps never (`at-most-once`).
+                /// Delivery guarantee for a fax in doubt, which the remote fax machine may or may not have received:
+                /// resend it and risk a duplicate (`at-least-once`), or do not and risk that it is never delivered
+                /// (`at-most-once`).
                 delivery: Delivery = Delivery::AtLeastOnce, OneOf(vec!["at-least-once", "at-most-once"]);
-                /// At most once: how long a helper that died may take to come back and tell, before the
-                /// client is told that the result is not known.
+                /// With `at-most-once`: timeout for a failed peer to restart and report the result, after which the
+                /// client is told that the outcome is unknown.
                 give_up_after: Span = Span::from_secs(3_600), Time("1 s", "365 d");
-                /// How long the confirmed pages of a call that broke are kept for its redial.
+                /// How long the confirmed pages of a dropped call are kept for the retry.
                 keep_pages: Span = Span::from_secs(1_800), Time("0 s", "30 d");
-                /// Only for tests of the checks: a fault that is built in, one of those that `faxsim mutants` lists.
+                /// For testing the checks only: a bug to inject, from the list that `faxsim mutants` prints.
                 mutant: Option<Mutant> = None, OneOf(Mutant::ALL.iter().map(|it| it.name()).collect());
             } with {
-                /// How a helper is picked; part of the rules' name.
+                /// The selection strategy, which is part of the policy name.
                 choose: Choose = Choose::MostFree;
             }
         }
@@ -62,8 +66,9 @@ hardened_settings! { pub struct Section {} }
 
 hardened_settings! {
     pub(crate) struct Settings {
-        /// With two copies: whether a server whose peers are all dead accepts faxes with one copy, and makes the second when a
-        /// peer is back. The metric `accepted_with_one_copy` counts them. Otherwise it accepts nothing meanwhile.
+        /// With `copies = 2`: whether a server whose peers are all down accepts faxes without redundancy, and
+        /// replicates them when a peer is up again. The metric `accepted_with_one_copy` counts these faxes. If false,
+        /// the server accepts no faxes until a peer is up.
         accept_one_copy: bool = false, Truth;
     }
 }

@@ -46,8 +46,8 @@ impl SiteLog {
         let mut draft = Draft::default();
         let (first, last) = self.dates();
         draft.comment(&format!(
-            "A fax site, made from its log of {} to {}: {} faxes in {} calls. It holds rates and distributions, not the \
-             log's rows. `faxsim explain` prints every key with its value.",
+            "A model of a fax site, fitted to its call log from {} to {} (faxes: {}, calls: {}). It contains \
+             rates and distributions, not the log's records. `faxsim explain` prints every key with its value.",
             first.day(), last.day(), self.faxes.len(), self.log.calls.len(),
         ));
         let (start, length) = match self.hours {
@@ -58,15 +58,15 @@ impl SiteLog {
         draft.noted(
             "rules",
             "conventional",
-            "each server by itself; `hardened`: they help each other",
+            "standalone servers; \"hardened\" adds load sharing",
         );
         draft.key("start", start.to_string()).key("length", length);
-        draft.noted("load", 1.0, "2 is twice the faxes");
+        draft.noted("load", 1.0, "traffic multiplier: 2 doubles the fax volume");
         if names.len() > 1 {
             draft.table(&["settings", "hardened"]).noted(
                 "ask-in-turn",
                 true,
-                "faxes that wait for a line; else each asks the other servers by itself",
+                "queued faxes take turns asking peers for a line, instead of each polling",
             );
         }
         draft.table(&["lans", "lan"]).key("rate", "1 Gbit/s");
@@ -111,16 +111,16 @@ impl SiteLog {
             ("redial-after-broken", End::Broken),
         ];
         let pauses = ends.map(|(key, end)| (key, self.pause_after(end)));
-        let note = "as many as had calls at once, or modems that the log names";
+        let note = "peak concurrent calls, or the modems named in the log";
         for (name, lines) in names.iter().zip(self.lines()) {
             draft.table(&["servers", name]).key("lan", "lan");
             draft.noted("lines", i64::from(lines), note);
             draft.key("storage", "1000 GiB").key("imaging-rate", "1 Gbit/s");
             if let Some(dials) = self.before_giving_up(|_| true) {
-                draft.noted("dials", dials as i64, "before a fax is given up");
+                draft.noted("dials", dials as i64, "call attempts before a fax fails");
             }
             if let Some(tries) = self.before_giving_up(|call| call.end == End::Broken) {
-                draft.noted("tries", tries as i64, "that break, before a fax is given up");
+                draft.noted("tries", tries as i64, "dropped calls before a fax fails");
             }
             for (key, pause) in pauses {
                 if let Some(pause) = pause {
@@ -144,14 +144,14 @@ impl SiteLog {
         }
         let Some(mean) = mean(calls.iter().map(|call| call.1)) else { return };
         let draft = draft.table(&["trunks", "trunk"]);
-        draft.noted("channels", i64::from(self.channels()), "as many as had calls at once");
+        draft.noted("channels", i64::from(self.channels()), "peak concurrent calls");
         let stages = stages(calls.iter().map(|call| call.0), self.begin, self.hours);
         let every = every(self.hours);
         let load = |it: Stage| {
             let load = it.rate() * mean / HOUR.as_secs_f64();
             at(it, every, ("load", format!("{} erlang", (load * 1e3).round() / 1e3)))
         };
-        draft.noted("other-traffic", stages.into_iter().map(load).collect::<Vec<_>>(), "no faxes");
+        draft.noted("other-traffic", stages.into_iter().map(load).collect::<Vec<_>>(), "non-fax calls");
         draft.key("other-call-time", seconds(mean.max(1.0)));
     }
 
@@ -225,18 +225,18 @@ impl SiteLog {
         draft.table(&["facsimiles", OTHERS]).noted(
             "lines",
             1_000,
-            "all who are called, and who call",
+            "all remote fax machines, as one group",
         );
         if self.known().failures {
             let all = to_others.len();
             draft.noted(
                 "busy",
                 share(with_end(&to_others, End::Busy), all),
-                "of the calls to them",
+                "probability that the far end is busy",
             );
             draft.key("no-answer", share(with_end(&to_others, End::NoAnswer), all));
         } else {
-            draft.noted("busy", 0.0, "the log has only calls that were answered");
+            draft.noted("busy", 0.0, "the log contains only answered calls");
         }
         let broken = with_end(&to_others, End::Broken);
         if broken > 0 {
@@ -247,21 +247,21 @@ impl SiteLog {
             draft.noted(
                 "fails-in-page",
                 share(broken, pages + broken),
-                "of the pages: the next call goes on there",
+                "probability per page that the call drops; the retry resumes at that page",
             );
         }
         if self.callers() != OTHERS {
             let facsimile = draft.table(&["facsimiles", CALLERS]);
-            facsimile.noted("lines", 1_000, "those of them whose calls come in");
+            facsimile.noted("lines", 1_000, "the remote fax machines that call this site");
             if let Some(failures) = self.failures() {
-                let note = "of the calls; they take as much time as those in the log";
+                let note = "probability per call, fitted to the line time of failed calls in the log";
                 facsimile.noted("fails-before-page", failures, note);
             }
         }
         if !to_dead.is_empty() {
             let busy = share(with_end(&to_dead, End::Busy), to_dead.len());
             let facsimile = draft.table(&["facsimiles", "dead"]);
-            facsimile.noted("lines", 1_000, &format!("{} numbers that never answer", dead.len()));
+            facsimile.noted("lines", 1_000, &format!("numbers that never answer ({} in the log)", dead.len()));
             facsimile.key("busy", busy).key("no-answer", 1.0 - busy);
         }
     }
@@ -301,9 +301,10 @@ impl SiteLog {
             }
         }
         draft.comment(if self.known().pages {
-            "Faxes by their pages, with the times that their calls took, each as often as the others."
+            "Faxes grouped by page count, with call durations from the log. The listed durations are equally likely."
         } else {
-            "The log knows no pages: the times that calls took stand for them, each as often as the others."
+            "The log has no page counts, so call durations stand in for fax size. The listed durations are \
+             equally likely."
         });
         for ((way, number), class) in &classes {
             draft.table(&["documents", &self.class_name(way, *number)]).key("pages", vec!["itu1"]);
@@ -450,12 +451,12 @@ impl SiteLog {
             let failures =
                 self.failures().map_or(0.0, |share| libm::log(RARELY) / libm::log(share));
             let redials = i64::from(REDIALS).max(failures.ceil().min(1e3) as i64);
-            draft.noted("redials", redials, "callers who found all lines busy are not in the log");
+            draft.noted("redials", redials, "retries per caller; blocked calls do not appear in the log");
         }
         let (dates, sizes) = self.batches(its);
         if sizes.keys().any(|size| *size > 1) {
             let sizes = sizes.iter().map(|(size, count)| vec![*size, *count]);
-            draft.noted("batch", distribution(sizes), "faxes that one sender submits at once");
+            draft.noted("batch", distribution(sizes), "faxes that one sender submits at a time");
         }
         let dates = dates.into_iter();
         let every = every(self.hours);

@@ -24,15 +24,15 @@ use server::Server;
 const HEARTBEAT: Message = Message::Heartbeat { open_from: 0 };
 
 settings! {
-    /// Settings of the rules `shared-queue`.
+    /// Settings of the `shared-queue` policy.
     pub struct SharedQueueSettings {
-        /// Between two heartbeats of a server to the queue.
+        /// Interval between heartbeats from each server to the queue.
         heartbeat: Span = Span::from_secs(5), Time("10 ms", "1 d");
-        /// Heartbeats in a row that are missed before the queue gives what the server was sending to
-        /// another.
+        /// Number of consecutive missed heartbeats after which the queue reassigns the faxes that a server was sending
+        /// (failover).
         misses: u32 = 3, Whole(1, 1_000);
-        /// How long after it did not get through to the queue a server tries again, and for how long
-        /// the queue leaves a job that a server could not do to the others.
+        /// Retry interval for a server that could not reach the queue. Also how long the queue reserves a fax for the
+        /// other servers after one server could not handle it.
         retry_after: Span = Span::from_secs(30), Time("1 s", "1 d");
     }
 }
