@@ -319,7 +319,7 @@ fn what_a_header_lacks_is_named() {
     };
     let message = said("Wann,Anrufer,Angerufener,Dauer");
     assert!(message.contains("line 1 has duration, caller, callee"), "{message}");
-    assert!(message.contains("when calls began (`start`)"), "{message}");
+    assert!(message.contains("the start time (`start`)"), "{message}");
 }
 
 #[test]
@@ -365,7 +365,7 @@ fn dates_are_settled_by_the_others_or_asked_for() {
     let said = read_with(&[one_day.as_bytes()], &Reading::default()).unwrap_err();
     assert_eq!(
         said,
-        "log0:2:1: `04/05/2026 09:30` is 2026-05-04 or 2026-04-05, and no other date tells; write `date-order` with \
+        "log0:2:1: `04/05/2026 09:30` could be 2026-05-04 or 2026-04-05, and no other date settles the order; set `date-order` to \
          `day-first` or `month-first`"
     );
     let mut reading = Reading::default();
@@ -438,18 +438,18 @@ fn what_is_wrong_is_named_with_line_and_column() {
     let good = "2026-05-11 08:00:00,60,5550100,5550200\n";
     assert_eq!(
         said(&format!("{header}{good}2026-05-11 08:10:00,\"a, while\",5550100,5550200\n")),
-        "log0:3:21: the duration `a, while` is no duration, such as 248 or 0:04:08"
+        "log0:3:21: the duration `a, while` is not a valid duration; expected a value such as 248 or 0:04:08"
     );
     let bad = "yesterday,60,5550100,5550200\n";
     assert_eq!(
         said(&format!("{header}{good}{bad}{good}")),
-        "log0:3:1: the start `yesterday` is no date"
+        "log0:3:1: the start `yesterday` is not a valid date"
     );
     assert!(
         said(&format!("{header}2026-05-11 08:00:00,60,5.5501E+06,5550200\n"))
-            .contains("a spreadsheet has cut")
+            .contains("a spreadsheet has truncated")
     );
-    assert!(said("start,duration,caller,callee\n").contains("no call below the header in line 1"));
+    assert!(said("start,duration,caller,callee\n").contains("no calls below the header in line 1"));
 }
 
 #[test]

@@ -199,6 +199,6 @@ mod tests {
         assert!(why(b"\xfd7zXZ\0...").contains("`xz -d`"));
         assert!(why(b"PK\x03\x04...").contains("as CSV"));
         let half = packed(TEXT.as_bytes());
-        assert!(why(&half[..half.len() / 2]).contains("damaged"));
+        assert!(why(&half[..half.len() / 2]).contains("corrupt"));
     }
 }
