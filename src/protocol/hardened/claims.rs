@@ -77,6 +77,12 @@ impl<O: Outbox> Step<'_, O> {
     pub(super) fn claimed(&mut self, id: JobId, of: ServerId, link: Link, term: Term) {
         let own = self.server.setup.id;
         let is_for_client = of == link.peer;
+        // A takeover waits for every living peer. If the claim is repeated, the LAN may lose all answers of this server.
+        let is_repeated = self.peer(link.peer).is_some_and(|peer| peer.mirrored >= link.round)
+            || self.server.jobs.get(id).is_some_and(|job| job.delegator == Some(link));
+        if is_repeated && !is_for_client && of != own {
+            self.deaf_peer = Some(link.peer);
+        }
         if let Some(job) = self.job(id)
             && is_for_client
             && job.is_owner

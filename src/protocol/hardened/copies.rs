@@ -40,7 +40,7 @@ impl<O: Outbox> Step<'_, O> {
         // The server that gives the job away may keep the second copy, if no other takes it.
         let last = job.delegator.map(|link| link.peer);
         let peers = &self.server.peers;
-        let first = peers.iter().position(|peer| peer.id > own).unwrap_or(0);
+        let first = self.start_of_ring();
         // The ring is gone through once for each rank. So a peer that turns out slow does not move the others.
         let rank = |peer: &Peer| match (Some(peer.id) == last, peer.reach, peer.is_slow) {
             (true, ..) => 3,
@@ -62,6 +62,18 @@ impl<O: Outbox> Step<'_, O> {
             return self.may_refuse(id);
         };
         self.send_copy_to(id, peer, at + 1);
+    }
+
+    /// The index of the peer that is asked first for a copy.
+    fn start_of_ring(&self) -> usize {
+        self.server.peers.iter().position(|peer| peer.id > self.server.setup.id).unwrap_or(0)
+    }
+
+    /// The place at which [`Self::send_copy`] goes on after this slow peer.
+    pub(super) fn place_after_slow_peer(&self, slow: ServerId) -> usize {
+        let count = self.server.peers.len();
+        let index = self.server.peers.iter().position(|peer| peer.id == slow).unwrap_or(0);
+        count + (index + count - self.start_of_ring()) % count + 1
     }
 
     /// Sends a copy in a new round, and goes on at the place `tried` of the ring if that is refused.
@@ -129,7 +141,7 @@ impl<O: Outbox> Step<'_, O> {
     pub(super) fn copy_is_there(&mut self, id: JobId, link: Link) {
         let Some(job) = self.job(id) else { return };
         let is_prompt = matches!(job.copy, Copy::Sending { timeouts: 0, .. });
-        job.copy = Copy::At(link);
+        (job.copy, job.aborted_copies) = (Copy::At(link), 0);
         let checking = std::mem::take(&mut job.checking);
         if let Some(peer) = self.peer(link.peer).filter(|_| is_prompt) {
             peer.is_slow = false;

@@ -100,8 +100,9 @@ impl<O: Outbox> Step<'_, O> {
             job.replica_of = None;
             if !job.is_owner && job.delegator.is_none() {
                 if !job.is_ended() {
-                    // Whoever it was taken over from before is not told that it was.
-                    self.hand_back(id);
+                    // A takeover by this server is undone. A later owner may have sent the fax, so its takeover is still told.
+                    let own = self.server.setup.id;
+                    self.server.adopted.retain(|it| it.job != id || it.term.server != own);
                 }
                 self.forget_and_discard(id);
             }
@@ -195,7 +196,7 @@ impl<O: Outbox> Step<'_, O> {
         self.accept_submitted(id);
         let Some(job) = self.job(id) else { return };
         // With second copies, this one is kept until there is another besides the helper's.
-        let keeps_copy = job.replica_of.is_some() || mirrors && job.is_owner && !other;
+        let keeps_copy = job.replica_of.is_some() || mirrors && !other;
         match &mut job.task {
             Task::Send(sending) => {
                 sending.phase = SendingPhase::With(link);

@@ -1,7 +1,7 @@
 //! Main control (59) of documents received for terminals: storing page by page (64), passing on to
 //! a helper, keeping the confirmed pages of a call that broke, showing on request.
 
-use super::job::{Inbound, Inquiry, Job, Page, Reception, Showing, Task, Whereabouts};
+use super::job::{Copy, Inbound, Inquiry, Job, Page, Reception, Showing, Task, Whereabouts};
 use super::{Mutant, Step};
 use crate::ids::{JobId, TerminalId};
 use crate::protocol::choice::Peers;
@@ -142,7 +142,9 @@ impl<O: Outbox> Step<'_, O> {
     fn make_room(&mut self) {
         let can_move = |job: &&Job| {
             let is_open = job.checking || job.inquiry.is_some();
-            job.is_idle() && job.accepted && !job.is_only_mirror() && !is_open
+            // A helper would have to keep the document: the owner does not know the next helper, and would not notice its death.
+            let stays = self.mirrors() && !job.is_owner && !matches!(job.copy, Copy::At(_));
+            job.is_idle() && job.accepted && !job.is_only_mirror() && !is_open && !stays
         };
         let oldest = self.server.jobs.iter().find(can_move).map(|job| job.id);
         if let Some(id) = oldest {

@@ -78,6 +78,9 @@ pub(super) struct Job {
     /// A mirror was replaced without a reply. It may still have its copy, and take the job over.
     #[serde(default)]
     pub(super) has_former_mirror: bool,
+    /// How many transfers of the second copy were aborted for taking too long, since one was last confirmed.
+    #[serde(default)]
+    pub(super) aborted_copies: u8,
     /// How long the retry timer was set for, while it is armed.
     pub(super) armed: Option<Span>,
 }
@@ -322,6 +325,7 @@ impl Job {
             inquiry: None,
             copy: Copy::None,
             has_former_mirror: false,
+            aborted_copies: 0,
             armed: None,
         }
     }

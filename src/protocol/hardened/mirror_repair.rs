@@ -9,6 +9,9 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::Outbox;
 use crate::protocol::message::Side;
 
+/// After so many aborted transfers of a second copy, the next one may take as long as it needs.
+const MAX_ABORTED_COPIES: u8 = 16;
+
 /// How an accepted job gets its second copy back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Repair {
@@ -84,24 +87,25 @@ impl<O: Outbox> Step<'_, O> {
         let (settings, has_document) = (self.settings, self.has_document(id));
         let Some(job) = self.job(id) else { return };
         let (checking, helper) = (job.checking, job.given_to().map(|link| link.peer));
-        let may_renew = has_document && !job.is_ended();
+        let (may_renew, aborted) = (has_document && !job.is_ended(), job.aborted_copies);
         let Copy::Sending { link, tried, gone, timeouts } = &mut job.copy else { return };
         let (link, tried, gone) = (*link, *tried, *gone);
         // The first timeout may be that of an earlier wait.
         let was_asked = *timeouts > 0;
-        let is_long_overdue =
-            was_asked && settings.confirm_after * u64::from(*timeouts) >= settings.check_after;
+        // A slow mirror can't be told from one that does not hear this server. So a transfer is aborted with exponential
+        // backoff: other peers are tried again, and a transfer still completes if all are slow.
+        let timeout = settings.check_after * if gone { 1 } else { 1 << (aborted / 2) };
+        let is_long_overdue = was_asked && settings.confirm_after * u64::from(*timeouts) >= timeout;
         *timeouts += u32::from(!is_long_overdue);
         if let Some(peer) = self.peer(link.peer) {
             peer.is_slow = true;
         }
-        // After a restart only this mirror knows who owns the job. A transfer in progress is aborted only for a peer
-        // that is not slow, so that one completes even if all are.
         let is_better = |peer: &&Peer| match (gone, peer.is_slow) {
             (true, false) => was_asked,
-            (false, true) => false,
-            _ => is_long_overdue,
+            (true, true) => is_long_overdue,
+            (false, _) => is_long_overdue && aborted < MAX_ABORTED_COPIES,
         };
+        // After a restart only this mirror knows who owns the job.
         let next = self
             .next_mirror(link.peer, helper)
             .filter(is_better)
@@ -112,14 +116,18 @@ impl<O: Outbox> Step<'_, O> {
         }
         if let Some(job) = self.job(id) {
             job.has_former_mirror |= gone;
+            job.aborted_copies += u8::from(!gone);
         }
         if let Some(peer) = next {
+            // If all peers count as slow, those after this one come before the former mirror again.
+            let is_slow = self.peer(peer).is_some_and(|peer| peer.is_slow);
+            let tried = if is_slow { self.place_after_slow_peer(peer) } else { 0 };
             if let Some(peer) = self.peer(peer) {
-                // Counts as slow until it confirms. If it refuses, no further transfer is aborted in its favour.
+                // Counts as slow until it confirms, so that another peer is tried next if it refuses.
                 peer.is_slow |= !gone;
             }
             self.drop_copy(id);
-            self.send_copy_to(id, peer, 0);
+            self.send_copy_to(id, peer, tried);
         } else {
             // The copy may have been lost in a stop. Only a copy carries the term: without it, two servers that have taken the job
             // over from each other would each wait for the other.

@@ -61,7 +61,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Setup;
 use super::choice::{self, Choose, Memory};
-use super::interface::{DiagnosisReason, Node, Outbox, Output, Timer};
+use super::interface::{DiagnosisReason, Node, Outbox, Output, Timer, Way};
 use super::line_queue::LineQueue;
 use super::message::{HandoverId, Message, Term};
 use super::parts::Parts;
@@ -142,6 +142,8 @@ struct Step<'a, O> {
     server: &'a mut Server,
     settings: &'a Settings,
     out: &'a mut O,
+    /// A peer that may not hear this server on the LAN. In this step, messages to it go over the PSTN as well.
+    deaf_peer: Option<ServerId>,
 }
 
 impl<O: Outbox> Step<'_, O> {
@@ -166,7 +168,11 @@ impl<O: Outbox> Step<'_, O> {
 
     fn send(&mut self, peer: ServerId, message: Message) {
         let way = self.way_of(peer, &message);
-        self.out.put(Output::Send { to: Node::Server(peer), message, way });
+        let to = Node::Server(peer);
+        self.out.put(Output::Send { to, message, way });
+        if self.deaf_peer == Some(peer) && way == Way::Lan && message.header().is_none() {
+            self.out.put(Output::Send { to, message, way: Way::Pstn });
+        }
     }
 
     /// Has the parts looked at that a job of the server's own needs.

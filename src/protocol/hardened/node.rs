@@ -18,7 +18,7 @@ impl Protocol for Server {
     }
 
     fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
-        let mut step = Step { server: self, settings, out };
+        let mut step = Step { server: self, settings, out, deaf_peer: None };
         match input {
             Input::Received { from, message } => step.receive(from, message),
             Input::Ringing { job, terminal } => step.ring(job, terminal),

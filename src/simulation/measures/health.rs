@@ -132,12 +132,16 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// The server that has dialled this job's current call before its `send-at` or outside its `hours`.
     pub(crate) fn calls_outside_window(&self, job: JobId) -> Option<ServerId> {
+        let call = &self.telephony[self.faxes.get(job).call?];
+        (call.kind == Kind::Outgoing && !self.may_be_dialled(job, call.dialled))
+            .then_some(call.server)
+    }
+
+    /// Whether a time is after the job's `send-at` and within its `hours`.
+    pub(crate) fn may_be_dialled(&self, job: JobId, at: Time) -> bool {
         let job = self.faxes.get(job);
-        let call = &self.telephony[job.call?];
         let hours = self.scenario.traffic[job.flow as usize].hours.as_ref();
-        let is_open = call.dialled >= job.due
-            && hours.is_none_or(|it| it.include(self.scenario.start, call.dialled));
-        (call.kind == Kind::Outgoing && !is_open).then_some(call.server)
+        at >= job.due && hours.is_none_or(|it| it.include(self.scenario.start, at))
     }
 
     /// The server of this job's current call.

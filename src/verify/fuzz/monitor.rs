@@ -196,7 +196,13 @@ impl Monitor {
             let hears_mirror = |owner| {
                 run.mirror_of(owner, job.id).is_none_or(|it| run.are_connected(now, owner, it))
             };
+            // Without failover, a client waits for its server to be back in service, whatever the peers have.
+            let is_turned_away = !run.scenario().failover
+                && run.is_draining(server)
+                && !job.accepted
+                && !job.whole_at.contains(&server);
             if is_on_hold(run, job.id)
+                || is_turned_away
                 || job.accepted && !run.owner_of(job.id).is_none_or(hears_mirror)
             {
                 continue;
@@ -212,8 +218,11 @@ impl Monitor {
             let could_help = |&peer: &ServerId| {
                 has_space(server, peer)
                     && if job.accepted {
-                        // A helper gives no fax back to its owner.
-                        run.has_spare_line(peer) && run.owner_of(job.id) != Some(peer)
+                        // A helper gives no fax back to its owner, nor on to a server that is no peer of the owner.
+                        let is_owners_peer = |owner| run.peers_of(owner).contains(&peer);
+                        run.has_spare_line(peer)
+                            && run.may_be_dialled(job.id, now)
+                            && run.owner_of(job.id).is_none_or(is_owners_peer)
                     } else {
                         job.whole_at.contains(&server) || can_copy(peer) && run.can_call(peer)
                     }
