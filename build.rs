@@ -9,8 +9,7 @@ use std::process::Command;
 use std::{env, fs, io};
 
 /// What the program is made of, beside the modules in `src`.
-const PARTS: [&str; 4] =
-    ["Cargo.toml", "Cargo.lock", "examples/own-protocol.rs", "scenarios/office-1993.toml"];
+const PARTS: [&str; 4] = ["Cargo.toml", "Cargo.lock", "examples/own-protocol.rs", "scenarios"];
 
 /// As many digits of a commit as tell it from all others.
 const DIGITS: usize = 10;

@@ -222,7 +222,10 @@ impl Layout {
             }
         }
         let named: Vec<_> = reading.columns.iter().map(|(_, column)| column.as_str()).collect();
-        Err(format!("no line has the columns {} with a date in the `start` column", named.join(", ")))
+        Err(format!(
+            "no line has the columns {} with a date in the `start` column",
+            named.join(", ")
+        ))
     }
 
     /// The column with the start of calls, or else with their answer or end.

@@ -17,7 +17,10 @@ const OTHERS: [(&[u8], &str); 5] = [
     (b"\xfd7zXZ\0", "the file is compressed with xz; decompress it with `xz -d`"),
     (b"BZh", "the file is compressed with bzip2; decompress it with `bzip2 -d`"),
     (b"\x28\xb5\x2f\xfd", "the file is compressed with zstd; decompress it with `zstd -d`"),
-    (b"PK\x03\x04", "the file is a zip archive or a workbook; extract it, or save the sheet as CSV"),
+    (
+        b"PK\x03\x04",
+        "the file is a zip archive or a workbook; extract it, or save the sheet as CSV",
+    ),
     (b"\xd0\xcf\x11\xe0", "the file is a workbook; save the sheet as CSV"),
 ];
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();

@@ -16,7 +16,7 @@ use super::study::origin::{self, Origin};
 use super::study::paper::Paper;
 use super::study::shard::Shard;
 use super::study::{Keeping, Place, Work, results, units, wrong};
-use super::{examples, file_name, options, queues, running, screen};
+use super::{examples, file_name, load, options, queues, running, screen};
 use crate::experiment::Source;
 use crate::experiment::design::{Design, path_of, variations};
 use crate::experiment::stopping::{Precision, Stopping};
@@ -27,17 +27,17 @@ use crate::report::origin::Command;
 use crate::report::page::FILE;
 use crate::report::words;
 use crate::report::{comparison, json};
-use crate::scenario::{Axis, Combine, Constraint, Loaded, Overrides, Scenario, Study, load};
+use crate::scenario::{Axis, Combine, Constraint, Loaded, Overrides, Scenario, Study};
 use crate::statistics::interval::LEVEL;
 use crate::units::Span;
 
 const EXAMPLES: &str = "  faxsim compare office.toml
-  faxsim compare office.toml --rules conventional,hardened --vary load=0.5..2:0.25
+  faxsim compare office.toml --policy conventional,hardened --vary load=0.5..2:0.25
   faxsim compare office.toml --vary server1.lines=1..4 --vary server2.lines=1..4 \\
       --only \"server1.lines <= server2.lines\" --list
   faxsim compare office.toml --metric lost,delivery_time.p95 --precision delivery_time.p95=5%
   faxsim compare office.toml --set length=\"1000 h\" --warm-up \"10 h\" --batches 30
-  faxsim compare office.toml --replications 1000 --out study    # interrupt it, and go on
+  faxsim compare office.toml --replications 1000 --out study    # can be interrupted and resumed
   faxsim compare office.toml --vary load=0.5..2:0.5 --report study --open
   faxsim compare office.toml --vary load=0.5..2:0.5 --report study --figure-size 85x60
   faxsim compare office.toml --out study --shard 0/4            # then faxsim merge study";
@@ -66,11 +66,11 @@ const REPLICATIONS: u32 = 20;
 /// The most replications that a precision may take where nobody says how many.
 const MOST_REPLICATIONS: u32 = 10_000;
 
-/// Compare rules, and variations of a scenario, over many runs
+/// Compare policies and variations of a scenario over many runs
 ///
-/// All rules meet the same faxes, pages and faults, run by run. For each metric the tables show the mean, the
-/// difference from a baseline, and whether that is better, worse or not told apart. With --out all values are
-/// kept as CSV and JSON. Options that you leave out are taken from the section `study` of the scenario.
+/// In each replication, all policies get the same faxes, pages and faults. For each metric, a table shows the mean, the
+/// difference from the baseline, and whether that is significant. --out saves all values as CSV and JSON. Options that
+/// you leave out are taken from the scenario's `[study]` table.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag of the command line")]
@@ -78,64 +78,61 @@ pub(super) struct Compare {
     /// The scenario file
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Changes a value of the file in all runs, such as `server1.lines=6`; can be repeated
+    /// Override a scenario value in all runs, such as `server1.lines=6`; repeatable
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<String>,
-    /// Which rules to compare, separated by commas
-    #[arg(long, value_name = "RULES", value_delimiter = ',')]
+    /// The policies to compare, separated by commas
+    #[arg(long, visible_alias = "policy", value_name = "POLICY", value_delimiter = ',')]
     rules: Vec<String>,
-    /// The rules that the others are compared with; the first ones, unless you say otherwise
-    #[arg(long, value_name = "RULES")]
+    /// The policy that the others are compared with [default: the first]
+    #[arg(long, value_name = "POLICY")]
     baseline: Option<String>,
-    /// Runs with each of several values: a list such as load=0.5,1,2, or a range such as server1.lines=1..8
-    /// or answers.rate=10..60:10 /h. Can be repeated; then all combinations are run
+    /// Vary a scenario value over a list such as load=0.5,1,2, or a range such as server1.lines=1..8
+    /// or answers.rate=10..60:10 /h. If repeated, all combinations are run
     #[arg(long, value_name = "PATH=VALUES")]
     vary: Vec<String>,
-    /// Combines the first value of each --vary with the first of the others, the second with the second, and
-    /// so on
+    /// Pair the values of the --vary options by position instead of running all combinations
     #[arg(long)]
     lockstep: bool,
-    /// Runs only combinations for which this is true, such as "server1.lines <= server2.lines"; can be
-    /// repeated
+    /// Run only the combinations that satisfy this, such as "server1.lines <= server2.lines"; repeatable
     #[arg(long, value_name = "COMPARISON")]
     only: Vec<String>,
-    /// Which metrics to show, separated by commas; `faxsim metrics` lists all
+    /// The metrics to show, separated by commas; `faxsim metrics` lists them
     #[arg(long = "metric", value_name = "NAME", value_delimiter = ',')]
     metrics: Vec<String>,
-    /// Leaves out the beginning of every run: so much time, or with `mser-5` as much as pilot runs show to be
-    /// different
+    /// Exclude a warm-up period from every run: a duration, or `mser-5` to estimate it from pilot runs
     #[arg(long, value_name = "TIME")]
     warm_up: Option<String>,
-    /// How many runs to make of each combination; with --precision, at most
+    /// Number of runs per combination; with --precision, the maximum
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..))]
     replications: Option<u32>,
-    /// Makes one long run instead of many, and cuts it into so many parts, each of which counts as a run
+    /// Use batch means: split one long run into N batches, each of which counts as a replication
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(2..=10_000))]
     batches: Option<u32>,
-    /// Makes as many runs as it takes to know the mean of this metric so well, such as `delivery_time.p95=5%`
-    #[arg(long, value_name = "METRIC=SHARE")]
+    /// Add replications until this metric's confidence interval is this narrow, such as `delivery_time.p95=5%`
+    #[arg(long, value_name = "METRIC=PERCENT")]
     precision: Option<String>,
     #[command(flatten)]
     keeping: Keeping,
-    /// The same as --out, with a report: index.html, a page with pictures of the results
+    /// Like --out, and also write plots and a report, index.html
     #[arg(long, value_name = "DIR", group = "folder")]
     report: Option<PathBuf>,
     #[command(flatten)]
     paper: Paper,
-    /// Opens the report in your browser
+    /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
-    /// Does only one part of the work, to share it with other machines: K/N with K from 0, or `slurm` or
-    /// `kubernetes/N` in their array jobs. `faxsim merge` puts the parts together
+    /// Run one shard of the study: K/N with K from 0, or `slurm` or `kubernetes/N` in an array job. `faxsim merge`
+    /// combines the shards
     #[arg(long, value_name = "K/N", requires = "folder", conflicts_with = "precision", value_parser = Shard::parse)]
     shard: Option<Shard>,
-    /// Lists what would be run, and runs nothing
+    /// List the planned runs without running them
     #[arg(long)]
     list: bool,
-    /// How results are printed
+    /// Output format
     #[arg(long, value_name = "FORMAT", default_value = "table")]
     format: Format,
-    /// Prints the findings as JSON: the worst cases and the best policy, and all that `--format json` has
+    /// Print the findings as JSON: the worst cases and the best policy, plus everything in `--format json`
     #[arg(long, conflicts_with_all = ["format", "list", "shard"])]
     json: bool,
 }
@@ -143,11 +140,11 @@ pub(super) struct Compare {
 /// How what was found is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
-    /// Tables for people
+    /// Human-readable tables
     Table,
-    /// A row for each metric of each variation under each of the rules
+    /// One row per variation, policy and metric
     Csv,
-    /// The same as JSON
+    /// The same rows as JSON
     Json,
 }
 
@@ -204,7 +201,7 @@ impl Compare {
             let units: Vec<_> = units.map(|(_, unit)| unit).collect();
             work.work_off(&units)?;
             return screen::print(&format!(
-                "shard {} of {} is done, {} replications; `faxsim merge {}` puts all together\n",
+                "shard {} of {} is done ({} replications); combine the shards with `faxsim merge {}`\n",
                 shard.number,
                 shard.count,
                 units.len(),
@@ -215,10 +212,7 @@ impl Compare {
         let (plan, revision) = (&design.plan, work.journal.revision());
         let found: Vec<_> = findings.all(LEVEL).collect();
         if found.iter().all(|finding| finding.mean.is_none()) {
-            return Err(Failure::new(
-                Exit::Vacuous,
-                "no run has anything to take these metrics from",
-            ));
+            return Err(Failure::new(Exit::Vacuous, "these metrics have no value in any run"));
         }
         if let Place::Users(folder, ..) = &place {
             place.confirm()?;
@@ -252,13 +246,16 @@ impl Compare {
             if let Some(remark) = remark {
                 text = format!("{}\n\n{remark}.\n", text.trim_end());
             }
+            if let Some(folder) = &self.report {
+                text = format!("{}\n\n{}", text.trim_end(), results::report_location(folder));
+            }
         }
         screen::print(&text)?;
         if stopping.is_met(&findings, LEVEL) {
             return Ok(());
         }
         let message = format_args!(
-            "{} replications are too few for this precision; raise --replications, or ask for less",
+            "{} replications did not reach this precision; raise --replications, or relax --precision",
             stopping.most
         );
         Err(Failure::new(Exit::Undecided, message))
@@ -296,12 +293,12 @@ impl Compare {
         let rules: Vec<&str> = if self.rules.is_empty() {
             study.rules.as_deref().unwrap_or(&RULES).to_vec()
         } else {
-            self.rules.iter().map(|name| known("--rules", name)).collect::<Result<_, _>>()?
+            self.rules.iter().map(|name| known("--policy", name)).collect::<Result<_, _>>()?
         };
         if let Some(twice) = (1..rules.len()).find(|&it| rules[..it].contains(&rules[it])) {
             return Err(usage(format!(
-                "the rules `{}` are named twice; name each once",
-                rules[twice]
+                "the policy `{}` is listed twice",
+                words::policy(rules[twice])
             )));
         }
         let baseline = match &self.baseline {
@@ -309,7 +306,10 @@ impl Compare {
             None => study.baseline.filter(|_| self.rules.is_empty()).unwrap_or(rules[0]),
         };
         let baseline = rules.iter().position(|it| *it == baseline).ok_or_else(|| {
-            usage(format!("the baseline `{baseline}` is not among the rules; add it to them"))
+            let baseline = words::policy(baseline);
+            usage(format!(
+                "the baseline `{baseline}` is not among the policies; add it to --policy"
+            ))
         })?;
         let metrics: Vec<&str> = if !self.metrics.is_empty() {
             self.metrics.iter().map(String::as_str).collect()
@@ -319,12 +319,12 @@ impl Compare {
             METRICS.to_vec()
         };
         if let Some(twice) = (1..metrics.len()).find(|&it| metrics[..it].contains(&metrics[it])) {
-            return Err(usage(format!("the metric `{}` is named twice", metrics[twice])));
+            return Err(usage(format!("the metric `{}` is listed twice", metrics[twice])));
         }
         let mut variations = self.variations(study).map_err(usage)?;
         if self.set.iter().any(|option| path_of(option) == "rules") {
             return Err(usage(
-                "rules are compared; name them with --rules, not with --set".to_owned(),
+                "choose the policies to compare with --policy, not with --set".to_owned(),
             ));
         }
         for (variation, warm_up) in variations.iter_mut().zip(warm_ups) {
@@ -332,7 +332,7 @@ impl Compare {
         }
         if variations.is_empty() {
             return Err(usage(
-                "no variation is left; what is asked of them never holds".to_owned(),
+                "no variation satisfies the conditions of --only or `only`".to_owned(),
             ));
         }
         let name = self.file.display().to_string();
@@ -363,7 +363,7 @@ impl Compare {
             if let Some(last) = axis.stops_short(text) {
                 let _ = writeln!(
                     io::stderr(),
-                    "note: --vary {text} goes in steps of 1, up to {last}; other steps stand after a colon, as in load=0.5..2:0.5"
+                    "note: --vary {text} has a step of 1, so it ends at {last}; give another step after a colon, as in load=0.5..2:0.5"
                 );
             }
         }
@@ -383,8 +383,7 @@ impl Compare {
             let usual = if plan.batches > 1 { 1 } else { REPLICATIONS };
             let most = said.or(study.replications).unwrap_or(usual);
             if most == 1 && plan.batches == 1 {
-                let message = "one run says nothing of how sure it is; ask for more --replications, or \
-                               for --batches of it";
+                let message = "a single run gives no confidence interval; raise --replications, or use --batches";
                 return Err(Failure::new(Exit::Usage, message));
             }
             return Ok(Stopping { most, precision: None });
@@ -392,7 +391,7 @@ impl Compare {
         let wrong =
             |what: String| Failure::new(Exit::Usage, format_args!("--precision {text}: {what}"));
         let Some((metric, share)) = text.split_once('=') else {
-            return Err(wrong("write METRIC=SHARE, such as delivery_time.p95=5%".to_owned()));
+            return Err(wrong("write METRIC=PERCENT, such as delivery_time.p95=5%".to_owned()));
         };
         let metric =
             plan.metrics.iter().position(|it| it.name == spelled(metric.trim())).ok_or_else(
@@ -400,8 +399,8 @@ impl Compare {
             )?;
         let percent = share.trim().strip_suffix('%').and_then(|it| it.trim().parse::<f64>().ok());
         let share = percent.map(|percent| percent / 100.0).filter(|share| *share > 0.0);
-        let share =
-            share.ok_or_else(|| wrong("the share is a percentage such as 5%".to_owned()))?;
+        let share = share
+            .ok_or_else(|| wrong("the precision must be a percentage, such as 5%".to_owned()))?;
         let most = said.unwrap_or(MOST_REPLICATIONS);
         Ok(Stopping { most, precision: Some(Precision { metric, share }) })
     }
@@ -412,6 +411,7 @@ impl Compare {
             let _ = writeln!(text, "{:>6}  {}", number + 1, variation.name);
         }
         let metrics: Vec<_> = plan.metrics.iter().map(|metric| metric.name.as_str()).collect();
+        let policies: Vec<_> = plan.rules.iter().map(|name| words::policy(name)).collect();
         let variations = plan.variations.len();
         let runs = variations as u64 * plan.rules.len() as u64 * u64::from(stopping.most);
         let (at_most, of_each) = match &self.precision {
@@ -424,10 +424,10 @@ impl Compare {
         };
         let _ = write!(
             text,
-            "variations  {variations}\nrules       {}\nbaseline    {}\nmetrics     {}\n\
+            "variations  {variations}\npolicies    {}\nbaseline    {}\nmetrics     {}\n\
              replications of each  {at_most}{}{in_batches}{of_each}\nruns        {at_most}{runs}\n",
-            plan.rules.join(", "),
-            plan.baseline(),
+            policies.join(", "),
+            words::policy(plan.baseline()),
             metrics.join(", "),
             stopping.most,
         );
@@ -456,8 +456,8 @@ fn warm_ups(design: &Design, jobs: Option<NonZeroUsize>) -> Result<Vec<Span>, Fa
         WarmUp::Lasts(span) => Ok(span),
         WarmUp::NotOver => {
             let message = format_args!(
-                "pilot runs of the variation {} are too short to tell when they have settled down; make them \
-                 longer, or give --warm-up as a time",
+                "the pilot runs of the variation {} are too short to reach a steady state; raise `length`, or give \
+                 --warm-up as a duration",
                 variation.name
             );
             Err(Failure::new(Exit::Undecided, message))
@@ -478,9 +478,9 @@ fn headline(scenario: &Scenario, plan: &Plan, made: &[u32]) -> String {
         _ => format!("{count} {what}s"),
     };
     let rules = match &plan.rules[..] {
-        [rules] => format!("rules {rules}"),
-        several => format!("{} rules", several.len()),
+        [policy] => format!("policy {}", words::policy(policy)),
+        several => format!("{} policies", several.len()),
     };
     let variations = one(plan.variations.len(), "variation");
-    format!("{title}{variations}, {rules}, {each} of each\n\n")
+    format!("{title}{variations}, {rules}, {each} each\n\n")
 }

@@ -9,8 +9,13 @@ use crate::units::{Span, Time};
 
 /// BLAKE3 of a scenario file, of what else is read beside it, and of the rows of its logs.
 pub(super) fn fingerprint(loaded: &Loaded, beside: &str) -> String {
+    fingerprint_as(loaded.text(), loaded, beside)
+}
+
+/// The fingerprint that a scenario would have if its file had this text.
+pub(super) fn fingerprint_as(text: &str, loaded: &Loaded, beside: &str) -> String {
     let mut hash = blake3::Hasher::new();
-    hash.update(loaded.text().as_bytes());
+    hash.update(text.as_bytes());
     hash.update(beside.as_bytes());
     for traffic in &loaded.scenario.traffic {
         if let Arrivals::Log(replay) = &traffic.arrivals {

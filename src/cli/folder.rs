@@ -153,7 +153,9 @@ fn may_be_replaced(place: &Path, force: bool, command: &Command) -> Result<(), F
         Some(origin)
             if !force && !origin.command.words.is_empty() && origin.command != *command =>
         {
-            refuse("contains the output of a different command; choose another folder or use --force")
+            refuse(
+                "contains the output of a different command; choose another folder or use --force",
+            )
         }
         _ => Ok(()),
     }

@@ -12,12 +12,13 @@ use crate::scenario::{self, ScenarioKey};
 
 const EXAMPLES: &str = "  faxsim keys
   faxsim keys storage
+  faxsim keys MTBF
   faxsim keys servers. lines";
 
-/// List the keys of scenario files: what they mean, their values and defaults
+/// List or search the scenario keys, with their meanings, values and defaults
 ///
-/// NAME in the name of a table stands for a name that you give. Columns are separated by tabs where the output is not a
-/// terminal.
+/// NAME in a table's name stands for a name of your choice. When the output is not a terminal, columns are separated by
+/// tabs.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Keys {

@@ -19,7 +19,9 @@ fn describe(kind: &str, s: &str) -> String {
         "UNSENT" | "KILLED" => record("jobs that ended without a call"),
         "PROXY" => record("faxes sent by another server"),
         "inside" => format!("internal call{s} (between the site's own numbers)"),
-        "other calls" => format!("other call{s} (on the site's other numbers, or not logged as fax)"),
+        "other calls" => {
+            format!("other call{s} (on the site's other numbers, or not logged as fax)")
+        }
         "other rows" => format!("trailing row{s} (after the last call)"),
         "legs" => format!("extra call leg{s} (of calls already counted)"),
         "doubles" => format!("duplicate row{s} (present in two files)"),

@@ -21,22 +21,22 @@ const EXAMPLES: &str = "  faxsim merge study
 /// Missing replications that are named.
 const MOST_MISSING: usize = 10;
 
-/// Put together the parts of a study that several machines have run
+/// Combine the shards of a study that ran on several machines
 ///
-/// Writes runs.csv, summary.csv and summary.json into the folder, exactly as `faxsim compare` does when it
-/// runs everything itself. If runs are missing, it says which; parts that contradict each other are refused.
+/// Writes runs.csv, summary.csv and summary.json into the folder, exactly as `faxsim compare` does on one machine. Missing
+/// runs are listed, and shards that contradict each other are rejected.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Merge {
-    /// The folder that the machines share
+    /// The study folder that the machines share
     #[arg(value_name = "DIR")]
     folder: PathBuf,
-    /// Also writes a report: index.html, a page with pictures of the results
+    /// Also write plots and a report, index.html
     #[arg(long)]
     report: bool,
     #[command(flatten)]
     paper: Paper,
-    /// How results are printed
+    /// Output format
     #[arg(long, value_name = "FORMAT", default_value = "table")]
     format: Format,
 }
@@ -48,10 +48,13 @@ impl Merge {
         let refuse =
             |why: &str| Failure::new(Exit::Usage, format_args!("{} {why}", folder.display()));
         let origin = Origin::read(folder)?
-            .ok_or_else(|| refuse("holds no study; name the folder of faxsim compare --out"))?;
+            .ok_or_else(|| refuse("holds no study; give the folder of `faxsim compare --out`"))?;
         if origin.precision.is_some() {
-            return Err(refuse("holds a study with a precision; faxsim compare goes on with it"));
+            return Err(refuse(
+                "holds a study with --precision, which has no shards; continue it with `faxsim compare`",
+            ));
         }
+        origin.follow_spelling(folder);
         let plan =
             origin.plan().ok_or_else(|| refuse("holds a study of another version of faxsim"))?;
         let mut journal = Journal::read(folder, &plan, &origin.measured())?;
@@ -69,7 +72,7 @@ impl Merge {
                 more => format!(", and {more} more"),
             };
             let message = format_args!(
-                "{} of {} replications are missing: {}{more}; run the shards that have them once more",
+                "{} of {} replications are missing: {}{more}; rerun their shards",
                 missing.len(),
                 units.len(),
                 named.join(", "),

@@ -11,13 +11,13 @@ use crate::record::metrics::{Metric, all};
 use crate::report::tables;
 
 const EXAMPLES: &str = "  faxsim metrics
-  faxsim metrics takeover
+  faxsim metrics blocking
   faxsim metrics waiting time";
 
-/// List the metrics: their names, units and what they measure
+/// List or search the metrics, with their units and definitions
 ///
-/// SERVER, LAN, BRIDGE, TRUNK and TRAFFIC in a name stand for the name of one, SPAN for any span of time, as
-/// in `within(5 min)`. Columns are separated by tabs where the output is not a terminal.
+/// SERVER, LAN, BRIDGE, TRUNK and TRAFFIC stand for a component's name, and SPAN for a duration, as in `within(5 min)`.
+/// When the output is not a terminal, columns are separated by tabs.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Metrics {

@@ -13,6 +13,7 @@ mod facts;
 mod fingerprint;
 mod folder;
 mod fuzz;
+mod help;
 mod job_file;
 mod judged;
 mod keys;
@@ -33,6 +34,7 @@ mod run;
 mod running;
 mod schema;
 mod screen;
+mod spelling;
 mod study;
 mod test;
 mod trace;
@@ -46,7 +48,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::LazyLock;
 
-use clap::{Args, Parser, Subcommand};
+use clap::{Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 pub use exit::{Exit, Failure};
 use fingerprint::fingerprint;
@@ -54,10 +56,10 @@ use fingerprint::fingerprint;
 use crate::record::revision::REVISION;
 use crate::report::origin;
 use crate::report::words::set_program;
-use crate::scenario::{Loaded, Overrides, Problem, load};
+use crate::scenario::{self, Loaded, Overrides, Problem};
 use crate::systems::{self, Entry};
 
-/// Simulates networks of fax servers: how many lines they need, and what happens when one fails.
+/// Simulate a network of fax servers: size its lines, compare load sharing policies, and test failover.
 #[derive(Debug, Parser)]
 #[command(name = "faxsim", version = VERSION.as_str(), arg_required_else_help = true, after_help = Exit::help())]
 #[command(subcommand_required = true, max_term_width = 100)]
@@ -121,10 +123,10 @@ struct ScenarioArguments {
     /// The scenario file
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Draws other random numbers: any whole number
+    /// Random seed: any non-negative integer
     #[arg(long, value_name = "N")]
     seed: Option<u64>,
-    /// Changes a value of the file, such as `server1.lines=6` or `length="2 h"`; can be repeated
+    /// Override a scenario value, such as `server1.lines=6` or `length="2 h"`; repeatable
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<String>,
 }
@@ -172,7 +174,7 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     if arguments.len() == 1 && window::is_own() {
         return window::stay();
     }
-    let done = match Cli::try_parse_from(arguments) {
+    let done = match parse(arguments) {
         Ok(cli) => cli.command.run(),
         Err(refusal) if refusal.use_stderr() => {
             let _ = refusal.print();
@@ -181,6 +183,19 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
         Err(help) => screen::print(&help.render().ansi().to_string()),
     };
     done.map_or_else(Failure::say, |()| Exit::Fine)
+}
+
+fn parse(arguments: Vec<OsString>) -> Result<Cli, clap::Error> {
+    let matches = help::grouped(Cli::command()).try_get_matches_from(arguments)?;
+    if let Some((_, options)) = matches.subcommand() {
+        spelling::follow_options(options);
+    }
+    Cli::from_arg_matches(&matches)
+}
+
+/// Loads a scenario, and from then on names policies as its file does.
+fn load(path: &Path, overrides: &Overrides) -> Result<Loaded, Problem> {
+    scenario::load(path, overrides).inspect(|loaded| spelling::follow_scenario(loaded.text()))
 }
 
 /// The last part of a path, as on a command line, where no name is taken for an option.

@@ -1,5 +1,6 @@
 //! `faxsim new`: a scenario to start from, or a protocol.
 
+mod example;
 mod from_log;
 mod protocol;
 mod site;
@@ -21,36 +22,62 @@ use crate::scenario::{is_device, template};
 
 const EXAMPLES: &str = "  faxsim new
   faxsim new office.toml
+  faxsim new site.toml --example office-1993
   faxsim new my.toml --servers 2 --lines 8 --faxes 3000/day --pages 2.5
   faxsim new site.toml --from-log /var/spool/hylafax/etc/xferfaxlog*
   faxsim new site.toml --from-log Master.csv --fax-numbers 5550100
   faxsim new my-protocol --protocol mine
   faxsim new playground.html --playground";
 
+/// The options that describe something other than a shipped example.
+const OTHER_SOURCES: [&str; 9] = [
+    "servers",
+    "lines",
+    "channels",
+    "faxes",
+    "received",
+    "pages",
+    "logs",
+    "protocol",
+    "playground",
+];
+
 /// Write a scenario to start from
 ///
-/// With numbers of your site it is that site on a business day; numbers that you leave out are assumed, and the
-/// file says which. Without any it is an office that shows what a scenario can hold. With a protocol it is a program
-/// of your own, in which every command knows that.
+/// Given your site's figures, it describes that site on a business day, and marks the figures that it had to assume.
+/// Without options it writes a commented template. --example writes one of the shipped scenarios. --protocol writes a Rust
+/// package: a faxsim in which every command accepts your own protocol.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct New {
-    /// Writes it into this new file, instead of printing it
+    /// The file to create; without it, the scenario is printed
     #[arg(value_name = "FILE")]
     file: Option<PathBuf>,
+    /// Write this shipped example, such as office-1993, with the files that it needs
+    #[arg(long, value_name = "NAME", conflicts_with_all = OTHER_SOURCES)]
+    example: Option<String>,
+    /// List the shipped examples
+    #[arg(long, exclusive = true)]
+    list_examples: bool,
     #[command(flatten)]
     numbers: site::Numbers,
     #[command(flatten)]
     from_log: FromLog,
     #[command(flatten)]
     protocol: Protocol,
-    /// Writes the simulator itself as a page for browsers, which opens with an office and takes other scenarios
+    /// Write the simulator as a web page, which starts with an example office and accepts other scenarios
     #[arg(long, requires = "file", conflicts_with_all = ["protocol", "logs"])]
     playground: bool,
 }
 
 impl New {
     pub(super) fn run(&self) -> Result<(), Failure> {
+        if self.list_examples {
+            return screen::print(&example::list());
+        }
+        if let Some(name) = &self.example {
+            return example::write(name, self.file.as_deref());
+        }
         if let (true, Some(file)) = (self.playground, &self.file) {
             let page = what_if::playground().map_err(|why| Failure::new(Exit::Usage, why))?;
             return write_new(file, &page);
@@ -80,8 +107,9 @@ impl New {
         };
         write_new(path, &model.text)?;
         let file = words::file(path);
-        let next =
-            format!("\n{file} is written; `faxsim run {file} --set load=2` has twice the faxes\n");
+        let next = format!(
+            "\nWrote {file}. To simulate twice the traffic: `faxsim run {file} --set load=2`\n"
+        );
         screen::print(&(model.account()? + &next))
     }
 }
@@ -89,13 +117,15 @@ impl New {
 /// Writes a file that is not there yet, whole or not at all.
 fn write_new(path: &Path, text: &str) -> Result<(), Failure> {
     if is_device(path) {
-        let message =
-            format_args!("Windows takes {} for a device; name another file", path.display());
+        let message = format_args!(
+            "{} is a reserved device name on Windows; choose another name",
+            path.display()
+        );
         return Err(Failure::new(Exit::Usage, message));
     }
     let mut file = File::create_new(path).map_err(|error| match error.kind() {
         ErrorKind::AlreadyExists => {
-            let message = format_args!("{} is there already; name another file", path.display());
+            let message = format_args!("{} already exists; choose another name", path.display());
             Failure::new(Exit::Usage, message)
         }
         _ => Failure::writing(path, error),

@@ -6,6 +6,7 @@ use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Arg, Command, Error};
 
 use super::exit::{Exit, Failure};
+use crate::report::words;
 use crate::scenario::{self, Scenario, hint, quoted_list};
 
 /// The rules of this name in a scenario, or what is wrong with it; `define` says how to define a policy.
@@ -18,13 +19,14 @@ pub(super) fn known(
     let known = scenario.rule_names();
     let written = scenario::as_written(name);
     known.iter().find(|rules| **rules == written).copied().ok_or_else(|| {
+        let shown: Vec<_> = known.iter().map(|name| words::policy(name).into_owned()).collect();
         let otherwise = || match written.split_once('/') {
             Some(("seed" | "hardened", _)) => define.to_owned(),
-            _ => format!("write some of {}", quoted_list(&known)),
+            _ => format!("choose from {}", quoted_list(&shown)),
         };
         let message = format_args!(
-            "{option} {name}: there are no such rules; {}",
-            hint(&written, &known, otherwise)
+            "{option} {name}: there is no such policy; {}",
+            hint(name, &shown, otherwise)
         );
         Failure::new(Exit::Usage, message)
     })
@@ -43,6 +45,11 @@ impl TypedValueParser for Checkable {
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
         let names = scenario::rule_names().into_iter().filter(|name| *name != "ideal-pool");
-        Some(Box::new(names.map(PossibleValue::new)))
+        Some(Box::new(names.map(|name| PossibleValue::new(shown_name(name)))))
     }
+}
+
+/// Help and completions are printed before any option has chosen a spelling.
+fn shown_name(name: &str) -> String {
+    name.strip_prefix("seed").map_or_else(|| name.to_owned(), |rest| format!("patent{rest}"))
 }

@@ -8,7 +8,7 @@ use crate::scenario::hint;
 /// What is looked for.
 #[derive(Debug, Args)]
 pub(super) struct Words {
-    /// Lists only what has this word in its name or its meaning; of several words, all
+    /// List only the entries whose name or description contains all of these words
     #[arg(value_name = "WORD")]
     words: Vec<String>,
 }
@@ -38,9 +38,12 @@ impl Words {
         let unknown =
             |word: &&String| !names.iter().any(|name| name.to_lowercase().contains(*word));
         let word = words.iter().find(unknown).unwrap_or(&words[0]);
-        let everything = || "without a word, all are listed".to_owned();
-        let message =
-            format!("nothing has `{}`; {}", self.words.join(" "), hint(word, &names, everything));
+        let everything = || "leave out the search words to list everything".to_owned();
+        let message = format!(
+            "nothing matches `{}`; {}",
+            self.words.join(" "),
+            hint(word, &names, everything)
+        );
         Err(Failure::new(Exit::Usage, message))
     }
 }

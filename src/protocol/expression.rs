@@ -258,9 +258,7 @@ impl<'t> Parser<'t> {
             && power >= least
         {
             if compared && power == COMPARISON {
-                return Err(
-                    self.wrong("comparisons cannot be chained; join them with `and`")
-                );
+                return Err(self.wrong("comparisons cannot be chained; join them with `and`"));
             }
             compared = power == COMPARISON;
             self.advance();

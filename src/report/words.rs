@@ -1,9 +1,11 @@
 //! Numbers in a person's words: "1 min 32 s", "3.40 MiB", "12.3 %". Rounded for reading; files get
 //! the exact values.
 
+use std::borrow::Cow;
 use std::fmt;
 use std::path::Path;
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::units::{Date, Span, Time};
 
@@ -36,6 +38,22 @@ pub(crate) fn program() -> &'static str {
 /// From now on it is called so.
 pub(crate) fn set_program(name: String) {
     let _ = PROGRAM.set(name);
+}
+
+/// Whether prose calls the patent's policy `patent`. Results and stored files always call it `seed`.
+static SAYS_PATENT: AtomicBool = AtomicBool::new(false);
+
+/// Chooses the name of the patent's policy in prose. The command line passes `false` if the user wrote `seed`.
+pub(crate) fn set_says_patent(says_patent: bool) {
+    SAYS_PATENT.store(says_patent, Ordering::Relaxed);
+}
+
+/// The display name of a policy, with its selection strategy if it has one. Not for CSV, JSON or file names.
+pub(crate) fn policy(name: &str) -> Cow<'_, str> {
+    match name.strip_prefix("seed").filter(|_| SAYS_PATENT.load(Ordering::Relaxed)) {
+        Some(rest) if rest.is_empty() || rest.starts_with('/') => format!("patent{rest}").into(),
+        _ => name.into(),
+    }
 }
 
 /// A file on a command line, where no name is taken for an option.

@@ -144,7 +144,8 @@ fn resolve(keys: HeadKeys, table: &Table, reader: &Reader) -> Result<LogHead, Pr
     } = keys;
     let policy = |name: &str| policies::choose(&policies, name, []);
     let Some(rules) = settings.rules_of(name, policy).filter(|rules| !rules.are_ideal()) else {
-        let message = format!("`{name}` has a single dispatcher that never fails; choose another policy");
+        let message =
+            format!("`{name}` has a single dispatcher that never fails; choose another policy");
         return Err(reader.problem_of_keys(table, &["rules"], &message));
     };
     Ok(LogHead { rules, servers, lines, room, dials, jobs, tidied, budget })
@@ -171,9 +172,8 @@ impl ActionLog {
         });
         let Some((_, end, _)) = lines.by_ref().find(|(.., line)| line.trim_end() == SEPARATOR)
         else {
-            let message = format!(
-                "the `{SEPARATOR}` line between the header and the actions is missing"
-            );
+            let message =
+                format!("the `{SEPARATOR}` line between the header and the actions is missing");
             return Err(source(text).problem(&Place::File(text.len()..text.len()), message));
         };
         let lines = lines.filter_map(|(number, begin, line)| {

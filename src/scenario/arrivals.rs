@@ -70,8 +70,7 @@ pub(super) fn resolve_traffic(
         Arrivals::Poisson { stages, period, mix: mix(&mut keys, table, reader)? }
     } else if let Some(interval) = keys.interval.take() {
         if interval.mean() == 0.0 {
-            let message =
-                "`interval` is zero, which would generate faxes without end; make it greater \
+            let message = "`interval` is zero, which would generate faxes without end; make it greater \
                  than zero";
             return Err(reader.problem_of_keys(table, &["interval"], message));
         }
@@ -79,18 +78,17 @@ pub(super) fn resolve_traffic(
     } else if let (Some(sources), Some(think_time)) = (keys.sources, keys.think_time.take()) {
         let mix = mix(&mut keys, table, reader)?;
         if !matches!(mix.route, Route::ToFacsimile(..) | Route::BetweenTerminals(..)) {
-            let message =
-                "`sources` requires faxes that clients send to one recipient each";
+            let message = "`sources` requires faxes that clients send to one recipient each";
             return Err(reader.problem_of_keys(table, &["sources"], message));
         }
         if think_time.mean() == 0.0 {
-            let message =
-                "`think-time` is zero, which would generate faxes without end; make it greater \
+            let message = "`think-time` is zero, which would generate faxes without end; make it greater \
                  than zero";
             return Err(reader.problem_of_keys(table, &["think-time"], message));
         }
         if keys.batch != Distribution::Constant(1.0) {
-            let message = "each of the `sources` has only one fax in progress at a time; remove `batch`";
+            let message =
+                "each of the `sources` has only one fax in progress at a time; remove `batch`";
             return Err(reader.problem_of_keys(table, &["batch"], message));
         }
         Arrivals::Sources { sources, think_time, mix }
@@ -201,7 +199,9 @@ fn route(
     let service = keys.service;
     let is_named_twice = (1..to.len()).any(|index| to[..index].contains(&to[index]));
     match (Ends::new(from), service, Ends::new(&to)) {
-        (Ends::Mixed, ..) => problem("from", "`from` mixes clients and remote fax machines; list only one kind"),
+        (Ends::Mixed, ..) => {
+            problem("from", "`from` mixes clients and remote fax machines; list only one kind")
+        }
         (Ends::Facsimiles(from), Service::Send, Ends::Terminals(to)) => {
             let is_given = |key: &&str| match *key {
                 "priority" => keys.priority != PRIORITY,

@@ -194,8 +194,7 @@ pub(super) fn weekday(name: &str) -> Result<u64, String> {
 
 /// Reads "09:30" or "09:30:15" into the span since midnight.
 pub(super) fn time_of_day(text: &str) -> Result<Span, String> {
-    let error =
-        || format!("`{text}` is not a time of day; use the form \"09:30\" or \"09:30:15\"");
+    let error = || format!("`{text}` is not a time of day; use the form \"09:30\" or \"09:30:15\"");
     let number = |digits: &str, limit: u64, shortest: usize| {
         let is_number = (shortest..=2).contains(&digits.len())
             && digits.bytes().all(|digit| digit.is_ascii_digit());

@@ -291,7 +291,9 @@ fn claim<'t>(text: &'t str, reader: &Reader) -> Result<Claim, Wrong<'t>> {
     }
     let value = limit_in(unit, limit).map_err(|message| wrong(limit, message))?;
     if value > 1.0 && metrics::argument(measure).is_some() {
-        let message = format!("`{measure}` is a percentage and cannot exceed 100 %; use a limit such as 95 %");
+        let message = format!(
+            "`{measure}` is a percentage and cannot exceed 100 %; use a limit such as 95 %"
+        );
         return Err(wrong(limit, message));
     }
     Ok(Claim {
@@ -393,8 +395,10 @@ fn limit_in(unit: &str, text: &str) -> Result<f64, String> {
         "s" => quantity::<Span>(text).map(Span::as_secs_f64),
         "B" => quantity::<Octets>(text).map(|octets| octets.get() as f64),
         "1" => share_or_number(text).ok_or_else(|| {
-            format!("`{text}` is not a plain number, and this metric has no unit; use a number such \
-                 as 0")
+            format!(
+                "`{text}` is not a plain number, and this metric has no unit; use a number such \
+                 as 0"
+            )
         }),
         unit => text.strip_suffix(unit).and_then(|text| number(text.trim_end())).ok_or_else(|| {
             format!("`{text}` is not a number with the unit {unit}; use the form \"1.5 {unit}\"")
@@ -515,11 +519,7 @@ mod tests {
                 9,
                 "unknown metric `server41.sent`; did you mean `server14.sent`?",
             ),
-            (
-                "happiness > 3",
-                9,
-                "unknown metric `happiness`; `faxsim metrics` lists all metrics",
-            ),
+            ("happiness > 3", 9, "unknown metric `happiness`; `faxsim metrics` lists all metrics"),
             (
                 "lost",
                 9,

@@ -235,8 +235,7 @@ fn resolve_fault(fault: FaultKeys, table: &Table, reader: &Reader) -> Result<Fau
     let when = when(&fault, table, reader)?;
     let FaultKeys { name, part, active, lines, hangs, slows_to, .. } = fault;
     if hangs.is_some() && !matches!(part, Part::Line(_) | Part::Server(_)) {
-        let message =
-            "only a `.line` or a whole server can hang; remove `hangs`";
+        let message = "only a `.line` or a whole server can hang; remove `hangs`";
         return Err(reader.problem_of_keys(table, &["hangs"], message));
     }
     if hangs == Some(true) && matches!(part, Part::Server(_)) {
@@ -254,8 +253,7 @@ fn resolve_fault(fault: FaultKeys, table: &Table, reader: &Reader) -> Result<Fau
         }
     }
     if lines.is_some() && !matches!(part, Part::Line(_)) {
-        let message =
-            "`lines` applies only to a `.line` fault; remove it";
+        let message = "`lines` applies only to a `.line` fault; remove it";
         return Err(reader.problem_of_keys(table, &["lines"], message));
     }
     if slows_to.is_some() && !matches!(part, Part::Imaging(_)) {
@@ -274,12 +272,12 @@ fn when(fault: &FaultKeys, table: &Table, reader: &Reader) -> Result<When, Probl
     let random = (fault.mean_time_to_failure, fault.mean_time_to_repair);
     if let Some(numbers) = &fault.before_output {
         if !matches!(fault.part, Part::Server(_)) {
-            let message = "`before-output` applies only to a whole server; set `part` to the server's name";
+            let message =
+                "`before-output` applies only to a whole server; set `part` to the server's name";
             return problem(&["before-output"], message);
         }
         if fault.at.is_some() || fault.between.is_some() || random != (None, None) {
-            let message =
-                "`before-output` already sets when this server fails; remove it or the failure \
+            let message = "`before-output` already sets when this server fails; remove it or the failure \
                  times";
             return problem(&["before-output"], message);
         }

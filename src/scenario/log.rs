@@ -112,10 +112,14 @@ impl CallTable {
             if filled > header.width || header.columns.iter().any(|&column| column >= record.len())
             {
                 let (count, all) = (record.len(), HEADER.join(","));
-                let wanted =
-                    if header.width == 4 { "the four fields" } else { "one field per column, including" };
+                let wanted = if header.width == 4 {
+                    "the four fields"
+                } else {
+                    "one field per column, including"
+                };
                 let plural = if count == 1 { "" } else { "s" };
-                let message = format!("this row has {count} field{plural}; expected {wanted} {all}");
+                let message =
+                    format!("this row has {count} field{plural}; expected {wanted} {all}");
                 return Err(Problem::of(format!("{file}:{line}:1"), message));
             }
             let [at, from, to, document] = header.columns.map(|column| record[column].to_owned());
@@ -235,10 +239,11 @@ impl Header {
         }
         let header = HEADER.join(",");
         Err(match first {
-            None => Problem::of(file, format!("the log is empty; start it with the header {header}")),
+            None => {
+                Problem::of(file, format!("the log is empty; start it with the header {header}"))
+            }
             Some(line) => {
-                let message =
-                    format!("no header found in this row or below it; expected {header}");
+                let message = format!("no header found in this row or below it; expected {header}");
                 Problem::of(format!("{file}:{line}:1"), message)
             }
         })
@@ -309,9 +314,11 @@ impl Row {
                 (Direction::Outgoing, terminal(from).map_err(problem(1))?, to.into())
             }
             (Some((kind, _)), Some(_)) => {
-                let message =
-                    format!("both ends are {}s; one must be a client and the other a remote fax \
-                         machine", kind.noun());
+                let message = format!(
+                    "both ends are {}s; one must be a client and the other a remote fax \
+                         machine",
+                    kind.noun()
+                );
                 return Err(problem(2)(message));
             }
             _ => {

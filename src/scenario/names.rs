@@ -285,10 +285,7 @@ impl Names {
                     0 => format!("add a table [{}.NAME] for it", kinds[0].key()),
                     _ => format!("the scenario has {}", quoted_list(&known)),
                 };
-                Err(format!(
-                    "unknown {nouns} `{name}`; {}",
-                    hint(name, &known, otherwise)
-                ))
+                Err(format!("unknown {nouns} `{name}`; {}", hint(name, &known, otherwise)))
             }
         }
     }
@@ -305,7 +302,8 @@ pub(super) fn once_each<I: Identity + PartialEq>(
     match names.iter().find(twice) {
         None => Ok(()),
         Some(name) => {
-            let message = format!("`{name}` is listed twice; list each {} only once", I::KIND.noun());
+            let message =
+                format!("`{name}` is listed twice; list each {} only once", I::KIND.noun());
             Err(reader.problem_of_keys(table, &[key], &message))
         }
     }

@@ -40,8 +40,10 @@ fn resolve(keys: PolicyKeys, table: &Table, reader: &Reader) -> Result<Order, Pr
             Err(reader.problem_of_keys(table, &["lowest"], message))
         }
         PolicyKeys { .. } => {
-            let message =
-                format!("`highest` or `lowest` is missing; add one with {}", ExpressionText.wanted());
+            let message = format!(
+                "`highest` or `lowest` is missing; add one with {}",
+                ExpressionText.wanted()
+            );
             Err(reader.problem(&table.place, message))
         }
     }

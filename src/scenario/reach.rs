@@ -94,8 +94,10 @@ fn peers_know_each_other(
             format!("`{name}` cannot be its own peer; remove it from the list")
         } else if let Some(other) = servers.clone().find(|other| are_mutual && one_sided(other)) {
             let other = &scenario.servers[other].name;
-            format!("`{other}` does not list `{name}` as a peer; add it there, or remove `{other}` \
-                 here")
+            format!(
+                "`{other}` does not list `{name}` as a peer; add it there, or remove `{other}` \
+                 here"
+            )
         } else {
             continue;
         };
@@ -111,7 +113,8 @@ fn proxies_are_peers(scenario: &Scenario, table: &Table, reader: &Reader) -> Res
     for (id, server) in scenario.servers.iter().enumerate() {
         let Some(proxy) = &server.proxy else { continue };
         if !peers.of(id.into()).contains(&proxy.id()) {
-            let message = format!("`{proxy}` is not a peer of `{}`; choose one of its peers", server.name);
+            let message =
+                format!("`{proxy}` is not a peer of `{}`; choose one of its peers", server.name);
             let part = table.table("servers").and_then(|parts| parts.table(&server.name));
             return Err(reader.problem_of_keys(part.unwrap_or(table), &["proxy"], &message));
         }

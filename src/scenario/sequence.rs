@@ -41,7 +41,12 @@ impl Shape for MessageText {
                 }
                 letter
             }
-            _ => return Err(problem(format!("`{text}` is not a message; expected {}", self.wanted()))),
+            _ => {
+                return Err(problem(format!(
+                    "`{text}` is not a message; expected {}",
+                    self.wanted()
+                )));
+            }
         };
         let is_about_fax = letter.len() == 1
             && (letter == "R" || letter.starts_with(|it: char| it.is_ascii_lowercase()))

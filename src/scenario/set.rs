@@ -74,7 +74,10 @@ fn set(
         [] => "start the path with a key".to_owned(),
         parts => format!("start the path with a key or with one of {}", quoted_list(parts)),
     };
-    Err(format!("`{first}` is neither a key nor a name in the scenario; {}", hint(first, &known, otherwise)))
+    Err(format!(
+        "`{first}` is neither a key nor a name in the scenario; {}",
+        hint(first, &known, otherwise)
+    ))
 }
 
 /// A value as TOML, or else as text.
@@ -115,9 +118,10 @@ fn below_key(table: &mut Table, key: &Key, rest: &[&str], value: Node) -> Result
             table.set(&key.name, value);
             Ok(())
         }
-        Content::Value => {
-            Err(format!("`{}` is a value, not a table; end the path there and set the whole value", key.name))
-        }
+        Content::Value => Err(format!(
+            "`{}` is a value, not a table; end the path there and set the whole value",
+            key.name
+        )),
         Content::Table(description) => {
             let inner = table.table_mut(&key.name, &value.place).ok_or_else(not_a_table)?;
             in_section(inner, description, rest, value)

@@ -126,7 +126,9 @@ impl Constraint {
         };
         let ((left, unit), (right, other)) = (value(&self.left)?, value(&self.right)?);
         if unit != other {
-            return Err(format!("the two sides of `{self}` have different units; use the same unit"));
+            return Err(format!(
+                "the two sides of `{self}` have different units; use the same unit"
+            ));
         }
         Ok(self.comparison.holds(left, right))
     }
@@ -249,7 +251,9 @@ impl Shape for AxisValues {
             Value::List(items) if !items.is_empty() => {
                 Ok(items.iter().map(Node::to_toml).collect())
             }
-            Value::List(_) => Err(reader.problem(&node.place, "this list is empty; add at least one value")),
+            Value::List(_) => {
+                Err(reader.problem(&node.place, "this list is empty; add at least one value"))
+            }
             _ => Err(reader.wrong_kind(node, &self.wanted())),
         }
     }
@@ -339,7 +343,10 @@ mod tests {
             ("load=1..", "`1..` is not a valid range: no number after the dots; "),
             ("load=a..3", "`a..3` is not a valid range: no number before the dots; "),
             ("load=1..3:x", "`1..3:x` is not a valid range: no number after the colon; "),
-            ("load=0..1:0.000001", "`0..1:0.000001` is not a valid range: it has too many values; "),
+            (
+                "load=0..1:0.000001",
+                "`0..1:0.000001` is not a valid range: it has too many values; ",
+            ),
         ];
         for (option, message) in cases {
             let said = list(option).unwrap_err();

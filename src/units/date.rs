@@ -92,8 +92,9 @@ impl FromStr for Date {
     /// Reads `MM/DD/YY HH:MM`.
     fn from_str(text: &str) -> Result<Self, String> {
         let read = NaiveDateTime::parse_from_str(text, FORMAT);
-        read.map(Self)
-            .map_err(|_| format!("`{text}` is not a date; expected MM/DD/YY HH:MM, as in 03/30/08 03:09"))
+        read.map(Self).map_err(|_| {
+            format!("`{text}` is not a date; expected MM/DD/YY HH:MM, as in 03/30/08 03:09")
+        })
     }
 }
 

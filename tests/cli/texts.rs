@@ -38,10 +38,7 @@ fn every_command_is_listed_and_has_help_with_examples_and_exit_codes() {
         for help in [format!("{command} --help"), format!("help {command}")] {
             let help = place.faxsim(&help).fine();
             assert!(help.contains(&format!("\nExamples:\n  faxsim {command}")), "{help}");
-            assert!(
-                help.contains("\n    2  the command line or the scenario is wrong\n"),
-                "{help}"
-            );
+            assert!(help.contains("\n    2  invalid command line or scenario\n"), "{help}");
         }
     }
 }
@@ -144,7 +141,7 @@ fn a_new_scenario_runs_and_is_never_overwritten() {
     place.faxsim("run start.toml").fine();
     place.faxsim("test start.toml").fine();
     let complaint = place.faxsim("new office.toml").fails(2);
-    assert_eq!(complaint, "error: office.toml is there already; name another file\n");
+    assert_eq!(complaint, "error: office.toml already exists; choose another name\n");
     assert_eq!(fs::read_to_string(place.path("office.toml")).unwrap(), OFFICE);
     place.faxsim("new nowhere/start.toml").fails(6);
 }
@@ -155,5 +152,41 @@ fn every_shell_has_completions() {
     for shell in ["bash", "elvish", "fish", "powershell", "zsh"] {
         let script = place.faxsim(&format!("completions {shell}")).fine();
         assert!(COMMANDS.iter().all(|command| script.contains(command)), "{shell}");
+    }
+}
+
+#[test]
+fn keys_and_metrics_are_found_by_the_words_of_the_trade() {
+    let place = Place::new("");
+    for (command, words) in [
+        ("keys", &["MTBF", "MTTR", "retry", "blocking", "availability", "redundancy"][..]),
+        ("metrics", &["MTBF", "retry", "blocking", "availability", "backlog", "duplicate"]),
+    ] {
+        let all = place.faxsim(command).fine().lines().count();
+        for word in words {
+            let found = place.run([command, word]).fine().lines().count();
+            assert!((2..all / 4).contains(&found), "{command} {word}: {found} lines");
+        }
+    }
+}
+
+#[test]
+fn prose_names_the_patents_policy_as_the_user_did_and_data_always_as_seed() {
+    let in_file = |policy| format!("{OFFICE}\n[study]\nrules = [\"conventional\", \"{policy}\"]\n");
+    for (scenario, option, shown, absent) in [
+        (OFFICE.to_owned(), "", "patent", "seed"),
+        (in_file("patent"), "", "patent", "seed"),
+        (in_file("seed"), "", "seed", "patent"),
+        (in_file("seed"), " --policy conventional,patent", "patent", "seed"),
+        (in_file("patent"), " --rules conventional,seed", "seed", "patent"),
+    ] {
+        let place = Place::new(&scenario);
+        let command = format!("compare office.toml --replications 2{option}");
+        let text = place.faxsim(&command).fine();
+        assert!(text.contains(shown) && !text.contains(absent), "{command}: {text}");
+        for format in ["csv", "json"] {
+            let data = place.faxsim(&format!("{command} --format {format}")).fine();
+            assert!(data.contains("seed") && !data.contains("patent"), "{command}: {data}");
+        }
     }
 }

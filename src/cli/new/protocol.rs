@@ -85,7 +85,10 @@ impl Protocol {
         let given = self.source.as_deref();
         let is_there = |source: &&str| is_url(source) || Path::new(source).is_dir();
         let Some(source) = given.or_else(|| SOURCES.into_iter().find(is_there)) else {
-            return Err(usage("cannot find the faxsim source; give its folder or Git URL with --source".to_owned()));
+            return Err(usage(
+                "cannot find the faxsim source; give its folder or Git URL with --source"
+                    .to_owned(),
+            ));
         };
         if is_url(source) {
             return Ok(format!("{{ git = {} }}", toml::Value::from(source)));
@@ -93,7 +96,9 @@ impl Protocol {
         let path: PathBuf = whole(Path::new(source))
             .ok()
             .filter(|path| path.join("src/systems/registry.rs").is_file())
-            .ok_or_else(|| usage(format!("--source {source}: this folder does not contain the faxsim source")))?;
+            .ok_or_else(|| {
+                usage(format!("--source {source}: this folder does not contain the faxsim source"))
+            })?;
         Ok(format!("{{ path = {} }}", toml::Value::from(path.to_string_lossy().as_ref())))
     }
 }
@@ -116,7 +121,9 @@ fn check_name(name: &str) -> Result<(), Failure> {
         )));
     }
     if systems::ALL.iter().any(|system| system.name == name) {
-        return Err(usage(format!("`{name}` is the name of a built-in policy; choose another name")));
+        return Err(usage(format!(
+            "`{name}` is the name of a built-in policy; choose another name"
+        )));
     }
     Ok(())
 }

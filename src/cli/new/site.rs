@@ -192,11 +192,7 @@ impl Site {
         draft.comment(&about);
         draft
             .key("title", self.title())
-            .noted(
-                "rules",
-                "conventional",
-                "standalone servers; \"hardened\" adds load sharing",
-            )
+            .noted("rules", "conventional", "standalone servers; \"hardened\" adds load sharing")
             .noted("start", "Mon 00:00", "day and time at which the run starts")
             .noted("length", "1 d", "simulated duration")
             .noted(
@@ -274,8 +270,7 @@ impl Site {
     /// What to type next, for its scenario in the file at `path`.
     pub(super) fn next(&self, path: &Path) -> String {
         let file = words::file(path);
-        let day =
-            format!("{file}: {}\n\nSimulate a day:\n  faxsim run {file}\n", self.title());
+        let day = format!("{file}: {}\n\nSimulate a day:\n  faxsim run {file}\n", self.title());
         if self.channels.is_some() || self.lines.is_multiple_of(self.servers) {
             let what = if self.channels.is_some() { "channels" } else { "lines" };
             return format!(
@@ -328,7 +323,11 @@ impl Site {
         draft
             .noted("lines", each, whose)
             .noted("storage", "20 GiB", "spool for faxes in progress (assumed)")
-            .noted("imaging-rate", "400 Mbit/s", "rendering and encoding speed, in bitmap data (assumed)");
+            .noted(
+                "imaging-rate",
+                "400 Mbit/s",
+                "rendering and encoding speed, in bitmap data (assumed)",
+            );
         for server in 1..=more {
             draft.table(&["servers", &format!("{SERVER}{server}")]).key("lines", each + 1);
         }

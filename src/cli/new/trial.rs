@@ -46,8 +46,9 @@ pub(super) fn understood(site: &SiteLog) -> String {
     }
     text.push('\n');
     if log.numbers.len() > 1 {
-        let shown =
-            log.numbers.iter().take(3).map(|(number, calls)| format!("{number} ({})", count(*calls as usize, "call", "calls")));
+        let shown = log.numbers.iter().take(3).map(|(number, calls)| {
+            format!("{number} ({})", count(*calls as usize, "call", "calls"))
+        });
         let _ = writeln!(
             text,
             "Your fax numbers: {}{}. If some of these are voice numbers, list only the fax numbers with --fax-numbers.",

@@ -15,10 +15,11 @@ use super::exit::{Exit, Failure};
 use super::study::Keeping;
 use super::what_if::Varied;
 use super::{examples, file_name, options, running};
+use crate::cli::load;
 use crate::experiment::answer::{Run, Seen, Work, usual_targets};
 use crate::experiment::criteria::Targets;
 use crate::report::origin::Command;
-use crate::scenario::{Axis, Claim, Comparison, Loaded, Overrides, load};
+use crate::scenario::{Axis, Claim, Comparison, Loaded, Overrides};
 use crate::units::Span;
 
 const EXAMPLES: &str = "  faxsim plan office.toml --report answer --open

@@ -112,7 +112,7 @@ impl Journal {
         options.read(true).write(true).create(true).truncate(false);
         let Some(mut file) = open_alone(&mut options, &path).map_err(failed)? else {
             let message = format_args!(
-                "another process is at work on {}; wait for it, or take another folder",
+                "another process is writing {}; wait for it, or choose another folder",
                 path.display()
             );
             return Err(Failure::new(Exit::Usage, message));
@@ -168,7 +168,7 @@ impl Journal {
                 parsed.filter(|(unit, _)| (unit.variation as usize) < plan.variations.len());
             let Some((unit, outcome)) = known else {
                 let message = format_args!(
-                    "{}:{line} is not as faxsim writes it; remove the line to have it run again",
+                    "{}:{line} is not a valid journal line; delete it to repeat that run",
                     path.display()
                 );
                 return Err(Failure::new(Exit::Usage, message));
@@ -176,7 +176,7 @@ impl Journal {
             if let Some(&first) = self.units.get(&unit) {
                 if self.outcome_at(first)? != outcome {
                     let message = format_args!(
-                        "{}:{line} and {}:{} say different things of {unit}; remove the one that is \
+                        "{}:{line} and {}:{} have different results for {unit}; delete the one that is \
                          wrong",
                         path.display(),
                         self.files[first.file].path.display(),
@@ -222,7 +222,10 @@ impl Journal {
 
     fn has_changed(&self, place: LinePosition) -> Failure {
         let path = &self.files[place.file].path;
-        Failure::new(Exit::Usage, format_args!("{} has changed meanwhile", path.display()))
+        Failure::new(
+            Exit::Usage,
+            format_args!("{} changed while it was being read", path.display()),
+        )
     }
 
     /// A line of this file, with the values of the study's metrics.
@@ -362,7 +365,7 @@ fn is_cut_like_others(folder: &Path, shard: Shard) -> Result<(), Failure> {
     match counts.last() {
         Some(count) if !counts.contains(&shard.count) => {
             let message = format_args!(
-                "{} is shared out to {count} shards, and this is one of {}; write --shard K/{count} with K \
+                "{} is split into {count} shards, not {}; write --shard K/{count} with K \
                  from 0, or run all tasks of the array once more, with --array=0-{}: what is done stays done",
                 folder.display(),
                 shard.count,
@@ -381,7 +384,7 @@ pub(in crate::cli) fn is_journal(path: &Path) -> bool {
 }
 
 fn unreadable(path: &Path, error: &io::Error) -> Failure {
-    Failure::new(Exit::Usage, format_args!("{} can't be read: {error}", path.display()))
+    Failure::new(Exit::Usage, format_args!("cannot read {}: {error}", path.display()))
 }
 
 /// A line: variation (from 1), replication, then the values by rules and metric, each as the shortest text

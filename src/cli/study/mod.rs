@@ -33,13 +33,13 @@ use crate::statistics::interval::LEVEL;
 /// How a study is worked off, and where its runs are kept.
 #[derive(Debug, Args)]
 pub(super) struct Keeping {
-    /// How many runs to make at the same time; results don't depend on it
+    /// Number of parallel runs; results do not depend on it
     #[arg(long, value_name = "J")]
     pub(super) jobs: Option<NonZeroUsize>,
-    /// Keeps every finished run in this folder. The same command goes on from there
+    /// Save every finished run in this folder; the same command resumes from there
     #[arg(long, value_name = "DIR", group = "folder")]
     pub(super) out: Option<PathBuf>,
-    /// Replaces another study that is in the folder
+    /// Replace a different study in the folder
     #[arg(long, requires = "folder")]
     pub(super) force: bool,
 }
@@ -117,7 +117,7 @@ impl Place {
             // Another shard may have begun the study meanwhile.
             there = Some(Origin::read(folder)?.ok_or_else(|| {
                 let message = format_args!(
-                    "{} holds files, but no study; name another folder",
+                    "{} is not empty and holds no study; choose another folder",
                     folder.display()
                 );
                 Failure::new(Exit::Usage, message)
@@ -129,13 +129,13 @@ impl Place {
                 let heads = heads(folder, &there.measured())?;
                 Ok::<_, Failure>(heads.iter().any(|head| head.revision != REVISION))
             };
-            match origin.clone().beside(there, folder)? {
+            match origin.clone().beside(there, folder, scenario)? {
                 Ok(_) if force && is_older()? => clear(folder)?,
                 Ok(beside) => (origin, may_be_refused) = (beside, is_older()?),
                 Err(_) if force => clear(folder)?,
                 Err(what) => {
                     let message = format_args!(
-                        "{} holds another study, with {what}; name another folder, or --force",
+                        "{} holds a study with {what}; choose another folder, or replace it with --force",
                         folder.display()
                     );
                     return Err(Failure::new(Exit::Usage, message));
@@ -272,11 +272,11 @@ impl<'a> Work<'a> {
             None => {
                 let kept = match kept_in {
                     Some(folder) => format!(
-                        "{count} of {} replications are kept in {}; the same command goes on from there",
+                        "{count} of {} replications are saved in {}; run the same command to resume",
                         units.len(),
                         folder.display(),
                     ),
-                    None => "nothing is kept without --out".to_owned(),
+                    None => "nothing was saved; use --out to make a study resumable".to_owned(),
                 };
                 let known = Some(&**known).filter(|known| !known.is_empty());
                 let said: Vec<_> = known.into_iter().chain([&*kept]).collect();

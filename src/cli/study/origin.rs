@@ -10,7 +10,8 @@ use tempfile::NamedTempFile;
 
 use super::journal::heads;
 use crate::cli::exit::{Exit, Failure};
-use crate::cli::fingerprint;
+use crate::cli::fingerprint::{fingerprint, fingerprint_as};
+use crate::cli::spelling;
 use crate::experiment::Source as Text;
 use crate::experiment::design::Design;
 use crate::record::metrics;
@@ -128,20 +129,44 @@ impl Origin {
         mut self,
         there: &Self,
         folder: &Path,
+        scenario: &Loaded,
     ) -> Result<Result<Self, &'static str>, Failure> {
         let measured = there.measured();
+        if self.blake3 != there.blake3 && !there.has_equivalent(folder, scenario) {
+            return Ok(Err("a different scenario"));
+        }
         if let Some(what) = self.difference(there) {
             return Ok(Err(what));
         }
         let heads = heads(folder, &measured)?;
         if !heads.iter().all(|head| head.has(&self.names())) {
-            return Ok(Err("other metrics"));
+            return Ok(Err("different metrics"));
         }
         if !heads.is_empty() {
             self.revision = there.revision;
         }
         self.measured = Some(measured).filter(|measured| *measured != self.names());
         Ok(Ok(self))
+    }
+
+    /// Whether the study's copy of its scenario differs from this one only in comments and layout, and replays the same rows.
+    fn has_equivalent(&self, folder: &Path, scenario: &Loaded) -> bool {
+        fs::read_to_string(folder.join(&self.scenario)).is_ok_and(|copy| {
+            fingerprint_as(&copy, scenario, "") == self.blake3
+                && spelling::are_equivalent(&copy, scenario.text())
+        })
+    }
+
+    /// Names policies as the command that began the study did, or else as its scenario does.
+    pub(in crate::cli) fn follow_spelling(&self, folder: &Path) {
+        let words = self.command.iter().flat_map(|command| command.split(' '));
+        match words.skip_while(|word| *word != "--rules").nth(1) {
+            Some(policies) => spelling::follow_names(policies.split(',')),
+            None => {
+                let copy = fs::read_to_string(folder.join(&self.scenario)).unwrap_or_default();
+                spelling::follow_scenario(&copy);
+            }
+        }
     }
 
     /// What a report says of it, when so many replications of each variation were made with this revision of the model.
@@ -162,14 +187,16 @@ impl Origin {
             Ok(text) => text,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             Err(error) => {
-                let message = format_args!("{} can't be read: {error}", path.display());
+                let message = format_args!("cannot read {}: {error}", path.display());
                 return Err(Failure::new(Exit::Usage, message));
             }
         };
         let read = serde_json::from_str(&text).ok().filter(|it: &Self| it.program == PROGRAM);
         read.map(Some).ok_or_else(|| {
-            let message =
-                format_args!("{} is not as faxsim writes it; name another folder", path.display());
+            let message = format_args!(
+                "{} is not a valid faxsim study file; choose another folder",
+                path.display()
+            );
             Failure::new(Exit::Usage, message)
         })
     }
@@ -181,14 +208,13 @@ impl Origin {
         replace(&folder.join(&self.scenario), |out| out.write_all(scenario.as_bytes()))
     }
 
-    /// In what it differs from another study whose runs can't be used for it: how many replications there are to be
+    /// In what else than its scenario it differs from another study whose runs can't be used for it: how many replications there are to be
     /// makes no difference to any of them, nor what is taken from them.
     fn difference(&self, other: &Self) -> Option<&'static str> {
         let differs = [
-            ("another scenario", self.blake3 != other.blake3),
-            ("other rules", self.rules != other.rules),
-            ("other variations", self.variations != other.variations),
-            ("another number of batches", self.batches != other.batches),
+            ("different policies", self.rules != other.rules),
+            ("different variations", self.variations != other.variations),
+            ("a different number of batches", self.batches != other.batches),
         ];
         differs.into_iter().find(|(_, differs)| *differs).map(|(what, _)| what)
     }

@@ -12,14 +12,13 @@ const TEXT: f64 = 8.0;
 /// How large the figures of a report are.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Paper {
-    /// Draws the figures for paper, so many millimetres wide and high, such as 85x60. A figure with a row for each
-    /// value is as high as it takes
+    /// Figure size for print, in millimetres, such as 85x60. Figures with one row per value grow as high as needed
     #[arg(long, value_name = "WIDTHxHEIGHT", requires = "report", value_parser = lengths)]
     figure_size: Option<[f64; 2]>,
-    /// The size of their text in points; 8 without this
+    /// Font size of the figures in points [default: 8]
     #[arg(long, value_name = "POINTS", requires = "figure_size", value_parser = length)]
     font_size: Option<f64>,
-    /// Writes the figures in this format, too, beside the SVG
+    /// Also write the figures in this format, next to the SVG
     #[arg(long, value_name = "FORMAT", requires = "report")]
     figure_format: Option<Format>,
 }

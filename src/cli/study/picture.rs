@@ -51,8 +51,9 @@ impl Format {
     #[cfg(feature = "pictures")]
     pub(super) fn convert(self, svg: &str) -> Result<Vec<u8>, Failure> {
         let converted = converted::from(svg, self);
-        converted
-            .map_err(|trouble| Failure::new(Exit::Unwritable, format_args!("a figure: {trouble}")))
+        converted.map_err(|trouble| {
+            Failure::new(Exit::Unwritable, format_args!("cannot write a figure: {trouble}"))
+        })
     }
 }
 

@@ -26,10 +26,7 @@ pub(in crate::cli) fn write(
 ) -> Result<(), Failure> {
     if folder.join(FILES[0]).exists() && is_read_only(folder) {
         let folder = folder.display();
-        let _ = writeln!(
-            io::stderr(),
-            "note: {folder} can't be written to; its files stay as they are"
-        );
+        let _ = writeln!(io::stderr(), "note: {folder} is read-only; its files are unchanged");
         return Ok(());
     }
     let mut trouble = None;
@@ -98,4 +95,10 @@ pub(in crate::cli) fn is_result(name: &str) -> bool {
     let is_picture = name.starts_with(|c: char| c.is_ascii_digit())
         && matches!(ending, Some("svg" | "pdf" | "png"));
     FILES.contains(&name) || name == FILE || is_picture
+}
+
+/// The line that tells where a report was written.
+pub(in crate::cli) fn report_location(folder: &Path) -> String {
+    let page = folder.join(crate::report::page::FILE);
+    format!("Plots and report: {}\n", page.display())
 }

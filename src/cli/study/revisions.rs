@@ -55,15 +55,16 @@ pub(in crate::cli) fn are_one(
     let of_first = files.first().map_or(REVISION, |(.., head)| head.revision);
     let message = if files.iter().all(|(.., head)| head.revision == of_first) {
         format!(
-            "{folder} has runs of revision {of_first} of the model, and this faxsim has revision {REVISION}, whose \
-             results differ; ask for no more runs than it has, go on with the faxsim that made them, name another \
-             folder, or --force"
+            "{folder} has runs of model revision {of_first}, but this faxsim has revision {REVISION}, which gives \
+             different results; request no additional runs, continue with the original faxsim, choose another \
+             folder, or start over with --force"
         )
     } else {
-        let files = files.iter().map(|(_, name, head)| format!("{name} of {}", head.revision));
+        let files =
+            files.iter().map(|(_, name, head)| format!("{name} has revision {}", head.revision));
         format!(
-            "{folder} has runs of several revisions of the model, whose results differ: {}; remove the files of all \
-             but one revision, and run what is missing with the faxsim that has it",
+            "{folder} mixes model revisions that give different results: {}; keep the files of one \
+             revision, and make the missing runs with the faxsim of that revision",
             files.collect::<Vec<_>>().join(", ")
         )
     };
@@ -85,10 +86,9 @@ fn repeats(
         let (metrics, outcome) = journal.whole(unit)?;
         kept.push((unit, metrics, outcome));
     }
-    let again =
-        running::all(&kept, jobs, "replications made again", |(unit, metrics, _), go_on| {
-            design.run_for(metrics, *unit, &mut || go_on(()))
-        })?;
+    let again = running::all(&kept, jobs, "replications repeated", |(unit, metrics, _), go_on| {
+        design.run_for(metrics, *unit, &mut || go_on(()))
+    })?;
     let repeats = |(outcome, (_, metrics, kept)): (_, &(_, Vec<String>, _))| {
         let values = |outcome: &Vec<Vec<Option<f64>>>| outcome.concat();
         let pairs = values(&outcome).into_iter().zip(values(kept)).zip(metrics.iter().cycle());

@@ -21,7 +21,7 @@ impl Shard {
     fn parse_in(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<Self, String> {
         let number = |name: &str| -> Result<u32, String> {
             let text = variable(name).ok_or_else(|| format!("{name} is not set; {HOW}"))?;
-            text.parse().map_err(|_| format!("{name} is `{text}`, no number; {HOW}"))
+            text.parse().map_err(|_| format!("{name} is `{text}`, not a number; {HOW}"))
         };
         let (number, count) = match text.split_once('/') {
             None if text == "slurm" => {
@@ -34,7 +34,7 @@ impl Shard {
                 let step = (all / gaps).max(1);
                 if all % gaps != 0 || from_first % step != 0 {
                     return Err(format!(
-                        "the tasks of this array are not evenly spaced, so none of them knows which shard it is; submit \
+                        "the tasks of this array are not evenly spaced, so they cannot be mapped to shards; submit \
                          it with --array=0-{}",
                         count.saturating_sub(1)
                     ));

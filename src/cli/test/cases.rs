@@ -3,8 +3,9 @@
 use std::path::PathBuf;
 
 use super::find::{Found, GOLDEN, LETTERS, STORY};
+use crate::cli::load;
 use crate::record::verdict::full_name;
-use crate::scenario::{Comparison, Expectation, Loaded, Overrides, Problem, Scenario, load};
+use crate::scenario::{Comparison, Expectation, Loaded, Overrides, Problem, Scenario};
 
 /// A scenario file with its checks.
 pub(super) struct Subject {

@@ -221,7 +221,7 @@ fn sum(checks: &[Check]) -> String {
     let verdicts = [
         (Verdict::Passed, "passed"),
         (Verdict::Failed, "failed"),
-        (Verdict::Undecided, "undecided"),
+        (Verdict::Undecided, "not decided"),
         (Verdict::Vacuous, "vacuous"),
         (Verdict::Wrong, "invalid"),
     ];

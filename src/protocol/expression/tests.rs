@@ -74,7 +74,11 @@ fn what_is_wrong_is_said_where_it_stands() {
         ("if a then b", 11..11, "`else` is missing here; write if ... then ... else ..."),
         ("min(a)", 5..6, "`,` is missing here; write min(a, b)"),
         ("a * 1.5", 4..7, "`1.5` is not a whole number; use digits only, without a unit"),
-        ("99999999999999999999", 0..20, "this number is too large; the maximum is 9223372036854775807"),
+        (
+            "99999999999999999999",
+            0..20,
+            "this number is too large; the maximum is 9223372036854775807",
+        ),
         ("a €", 2..5, "an operator such as + is missing before `€`"),
     ];
     for (text, octets, message) in cases {

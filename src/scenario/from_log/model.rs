@@ -55,11 +55,7 @@ impl SiteLog {
             hours => (self.span().0, (HOUR * hours).to_string()),
         };
         draft.key("title", "A site by its log");
-        draft.noted(
-            "rules",
-            "conventional",
-            "standalone servers; \"hardened\" adds load sharing",
-        );
+        draft.noted("rules", "conventional", "standalone servers; \"hardened\" adds load sharing");
         draft.key("start", start.to_string()).key("length", length);
         draft.noted("load", 1.0, "traffic multiplier: 2 doubles the fax volume");
         if names.len() > 1 {
@@ -151,7 +147,11 @@ impl SiteLog {
             let load = it.rate() * mean / HOUR.as_secs_f64();
             at(it, every, ("load", format!("{} erlang", (load * 1e3).round() / 1e3)))
         };
-        draft.noted("other-traffic", stages.into_iter().map(load).collect::<Vec<_>>(), "non-fax calls");
+        draft.noted(
+            "other-traffic",
+            stages.into_iter().map(load).collect::<Vec<_>>(),
+            "non-fax calls",
+        );
         draft.key("other-call-time", seconds(mean.max(1.0)));
     }
 
@@ -254,14 +254,19 @@ impl SiteLog {
             let facsimile = draft.table(&["facsimiles", CALLERS]);
             facsimile.noted("lines", 1_000, "the remote fax machines that call this site");
             if let Some(failures) = self.failures() {
-                let note = "probability per call, fitted to the line time of failed calls in the log";
+                let note =
+                    "probability per call, fitted to the line time of failed calls in the log";
                 facsimile.noted("fails-before-page", failures, note);
             }
         }
         if !to_dead.is_empty() {
             let busy = share(with_end(&to_dead, End::Busy), to_dead.len());
             let facsimile = draft.table(&["facsimiles", "dead"]);
-            facsimile.noted("lines", 1_000, &format!("numbers that never answer ({} in the log)", dead.len()));
+            facsimile.noted(
+                "lines",
+                1_000,
+                &format!("numbers that never answer ({} in the log)", dead.len()),
+            );
             facsimile.key("busy", busy).key("no-answer", 1.0 - busy);
         }
     }
@@ -451,7 +456,11 @@ impl SiteLog {
             let failures =
                 self.failures().map_or(0.0, |share| libm::log(RARELY) / libm::log(share));
             let redials = i64::from(REDIALS).max(failures.ceil().min(1e3) as i64);
-            draft.noted("redials", redials, "retries per caller; blocked calls do not appear in the log");
+            draft.noted(
+                "redials",
+                redials,
+                "retries per caller; blocked calls do not appear in the log",
+            );
         }
         let (dates, sizes) = self.batches(its);
         if sizes.keys().any(|size| *size > 1) {

@@ -78,9 +78,7 @@ fn number(node: &Node, low: f64, high: f64, reader: &Reader) -> Result<f64, Prob
     match node.number() {
         None => Err(reader.wrong_kind(node, &wanted)),
         Some(number) if (low..=high).contains(&number) => Ok(number),
-        Some(_) => {
-            Err(reader.problem(&node.place, format!("out of range; expected {wanted}")))
-        }
+        Some(_) => Err(reader.problem(&node.place, format!("out of range; expected {wanted}"))),
     }
 }
 
@@ -152,7 +150,8 @@ impl Shape for Distributed {
                 base.value(node, reader).map(Distribution::Constant)
             }
             Value::Float(number) if base == Base::Counts && number.fract() != 0.0 => {
-                let message = "a constant count cannot be fractional; use a whole number or a distribution";
+                let message =
+                    "a constant count cannot be fractional; use a whole number or a distribution";
                 Err(reader.problem(&node.place, message))
             }
             Value::Integer(_) | Value::Float(_) => {
@@ -167,7 +166,10 @@ impl Distributed {
     /// A distribution by its name: a table with one key.
     fn named(&self, table: &Table, reader: &Reader) -> Result<Distribution, Problem> {
         let [entry] = &table.entries[..] else {
-            let message = format!("a distribution must have exactly one key, its name; expected {}", self.wanted());
+            let message = format!(
+                "a distribution must have exactly one key, its name; expected {}",
+                self.wanted()
+            );
             return Err(reader.problem(&table.place, message));
         };
         let (base, node) = (self.base, &entry.node);
@@ -237,7 +239,8 @@ impl Distributed {
         match (table.get(parameter), table.get("mean")) {
             (Some(node), Some(mean)) => make(node, self.base.positive(mean, reader)?),
             _ => {
-                Err(reader.problem(&table.place, format!("a parameter is missing; expected {wanted}")))
+                Err(reader
+                    .problem(&table.place, format!("a parameter is missing; expected {wanted}")))
             }
         }
     }

@@ -147,8 +147,7 @@ impl Shape for Interval {
     }
 
     fn wanted(&self) -> String {
-        "a range of two times, such as [\"10 min\", \"50 min\"]"
-            .to_owned()
+        "a range of two times, such as [\"10 min\", \"50 min\"]".to_owned()
     }
 
     fn read(&self, node: &Node, reader: &Reader) -> Result<(Time, Time), Problem> {

@@ -165,10 +165,8 @@ fn weight(entry: &Entry, reader: &Reader) -> Result<(usize, f64), Problem> {
     match entry.node.number() {
         None => Err(reader.wrong_kind(&entry.node, "a weight such as 0.7")),
         Some(weight) if (0.0..=1e9).contains(&weight) => Ok((number, weight)),
-        Some(_) => Err(reader.problem(
-            &entry.node.place,
-            "out of range; expected a weight from 0 to 1000000000",
-        )),
+        Some(_) => Err(reader
+            .problem(&entry.node.place, "out of range; expected a weight from 0 to 1000000000")),
     }
 }
 

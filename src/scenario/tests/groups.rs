@@ -136,7 +136,11 @@ fn options_change_groups_and_their_members() {
     assert_eq!(lines(&["servers.s3.lines=4", "s.lines=3"]), [8, 3, 5, 4]);
     assert_eq!(lines(&["s.count=4"]), [8, 2, 5, 2, 2]);
     let said = |option: &str| with_set(&[option]).unwrap_err().to_string();
-    assert!(said("s4.lines=2").contains("`s4` is neither a key nor a name"), "{}", said("s4.lines=2"));
+    assert!(
+        said("s4.lines=2").contains("`s4` is neither a key nor a name"),
+        "{}",
+        said("s4.lines=2")
+    );
     assert!(said("s03.lines=2").contains("`s03` is neither a key nor a name"));
     assert!(said("s.count=0").starts_with("--set s.count=0: out of range"));
     assert!(said("s3.line=2").contains("did you mean `lines`?"));

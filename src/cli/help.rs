@@ -1,0 +1,68 @@
+//! The overview of `faxsim --help`, with the commands grouped by task. Clap itself lists them in one group.
+
+use std::fmt::Write as _;
+
+use clap::Command;
+
+const GROUPS: [(&str, &[&str]); 6] = [
+    ("Describe a site", &["new", "explain"]),
+    ("Simulate it", &["run", "trace"]),
+    ("Size lines and compare policies", &["plan", "compare", "merge"]),
+    ("Test scenarios and protocols", &["test", "check", "fuzz", "replay", "mutants", "live"]),
+    ("Look things up", &["keys", "metrics", "facts", "man", "help"]),
+    ("Set up editors and shells", &["schema", "completions"]),
+];
+
+const NAME_WIDTH: usize = 15;
+const LINE_WIDTH: usize = 100;
+
+/// The program with a grouped overview.
+pub(super) fn grouped(program: Command) -> Command {
+    let heading = *program.get_styles().get_header();
+    let literal = *program.get_styles().get_literal();
+    let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
+    for (title, names) in GROUPS {
+        let _ = writeln!(template, "\n{heading}{title}:{heading:#}");
+        for name in names {
+            // Clap adds `help` later.
+            let about = program.find_subcommand(name).and_then(Command::get_about);
+            let about = about.map_or("Print the help of a command".to_owned(), ToString::to_string);
+            let padding = " ".repeat(NAME_WIDTH - 2 - name.len());
+            let _ = writeln!(template, "  {literal}{name}{literal:#}{padding}{}", wrapped(&about));
+        }
+    }
+    let _ = write!(template, "\n{heading}Options:{heading:#}\n{{options}}{{after-help}}");
+    program.help_template(template)
+}
+
+/// Wraps a text that starts in the second column.
+fn wrapped(text: &str) -> String {
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split_whitespace() {
+        match lines.last_mut() {
+            Some(line) if NAME_WIDTH + line.len() + word.len() < LINE_WIDTH => {
+                line.extend([" ", word]);
+            }
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    lines.join(&format!("\n{:NAME_WIDTH$}", ""))
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory as _;
+
+    use super::*;
+
+    #[test]
+    fn every_command_is_in_one_group() {
+        let mut program = crate::cli::Cli::command();
+        program.build();
+        let mut commands: Vec<_> = program.get_subcommands().map(Command::get_name).collect();
+        let mut listed: Vec<_> = GROUPS.iter().flat_map(|(_, names)| *names).copied().collect();
+        commands.sort_unstable();
+        listed.sort_unstable();
+        assert_eq!(listed, commands);
+    }
+}

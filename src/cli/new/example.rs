@@ -1,0 +1,129 @@
+//! `faxsim new --example`: the shipped scenarios, built in because an installed program has no `scenarios/` folder.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::path::Path;
+
+use super::write_new;
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::screen;
+use crate::report::words;
+use crate::scenario::hint;
+
+struct Example {
+    /// Its path under `scenarios/`, without the extension.
+    name: &'static str,
+    text: &'static str,
+    /// The message sequence that `faxsim test` expects.
+    letters: Option<&'static str>,
+    /// Names and contents of the logs that it reads.
+    logs: &'static [(&'static str, &'static str)],
+}
+
+macro_rules! shipped {
+    ($($path:literal),+) => {
+        include_str!(concat!("../../../scenarios/", $($path),+))
+    };
+}
+
+macro_rules! example {
+    ($name:literal) => {
+        Example { name: $name, text: shipped!($name, ".toml"), letters: None, logs: &[] }
+    };
+    ($name:literal, letters) => {
+        Example { letters: Some(shipped!($name, ".letters")), ..example!($name) }
+    };
+}
+
+const EXAMPLES: &[Example] = &[
+    example!("office-1993"),
+    example!("hospital-2026"),
+    example!("choices/own-policy"),
+    example!("choices/who-helps"),
+    example!("hardened/drain"),
+    example!("hardened/hunt-group"),
+    example!("hardened/list-of-servers"),
+    Example {
+        logs: &[
+            ("north.xferfaxlog", shipped!("replay/north.xferfaxlog")),
+            ("south.xferfaxlog", shipped!("replay/south.xferfaxlog")),
+        ],
+        ..example!("replay/hylafax")
+    },
+    example!("seed/claim-4"),
+    example!("seed/claim-5"),
+    example!("seed/conventional", letters),
+    example!("seed/embodiment-1", letters),
+    example!("seed/embodiment-2", letters),
+    example!("seed/embodiment-3", letters),
+    example!("seed/embodiment-4", letters),
+    example!("seed/embodiment-5", letters),
+    example!("services/board"),
+    example!("services/broadcast"),
+    example!("services/circulation"),
+    example!("services/deferred"),
+    example!("services/display"),
+    example!("services/dropped"),
+    example!("services/mail"),
+    example!("services/print"),
+    example!("services/priority"),
+    example!("services/retries"),
+    example!("services/search"),
+    example!("study/holes"),
+    example!("study/neighbours"),
+    example!("systems/shared-queue-send"),
+];
+
+/// The name and title of each example, one to a line.
+pub(super) fn list() -> String {
+    let width = EXAMPLES.iter().map(|example| example.name.len()).max().unwrap_or(0);
+    EXAMPLES.iter().fold(String::new(), |mut text, example| {
+        let table = example.text.parse::<toml::Table>().unwrap_or_default();
+        let title = table.get("title").and_then(toml::Value::as_str).unwrap_or_default();
+        let _ = writeln!(text, "{:width$}  {title}", example.name);
+        text
+    })
+}
+
+/// Writes an example with the files that belong to it, all or none. Without a path, prints it.
+pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
+    let example = find(name)?;
+    let Some(path) = path else {
+        if example.logs.is_empty() {
+            return screen::print(example.text);
+        }
+        let message = format_args!("the example `{name}` comes with log files; name a FILE for it");
+        return Err(Failure::new(Exit::Usage, message));
+    };
+    let mut files = vec![(path.to_owned(), example.text)];
+    files.extend(example.letters.map(|text| (path.with_extension("letters"), text)));
+    let logs = example.logs.iter().map(|(name, text)| (path.with_file_name(name), *text));
+    // An earlier copy of the example may have written the same logs.
+    files.extend(logs.filter(|(path, text)| !fs::read(path).is_ok_and(|it| it == text.as_bytes())));
+    for (written, (path, text)) in files.iter().enumerate() {
+        write_new(path, text).inspect_err(|_| {
+            for (path, _) in &files[..written] {
+                let _ = fs::remove_file(path);
+            }
+        })?;
+    }
+    let names: Vec<_> = files.iter().map(|(path, _)| path.display().to_string()).collect();
+    let file = words::file(path);
+    screen::print(&format!("Wrote {}. Simulate it with `faxsim run {file}`.\n", names.join(", ")))
+}
+
+/// The example of this name, which may also be written as its path in the repository.
+fn find(written: &str) -> Result<&'static Example, Failure> {
+    let name = written.strip_prefix("scenarios/").unwrap_or(written);
+    let name = name.strip_suffix(".toml").unwrap_or(name);
+    EXAMPLES.iter().find(|example| example.name == name).ok_or_else(|| {
+        let names: Vec<_> = EXAMPLES.iter().map(|example| example.name).collect();
+        let list = || "`faxsim new --list-examples` lists them".to_owned();
+        let is_meant = |it: &&&str| it.split(['/', '-']).any(|word| word == name);
+        let hint = match names.iter().filter(is_meant).collect::<Vec<_>>()[..] {
+            [meant] => format!("did you mean `{meant}`?"),
+            _ => hint(name, &names, list),
+        };
+        Failure::new(Exit::Usage, format_args!("there is no example `{written}`; {hint}"))
+    })
+}
