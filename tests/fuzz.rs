@@ -313,9 +313,9 @@ fn lines_that_need_one_another_are_replayed_together() {
         String::from_utf8(output.expect("the program").stdout).expect("text")
     };
     let both = log("set servers.server14.low-water = \"100 KiB\"\n");
-    assert!(both.starts_with("2 actions of the log, none skipped\n"), "{both}");
+    assert!(both.starts_with("2 actions replayed, none skipped\n"), "{both}");
     let one = log("");
-    assert!(one.starts_with("0 actions of the log, 1 skipped:\n"), "{one}");
+    assert!(one.starts_with("0 actions replayed, 1 skipped:\n"), "{one}");
 }
 
 /// The law that a page says is broken, each time it is.
@@ -332,14 +332,15 @@ const LAWS: [&str; 7] = [
 #[test]
 #[ignore = "makes thousands of random runs"]
 fn published_violations_of_each_policy() {
-    let mut table = String::from("| rules |");
+    let mut table = String::from("| policy |");
     for law in LAWS {
-        write!(table, " {law} |").expect("a table");
+        write!(table, " {} |", super::searches::invariants::name(law)).expect("a table");
     }
     table.push_str("\n|---|---:|---:|---:|---:|---:|---:|---:|\n");
     for system in faxsim::systems::ALL {
         let outcome = runs(&office(system.name), 1, 500, 2);
-        write!(table, "| `{}` |", system.name).expect("a table");
+        let policy = if system.name == "seed" { "patent" } else { system.name };
+        write!(table, "| `{policy}` |").expect("a table");
         for law in LAWS {
             let count = outcome.broken.iter().filter(|(_, broken)| broken.law == law).count();
             write!(table, " {count} |").expect("a table");
@@ -391,7 +392,7 @@ fn published_example_of_a_random_run() {
     let place = tempfile::tempdir().expect("a folder");
     fs::create_dir(place.path().join("scenarios")).expect("a folder");
     fs::write(place.path().join("scenarios/office-1993.toml"), OFFICE).expect("the office");
-    let page = fs::read_to_string("docs/protocols.md").expect("the page");
+    let page = fs::read_to_string("docs/protocol-testing.md").expect("the page");
     let is_command = |line: &&str| line.starts_with("    faxsim ") && line.contains("--seed");
     let command = page.lines().find(is_command).expect("a command").trim_start();
     let mut faxsim = Command::new(env!("CARGO_BIN_EXE_faxsim"));
@@ -399,8 +400,8 @@ fn published_example_of_a_random_run() {
     let output = faxsim.args(arguments).current_dir(place.path()).output().expect("the program");
     assert_eq!(output.status.code(), Some(1), "{output:?}");
     let text = String::from_utf8(output.stdout).expect("text");
-    let (found, _) = text.split_once("\n1 run, ").expect("a summary");
-    pages::check("docs/protocols.md", "found", &format!("```text\n{found}```\n"));
+    let (found, _) = text.split_once("\n1 run with ").expect("a summary");
+    pages::check("docs/protocol-testing.md", "found", &format!("```text\n{found}```\n"));
     let seed = command.split_whitespace().skip_while(|&word| word != "--seed").nth(1);
     let picture = place.path().join(format!("found/{}.svg", seed.expect("a seed")));
     pages::check_picture("docs/fuzzing.svg", &fs::read(picture).expect("a picture"));

@@ -1,5 +1,5 @@
 //! Logs of the world without time: what is written is read back as the same, whatever can happen in
-//! it, and breaks the same law again. What `docs/protocols.md` shows is what the program writes:
+//! it, and breaks the same law again. What `docs/protocol-testing.md` shows is what the program writes:
 //! `reports/regenerate` updates it.
 
 use std::fs;
@@ -300,7 +300,7 @@ fn what_can_no_longer_happen_is_skipped() {
 #[test]
 #[ignore = "compares figures in the docs"]
 fn published_log_and_chart_of_a_replay() {
-    let page = fs::read_to_string("docs/protocols.md").expect("the page");
+    let page = fs::read_to_string("docs/protocol-testing.md").expect("the page");
     let (_, section) = page.split_once("\n## Replay a failure\n").expect("there is a section");
     let section = section.split("\n## ").next().unwrap_or(section);
     let place = tempfile::tempdir().expect("a folder");
@@ -319,8 +319,8 @@ fn published_log_and_chart_of_a_replay() {
         shown = Some(output.stdout);
     }
     let picture = shown.expect("commands");
-    let log = place.path().join("found/seed-every-job-comes-to-an-end.log");
+    let log = place.path().join("found/patent-every-job-comes-to-an-end.log");
     let log = fs::read_to_string(log).expect("a log");
-    pages::check("docs/protocols.md", "log", &format!("```text\n{log}```\n"));
+    pages::check("docs/protocol-testing.md", "log", &format!("```text\n{log}```\n"));
     pages::check_picture("docs/replay.svg", &picture);
 }

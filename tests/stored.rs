@@ -74,7 +74,7 @@ fn a_finished_study_is_asked_for_what_it_has_measured() {
     faxsim(&study("delivery_time.mean"), &folder).success();
     let refused = faxsim(&study("lost"), &folder).code(2);
     let said = String::from_utf8_lossy(&refused.get_output().stderr).into_owned();
-    assert!(said.contains("holds another study, with other metrics;"), "{said}");
+    assert!(said.contains("holds a study with different metrics;"), "{said}");
     faxsim(&study("delivered"), &folder).success();
     assert_eq!(journal(), before, "nothing runs again");
 }
@@ -115,8 +115,8 @@ fn a_study_of_another_model_is_shown_and_gets_no_more_runs() {
     let page = fs::read_to_string(folder.path().join("study/index.html")).expect("a page");
     assert!(page.contains(", revision 1 of the model, clinic.toml"), "{page}");
     let refused = said(&faxsim(&study("4"), &folder).code(2));
-    assert!(refused.starts_with("error: study has runs of revision 1 of the model, "), "{refused}");
-    assert!(refused.contains("name another folder, or --force"), "{refused}");
+    assert!(refused.starts_with("error: study has runs of model revision 1, "), "{refused}");
+    assert!(refused.contains("choose another folder, or start over with --force"), "{refused}");
     faxsim(&study("3"), &folder).success();
     faxsim(&[&study("4")[..], &["--force"]].concat(), &folder).success();
     assert_eq!(revision(&folder), u64::from(REVISION));
@@ -126,10 +126,7 @@ fn a_study_of_another_model_is_shown_and_gets_no_more_runs() {
     faxsim(&study("4"), &folder).success();
     assert_eq!(revision(&folder), 9999);
     let refused = said(&faxsim(&study("5"), &folder).code(2));
-    assert!(
-        refused.starts_with("error: study has runs of revision 9999 of the model, "),
-        "{refused}"
-    );
+    assert!(refused.starts_with("error: study has runs of model revision 9999, "), "{refused}");
 }
 
 #[test]
@@ -159,7 +156,9 @@ fn shards_of_several_models_are_not_merged() {
     change(&folder, "journal-1-of-2.csv", |runs| runs.replace(&own, "revision,9999,"));
     for merge in [&["merge", "study"][..], &study("4")] {
         let refused = said(&faxsim(merge, &folder).code(2));
-        let files = format!(": journal-0-of-2.csv of {REVISION}, journal-1-of-2.csv of 9999; ");
+        let files = format!(
+            ": journal-0-of-2.csv has revision {REVISION}, journal-1-of-2.csv has revision 9999; "
+        );
         assert!(refused.contains(&files), "{refused}");
     }
 }

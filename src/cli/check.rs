@@ -306,7 +306,7 @@ impl Check {
 
 /// How far a search came that was stopped.
 fn how_far(&check::Report { states, depth, .. }: &check::Report) -> String {
-    format!("{states} states found, and all at a depth below {depth} explored")
+    format!("stopped after {states} states, with every state below depth {depth} explored")
 }
 
 /// A system in words.

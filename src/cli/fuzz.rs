@@ -206,17 +206,20 @@ impl Fuzz {
                 let shown: Vec<_> =
                     seeds[1..].iter().take(MOST_SEEDS).map(ToString::to_string).collect();
                 let dots = if more > MOST_SEEDS { ", ..." } else { "" };
-                format!(", and {more} more: {}{dots}", shown.join(", "))
+                format!(" (and {more} more: {}{dots})", shown.join(", "))
             }
         };
         let left = small.plan.actions.len();
         let end = words::span(small.trial.end.as_secs_f64());
         let mut told = vec![
             format!("seed     {seed}{others}"),
-            format!("actions  {left}, shrunk from {actions}; last event at {end}"),
+            format!(
+                "shrunk   from {} to {left}; last event at {end}",
+                counted(actions as u64, "action", "actions")
+            ),
         ];
         if running::interrupted() {
-            told.push(format!("shrink   {}", self.only(seed)));
+            told.push(format!("finish   {}", self.only(seed)));
         }
         let log = small.plan.log(&network.name, &self.all_set());
         // The whole sentence is too long for a small chart.

@@ -9,14 +9,17 @@ use super::{OFFICE, Place, interrupt};
 fn a_search_that_gives_up_says_how_far_it_came() {
     let ran = Place::new(OFFICE).faxsim("check --max-states 500 --jobs 1");
     assert_eq!(ran.code, 5);
-    let end = " steps deep; --max-states allows more\n";
-    assert!(ran.stderr.starts_with("error: not decided: ") && ran.stderr.ends_with(end), "{ran:?}");
+    let end = " explored; raise --max-states to continue\n";
+    assert!(
+        ran.stderr.starts_with("error: inconclusive: ") && ran.stderr.ends_with(end),
+        "{ran:?}"
+    );
 }
 
 #[test]
 fn a_second_copy_takes_a_second_server() {
     let complaint = Place::new(OFFICE).faxsim("check --servers 1 --copies 2").fails(2);
-    assert!(complaint.contains("add --servers 2 or leave out --copies 2"), "{complaint}");
+    assert!(complaint.contains("use --servers 2 or omit --copies 2"), "{complaint}");
 }
 
 #[test]
@@ -29,7 +32,7 @@ fn so_does_one_that_is_interrupted() {
     std::thread::sleep(Duration::from_secs(1));
     let ran = interrupt(search);
     assert_eq!((ran.code, ran.stdout.as_str()), (130, ""));
-    let is_told = ran.stderr.starts_with("interrupted; ") && ran.stderr.ends_with(" steps deep\n");
+    let is_told = ran.stderr.starts_with("interrupted; ") && ran.stderr.ends_with(" explored\n");
     assert!(is_told, "{}", ran.stderr);
 }
 
@@ -64,5 +67,5 @@ fn what_was_found_before_is_told() {
 fn a_search_that_finds_nothing_says_so() {
     let small = "check --rules hardened --servers 1 --faxes 1 --faults 0 --losses 0";
     let said = Place::new(OFFICE).faxsim(small).fine();
-    assert!(said.starts_with("No law is broken.\n"), "{said}");
+    assert!(said.starts_with("No invariant is violated.\n"), "{said}");
 }

@@ -11,7 +11,7 @@ fn found() -> (Place, String) {
     let place = Place::new(OFFICE);
     let ran = place.faxsim("fuzz office.toml --set rules=seed --runs 60");
     assert_eq!(ran.code, 1, "{ran:?}");
-    let line = "no document is doubled without a doubt: ";
+    let line = "Violated: no undetected duplicates. ";
     let written = ran.stdout.split(line).nth(1).and_then(|it| it.split("written  ").nth(1));
     let log = written.and_then(|it| it.split(',').next()).expect(&ran.stdout);
     (place, log.to_owned())
@@ -39,7 +39,7 @@ fn a_log_without_its_scenario_says_which_it_is() {
     let (place, log) = found();
     fs::remove_file(place.path("office.toml")).unwrap();
     let complaint = place.faxsim(&format!("replay {log}")).fails(2);
-    assert!(complaint.contains(".log:2:12: there is no such scenario"), "{complaint}");
+    assert!(complaint.contains(".log:2:12: scenario not found"), "{complaint}");
     assert!(complaint.contains("office.toml"), "{complaint}");
 }
 
@@ -62,7 +62,7 @@ fn long_documents_have_their_time() {
         "storage = \"500 MiB\"\nlan = \"lan1\"\n[servers.server15]",
     ));
     let text = place.faxsim("fuzz office.toml --set rules=hardened --runs 30").fine();
-    assert!(text.contains("; 0 broken\n"), "{text}");
+    assert!(text.contains("; 0 failed\n"), "{text}");
 }
 
 /// What does not fit the scenario any more tells nothing of it.
@@ -98,8 +98,8 @@ fn an_interrupt_keeps_what_was_found() {
     let ran = interrupt(fuzz);
     assert_eq!((ran.code, ran.stderr.as_str()), (130, "interrupted\n"));
     assert!(ran.stdout.starts_with("FAIL  "), "{}", ran.stdout);
-    assert!(ran.stdout.contains("\ngoes on with: --seed "), "{}", ran.stdout);
-    let command = "\n  smaller  faxsim fuzz office.toml --seed ";
+    assert!(ran.stdout.contains("\nto continue: --seed "), "{}", ran.stdout);
+    let command = "\n  finish   faxsim fuzz office.toml --seed ";
     assert!(ran.stdout.contains(command), "{}", ran.stdout);
     assert!(names(&place.path("found")).len() >= 3);
 }
@@ -110,12 +110,12 @@ fn marks_and_mutants_are_for_the_rules_hardened() {
     for option in ["--require-marks", "--mutant void-ignored"] {
         let line = format!("fuzz office.toml --set rules=seed {option}");
         let complaint = place.faxsim(&line).fails(2);
-        assert!(complaint.contains("are for the rules `hardened`, not for `seed`"), "{complaint}");
+        assert!(complaint.contains("apply only to `hardened`, not to `seed`"), "{complaint}");
     }
 }
 
 #[test]
 fn a_campaign_without_runs_is_vacuous() {
     let ran = Place::new(OFFICE).run(["fuzz", "office.toml", "--for", "0 s"]);
-    assert_eq!((ran.code, ran.stderr.as_str()), (4, "error: nothing ran\n"));
+    assert_eq!((ran.code, ran.stderr.as_str()), (4, "error: no run finished\n"));
 }

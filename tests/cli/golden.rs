@@ -14,23 +14,22 @@ fn a_golden_record_is_written_on_demand_and_finds_the_first_difference() {
     let golden = fs::read_to_string(place.path("office.golden")).unwrap();
     place.faxsim("test office.toml").checked(0);
     let again = place.faxsim("test . --bless").checked(0);
-    assert!(again.starts_with("ok    office.toml: golden: as it was\n"), "{again}");
+    assert!(again.starts_with("ok    office.toml: golden: unchanged\n"), "{again}");
     // The second job comes later: what was before that is the same.
     let later = OFFICE.replace("\"0 s\", \"1 s\"", "\"0 s\", \"2 s\"");
     fs::write(place.path("office.toml"), later).unwrap();
     let text = place.faxsim("test office.toml").checked(1);
-    let report =
-        "\n  expected  as office.golden\n  seen      it differs in outcome, messages, measures\n";
+    let report = "\n  expected  a match with office.golden\n  seen      differs in outcome, messages, measures\n";
     assert!(text.contains(report), "{text}");
     let lines = "  first     in line 2\n          0.000  pc52 server14 a lan  job 1\n\
                  \x20   -     1.000  pc52 server14 a lan  job 2\n";
     assert!(text.contains(lines), "{text}");
     assert!(text.contains("\n    +     2.000  pc52 server14 a lan  job 2\n"), "{text}");
-    let (_, measures) = text.split_once("\n  measures  that differ\n").unwrap();
+    let (_, measures) = text.split_once("\n  metrics   that differ\n").unwrap();
     assert!(measures.contains("\n      delivery_time.p50: "), "{text}");
     assert!(measures.lines().nth(10).unwrap().starts_with("      and "), "{text}");
     assert!(text.contains("  replay    faxsim trace office.toml --format story\n"), "{text}");
-    assert!(text.contains("  if right  faxsim test office.toml --bless\n"), "{text}");
+    assert!(text.contains("  to accept faxsim test office.toml --bless\n"), "{text}");
     assert_eq!(fs::read_to_string(place.path("office.golden")).unwrap(), golden);
     place.faxsim("test office.toml --bless").checked(0);
     assert_ne!(fs::read_to_string(place.path("office.golden")).unwrap(), golden);
@@ -59,7 +58,8 @@ fn a_golden_record_reads_as_text_and_does_not_count_events() {
     // One that it has is compared.
     fs::write(place.path("office.golden"), golden.replace("late = 0\n", "late = 1\n")).unwrap();
     let text = place.faxsim("test office.toml").checked(1);
-    let report = "  seen      it differs in measures\n  measures  that differ\n      late: 1, now 0\n  replay ";
+    let report =
+        "  seen      differs in measures\n  metrics   that differ\n      late: 1, now 0\n  replay ";
     assert!(text.contains(report), "{text}");
 }
 
@@ -80,7 +80,7 @@ fn a_long_run_is_packed_and_differences_are_shown_all_the_same() {
     place.faxsim("test office.toml --bless").checked(0);
     fs::write(place.path("office.toml"), late("58 h")).unwrap();
     let text = place.faxsim("test office.toml").checked(1);
-    let (_, first) = text.split_once("\n  first     in the lines ").unwrap();
+    let (_, first) = text.split_once("\n  first     in lines ").unwrap();
     assert!(first.contains(", until 57:") && first.contains("\n    > "), "{text}");
     fs::write(
         place.path("office.golden"),
@@ -103,13 +103,13 @@ fn a_golden_record_of_the_first_version_is_compared_without_what_the_engine_coun
     let other = golden.replace("outcome = \"1b", "outcome = \"1c");
     fs::write(place.path("office.golden"), other).unwrap();
     let text = place.faxsim("test --filter golden").checked(1);
-    assert!(text.contains("  seen      it differs in outcome\n  first     not known: "), "{text}");
+    assert!(text.contains("  seen      differs in outcome\n  first     unknown: "), "{text}");
     place.faxsim("test --filter golden --bless").checked(0);
     assert!(fs::read_to_string(place.path("office.golden")).unwrap().contains("\nversion = 2\n"));
     let later = golden.replace("events", "version = 3\nevents");
     fs::write(place.path("office.golden"), later).unwrap();
     let text = place.faxsim("test --filter golden").checked(2);
-    assert!(text.contains("it is of version 3, which this faxsim can't read; "), "{text}");
+    assert!(text.contains("this faxsim cannot read records of version 3; "), "{text}");
 }
 
 #[test]
@@ -117,11 +117,11 @@ fn a_golden_record_that_cannot_be_read_is_wrong_and_so_is_one_without_its_scenar
     let place = Place::new(OFFICE);
     fs::write(place.path("office.golden"), "outcome = 3\n").unwrap();
     let text = place.faxsim("test").checked(2);
-    assert!(text.contains("`faxsim test office.toml --bless` writes it anew"), "{text}");
+    assert!(text.contains("`faxsim test office.toml --bless` rewrites it"), "{text}");
     place.faxsim("test --bless").checked(0);
     fs::rename(place.path("office.golden"), place.path("other.golden")).unwrap();
     let text = place.faxsim("test").checked(2);
-    assert!(text.contains("there is a golden record and no other.toml; "), "{text}");
+    assert!(text.contains("a golden record exists, but other.toml does not; "), "{text}");
 }
 
 #[test]
@@ -135,22 +135,27 @@ fn letters_beside_the_scenario_are_compared_without_their_comments() {
     let changed = written.replace("server15 server14 j lan", "server15 server14 i lan");
     fs::write(place.path("office.letters"), &changed).unwrap();
     let text = place.faxsim("test").checked(1);
-    let report = "\n  expected  as office.letters\n  seen      it differs from line 6 on\n";
+    let report = "\n  expected  a match with office.letters\n  seen      differs from line 6 on\n";
     assert!(text.contains(report), "{text}");
     let lines = "\n      server14 server15 i lan\n    - server15 server14 i lan\n    + server15 server14 j lan\n";
     assert!(text.contains(lines), "{text}");
     assert!(text.contains("\n  replay    faxsim trace office.toml --format letters\n"), "{text}");
     // Comments are not written over.
     let text = place.faxsim("test . --bless").checked(1);
-    assert!(text.contains("  if right  by hand: --bless would lose comments and gaps\n"), "{text}");
+    assert!(
+        text.contains(
+            "  to accept edit the file by hand: --bless would lose its comments and gaps\n"
+        ),
+        "{text}"
+    );
     assert_eq!(fs::read_to_string(place.path("office.letters")).unwrap(), changed);
     fs::write(place.path("office.letters"), "pc52 server14 a lan\n").unwrap();
     let text = place.faxsim("test").checked(1);
     assert!(
-        text.contains("it differs from line 2 on\n      pc52 server14 a lan\n    - (the end)\n"),
+        text.contains("differs from line 2 on\n      pc52 server14 a lan\n    - (the end)\n"),
         "{text}"
     );
-    assert!(text.contains("  if right  faxsim test office.toml --bless\n"), "{text}");
+    assert!(text.contains("  to accept faxsim test office.toml --bless\n"), "{text}");
     place.faxsim("test . --bless").checked(0);
     assert_eq!(fs::read_to_string(place.path("office.letters")).unwrap(), letters);
     fs::write(place.path("office.letters"), "pc52 server14 a\n").unwrap();
@@ -169,7 +174,7 @@ fn letters_may_leave_out_what_does_not_matter() {
     assert_eq!(text, "ok    office.toml: letters: 3 messages\n\n1 passed\n");
     fs::write(place.path("office.letters"), partial.replace("14 j", "14 i")).unwrap();
     let text = place.faxsim("test").checked(1);
-    let report = "  seen      what stands from line 3 on does not come after message 1\n    \
+    let report = "  seen      the messages from line 3 on do not occur after message 1\n    \
                   - server14 server15 i lan\n    - server15 server14 i lan\n";
     assert!(text.contains(report), "{text}");
     place.faxsim("test . --bless").checked(1);
@@ -190,7 +195,7 @@ fn a_story_beside_the_scenario_is_compared_in_its_words() {
     assert_ne!(changed, lines[4], "{story}");
     fs::write(place.path("office.story"), story.replace(lines[4], &changed)).unwrap();
     let text = place.faxsim("test").checked(1);
-    assert!(text.contains("  seen      it differs from line 5 on\n"), "{text}");
+    assert!(text.contains("  seen      differs from line 5 on\n"), "{text}");
     let shown = format!("      {}\n    - {changed}\n    + {}\n", lines[3], lines[4]);
     assert!(text.contains(&shown), "{text}");
     place.faxsim("test --bless").checked(0);
@@ -201,6 +206,9 @@ fn a_story_beside_the_scenario_is_compared_in_its_words() {
 fn nothing_is_blessed_under_ci() {
     let place = Place::new(OFFICE);
     let complaint = with(&place, &[("CI", "true")], "test office.toml --bless").fails(2);
-    assert!(complaint.contains("not written where the variable CI is set"), "{complaint}");
+    assert!(
+        complaint.contains("not allowed when the CI environment variable is set"),
+        "{complaint}"
+    );
     assert_eq!(place.names(), ["office.toml"]);
 }

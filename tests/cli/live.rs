@@ -6,7 +6,7 @@ use super::{OFFICE, Place, Ran, names};
 
 /// What a live run says in which nothing is wrong.
 const FINE: &str =
-    "All did what simulated servers do, each page is as it came, and no law is broken.\n";
+    "All servers matched the simulation, and every page is intact. No invariant is violated.\n";
 
 fn hardened() -> Place {
     Place::new(&format!("rules = \"hardened\"\n{OFFICE}"))
@@ -31,10 +31,7 @@ fn servers_are_killed_fifty_times_and_lose_nothing() {
         .replace("[\"0 s\", \"1 s\"]", "[\"0 s\", \"1 s\", \"1 h\", \"2 h\", \"3 h\"]");
     let place = Place::new(&format!("rules = \"hardened\"\n{office}"));
     let said = place.faxsim("live office.toml --stop server14:1-48 --stop server15:1-2").fine();
-    assert!(
-        said.contains("Servers were stopped 50 times, 50 in the middle of a step.\n"),
-        "{said}"
-    );
+    assert!(said.contains("Servers went down 50 times (50 in the middle of a step).\n"), "{said}");
     assert!(said.contains("6 of 6 faxes delivered") && said.ends_with(FINE), "{said}");
 }
 
@@ -46,7 +43,7 @@ fn servers_are_killed_a_thousand_times_and_lose_nothing() {
         .replace("at = [\"0 s\", \"1 s\"]", "rate = \"2 /h\"");
     let place = Place::new(&format!("rules = \"hardened\"\n{office}"));
     let said = place.faxsim("live office.toml --stop server14:1-1000").fine();
-    assert!(said.contains("Servers were stopped 1,000 times, 1,000 in the middle"), "{said}");
+    assert!(said.contains("Servers went down 1,000 times (1,000 in the middle"), "{said}");
     assert!(said.ends_with(FINE), "{said}");
 }
 
@@ -55,7 +52,10 @@ fn a_server_is_killed_before_each_thing_that_it_does() {
     let office =
         OFFICE.replace("at = [\"0 s\", \"1 s\"]", "at = \"0 s\"").replace("\"10 min\"", "\"1 d\"");
     let said = Place::new(&office).faxsim("live office.toml --set rules=hardened --sweep").fine();
-    assert!(said.ends_with("All did what simulated servers do, and no law is broken.\n"), "{said}");
+    assert!(
+        said.ends_with("All servers matched the simulation. No invariant is violated.\n"),
+        "{said}"
+    );
 }
 
 #[test]
@@ -63,18 +63,21 @@ fn a_server_is_killed_before_each_thing_that_it_does() {
 fn hardened_outlives_every_stop_in_the_patents_last_embodiment() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/seed/embodiment-5.toml");
     let said = Place::new("").run(["live", file, "--set", "rules=hardened", "--sweep"]).fine();
-    assert!(said.ends_with("All did what simulated servers do, and no law is broken.\n"), "{said}");
+    assert!(
+        said.ends_with("All servers matched the simulation. No invariant is violated.\n"),
+        "{said}"
+    );
 }
 
 #[test]
 fn mistakes_of_servers_are_found() {
     for (mistake, found) in
-        [("send-first", "steps, and it has done something about"), ("keep-torn", "is damaged")]
+        [("send-first", "steps, but it has acted on"), ("keep-torn", "is damaged")]
     {
         let Ran { code, stderr, .. } = hardened()
             .faxsim(&format!("live office.toml --stop server14:9-12 --mistake {mistake}"));
         assert!(
-            code == 1 && stderr.contains("server14 parts from the simulated server"),
+            code == 1 && stderr.contains("server14 diverges from the simulated server"),
             "{stderr}"
         );
         assert!(stderr.contains(found), "{mistake}: {stderr}");
@@ -88,7 +91,7 @@ fn what_the_servers_leave_is_kept_and_can_be_replayed() {
     assert_eq!(names(&place.path("lived")), ["arrived", "scenario.toml", "servers"]);
     assert_eq!(names(&place.path("lived/arrived")), ["job-1.tif", "job-2.tif", "job-3.tif"]);
     let said = place.faxsim("replay lived").fine();
-    assert!(said.ends_with("as simulated servers take them, and no law is broken.\n"), "{said}");
+    assert!(said.ends_with("and match the simulation. No invariant is violated.\n"), "{said}");
     let story = place.faxsim("replay lived --format story").fine();
     assert!(story.contains("server14 stops.") && story.contains("server14 runs again."), "{story}");
     let film = place.faxsim("replay lived --format animation").fine();
@@ -108,17 +111,17 @@ fn what_the_servers_leave_is_kept_and_can_be_replayed() {
 fn what_cannot_be_lived_is_said() {
     let place = hardened();
     for (options, why) in [
-        ("--stop server9:3", "no server is called `server9`; there is `server14`, `server15`"),
+        ("--stop server9:3", "unknown server `server9`; the scenario has `server14`, `server15`"),
         ("--stop server14", "such as server1:25"),
         ("--stop server14:0", "such as server1:25"),
-        ("--set rules=ideal-pool", "one dispatcher"),
+        ("--set rules=ideal-pool", "central dispatcher"),
         ("--speed 0", "such as 60"),
     ] {
         let said = place.faxsim(&format!("live office.toml {options}")).fails(2);
         assert!(said.contains(why), "{options}: {said}");
     }
     let said = place.faxsim("replay .").fails(2);
-    assert!(said.contains("no folder of `faxsim live --keep`"), "{said}");
+    assert!(said.contains("not a folder from `faxsim live --keep`"), "{said}");
 }
 
 #[test]

@@ -8,17 +8,17 @@ job 1: 1 page from t0
   submit job 1 to s0
   arrive job 1
   die s0
-no job is lost: job 1 is accepted, and nobody has it; 1 copies gone
-This takes 3 steps; there is no shorter way.
+Violated: no fax is lost. Job 1 was accepted, but no server has it (copies lost to faults: 1).
+Shortest counterexample: 3 steps.
 
 ";
 
 #[test]
 fn check_tells_the_shortest_story_of_a_mutant() {
     let ran = Place::new(OFFICE).faxsim("check --mutant accepted-before-mirrored");
-    assert_eq!((ran.code, ran.stderr.as_str()), (1, "error: a law is broken\n"));
+    assert_eq!((ran.code, ran.stderr.as_str()), (1, "error: an invariant is violated\n"));
     let rest = ran.stdout.strip_prefix(STORY).unwrap_or_else(|| panic!("{}", ran.stdout));
-    assert!(rest.contains(" states (not all), ") && rest.lines().count() == 2, "{rest}");
+    assert!(rest.contains(" states (search incomplete), ") && rest.lines().count() == 2, "{rest}");
 }
 
 #[test]
@@ -26,7 +26,7 @@ fn options_say_where_else_a_mutant_is_looked_for() {
     let place = Place::new(OFFICE);
     assert_eq!(place.faxsim("check --mutant sent-again").code, 1);
     let text = place.faxsim("check --mutant sent-again --delivery at-least-once").fine();
-    assert!(text.contains(" states (all), "), "{text}");
+    assert!(text.contains(" states (search complete), "), "{text}");
     place.faxsim("check --mutant sent-again --faults 0").fine();
     place
         .faxsim("check --mutant accepted-before-mirrored --copies 1 --losses 0 --servers 1")
@@ -38,7 +38,7 @@ fn only_the_rules_hardened_have_mutants() {
     let place = Place::new(OFFICE);
     for option in ["--mutant sent-again", "--copies 2", "--delivery at-most-once"] {
         let complaint = place.faxsim(&format!("check --rules seed {option}")).fails(2);
-        assert!(complaint.ends_with("for the rules `hardened`, not for `seed`\n"), "{complaint}");
+        assert!(complaint.ends_with("only to `hardened`, not to `seed`\n"), "{complaint}");
     }
     let complaint = place.faxsim("check --mutant send-again").fails(2);
     assert!(complaint.contains("a similar value exists: 'sent-again'"), "{complaint}");
@@ -66,7 +66,7 @@ fn a_scenario_can_have_a_mutant() {
     let lost = |scenario: &str| {
         let place = Place::new(scenario);
         let text = place.faxsim("run office.toml --out out").fine();
-        assert!(text.contains("rules hardened"), "{text}");
+        assert!(text.contains("policy hardened"), "{text}");
         let metrics = std::fs::read_to_string(place.path("out/metrics.csv")).unwrap();
         let of = |name: &str| {
             let line = metrics.lines().find(|line| line.starts_with(&format!("{name},")));

@@ -4,6 +4,7 @@ use std::fs;
 use std::io::pipe;
 
 use super::{OFFICE, Place, Ran};
+use crate::searches::invariants;
 
 /// Where the first of them is that servers under the rules `seed` break.
 const LOG: &str = "found/seed-every-job-comes-to-an-end.log";
@@ -13,8 +14,8 @@ fn found_by(options: &str, laws: usize) -> Place {
     let place = Place::new(OFFICE);
     let ran = place.faxsim(&format!("check --rules seed --out found {options}"));
     let complaint = match laws {
-        1 => "error: a law is broken\n".to_owned(),
-        _ => format!("error: {laws} laws are broken\n"),
+        1 => "error: an invariant is violated\n".to_owned(),
+        _ => format!("error: {laws} invariants are violated\n"),
     };
     assert_eq!((ran.code, ran.stderr), (1, complaint));
     let logs = super::names(&place.path("found"));
@@ -49,8 +50,9 @@ fn each_law_that_a_search_finds_broken_is_broken_again() {
     for log in super::names(&place.path("found")) {
         let (_, complaint) = place.faxsim(&format!("replay found/{log}")).ended(1);
         let law = log.strip_prefix("seed-").and_then(|log| log.strip_suffix(".log")).unwrap();
-        assert!(complaint.starts_with("error: a law is broken "), "{complaint}");
-        assert!(complaint.contains(&format!(": {}: ", law.replace('-', " "))), "{complaint}");
+        assert!(complaint.starts_with("error: an invariant is violated "), "{complaint}");
+        let name = format!(": {}. ", invariants::name(&law.replace('-', " ")));
+        assert!(complaint.contains(&name), "{complaint}");
     }
 }
 
@@ -63,7 +65,7 @@ fn what_a_search_finds_with_a_queue_is_drawn_with_it() {
     place.faxsim("check --rules shared-queue --losses 0 --servers 1 --faults 0").fine();
     let log = "found/shared-queue-every-wait-has-a-timer.log";
     let (_, complaint) = place.faxsim(&format!("replay {log}")).ended(1);
-    assert!(complaint.contains("every wait has a timer: "), "{complaint}");
+    assert!(complaint.contains("every wait has a timer. "), "{complaint}");
     let (chart, _) = place.faxsim(&format!("replay {log} --format mermaid")).ended(1);
     assert!(chart.contains("participant p2 as s1\n"), "{chart}");
     assert!(chart.contains("p1->>p2: step 1 l work wanted\n"), "{chart}");
@@ -87,16 +89,19 @@ fn a_log_that_was_changed_is_not_written_over() {
 #[test]
 fn a_summary_says_what_happened_and_what_is_broken() {
     let (text, complaint) = found().faxsim(&format!("replay {LOG}")).ended(1);
-    assert_eq!(text, "7 actions of the log, none skipped\n0 actions once everything is cured\n");
-    let law = "every job comes to an end: job 1 is not reported";
-    assert_eq!(complaint, format!("error: a law is broken when nothing more comes: {law}\n"));
+    assert_eq!(
+        text,
+        "7 actions replayed, none skipped\n0 actions during recovery, with all faults repaired\n"
+    );
+    let law = "every job completes. Job 1 has no result at its client";
+    assert_eq!(complaint, format!("error: an invariant is violated in the final state: {law}\n"));
     let place = found_by("--losses 0 --room 1", 2);
     let log = "found/seed-no-document-is-doubled-without-a-doubt.log";
     let (text, complaint) = place.faxsim(&format!("replay {log}")).ended(1);
-    assert_eq!(text, "9 actions of the log, none skipped\n");
-    let law = "no document is doubled without a doubt: job 1 was delivered 2 times";
-    let place = "by line 18, `confirm s0 job 1`";
-    assert_eq!(complaint, format!("error: a law is broken {place}: {law}\n"));
+    assert_eq!(text, "9 actions replayed, none skipped\n");
+    let law = "no undetected duplicates. Job 1 was delivered twice";
+    let place = "at line 18, `confirm s0 job 1`";
+    assert_eq!(complaint, format!("error: an invariant is violated {place}: {law}\n"));
 }
 
 #[test]
@@ -109,21 +114,19 @@ fn lines_that_cannot_happen_are_skipped_and_named() {
     });
     let (text, complaint) = place.faxsim("replay edited.log").ended(4);
     let expected = "\
-edited.log:13: skipped `call job 1`: it can't happen here
-edited.log:19: skipped `lose s0 > t0 m (result: busy) of job 1 round 0`: it can't happen here; what can is \
+edited.log:13: skipped `call job 1`: not possible here
+edited.log:19: skipped `lose s0 > t0 m (result: busy) of job 1 round 0`: not possible here; the closest possible action is \
          `lose s0 > t0 m (result: sent) of job 1 round 0`
-error: no law is broken, but not all of the log was done; mend what was skipped
+error: no invariant is violated, but part of the log was skipped; correct those lines
 ";
     assert_eq!(complaint, expected);
-    let expected = "7 actions of the log, 2 skipped:
+    let expected = "7 actions replayed, 2 skipped:
   line 13, `call job 1`
   line 19, `lose s0 > t0 m (result: busy) of job 1 round 0`
 ";
     assert!(text.starts_with(expected), "{text}");
     let (log, _) = place.faxsim("replay edited.log --format log").ended(4);
-    assert!(
-        log.contains("\n# Skipped: line 13, `call job 1`: it can't happen here\ncode s0 job 1\n")
-    );
+    assert!(log.contains("\n# Skipped: line 13, `call job 1`: not possible here\ncode s0 job 1\n"));
 }
 
 #[test]
@@ -131,7 +134,7 @@ fn a_log_that_leads_to_rest_breaks_no_law() {
     let place = found();
     edit(&place, |log| log.replace("lose", "deliver"));
     let text = place.faxsim("replay edited.log").fine();
-    assert!(text.ends_with("\nEverything has come to rest, and no law is broken.\n"), "{text}");
+    assert!(text.ends_with("\nThe system is idle. No invariant is violated.\n"), "{text}");
 }
 
 #[test]
@@ -151,39 +154,35 @@ fn what_is_wrong_with_a_log_is_said() {
         (
             "code s0",
             "code s2",
-            "13:6: `s2` does not fit here: write a server; there are servers s0 to s1\n\
+            "13:6: `s2` is not valid here: expected a server; the servers are s0 to s1\n\
              13 | code s2 job 1\n   |      ^^\n",
         ),
         (
             "arrive job 1",
             "arrive job 1 (by chance: [a])",
-            "11:14: write what was chosen as in `(by chance: [0, 2])`, at the end of the line\n\
+            "11:14: write random choices at the end of the line, as in `(by chance: [0, 2])`\n\
              11 | arrive job 1 (by chance: [a])\n   |              ^^^^^^^^^^^^^^^^\n",
         ),
         (
             "arrive job 1",
             "arrive job 1 (3 of 2)",
-            "11:14: write which of the actions that read so it is, as in `(1 of 2)`\n\
+            "11:14: say which of the identical actions is meant, as in `(1 of 2)`\n\
              11 | arrive job 1 (3 of 2)\n   |              ^^^^^^^^\n",
         ),
         (
             "rules = \"seed\"",
             "rules = \"sed\"",
-            "1:9: `sed` is not known here; did you mean `seed`?\n\
+            "1:9: unknown policy `sed`; did you mean `seed`?\n\
              1 | rules = \"sed\"\n  |         ^^^^^\n",
         ),
         (
             "1 page from t0",
             "1 page from t2",
-            "6:9: there is no terminal t2; there are terminals t0 to t1\n\
+            "6:9: there is no client t2; the clients are t0 to t1\n\
              6 | jobs = [\"1 page from t2\"]\n  |         ^^^^^^^^^^^^^^^^\n",
         ),
         ("servers = 2", "scenario = \"office.toml\"", "1:1: unknown key `rules`"),
-        (
-            "---",
-            "--",
-            "18:1: a line `---` is missing; it stands between where the log begins and what happens\n",
-        ),
+        ("---", "--", "18:1: the `---` line between the header and the actions is missing\n"),
     ];
     for (from, to, message) in cases {
         let said = wrong(from, to);
@@ -191,7 +190,7 @@ fn what_is_wrong_with_a_log_is_said() {
     }
     let missing = place.faxsim("replay no.log").fails(2);
     let expected =
-        "no.log: there is no such file; `faxsim check --out DIR` writes logs of what it finds\n";
+        "no.log: file not found; `faxsim check --out DIR` writes a log for each counterexample\n";
     assert_eq!(missing, expected);
 }
 
@@ -200,7 +199,7 @@ fn formats_are_those_of_trace() {
     let place = found();
     let shown = |format: &str| {
         let (text, complaint) = place.faxsim(&format!("replay {LOG} --format {format}")).ended(1);
-        assert!(complaint.starts_with("error: a law is broken "), "{complaint}");
+        assert!(complaint.starts_with("error: an invariant is violated "), "{complaint}");
         text
     };
     let chart = "              t0      s0      f0
@@ -209,7 +208,7 @@ fn formats_are_those_of_trace() {
       step 5   |       *       |  Page 1 of job 1 is confirmed in the call of s0.
       step 6   | x-m---|       |  job 1  result: sent, lost in step 7
       step 7   |       *       |  The message of s0 to t0 about job 1 is lost (m).
-A law is broken: every job comes to an end: job 1 is not reported.
+Violated: every job completes. Job 1 has no result at its client.
 ";
     assert_eq!(shown("text"), chart);
     let story = "      step 1  t0 gives s0 job 1, a document for f0 (a).
@@ -217,7 +216,7 @@ A law is broken: every job comes to an end: job 1 is not reported.
       step 5  Page 1 of job 1 is confirmed in the call of s0.
       step 6  s0 tells t0 that job 1 has been sent (m).
       step 7  The message of s0 to t0 about job 1 is lost (m).
-      step 7  A law is broken: every job comes to an end: job 1 is not reported.
+      step 7  A law is broken: every job completes. Job 1 has no result at its client.
 ";
     assert_eq!(shown("story"), story);
     assert_eq!(shown("letters"), "t0 s0 a lan\ns0 f0 k pstn\ns0 t0 m lan lost\n");
@@ -228,7 +227,10 @@ A law is broken: every job comes to an end: job 1 is not reported.
     let (text, complaint) =
         place.faxsim(&format!("replay {LOG} --format letters --job 2")).ended(1);
     assert_eq!(text, "");
-    assert!(complaint.starts_with("job 2 exchanged no message\nerror: a law is"), "{complaint}");
+    assert!(
+        complaint.starts_with("job 2 exchanged no message\nerror: an invariant is"),
+        "{complaint}"
+    );
     let complaint = place.faxsim(&format!("replay {LOG} --format log --job 1")).fails(2);
     assert!(complaint.starts_with("error: --job "), "{complaint}");
     // Its own log breaks the same law.
@@ -245,7 +247,7 @@ fn a_reader_who_goes_does_not_mend_the_law() {
         let line = format!("replay {LOG} --format {format}");
         let output = place.command(line.split(' ')).stdout(writer).output().unwrap();
         let (_, complaint) = Ran::from(output).ended(1);
-        assert!(complaint.starts_with("error: a law is broken "), "{complaint}");
+        assert!(complaint.starts_with("error: an invariant is violated "), "{complaint}");
     }
 }
 
@@ -265,9 +267,9 @@ fn a_tail_is_the_same_each_time_and_can_be_kept() {
     for code in [0, 1] {
         let (_, log) = tails.iter().find(|tail| tail.0 == code).expect("a tail that ends so");
         fs::write(place.path("tail.log"), log).unwrap();
-        assert!(log.contains("\n# By chance:\n"), "{log}");
+        assert!(log.contains("\n# Random actions:\n"), "{log}");
         let (text, _) = place.faxsim("replay tail.log").ended(code);
-        assert!(text.contains(" actions of the log, none skipped\n"), "{text}");
+        assert!(text.contains(" actions replayed, none skipped\n"), "{text}");
     }
     place.faxsim("replay edited.log --steps 3").fails(2);
 }

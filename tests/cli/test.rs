@@ -69,7 +69,7 @@ fn what_is_not_met_is_said_with_its_line_and_the_command_that_shows_it() {
     let story = story.lines().map(|line| format!("    {line}\n")).collect::<Vec<_>>().concat();
     let report = format!(
         "\nFAIL office.toml:{line}: takeovers < 1\n  expected  takeovers < 1\n  seen      1\n  \
-         replay    faxsim run office.toml\n  fax       job 2, as told by faxsim {command}\n{story}\n\
+         replay    faxsim run office.toml\n  fax       job 2, from faxsim {command}\n{story}\n\
          1 passed, 1 failed\n"
     );
     assert!(text.ends_with(&report), "{text}");
@@ -102,7 +102,7 @@ fn a_mean_is_judged_by_its_interval_and_the_worst_seed_is_named() {
     let place = Place::new(&expecting(&busy_office(), &[&undecided]));
     let text = place.faxsim("test office.toml").checked(5);
     assert!(text.starts_with("NOT DECIDED  office.toml: "), "{text}");
-    assert!(text.contains("\n  mend      raise `replications`"), "{text}");
+    assert!(text.contains("\n  fix       raise `replications`"), "{text}");
     assert!(text.ends_with("\n1 not decided\n"), "{text}");
 }
 
@@ -119,7 +119,7 @@ fn an_exact_value_lies_in_the_interval_of_the_mean() {
     let failed = format!("\nFAIL office.toml:{line}: offered ~ 120, mean of 20 runs\n");
     assert!(text.contains(&failed), "{text}");
     assert!(text.ends_with("\n1 passed, 1 failed\n"), "{text}");
-    assert!(!text.contains("by chance"), "it is far off: {text}");
+    assert!(!text.contains("sampling error"), "it is far off: {text}");
     let allowed = claims.replace("replications", "allowance = 0.4\nreplications");
     let place = Place::new(&expecting(&busy_office(), &[&allowed]));
     place.faxsim("test office.toml").checked(0);
@@ -135,9 +135,9 @@ fn runs_by_which_exact_values_are_met_are_longer_with_full() {
     let narrow = claims.replace("within = 0.2", "within = 0.0001");
     let place = Place::new(&expecting(&busy_office(), &[&narrow]));
     let text = place.faxsim("test office.toml --full").checked(5);
-    assert!(
-        text.contains("  mend      make more or longer runs: the interval is to be within 0.016")
-    );
+    assert!(text.contains(
+        "  fix       use more or longer runs: the confidence interval must be within 0.016"
+    ));
     assert!(text.contains("  replay    faxsim run office.toml --set \"length=8 h\"\n"), "{text}");
 }
 
@@ -173,27 +173,27 @@ fn an_expectation_may_be_about_other_rules() {
 fn what_nothing_can_be_said_of_is_vacuous() {
     let measure = "that = \"internal.delivery_time.max < 1 h\"";
     let text = Place::new(&expecting(OFFICE, &[measure])).faxsim("test office.toml").checked(4);
-    assert!(text.contains("seen      no value of internal.delivery_time.max was there"), "{text}");
+    assert!(text.contains("seen      internal.delivery_time.max has no value"), "{text}");
     // There is no internal traffic, and nothing of it can be lost.
     let none = ["that = \"internal.lost == 0\"", "that = \"internal.offered == 0\""];
     let text = Place::new(&expecting(OFFICE, &none)).faxsim("test office.toml").checked(4);
-    assert!(text.contains("seen      no value of internal.lost was there"), "{text}");
+    assert!(text.contains("seen      internal.lost has no value"), "{text}");
     assert!(text.contains("ok    office.toml: internal.offered == 0: 0\n"), "{text}");
     let quiet = OFFICE.replace("length = \"20 min\"", "length = \"20 min\"\nwarm-up = \"15 min\"");
     let text = Place::new(&expecting(&quiet, &["that = \"lost == 0\""])).faxsim("test").checked(4);
-    assert!(text.contains("\n  seen      nothing was offered\n"), "{text}");
+    assert!(text.contains("\n  seen      no faxes were submitted\n"), "{text}");
 }
 
 #[test]
 fn who_names_a_scenario_without_checks_is_told_so() {
     let place = Place::new(OFFICE);
     let text = place.faxsim("test office.toml").checked(4);
-    let said = "\nVACUOUS office.toml: scenario\n  it expects nothing and has no golden record; write \
-                a table [[expect]] into it, or\n  faxsim test office.toml --bless\n";
+    let said = "\nVACUOUS office.toml: scenario\n  the scenario has no expectations and no golden record; \
+                add an [[expect]] table, or run\n  faxsim test office.toml --bless\n";
     assert!(text.contains(said), "{text}");
     // In a folder it is passed over.
     let complaint = place.faxsim("test").fails(4);
-    assert!(complaint.contains("write [[expect]] into a scenario"), "{complaint}");
+    assert!(complaint.contains("add [[expect]] to a scenario"), "{complaint}");
     fs::write(place.path("other.toml"), expecting(OFFICE, &["that = \"lost == 0\""])).unwrap();
     let text = place.faxsim("test").checked(0);
     assert!(text.ends_with("\n1 passed\n"), "{text}");
@@ -207,16 +207,16 @@ fn a_wrong_scenario_is_said_to_be_wrong_and_the_others_are_checked() {
     let text = place.faxsim("test").checked(2);
     let line = line_of(&wrong, "p59");
     let said = format!(
-        "\nWRONG wrong.toml:{line}: scenario\n  wrong.toml:{line}:9: there is no measure \
+        "\nWRONG wrong.toml:{line}: scenario\n  wrong.toml:{line}:9: unknown metric \
          `delivery_time.p59`; did you mean `delivery_time.p50`?\n"
     );
     assert!(text.contains(&said), "{text}");
-    assert!(text.ends_with("\n1 passed, 1 wrong\n"), "{text}");
+    assert!(text.ends_with("\n1 passed, 1 invalid\n"), "{text}");
     // Nobody knows what else it would expect.
     let text = place.faxsim("test --filter lost").checked(2);
-    assert!(text.ends_with("\n1 passed, 1 wrong\n"), "{text}");
+    assert!(text.ends_with("\n1 passed, 1 invalid\n"), "{text}");
     let complaint = place.faxsim("test nowhere").fails(2);
-    assert_eq!(complaint, "error: nowhere: there is no such file or folder\n");
+    assert_eq!(complaint, "error: nowhere: no such file or folder\n");
 }
 
 #[test]
@@ -248,7 +248,7 @@ fn those_that_failed_are_made_again() {
     let expectations = ["that = \"lost == 0\"", "that = \"takeovers == 0\""];
     let place = Place::new(&expecting(OFFICE, &expectations));
     let complaint = place.faxsim("test --rerun-failed").fails(4);
-    assert!(complaint.contains("leave out --rerun-failed"), "{complaint}");
+    assert!(complaint.contains("omit --rerun-failed"), "{complaint}");
     with(&place, &[("CI", "true")], "test").checked(1);
     assert_eq!(place.names(), ["office.toml"]);
     place.faxsim("test").checked(1);
@@ -306,7 +306,7 @@ fn build_servers_get_junit_and_annotations() {
     let ran = place.faxsim("test --junit office.toml/results.xml");
     assert_eq!(ran.code, 6, "{}", ran.stderr);
     let complaint = place.faxsim("test --junit office.toml").fails(2);
-    assert!(complaint.contains("office.toml is there and is no XML"), "{complaint}");
+    assert!(complaint.contains("office.toml exists and is not XML"), "{complaint}");
     assert_eq!(fs::read_to_string(place.path("office.toml")).unwrap(), office);
 }
 
@@ -330,7 +330,7 @@ fn a_folder_s_scenario_that_cannot_be_read_is_not_passed_over() {
     fs::write(place.path("without.toml"), OFFICE).unwrap();
     let text = place.faxsim("test").checked(2);
     assert!(text.contains("misspelt.toml: scenario: ") && text.contains("`expects`"), "{text}");
-    assert!(text.ends_with("\n1 passed, 1 wrong\n"), "{text}");
+    assert!(text.ends_with("\n1 passed, 1 invalid\n"), "{text}");
 }
 
 /// A check that says something else than when it failed has not passed yet.
@@ -352,7 +352,7 @@ fn what_failed_is_made_again_with_another_limit() {
     fs::write(place.path("office.toml"), expecting(OFFICE, &["that = \"takeovers <= 1\""]))
         .unwrap();
     let complaint = place.faxsim("test --rerun-failed --filter lost").fails(4);
-    assert!(complaint.contains("no check that failed has `lost` in its name"), "{complaint}");
+    assert!(complaint.contains("no failed check has `lost` in its name"), "{complaint}");
     place.faxsim("test --rerun-failed").checked(0);
     assert_eq!(place.names(), ["office.toml"]);
 }
@@ -391,7 +391,7 @@ fn a_fax_is_named_that_shows_why_a_measure_is_wrong() {
     let mean = "that = \"delivery_time.max < 1 s\"\nreplications = 5";
     let text = Place::new(&expecting(&busy_office(), &[mean])).faxsim("test").checked(1);
     let seed = text.split(", with seed ").nth(1).unwrap().lines().next().unwrap();
-    let told = format!(", as told by faxsim trace office.toml --seed {seed} --job ");
+    let told = format!(", from faxsim trace office.toml --seed {seed} --job ");
     assert!(text.contains(&told), "{text}");
 }
 
@@ -405,7 +405,7 @@ fn values_can_be_changed_for_all_files() {
     let text = place.faxsim("test --set rules=hardened").checked(1);
     assert!(text.contains("  replay    faxsim run office.toml --set rules=hardened\n"), "{text}");
     let text = place.faxsim("test --set server99.lines=3").checked(2);
-    assert!(text.contains("`server99` is no key and no part"), "{text}");
+    assert!(text.contains("`server99` is neither a key nor a name"), "{text}");
     place.faxsim("test --set rules=hardened --bless").fails(2);
 }
 
@@ -428,9 +428,15 @@ fn a_fax_is_to_have_messages_in_their_order() {
     assert!(text.contains("\n  seen      no fax has w\n"), "{text}");
     for (messages, said) in [
         ("\"s\"", ":12: no message about a fax has the letter `s`; "),
-        ("\"a b\"", ":12: `a b` is no message; write a message such as \"pc52 server14 a lan\""),
-        ("\"pc52 server41 a lan\"", ":12: there is no "),
-        ("[]", "nothing is expected; add `that = ...`"),
+        (
+            "\"a b\"",
+            ":12: `a b` is not a message; expected a message such as \"pc52 server14 a lan\"",
+        ),
+        (
+            "\"pc52 server41 a lan\"",
+            ":12: unknown client, server, queue or remote fax machine `server41`",
+        ),
+        ("[]", "this expectation is empty; add `that = ...`"),
     ] {
         let text = expecting(&format!("messages = {messages}")).faxsim("test").checked(2);
         assert!(text.contains(said), "{said}: {text}");

@@ -234,7 +234,7 @@ fn summary(log: &ActionLog, outcome: &Outcome) -> String {
         let _ = writeln!(text, "{} added at random", actions(taken.len() - of_log));
     }
     if matches!(broken, None | Some((Place::WayToRest | Place::Rest, _))) {
-        let _ = writeln!(text, "{} after all faults were repaired", actions(calm.len()));
+        let _ = writeln!(text, "{} during recovery, with all faults repaired", actions(calm.len()));
     }
     if broken.is_none() {
         text.push_str("The system is idle. No invariant is violated.\n");
