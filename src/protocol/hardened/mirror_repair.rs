@@ -119,9 +119,10 @@ impl<O: Outbox> Step<'_, O> {
             job.aborted_copies += u8::from(!gone);
         }
         if let Some(peer) = next {
-            // If all peers count as slow, those after this one come before the former mirror again.
-            let is_slow = self.peer(peer).is_some_and(|peer| peer.is_slow);
-            let tried = if is_slow { self.place_after_slow_peer(peer) } else { 0 };
+            // If this peer refuses, others come before the former mirror again. Off the LAN, that comes last anyway.
+            let is_as_good = self.peer(peer).is_some_and(|peer| peer.is_slow)
+                && self.peer(link.peer).is_some_and(|mirror| mirror.is_on_lan());
+            let tried = if is_as_good { self.place_after_slow_peer(peer) } else { 0 };
             if let Some(peer) = self.peer(peer) {
                 // Counts as slow until it confirms, so that another peer is tried next if it refuses.
                 peer.is_slow |= !gone;
