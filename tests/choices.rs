@@ -78,7 +78,7 @@ fn policies_do_as_what_is_built_in() {
         std::fs::read_to_string(path).expect("the scenario is there")
     };
     let own = read("scenarios/choices/own-policy.toml").replace("\"1 h\"", "\"10 min\"");
-    let (from, to) = (own.find("[policies").unwrap(), own.find("[study]").unwrap());
+    let (from, to) = (own.find("\n[policies").unwrap(), own.find("[study]").unwrap());
     let policies = &own[from..to];
     let with = |path: &str| format!("{}\n{policies}", read(path));
     let scenarios = [

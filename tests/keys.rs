@@ -26,7 +26,7 @@ fn words_pick_from_a_list() {
     let refused = wrong.args(["keys", "lnies"]).output().expect("it runs");
     assert_eq!(refused.status.code(), Some(2));
     let message = String::from_utf8(refused.stderr).expect("text");
-    assert_eq!(message, "error: nothing has `lnies`; did you mean `lines`?\n");
+    assert_eq!(message, "error: nothing matches `lnies`; did you mean `lines`?\n");
 }
 
 #[test]

@@ -51,7 +51,7 @@ impl Node {
         match &self.value {
             Value::Text(_) => "text",
             Value::Integer(_) => "a whole number",
-            Value::Float(_) => "a number",
+            Value::Float(_) => "a decimal number",
             Value::Boolean(_) => "a boolean",
             Value::Datetime(_) => "an unquoted date or time",
             Value::List(_) => "a list",

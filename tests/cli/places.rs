@@ -89,7 +89,7 @@ fn a_finished_study_is_shown_where_it_cannot_be_written() {
         }
         Ran::from(command.output().unwrap())
     };
-    let note = "note: study can't be written to; its files stay as they are\n";
+    let note = "note: study is read-only; its files are unchanged\n";
     let shown = run(study);
     assert_eq!((shown.code, shown.stdout, &*shown.stderr), (0, text.clone(), note));
     let merged = run("merge study");
@@ -97,7 +97,7 @@ fn a_finished_study_is_shown_where_it_cannot_be_written() {
     let other = run(&format!("{study} --metric offered"));
     assert!(other.code == 0 && other.stdout.contains("offered"), "{other:?}");
     let more = run(&study.replace("replications 2", "replications 3")).fails(6);
-    assert!(more.contains("journal-0-of-1.csv can't be written"), "{more}");
+    assert!(more.contains("cannot write study/journal-0-of-1.csv"), "{more}");
     set(place.path("study"), 0o755);
 }
 

@@ -13,11 +13,11 @@ fn a_policy_is_compared_in_one_command() {
     let command = "compare office.toml --replications 2 --metric takeovers --report found --rules \
                    hardened/by-idle-share,hardened/most-free --set";
     let text = place.run(command.split_whitespace().chain([policy])).fine();
-    assert!(text.contains("\nAgainst hardened/by-idle-share, "), "{text}");
+    assert!(text.contains("\nCompared with hardened/by-idle-share, "), "{text}");
     let plots = fs::read_to_string(place.path("found/01-takeovers-means.svg")).unwrap();
     assert!(plots.contains("hardened/by-idle-share"), "{plots}");
     let unknown = place.faxsim("compare office.toml --rules hardened/by-idle-share").fails(2);
-    assert!(unknown.contains("there are no such rules; define a policy with --set"), "{unknown}");
+    assert!(unknown.contains("there is no such policy; define a policy with --set"), "{unknown}");
 }
 
 #[test]
@@ -29,9 +29,13 @@ fn a_mistake_in_an_expression_is_shown_where_it_stands() {
     let line = OFFICE.lines().count() + 3;
     let at = |column: usize, what: &str| format!("office.toml:{line}:{column}: {what}\n");
     for (policy, column, what) in [
-        ("highest = \"10 * idle_line\"", 17, "unknown fact `idle_line`; did you mean `idle_lines`?"),
+        (
+            "highest = \"10 * idle_line\"",
+            17,
+            "unknown fact `idle_line`; did you mean `idle_lines`?",
+        ),
         ("lowest = '-same-lan'", 12, "unknown fact `same-lan`; did you mean `same_lan`?"),
-        ("lowest = \"free &&load\"", 16, "`&&` is not known here; write `and`"),
+        ("lowest = \"free &&load\"", 16, "`&&` is not supported; use `and`"),
         ("lowest = \"\\u0066ree +\"", 10, "a name or a number is missing at the end"),
         (
             "highest = 5",
@@ -70,7 +74,7 @@ fn logs_of_searches_and_of_runs_by_chance_know_the_policy() {
     assert!(text.starts_with(begin), "{text}");
     fs::remove_file(place.path("office.toml")).unwrap();
     let replayed = place.faxsim(&format!("replay {log}"));
-    assert!(replayed.stderr.contains("every job comes to an end"), "{replayed:?}");
+    assert!(replayed.stderr.contains("every job completes"), "{replayed:?}");
     fs::write(place.path("office.toml"), OFFICE).unwrap();
     let rules = ["--set", "rules=seed/mine", "--set", "policies.mine.lowest=load"];
     let fuzz = ["fuzz", "office.toml", "--runs", "10", "--out", "by-chance"];
@@ -89,9 +93,9 @@ fn rules_that_are_alike_are_called_the_same_and_the_key_that_tells_them_apart_is
     );
     let command = "compare office.toml --rules hardened/shortest,hardened/longest --replications 2 --metric wait.mean";
     let text = place.faxsim(command).fine();
-    assert!(text.contains("the same in every run"), "{text}");
+    assert!(text.contains("identical in every run"), "{text}");
     let key = "settings.hardened.waits-at=\"shortest-queue\"";
     assert!(text.contains(key), "{text}");
     let text = place.run(command.split_whitespace().chain(["--set", key])).fine();
-    assert!(!text.contains("the same in every run") && !text.contains("waits-at"), "{text}");
+    assert!(!text.contains("identical in every run") && !text.contains("waits-at"), "{text}");
 }

@@ -161,7 +161,7 @@ fn groups_are_explained_as_they_are_written() {
 #[test]
 fn the_page_about_groups_is_right() {
     let page = include_str!("../../../docs/scenarios.md");
-    let (_, groups) = page.split_once("\n## Many like parts\n").expect("there is a section");
+    let (_, groups) = page.split_once("\n## Groups\n").expect("there is a section");
     let (_, rest) = groups.split_once("```toml\n").expect("there is an example");
     let (example, _) = rest.split_once("```").expect("it ends");
     let read = |set: &[&str]| {
