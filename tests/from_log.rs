@@ -259,8 +259,8 @@ fn numbers_stay_out_of_the_model() {
     let model = faxsim(folder.path(), "new --from-log Anna.csv");
     assert!(!model.contains("555") && !model.contains("Anna"), "{model}");
     let shown = faxsim(folder.path(), "new site.toml --from-log Anna.csv");
-    assert!(shown.starts_with("read FreeSWITCH's Master.csv: start, answer, end, "), "{shown}");
-    assert!(shown.contains("; 78 faxes, 10 calls that found busy\n"), "{shown}");
-    assert!(shown.contains("within chance") && shown.contains("not in it: pages"), "{shown}");
+    assert!(shown.starts_with("Read FreeSWITCH Master.csv (start, answer, end, "), "{shown}");
+    assert!(shown.contains("): 78 faxes, 10 calls to a busy number\n"), "{shown}");
+    assert!(shown.contains("no significant difference") && shown.contains("Not in the log: page counts"), "{shown}");
     faxsim(folder.path(), "run site.toml");
 }

@@ -26,6 +26,6 @@ fn describe(kind: &str, s: &str) -> String {
         "legs" => format!("extra call leg{s} (of calls already counted)"),
         "doubles" => format!("duplicate row{s} (present in two files)"),
         "cut off" => format!("truncated row{s} (at the end of a file)"),
-        _ => record("unknown record type"),
+        _ => format!("other record{s} (unknown record type)"),
     }
 }

@@ -96,8 +96,7 @@ fn rows_of_no_document_are_left_out_and_the_others_are_not() {
     assert_eq!(replayed.jobs.len(), 2);
     assert_eq!(
         replayed.notes,
-        "note: log: left out of its log: 1 PROXY (faxes that another server sent), 1 others (rows of kinds that are \
-         not known)\n"
+        "note: log: skipped in its log: 1 PROXY record (faxes sent by another server), 1 other record (unknown record type)\n"
     );
 }
 
@@ -229,8 +228,7 @@ fn a_rotated_log_is_one_log() {
     assert_eq!(replayed.jobs.len(), 2);
     assert_eq!(
         replayed.notes,
-        "note: log: left out of its log: 1 cut off (a last row that is not whole), 1 doubles (rows that stand in two \
-         files)\n"
+        "note: log: skipped in its log: 1 truncated row (at the end of a file), 1 duplicate row (present in two files)\n"
     );
     let explained = place.faxsim("explain office.toml").fine();
     assert!(explained.contains("\nlength = \"1 h\""), "from 23:58 on: {explained}");
@@ -280,7 +278,7 @@ fn what_comes_after_the_end_is_said() {
     let notes = Replayed::in_place(&place).notes;
     assert_eq!(
         notes,
-        "note: log: the run is over before 2 of the 3 documents of its log come; without `length` all do\n"
+        "note: log: the run ends before 2 of the 3 faxes in its log; remove `length` to replay them all\n"
     );
 }
 
@@ -315,18 +313,18 @@ fn a_malformed_log_is_refused_with_its_place() {
     let said = refused(LOG, "log", (good.clone() + "\n" + &bad).as_bytes());
     assert_eq!(
         said,
-        "log:3:57: field 11: `two` is no number of pages; write a whole one from 0 to 10000\n"
+        "log:3:57: field 11: `two` is not a page count; expected a whole number from 0 to 10000\n"
     );
     let said = refused(LOG, "log", b"\xfd7zXZ\0\0");
     assert!(
-        said.contains("the log can't be read (it is packed by xz; unpack it with `xz -d`)"),
+        said.contains("cannot read the log (the file is compressed with xz; decompress it with `xz -d`)"),
         "{said}"
     );
     let table = "at;from;to;document\n03/04/24 10:00;pc1;others1;letter\n";
     assert_eq!(
         refused(TABLE, "calls.csv", table.as_bytes()),
-        "calls.csv:2:1: `03/04/24 10:00` is 2024-04-03 or 2024-03-04; write dates as 2024-04-03\n"
+        "calls.csv:2:1: `03/04/24 10:00` could be 2024-04-03 or 2024-03-04; write dates in the form 2024-04-03\n"
     );
     let said = refused(TABLE, "calls.csv", b"at,from,to,document\n90 s,pc1,\"others1\",leter\n");
-    assert!(said.starts_with("calls.csv:2:20: there is no document called `leter`"), "{said}");
+    assert!(said.starts_with("calls.csv:2:20: unknown document `leter`"), "{said}");
 }

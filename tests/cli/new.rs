@@ -37,7 +37,7 @@ fn lines_that_can_not_be_split_evenly_are_all_there() {
     let place = Place::new(OFFICE);
     place.faxsim("new my.toml --servers 3 --lines 11").fine();
     let text = fs::read_to_string(place.path("my.toml")).unwrap().replace("\n# ", " ");
-    assert!(text.contains("11 lines can't be split evenly: the first 2 have one more"), "{text}");
+    assert!(text.contains("11 lines do not divide evenly, so the first 2 have one extra line"), "{text}");
     let servers = &explained(&place, "my.toml")["servers"];
     let lines =
         ["fax1", "fax2", "fax"].map(|server| servers[server]["lines"].as_integer().unwrap());
@@ -54,7 +54,7 @@ fn any_numbers_will_do_and_the_file_says_which_are_assumed() {
         ("--pages 1", "servers, lines, faxes"),
     ] {
         let text = place.faxsim(&format!("new {options}")).fine();
-        assert!(text.contains(&format!("Not given, and so assumed: {assumed}.")), "{text}");
+        assert!(text.contains(&format!("Assumed because not specified: {assumed}.")), "{text}");
         fs::write(place.path("any.toml"), text).unwrap();
         place.faxsim("explain any.toml").fine();
     }
@@ -64,11 +64,11 @@ fn any_numbers_will_do_and_the_file_says_which_are_assumed() {
 fn numbers_that_can_not_be_are_refused() {
     let place = Place::new(OFFICE);
     for (options, said) in [
-        ("--servers 4 --lines 3", "4 servers can't share 3 lines; each needs one"),
-        ("--lines 20001 --servers 2", "20001 lines are more than 2 servers can have"),
-        ("--faxes 200/h", "faxes are counted by the day"),
-        ("--faxes 0/day", "write a whole number from 1"),
-        ("--pages 0.5", "write a number from 1 to 1000"),
+        ("--servers 4 --lines 3", "each of the 4 servers needs a line, but --lines is 3"),
+        ("--lines 20001 --servers 2", "20001 lines exceed the limit of 10000 per server with --servers 2"),
+        ("--faxes 200/h", "give the volume per day"),
+        ("--faxes 0/day", "expected a whole number from 1"),
+        ("--pages 0.5", "expected a number from 1 to 1000"),
     ] {
         let complaint = place.faxsim(&format!("new my.toml {options}")).fails(2);
         assert!(complaint.contains(said), "{complaint}");

@@ -28,7 +28,7 @@ fn it_stands_beside_shipped_ones() {
     assert!(said.contains("\nring "), "{said}");
     // Of two faxes at once the second finds the only line busy, and the next server sends it.
     let run = place.ring("run office.toml --set rules=ring").fine();
-    assert!(run.contains("rules ring"), "{run}");
+    assert!(run.contains("policy ring"), "{run}");
     let new = place.ring("new --lines 4").fine();
     assert!(new.contains("`own-protocol explain`"), "commands are its own: {new}");
     assert!(place.ring("run none.toml").fails(2).contains("`own-protocol new`"));
@@ -49,9 +49,9 @@ fn scenarios_have_its_settings() {
     let schema: serde_json::Value = serde_json::from_str(&place.ring("schema").fine()).unwrap();
     let queue = &schema["properties"]["settings"]["properties"]["ring"]["properties"]["queue"];
     assert_eq!((&queue["type"], &queue["default"]), (&"integer".into(), &0.into()));
-    assert!(queue["description"].as_str().unwrap().starts_with("Faxes that may wait"), "{queue}");
+    assert!(queue["description"].as_str().unwrap().starts_with("Maximum queue length"), "{queue}");
     // Another program has no such rules.
-    assert!(place.faxsim("run office.toml").fails(2).contains("`ring` is not known here"));
+    assert!(place.faxsim("run office.toml").fails(2).contains("unknown policy `ring`"));
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn wrong_settings_are_told_with_their_place() {
     for (set, expected) in [
         ("queu=3", "unknown key `queu`; did you mean `queue`?"),
         ("queue=many", "invalid type: string \"many\""),
-        ("ask-again=5", "expected a span of time such as \"30 s\""),
+        ("ask-again=5", "expected a duration such as \"30 s\""),
         ("ask-again=\"5\"", "has no unit"),
     ] {
         let said = place.ring(&format!("explain office.toml --set settings.ring.{set}")).fails(2);
@@ -96,7 +96,7 @@ fn a_search_finds_its_mistake_and_a_replay_draws_it() {
     let stops = "\nbegin s0 > s1 job 1 round 0 to Help\nstop s1\nlearn-broken s0 > s1 job 1 round 0 to Help\n";
     fs::write(&log, text.replace(broken, stops)).unwrap();
     let replayed = place.ring("replay found/ring-no-job-is-lost.log");
-    let lost = "no job is lost: job 1 is accepted, and nobody has it";
+    let lost = "no fax is lost. Job 1 was accepted, but no server has it";
     assert!(replayed.code == 1 && replayed.stderr.contains(lost), "{replayed:?}");
     let drawn = place.ring("replay found/ring-no-job-is-lost.log --format svg");
     assert!(drawn.stdout.starts_with("<svg"), "{drawn:?}");
@@ -137,7 +137,7 @@ fn random_runs_plans_and_tests_know_it() {
 fn a_crate_of_its_own_builds_elsewhere_and_can_be_mended() {
     let place = Place::new(OFFICE);
     let said = place.faxsim("new mine --protocol my-ring").fine();
-    assert!(said.contains("cargo run -- check --rules my-ring"), "{said}");
+    assert!(said.contains("cargo run -- check --policy my-ring"), "{said}");
     let call = |arguments: &str| {
         let mut cargo = Command::new(env!("CARGO"));
         cargo.args(["run", "--quiet", "--offline", "--"]).args(arguments.split_whitespace());
@@ -160,12 +160,12 @@ fn a_crate_of_its_own_builds_elsewhere_and_can_be_mended() {
     assert_eq!(call("check --rules my-ring").code, 0);
     assert_eq!(call("check --rules my-ring --faults 2 --losses 0").code, 0);
     let fuzzed = call("fuzz office.toml --set rules=my-ring --runs 200");
-    assert!(fuzzed.stdout.contains("; 0 broken"), "{fuzzed:?}");
+    assert!(fuzzed.stdout.contains("; 0 failed"), "{fuzzed:?}");
 }
 
 /// The program with the change that the docs show.
 fn mended(program: &str) -> String {
-    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/protocols.md");
+    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/writing-protocols.md");
     let docs = fs::read_to_string(docs).unwrap();
     let change = docs.split("```diff\n").nth(1).unwrap().split("```").next().unwrap();
     let lines = |sign: char| {
@@ -181,7 +181,7 @@ fn a_new_crate_is_whole_or_not_there() {
     let place = Place::new(OFFICE);
     let said = place.faxsim("new mine --protocol mail-order").fine();
     assert!(
-        said.contains("cargo run -- compare office.toml --rules mail-order,hardened"),
+        said.contains("cargo run -- compare office.toml --policy mail-order,hardened"),
         "{said}"
     );
     assert_eq!(super::names(&place.path("mine")), ["Cargo.toml", "office.toml", "src"]);
@@ -192,10 +192,10 @@ fn a_new_crate_is_whole_or_not_there() {
     let program = fs::read_to_string(place.path("mine/src/main.rs")).unwrap();
     assert!(program.contains("Entry::new::<Server>(\"mail-order\""), "{program}");
     let refused = |line: &str| place.faxsim(line).fails(2);
-    assert!(refused("new mine --protocol other").contains("is there already"));
-    assert!(refused("new yours --protocol hardened").contains("rules of faxsim already"));
-    assert!(refused("new yours --protocol My_own").contains("write small letters"));
-    assert!(refused("new yours --protocol own --source nowhere").contains("faxsim is not there"));
+    assert!(refused("new mine --protocol other").contains("already exists"));
+    assert!(refused("new yours --protocol hardened").contains("name of a built-in policy"));
+    assert!(refused("new yours --protocol My_own").contains("use lower-case letters"));
+    assert!(refused("new yours --protocol own --source nowhere").contains("does not contain the faxsim source"));
     assert!(refused("new --protocol own").contains("FILE"));
     let url = "https://example.org/faxsim.git";
     place.faxsim(&format!("new yours --protocol own --source {url}")).fine();

@@ -49,15 +49,15 @@ fn pages_are_explained() {
     assert!(octets("fine", "MMR") < octets("fine", "MR"));
 
     let refused = place.faxsim("explain bill.pbm --seed 2").fails(2);
-    assert_eq!(refused, "error: pages have nothing to set; leave out --seed and --set\n");
+    assert_eq!(refused, "error: --seed and --set do not apply to an image file; remove them\n");
     let refused = place.faxsim("run bill.pbm").fails(2);
     assert!(
-        refused.starts_with("bill.pbm: this is a PBM file, and a scenario is text; "),
+        refused.starts_with("bill.pbm: this is a PBM file, but a scenario must be text; "),
         "{refused}"
     );
     fs::write(place.path("bill.pdf"), "%PDF-1.7\n").unwrap();
     let refused = place.faxsim("explain bill.pdf").fails(2);
-    assert_eq!(refused, "bill.pdf: this is a PDF file; save it as a black and white TIFF\n");
+    assert_eq!(refused, "bill.pdf: this is a PDF file; save it as a black-and-white TIFF\n");
 }
 
 #[test]
@@ -102,13 +102,13 @@ fn a_study_keeps_the_sizes_of_pages() {
     place.faxsim("run study/office.toml").fine();
     let refused = place.faxsim("run office.toml").fails(2);
     let line = "6 | file = \"bill.pbm\"\n  |        ^^^^^^^^^^\n";
-    let why = "there is no such file; name a TIFF or PBM file, relative to the scenario file";
+    let why = "file not found; name a TIFF or PBM file, relative to the scenario file";
     assert_eq!(refused, format!("office.toml:6:8: {why}\n{line}"));
     // Other pages are another study.
     fs::write(place.path("bill.pbm"), b"P1 1 1 1").unwrap();
     let again =
         "compare office.toml --vary load=1 --rules conventional --replications 2 --out study";
-    assert!(place.faxsim(again).fails(2).contains("another study, with another scenario"));
+    assert!(place.faxsim(again).fails(2).contains("a study with a different scenario"));
 }
 
 #[test]
@@ -119,20 +119,20 @@ fn page_kinds_have_a_file_or_sizes() {
     for (file, said) in [
         (
             "",
-            "5:8: it is not said what these pages are; add `file = ...`, the path of a TIFF or PBM file",
+            "5:8: this page type has no content; add `file = ...` with the path of a TIFF or PBM file",
         ),
-        ("file = 5", "6:8: this is a whole number; write the path of a TIFF or PBM file"),
+        ("file = 5", "6:8: expected the path of a TIFF or PBM file, found a whole number"),
         (
             "file = \"a\\nb\"",
-            "6:8: this is no table of sizes; write the path of a TIFF or PBM file",
+            "6:8: invalid table of page sizes; expected the path of a TIFF or PBM file",
         ),
         (
             "file = \"office.toml\"",
-            "6:8: this is neither a TIFF nor a PBM file; save it as a black and white TIFF",
+            "6:8: this is neither a TIFF nor a PBM file; save it as a black-and-white TIFF",
         ),
         (
             "file = \"bill.pbm\"\nmh = \"2 kB\"",
-            "7:6: `file` says how large its pages are; leave out `mh`",
+            "7:6: the page sizes come from `file`; remove `mh`",
         ),
     ] {
         let refused = refused(file);

@@ -88,9 +88,9 @@ fn dead_numbers_stay_dead_and_others_answer() {
         }
     }
     let (said, model) = model(&log);
-    assert_eq!(measure(&said, "delivered within 5 min").last(), Some(&"within chance"), "{said}");
+    assert_eq!(measure(&said, "delivered within 5 min").last(), Some(&"no significant difference"), "{said}");
     assert!(
-        model.contains("[facsimiles.dead]\n") && model.contains("# 1 numbers that never answer"),
+        model.contains("[facsimiles.dead]\n") && model.contains("# numbers that never answer (1 in the log)"),
         "{model}"
     );
     assert!(
@@ -120,16 +120,16 @@ fn calls_that_fail_before_the_first_page_take_lines_and_are_no_faxes() {
     }
     let (said, model) = model(&log);
     assert!(
-        said.contains("250 faxes") && said.contains("250 calls that came in and failed"),
+        said.contains("250 faxes") && said.contains("250 incoming calls that failed"),
         "{said}"
     );
     assert_eq!(measure(&said, "received")[0], "250");
-    for what in ["received", "pages", "minutes of lines"] {
-        assert_eq!(measure(&said, what).last(), Some(&"within chance"), "{what}: {said}");
+    for what in ["received", "pages", "line minutes"] {
+        assert_eq!(measure(&said, what).last(), Some(&"no significant difference"), "{what}: {said}");
     }
     // Their calls take as long as they did: 20 s, and not half of the 70 s of a fax.
     let minutes: Vec<f64> =
-        measure(&said, "minutes of lines")[1..3].iter().map(|cell| cell.parse().unwrap()).collect();
+        measure(&said, "line minutes")[1..3].iter().map(|cell| cell.parse().unwrap()).collect();
     assert!((minutes[1] / minutes[0] - 1.0).abs() < 0.08, "{said}");
     assert!(model.contains("fails-before-page = 0.3"), "{model}");
 }
@@ -153,8 +153,8 @@ fn calls_that_break_off_go_on_with_the_next_page() {
         }
     }
     let (said, model) = model(&log);
-    assert!(said.contains("; 150 faxes, "), "{said}");
-    for what in ["pages", "minutes of lines"] {
+    assert!(said.contains("): 150 faxes, "), "{said}");
+    for what in ["pages", "line minutes"] {
         let row = measure(&said, what);
         let [log, model] = [1, 2].map(|at| row[at].parse::<f64>().unwrap());
         assert!((model / log - 1.0).abs() < 0.05, "{what}: {said}");
@@ -227,7 +227,7 @@ fn every_system_has_the_same_model() {
     {
         fs::write(place.path(name), text).unwrap();
         let said = place.faxsim(&format!("new {name}.toml --from-log {name}")).fine();
-        assert!(said.contains("; 78 faxes, 10 calls that found busy\n"), "{name}: {said}");
+        assert!(said.contains("): 78 faxes, 10 calls to a busy number\n"), "{name}: {said}");
         models.push(fs::read_to_string(place.path(&format!("{name}.toml"))).unwrap());
     }
     assert!(models.iter().all(|model| *model == models[0]), "{models:#?}");
@@ -260,7 +260,7 @@ fn voice_calls_stay_as_other_traffic() {
     fs::write(place.path("Master.csv"), text).unwrap();
     let said = place.faxsim("new site.toml --from-log Master.csv --fax-numbers 5550100").fine();
     assert!(
-        said.contains("; 78 faxes, 10 calls that found busy, 88 other calls on the same trunk\n"),
+        said.contains("): 78 faxes, 10 calls to a busy number, 88 other calls on the same trunk\n"),
         "{said}"
     );
     let model: toml::Table = place.faxsim("explain site.toml").fine().parse().unwrap();
