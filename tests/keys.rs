@@ -20,7 +20,7 @@ fn words_pick_from_a_list() {
     let found = list(&["keys", "hardened", "LEASE"]);
     assert_eq!(found.len(), 1, "{found:?}");
     assert_eq!(found[0][..3], ["[settings.hardened]", "lease", "\"2 min\""]);
-    let found = list(&["metrics", "detection", "longest"]);
+    let found = list(&["metrics", "detection", "maximum"]);
     assert_eq!(found.iter().map(|row| &row[0]).collect::<Vec<_>>(), ["detection_time.max"]);
     let mut wrong = Command::new(env!("CARGO_BIN_EXE_faxsim"));
     let refused = wrong.args(["keys", "lnies"]).output().expect("it runs");
