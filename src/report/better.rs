@@ -154,7 +154,7 @@ impl<'a> Found<'a> {
             Comparison::Different(places) => {
                 let is_better = |at: &&Place| self.table.is_better(self.table.at(**at));
                 let who = if places.iter().any(|at| is_better(&at) == Some(true)) {
-                    format!("Only the idealised reference {BOUND}")
+                    format!("Only {BOUND}, an idealised reference,")
                 } else {
                     "No policy".to_owned()
                 };

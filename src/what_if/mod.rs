@@ -14,7 +14,7 @@ use serde_json::{Value as Json, json};
 
 use crate::experiment::answer::growing::{Growing, Known};
 use crate::report::page::what_if::{Shown, controls, outputs};
-use crate::report::tables;
+use crate::report::{tables, words};
 use crate::scenario::Loaded;
 use crate::simulation;
 use site::Site;
@@ -67,6 +67,12 @@ impl Page {
     }
 
     fn open(&mut self, given: &Given) -> Result<Json, String> {
+        if cfg!(target_family = "wasm") {
+            // A browser has no command line to choose the name of the patent's policy.
+            let writes_seed =
+                ["\"seed\"", "\"seed/", "'seed'", "'seed/"].map(|it| given.text.contains(it));
+            words::set_says_patent(!writes_seed.contains(&true));
+        }
         let site = Site::new(given)?;
         let choices: Vec<_> = site.controls.iter().map(|control| control.now).collect();
         let former = std::mem::take(self);

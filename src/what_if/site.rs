@@ -10,6 +10,7 @@ use crate::experiment::answer::{Question, usual_targets};
 use crate::experiment::criteria::Targets;
 use crate::record::answer::{Down, Kind, Outage};
 use crate::report::page::what_if::{Control, Form};
+use crate::report::words;
 use crate::scenario::{
     Arrivals, Axis, Claim, Fault, Loaded, Overrides, Scenario, Traffic, When, bare, parse,
 };
@@ -211,7 +212,9 @@ impl Site {
         };
         names.retain(is_possible);
         let now = names.iter().position(|name| *name == scenario.rules).unwrap_or(0);
-        let choice = |name: &&str| ((*name).to_owned(), Change::Set(vec![format!("rules={name}")]));
+        let choice = |name: &&str| {
+            ((*name).to_owned(), Change::Set(vec![format!("rules={}", words::policy(name))]))
+        };
         self.add("rules", "Policy", Form::List, now, names.iter().map(choice).collect());
     }
 

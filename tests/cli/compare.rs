@@ -94,9 +94,19 @@ fn rules_after_the_patent_have_two_names() {
     let compared = |rules: &str| {
         place.faxsim(&format!("compare office.toml --rules {rules} --replications 2")).fine()
     };
-    assert_eq!(compared("conventional,patent/nearest"), compared("conventional,seed/nearest"));
+    // Text has the name that was written, which changes the width of columns.
+    let differ_in_name = |patent: String, seed: String| {
+        assert!(patent.contains("patent") && !seed.contains("patent"), "{patent}\n{seed}");
+        let patent = patent.replace("patent", "seed");
+        assert!(patent.split_whitespace().eq(seed.split_whitespace()), "{patent}\n{seed}");
+    };
+    differ_in_name(compared("conventional,patent/nearest"), compared("conventional,seed/nearest"));
+    assert_eq!(
+        compared("conventional,patent/nearest --format csv"),
+        compared("conventional,seed/nearest --format csv")
+    );
     let run = |rules: &str| place.run(["run", "office.toml", "--set", rules]).fine();
-    assert_eq!(run("rules=patent"), run("rules=seed"));
+    differ_in_name(run("rules=patent"), run("rules=seed"));
 }
 
 #[test]
@@ -139,7 +149,7 @@ fn a_list_reads_no_more_scenarios_than_it_takes() {
     );
     assert!(listed.ends_with("\nruns        8000000\n"), "{listed}");
     let said = list("load=1,2,x").fails(2);
-    assert!(said.contains("--set load=x: this is text; "), "{said}");
+    assert!(said.contains("--set load=x: expected a number "), "{said}");
 }
 
 #[test]
@@ -192,7 +202,7 @@ fn interrupt_study(length: &str, replications: &str) {
     assert_eq!(code, 130);
     let kept = fs::read_to_string(&journal).unwrap().lines().count() - 1;
     let message = format!(
-        "interrupted; {kept} of {replications} replications are kept in out; the same command goes on from there\n"
+        "interrupted; {kept} of {replications} replications are saved in out; run the same command to resume\n"
     );
     assert!(kept > 0 && said.ends_with(&message), "{kept} lines: {said}");
 }
@@ -213,12 +223,12 @@ fn a_lost_task_that_is_run_alone_is_told_which_shard_it_is() {
     let alone = slurm([(first, "2"), (last, "2"), (count, "1")]).fails(2);
     assert_eq!(
         alone,
-        "error: parts is shared out to 3 shards, and this is one of 1; write --shard K/3 with K from 0, or run \
+        "error: parts is split into 3 shards, not 1; write --shard K/3 with K from 0, or run \
          all tasks of the array once more, with --array=0-2: what is done stays done\n"
     );
     assert_eq!(names(&place.path("parts")), ["journal-0-of-3.csv", "office.toml", "study.json"]);
     let with_all = slurm([(first, "0"), (last, "2"), (count, "3")]).fine();
-    assert!(with_all.starts_with("shard 2 of 3 is done, "), "{with_all}");
+    assert!(with_all.starts_with("shard 2 of 3 is done ("), "{with_all}");
     // Who runs all of it on one machine does what is left.
     place.faxsim(study.trim_end_matches(" --shard")).fine();
     place.faxsim("merge parts").fine();
@@ -239,13 +249,13 @@ fn shards_are_put_together_as_if_one_machine_had_run_all() {
     });
     for (number, shard) in shards {
         let said = Ran::from(shard.wait_with_output().unwrap()).fine();
-        assert!(said.starts_with(&format!("shard {number} of 3 is done, ")), "{said}");
+        assert!(said.starts_with(&format!("shard {number} of 3 is done (")), "{said}");
     }
     let missing = place.faxsim("merge parts").fails(5);
     assert_eq!(
         missing,
         "error: 3 of 10 replications are missing: replication 1 of variation 2, replication 3 of \
-         variation 1, replication 4 of variation 2; run the shards that have them once more\n"
+         variation 1, replication 4 of variation 2; rerun their shards\n"
     );
     place.faxsim(&format!("{study} --out parts --shard 1/3")).fine();
     let merged = place.faxsim("merge parts").fine();
@@ -258,11 +268,11 @@ fn shards_are_put_together_as_if_one_machine_had_run_all() {
     fs::write(place.path("parts/journal-9-of-10.csv"), format!("{head}\n{other}\n")).unwrap();
     let said = place.faxsim("merge parts").fails(2);
     assert!(said.starts_with("error: parts/journal-9-of-10.csv:2 and parts/journal-"), "{said}");
-    assert!(said.contains(" say different things of replication "), "{said}");
+    assert!(said.contains(" have different results for replication "), "{said}");
     fs::write(place.path("parts/journal-9-of-10.csv"), "1,2,three\n").unwrap();
     let said = place.faxsim("merge parts").fails(2);
     assert!(
-        said.starts_with("error: parts/journal-9-of-10.csv:1 is not as faxsim writes it; "),
+        said.starts_with("error: parts/journal-9-of-10.csv:1 is not a valid journal line; "),
         "{said}"
     );
 }
@@ -274,24 +284,26 @@ fn a_folder_of_something_else_is_left_alone() {
     fs::create_dir(place.path("mine")).unwrap();
     fs::File::create(place.path("mine/notes")).unwrap().write_all(b"mine").unwrap();
     let said = place.faxsim(&format!("{study} --out mine")).fails(2);
-    assert_eq!(said, "error: mine holds files, but no study; name another folder\n");
+    assert_eq!(said, "error: mine is not empty and holds no study; choose another folder\n");
     place.faxsim(&format!("{study} --out out")).fine();
     for (other, what) in [
-        ("--rules seed --metric late --set server14.lines=2", "other variations"),
-        ("--rules seed,hardened --metric late", "other rules"),
+        ("--rules seed --metric late --set server14.lines=2", "different variations"),
+        ("--rules seed,hardened --metric late", "different policies"),
     ] {
         let other = format!("compare office.toml --replications 2 {other} --out out");
         let message = format!(
-            "error: out holds another study, with {what}; name another folder, or --force\n"
+            "error: out holds a study with {what}; choose another folder, or replace it with --force\n"
         );
         assert_eq!(place.faxsim(&other).fails(2), message);
     }
     place.faxsim(&format!("{study} --set load=2 --out out --force")).fine();
     fs::write(place.path("office.toml"), busy_office() + "# changed\n").unwrap();
+    place.faxsim(&format!("{study} --set load=2 --out out")).fine();
+    fs::write(place.path("office.toml"), busy_office().replace("\"6 h\"", "\"5 h\"")).unwrap();
     let said = place.faxsim(&format!("{study} --set load=2 --out out")).fails(2);
-    assert!(said.contains("another study, with another scenario;"), "{said}");
+    assert!(said.contains("a study with a different scenario;"), "{said}");
     let said = place.faxsim("merge nowhere").fails(2);
-    assert_eq!(said, "error: nowhere holds no study; name the folder of faxsim compare --out\n");
+    assert_eq!(said, "error: nowhere holds no study; give the folder of `faxsim compare --out`\n");
 }
 
 #[test]
@@ -342,7 +354,7 @@ fn a_precision_takes_as_many_replications_as_it_needs() {
     assert_eq!(ran.code, 5);
     assert_eq!(
         ran.stderr,
-        "error: 12 replications are too few for this precision; raise --replications, or ask for less\n"
+        "error: 12 replications did not reach this precision; raise --replications, or relax --precision\n"
     );
     assert_eq!(counts(&ran.stdout), [12, 12]);
 }
@@ -353,31 +365,37 @@ fn what_is_wrong_is_said_once() {
     let cases = [
         (
             "--vary load",
-            "error: --vary load: there is no `=`; write path=values, such as load=0.5,1,2\n",
+            "error: --vary load: `=` is missing; expected path=values, such as load=0.5,1,2\n",
         ),
         (
             "--vary load=1,x",
-            "--set load=x: this is text; write a number at least 0 and at most 1000\n",
+            "--set load=x: expected a number at least 0 and at most 1000, found text\n",
         ),
         (
             "--vary rules=seed,hardened",
             "error: `rules` cannot be varied; compare policies with `faxsim compare --policy`\n",
         ),
-        ("--set rules=seed", "error: rules are compared; name them with --rules, not with --set\n"),
+        (
+            "--set rules=seed",
+            "error: choose the policies to compare with --policy, not with --set\n",
+        ),
         (
             "--set seed=7",
             "error: `seed` cannot be set or varied: each replication has its own random seed (1, 2, 3 and so on)\n",
         ),
-        ("--rules sed", "error: --rules sed: there are no such rules; did you mean `seed`?\n"),
-        ("--rules seed,seed", "error: the rules `seed` are named twice; name each once\n"),
+        (
+            "--policy patnt",
+            "error: --policy patnt: there is no such policy; did you mean `patent`?\n",
+        ),
+        ("--rules seed,seed", "error: the policy `seed` is listed twice\n"),
         (
             "--rules seed --baseline ranked",
-            "error: the baseline `ranked` is not among the rules; add it to them\n",
+            "error: the baseline `ranked` is not among the policies; add it to --policy\n",
         ),
         ("--metric lst", "error: this scenario has no metric `lst`; did you mean `lost`?\n"),
         (
             "--precision late=few",
-            "error: --precision late=few: the share is a percentage such as 5%\n",
+            "error: --precision late=few: the precision must be a percentage, such as 5%\n",
         ),
         (
             "--precision offered=5%",
@@ -391,14 +409,14 @@ fn what_is_wrong_is_said_once() {
     assert!(said.contains("there is no shard 4 of 4: the first is 0; "), "{said}");
     let only = ["compare", "office.toml", "--vary", "load=1,2", "--only", "load > 2"];
     let said = place.run(only).fails(2);
-    assert_eq!(said, "error: no variation is left; what is asked of them never holds\n");
+    assert_eq!(said, "error: no variation satisfies the conditions of --only or `only`\n");
     let nothing = place
         .faxsim(
             "compare office.toml --set out.active=false --set in.active=false \
                                 --metric delivery_time.p95 --replications 2",
         )
         .fails(4);
-    assert_eq!(nothing, "error: no run has anything to take these metrics from\n");
+    assert_eq!(nothing, "error: these metrics have no value in any run\n");
 }
 
 #[test]
@@ -421,8 +439,8 @@ fn one_long_run_in_batches_stands_for_many() {
     place.faxsim("merge parts").fine();
     assert_eq!(outcome(&place, "parts"), outcome(&place, "new"));
     let said = place.faxsim(&study.replace("20", "10").replace("compare", "compare --out out"));
-    let message = "error: out holds another study, with another number of batches; name another folder, or \
-                   --force\n";
+    let message = "error: out holds a study with a different number of batches; choose another folder, or \
+                   replace it with --force\n";
     assert_eq!(said.fails(2), message);
 }
 
@@ -443,8 +461,7 @@ fn batches_that_hang_together_are_told() {
 fn one_run_is_too_few() {
     let place = Place::new(&busy_office());
     let said = place.faxsim("compare office.toml --replications 1").fails(2);
-    let message = "error: one run says nothing of how sure it is; ask for more --replications, or for \
-                   --batches of it\n";
+    let message = "error: a single run gives no confidence interval; raise --replications, or use --batches\n";
     assert_eq!(said, message);
 }
 
@@ -476,8 +493,8 @@ fn pilot_runs_tell_how_long_runs_show_how_they_began() {
     assert_eq!(of_six.join("\n") + "\n", outcome(&place, "hand")[0]);
     assert_ne!(warm_ups[1], "warm-up=0 s");
     let short = place.faxsim(&format!("{study} --warm-up mser-5 --set length=20min")).fails(5);
-    let message = "error: pilot runs of the variation load=1 are too short to tell when they have \
-                   settled down; make them longer, or give --warm-up as a time\n";
+    let message = "error: the pilot runs of the variation load=1 are too short to reach a steady state; raise \
+                   `length`, or give --warm-up as a duration\n";
     assert_eq!(short, message);
 }
 
@@ -523,7 +540,7 @@ fn a_range_that_does_not_reach_its_end_says_so() {
     };
     let short = said("load=0.5..2");
     assert!(
-        short.contains("--vary load=0.5..2 goes in steps of 1, up to 1.5; other steps"),
+        short.contains("--vary load=0.5..2 has a step of 1, so it ends at 1.5; give another step"),
         "{short}"
     );
     for whole in ["load=1..2", "load=0.5..1.5", "load=0.5..2:0.5", "load=1,2"] {

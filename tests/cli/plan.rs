@@ -64,10 +64,10 @@ fn what_is_no_target_is_refused() {
     let said = plan(&place, "late == 0", &[]).fails(2);
     assert_eq!(
         said,
-        "error: --target late == 0: a target is on one side of a limit; write <, <=, > or >=\n"
+        "error: --target late == 0: a target must be an upper or lower limit; use <, <=, > or >=\n"
     );
     let said = plan(&place, "lat < 3", &[]).fails(2);
-    assert_eq!(said, "error: --target lat < 3: there is no measure `lat`; did you mean `late`?\n");
+    assert_eq!(said, "error: --target lat < 3: unknown metric `lat`; did you mean `late`?\n");
 }
 
 /// Case O05 of the reference: where nothing but the lines matters, the answer is Erlang's.

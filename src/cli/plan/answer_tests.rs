@@ -185,7 +185,8 @@ fn faxes_that_no_line_saves_are_told_of() {
     let hurried = sent(1, 0.0, &format!("{EVEN}\nexpires-after = \"20 min\""));
     let [expired] = &harms(&hurried, in_time)[..] else { panic!("one") };
     assert!(
-        expired.starts_with("About ") && expired.ends_with("the time was over (`expires-after`)."),
+        expired.starts_with("About ")
+            && expired.ends_with("the time limit expired (`expires-after`)."),
         "{expired}"
     );
     let large = sent(9, 0.0, EVEN)
