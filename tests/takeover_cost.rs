@@ -75,10 +75,10 @@ fn count(rules: &str, peers: usize, trouble: &str) -> Count {
 #[ignore = "compares figures in the docs"]
 fn published_takeover_costs_two_messages_more_than_in_the_patent() {
     let mut table = String::from(
-        "| what dropped out | peers | `seed`: messages | octets | `hardened`: messages | octets |\n\
+        "| resource lacking | peers | `patent`: messages | bytes | `hardened`: messages | bytes |\n\
          |---|---|---|---|---|---|\n",
     );
-    for (trouble, name) in [("line", "a line"), ("storage", "storage")] {
+    for (trouble, name) in [("line", "line"), ("storage", "disk space")] {
         for peers in [3, 10, 100] {
             let [seed, hardened] = ["seed", "hardened"].map(|rules| count(rules, peers, trouble));
             for count in [&seed, &hardened] {
@@ -107,12 +107,12 @@ const RULES: [(&str, &str, &str); 15] = [
     (
         "first-offer",
         "nothing",
-        "what it had waits for its return, or is lost with it; under `hardened` another gets it",
+        "its faxes wait until it restarts, or are lost with it; under `hardened` another server takes them over",
     ),
     ("nearest", "which peers are on its LAN", "as above"),
     ("most-free", "nothing", "as above"),
     ("least-loaded", "nothing", "as above"),
-    ("round-robin", "who helped last", "as above"),
+    ("round-robin", "which peer took over last", "as above"),
     ("random", "nothing", "as above"),
     ("listed-order", "its list", "as above"),
     ("d-peers", "nothing", "as above"),
@@ -120,43 +120,43 @@ const RULES: [(&str, &str, &str); 15] = [
     (
         "gossip",
         "the last state of each peer",
-        "as above; one that has stopped is asked in vain, since its last state stands",
+        "as above; a failed peer is still asked, because its last state is kept",
     ),
     (
         "static-proxy",
         "its proxy",
-        "what it had waits for its return, or is lost with it; nothing else goes there",
+        "its faxes wait until it restarts, or are lost with it; no more faxes go there",
     ),
     (
         "ordered-list",
         "its list",
-        "the next of the list gets what comes later; what the first had waits for it",
+        "later faxes go to the next server on the list; the failed server's faxes wait for it",
     ),
     (
         "ranked",
         "the last state of each peer",
-        "as above; its state is forgotten when it refuses a document",
+        "as above; its state is forgotten when it rejects a fax",
     ),
     (
         "shared-queue",
-        "what it is working on; the queue knows all else",
-        "nothing new is sent until the queue runs again",
+        "its current work; the queue holds all other state",
+        "nothing new is sent until the queue is up again",
     ),
-    ("ideal-pool", "one dispatcher knows all", "it never fails"),
+    ("ideal-pool", "one dispatcher holds all state", "it never fails"),
 ];
 
 #[test]
 #[ignore = "runs a hundred servers under fifteen policies"]
 fn published_cost_of_a_takeover_under_each_policy() {
     let mut table = String::from(
-        "| rules | 3 peers: messages | octets | 10 peers | octets | 100 peers | octets | \
-         what a server remembers | when the helper, queue or proxy fails |\n\
+        "| policy | 3 peers: messages | bytes | 10 peers | bytes | 100 peers | bytes | \
+         state kept by a server | if the peer, queue or proxy fails |\n\
          |---|---:|---:|---:|---:|---:|---:|---|---|\n",
     );
     for (name, state, fails) in RULES {
         let asks = !systems::ALL.iter().any(|system| system.name == name);
         let rules = if asks { format!("seed/{name}") } else { name.to_owned() };
-        write!(table, "| `{rules}` |").unwrap();
+        write!(table, "| `{}` |", rules.replace("seed/", "patent/")).unwrap();
         for peers in [3, 10, 100] {
             let Count { documents, control } = count(&rules, peers, "line");
             write!(table, " {} | {} |", documents + control, control * CONTROL).unwrap();

@@ -156,7 +156,7 @@ fn harm(harm: &Harm, findings: &RunFindings) -> String {
             format!(": the call was dropped when {} failed", named(part))
         }
         (Reason::End(end @ (End::CallerBusy | End::NoLine)), Some(part), _) => {
-            format!(": {}, with capacity reduced by the outage of {}", end.words(), named(part))
+            format!(": {} while {}", end.words(), was_down(part, findings))
         }
         (Reason::End(end), Some(part), _) => {
             format!(": {} because {}", end.words(), was_down(part, findings))
@@ -165,7 +165,7 @@ fn harm(harm: &Harm, findings: &RunFindings) -> String {
             let what =
                 if matches!(full.part, Part::Trunk(_)) { "channels of trunk" } else { "lines of" };
             format!(
-                ": all {what} {} were busy at the caller's last attempt (`redials`)",
+                ": all {what} {} were busy on the caller's last attempt",
                 full.owner
             )
         }
@@ -195,6 +195,7 @@ fn outage(outage: &OutageFinding, record: &Record) -> String {
     let when = match (downtime.count, downtime.is_open) {
         (1, true) => format!("from {from} to the end"),
         (1, false) => format!("for {length} from {from}"),
+        (2, _) => format!("twice, for {length} in total"),
         (count, _) => format!("{} times, for {length} in total", grouped(count)),
     };
     let mut text = words::capital(&format!("{} {when}", was(component, state)));
@@ -220,6 +221,7 @@ fn outage(outage: &OutageFinding, record: &Record) -> String {
 pub(crate) fn named(Component { part, owner, is_queue }: &Component) -> String {
     match part {
         _ if owner == part.noun() => format!("the {owner}"),
+        Part::Server(_) if owner.starts_with(part.noun()) && !*is_queue => owner.to_string(),
         Part::Server(_) if *is_queue => format!("the shared queue ({owner})"),
         Part::Server(_) | Part::Lan(_) | Part::Bridge(_) | Part::Trunk(_) => {
             format!("{} {owner}", part.noun())

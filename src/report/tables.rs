@@ -201,8 +201,8 @@ impl Sheet {
             .collect();
         rows.push(self.row("all", "", &all));
         Self::table("Faxes", &all, rows)
-            + "refused: rejected; abandoned: failed after acceptance; doubled: duplicates;\n\
-               late result: none within `late-after`; incoming faxes are in flight until read\n"
+            + "refused = rejected; abandoned = failed after acceptance; doubled = duplicates;\n\
+               late result = no result within `late-after`; incoming faxes are in flight until read\n"
     }
 
     /// What came in time of all that was offered.
@@ -225,8 +225,8 @@ impl Sheet {
         }
         let columns: [(&str, &str, Words); 4] = [
             ("attempts", "calls.made", words::count),
-            ("blocked", "calls.busy", words::share),
-            ("blocked in\nbusy hour", "calls.busy.busiest_hour", words::share),
+            ("blocking", "calls.busy", words::share),
+            ("busy-hour\nblocking", "calls.busy.busiest_hour", words::share),
             ("far-end\nbusy", "calls.engaged", words::share),
         ];
         let busy = |source: &Traffic| self.value(&source.name, "calls.busy");

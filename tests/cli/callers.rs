@@ -23,14 +23,14 @@ fn a_plan_names_the_measure_of_calls() {
     let place = Place::new(TWO_CALLERS);
     let plan = ["plan", "office.toml", "--choose", "fax.lines=1..2", "--target"];
     let with = |target| place.run(plan.into_iter().chain([target])).fine();
-    let said = "\nCallers dial again: with 1, 75.0 % of the calls hear busy, 3 of 4 in a run; \
-                --target \"calls.busy < 60 %\" aims at these\n";
+    let said = "\nCallers redial: with fax.lines = 1, 75.0 % of calls get a busy signal, 3 of 4 per run. \
+                To limit busy signals, use --target \"calls.busy < 60 %\".\n";
     let text = with("blocked < 60 %");
     assert!(text.contains(said), "{text}");
     let text = with("calls.busy < 60 %");
     assert!(text.starts_with("fax.lines = 2 ") && !text.contains("Callers"), "{text}");
     let text = with("in.blocked < 60 %");
-    assert!(text.contains(" --target \"in.calls.busy < 60 %\" "), "{text}");
+    assert!(text.contains(" --target \"in.calls.busy < 60 %\"."), "{text}");
     let never_again = [plan.as_slice(), &["blocked < 60 %", "--set", "in.redials=0"]].concat();
     let text = place.run(never_again).fine();
     assert!(!text.contains("Callers"), "{text}");
@@ -41,12 +41,12 @@ fn a_comparison_and_a_check_tell_of_calls() {
     let place = Place::new(&format!("{TWO_CALLERS}[[expect]]\nthat = \"blocked < 60 %\"\n"));
     let compare = ["compare", "office.toml", "--rules", "conventional", "--replications", "2"];
     let compare = compare.into_iter().chain(["--vary", "fax.lines=1,2", "--metric", "blocked"]);
-    let said = "Callers dial again, so that blocked counts only those who give up: 0.0 % to 75.0 % of the \
-                calls hear busy; --metric calls.busy shows these\n";
+    let said = "Callers retry, so blocked counts only those who give up; 0.0 % to 75.0 % of \
+                calls get a busy signal (see --metric calls.busy)\n";
     let text = place.run(compare).fine();
     assert!(text.ends_with(said), "{text}");
     let text = place.run(["test", "office.toml"]).fine();
-    let said = ": 50 %; 75.0 % of the calls hear busy, 3 of 4 in a run (calls.busy)\n";
+    let said = ": 50 %; 75.0 % of calls get a busy signal, 3 of 4 per run (calls.busy)\n";
     assert!(text.contains(said), "{text}");
 }
 

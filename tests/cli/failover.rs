@@ -72,13 +72,11 @@ fn a_target_that_is_blind_to_an_outage_is_met_with_a_warning() {
     let found = &situations(&place, &["server down for 1 h"], &target)[1];
     assert_eq!((&found["verdict"], &found["blind_spots"][0]["mean"]), (&json!("met"), &json!(0.0)));
     let search = [&target[..], &["--choose", "fax.lines=11..12", "--survive-server=1 h"]].concat();
-    for text in
-        [plan(&place, &["server down for 1 h"], &target).fine(), plan(&place, &[], &search).fine()]
-    {
-        assert_says(
-            text.lines().nth(1).unwrap(),
-            &["do not count unanswered calls", "100 % of incoming calls"],
-        );
+    let judged = plan(&place, &["server down for 1 h"], &target).fine();
+    let searched = plan(&place, &[], &search).fine();
+    let mut notes = searched.lines().skip_while(|line| *line != "With fax.lines = 11:");
+    for warning in [judged.lines().nth(1).unwrap(), notes.nth(1).unwrap()] {
+        assert_says(warning, &["do not count unanswered calls", "100 % of incoming calls"]);
     }
     assert!(!plan(&place, &[], &target).fine().contains("Warning"));
 }
@@ -205,11 +203,11 @@ fn a_carrier_outage_has_one_value_for_each_figure_on_one_sheet() {
     let verdict = text.lines().next().unwrap();
     assert_says(
         verdict,
-        &["the provider down", "more channels do not help", "single point of failure"],
+        &["the carrier down", "more channels do not help", "single point of failure"],
     );
-    assert_says(&text, &["Sent faxes mostly wait because the trunk is down"]);
+    assert_says(&text, &["Outgoing faxes mostly wait because the trunk is down"]);
     let (_, peak) = text.split_once(" in use on average, ").unwrap();
-    let peak = format!("the most at once, {}<", peak.split(' ').next().unwrap());
+    let peak = format!("hourly peak, up to {}<", peak.split(' ').next().unwrap());
     assert_says(&page, &[verdict, &peak]);
     crate::browser::assert_sheets(&place.path("out"), 1);
 }
@@ -222,7 +220,7 @@ fn retries_at_a_dead_trunk_count_for_the_trunk() {
     for said in [&text, &page] {
         assert_says(
             said,
-            &["10 sent faxes failed: the retries ran out", "because trunk sip was down"],
+            &["10 outgoing faxes failed: the retries ran out", "because trunk sip was down"],
         );
         assert!(
             !said.contains("Nobody answered") && !said.contains("Lines were the limit"),
@@ -307,7 +305,7 @@ fn duplicates_are_said_first() {
 #[test]
 fn the_lack_of_a_second_copy_is_named() {
     let text = site("pair-one-down").faxsim("run office.toml").fine();
-    assert_says(text.split("\n\n").next().unwrap(), &["No server could keep the second copy"]);
+    assert_says(text.split("\n\n").next().unwrap(), &["No server could store a second copy"]);
     assert!(!text.contains("the LAN"), "{text}");
 }
 
@@ -317,7 +315,7 @@ fn a_live_run_counts_lost_faxes_as_a_simulated_one() {
     let simulated = place.faxsim("run office.toml --set length=13h --json").json();
     let live = place.faxsim("live office.toml --set length=13h").fine();
     assert_eq!(simulated["faxes"]["lost"], 10);
-    assert!(live.contains("; 10 lost.") && !live.contains("under way"), "{live}");
+    assert!(live.contains("; 10 lost.") && !live.contains("in progress"), "{live}");
 }
 
 #[test]
@@ -325,7 +323,7 @@ fn a_study_names_its_worst_variation() {
     let place = site("worst-failure");
     let study = "compare office.toml --rules conventional --vary outage.part=big,small,sip,lan --metric refused --replications 5";
     let text = place.faxsim(&format!("{study} --report out")).fine();
-    assert_says(text.lines().next().unwrap(), &["at worst, with outage.part=sip"]);
+    assert_says(text.lines().next().unwrap(), &["in the worst case, with outage.part=sip"]);
     let found = place.faxsim(&format!("{study} --json")).json();
     assert_eq!(found["findings"]["worst_variation"], "outage.part=sip");
     assert_eq!(found["found"], place.faxsim(&format!("{study} --format json")).json()["found"]);
@@ -347,13 +345,13 @@ fn plots_can_be_read_alone() {
     );
     let metrics = ["--metric", "outgoing.delivery_time.p95,outgoing.within(5 min)"];
     let text = place.run(study.split(' ').chain(metrics)).fine();
-    assert_says(text.lines().next().unwrap(), &["With load=1.5, the worst variation"]);
+    assert_says(text.lines().next().unwrap(), &["In the worst variation (load=1.5)"]);
     assert!(!text.contains("nearly as well"), "{text}");
     let read = |name: &str| fs::read_to_string(place.path("out").join(name)).unwrap();
     let times = read("01-outgoing.delivery_time.p95-means.svg");
     assert_says(&times, &["in s (log scale)", "hardened/round-robin", "hardened/least-loaded"]);
     assert_says(&read("02-outgoing.within(5 min)-means.svg"), &["in %"]);
-    assert_says(&read("index.html"), &["Mean in min (log scale)", "Mean in %", "load (1 is"]);
+    assert_says(&read("index.html"), &["Mean (min) (log scale)", "Mean (%)", "load (1 ="]);
     crate::browser::assert_readable(&place.path("out"));
 }
 
@@ -398,7 +396,7 @@ fn what_if_judges_the_part_that_is_out_of_order() {
     let shown = what_if(&clinic(), 3);
     assert_says(
         &shown,
-        &["more channels do not help", "Sent faxes mostly wait because the trunk is down"],
+        &["more channels do not help", "Outgoing faxes mostly wait because the trunk is down"],
     );
     assert!(!shown.contains("Below ") && !shown.contains("ordinary day"), "{shown}");
 }

@@ -45,7 +45,11 @@ fn each_scenario_meets_its_expectations() {
 
 #[test]
 fn former_counterexamples_break_no_invariant() {
-    for name in ["never-accepted", "confirmed-with-one-copy", "drained-before-acceptance"] {
+    let files = fs::read_dir(FIXTURES).unwrap().map(|file| file.unwrap().file_name());
+    let names: Vec<_> =
+        files.filter_map(|name| Some(name.to_str()?.strip_suffix(".log")?.to_owned())).collect();
+    assert!(names.len() > 5);
+    for name in names {
         let ran = Place::new("").run(["replay", &format!("{FIXTURES}/{name}.log")]);
         assert_eq!(ran.code, 0, "{name}: {}{}", ran.stdout, ran.stderr);
     }
@@ -194,7 +198,22 @@ fn a_pause_without_an_end_is_refused() {
     let scenario = changed("no-new-mirror", &[("at = \"19:00\"", "at = \"19:00\"\nhangs = true")]);
     let ran = Place::new(&scenario).faxsim("run office.toml");
     assert_eq!(ran.code, 2);
-    assert!(ran.stderr.contains("a pause has to end"), "{}", ran.stderr);
+    assert!(ran.stderr.contains("a pause must end"), "{}", ran.stderr);
+}
+
+#[test]
+fn a_server_that_only_paused_is_not_called_down() {
+    let site = "length = \"3 h\"\n[servers.fax]\n[[traffic]]\nat = \"11 min\"\n\
+        [[faults]]\npart = \"fax\"\nat = \"10 min\"\nrepair-after = \"5 min\"\nhangs = true\n";
+    let stop = "[[faults]]\npart = \"fax\"\nat = \"12 min\"\nrepair-after = \"1 min\"\n";
+    for (more, said, unsaid) in [("", "paused", "down"), (stop, "down", "paused")] {
+        let place = Place::new(&format!("{site}{more}"));
+        let text = place.faxsim("run office.toml --report out").fine();
+        assert!(text.contains(&format!("Server fax was {said} ")), "{text}");
+        let page = fs::read_to_string(place.path("out/index.html")).unwrap();
+        assert!(page.contains(&format!(">server {said}<")), "{page}");
+        assert!(!page.contains(&format!(">server {unsaid}<")), "{page}");
+    }
 }
 
 #[test]
@@ -202,7 +221,11 @@ fn a_counterexample_with_a_pause_can_be_replayed() {
     let place = Place::new("");
     let states = |options: &str| {
         let out = place.faxsim(&format!("check --losses 0 {options}")).stdout;
-        let line = out.lines().find(|line| line.contains(" states (all)")).expect(&out).to_owned();
+        let line = out
+            .lines()
+            .find(|line| line.contains(" states (search complete)"))
+            .expect(&out)
+            .to_owned();
         line.split(' ').next().unwrap().parse::<u32>().unwrap()
     };
     assert!(states("--copies 2 --pauses") > states("--copies 2"));
@@ -215,7 +238,7 @@ fn a_counterexample_with_a_pause_can_be_replayed() {
     fs::write(place.path("paused.log"), log).unwrap();
     let ran = place.faxsim("replay paused.log");
     assert!(
-        ran.code == 1 && ran.stderr.contains("was delivered 2 times"),
+        ran.code == 1 && ran.stderr.contains("was delivered twice"),
         "{}{}",
         ran.stdout,
         ran.stderr

@@ -10,39 +10,39 @@ use super::{OFFICE, Place};
 const HEADINGS: [(&str, [&str; 2]); 9] = [
     (
         "tests/scenarios/hardened/dead-unit.toml",
-        ["Faxes waited because the fax unit of server14 was down", "All arrived within 5 min"],
+        ["Faxes waited because the fax modem of server14 was down", "All delivered within 5 min"],
     ),
     (
         "tests/scenarios/hardened/half-the-lines.toml",
-        ["Faxes waited because lines of server14 were down", "All arrived within 5 min"],
+        ["Faxes waited because lines of server14 were down", "All delivered within 5 min"],
     ),
     (
         "tests/scenarios/hardened/bridge-broken.toml",
-        ["Faxes waited for the answers of other servers", "All arrived within 2 min"],
+        ["Faxes waited for replies from peers", "All delivered within 2 min"],
     ),
     (
         "scenarios/services/deferred.toml",
-        ["Faxes waited for the send window", "All arrived within 10 min"],
+        ["Faxes waited for the send window", "All delivered within 10 min"],
     ),
     (
         "tests/scenarios/services/print-full.toml",
-        ["Faxes waited for disk space", "All arrived within 5 min"],
+        ["Faxes waited for disk space", "All delivered within 5 min"],
     ),
     (
         "tests/scenarios/systems/shared-queue-store-lost.toml",
-        ["Most time went to the calls themselves", "Most did not arrive"],
+        ["Most of the time was spent in calls", "Most faxes were not delivered"],
     ),
     (
         "tests/scenarios/reference/O42-priorities.toml",
-        ["Faxes waited for a line", "93 % arrived within 10 min"],
+        ["Faxes waited for a line", "93 % delivered within 10 min"],
     ),
     (
         "office.toml --set server14.imaging-rate=5kbit/s --set server15.imaging-rate=5kbit/s",
-        ["Faxes waited for image processing", "All arrived within 20 min"],
+        ["Faxes waited for rendering", "All delivered within 20 min"],
     ),
     (
         "scenarios/office-1993.toml",
-        ["Faxes waited for the caller's redials", "92 % arrived within 5 min"],
+        ["Faxes waited for the caller's redials", "92 % delivered within 5 min"],
     ),
 ];
 

@@ -101,7 +101,7 @@ fn whoever_compares_runs_can_ask_for_any_span() {
     assert!(summary.contains("outgoing.within(61 min)"), "{summary}");
     let target = ["--target", "within(61 min) >= 95 %", "--choose", "s.lines=8..12"];
     let text = place.run(["plan", "office.toml"].into_iter().chain(target)).fine();
-    assert!(text.starts_with("s.lines = 10 is the least"), "{text}");
+    assert!(text.starts_with("s.lines = 10 is the minimum"), "{text}");
 }
 
 #[test]
@@ -125,7 +125,7 @@ fn a_number_of_documents_is_no_share() {
     let place = Place::new(&format!("late-after = \"10 min\"{OFFICE}{expect}"));
     let line = OFFICE.lines().count() + 2;
     let said = place.faxsim("run office.toml").fails(2);
-    let here = format!("office.toml:{line}:16: `late` is a number, and 5 % is a share; ");
+    let here = format!("office.toml:{line}:16: `late` is a number, but 5 % is a percentage; ");
     assert!(said.starts_with(&here) && said.contains("`within(10 min) >= 95 %`"), "{said}");
     let place = Place::new(OFFICE);
     for (target, share) in [
@@ -143,7 +143,10 @@ fn a_number_of_documents_is_no_share() {
 fn a_share_is_at_most_all() {
     let target = ["--target", "outgoing.within(5 min) >= 95", "--choose", "server14.lines=1..2"];
     let said = Place::new(OFFICE).run(["plan", "office.toml"].into_iter().chain(target)).fails(2);
-    assert!(said.contains("`outgoing.within(5 min)` is a share, at most 100 %"), "{said}");
+    assert!(
+        said.contains("`outgoing.within(5 min)` is a percentage and cannot exceed 100 %"),
+        "{said}"
+    );
 }
 
 #[test]
@@ -180,7 +183,7 @@ fn reports_go_by_the_clock_where_it_is_known() {
     assert!(tables.contains("\nfrom Tue 08:00 to Tue 08:20\n"), "{tables}");
     let page = fs::read_to_string(place.path("page/index.html")).unwrap();
     for words in
-        ["Tue 08:00 to Tue 08:20", "arrived Tue 08:10", "Tue 08:00         0.000 s  ", ">08:15<"]
+        ["Tue 08:00 to Tue 08:20", "offered Tue 08:10", "Tue 08:00         0.000 s  ", ">08:15<"]
     {
         assert!(page.contains(words), "{words}");
     }
@@ -217,7 +220,8 @@ fn deferred_documents_are_timed_from_when_they_may_be_sent() {
 #[test]
 fn a_limit_that_nearly_all_results_meet_tells_nothing() {
     let place = Place::new(&format!("{TEN}[[expect]]\nthat = \"blocked < 1\"\n"));
-    let why = "every result but 100 % meets blocked < 1: 1 is 100 %; for one per cent write `1 %`";
+    let why =
+        "every result except 100 % meets blocked < 1: 1 means 100 %; for one per cent, write `1 %`";
     let tested = place.faxsim("test office.toml").fine();
     assert!(tested.starts_with(&format!("ok    office.toml: blocked < 1: 0 (warning: {why})\n")));
     let plan = ["plan", "office.toml", "--target", "blocked < 1", "--choose", "s.lines=1..2"];

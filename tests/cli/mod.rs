@@ -4,6 +4,7 @@
 mod callers;
 mod check;
 mod compare;
+mod examples;
 mod failover;
 mod figures;
 mod fuzz;
@@ -145,7 +146,7 @@ impl Place {
 
 /// What `compare` prints of a study without the line that counts its runs, as `merge` does.
 pub(crate) fn without_title(compared: &str) -> String {
-    let parts = compared.split("\n\n").filter(|part| !part.ends_with(" of each"));
+    let parts = compared.split("\n\n").filter(|part| !part.ends_with(" each"));
     parts.collect::<Vec<_>>().join("\n\n")
 }
 

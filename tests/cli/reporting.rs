@@ -37,7 +37,7 @@ fn checks_are_reported_and_what_failed_first() {
     assert_eq!(place.faxsim("test office.toml --report page").code, 1);
     let refused = place.faxsim("test office.toml --filter lost --report page");
     assert_eq!(refused.code, 2);
-    assert!(refused.stderr.contains("holds the outcome of another command"), "{refused:?}");
+    assert!(refused.stderr.contains("contains the output of a different command"), "{refused:?}");
     assert_eq!(place.faxsim("test office.toml --filter lost --report page --force").code, 0);
 }
 
@@ -85,7 +85,7 @@ fn random_runs_are_reported_with_what_broke_a_law() {
     let replayed = place.faxsim(&format!("replay page/{log}"));
     assert_eq!(replayed.code, 1, "the log breaks the law again: {replayed:?}");
     let page = fs::read_to_string(place.path("page/index.html")).unwrap();
-    for piece in ["<dd>60</dd>", "The law: ", "can get ", "As a story", log] {
+    for piece in ["<dd>60</dd>", "Violated: ", "can get ", "Event log", log] {
         assert!(page.contains(piece), "{piece}");
     }
     let marks = fs::read_to_string(place.path("page/marks.csv")).unwrap();
@@ -99,7 +99,7 @@ fn how_many_random_runs_there_were_is_said_where_time_decides() {
     let said = place.faxsim("fuzz office.toml --set rules=hardened --for 100ms --report page");
     let runs = said.stdout.split(' ').next().unwrap();
     let page = fs::read_to_string(place.path("page/index.html")).unwrap();
-    let again = format!("with <code>--runs {runs}</code> it ends there");
+    let again = format!("use <code>--runs {runs}</code> to stop at the same point");
     assert!(page.contains(&again), "{again}: {page}");
 }
 
@@ -112,14 +112,15 @@ fn searches_are_reported_with_the_shortest_ways() {
     let logs: Vec<_> = files.iter().filter(|name| is_log(name)).collect();
     assert_eq!(logs.len(), 3, "{files:?}");
     let page = fs::read_to_string(place.path("page/index.html")).unwrap();
-    for piece in ["2 servers, 1 fax", "A fax can get stuck", "5 steps; there is no shorter way"] {
+    for piece in ["2 servers, 1 fax", "A fax can get stuck", "Shortest counterexample: 5 steps"] {
         assert!(page.contains(piece), "{piece}");
     }
     for log in logs {
         assert_eq!(place.faxsim(&format!("replay page/{log}")).code, 1, "{log}");
     }
     let depths = fs::read_to_string(place.path("page/depths.csv")).unwrap();
-    let states = said.stdout.split(" states (all)").next().and_then(|it| it.rsplit('\n').next());
+    let states =
+        said.stdout.split(" states (search complete)").next().and_then(|it| it.rsplit('\n').next());
     let last = depths.lines().last().and_then(|row| row.rsplit(',').next());
     assert_eq!(last, states, "the last row has all states");
 }
@@ -163,8 +164,8 @@ fn of_each_law_it_is_said_what_can_go_wrong() {
         let page = search::html(&search, &[breach], &[], (&command, &[]));
         page.split("<h1>").nth(1).unwrap().split("</h1>").next().unwrap().to_owned()
     };
-    assert_eq!(heading("another"), "A law can be broken: another.");
+    assert_eq!(heading("another"), "An invariant can be violated: another.");
     for law in known {
-        assert!(!heading(law).contains("law"), "{law}");
+        assert!(!heading(law).contains("invariant"), "{law}");
     }
 }

@@ -33,8 +33,7 @@ fn seed_and_set_change_the_run() {
 fn a_server_that_is_down_while_another_runs_says_what_it_cost_and_which_key_changes_that() {
     let place = Place::new(&format!("{OFFICE}\n[[faults]]\npart = \"server14\"\nat = \"9 min\"\n"));
     let text = place.faxsim("run office.toml").fine();
-    let said =
-        "\n1 fax waited for a stopped server or gave up while another ran; with `failover = true` ";
+    let said = "\n1 fax waited or failed at a server that was down while another was up; `failover = true` ";
     assert!(text.contains(said), "{text}");
     let text = place.faxsim("run office.toml --set failover=true").fine();
     assert!(
@@ -66,7 +65,7 @@ fn a_run_in_which_nothing_was_offered_says_so() {
     let complaint = place.faxsim("run office.toml --set warm-up=15min --out out").fails(4);
     assert_eq!(
         complaint,
-        "error: nothing was offered in this run of 20 min after the warm-up of 15 min\n"
+        "error: no faxes were offered in this run of 20 min after the warm-up of 15 min\n"
     );
     assert_eq!(place.names(), ["office.toml"]);
 }
@@ -80,7 +79,7 @@ fn a_full_storage_names_what_its_faxes_wait_for() {
     );
     let is_coding_named = |set: &[&str]| {
         let text = place.run(["run", "office.toml"].iter().chain(set)).fine();
-        text.contains("Disks were full of faxes that waited for image processing.")
+        text.contains("The disks were full of faxes waiting for rendering.")
     };
     assert!(is_coding_named(&[]));
     assert!(!is_coding_named(&["--set", "fax.imaging-rate=1 Gbit/s"]), "the lines are the limit");
@@ -201,8 +200,8 @@ fn what_is_left_out_of_a_log_is_said() {
     let log = include_str!("../fixtures/xferfaxlog");
     fs::write(place.path("log"), log.replacen("SEND", "CALL", 1)).unwrap();
     let ran = place.faxsim("run office.toml");
-    let said = "note: traffic1: the run is over before 2 of the 3 documents of its log come; without `length` all do\n\
-                note: traffic1: left out of its log: 1 CALL (calls that came in; those with a fax have a row of their own)\n";
+    let said = "note: traffic1: the run ends before 2 of the 3 faxes in its log; remove `length` to replay them all\n\
+                note: traffic1: skipped in its log: 1 CALL record (incoming calls; received faxes have their own records)\n";
     assert_eq!((ran.code, &*ran.stderr), (0, said));
 }
 
@@ -214,7 +213,10 @@ fn what_comes_too_late_for_a_run_is_said() {
                 [[drains]]\nserver = \"server14\"\nat = \"20 min\"\nfor = \"1 h\"\n";
     let place = Place::new(&format!("start = \"Tue 08:00\"\n{OFFICE}{late}"));
     let ran = place.faxsim("run office.toml");
-    assert_eq!((ran.code, &*ran.stderr), (0, "note: the run is over before fault1, drain1\n"));
+    assert_eq!(
+        (ran.code, &*ran.stderr),
+        (0, "note: the run ends before the start of fault1, drain1\n")
+    );
 }
 
 #[test]
@@ -237,7 +239,7 @@ fn another_command_needs_force_to_replace_a_folder() {
     let before = contents(&place, "out");
     for other in ["--seed 2", "--set server14.lines=2"] {
         let complaint = place.faxsim(&format!("run office.toml {other} --out out")).fails(2);
-        assert!(complaint.contains("another command"), "{complaint}");
+        assert!(complaint.contains("a different command"), "{complaint}");
         assert_eq!(contents(&place, "out"), before);
     }
     fs::write(place.path("office.toml"), OFFICE.replace("20 min", "30 min")).unwrap();
@@ -265,7 +267,7 @@ fn what_somebody_else_may_want_is_never_replaced() {
 #[test]
 fn many_servers_that_watch_each_other_say_what_costs_less() {
     let place = Place::new("length = \"1 s\"\nservers.s.count = 501\n[[traffic]]\nat = \"0 s\"\n");
-    let note = "note: each of 501 servers watches all others; with `neighbours = 8` ";
+    let note = "note: each of the 501 servers monitors all the others; with `neighbours = 8` ";
     let run = |more: &str| place.faxsim(&format!("run office.toml --set rules=hardened {more}"));
     assert!(run("").stderr.starts_with(note));
     run("--set neighbours=8").fine();
@@ -277,8 +279,8 @@ fn a_lan_that_gets_more_than_it_carries_is_named_before_the_run() {
         "length = \"1 min\"\nlans.lan.rate = \"1 Mbit/s\"\n[servers.s]\n[[traffic]]\nrate = \"1 /s\"\n",
     );
     let output = place.faxsim("run office.toml");
-    assert!(output.stderr.starts_with("note: documents need "), "{}", output.stderr);
-    assert!(output.stderr.contains(" times what lan carries: "), "{}", output.stderr);
+    assert!(output.stderr.starts_with("note: faxes need "), "{}", output.stderr);
+    assert!(output.stderr.contains(" times the capacity of lan, so "), "{}", output.stderr);
     place.faxsim("run office.toml --set lans.lan.rate=1Gbit/s").fine();
 }
 
@@ -295,7 +297,10 @@ fn a_link_to_nowhere_stays() {
 fn a_folder_that_cannot_be_written_is_told_apart() {
     let place = Place::new(OFFICE);
     let complaint = place.faxsim("run office.toml --out office.toml/out").fails(6);
-    assert!(complaint.contains("office.toml can't be written"), "{complaint}");
+    assert!(
+        complaint.contains("cannot write ") && complaint.contains("office.toml: "),
+        "{complaint}"
+    );
     assert_eq!(place.names(), ["office.toml"]);
 }
 
@@ -310,7 +315,7 @@ fn a_file_that_cannot_be_written_leaves_no_folder() {
     shell.args(["-c", script]).arg(faxsim.get_program());
     shell.current_dir(faxsim.get_current_dir().unwrap());
     let complaint = Ran::from(shell.output().unwrap()).fails(6);
-    assert!(complaint.contains("jobs.csv can't be written"), "{complaint}");
+    assert!(complaint.contains("cannot write ") && complaint.contains("jobs.csv: "), "{complaint}");
     assert_eq!(place.names(), ["office.toml"]);
 }
 
@@ -322,7 +327,7 @@ fn a_full_disk_behind_the_screen_is_told() {
         let full = fs::File::create("/dev/full").unwrap();
         let output = place.command(line.split(' ')).stdout(full).output().unwrap();
         let complaint = Ran::from(output).fails(6);
-        assert!(complaint.starts_with("error: standard output can't be written"), "{complaint}");
+        assert!(complaint.starts_with("error: cannot write to standard output"), "{complaint}");
     }
 }
 

@@ -197,14 +197,17 @@ fn a_trace_without_a_message_is_vacuous() {
         let complaint =
             place.faxsim(&format!("trace office.toml --format {format} --job 4")).fails(4);
         assert!(
-            complaint.starts_with("error: job 4 is not among those that arrived"),
+            complaint.starts_with("error: job 4 was not offered after the warm-up"),
             "{complaint}"
         );
     }
     let dead = format!("{OFFICE}[[faults]]\npart = \"server14.unit\"\nat = \"0 s\"\n");
     let complaint =
         Place::new(&dead).faxsim("trace office.toml --job 3 --set in.redials=0").fails(4);
-    assert_eq!(complaint, "error: job 3 exchanged no message: it was refused after 1 dials\n");
+    assert_eq!(
+        complaint,
+        "error: job 3 exchanged no messages: it was rejected after 1 call attempt\n"
+    );
     let story =
         Place::new(&dead).faxsim("trace office.toml --format story --job 3 --set in.redials=0");
     let told = "     0.000 s  The FAX unit of server14 fails.
@@ -213,7 +216,7 @@ fn a_trace_without_a_message_is_vacuous() {
     assert_eq!(story.fine(), told);
     let silent = OFFICE.replace("at = [", "rate = \"0 /d\" # [");
     let complaint = Place::new(&silent).faxsim("trace office.toml").fails(4);
-    assert_eq!(complaint, "error: no message leaves anybody in this run\n");
+    assert_eq!(complaint, "error: no messages were sent in this run\n");
 }
 
 #[test]
@@ -363,9 +366,9 @@ fn a_picture_shows_calls_what_is_out_of_use_and_where_time_passes() {
 #[test]
 fn a_picture_has_the_first_thousand_rows() {
     let place = Place::new(&endless_office());
-    let note = "note: a picture has the first 1000 of ";
+    let note = "note: the chart shows the first 1000 of ";
     for (format, closing) in
-        [("svg", " more rows are left out</text>"), ("mermaid", " rows are left out")]
+        [("svg", " more rows not shown</text>"), ("mermaid", " more not shown")]
     {
         let trace = format!("trace office.toml --set length=30000min --format {format}");
         let ran = place.faxsim(&trace);
@@ -415,19 +418,19 @@ fn a_report_is_a_page_with_the_chart_and_what_is_described() {
     let alone = read("page/index.html");
     assert!(alone.contains(in_pages(&read("page/chart.svg"))), "{alone}");
     assert!(alone.contains("faxsim trace office.toml --report DIR"), "{alone}");
-    assert!(!alone.contains("as described"), "{alone}");
+    assert!(!alone.contains("expected sequence"), "{alone}");
 
     let letters = place.faxsim("trace office.toml --format letters").fine();
     fs::write(place.path("office.letters"), letters.replacen('\n', " # at first\n", 1)).unwrap();
     let complaint = place.faxsim("trace office.toml --report page").fails(2);
-    assert!(complaint.contains("holds the outcome of another command"), "{complaint}");
+    assert!(complaint.contains("contains the output of a different command"), "{complaint}");
     place.faxsim("trace office.toml --report page --force").fine();
     let both = read("page/index.html");
-    assert!(both.contains("An office, as described") && both.contains("at first"), "{both}");
-    assert!(both.contains("The run has the same letters."), "{both}");
+    assert!(both.contains("An office, expected sequence") && both.contains("at first"), "{both}");
+    assert!(both.contains("The run matches it."), "{both}");
     let other = "trace office.toml --report other --set out.active=false";
     place.faxsim(other).fine();
-    assert!(read("other/index.html").contains("are not all the same."));
+    assert!(read("other/index.html").contains("The run does not match it."));
 }
 
 #[test]
@@ -436,9 +439,9 @@ fn a_report_of_one_job_is_about_it_alone() {
     fs::write(place.path("office.letters"), "pc52 server14 a lan\n").unwrap();
     place.faxsim("trace office.toml --job 3 --report page").fine();
     let page = fs::read_to_string(place.path("page/index.html")).unwrap();
-    assert!(page.contains("about job 3 only") && !page.contains("server15"), "{page}");
+    assert!(page.contains(", job 3 only") && !page.contains("server15"), "{page}");
     assert!(page.contains("faxsim trace office.toml --job 3 --report DIR"), "{page}");
-    assert!(!page.contains("as described"), "a sequence is one of all jobs: {page}");
+    assert!(!page.contains("expected sequence"), "a sequence is one of all jobs: {page}");
     place.faxsim("trace office.toml --job 4 --report none").fails(4);
     assert!(!place.path("none").exists());
     fs::write(place.path("office.letters"), "pc52 server14 a\n").unwrap();

@@ -270,7 +270,7 @@ mod tests {
         assert!(svg.contains(">b</tspan>  memory none<"));
         assert!(svg.contains("00:00:43.210"));
         assert_eq!(svg.matches(" by the ").count(), 0);
-        assert_eq!(svg.matches(">by ").count(), 2, "the legend says what there is: {svg}");
+        assert_eq!(svg.matches(">over the ").count(), 2, "the legend says what there is: {svg}");
     }
 
     #[test]
@@ -302,7 +302,7 @@ mod tests {
         let svg = drawn("Two", &rows, &[]);
         assert_eq!(values(&svg, "timer", "cx"), ["328"]);
         assert_eq!(svg.matches("class=\"mark\"").count(), 0);
-        assert!(svg.contains(">lan11 fails.<") && svg.contains(">a timer runs out<"), "{svg}");
+        assert!(svg.contains(">lan11 fails.<") && svg.contains(">timeout<"), "{svg}");
     }
 
     #[test]
