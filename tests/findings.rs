@@ -47,10 +47,10 @@ fn published_findings_for_the_office() {
     let best = at("hardened", "load=2.0", "refused");
     assert!(bound["interval"][1].as_f64() < best["interval"][0].as_f64(), "it is a bound");
     let text = format!(
-        "Three servers that work alone refuse {alone} faxes a day. If they help each other, they refuse {fewer} \
-         fewer. With twice the traffic they refuse {alone_twice} alone, and {fewer_twice} fewer with help. \
-         95 % of the outgoing faxes then arrive within {} s; without help it takes {} s longer. No policy \
-         could refuse fewer than {} with the same lines.",
+        "In the example office, three standalone servers reject {alone} faxes a day, and `hardened` rejects {fewer} fewer. \
+         At twice the load they reject {alone_twice}, and `hardened` {fewer_twice} fewer. The 95th percentile of outgoing \
+         delivery time is then {} s under `hardened`, and {} s longer standalone. Even `ideal-pool` rejects {} at that \
+         load. (± is a 95 % confidence interval.)",
         estimate(late),
         estimate(&late["difference"]),
         estimate(bound),

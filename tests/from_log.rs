@@ -261,6 +261,10 @@ fn numbers_stay_out_of_the_model() {
     let shown = faxsim(folder.path(), "new site.toml --from-log Anna.csv");
     assert!(shown.starts_with("Read FreeSWITCH Master.csv (start, answer, end, "), "{shown}");
     assert!(shown.contains("): 78 faxes, 10 calls to a busy number\n"), "{shown}");
-    assert!(shown.contains("no significant difference") && shown.contains("Not in the log: page counts"), "{shown}");
+    assert!(
+        shown.contains("no significant difference")
+            && shown.contains("Not in the log: page counts"),
+        "{shown}"
+    );
     faxsim(folder.path(), "run site.toml");
 }

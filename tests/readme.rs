@@ -53,6 +53,35 @@ fn the_examples_of_the_readme_run() {
     }
 }
 
+/// Runs the README's first command with its report in `folder`, and returns what it prints.
+fn run_first_command(folder: &Path) -> String {
+    let readme = fs::read_to_string("README.md").expect("the README");
+    let first = readme.lines().find_map(|line| line.strip_prefix("    cargo run --release -- "));
+    let (command, _) = first.and_then(|it| it.split_once("--report ")).expect("it writes a report");
+    output_of(&format!("{command} --report '{}'", folder.display()))
+}
+
+#[test]
+fn the_first_command_fits_on_a_screen_and_says_where_its_plots_are() {
+    let folder = tempfile::TempDir::new().expect("a folder");
+    let printed = run_first_command(folder.path());
+    assert!(printed.lines().count() <= 30, "{printed}");
+    let page = folder.path().join("index.html");
+    assert!(page.is_file() && printed.contains(&page.display().to_string()), "{printed}");
+    assert!(folder.path().join(FIRST_PLOT).is_file());
+}
+
+const FIRST_PLOT: &str = "01-refused-means.svg";
+
+#[test]
+#[ignore = "compares a picture in the docs"]
+fn published_picture_of_the_first_command() {
+    let folder = tempfile::TempDir::new().expect("a folder");
+    run_first_command(folder.path());
+    let drawn = fs::read(folder.path().join(FIRST_PLOT)).expect("a plot");
+    super::pages::check_picture("docs/comparison.svg", &drawn);
+}
+
 /// Transcripts are excerpts, so blessing does not rewrite them: edit a stale one by hand.
 #[test]
 #[ignore = "compares figures in the docs"]
@@ -85,7 +114,7 @@ const STAND_INS: [(&str, &str); 5] = [
     ("--runs 1000000", "--runs 1000"),
     ("/var/spool/hylafax/etc/xferfaxlog*", "tests/fixtures/xferfaxlog"),
     ("--from-log Master.csv", "--from-log tests/fixtures/Master.csv"),
-    ("replay changed.log", "replay found/seed-every-job-comes-to-an-end.log"),
+    ("replay changed.log", "replay found/patent-every-job-comes-to-an-end.log"),
 ];
 
 /// The commands of a page that stand by themselves, indented, with lines that go on.

@@ -73,7 +73,7 @@ pub(super) struct Check {
     /// Policy of all servers
     #[arg(long, visible_alias = "policy", value_name = "POLICY", default_value = "hardened", value_parser = Checkable)]
     rules: String,
-    /// Scenario file that defines the custom policy named by `--policy`
+    /// Scenario file that defines the selection strategy named in `--policy`
     #[arg(long, value_name = "FILE")]
     policies: Option<PathBuf>,
     /// Override a policy setting, such as `settings.hardened.misses=2`; can be repeated. Durations have no
@@ -114,16 +114,19 @@ fn deliveries() -> impl TypedValueParser<Value = Delivery> {
 impl Check {
     /// The rules with the settings that scenarios have by default.
     fn rules(&self) -> Result<Rules, Failure> {
-        const DEFINE: &str = "name the scenario file that defines this policy with --policies";
+        const DEFINE: &str =
+            "name the scenario file that defines its selection strategy with --policies";
         let standard = Overrides::default();
         let changed = Overrides { set: self.set.clone(), ..Overrides::default() };
         let mut scenario = scenario::parse("template", scenario::template(), &changed)?.scenario;
         if let Some(file) = &self.policies {
             scenario.policies = scenario::load(file, &standard)?.scenario.policies;
         }
-        let name = known("--rules", &self.rules, &scenario, DEFINE)?;
+        let name = known("--policy", &self.rules, &scenario, DEFINE)?;
         let rules = scenario.rules_of(name).filter(|rules| !rules.are_ideal()).map(timeless);
-        rules.ok_or_else(|| Failure::new(Exit::Usage, format_args!("{name} can't be checked")))
+        let message =
+            format!("{name} can't be checked: it is an idealised reference, not a protocol");
+        rules.ok_or_else(|| Failure::new(Exit::Usage, message))
     }
 
     /// The system that is searched where no option says otherwise.
@@ -306,7 +309,7 @@ impl Check {
 
 /// How far a search came that was stopped.
 fn how_far(&check::Report { states, depth, .. }: &check::Report) -> String {
-    format!("stopped after {states} states, with every state below depth {depth} explored")
+    format!("stopped after {states} states; the search is complete only below depth {depth}")
 }
 
 /// A system in words.
@@ -347,6 +350,8 @@ fn text(report: &check::Report, logs: &[PathBuf], took: Duration) -> String {
     if report.broken.is_empty() {
         let so_far = if report.is_exhausted { "" } else { " so far" };
         let _ = writeln!(text, "No invariant is violated{so_far}.");
+    } else {
+        text += "In the steps, s0 is a server, t0 a client and f0 a remote fax machine.\n";
     }
     let check::Report { states, transitions, depth, octets, .. } = *report;
     let all = if report.is_exhausted { "search complete" } else { "search incomplete" };

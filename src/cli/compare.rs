@@ -287,7 +287,8 @@ impl Compare {
     fn design(&self, loaded: &Loaded, study: &Study, warm_ups: &[Span]) -> Result<Design, Failure> {
         let usage = |message: String| Failure::new(Exit::Usage, message);
         let known = |option: &str, name: &str| {
-            let define = "define a policy with --set \"policies.NAME.highest=EXPRESSION\"";
+            let define =
+                "define a selection strategy with --set \"policies.NAME.highest=EXPRESSION\"";
             known(option, name, &loaded.scenario, define)
         };
         let rules: Vec<&str> = if self.rules.is_empty() {

@@ -2,7 +2,8 @@
 
 use std::fmt::Write as _;
 
-use clap::Command;
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::{Command, Error};
 
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Describe a site", &["new", "explain"]),
@@ -33,6 +34,18 @@ pub(super) fn grouped(program: Command) -> Command {
     }
     let _ = write!(template, "\n{heading}Options:{heading:#}\n{{options}}{{after-help}}");
     program.help_template(template)
+}
+
+/// Adds a tip where `--policy` is given to a command that takes the policy from its scenario.
+pub(super) fn with_policy_tip(mut error: Error) -> Error {
+    let is_policy = |it: &ContextValue| ["--policy", "--rules"].contains(&&*it.to_string());
+    if error.kind() == ErrorKind::UnknownArgument
+        && error.get(ContextKind::InvalidArg).is_some_and(is_policy)
+    {
+        let tip = "to override the scenario's policy, use '--set rules=NAME'";
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+    }
+    error
 }
 
 /// Wraps a text that starts in the second column.

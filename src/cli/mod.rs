@@ -186,7 +186,8 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
 }
 
 fn parse(arguments: Vec<OsString>) -> Result<Cli, clap::Error> {
-    let matches = help::grouped(Cli::command()).try_get_matches_from(arguments)?;
+    let matches = help::grouped(Cli::command()).try_get_matches_from(arguments);
+    let matches = matches.map_err(help::with_policy_tip)?;
     if let Some((_, options)) = matches.subcommand() {
         spelling::follow_options(options);
     }

@@ -46,7 +46,7 @@ const OTHER_SOURCES: [&str; 9] = [
 ///
 /// Given your site's figures, it describes that site on a business day, and marks the figures that it had to assume.
 /// Without options it writes a commented template. --example writes one of the shipped scenarios. --protocol writes a Rust
-/// package: a faxsim in which every command accepts your own protocol.
+/// crate: a faxsim in which every command accepts your own protocol.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct New {

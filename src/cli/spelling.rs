@@ -54,11 +54,12 @@ fn says_patent<'n>(mut names: impl Iterator<Item = &'n str>) -> Option<bool> {
     })
 }
 
-/// Whether two scenario files differ only in comments, layout and the name of the patent's policy. The order of tables
+/// Whether two scenario files differ only in comments, layout, title and the name of the patent's policy. The order of tables
 /// counts, since it numbers the servers.
 pub(super) fn are_equivalent(one: &str, other: &str) -> bool {
     let normalised = |text: &str| {
         let mut table = text.parse::<Table>().ok()?;
+        table.retain(|key, _| key != "title");
         each_policy(&mut table, &mut |name| *name = as_written(name).into_owned());
         if let Some(Value::Table(settings)) = table.get_mut("settings") {
             let renamed = |(name, value): (String, _)| (as_written(&name).into_owned(), value);
@@ -99,8 +100,10 @@ mod tests {
 
     #[test]
     fn comments_and_the_policys_other_name_make_no_difference() {
-        let reworded =
-            format!("# A site.\r\n{}", SITE.replace("seed", "patent").replace('\'', "\""));
+        let reworded = format!(
+            "# A site.\r\ntitle = 'Site'\n{}",
+            SITE.replace("seed", "patent").replace('\'', "\"")
+        );
         assert!(are_equivalent(SITE, &reworded));
     }
 
@@ -113,7 +116,7 @@ mod tests {
         ] {
             assert!(!are_equivalent(SITE, &SITE.replace(old, new)), "{new}");
         }
-        assert!(!are_equivalent("title = 'seed'", "title = 'patent'"));
+        assert!(!are_equivalent("[servers.a]\nlan = 'seed'", "[servers.a]\nlan = 'patent'"));
         assert!(!are_equivalent("[", "["));
     }
 }

@@ -101,7 +101,7 @@ impl<'a> Found<'a> {
         crate::record::conclusion::harm(&self.plan.metrics[metric].name).is_some()
     }
 
-    /// "Rejected faxes: 193 on average in the worst case, with outage.part=sip."
+    /// "Rejected faxes: 193 per run in the worst case, with outage.part=sip."
     fn worst_case(&self, at @ [variation, policy, metric]: Place) -> String {
         let plan = self.plan;
         let (what, value) = (heading(&plan.metrics[metric].name), self.value(at));
@@ -118,7 +118,7 @@ impl<'a> Found<'a> {
             Some(_) => " in the worst case,",
             None => " in the highest case,",
         };
-        let mean = if metrics::is_number(&plan.metrics[metric].name) { " on average" } else { "" };
+        let mean = if metrics::is_number(&plan.metrics[metric].name) { " per run" } else { "" };
         format!("{what}: {value}{mean}{extreme} {}.", place.join(" "))
     }
 
@@ -184,14 +184,14 @@ impl<'a> Found<'a> {
                         let (runs, name) =
                             (libm::ceil(runs * 1.2 / size) * size, &self.plan.metrics[metric].name);
                         format!(
-                            "About {runs} replications would be needed to detect one in {name}."
+                            "About {runs} replications would be needed to detect a difference in `{name}`."
                         )
                     }
                     Some(_) => "More replications are unlikely to reveal one; a higher load may."
                         .to_owned(),
                     None => "More replications may reveal one.".to_owned(),
                 };
-                (format!("No significant difference from {base}."), vec![advice])
+                (format!("No policy differs significantly from {base}."), vec![advice])
             }
             Comparison::Identical => (
                 "All policies had the same results for these metrics in every run.".to_owned(),
@@ -238,7 +238,8 @@ impl<'a> Found<'a> {
         others.stable_sort_by(|one, other| self.badness(*one).total_cmp(&self.badness(*other)));
         let others =
             others.iter().map(|&at| format!("{} for {}", self.value(at), self.policy(at[1])));
-        said.extend(listed(others.collect()).map(|list| format!("Other policies: {list}.")));
+        let name = &plan.metrics[metric].name;
+        said.extend(listed(others.collect()).map(|list| format!("`{name}` is {list}.")));
         said
     }
 

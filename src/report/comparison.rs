@@ -1,7 +1,6 @@
 //! What a study found: tables for a person, CSV and JSON for programs. Every interval and every verdict is
 //! taken as it was found.
 
-use std::fmt::Write as _;
 use std::io;
 
 use anstyle::Style;
@@ -64,7 +63,11 @@ pub fn tables(plan: &Plan, found: &[Finding]) -> String {
         text.push('\n');
     }
     if plan.rules.len() > 1 {
-        text += &score(plan, found);
+        // One short table needs no summary.
+        if plan.metrics.len() > 1 || plan.variations.len() > 3 {
+            text += &score(plan, found);
+        }
+        text += &legend();
     }
     text + &batches_that_hang_together(plan, found)
 }
@@ -152,7 +155,7 @@ fn table<'f>(plan: &Plan, measured: &Measured, found: impl Iterator<Item = &'f F
 /// How often each of the rules is what against the baseline.
 fn score(plan: &Plan, found: &[Finding]) -> String {
     let bold = Style::new().bold();
-    let mut text = format!(
+    let text = format!(
         "{bold}Compared with {}{bold:#}, over all variations and metrics ({} {})\n",
         policy(plan.baseline()),
         plan.comparisons(),
@@ -174,14 +177,16 @@ fn score(plan: &Plan, found: &[Finding]) -> String {
         std::iter::once(policy(name).into_owned()).chain(counts).collect()
     });
     let headings = std::iter::once("policy").chain(columns());
-    text += &plain(headings, |column| column > 0, rows, None);
+    text + &plain(headings, |column| column > 0, rows, None)
+}
+
+/// How to read intervals and differences.
+fn legend() -> String {
     let percent = LEVEL * 100.0;
-    let _ = writeln!(
-        text,
+    format!(
         "± is the half-width of a {percent} % confidence interval: individual for means, joint for differences \
-         (Bonferroni).\nDifferences are paired: in each replication, all policies get the same traffic, pages and faults."
-    );
-    text
+         (Bonferroni).\nDifferences are paired: in each replication, all policies get the same traffic, pages and faults.\n"
+    )
 }
 
 /// A value and its ±, with as many digits as the interval leaves two of.

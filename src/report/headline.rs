@@ -164,10 +164,7 @@ fn harm(harm: &Harm, findings: &RunFindings) -> String {
         (Reason::End(End::CallerBusy), None, Some(full)) => {
             let what =
                 if matches!(full.part, Part::Trunk(_)) { "channels of trunk" } else { "lines of" };
-            format!(
-                ": all {what} {} were busy on the caller's last attempt",
-                full.owner
-            )
+            format!(": all {what} {} were busy on the caller's last attempt", full.owner)
         }
         (Reason::End(end), None, _) => format!(": {}", end.words()),
     };
@@ -221,7 +218,7 @@ fn outage(outage: &OutageFinding, record: &Record) -> String {
 pub(crate) fn named(Component { part, owner, is_queue }: &Component) -> String {
     match part {
         _ if owner == part.noun() => format!("the {owner}"),
-        Part::Server(_) if owner.starts_with(part.noun()) && !*is_queue => owner.to_string(),
+        Part::Server(_) if owner.starts_with(part.noun()) && !*is_queue => owner.clone(),
         Part::Server(_) if *is_queue => format!("the shared queue ({owner})"),
         Part::Server(_) | Part::Lan(_) | Part::Bridge(_) | Part::Trunk(_) => {
             format!("{} {owner}", part.noun())

@@ -15,12 +15,12 @@ pub(crate) const POOLED: &str = "all servers pooled";
 
 /// The answer, what was tried, and what others say.
 pub fn text(sizing: &Sizing) -> String {
-    text_with(sizing, "")
+    text_with(sizing, "", "")
 }
 
-/// The same, with lines that stand beside the answer.
-pub(crate) fn text_with(sizing: &Sizing, beside: &str) -> String {
-    let mut text = answer(sizing);
+/// The same, with warnings right below the answer, and further notes above the table.
+pub(crate) fn text_with(sizing: &Sizing, warnings: &str, beside: &str) -> String {
+    let mut text = answer(sizing) + warnings;
     let is_one = sizing.tried.iter().all(|tried| tried.target == sizing.target);
     if !is_one || sizing.outage.is_some() {
         text += &binds(sizing);

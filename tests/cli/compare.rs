@@ -49,7 +49,7 @@ fn the_first_sentence_says_who_is_better_where_that_is_sure() {
         ),
         (
             format!("--rules conventional,seed --replications 2 {time} --set length=15min"),
-            "No significant difference from conventional.\nAbout ",
+            "No policy differs significantly from conventional.\nAbout ",
         ),
         (
             format!("--rules conventional,seed --replications 8 {time} --vary load=0.02,0.05,4"),
@@ -61,7 +61,7 @@ fn the_first_sentence_says_who_is_better_where_that_is_sure() {
         ),
         (
             format!("--rules conventional,seed,hardened --replications 8 {time}"),
-            "No metric is significantly worse under seed. Other policies: 32.",
+            "No metric is significantly worse under seed. `outgoing.delivery_time.mean` is 32.",
         ),
         (
             format!("--rules conventional,seed --replications 8 {time},outgoing.delivery_time.p50"),

@@ -37,7 +37,7 @@ fn an_example_is_written_whole_or_not_at_all() {
     let place = Place::new("");
     fs::write(place.path("south.xferfaxlog"), "mine").unwrap();
     let error = place.faxsim("new site.toml --example replay/hylafax").fails(2);
-    assert!(error.contains("south.xferfaxlog already exists"), "{error}");
+    assert!(error.contains("south.xferfaxlog, which already exists"), "{error}");
     assert_eq!(fs::read_to_string(place.path("south.xferfaxlog")).unwrap(), "mine");
     assert!(!place.path("site.toml").exists() && !place.path("north.xferfaxlog").exists());
 }

@@ -74,8 +74,7 @@ fn a_target_that_is_blind_to_an_outage_is_met_with_a_warning() {
     let search = [&target[..], &["--choose", "fax.lines=11..12", "--survive-server=1 h"]].concat();
     let judged = plan(&place, &["server down for 1 h"], &target).fine();
     let searched = plan(&place, &[], &search).fine();
-    let mut notes = searched.lines().skip_while(|line| *line != "With fax.lines = 11:");
-    for warning in [judged.lines().nth(1).unwrap(), notes.nth(1).unwrap()] {
+    for warning in [&judged, &searched].map(|text| text.lines().nth(1).unwrap()) {
         assert_says(warning, &["do not count unanswered calls", "100 % of incoming calls"]);
     }
     assert!(!plan(&place, &[], &target).fine().contains("Warning"));

@@ -317,7 +317,9 @@ fn a_malformed_log_is_refused_with_its_place() {
     );
     let said = refused(LOG, "log", b"\xfd7zXZ\0\0");
     assert!(
-        said.contains("cannot read the log (the file is compressed with xz; decompress it with `xz -d`)"),
+        said.contains(
+            "cannot read the log (the file is compressed with xz; decompress it with `xz -d`)"
+        ),
         "{said}"
     );
     let table = "at;from;to;document\n03/04/24 10:00;pc1;others1;letter\n";

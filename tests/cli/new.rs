@@ -37,7 +37,10 @@ fn lines_that_can_not_be_split_evenly_are_all_there() {
     let place = Place::new(OFFICE);
     place.faxsim("new my.toml --servers 3 --lines 11").fine();
     let text = fs::read_to_string(place.path("my.toml")).unwrap().replace("\n# ", " ");
-    assert!(text.contains("11 lines do not divide evenly, so the first 2 have one extra line"), "{text}");
+    assert!(
+        text.contains("11 lines do not divide evenly, so the first 2 have one extra line"),
+        "{text}"
+    );
     let servers = &explained(&place, "my.toml")["servers"];
     let lines =
         ["fax1", "fax2", "fax"].map(|server| servers[server]["lines"].as_integer().unwrap());
@@ -65,7 +68,10 @@ fn numbers_that_can_not_be_are_refused() {
     let place = Place::new(OFFICE);
     for (options, said) in [
         ("--servers 4 --lines 3", "each of the 4 servers needs a line, but --lines is 3"),
-        ("--lines 20001 --servers 2", "20001 lines exceed the limit of 10000 per server with --servers 2"),
+        (
+            "--lines 20001 --servers 2",
+            "20001 lines exceed the limit of 10000 per server with --servers 2",
+        ),
         ("--faxes 200/h", "give the volume per day"),
         ("--faxes 0/day", "expected a whole number from 1"),
         ("--pages 0.5", "expected a number from 1 to 1000"),

@@ -195,7 +195,10 @@ fn a_new_crate_is_whole_or_not_there() {
     assert!(refused("new mine --protocol other").contains("already exists"));
     assert!(refused("new yours --protocol hardened").contains("name of a built-in policy"));
     assert!(refused("new yours --protocol My_own").contains("use lower-case letters"));
-    assert!(refused("new yours --protocol own --source nowhere").contains("does not contain the faxsim source"));
+    assert!(
+        refused("new yours --protocol own --source nowhere")
+            .contains("does not contain the faxsim source")
+    );
     assert!(refused("new --protocol own").contains("FILE"));
     let url = "https://example.org/faxsim.git";
     place.faxsim(&format!("new yours --protocol own --source {url}")).fine();

@@ -130,10 +130,7 @@ fn page_kinds_have_a_file_or_sizes() {
             "file = \"office.toml\"",
             "6:8: this is neither a TIFF nor a PBM file; save it as a black-and-white TIFF",
         ),
-        (
-            "file = \"bill.pbm\"\nmh = \"2 kB\"",
-            "7:6: the page sizes come from `file`; remove `mh`",
-        ),
+        ("file = \"bill.pbm\"\nmh = \"2 kB\"", "7:6: the page sizes come from `file`; remove `mh`"),
     ] {
         let refused = refused(file);
         assert_eq!(refused.lines().next(), Some(format!("office.toml:{said}").as_str()));

@@ -293,7 +293,7 @@ fn the_cheapest_number_is_found() {
         place.run(ask.into_iter().chain(costs).chain(more.split_whitespace()))
     };
     let text = costs("19 per 10 h", "--report answer").fine();
-    assert!(text.starts_with("3 lines cost least.\n2 lines are only just enough.\n"), "{text}");
+    assert!(text.starts_with("3 lines cost least.\n2 lines are just enough.\n"), "{text}");
     assert!(text.contains("\nCosts over 10 hours\n"), "{text}");
     assert!(
         text.contains("\n    2             38          10                  20     58\n"),

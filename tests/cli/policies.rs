@@ -17,7 +17,10 @@ fn a_policy_is_compared_in_one_command() {
     let plots = fs::read_to_string(place.path("found/01-takeovers-means.svg")).unwrap();
     assert!(plots.contains("hardened/by-idle-share"), "{plots}");
     let unknown = place.faxsim("compare office.toml --rules hardened/by-idle-share").fails(2);
-    assert!(unknown.contains("there is no such policy; define a policy with --set"), "{unknown}");
+    assert!(
+        unknown.contains("there is no such policy; define a selection strategy with --set"),
+        "{unknown}"
+    );
 }
 
 #[test]
@@ -65,7 +68,10 @@ fn logs_of_searches_and_of_runs_by_chance_know_the_policy() {
     let place = Place::new(&format!("{OFFICE}{POLICY}"));
     let check = "check --rules seed/by-idle-share --faults 0 --out found";
     let unknown = place.faxsim(check).fails(2);
-    assert!(unknown.contains("name the scenario file that defines this policy"), "{unknown}");
+    assert!(
+        unknown.contains("name the scenario file that defines its selection strategy"),
+        "{unknown}"
+    );
     assert_eq!(place.faxsim(&format!("{check} --policies office.toml")).code, 1);
     let log = "found/seed-by-idle-share-every-job-comes-to-an-end.log";
     let text = fs::read_to_string(place.path(log)).unwrap();

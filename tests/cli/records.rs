@@ -88,9 +88,14 @@ fn dead_numbers_stay_dead_and_others_answer() {
         }
     }
     let (said, model) = model(&log);
-    assert_eq!(measure(&said, "delivered within 5 min").last(), Some(&"no significant difference"), "{said}");
+    assert_eq!(
+        measure(&said, "delivered within 5 min").last(),
+        Some(&"no significant difference"),
+        "{said}"
+    );
     assert!(
-        model.contains("[facsimiles.dead]\n") && model.contains("# numbers that never answer (1 in the log)"),
+        model.contains("[facsimiles.dead]\n")
+            && model.contains("# numbers that never answer (1 in the log)"),
         "{model}"
     );
     assert!(
@@ -125,7 +130,11 @@ fn calls_that_fail_before_the_first_page_take_lines_and_are_no_faxes() {
     );
     assert_eq!(measure(&said, "received")[0], "250");
     for what in ["received", "pages", "line minutes"] {
-        assert_eq!(measure(&said, what).last(), Some(&"no significant difference"), "{what}: {said}");
+        assert_eq!(
+            measure(&said, what).last(),
+            Some(&"no significant difference"),
+            "{what}: {said}"
+        );
     }
     // Their calls take as long as they did: 20 s, and not half of the 70 s of a fax.
     let minutes: Vec<f64> =

@@ -216,7 +216,7 @@ Violated: every job completes. Job 1 has no result at its client.
       step 5  Page 1 of job 1 is confirmed in the call of s0.
       step 6  s0 tells t0 that job 1 has been sent (m).
       step 7  The message of s0 to t0 about job 1 is lost (m).
-      step 7  A law is broken: every job completes. Job 1 has no result at its client.
+      step 7  Violated: every job completes. Job 1 has no result at its client.
 ";
     assert_eq!(shown("story"), story);
     assert_eq!(shown("letters"), "t0 s0 a lan\ns0 f0 k pstn\ns0 t0 m lan lost\n");

@@ -44,6 +44,12 @@ fn every_command_is_listed_and_has_help_with_examples_and_exit_codes() {
 }
 
 #[test]
+fn a_command_without_a_policy_option_says_how_to_choose_one() {
+    let error = Place::new(OFFICE).faxsim("run office.toml --policy hardened").fails(2);
+    assert!(error.contains("--set rules=NAME"), "{error}");
+}
+
+#[test]
 fn without_a_command_the_help_is_shown() {
     let place = Place::new(OFFICE);
     let help = place.faxsim("").fails(2);
@@ -126,8 +132,8 @@ fn what_explain_prints_is_the_same_scenario() {
     let place = Place::new(OFFICE);
     let whole = place.faxsim("explain office.toml --seed 3").fine();
     fs::write(place.path("whole.toml"), whole).unwrap();
-    // Which says what the clock shows at the start, too.
-    let start = ["--set", "start=Mon 00:00"];
+    // It also states the start time and the policy.
+    let start = ["--set", "start=Mon 00:00", "--set", "rules=seed"];
     let run = place.run(["run", "office.toml", "--seed", "3"].into_iter().chain(start)).fine();
     assert_eq!(place.faxsim("run whole.toml").fine(), run);
 }

@@ -92,7 +92,9 @@ pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
         if example.logs.is_empty() {
             return screen::print(example.text);
         }
-        let message = format_args!("the example `{name}` comes with log files; name a FILE for it");
+        let message = format_args!(
+            "this example comes with log files; use `faxsim new FILE --example {name}`"
+        );
         return Err(Failure::new(Exit::Usage, message));
     };
     let mut files = vec![(path.to_owned(), example.text)];
@@ -101,7 +103,15 @@ pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
     // An earlier copy of the example may have written the same logs.
     files.extend(logs.filter(|(path, text)| !fs::read(path).is_ok_and(|it| it == text.as_bytes())));
     for (written, (path, text)) in files.iter().enumerate() {
-        write_new(path, text).inspect_err(|_| {
+        let outcome = if written > 0 && path.exists() {
+            let path = path.display();
+            let message =
+                format_args!("the example needs {path}, which already exists; use another folder");
+            Err(Failure::new(Exit::Usage, message))
+        } else {
+            write_new(path, text)
+        };
+        outcome.inspect_err(|_| {
             for (path, _) in &files[..written] {
                 let _ = fs::remove_file(path);
             }
@@ -119,7 +129,7 @@ fn find(written: &str) -> Result<&'static Example, Failure> {
     EXAMPLES.iter().find(|example| example.name == name).ok_or_else(|| {
         let names: Vec<_> = EXAMPLES.iter().map(|example| example.name).collect();
         let list = || "`faxsim new --list-examples` lists them".to_owned();
-        let is_meant = |it: &&&str| it.split(['/', '-']).any(|word| word == name);
+        let is_meant = |it: &&&str| it.contains(name.rsplit('/').next().unwrap_or(name));
         let hint = match names.iter().filter(is_meant).collect::<Vec<_>>()[..] {
             [meant] => format!("did you mean `{meant}`?"),
             _ => hint(name, &names, list),

@@ -46,9 +46,11 @@ pub(super) fn understood(site: &SiteLog) -> String {
     }
     text.push('\n');
     if log.numbers.len() > 1 {
-        let shown = log.numbers.iter().take(3).map(|(number, calls)| {
-            format!("{number} ({})", count(*calls as usize, "call", "calls"))
-        });
+        let shown = log
+            .numbers
+            .iter()
+            .take(3)
+            .map(|(number, calls)| format!("{number} ({})", count(*calls, "call", "calls")));
         let _ = writeln!(
             text,
             "Your fax numbers: {}{}. If some of these are voice numbers, list only the fax numbers with --fax-numbers.",
@@ -103,7 +105,8 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
             } else if log == 0.0 {
                 "differs".to_owned()
             } else {
-                format!("differs by {:+.0} %", (model / log - 1.0) * 100.0)
+                let percent = (model / log - 1.0) * 100.0;
+                format!("differs by {percent:+.*} %", usize::from(percent.abs() < 1.0))
             };
             let mut row = vec![what.to_owned(), words(value(&all))];
             if parts.is_some() {

@@ -131,7 +131,8 @@ fn decided(answer: &Answer) -> Result<(), Failure> {
     let mut unknown = judged.map(|found| &found.needed).filter(|needed| needed.least.is_none());
     let noun = answer.noun;
     if let Some(needed) = unknown.clone().find(|needed| needed.is_out_of_reach()) {
-        let message = format_args!("a target is missed even with {} {noun}", needed.most);
+        let each = if answer.servers > 1 { " per server" } else { "" };
+        let message = format_args!("a target is missed even with {} {noun}{each}", needed.most);
         return Err(Failure::new(Exit::CheckFailed, message));
     }
     if unknown.next().is_some() {

@@ -32,7 +32,7 @@ fn three_callers(lines: u32) -> String {
 fn what_is_enough_is_said_first() {
     let said = |lines| said(&three_callers(lines), &BUSY, &[]);
     assert_eq!(said(4), "4 lines are enough.");
-    assert_eq!(said(3), "3 lines are only just enough.");
+    assert_eq!(said(3), "3 lines are just enough.");
     assert_eq!(said(2), "2 lines are too few: 3 are needed.");
     assert_eq!(said(1), "1 line is too few: 3 are needed.");
 }
@@ -97,9 +97,9 @@ fn what_is_needed_stands_beside_what_there_is() {
     };
     assert_eq!(needed(4, &BUSY), ["3 needed", "1 to spare"]);
     assert_eq!(needed(3, &BUSY), ["3 needed", "none to spare"]);
-    assert_eq!(needed(2, &BUSY), ["3 needed", "1 too few"]);
+    assert_eq!(needed(2, &BUSY), ["3 needed", "add 1"]);
     let never = ["incoming.within(1 min) >= 95 %"];
-    assert_eq!(needed(4, &never), ["no number is enough", ""]);
+    assert_eq!(needed(4, &never), ["more lines are no remedy", ""]);
 }
 
 /// Faxes sent to numbers that are busy so often.

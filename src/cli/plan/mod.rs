@@ -33,9 +33,8 @@ const EXAMPLES: &str = "  faxsim plan office.toml --report answer --open
 /// Check whether there are enough lines, or find the minimum that meets a target
 ///
 /// Without --choose, reports whether the scenario has enough lines or channels, and how many are needed. With --choose,
-/// tries the largest value first and then bisects the range, making as many runs of each value as a verdict needs. The
-/// search assumes that more is never worse. The result has 95 % confidence, and smaller values that are inconclusive are
-/// reported.
+/// tries the largest value first and then bisects the range. Each value is run until its result is clear with 95 %
+/// confidence, and any smaller value that could not be ruled out is listed. The search assumes that more is never worse.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Plan {
@@ -92,6 +91,14 @@ pub(super) struct Plan {
 const REPLICATIONS: u32 = 1_000;
 
 impl Plan {
+    /// Whether only the minimum of `--choose` is asked for, without a report, situations or costs.
+    fn is_plain_search(&self) -> bool {
+        self.choose.is_some()
+            && self.report.is_none()
+            && self.also.is_empty()
+            && !self.prices.are_given()
+    }
+
     pub(super) fn run(&self) -> Result<(), Failure> {
         running::listen_for_interrupts()?;
         let overrides = Overrides { seed: None, set: self.set.clone() };
@@ -102,11 +109,7 @@ impl Plan {
         };
         let axis = self.choose.as_ref().map(axis).transpose()?;
         match axis {
-            Some(axis)
-                if self.report.is_none() && self.also.is_empty() && !self.prices.are_given() =>
-            {
-                self.search(&loaded, &targets, &axis)
-            }
+            Some(axis) if self.is_plain_search() => self.search(&loaded, &targets, &axis),
             axis => self.answer(&loaded, &targets, axis.as_ref()),
         }
     }
@@ -150,7 +153,7 @@ impl Plan {
             .chain(options("--vary", &self.varied.vary))
             .chain(options(
                 "--replications",
-                self.replications.or(self.choose.as_ref().map(|_| REPLICATIONS)),
+                self.replications.or(self.is_plain_search().then_some(REPLICATIONS)),
             ));
         Command::new(words, None)
     }

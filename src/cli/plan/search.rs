@@ -98,10 +98,8 @@ impl Plan {
             let told = answer.unwrap_or(axis.values.len() - 1);
             let setting = format!("{} = {}", axis.path, named(told));
             let calls = busy_calls(&beside, (&place, &design), claims, (&setting, &cases[told]));
-            sizing::text_with(
-                &sizing,
-                &(self.explanation(loaded, targets, axis, &search)? + &calls),
-            )
+            let (warnings, notes) = self.explanation(loaded, targets, axis, &search)?;
+            sizing::text_with(&sizing, &warnings, &(notes + &calls))
         })?;
         match (answer, largest) {
             (Some(_), _) => Ok(()),
@@ -123,7 +121,7 @@ impl Plan {
         targets: &Targets,
         axis: &Axis,
         search: &Search,
-    ) -> Result<String, Failure> {
+    ) -> Result<(String, String), Failure> {
         let clock = Clock {
             start: loaded.scenario.start.since_monday(),
             end: loaded.scenario.measured().until,
@@ -132,7 +130,7 @@ impl Plan {
             self.assess(loaded, targets, axis, Some(&axis.values[value]), EXPLAINING_RUNS)
         };
         let told = search.answer().unwrap_or(axis.values.len() - 1);
-        let mut text = String::new();
+        let (mut warnings, mut text) = (String::new(), String::new());
         let mut heading = None;
         let mut say = |value: usize, sentences: &[String]| {
             for sentence in sentences {
@@ -144,7 +142,9 @@ impl Plan {
         };
         let mut assessed = assess(told)?;
         for (kind, assessment, _) in &assessed {
-            say(told, &verdict::blind_spots(clock, kind, assessment));
+            for warning in verdict::blind_spots(clock, kind, assessment) {
+                let _ = writeln!(warnings, "{warning}");
+            }
             if kind.outage().is_some() && !assessment.is_vacuous() {
                 say(told, &effects::outage(clock, kind, assessment));
             }
@@ -162,7 +162,7 @@ impl Plan {
             }
             say(missed, &effects::given_up(&assessed[0].1));
         }
-        Ok(text)
+        Ok((warnings, text))
     }
 
     /// Judges the baseline and the outage with one value, or with that of the file.

@@ -83,7 +83,7 @@ pub(super) fn others(
     }
     // Halfin and Whitt 1981, Operations Research 29, 567-588, with a margin of one.
     let by_root = (own_erlang + own_erlang.sqrt()).ceil() as u32;
-    answers.push(("traffic plus its square root".to_owned(), Some(by_root)));
+    answers.push(("square-root rule".to_owned(), Some(by_root)));
     Ok(Some(Others {
         server,
         with: LINES.to_string(),

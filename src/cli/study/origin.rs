@@ -149,7 +149,7 @@ impl Origin {
         Ok(Ok(self))
     }
 
-    /// Whether the study's copy of its scenario differs from this one only in comments and layout, and replays the same rows.
+    /// Whether the study's copy of its scenario differs from this one only in wording and layout, and replays the same rows.
     fn has_equivalent(&self, folder: &Path, scenario: &Loaded) -> bool {
         fs::read_to_string(folder.join(&self.scenario)).is_ok_and(|copy| {
             fingerprint_as(&copy, scenario, "") == self.blake3
@@ -160,12 +160,10 @@ impl Origin {
     /// Names policies as the command that began the study did, or else as its scenario does.
     pub(in crate::cli) fn follow_spelling(&self, folder: &Path) {
         let words = self.command.iter().flat_map(|command| command.split(' '));
-        match words.skip_while(|word| *word != "--rules").nth(1) {
-            Some(policies) => spelling::follow_names(policies.split(',')),
-            None => {
-                let copy = fs::read_to_string(folder.join(&self.scenario)).unwrap_or_default();
-                spelling::follow_scenario(&copy);
-            }
+        if let Some(policies) = words.skip_while(|word| *word != "--rules").nth(1) {
+            spelling::follow_names(policies.split(','));
+        } else if let Ok(copy) = fs::read_to_string(folder.join(&self.scenario)) {
+            spelling::follow_scenario(&copy);
         }
     }
 

@@ -7,9 +7,9 @@ use crate::cli::exit::{Exit, Failure};
 /// A format that papers and slides take.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(in crate::cli) enum Format {
-    /// Lines and text, for LaTeX
+    /// Vector graphics, for LaTeX
     Pdf,
-    /// Dots, 300 to an inch
+    /// Raster image at 300 dpi
     Png,
 }
 

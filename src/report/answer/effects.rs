@@ -125,7 +125,7 @@ fn sampling_error(held: &Held, runs: u32) -> Option<String> {
     let target = Words::new(&held.target);
     let margin = target.difference(&held.target, margin);
     Some(format!(
-        "Sampling error: after {runs} runs, a result within {margin} of the target ({}) is inconclusive.",
+        "{runs} runs are too few to judge the target ({}): the sampling error is ± {margin}.",
         target.asks()
     ))
 }
@@ -223,7 +223,7 @@ pub(crate) fn formula(answer: &Answer) -> Option<[String; 2]> {
     let calls = format!("{} calls of {}", about(formula.calls), words::span(formula.seconds));
     let groups = match formula.groups {
         1 => String::new(),
-        groups => format!(", on {groups} separate groups of lines"),
+        groups => format!(" in total, split between {groups} groups of lines"),
     };
     let noun = if asks == 1 { noun.trim_end_matches('s') } else { noun };
     let hours = about(formula.erlang());

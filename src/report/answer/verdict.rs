@@ -85,7 +85,7 @@ fn has_none_to_spare(answer: &Answer, found: &Found) -> bool {
 }
 
 fn enough(answer: &Answer, is_just: bool) -> String {
-    let just = if is_just { "only just " } else { "" };
+    let just = if is_just { "just " } else { "" };
     format!("{} {} {just}enough", some(answer, answer.have), are(answer.have))
 }
 
@@ -202,7 +202,7 @@ pub(crate) fn needed(answer: &Answer, found: &Found) -> [String; 2] {
         Met::Undecided => "inconclusive".to_owned(),
         Met::Yes if fewest == have => "none to spare".to_owned(),
         Met::Yes => format!("{} to spare", numbers([have - least, have - fewest])),
-        Met::No => format!("{} too few", numbers([fewest - have, least - have])),
+        Met::No => format!("add {}", numbers([fewest - have, least - have])),
     };
     [format!("{} needed", numbers(range)), spare]
 }
@@ -211,7 +211,7 @@ fn without_number(answer: &Answer, found: &Found) -> String {
     let Needed { most, .. } = found.needed;
     match found.present.met {
         _ if found.present.is_vacuous() => "no traffic".to_owned(),
-        _ if found.remedy.is_some() => "no number is enough".to_owned(),
+        _ if found.remedy.is_some() => format!("more {} are no remedy", answer.noun),
         _ if found.needed.is_out_of_reach() => format!("{most} {} not enough", are(most)),
         Met::No => format!("more than {} needed", answer.have),
         Met::Yes | Met::Undecided => "inconclusive".to_owned(),

@@ -79,7 +79,8 @@ pub(crate) fn html(
     };
     let head = html! { style { (PreEscaped(STYLE)) } };
     let have = answer.have;
-    page_with(&format!("Are {have} {noun} enough? {title}"), &head, &body)
+    let each = if answer.servers > 1 { " per server" } else { "" };
+    page_with(&format!("Are {have} {noun}{each} enough? {title}"), &head, &body)
 }
 
 /// A text as an address.
@@ -256,7 +257,7 @@ pub(super) fn curve(answer: &Answer) -> Markup {
     let y_title = match held.target.unit {
         "1" if is_share => "Percentage".to_owned(),
         "1" => "Mean".to_owned(),
-        unit => format!("Mean in {unit}"),
+        unit => format!("Mean ({unit})"),
     };
     let x_title =
         if answer.servers > 1 { format!("{} per server", capital(noun)) } else { capital(noun) };

@@ -89,7 +89,7 @@ fn value_title(found: &Found<'_>, metric: usize, what: &str) -> String {
     match found.unit(metric).name {
         "" if metrics::is_number(name) => format!("{what} (count)"),
         "" => what.to_owned(),
-        unit => format!("{what} in {unit}"),
+        unit => format!("{what} ({unit})"),
     }
 }
 

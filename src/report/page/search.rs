@@ -70,14 +70,16 @@ pub fn html(
     (command, files): (&Command, &[&str]),
 ) -> String {
     let Search { system, states, transitions, depth, octets, is_exhausted, never } = search;
-    let none = if *is_exhausted { "No fax can get lost or stuck." } else { "Inconclusive." };
+    let none = if *is_exhausted { "No violation in this small system." } else { "Inconclusive." };
     let [result, others] = breach::found(breaches, none);
     let more = match breaches {
-        [] if *is_exhausted => "No invariant is violated in any reachable state of this system.",
+        [] if *is_exhausted => {
+            "Every reachable state was checked. Larger systems may behave differently."
+        }
         [] => "No invariant is violated so far, but the search is incomplete. Raise --max-states.",
         _ => &others,
     };
-    let about = html! { b { "Exhaustive search" } span { "policy " (system) } };
+    let about = html! { b { "Model check" } span { "policy " (system) } };
     let whole =
         if *is_exhausted { "states (search complete)" } else { "states (search incomplete)" };
     let figures_of_all = [
@@ -97,5 +99,5 @@ pub fn html(
             (folded("How to reproduce", "and data files", &origin(command, files, &html! {})))
         }
     };
-    page("Exhaustive search", &body)
+    page("Model check", &body)
 }

@@ -423,7 +423,7 @@ impl fmt::Display for NetworkNews<'_> {
             Self::Silence(server, peer) => {
                 write!(f, "{server} has heard nothing from {peer} for too long.")
             }
-            Self::LawBroken(law) => write!(f, "A law is broken: {law}."),
+            Self::LawBroken(law) => write!(f, "Violated: {law}."),
             Self::WarmUpOver => f.write_str("The warm-up is over."),
         }
     }

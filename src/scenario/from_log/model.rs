@@ -54,7 +54,7 @@ impl SiteLog {
             WEEK.. => (Clock::default(), "7 d".to_owned()),
             hours => (self.span().0, (HOUR * hours).to_string()),
         };
-        draft.key("title", "A site by its log");
+        draft.key("title", "Site fitted to its call records");
         draft.noted("rules", "conventional", "standalone servers; \"hardened\" adds load sharing");
         draft.key("start", start.to_string()).key("length", length);
         draft.noted("load", 1.0, "traffic multiplier: 2 doubles the fax volume");

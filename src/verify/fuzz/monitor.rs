@@ -121,7 +121,7 @@ impl Monitor {
         if run.jobs().any(has_survived) {
             self.marks.meet(Situation::SecondDeath);
         }
-        job.map(|job| format!("job {} is lost, though it had all its copies again", job.0))
+        job.map(|job| format!("job {} was lost after its copies had been restored", job.0))
     }
 
     fn unrestored(&mut self, run: &Run<'_>, now: Time, is_calm: bool) -> Option<String> {
@@ -150,7 +150,7 @@ impl Monitor {
         for (job, has_all) in lasting {
             if !has_all {
                 return Some(format!(
-                    "job {} has one copy, and a peer has space for another",
+                    "job {} still has one copy, although a peer has space for another",
                     job.0
                 ));
             }
@@ -178,7 +178,7 @@ impl Monitor {
         let server =
             *track(&mut self.draining, draining.filter(could_end).collect(), now, DRAIN).first()?;
         Some(format!(
-            "{} is still not empty, and its peers have lines and space",
+            "{} has not finished draining, although its peers have free lines and space",
             run.name_of(server)
         ))
     }
@@ -233,7 +233,7 @@ impl Monitor {
         let (job, server, peer) = *track(&mut self.starving, waiting, now, STARVATION).first()?;
         let (server, peer) = (run.name_of(server), run.name_of(peer));
         Some(format!(
-            "job {} waits at {server}, and {peer} has had what it needs all the time",
+            "job {} waits at {server}, although {peer} had the capacity for it throughout",
             job.0
         ))
     }

@@ -86,7 +86,7 @@ impl World {
             Deed::Answer(job) => self.answer(server, job),
             Deed::Confirm { job, is_safe: true } => self.confirm(server, job),
             Deed::Confirm { .. } => {
-                self.flaw = Some("a server confirms a page that is not stored anywhere")
+                self.flaw = Some("a server confirms a page that is not stored anywhere");
             }
             Deed::Call(job, _) => {
                 self.dials.call(job, server);

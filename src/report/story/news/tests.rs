@@ -81,7 +81,7 @@ fn what_goes_wrong_without_time_reads_well() {
         "A message of s0 to s1 comes twice (t).",
         "The timer of s0 for the next heartbeat runs out.",
         "s0 has heard nothing from s1 for too long.",
-        "A law is broken: no job is lost: job 1 is.",
+        "Violated: no job is lost: job 1 is.",
     ];
     assert_eq!(of_the_network, expected);
 }
