@@ -149,6 +149,7 @@ impl End {
             Self::NoAnswer => "there was no answer (`dials`)",
             Self::NoLine => "no line was free and the queue was full (`waiting-room`)",
             Self::Unknown => "the outcome is unknown, as no server could confirm delivery",
+            Self::CallerBusy => "the caller gave up after a busy signal",
             Self::CallerUnanswered => "the caller got no answer (`redials`)",
             Self::TrunkFull => "the trunk had no free channel (`when-full`, `dials`)",
             _ => self.story_words(),

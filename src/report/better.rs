@@ -101,7 +101,7 @@ impl<'a> Found<'a> {
         crate::record::conclusion::harm(&self.plan.metrics[metric].name).is_some()
     }
 
-    /// "Rejected faxes: 193 per run in the worst case, with outage.part=sip."
+    /// "Rejected faxes: 193 on average with outage.part=sip (the worst mean)."
     fn worst_case(&self, at @ [variation, policy, metric]: Place) -> String {
         let plan = self.plan;
         let (what, value) = (heading(&plan.metrics[metric].name), self.value(at));
@@ -115,11 +115,11 @@ impl<'a> Found<'a> {
         let place: Vec<_> = with.into_iter().chain(under).collect();
         let extreme = match plan.metrics[metric].better {
             _ if plan.variations.len() * plan.rules.len() == 1 => "",
-            Some(_) => " in the worst case,",
-            None => " in the highest case,",
+            Some(_) => " (the worst mean)",
+            None => " (the highest mean)",
         };
-        let mean = if metrics::is_number(&plan.metrics[metric].name) { " per run" } else { "" };
-        format!("{what}: {value}{mean}{extreme} {}.", place.join(" "))
+        let mean = if metrics::is_number(&plan.metrics[metric].name) { " on average" } else { "" };
+        format!("{what}: {value}{mean} {}{extreme}.", place.join(" "))
     }
 
     /// The values of the other variations, from worst to best.
@@ -184,7 +184,7 @@ impl<'a> Found<'a> {
                         let (runs, name) =
                             (libm::ceil(runs * 1.2 / size) * size, &self.plan.metrics[metric].name);
                         format!(
-                            "About {runs} replications would be needed to detect a difference in `{name}`."
+                            "About {runs} replications would be needed to detect a difference in {name}."
                         )
                     }
                     Some(_) => "More replications are unlikely to reveal one; a higher load may."
@@ -238,8 +238,9 @@ impl<'a> Found<'a> {
         others.stable_sort_by(|one, other| self.badness(*one).total_cmp(&self.badness(*other)));
         let others =
             others.iter().map(|&at| format!("{} for {}", self.value(at), self.policy(at[1])));
-        let name = &plan.metrics[metric].name;
-        said.extend(listed(others.collect()).map(|list| format!("`{name}` is {list}.")));
+        let what = heading(&plan.metrics[metric].name);
+        let others = listed(others.collect());
+        said.extend(others.map(|list| format!("{what} under the other policies: {list}.")));
         said
     }
 
@@ -346,7 +347,8 @@ pub(crate) fn heading(name: &str) -> String {
     let heading = match rest {
         "refused" => format!("rejected {direction}faxes"),
         "abandoned" => format!("failed {direction}faxes"),
-        "lost" | "blocked" | "late" => format!("{rest} {direction}faxes"),
+        "late" => format!("{direction}faxes with a late result"),
+        "lost" | "blocked" => format!("{rest} {direction}faxes"),
         "given_up" => format!("{direction}faxes with an unknown outcome"),
         "doubled" => format!("duplicate {direction}deliveries or reports"),
         "takeovers" => format!("{direction}faxes taken over by a peer"),

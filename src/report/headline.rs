@@ -218,7 +218,6 @@ fn outage(outage: &OutageFinding, record: &Record) -> String {
 pub(crate) fn named(Component { part, owner, is_queue }: &Component) -> String {
     match part {
         _ if owner == part.noun() => format!("the {owner}"),
-        Part::Server(_) if owner.starts_with(part.noun()) && !*is_queue => owner.clone(),
         Part::Server(_) if *is_queue => format!("the shared queue ({owner})"),
         Part::Server(_) | Part::Lan(_) | Part::Bridge(_) | Part::Trunk(_) => {
             format!("{} {owner}", part.noun())

@@ -259,7 +259,7 @@ impl Sheet {
             ("internal result", "internal.result_time."),
             ("internal delivery", "internal.delivery_time."),
             ("takeover", "takeover_time."),
-            ("reading", "reading_time."),
+            ("image retrieval", "reading_time."),
             ("incoming, read", "incoming.delivery_time."),
         ]
         .into_iter()

@@ -68,7 +68,7 @@ fn a_slider_changes_the_answer_and_the_text() {
     let text = fs::read_to_string(scenario).unwrap();
     assert_eq!(said("text"), text.replace("\nlines = 2\n", "\nlines = 8\n"));
     assert_eq!(said("address"), "#lines=8");
-    assert!(said("down").starts_with("With server14 down from "), "{seen}");
+    assert!(said("down").starts_with("With server server14 down from "), "{seen}");
     assert!(said("problem").starts_with("office-1993.toml:18:10: "), "{seen}");
     assert!(said("back").contains("2 lines per server"), "{seen}");
     // Whoever asks has gone by now.

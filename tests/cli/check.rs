@@ -9,9 +9,10 @@ use super::{OFFICE, Place, interrupt};
 fn a_search_that_gives_up_says_how_far_it_came() {
     let ran = Place::new(OFFICE).faxsim("check --max-states 500 --jobs 1");
     assert_eq!(ran.code, 5);
-    let end = " explored; raise --max-states to continue\n";
+    let end = "; raise --max-states to continue\n";
     assert!(
-        ran.stderr.starts_with("error: inconclusive: ") && ran.stderr.ends_with(end),
+        ran.stderr.starts_with("error: inconclusive: stopped after 500 states; ")
+            && ran.stderr.ends_with(end),
         "{ran:?}"
     );
 }
@@ -32,7 +33,8 @@ fn so_does_one_that_is_interrupted() {
     std::thread::sleep(Duration::from_secs(1));
     let ran = interrupt(search);
     assert_eq!((ran.code, ran.stdout.as_str()), (130, ""));
-    let is_told = ran.stderr.starts_with("interrupted; ") && ran.stderr.ends_with(" explored\n");
+    let is_told = ran.stderr.starts_with("interrupted; ")
+        && ran.stderr.contains(" complete only below depth ");
     assert!(is_told, "{}", ran.stderr);
 }
 

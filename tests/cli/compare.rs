@@ -61,7 +61,7 @@ fn the_first_sentence_says_who_is_better_where_that_is_sure() {
         ),
         (
             format!("--rules conventional,seed,hardened --replications 8 {time}"),
-            "No metric is significantly worse under seed. `outgoing.delivery_time.mean` is 32.",
+            "No metric is significantly worse under seed. Mean outgoing delivery time under the other policies: 32.",
         ),
         (
             format!("--rules conventional,seed --replications 8 {time},outgoing.delivery_time.p50"),
@@ -69,7 +69,7 @@ fn the_first_sentence_says_who_is_better_where_that_is_sure() {
         ),
         (
             format!("--rules seed --replications 3 --vary load=1,3 {time}"),
-            "delivery time: 36 s in the worst case, with load=3.\nOther variations: 32.4 s with load=1.",
+            "delivery time: 36 s with load=3 (the worst mean).\nOther variations: 32.4 s with load=1.",
         ),
         (
             format!("--rules seed --replications 3 {time}"),

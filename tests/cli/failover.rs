@@ -322,7 +322,7 @@ fn a_study_names_its_worst_variation() {
     let place = site("worst-failure");
     let study = "compare office.toml --rules conventional --vary outage.part=big,small,sip,lan --metric refused --replications 5";
     let text = place.faxsim(&format!("{study} --report out")).fine();
-    assert_says(text.lines().next().unwrap(), &["in the worst case, with outage.part=sip"]);
+    assert_says(text.lines().next().unwrap(), &["with outage.part=sip (the worst mean)"]);
     let found = place.faxsim(&format!("{study} --json")).json();
     assert_eq!(found["findings"]["worst_variation"], "outage.part=sip");
     assert_eq!(found["found"], place.faxsim(&format!("{study} --format json")).json()["found"]);

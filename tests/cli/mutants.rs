@@ -18,7 +18,7 @@ fn check_tells_the_shortest_story_of_a_mutant() {
     let ran = Place::new(OFFICE).faxsim("check --mutant accepted-before-mirrored");
     assert_eq!((ran.code, ran.stderr.as_str()), (1, "error: an invariant is violated\n"));
     let rest = ran.stdout.strip_prefix(STORY).unwrap_or_else(|| panic!("{}", ran.stdout));
-    assert!(rest.contains(" states (search incomplete), ") && rest.lines().count() == 2, "{rest}");
+    assert!(rest.contains(" states (search incomplete), ") && rest.lines().count() == 3, "{rest}");
 }
 
 #[test]

@@ -93,7 +93,8 @@ fn a_finished_study_is_shown_where_it_cannot_be_written() {
     let shown = run(study);
     assert_eq!((shown.code, shown.stdout, &*shown.stderr), (0, text.clone(), note));
     let merged = run("merge study");
-    assert_eq!((merged.code, merged.stdout), (0, without_title(&text)));
+    let (tables, _) = text.split_once("\nPlots and report: ").unwrap();
+    assert_eq!((merged.code, merged.stdout), (0, without_title(tables)));
     let other = run(&format!("{study} --metric offered"));
     assert!(other.code == 0 && other.stdout.contains("offered"), "{other:?}");
     let more = run(&study.replace("replications 2", "replications 3")).fails(6);

@@ -136,8 +136,9 @@ fn decided(answer: &Answer) -> Result<(), Failure> {
         return Err(Failure::new(Exit::CheckFailed, message));
     }
     if unknown.next().is_some() {
-        let message =
-            format_args!("it is inconclusive how many {noun} are enough; increase --replications");
+        let message = format_args!(
+            "too few runs to determine how many {noun} are needed; increase --replications"
+        );
         return Err(Failure::new(Exit::Undecided, message));
     }
     Ok(())

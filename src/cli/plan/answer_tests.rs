@@ -99,7 +99,7 @@ fn what_is_needed_stands_beside_what_there_is() {
     assert_eq!(needed(3, &BUSY), ["3 needed", "none to spare"]);
     assert_eq!(needed(2, &BUSY), ["3 needed", "add 1"]);
     let never = ["incoming.within(1 min) >= 95 %"];
-    assert_eq!(needed(4, &never), ["more lines are no remedy", ""]);
+    assert_eq!(needed(4, &never), ["needs another change first", ""]);
 }
 
 /// Faxes sent to numbers that are busy so often.
@@ -245,7 +245,10 @@ fn headroom_is_a_range_between_what_is_met_and_missed() {
     );
     assert_eq!(say(1.0, Some(1.1))[1], "can grow by less than 10 % (a target is missed at 2.2)");
     assert_eq!(say(3.0, None)[1], "can grow by 200 % or more (targets met at 6.0)");
-    assert_eq!(say(0.5, Some(0.6))[1], "must fall by up to 50 % (targets met at 1.0)");
+    assert_eq!(
+        say(0.5, Some(0.6))[1],
+        "is too high; the targets are met at 1.0, which is 50 % less"
+    );
 }
 
 /// Ten callers come at once every hour, and each line saves one of them.

@@ -88,7 +88,7 @@ pub(crate) fn outage(clock: Clock, kind: &Kind, assessment: &Assessment) -> Vec<
     let unanswered = counts.of(Count::Unanswered) / counts.of(Count::IncomingCalls);
     if unanswered >= NOTABLE_SHARE {
         said.push(format!(
-            "Over the whole run, {} of incoming calls are answered.",
+            "Over the whole run, {} of incoming calls are answered, counting each redial.",
             words::percent(1.0 - unanswered)
         ));
     }
@@ -125,7 +125,7 @@ fn sampling_error(held: &Held, runs: u32) -> Option<String> {
     let target = Words::new(&held.target);
     let margin = target.difference(&held.target, margin);
     Some(format!(
-        "{runs} runs are too few to judge the target ({}): the sampling error is ± {margin}.",
+        "The target ({}) is undecided after {runs} runs: the sampling error is ± {margin}.",
         target.asks()
     ))
 }
@@ -146,7 +146,9 @@ pub(crate) fn headroom(answer: &Answer, it: &Headroom) -> [String; 2] {
     let percent = |factor: f64| ((factor - 1.0).abs() * 100.0).round();
     let (met, known) = (percent(it.met_at), value(it.met_at));
     let limit = match it.missed_at {
-        _ if it.met_at < 1.0 => format!("must fall by up to {met} % (targets met at {known})"),
+        _ if it.met_at < 1.0 => {
+            format!("is too high; the targets are met at {known}, which is {met} % less")
+        }
         Some(missed) if met == 0.0 => {
             format!(
                 "can grow by less than {} % (a target is missed at {})",

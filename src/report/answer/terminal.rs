@@ -78,8 +78,9 @@ fn notes(answer: &Answer, found: &Found) -> Vec<String> {
     }
     notes.extend(effects::busiest(answer).map(|busiest| {
         let [mean, most] = found.present.peak_use().map(about);
+        let all = if answer.servers > 1 { ", across all servers" } else { "" };
         let noun = if mean == "1" { answer.noun.trim_end_matches('s') } else { answer.noun };
-        format!("{busiest}: {mean} {noun} in use on average, {most} at most.")
+        format!("{busiest}: {mean} {noun} in use on average, {most} at most{all}.")
     }));
     let is_alone = answer.situations.iter().all(|it| it.kind.outage().is_none());
     let only = if is_alone { "" } else { " without an outage" };

@@ -211,7 +211,7 @@ fn without_number(answer: &Answer, found: &Found) -> String {
     let Needed { most, .. } = found.needed;
     match found.present.met {
         _ if found.present.is_vacuous() => "no traffic".to_owned(),
-        _ if found.remedy.is_some() => format!("more {} are no remedy", answer.noun),
+        _ if found.remedy.is_some() => "needs another change first".to_owned(),
         _ if found.needed.is_out_of_reach() => format!("{most} {} not enough", are(most)),
         Met::No => format!("more than {} needed", answer.have),
         Met::Yes | Met::Undecided => "inconclusive".to_owned(),

@@ -73,7 +73,7 @@ fn one(times: Times, panel: &Panel<'_>, top: i32) -> Markup {
     let most = panel.most.filter(|most| *most <= panel.top).map(&y);
     html! {
         text.b y=(top + 12) { (words::abridged(&panel.title, 34)) }
-        text.s.e x="100%" y=(top + 12) { "up to " ((panel.words)(panel.top)) }
+        text.s.e x="100%" y=(top + 12) { "scale 0 to " ((panel.words)(panel.top)) }
         rect.lane y=(top + 18) width="100%" height=(HIGH) {}
         (stretched(top + 18, HIGH, panel.values.len(), &level))
         @for (from, width) in broken {

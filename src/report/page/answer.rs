@@ -296,7 +296,7 @@ pub(super) fn curve(answer: &Answer) -> Markup {
                 }
             }
             path.you d=(format!("M{:.1} 30V156", x(answer.have))) {}
-            text.m.s x=(format!("{:.1}", x(answer.have).clamp(LEFT + 30.0, RIGHT - 30.0))) y="24" { "you have " (answer.have) }
+            text.m.s x=(format!("{:.1}", x(answer.have).clamp(LEFT + 30.0, RIGHT - 30.0))) y="24" { "you have " (answer.have) @if answer.servers > 1 { " each" } }
         }
     }
 }

@@ -336,7 +336,7 @@ fn told(found: &Found<'_>, metrics: &[usize]) -> Markup {
                 @for rules in 0..plan.rules.len() { (cell(rules, metric)) }
             } } }
         } }
-        p.pale { "Means of all runs, with 95 % confidence intervals. "
+        p.pale { "Means " @if several { "of this variation" } @else { "of all runs" } ", with 95 % confidence intervals. "
             @if plan.rules.len() > 1 {
                 (signs) "■ significantly better than " (found.policy(plan.baseline)) ", ✕ significantly worse, = identical, – no significant difference."
             }

@@ -166,7 +166,7 @@ fn search(
     });
     let is_exhausted = search.is_done();
     if is_exhausted && let Some(state) = search.met.graph.first_without_end() {
-        let what = "the system is stuck from this state on".to_owned();
+        let what = "from this state on, a job never finishes or is never cleaned up".to_owned();
         search.met.broken.push((state, Violation { law: COMES_TO_AN_END, what }));
     }
     let settings = system.settings();
