@@ -55,7 +55,7 @@ const MARKS: [(&str, &str); 27] = [
 ];
 
 /// Words that begin the description of a violation. Any other first word may be a server's name, which keeps its case.
-const FIRST_WORDS: [&str; 7] = ["a", "an", "job", "messages", "more", "the", "two"];
+const FIRST_WORDS: [&str; 8] = ["from", "a", "an", "job", "messages", "more", "the", "two"];
 
 fn look_up<'a>(table: &[(&str, &'a str)], identifier: &'a str) -> &'a str {
     table.iter().find(|(known, _)| *known == identifier).map_or(identifier, |(_, name)| name)
