@@ -53,7 +53,7 @@ fn a_borderline_result_is_inconclusive_with_its_margin() {
     let said = headline(&near).join(" ");
     assert!(said.starts_with("It is inconclusive whether 15 lines are enough ("), "{said}");
     assert!(said.contains(" % against a target of 98.4 %)"), "{said}");
-    assert!(harms(&near)[0].contains(" percentage points of the target "), "{:?}", harms(&near));
+    assert!(harms(&near)[0].contains(": the sampling error is ± "), "{:?}", harms(&near));
 }
 
 #[test]
@@ -230,7 +230,7 @@ fn a_page_says_how_sure_it_is() {
         "{clear}"
     );
     let near = page(&callers(15, "180 /h", "redials = 0"), "calls.busy <= 1.6 %");
-    assert!(near.contains("percentage points of the target"), "{near}");
+    assert!(near.contains(": the sampling error is ± "), "{near}");
 }
 
 #[test]
