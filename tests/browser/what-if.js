@@ -1,25 +1,28 @@
 // Uses the page that answers back as a reader does.
-const when = is => new Promise(done => {
+const when = is => new Promise((done, fail) => {
   const look = setInterval(() => { if (is()) { clearInterval(look); done() } }, 5)
+  setTimeout(() => { clearInterval(look); fail(`timed out waiting for ${is}`) }, 180000)
 })
 const said = () => $('say').textContent
-const change = async (input, value) => {
-  const before = said()
+// The headline also changes by itself as runs finish, so wait for the text that the change should cause.
+const change = async (input, value, expected) => {
   if (input.options) input.selectedIndex = value; else input.value = value
   input.dispatchEvent(new Event('input', { bubbles: true }))
-  await when(() => said() != before)
+  await when(() => said().includes(expected))
 }
 const useIt = async elsewhere => {
   const seen = {}
   await when(() => $('results').querySelector('b'))
   seen.first = said()
   const lines = document.querySelector('[name=lines]')
-  await change(lines, lines.max)
+  await change(lines, lines.max, '8 lines')
   seen.slid = said()
   seen.text = $('text').value
   seen.address = location.hash
-  await change(document.querySelector('[name=down]'), 1)
+  await change(document.querySelector('[name=down]'), 1, ' down from ')
   seen.down = said()
+  // The page overwrites the text unless the reader is editing it.
+  $('text').focus()
   $('text').value = $('text').value.replace('length = "10 h"', 'length = "10 x"')
   $('text').dispatchEvent(new Event('input'))
   await when(() => $('problem').textContent)
@@ -50,4 +53,5 @@ const printAll = async scenarios => {
   }
   return seen
 }
-const drive = (use, given) => use(given).then(seen => console.log('SEEN ' + JSON.stringify(seen) + ' SEEN'))
+const drive = (use, given) => use(given).catch(error => ({ error: String(error), headline: said() }))
+  .then(seen => console.log('SEEN ' + JSON.stringify(seen) + ' SEEN'))
