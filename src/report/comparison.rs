@@ -63,10 +63,7 @@ pub fn tables(plan: &Plan, found: &[Finding]) -> String {
         text.push('\n');
     }
     if plan.rules.len() > 1 {
-        // One short table needs no summary.
-        if plan.metrics.len() > 1 || plan.variations.len() > 3 {
-            text += &score(plan, found);
-        }
+        text += &score(plan, found);
         text += &legend();
     }
     text + &batches_that_hang_together(plan, found)

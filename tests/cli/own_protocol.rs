@@ -23,7 +23,7 @@ impl Place {
 fn it_stands_beside_shipped_ones() {
     let place = Place::new(OFFICE);
     let said = place
-        .ring("compare office.toml --rules hardened,ring --replications 2 --metric takeovers,lost")
+        .ring("compare office.toml --rules hardened,ring --replications 2 --metric takeovers")
         .fine();
     assert!(said.contains("\nring "), "{said}");
     // Of two faxes at once the second finds the only line busy, and the next server sends it.

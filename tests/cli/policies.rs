@@ -13,7 +13,7 @@ fn a_policy_is_compared_in_one_command() {
     let command = "compare office.toml --replications 2 --metric takeovers --report found --rules \
                    hardened/by-idle-share,hardened/most-free --set";
     let text = place.run(command.split_whitespace().chain([policy])).fine();
-    assert!(text.contains(" vs hardened/by-idle-share\n"), "{text}");
+    assert!(text.contains("\nCompared with hardened/by-idle-share, "), "{text}");
     let plots = fs::read_to_string(place.path("found/01-takeovers-means.svg")).unwrap();
     assert!(plots.contains("hardened/by-idle-share"), "{plots}");
     let unknown = place.faxsim("compare office.toml --rules hardened/by-idle-share").fails(2);
