@@ -5,6 +5,8 @@ use std::fmt::Write as _;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Command, Error};
 
+use crate::report::words::wrapped;
+
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Describe a site", &["new", "explain"]),
     ("Simulate it", &["run", "trace"]),
@@ -29,7 +31,9 @@ pub(super) fn grouped(program: Command) -> Command {
             let about = program.find_subcommand(name).and_then(Command::get_about);
             let about = about.map_or("Print the help of a command".to_owned(), ToString::to_string);
             let padding = " ".repeat(NAME_WIDTH - 2 - name.len());
-            let _ = writeln!(template, "  {literal}{name}{literal:#}{padding}{}", wrapped(&about));
+            let about =
+                wrapped(&about, LINE_WIDTH - NAME_WIDTH).join(&format!("\n{:NAME_WIDTH$}", ""));
+            let _ = writeln!(template, "  {literal}{name}{literal:#}{padding}{about}");
         }
     }
     let _ = write!(template, "\n{heading}Options:{heading:#}\n{{options}}{{after-help}}");
@@ -46,20 +50,6 @@ pub(super) fn with_policy_tip(mut error: Error) -> Error {
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
     }
     error
-}
-
-/// Wraps a text that starts in the second column.
-fn wrapped(text: &str) -> String {
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split_whitespace() {
-        match lines.last_mut() {
-            Some(line) if NAME_WIDTH + line.len() + word.len() < LINE_WIDTH => {
-                line.extend([" ", word]);
-            }
-            _ => lines.push(word.to_owned()),
-        }
-    }
-    lines.join(&format!("\n{:NAME_WIDTH$}", ""))
 }
 
 #[cfg(test)]

@@ -45,11 +45,8 @@ impl TypedValueParser for Checkable {
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
         let names = scenario::rule_names().into_iter().filter(|name| *name != "ideal-pool");
-        Some(Box::new(names.map(|name| PossibleValue::new(shown_name(name)))))
+        Some(Box::new(
+            names.map(|name| PossibleValue::new(scenario::as_offered(name).into_owned())),
+        ))
     }
-}
-
-/// Help and completions are printed before any option has chosen a spelling.
-fn shown_name(name: &str) -> String {
-    name.strip_prefix("seed").map_or_else(|| name.to_owned(), |rest| format!("patent{rest}"))
 }

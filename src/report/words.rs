@@ -7,6 +7,7 @@ use std::path::Path;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use crate::scenario::as_offered;
 use crate::units::{Date, Span, Time};
 
 /// Where something stands in what is shown.
@@ -50,10 +51,7 @@ pub(crate) fn set_says_patent(says_patent: bool) {
 
 /// The display name of a policy, with its selection strategy if it has one. Not for CSV, JSON or file names.
 pub(crate) fn policy(name: &str) -> Cow<'_, str> {
-    match name.strip_prefix("seed").filter(|_| SAYS_PATENT.load(Ordering::Relaxed)) {
-        Some(rest) if rest.is_empty() || rest.starts_with('/') => format!("patent{rest}").into(),
-        _ => name.into(),
-    }
+    if SAYS_PATENT.load(Ordering::Relaxed) { as_offered(name) } else { name.into() }
 }
 
 /// A file on a command line, where no name is taken for an option.

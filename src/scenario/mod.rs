@@ -97,8 +97,8 @@ pub(crate) use peers::Peers;
 pub use problem::Problem;
 pub use queues::QueueSpec;
 pub use root::Scenario;
-pub(crate) use rules::as_written;
 pub use rules::{ChooseSection, rule_names};
+pub(crate) use rules::{as_offered, as_written};
 pub use set::Overrides;
 pub use settings::{
     ConventionalSettings, HardenedSection, IdealPoolSettings, SeedSection, Settings,

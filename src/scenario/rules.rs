@@ -73,7 +73,7 @@ pub(crate) fn as_written(name: &str) -> Cow<'_, str> {
 }
 
 /// A policy's name as messages offer it: `patent` for `seed`.
-fn as_offered(name: &str) -> Cow<'_, str> {
+pub(crate) fn as_offered(name: &str) -> Cow<'_, str> {
     match name.strip_prefix("seed") {
         Some(choose) if choose.is_empty() || choose.starts_with('/') => {
             format!("{PATENT}{choose}").into()

@@ -54,9 +54,9 @@ pub fn figures(campaign: &Campaign<'_>) -> Vec<Figure> {
         title: "Coverage".to_owned(),
         reading: "Number of runs in which each kind of event occurred (logarithmic scale). Events that never occurred \
             are untested.",
-        svg: super::mutants::counts(
+        svg: bars::draw_counts(
             "Runs that reached each coverage mark",
-            "run",
+            ["run", "runs"],
             "never",
             &campaign.marks.iter().map(bar).collect::<Vec<_>>(),
         ),

@@ -64,23 +64,27 @@ pub fn figures(looked: &[Looked]) -> Vec<Figure> {
             name: "states".to_owned(),
             title: "Exhaustive search".to_owned(),
             reading: "States of a small system explored before the first violation (logarithmic scale).",
-            svg: counts("States until each mutant was detected", "state", "not detected", &states),
+            svg: bars::draw_counts(
+                "States until each mutant was detected",
+                ["state", "states"],
+                "not detected",
+                &states,
+            ),
             values: MUTANTS,
         },
         Figure {
             name: "runs".to_owned(),
             title: "Random runs".to_owned(),
             reading: "Runs of an office with random faults before the first violation (logarithmic scale).",
-            svg: counts("Runs until each mutant was detected", "run", "not detected", &runs),
+            svg: bars::draw_counts(
+                "Runs until each mutant was detected",
+                ["run", "runs"],
+                "not detected",
+                &runs,
+            ),
             values: MUTANTS,
         },
     ]
-}
-
-/// A bar chart of counts of `noun`, which is singular beside a count of 1.
-pub(super) fn counts(title: &str, noun: &str, none: &str, bars: &[bars::Bar<'_>]) -> String {
-    let svg = bars::draw(title, &format!("{noun}s"), none, bars);
-    svg.replace(&format!(">1 {noun}s<"), &format!(">1 {noun}<"))
 }
 
 /// The page.
