@@ -9,7 +9,7 @@ pub(super) fn words(rows: &[(&'static str, u32)]) -> String {
     words.collect::<Vec<_>>().join(", ")
 }
 
-/// What rows of this kind are; `s` is the plural ending.
+/// Describes a record type. `s` is the plural suffix.
 fn describe(kind: &str, s: &str) -> String {
     let record = |what: &str| format!("{kind} record{s} ({what})");
     match kind {

@@ -36,7 +36,7 @@ settings! {
     pub struct SeedSettings {
         /// Timeout for peers to answer a request to take over a fax.
         answer_time: Span = Span::from_secs(30), Time("1 ms", "1 d");
-        /// What is sent over the PSTN when the LAN is congested: image data only (`image`), or control messages too
+        /// Traffic sent over the PSTN when the LAN is congested: image data only (`image`), or control messages too
         /// (`everything`).
         when_congested: WhenCongested = WhenCongested::Everything, WhenCongested::kind();
         /// Load balancing when none of the servers asked has an idle line: a fax queues at its own server (`home`) or

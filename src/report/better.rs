@@ -299,7 +299,7 @@ fn listed(mut items: Vec<String>) -> Option<String> {
     (!items.is_empty()).then(|| words::list(&items))
 }
 
-/// What a policy does, given its value of a metric.
+/// The predicate of a sentence about a policy, such as "rejects 23 faxes on average".
 fn does(measured: &Measured, value: &str) -> String {
     let noun = if value == "1" { "fax" } else { "faxes" };
     let faxes = |verb: &str| format!("{verb} {value} {noun} on average");
@@ -329,7 +329,7 @@ fn direction(name: &str) -> &'static str {
     }
 }
 
-/// What a metric counts, where prose uses another word than its name.
+/// The prose term for a metric, if it differs from the metric's name.
 pub(crate) fn gloss(name: &str) -> Option<&'static str> {
     match name {
         "refused" => Some("rejected faxes"),

@@ -250,7 +250,7 @@ pub(crate) fn main_delay(findings: &RunFindings) -> String {
     }
 }
 
-/// What follows a duration that went to a cause.
+/// The phrase after a duration in the delay breakdown, such as "in calls".
 fn spent_on(cause: Cause) -> String {
     match cause {
         Cause::Call => "in calls".to_owned(),

@@ -21,7 +21,7 @@ section! {
         name: String = text(), filled;
         /// Whether it is enabled.
         active: bool = boolean(), default "true";
-        /// What happens to the messages: `lost`, `doubled` (a duplicate arrives later) or `late`
+        /// Effect on the messages: `lost`, `doubled` (a duplicate arrives later) or `late`
         /// (others overtake them). Fax transfers between servers and to clients can only be lost,
         /// which breaks their session. Submissions from clients always arrive.
         effect: Effect = choice(&EFFECTS), default r#""lost""#;

@@ -28,7 +28,7 @@ section! {
     pub(super) struct FaultKeys => Fault, resolve_fault {
         /// Its name. Default: fault1, fault2 and so on.
         name: String = text(), filled;
-        /// What fails: a server, LAN, bridge, trunk or remote fax machine, or a server component:
+        /// The component that fails: a server, LAN, bridge, trunk or remote fax machine, or a server component:
         /// `server14.unit` (fax modem), `.line`, `.storage` (disk) or `.imaging` (rendering). With
         /// `.hook`, the next line to end a call stays busy until repaired. The queue and its
         /// `.storage` fail only under a policy that has one.

@@ -16,7 +16,7 @@ use super::words::hint;
 use crate::record::metrics::spelled;
 
 section! {
-    /// What `faxsim compare` runs, unless its options override it.
+    /// Defaults for `faxsim compare`; its options override them.
     pub struct Study {
         /// The policies to compare. All get the same arrivals, pages and faults.
         rules: Option<Vec<&'static str>> = one_or_many(RulesName), optional;

@@ -28,7 +28,7 @@ section! {
         /// The servers that use it. Default: all. A server can have several trunks for overflow or
         /// redundancy: each call takes the first in the file that is up and has an idle channel.
         servers: Option<Vec<Name<ServerId>>> = list(name::<ServerId>()).at_least(1), optional;
-        /// What happens to an outbound call when no channel is idle. With `wait`, the fax queues as
+        /// Handling of an outbound call when no channel is idle. With `wait`, the fax queues as
         /// it would for a line. Otherwise the carrier rejects the call, and the server counts an
         /// attempt and uses the retry interval for `busy` or `no-answer`.
         when_full: WhenFull = choice(&WHEN_FULL), default r#""wait""#;

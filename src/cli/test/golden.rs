@@ -47,8 +47,8 @@ pub(super) fn record(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found,
         Ok(before) => before,
         Err(message) => {
             let shown = path.display();
-            let mend = bless_command(subject);
-            return Ok(Found::wrong(format!("{shown}: {message}; `{mend}` rewrites it")));
+            let command = bless_command(subject);
+            return Ok(Found::wrong(format!("{shown}: {message}; `{command}` rewrites it")));
         }
     };
     let differing = before.differing(now);
@@ -161,13 +161,13 @@ pub(super) fn letters(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found
         return Ok(Found::passed(format!("{} messages", pieces.concat().len())));
     };
     let file = words::file(&subject.file);
-    let mend = if has_comments {
+    let bless = if has_comments {
         "edit the file by hand: --bless would lose its comments and gaps".to_owned()
     } else {
         bless_command(subject)
     };
     let report = format!(
-        "{}replay    faxsim trace {file} --format letters\nto accept {mend}\n",
+        "{}replay    faxsim trace {file} --format letters\nto accept {bless}\n",
         found.report
     );
     Ok(Found { report, ..found })

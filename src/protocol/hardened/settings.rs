@@ -13,7 +13,7 @@ macro_rules! hardened_settings {
             $vis struct $name {
                 /// Timeout for peers to answer a request to take over a fax.
                 answer_time: Span = Span::from_secs(30), Time("1 ms", "1 d");
-                /// What is sent over the PSTN when the LAN is congested: image data only (`image`), or control messages
+                /// Traffic sent over the PSTN when the LAN is congested: image data only (`image`), or control messages
                 /// too (`everything`).
                 when_congested: WhenCongested = WhenCongested::Everything, WhenCongested::kind();
                 /// How long an offer to a peer reserves a line or disk space. The lease expires unless the transfer of
