@@ -31,6 +31,7 @@
 //! | [`verify`] | the servers in a world without time, its laws, walks through it, all that can happen in it, logs and replays of it, mutants; random runs that are judged; what is expected of runs, and golden records of them | how the models of the network work |
 //! | `live` | servers as processes, which follow a simulated run; their journals, files and connections | what a message means |
 //! | [`report`] | tables, CSV, pages, figures, sequence charts, films, stories, JUnit | running anything |
+//! | `study_store` | the files of a study's folder: its description, journals of finished runs, results | the command line |
 //! | [`what_if`] | the simulator behind a page that answers to changes: texts in, texts out | files, clocks, browsers |
 //! | [`cli`] | one file a verb | |
 //!
@@ -127,6 +128,8 @@ pub mod simulation;
 pub mod station;
 pub mod statistics;
 mod storage;
+#[cfg(feature = "cli")]
+mod study_store;
 pub mod systems;
 pub mod units;
 pub mod verify;

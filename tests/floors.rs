@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 const UTILITIES: &str = "ordering";
 
 /// From the ground up: each room, and the rooms below it that it may use.
-const FLOORS: [(&str, &[&str]); 23] = [
+const FLOORS: [(&str, &[&str]); 24] = [
     (UTILITIES, &[]),
     ("units", &[]),
     ("ids", &[]),
@@ -68,6 +68,7 @@ const FLOORS: [(&str, &[&str]); 23] = [
         &["units", "ids", "protocol", "network", "image", "systems", "scenario", "simulation"],
     ),
     ("report", &["units", "ids", "protocol", "statistics", "record", "scenario"]),
+    ("study_store", &["units", "ids", "record", "scenario", "experiment", "report"]),
     ("what_if", &["units", "systems", "record", "scenario", "simulation", "experiment", "report"]),
     (
         "cli",
@@ -85,6 +86,7 @@ const FLOORS: [(&str, &[&str]); 23] = [
             "experiment",
             "verify",
             "report",
+            "study_store",
             "what_if",
         ],
     ),

@@ -4,11 +4,11 @@
 use std::ops::Add;
 
 use super::study::Place;
-use super::study::journal::Journal;
 use crate::record::metrics::Value;
 use crate::record::study::{Measured, Plan};
 use crate::report::words;
 use crate::scenario::Scenario;
+use crate::study_store::journal::Journal;
 
 /// Measures that are told of beside others that are asked for.
 #[derive(Clone, Debug, Default)]

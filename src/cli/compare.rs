@@ -12,10 +12,8 @@ use clap::{Args, ValueEnum, value_parser};
 use super::callers::Beside;
 use super::exit::{Exit, Failure};
 use super::rules::known;
-use super::study::origin::{self, Origin};
 use super::study::paper::Paper;
-use super::study::shard::Shard;
-use super::study::{Keeping, Place, Work, results, units, wrong};
+use super::study::{Keeping, Place, Work, output, shard, units, wrong};
 use super::{examples, file_name, load, options, queues, running, screen};
 use crate::experiment::Source;
 use crate::experiment::design::{Design, path_of, variations};
@@ -29,6 +27,8 @@ use crate::report::words;
 use crate::report::{comparison, json};
 use crate::scenario::{Axis, Combine, Constraint, Loaded, Overrides, Scenario, Study};
 use crate::statistics::interval::LEVEL;
+use crate::study_store::origin::{self, Origin};
+use crate::study_store::shard::Shard;
 use crate::units::Span;
 
 const EXAMPLES: &str = "  faxsim compare office.toml
@@ -124,7 +124,7 @@ pub(super) struct Compare {
     open: bool,
     /// Run one shard of the study: K/N with K from 0, or `slurm` or `kubernetes/N` in an array job. `faxsim merge`
     /// combines the shards
-    #[arg(long, value_name = "K/N", requires = "folder", conflicts_with = "precision", value_parser = Shard::parse)]
+    #[arg(long, value_name = "K/N", requires = "folder", conflicts_with = "precision", value_parser = shard::parse)]
     shard: Option<Shard>,
     /// List the planned runs without running them
     #[arg(long)]
@@ -216,10 +216,10 @@ impl Compare {
         }
         if let Place::Users(folder, ..) = &place {
             place.confirm()?;
-            results::write(folder, plan, &mut work.journal, &made, &found)?;
+            output::write_tables(folder, plan, &mut work.journal, &made, &found)?;
         }
         if let Some(folder) = &self.report {
-            results::write_report(
+            output::write_report(
                 folder,
                 (plan, &found),
                 (&mut work.journal, &made),
@@ -247,7 +247,7 @@ impl Compare {
                 text = format!("{}\n\n{remark}.\n", text.trim_end());
             }
             if let Some(folder) = &self.report {
-                text = format!("{}\n\n{}", text.trim_end(), results::report_location(folder));
+                text = format!("{}\n\n{}", text.trim_end(), output::report_location(folder));
             }
         }
         screen::print(&text)?;

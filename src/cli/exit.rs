@@ -7,6 +7,7 @@ use std::path::Path;
 
 use super::screen::in_own_name;
 use crate::scenario::Problem;
+use crate::study_store::StoreError;
 
 /// How a command ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -147,6 +148,18 @@ impl From<Problem> for Failure {
     /// A problem begins with the place where it is, so that editors find it.
     fn from(problem: Problem) -> Self {
         Self { exit: Exit::Usage, message: problem.to_string() }
+    }
+}
+
+impl From<StoreError> for Failure {
+    fn from(error: StoreError) -> Self {
+        match error {
+            StoreError::Read { path, error } => {
+                Self::new(Exit::Usage, format_args!("cannot read {}: {error}", path.display()))
+            }
+            StoreError::Write { path, error } => Self::writing(&path, &*error),
+            StoreError::Unusable(message) => Self::new(Exit::Usage, message),
+        }
     }
 }
 

@@ -10,8 +10,8 @@ use tempfile::TempDir;
 
 use super::exit::{Exit, Failure};
 use super::running;
-use super::study::origin::UNFINISHED;
 use crate::report::origin::{self, Command, Origin};
+use crate::study_store::origin::UNFINISHED;
 
 /// What a volume that was just mounted may hold.
 const OF_VOLUMES: &str = "lost+found";

@@ -6,14 +6,15 @@ use clap::Args;
 
 use super::compare::Format;
 use super::exit::{Exit, Failure};
-use super::study::journal::Journal;
-use super::study::origin::Origin;
 use super::study::paper::Paper;
-use super::study::{results, revisions, units};
-use super::{examples, screen};
+use super::study::{check_revisions, output, units};
+use super::{examples, screen, spelling};
 use crate::experiment::findings::Findings;
 use crate::report::comparison;
 use crate::statistics::interval::LEVEL;
+use crate::study_store::journal::Journal;
+use crate::study_store::origin::Origin;
+use crate::study_store::revisions;
 
 const EXAMPLES: &str = "  faxsim merge study
   faxsim merge study --format csv";
@@ -54,12 +55,12 @@ impl Merge {
                 "holds a study with --precision, which has no shards; continue it with `faxsim compare`",
             ));
         }
-        origin.follow_spelling(folder);
+        spelling::follow_study(&origin, folder);
         let plan =
             origin.plan().ok_or_else(|| refuse("holds a study of another version of faxsim"))?;
         let mut journal = Journal::read(folder, &plan, &origin.measured())?;
         let design = revisions::differ(&journal).then(|| origin.design(folder, &plan)).flatten();
-        revisions::are_one(&mut journal, folder, false, design.as_ref(), None)?;
+        check_revisions(&mut journal, folder, false, design.as_ref(), None)?;
         let revision = journal.revision();
         let made = vec![origin.replications; plan.variations.len()];
         let units = units(&vec![0; plan.variations.len()], &made);
@@ -84,9 +85,9 @@ impl Merge {
             findings.add(unit.variation as usize, &journal.outcome(unit)?);
         }
         let found: Vec<_> = findings.all(LEVEL).collect();
-        results::write(folder, &plan, &mut journal, &made, &found)?;
+        output::write_tables(folder, &plan, &mut journal, &made, &found)?;
         if self.report {
-            results::write_report(
+            output::write_report(
                 folder,
                 (&plan, &found),
                 (&mut journal, &made),

@@ -10,7 +10,6 @@ mod completions;
 mod exit;
 mod explain;
 mod facts;
-mod fingerprint;
 mod folder;
 mod fuzz;
 mod help;
@@ -51,12 +50,12 @@ use std::sync::LazyLock;
 use clap::{Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 pub use exit::{Exit, Failure};
-use fingerprint::fingerprint;
 
 use crate::record::revision::REVISION;
 use crate::report::origin;
 use crate::report::words::set_program;
 use crate::scenario::{self, Loaded, Overrides, Problem};
+use crate::study_store::fingerprint::fingerprint;
 use crate::systems::{self, Entry};
 
 /// Simulate a network of fax servers: size its lines, compare load sharing policies, and test failover.

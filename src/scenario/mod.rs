@@ -15,6 +15,7 @@
 //! - `from_log` makes a scenario of a site's log, with rates and distributions in the place of rows.
 //! - `others` are settings of protocols that a program adds.
 //! - `reach` checks the whole, `explain` prints it, `keys` lists every key there is.
+//! - `equivalence` decides whether two files differ only in wording and layout.
 //! - `action_log` is another file: what happened, one action a line, and where that began.
 //!
 //! It never knows how a run works.
@@ -38,6 +39,7 @@ mod documents;
 mod draft;
 mod drains;
 mod edited;
+pub(crate) mod equivalence;
 mod expect;
 mod explain;
 mod faults;

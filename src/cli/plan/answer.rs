@@ -2,7 +2,6 @@
 
 use super::{Plan, claim, usage};
 use crate::cli::exit::{Exit, Failure};
-use crate::cli::fingerprint;
 use crate::cli::reporting::Report;
 use crate::cli::{screen, what_if};
 use crate::experiment::Source;
@@ -13,6 +12,7 @@ use crate::record::answer::{Answer, Down, Kind};
 use crate::report::page::{self, answer as page_of_answer, what_if as page_of_changes};
 use crate::report::{answer as words, json};
 use crate::scenario::{Axis, Loaded, bare};
+use crate::study_store::fingerprint::fingerprint;
 use crate::what_if::Given;
 
 /// Runs with each number, at most, where nobody says so.

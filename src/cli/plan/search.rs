@@ -7,7 +7,6 @@ use super::{Plan, REPLICATIONS, theory, usage};
 use crate::cli::callers::Beside;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::screen;
-use crate::cli::study::origin::Origin;
 use crate::cli::study::{Place, Work, wrong};
 use crate::experiment::Source;
 use crate::experiment::answer::supply::Supply;
@@ -21,6 +20,7 @@ use crate::record::sizing::{Met, Outage, Sizing};
 use crate::report::answer::{Clock, effects, verdict};
 use crate::report::{json, sizing, words};
 use crate::scenario::{Axis, Claim, Combine, Loaded, Overrides, Scenario, bare, load};
+use crate::study_store::origin::Origin;
 use crate::units::{Span, Time};
 
 /// Runs behind the sentences that stand beside the answer.

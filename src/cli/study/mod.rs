@@ -1,12 +1,9 @@
 //! A study at work: its folder, which parts of it have been run, and what runs the others. Shared by the
 //! verbs that make many runs.
 
-pub(super) mod journal;
-pub(super) mod origin;
+pub(super) mod output;
 pub(super) mod paper;
 mod picture;
-pub(super) mod results;
-pub(super) mod revisions;
 pub(super) mod shard;
 
 use std::fs;
@@ -16,9 +13,6 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use tempfile::TempDir;
 
-use self::journal::{Journal, heads, is_journal};
-use self::origin::{Origin, is_read_only};
-use self::shard::Shard;
 use super::exit::{Exit, Failure};
 use super::folder::is_nobodys;
 use super::running::{self, Steps};
@@ -29,6 +23,11 @@ use crate::experiment::{Trouble, workers};
 use crate::record::revision::REVISION;
 use crate::scenario::Loaded;
 use crate::statistics::interval::LEVEL;
+use crate::study_store::journal::{Journal, heads, is_journal};
+use crate::study_store::origin::{Origin, is_read_only};
+use crate::study_store::results;
+use crate::study_store::revisions::{self, Rerun, StoredRun};
+use crate::study_store::shard::Shard;
 
 /// How a study is worked off, and where its runs are kept.
 #[derive(Debug, Args)]
@@ -93,7 +92,7 @@ impl Place {
     pub(super) fn confirm(&self) -> Result<(), Failure> {
         match self {
             Self::Users(folder, _, Some(pending)) => {
-                pending.origin.write(folder, &pending.scenario)
+                Ok(pending.origin.write(folder, &pending.scenario)?)
             }
             _ => Ok(()),
         }
@@ -193,7 +192,7 @@ impl<'a> Work<'a> {
     ) -> Result<Self, Failure> {
         let (unnamed, _) = place.metrics(design);
         let mut journal = Journal::read(place.path(), &design.plan, unnamed)?;
-        revisions::are_one(&mut journal, place.path(), false, Some(design), jobs)?;
+        check_revisions(&mut journal, place.path(), false, Some(design), jobs)?;
         let kept_in = match place {
             Place::Users(path, ..) => Some(&**path),
             Place::Ours(_) => None,
@@ -208,7 +207,7 @@ impl<'a> Work<'a> {
         let (unnamed, metrics) = place.metrics(design);
         let folder = place.path();
         self.journal = Journal::open(folder, &design.plan, unnamed, metrics, self.shard)?;
-        revisions::are_one(&mut self.journal, folder, true, Some(design), jobs)?;
+        check_revisions(&mut self.journal, folder, true, Some(design), jobs)?;
         place.confirm()
     }
 
@@ -263,11 +262,11 @@ impl<'a> Work<'a> {
             let written = journal.write(*unit, &outcome);
             steps.one_more();
             count += 1;
-            written.map_err(|failure| trouble = Some(failure)).is_ok()
+            written.map_err(|error| trouble = Some(error)).is_ok()
         });
         steps.remove();
         match trouble {
-            Some(failure) => Err(failure),
+            Some(error) => Err(error.into()),
             None if is_done => Ok(()),
             None => {
                 let kept = match kept_in {
@@ -284,6 +283,26 @@ impl<'a> Work<'a> {
             }
         }
     }
+}
+
+/// Checks that the runs of a journal come from one model revision, with a progress bar for those that are run again. Without a
+/// `design`, none can be run again.
+pub(super) fn check_revisions(
+    journal: &mut Journal,
+    folder: &Path,
+    is_adding: bool,
+    design: Option<&Design>,
+    jobs: Option<NonZeroUsize>,
+) -> Result<(), Failure> {
+    let rerun = design.map(|design| {
+        move |stored: &[StoredRun]| {
+            running::all(stored, jobs, "replications repeated", |(unit, metrics, _), go_on| {
+                design.run_for(metrics, *unit, &mut || go_on(()))
+            })
+        }
+    });
+    let rerun = rerun.as_ref().map(|rerun| rerun as Rerun<'_, Failure>);
+    revisions::are_one(journal, folder, is_adding, rerun)
 }
 
 /// What is wrong with a study.

@@ -2,63 +2,48 @@
 
 use std::env;
 
-/// Shard `number`, from 0, of `count`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::cli) struct Shard {
-    pub(in crate::cli) number: u32,
-    pub(in crate::cli) count: u32,
+use crate::study_store::shard::Shard;
+
+/// Reads `K/N`, `slurm` or `kubernetes/N`.
+pub(in crate::cli) fn parse(text: &str) -> Result<Shard, String> {
+    parse_in(text, &|name| env::var(name).ok())
 }
 
-impl Shard {
-    /// All of the work.
-    pub(in crate::cli) const ALL: Self = Self { number: 0, count: 1 };
-
-    /// Reads `K/N`, `slurm` or `kubernetes/N`.
-    pub(in crate::cli) fn parse(text: &str) -> Result<Self, String> {
-        Self::parse_in(text, &|name| env::var(name).ok())
-    }
-
-    fn parse_in(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<Self, String> {
-        let number = |name: &str| -> Result<u32, String> {
-            let text = variable(name).ok_or_else(|| format!("{name} is not set; {HOW}"))?;
-            text.parse().map_err(|_| format!("{name} is `{text}`, not a number; {HOW}"))
-        };
-        let (number, count) = match text.split_once('/') {
-            None if text == "slurm" => {
-                let count = number("SLURM_ARRAY_TASK_COUNT")?;
-                let first = number("SLURM_ARRAY_TASK_MIN")?;
-                let last = number("SLURM_ARRAY_TASK_MAX")?;
-                let from_first = number("SLURM_ARRAY_TASK_ID")?.saturating_sub(first);
-                // `SLURM_ARRAY_TASK_STEP` is 1 where the tasks are given as a list.
-                let (all, gaps) = (last.saturating_sub(first), count.saturating_sub(1).max(1));
-                let step = (all / gaps).max(1);
-                if all % gaps != 0 || from_first % step != 0 {
-                    return Err(format!(
-                        "the tasks of this array are not evenly spaced, so they cannot be mapped to shards; submit \
-                         it with --array=0-{}",
-                        count.saturating_sub(1)
-                    ));
-                }
-                (from_first / step, count)
+fn parse_in(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<Shard, String> {
+    let number = |name: &str| -> Result<u32, String> {
+        let text = variable(name).ok_or_else(|| format!("{name} is not set; {HOW}"))?;
+        text.parse().map_err(|_| format!("{name} is `{text}`, not a number; {HOW}"))
+    };
+    let (number, count) = match text.split_once('/') {
+        None if text == "slurm" => {
+            let count = number("SLURM_ARRAY_TASK_COUNT")?;
+            let first = number("SLURM_ARRAY_TASK_MIN")?;
+            let last = number("SLURM_ARRAY_TASK_MAX")?;
+            let from_first = number("SLURM_ARRAY_TASK_ID")?.saturating_sub(first);
+            // `SLURM_ARRAY_TASK_STEP` is 1 where the tasks are given as a list.
+            let (all, gaps) = (last.saturating_sub(first), count.saturating_sub(1).max(1));
+            let step = (all / gaps).max(1);
+            if all % gaps != 0 || from_first % step != 0 {
+                return Err(format!(
+                    "the tasks of this array are not evenly spaced, so they cannot be mapped to shards; submit \
+                     it with --array=0-{}",
+                    count.saturating_sub(1)
+                ));
             }
-            Some(("kubernetes", count)) => {
-                (number("JOB_COMPLETION_INDEX")?, count.parse().map_err(|_| HOW)?)
-            }
-            Some((number, count)) => {
-                (number.parse().map_err(|_| HOW)?, count.parse().map_err(|_| HOW)?)
-            }
-            None => return Err(HOW.to_owned()),
-        };
-        if number >= count {
-            return Err(format!("there is no shard {number} of {count}: the first is 0; {HOW}"));
+            (from_first / step, count)
         }
-        Ok(Self { number, count })
+        Some(("kubernetes", count)) => {
+            (number("JOB_COMPLETION_INDEX")?, count.parse().map_err(|_| HOW)?)
+        }
+        Some((number, count)) => {
+            (number.parse().map_err(|_| HOW)?, count.parse().map_err(|_| HOW)?)
+        }
+        None => return Err(HOW.to_owned()),
+    };
+    if number >= count {
+        return Err(format!("there is no shard {number} of {count}: the first is 0; {HOW}"));
     }
-
-    /// Whether the piece of work of this number is in it.
-    pub(in crate::cli) const fn has(self, number: u64) -> bool {
-        number % self.count as u64 == self.number as u64
-    }
+    Ok(Shard { number, count })
 }
 
 const HOW: &str = "write K/N with K from 0, such as 0/4, or `slurm` in an array job, or `kubernetes/N` \
@@ -72,7 +57,7 @@ mod tests {
         let variable = |name: &str| {
             variables.iter().find(|(it, _)| *it == name).map(|(_, value)| (*value).to_owned())
         };
-        Shard::parse_in(text, &variable).map(|Shard { number, count }| (number, count))
+        parse_in(text, &variable).map(|Shard { number, count }| (number, count))
     }
 
     #[test]
@@ -103,12 +88,5 @@ mod tests {
             let said = parse(text, &[]).unwrap_err();
             assert!(said.ends_with(HOW), "{text}: {said}");
         }
-    }
-
-    #[test]
-    fn each_piece_of_work_is_in_one_shard() {
-        let shards: Vec<_> = (0..5).map(|number| Shard { number, count: 5 }).collect();
-        assert!((0..100).all(|it| shards.iter().filter(|shard| shard.has(it)).count() == 1));
-        assert!((0..100).all(|it| Shard::ALL.has(it)));
     }
 }

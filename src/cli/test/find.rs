@@ -6,9 +6,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::super::exit::{Exit, Failure};
-use super::super::study::origin::FILE as STUDY;
 use crate::ordering::StableSort as _;
 use crate::report::origin;
+use crate::study_store::origin::FILE as STUDY;
 
 /// The endings of golden records.
 pub(super) const GOLDEN: &str = "golden";

@@ -7,7 +7,7 @@ use std::io::ErrorKind;
 use super::super::cast::names_from_left;
 use super::super::exit::{Exit, Failure};
 use super::super::test::LETTERS;
-use super::super::{file_name, fingerprint, options, running};
+use super::super::{file_name, options, running};
 use super::film;
 use super::rows::Row;
 use super::{JobEnd, Picture, Play as _, Run, Trace, draw, ends, say_what_is_left_out, story};
@@ -19,6 +19,7 @@ use crate::report::page::sequence::{self, Described, Sequence};
 use crate::report::sequence_svg::{self, Arrow, Drawing, End};
 use crate::scenario::{Loaded, Scenario};
 use crate::simulation::{self, Departure, Outcome};
+use crate::study_store::fingerprint::fingerprint;
 use crate::units::Time;
 use crate::verify::letters::{self, Letter, parse};
 

@@ -8,7 +8,7 @@ use crate::scenario::{self, Arrivals, Direction, Loaded};
 use crate::units::{Span, Time};
 
 /// BLAKE3 of a scenario file, of what else is read beside it, and of the rows of its logs.
-pub(super) fn fingerprint(loaded: &Loaded, beside: &str) -> String {
+pub(crate) fn fingerprint(loaded: &Loaded, beside: &str) -> String {
     fingerprint_as(loaded.text(), loaded, beside)
 }
 

@@ -2,34 +2,38 @@
 //! taken for runs of this program's revision if some of them come out the same when they are made again.
 
 use std::collections::BTreeSet;
-use std::num::NonZeroUsize;
 use std::path::Path;
 
+use super::StoreError;
 use super::journal::Journal;
-use crate::cli::exit::{Exit, Failure};
-use crate::cli::running;
-use crate::experiment::design::Design;
+use crate::experiment::design::Unit;
 use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
+use crate::record::study::Outcome;
 
 /// Values that differ by a smaller share are the same: another order of summation may do that.
 const SAME: f64 = 1e-6;
 
+/// A finished unit, the names of its metrics, and its outcome in the journal.
+pub(crate) type StoredRun = (Unit, Vec<String>, Outcome);
+
+/// Runs stored units again, and returns their new outcomes in the same order.
+pub(crate) type Rerun<'a, E> = &'a dyn Fn(&[StoredRun]) -> Result<Vec<Outcome>, E>;
+
 /// Whether the files of a journal say different things of their revision.
-pub(in crate::cli) fn differ(journal: &Journal) -> bool {
+pub(crate) fn differ(journal: &Journal) -> bool {
     let files = journal.files();
     files.iter().any(|(.., head)| head.revision != files[0].2.revision)
 }
 
-/// Refuses runs of several revisions, and to add runs to those of another revision than this program's. Without a `design`
+/// Refuses runs of several revisions, and to add runs to those of another revision than this program's. Without `rerun`
 /// nothing can be run again.
-pub(in crate::cli) fn are_one(
+pub(crate) fn are_one<E: From<StoreError>>(
     journal: &mut Journal,
     folder: &Path,
     is_adding: bool,
-    design: Option<&Design>,
-    jobs: Option<NonZeroUsize>,
-) -> Result<(), Failure> {
+    rerun: Option<Rerun<'_, E>>,
+) -> Result<(), E> {
     let own = is_adding.then_some(REVISION);
     let all = |journal: &Journal| {
         let revisions = journal.files().into_iter().map(|(.., head)| head.revision);
@@ -38,11 +42,11 @@ pub(in crate::cli) fn are_one(
     if all(journal).len() <= 1 {
         return Ok(());
     }
-    if let Some(design) = design {
+    if let Some(rerun) = rerun {
         let files = journal.files().into_iter();
         let unsaid = files.filter(|(.., head)| !head.is_said && head.revision != REVISION);
         for file in unsaid.map(|(file, ..)| file).collect::<Vec<_>>() {
-            if repeats(journal, file, design, jobs)? {
+            if repeats(journal, file, rerun)? {
                 journal.repeats(file);
             }
         }
@@ -68,16 +72,15 @@ pub(in crate::cli) fn are_one(
             files.collect::<Vec<_>>().join(", ")
         )
     };
-    Err(Failure::new(Exit::Usage, message))
+    Err(StoreError::unusable(message).into())
 }
 
 /// Whether the first, the middle and the last unit of a file come out the same again.
-fn repeats(
+fn repeats<E: From<StoreError>>(
     journal: &mut Journal,
     file: usize,
-    design: &Design,
-    jobs: Option<NonZeroUsize>,
-) -> Result<bool, Failure> {
+    rerun: Rerun<'_, E>,
+) -> Result<bool, E> {
     let units = journal.units_of(file);
     let some: BTreeSet<_> =
         [0, units.len() / 2, units.len() - 1].into_iter().collect_by_insertion();
@@ -86,9 +89,7 @@ fn repeats(
         let (metrics, outcome) = journal.whole(unit)?;
         kept.push((unit, metrics, outcome));
     }
-    let again = running::all(&kept, jobs, "replications repeated", |(unit, metrics, _), go_on| {
-        design.run_for(metrics, *unit, &mut || go_on(()))
-    })?;
+    let again = rerun(&kept)?;
     let repeats = |(outcome, (_, metrics, kept)): (_, &(_, Vec<String>, _))| {
         let values = |outcome: &Vec<Vec<Option<f64>>>| outcome.concat();
         let pairs = values(&outcome).into_iter().zip(values(kept)).zip(metrics.iter().cycle());

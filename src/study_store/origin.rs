@@ -8,10 +8,9 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 use tempfile::NamedTempFile;
 
+use super::StoreError;
+use super::fingerprint::{fingerprint, fingerprint_as};
 use super::journal::heads;
-use crate::cli::exit::{Exit, Failure};
-use crate::cli::fingerprint::{fingerprint, fingerprint_as};
-use crate::cli::spelling;
 use crate::experiment::Source as Text;
 use crate::experiment::design::Design;
 use crate::record::metrics;
@@ -19,20 +18,21 @@ use crate::record::revision::REVISION;
 use crate::record::study::{Exact, Measured, Plan, Variation};
 use crate::report::origin::Command;
 use crate::report::page::study::Source;
+use crate::scenario::equivalence::are_equivalent;
 use crate::scenario::{Loaded, Overrides, load};
 
 /// How files begin that are not finished: they get their names when they are.
-pub(in crate::cli) const UNFINISHED: &str = ".faxsim-";
+pub(crate) const UNFINISHED: &str = ".faxsim-";
 
 /// The name of the file.
-pub(in crate::cli) const FILE: &str = "study.json";
+pub(crate) const FILE: &str = "study.json";
 
 /// What the field `program` says.
 const PROGRAM: &str = "faxsim";
 
 /// A study.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(in crate::cli) struct Origin {
+pub(crate) struct Origin {
     program: String,
     /// The version of the program.
     version: String,
@@ -50,9 +50,9 @@ pub(in crate::cli) struct Origin {
     metrics: Vec<Metric>,
     variations: Vec<Varied>,
     /// Of each variation, or at most so many where a precision is asked for.
-    pub(in crate::cli) replications: u32,
+    pub(crate) replications: u32,
     /// What `--precision` asks for.
-    pub(in crate::cli) precision: Option<String>,
+    pub(crate) precision: Option<String>,
     /// Into how many batches each run is cut.
     batches: u32,
     /// What its journals have measured that don't say that themselves, where that is not `metrics`.
@@ -80,7 +80,7 @@ struct Varied {
 
 impl Origin {
     /// The study of this plan.
-    pub(in crate::cli) fn new(
+    pub(crate) fn new(
         scenario: &Path,
         loaded: &Loaded,
         plan: &Plan,
@@ -120,17 +120,17 @@ impl Origin {
     }
 
     /// What its journals have measured that don't say that themselves.
-    pub(in crate::cli) fn measured(&self) -> Vec<String> {
+    pub(crate) fn measured(&self) -> Vec<String> {
         self.measured.clone().unwrap_or_else(|| self.names())
     }
 
     /// This study in a folder that holds another one already; why its runs can't be used for it, where they can't.
-    pub(in crate::cli) fn beside(
+    pub(crate) fn beside(
         mut self,
         there: &Self,
         folder: &Path,
         scenario: &Loaded,
-    ) -> Result<Result<Self, &'static str>, Failure> {
+    ) -> Result<Result<Self, &'static str>, StoreError> {
         let measured = there.measured();
         if self.blake3 != there.blake3 && !there.has_equivalent(folder, scenario) {
             return Ok(Err("a different scenario"));
@@ -151,24 +151,25 @@ impl Origin {
 
     /// Whether the study's copy of its scenario differs from this one only in wording and layout, and replays the same rows.
     fn has_equivalent(&self, folder: &Path, scenario: &Loaded) -> bool {
-        fs::read_to_string(folder.join(&self.scenario)).is_ok_and(|copy| {
+        self.scenario_copy(folder).is_some_and(|copy| {
             fingerprint_as(&copy, scenario, "") == self.blake3
-                && spelling::are_equivalent(&copy, scenario.text())
+                && are_equivalent(&copy, scenario.text())
         })
     }
 
-    /// Names policies as the command that began the study did, or else as its scenario does.
-    pub(in crate::cli) fn follow_spelling(&self, folder: &Path) {
+    /// The value of `--rules` in the command that began the study.
+    pub(crate) fn rules_option(&self) -> Option<&str> {
         let words = self.command.iter().flat_map(|command| command.split(' '));
-        if let Some(policies) = words.skip_while(|word| *word != "--rules").nth(1) {
-            spelling::follow_names(policies.split(','));
-        } else if let Ok(copy) = fs::read_to_string(folder.join(&self.scenario)) {
-            spelling::follow_scenario(&copy);
-        }
+        words.skip_while(|word| *word != "--rules").nth(1)
+    }
+
+    /// The text of the study's copy of its scenario, if it can be read.
+    pub(crate) fn scenario_copy(&self, folder: &Path) -> Option<String> {
+        fs::read_to_string(folder.join(&self.scenario)).ok()
     }
 
     /// What a report says of it, when so many replications of each variation were made with this revision of the model.
-    pub(in crate::cli) fn source(&self, plan: &Plan, made: &[u32], revision: u32) -> Source {
+    pub(crate) fn source(&self, plan: &Plan, made: &[u32], revision: u32) -> Source {
         Source {
             title: self.title.clone(),
             scenario: self.scenario.clone(),
@@ -179,15 +180,12 @@ impl Origin {
     }
 
     /// The study in a folder; `None` where it holds none.
-    pub(in crate::cli) fn read(folder: &Path) -> Result<Option<Self>, Failure> {
+    pub(crate) fn read(folder: &Path) -> Result<Option<Self>, StoreError> {
         let path = folder.join(FILE);
         let text = match fs::read_to_string(&path) {
             Ok(text) => text,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-            Err(error) => {
-                let message = format_args!("cannot read {}: {error}", path.display());
-                return Err(Failure::new(Exit::Usage, message));
-            }
+            Err(error) => return Err(StoreError::reading(&path, error)),
         };
         let read = serde_json::from_str(&text).ok().filter(|it: &Self| it.program == PROGRAM);
         read.map(Some).ok_or_else(|| {
@@ -195,12 +193,12 @@ impl Origin {
                 "{} is not a valid faxsim study file; choose another folder",
                 path.display()
             );
-            Failure::new(Exit::Usage, message)
+            StoreError::unusable(message)
         })
     }
 
     /// Writes it into its folder with a copy of the scenario, each whole or not at all.
-    pub(in crate::cli) fn write(&self, folder: &Path, scenario: &str) -> Result<(), Failure> {
+    pub(crate) fn write(&self, folder: &Path, scenario: &str) -> Result<(), StoreError> {
         let text = serde_json::to_string_pretty(self).expect("plain values") + "\n";
         replace(&folder.join(FILE), |out| out.write_all(text.as_bytes()))?;
         replace(&folder.join(&self.scenario), |out| out.write_all(scenario.as_bytes()))
@@ -218,7 +216,7 @@ impl Origin {
     }
 
     /// The plan of the study; `None` where it speaks of what this program does not know.
-    pub(in crate::cli) fn plan(&self) -> Option<Plan> {
+    pub(crate) fn plan(&self) -> Option<Plan> {
         let measured = |metric: &Metric| {
             let unit = metrics::all().find(|known| known.unit == metric.unit)?.unit;
             let name = metric.name.clone();
@@ -236,7 +234,7 @@ impl Origin {
     }
 
     /// What can be run of it, from the scenario in its folder; `None` where that is not all it takes.
-    pub(in crate::cli) fn design(&self, folder: &Path, plan: &Plan) -> Option<Design> {
+    pub(crate) fn design(&self, folder: &Path, plan: &Plan) -> Option<Design> {
         let path = folder.join(&self.scenario);
         let loaded = load(&path, &Overrides::default()).ok()?;
         let name = path.display().to_string();
@@ -252,21 +250,21 @@ impl Origin {
 }
 
 /// Whether a folder is on a disk that can't be written to, or is somebody else's.
-pub(in crate::cli) fn is_read_only(folder: &Path) -> bool {
+pub(crate) fn is_read_only(folder: &Path) -> bool {
     let file = tempfile::Builder::new().prefix(UNFINISHED).tempfile_in(folder);
     let kinds = [ErrorKind::ReadOnlyFilesystem, ErrorKind::PermissionDenied];
     file.is_err_and(|error| kinds.contains(&error.kind()))
 }
 
 /// Writes a file so that it is there whole or not at all; an older one is replaced.
-pub(in crate::cli) fn replace<E: std::error::Error>(
+pub(crate) fn replace<E: std::error::Error + Send + 'static>(
     path: &PathBuf,
     write: impl FnOnce(&mut NamedTempFile) -> Result<(), E>,
-) -> Result<(), Failure> {
+) -> Result<(), StoreError> {
     let folder = path.parent().unwrap_or(path);
     let file = tempfile::Builder::new().prefix(UNFINISHED).tempfile_in(folder);
-    let mut file = file.map_err(|error| Failure::writing(path, error))?;
-    write(&mut file).map_err(|error| Failure::writing(path, error))?;
+    let mut file = file.map_err(|error| StoreError::writing(path, error))?;
+    write(&mut file).map_err(|error| StoreError::writing(path, error))?;
     // As any other file, not for its writer's eyes alone.
     #[cfg(unix)]
     {
@@ -274,13 +272,13 @@ pub(in crate::cli) fn replace<E: std::error::Error>(
         let permissions = fs::Permissions::from_mode(0o644);
         file.as_file()
             .set_permissions(permissions)
-            .map_err(|error| Failure::writing(path, error))?;
+            .map_err(|error| StoreError::writing(path, error))?;
     }
-    file.persist(path).map_err(|error| Failure::writing(path, error.error)).map(drop)
+    file.persist(path).map_err(|error| StoreError::writing(path, error.error)).map(drop)
 }
 
 /// How many replications of each variation were made, in words.
-pub(in crate::cli) fn replications(plan: &Plan, made: &[u32]) -> String {
+pub(crate) fn replications(plan: &Plan, made: &[u32]) -> String {
     let [least, most] = [made.iter().min(), made.iter().max()].map(|it| it.copied().unwrap_or(0));
     let each = if least == most { most.to_string() } else { format!("{least} to {most}") };
     let replications = if most == 1 { "replication" } else { "replications" };

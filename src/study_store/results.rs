@@ -3,31 +3,38 @@
 use std::io::{self, Write as _};
 use std::path::Path;
 
+use super::StoreError;
 use super::journal::Journal;
 use super::origin::{is_read_only, replace};
-use super::paper::Drawing;
-use crate::cli::exit::Failure;
 use crate::experiment::design::Unit;
 use crate::record::study::{Finding, Plan};
 use crate::report::better::Found;
+use crate::report::figure::Size;
 use crate::report::page::{FILE, study as page};
 use crate::report::{comparison, json};
 
 /// The files that tell what was found.
 const FILES: [&str; 3] = ["runs.csv", "summary.csv", "summary.json"];
 
+/// Whether [`write()`] wrote the result files.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[must_use]
+pub(crate) enum WriteStatus {
+    Written,
+    /// The folder is read-only and keeps its earlier results.
+    ReadOnly,
+}
+
 /// Writes them. `made` says how many replications each variation has.
-pub(in crate::cli) fn write(
+pub(crate) fn write(
     folder: &Path,
     plan: &Plan,
     journal: &mut Journal,
     made: &[u32],
     found: &[Finding],
-) -> Result<(), Failure> {
+) -> Result<WriteStatus, StoreError> {
     if folder.join(FILES[0]).exists() && is_read_only(folder) {
-        let folder = folder.display();
-        let _ = writeln!(io::stderr(), "note: {folder} is read-only; its files are unchanged");
-        return Ok(());
+        return Ok(WriteStatus::ReadOnly);
     }
     let mut trouble = None;
     let runs = folder.join(FILES[0]);
@@ -50,20 +57,22 @@ pub(in crate::cli) fn write(
     trouble.map_or(written, Err)?;
     replace(&folder.join(FILES[1]), |out| comparison::csv(plan, found, out))?;
     let json = json::study::table(journal.revision(), plan, found);
-    replace(&folder.join(FILES[2]), |out| out.write_all(json.as_bytes()))
+    replace(&folder.join(FILES[2]), |out| out.write_all(json.as_bytes()))?;
+    Ok(WriteStatus::Written)
 }
 
 /// Single runs that a page shows, at most.
 const RUNS: u32 = 200;
 
-/// Writes a page of what was found, and its pictures.
-pub(in crate::cli) fn write_report(
+/// Writes a page of what was found, and its pictures. `after_figure` gets the path and the SVG of each figure once it is written.
+pub(crate) fn write_report<E: From<StoreError>>(
     folder: &Path,
     (plan, found): (&Plan, &[Finding]),
     (journal, made): (&mut Journal, &[u32]),
     source: &page::Source,
-    Drawing { size, format }: Drawing,
-) -> Result<(), Failure> {
+    size: Size,
+    after_figure: &dyn Fn(&Path, &str) -> Result<(), E>,
+) -> Result<(), E> {
     if folder.join(FILE).exists() && is_read_only(folder) {
         return Ok(());
     }
@@ -71,10 +80,7 @@ pub(in crate::cli) fn write_report(
     for figure in &figures {
         let path = folder.join(format!("{}.svg", figure.name));
         replace(&path, |out| out.write_all(figure.svg.as_bytes()))?;
-        if let Some(format) = format {
-            let converted = format.convert(&figure.svg)?;
-            replace(&path.with_extension(format.ending()), |out| out.write_all(&converted))?;
-        }
+        after_figure(&path, &figure.svg)?;
     }
     let found = Found::new(plan, found);
     let variation = found.conclusion.variation as u32;
@@ -86,19 +92,13 @@ pub(in crate::cli) fn write_report(
         replace(&path, |out| out.write_all(picture.file().as_bytes()))?;
     }
     let text = page::report(&found, &figures, &runs, source);
-    replace(&folder.join(FILE), |out| out.write_all(text.as_bytes()))
+    Ok(replace(&folder.join(FILE), |out| out.write_all(text.as_bytes()))?)
 }
 
 /// Whether a file of this name tells what was found.
-pub(in crate::cli) fn is_result(name: &str) -> bool {
+pub(crate) fn is_result(name: &str) -> bool {
     let ending = Path::new(name).extension().and_then(|ending| ending.to_str());
     let is_picture = name.starts_with(|c: char| c.is_ascii_digit())
         && matches!(ending, Some("svg" | "pdf" | "png"));
     FILES.contains(&name) || name == FILE || is_picture
-}
-
-/// The line that tells where a report was written.
-pub(in crate::cli) fn report_location(folder: &Path) -> String {
-    let page = folder.join(crate::report::page::FILE);
-    format!("Plots and report: {}\n", page.display())
 }

@@ -14,8 +14,8 @@ use std::io::{self, BufRead, BufReader, Read as _, Seek as _, SeekFrom, Write as
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use super::StoreError;
 use super::shard::Shard;
-use crate::cli::exit::{Exit, Failure};
 use crate::experiment::design::Unit;
 use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
@@ -47,17 +47,17 @@ struct Kept {
 
 /// What the first line of a file says, or what is known without one.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::cli) struct Head {
+pub(crate) struct Head {
     /// Of the model with which its runs were made.
-    pub(in crate::cli) revision: u32,
+    pub(crate) revision: u32,
     /// Whether the file says so itself.
-    pub(in crate::cli) is_said: bool,
+    pub(crate) is_said: bool,
     /// Whose values its lines have for each of the rules in each batch.
     metrics: Vec<String>,
 }
 
 /// The files of a folder.
-pub(in crate::cli) struct Journal {
+pub(crate) struct Journal {
     /// Rules in all batches.
     rules: usize,
     files: Vec<Kept>,
@@ -76,11 +76,7 @@ struct Own {
 
 impl Journal {
     /// Reads what is there. Files that don't say what they have measured have measured `unnamed`.
-    pub(in crate::cli) fn read(
-        folder: &Path,
-        plan: &Plan,
-        unnamed: &[String],
-    ) -> Result<Self, Failure> {
+    pub(crate) fn read(folder: &Path, plan: &Plan, unnamed: &[String]) -> Result<Self, StoreError> {
         let mut journal = Self {
             rules: plan.rules.len() * plan.batches as usize,
             files: Vec::new(),
@@ -95,19 +91,19 @@ impl Journal {
 
     /// The same, and from now on it can be written to: for a shard, or for all of the work. A file that is begun
     /// has these metrics; it gets its first line with the first run.
-    pub(in crate::cli) fn open(
+    pub(crate) fn open(
         folder: &Path,
         plan: &Plan,
         unnamed: &[String],
         metrics: &[String],
         shard: Option<Shard>,
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, StoreError> {
         if let Some(shard) = shard {
             is_cut_like_others(folder, shard)?;
         }
         let shard = shard.unwrap_or(Shard::ALL);
         let path = folder.join(format!("journal-{}-of-{}.csv", shard.number, shard.count));
-        let failed = |error: io::Error| Failure::writing(&path, error);
+        let failed = |error: io::Error| StoreError::writing(&path, error);
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false);
         let Some(mut file) = open_alone(&mut options, &path).map_err(failed)? else {
@@ -115,7 +111,7 @@ impl Journal {
                 "another process is writing {}; wait for it, or choose another folder",
                 path.display()
             );
-            return Err(Failure::new(Exit::Usage, message));
+            return Err(StoreError::unusable(message));
         };
         let mut text = Vec::new();
         file.read_to_end(&mut text).map_err(failed)?;
@@ -134,26 +130,32 @@ impl Journal {
     }
 
     /// Adds a file whose lines are not yet known.
-    fn add_file(&mut self, path: &Path, plan: &Plan, head: Head) -> Result<usize, Failure> {
+    fn add_file(&mut self, path: &Path, plan: &Plan, head: Head) -> Result<usize, StoreError> {
         let place = |of: &Measured| head.metrics.iter().position(|name| *name == of.name);
         let Some(places) = plan.metrics.iter().map(place).collect() else {
             let message = format_args!("{} does not have these metrics", path.display());
-            return Err(Failure::new(Exit::Usage, message));
+            return Err(StoreError::unusable(message));
         };
-        let file = File::open(path).map_err(|error| unreadable(path, &error))?;
+        let file = File::open(path).map_err(|error| StoreError::reading(path, error))?;
         self.files.push(Kept { path: path.to_owned(), reader: BufReader::new(file), head, places });
         Ok(self.files.len() - 1)
     }
 
-    fn read_file(&mut self, path: &Path, plan: &Plan, unnamed: &[String]) -> Result<(), Failure> {
+    fn read_file(
+        &mut self,
+        path: &Path,
+        plan: &Plan,
+        unnamed: &[String],
+    ) -> Result<(), StoreError> {
         let Some(head) = head(path, unnamed)? else { return Ok(()) };
         let number = self.add_file(path, plan, head)?;
-        let file = File::open(path).map_err(|error| unreadable(path, &error))?;
+        let file = File::open(path).map_err(|error| StoreError::reading(path, error))?;
         let mut reader = BufReader::new(file);
         let (mut begin, mut line, mut text) = (0, 0, String::new());
         loop {
             text.clear();
-            let read = reader.read_line(&mut text).map_err(|error| unreadable(path, &error))?;
+            let read =
+                reader.read_line(&mut text).map_err(|error| StoreError::reading(path, error))?;
             if !text.ends_with('\n') {
                 return Ok(());
             }
@@ -171,7 +173,7 @@ impl Journal {
                     "{}:{line} is not a valid journal line; delete it to repeat that run",
                     path.display()
                 );
-                return Err(Failure::new(Exit::Usage, message));
+                return Err(StoreError::unusable(message));
             };
             if let Some(&first) = self.units.get(&unit) {
                 if self.outcome_at(first)? != outcome {
@@ -182,7 +184,7 @@ impl Journal {
                         self.files[first.file].path.display(),
                         first.line,
                     );
-                    return Err(Failure::new(Exit::Usage, message));
+                    return Err(StoreError::unusable(message));
                 }
             } else {
                 self.units.insert(unit, place);
@@ -191,41 +193,38 @@ impl Journal {
     }
 
     /// Whether a unit has been finished.
-    pub(in crate::cli) fn has(&self, unit: Unit) -> bool {
+    pub(crate) fn has(&self, unit: Unit) -> bool {
         self.units.contains_key(&unit)
     }
 
     /// What came of a finished unit.
-    pub(in crate::cli) fn outcome(&mut self, unit: Unit) -> Result<Outcome, Failure> {
+    pub(crate) fn outcome(&mut self, unit: Unit) -> Result<Outcome, StoreError> {
         self.outcome_at(self.units[&unit])
     }
 
     /// What came of all units that have been finished.
-    pub(in crate::cli) fn all(&mut self) -> Result<Vec<(Unit, Outcome)>, Failure> {
+    pub(crate) fn all(&mut self) -> Result<Vec<(Unit, Outcome)>, StoreError> {
         let units: Vec<_> = self.units.iter().map(|(unit, place)| (*unit, *place)).collect();
         units.into_iter().map(|(unit, place)| Ok((unit, self.outcome_at(place)?))).collect()
     }
 
-    fn outcome_at(&mut self, place: LinePosition) -> Result<Outcome, Failure> {
+    fn outcome_at(&mut self, place: LinePosition) -> Result<Outcome, StoreError> {
         let text = self.line(place)?;
         let parsed = self.parse(place.file, &text).map(|(_, outcome)| outcome);
         parsed.ok_or_else(|| self.has_changed(place))
     }
 
-    fn line(&mut self, place: LinePosition) -> Result<String, Failure> {
+    fn line(&mut self, place: LinePosition) -> Result<String, StoreError> {
         let Kept { path, reader, .. } = &mut self.files[place.file];
         let mut text = String::new();
         let read =
             reader.seek(SeekFrom::Start(place.begin)).and_then(|_| reader.read_line(&mut text));
-        read.map_err(|error| unreadable(path, &error)).map(|_| text)
+        read.map_err(|error| StoreError::reading(path, error)).map(|_| text)
     }
 
-    fn has_changed(&self, place: LinePosition) -> Failure {
+    fn has_changed(&self, place: LinePosition) -> StoreError {
         let path = &self.files[place.file].path;
-        Failure::new(
-            Exit::Usage,
-            format_args!("{} changed while it was being read", path.display()),
-        )
+        StoreError::unusable(format_args!("{} changed while it was being read", path.display()))
     }
 
     /// A line of this file, with the values of the study's metrics.
@@ -237,7 +236,7 @@ impl Journal {
     }
 
     /// The files that have runs: each with its number and its name.
-    pub(in crate::cli) fn files(&self) -> Vec<(usize, String, &Head)> {
+    pub(crate) fn files(&self) -> Vec<(usize, String, &Head)> {
         let used: BTreeSet<_> = self.units.values().map(|place| place.file).collect_by_insertion();
         let named = |file: usize| {
             let Kept { path, head, .. } = &self.files[file];
@@ -247,12 +246,12 @@ impl Journal {
     }
 
     /// The units of a file in their order.
-    pub(in crate::cli) fn units_of(&self, file: usize) -> Vec<Unit> {
+    pub(crate) fn units_of(&self, file: usize) -> Vec<Unit> {
         self.units.iter().filter(|(_, place)| place.file == file).map(|(unit, _)| *unit).collect()
     }
 
     /// All that a file says of a finished unit, by the names of its metrics.
-    pub(in crate::cli) fn whole(&mut self, unit: Unit) -> Result<(Vec<String>, Outcome), Failure> {
+    pub(crate) fn whole(&mut self, unit: Unit) -> Result<(Vec<String>, Outcome), StoreError> {
         let place = self.units[&unit];
         let text = self.line(place)?;
         let metrics = self.files[place.file].head.metrics.clone();
@@ -261,34 +260,34 @@ impl Journal {
     }
 
     /// The runs of this file are as those of this program.
-    pub(in crate::cli) fn repeats(&mut self, file: usize) {
+    pub(crate) fn repeats(&mut self, file: usize) {
         self.files[file].head.revision = REVISION;
     }
 
     /// The revision of the model with which the runs were made, once it is known to be one.
-    pub(in crate::cli) fn revision(&self) -> u32 {
+    pub(crate) fn revision(&self) -> u32 {
         self.files().first().map_or(REVISION, |(.., head)| head.revision)
     }
 
     /// Whether it can be written to.
-    pub(in crate::cli) const fn is_open(&self) -> bool {
+    pub(crate) const fn is_open(&self) -> bool {
         self.own.is_some()
     }
 
     /// The metrics of which an outcome that is written has the values.
-    pub(in crate::cli) fn metrics(&self) -> &[String] {
+    pub(crate) fn metrics(&self) -> &[String] {
         let own =
             self.own.as_ref().and_then(|own| self.files.iter().find(|it| it.path == own.path));
         own.map_or(&[], |own| &own.head.metrics)
     }
 
     /// A unit is finished.
-    pub(in crate::cli) fn write(&mut self, unit: Unit, outcome: &Outcome) -> Result<(), Failure> {
+    pub(crate) fn write(&mut self, unit: Unit, outcome: &Outcome) -> Result<(), StoreError> {
         let own = self.own.as_mut().expect("a journal that was opened for writing");
         let file = self.files.iter().position(|file| file.path == own.path);
         let file = file.expect("it was there when all were read");
         let line = row(unit, outcome);
-        let failed = |error| Failure::writing(&own.path, error);
+        let failed = |error| StoreError::writing(&own.path, error);
         let head = if own.length == 0 { self.files[file].head.line() } else { String::new() };
         own.file.write_all((head.clone() + &line).as_bytes()).map_err(failed)?;
         own.length += head.len() as u64;
@@ -306,7 +305,7 @@ impl Journal {
 
 impl Head {
     /// Whether the runs have these metrics.
-    pub(in crate::cli) fn has(&self, metrics: &[String]) -> bool {
+    pub(crate) fn has(&self, metrics: &[String]) -> bool {
         metrics.iter().all(|name| self.metrics.contains(name))
     }
 
@@ -320,10 +319,10 @@ fn is_head(line: &str) -> bool {
 }
 
 /// What is known of a file's lines; nothing where it has none yet.
-fn head(path: &Path, unnamed: &[String]) -> Result<Option<Head>, Failure> {
+fn head(path: &Path, unnamed: &[String]) -> Result<Option<Head>, StoreError> {
     let mut first = String::new();
     let read = File::open(path).and_then(|file| BufReader::new(file).read_line(&mut first));
-    read.map_err(|error| unreadable(path, &error))?;
+    read.map_err(|error| StoreError::reading(path, error))?;
     if !first.ends_with('\n') {
         // Another shard has just begun it.
         return Ok(None);
@@ -341,16 +340,16 @@ fn head(path: &Path, unnamed: &[String]) -> Result<Option<Head>, Failure> {
 }
 
 /// What the files of a folder that have lines say of them.
-pub(in crate::cli) fn heads(folder: &Path, unnamed: &[String]) -> Result<Vec<Head>, Failure> {
+pub(crate) fn heads(folder: &Path, unnamed: &[String]) -> Result<Vec<Head>, StoreError> {
     let heads = journals(folder)?.into_iter().filter_map(|path| head(&path, unnamed).transpose());
     heads.collect()
 }
 
 /// The journals of a folder, in the order of their names.
-fn journals(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+fn journals(folder: &Path) -> Result<Vec<PathBuf>, StoreError> {
     let mut paths: Vec<PathBuf> = fs::read_dir(folder)
         .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect::<io::Result<_>>())
-        .map_err(|error| unreadable(folder, &error))?;
+        .map_err(|error| StoreError::reading(folder, error))?;
     paths.retain(|path| is_journal(path));
     paths.sort_unstable();
     Ok(paths)
@@ -358,7 +357,7 @@ fn journals(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
 
 /// Refuses a shard of another number than those that the folder has: it would do others' work, too. Slurm
 /// counts one task when a single one of an array is run again.
-fn is_cut_like_others(folder: &Path, shard: Shard) -> Result<(), Failure> {
+fn is_cut_like_others(folder: &Path, shard: Shard) -> Result<(), StoreError> {
     let journals = journals(folder)?;
     let count = |path: &PathBuf| path.file_stem()?.to_str()?.rsplit_once("-of-")?.1.parse().ok();
     let counts: Vec<u32> = journals.iter().filter_map(count).filter(|count| *count > 1).collect();
@@ -371,20 +370,16 @@ fn is_cut_like_others(folder: &Path, shard: Shard) -> Result<(), Failure> {
                 shard.count,
                 count - 1,
             );
-            Err(Failure::new(Exit::Usage, message))
+            Err(StoreError::unusable(message))
         }
         _ => Ok(()),
     }
 }
 
 /// Whether a file of a folder is one of a journal.
-pub(in crate::cli) fn is_journal(path: &Path) -> bool {
+pub(crate) fn is_journal(path: &Path) -> bool {
     let name = path.file_stem().and_then(|name| name.to_str()).unwrap_or_default();
     name.starts_with("journal-") && path.extension().is_some_and(|extension| extension == "csv")
-}
-
-fn unreadable(path: &Path, error: &io::Error) -> Failure {
-    Failure::new(Exit::Usage, format_args!("cannot read {}: {error}", path.display()))
 }
 
 /// A line: variation (from 1), replication, then the values by rules and metric, each as the shortest text

@@ -1,0 +1,50 @@
+//! Writes the results of a study into its folder, with the notes and figure formats of the command line.
+
+use std::io::{self, Write as _};
+use std::path::Path;
+
+use super::paper::Drawing;
+use crate::cli::exit::Failure;
+use crate::record::study::{Finding, Plan};
+use crate::report::page::study::Source;
+use crate::study_store::journal::Journal;
+use crate::study_store::origin::replace;
+use crate::study_store::results::{self, WriteStatus};
+
+/// Writes the tables, or prints a note if the folder is read-only. `made` is the number of replications of each variation.
+pub(in crate::cli) fn write_tables(
+    folder: &Path,
+    plan: &Plan,
+    journal: &mut Journal,
+    made: &[u32],
+    found: &[Finding],
+) -> Result<(), Failure> {
+    if results::write(folder, plan, journal, made, found)? == WriteStatus::ReadOnly {
+        let folder = folder.display();
+        let _ = writeln!(io::stderr(), "note: {folder} is read-only; its files are unchanged");
+    }
+    Ok(())
+}
+
+/// Writes the report, and each figure in the requested format next to its SVG.
+pub(in crate::cli) fn write_report(
+    folder: &Path,
+    findings: (&Plan, &[Finding]),
+    runs: (&mut Journal, &[u32]),
+    source: &Source,
+    Drawing { size, format }: Drawing,
+) -> Result<(), Failure> {
+    results::write_report(folder, findings, runs, source, size, &|path, svg| {
+        if let Some(format) = format {
+            let converted = format.convert(svg)?;
+            replace(&path.with_extension(format.ending()), |out| out.write_all(&converted))?;
+        }
+        Ok(())
+    })
+}
+
+/// The line that tells where a report was written.
+pub(in crate::cli) fn report_location(folder: &Path) -> String {
+    let page = folder.join(crate::report::page::FILE);
+    format!("Plots and report: {}\n", page.display())
+}

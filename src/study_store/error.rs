@@ -1,0 +1,31 @@
+//! The error type of the study store.
+
+use std::error::Error;
+use std::fmt::Display;
+use std::io;
+use std::path::{Path, PathBuf};
+
+/// A failure to read, write or reuse a study's folder.
+#[derive(Debug)]
+pub(crate) enum StoreError {
+    /// A file or folder cannot be read.
+    Read { path: PathBuf, error: io::Error },
+    /// A file cannot be written.
+    Write { path: PathBuf, error: Box<dyn Error + Send> },
+    /// The folder is corrupt, in use, or does not fit the request. The message is for the user.
+    Unusable(String),
+}
+
+impl StoreError {
+    pub(super) fn reading(path: &Path, error: io::Error) -> Self {
+        Self::Read { path: path.to_owned(), error }
+    }
+
+    pub(super) fn writing(path: &Path, error: impl Error + Send + 'static) -> Self {
+        Self::Write { path: path.to_owned(), error: Box::new(error) }
+    }
+
+    pub(super) fn unusable(message: impl Display) -> Self {
+        Self::Unusable(message.to_string())
+    }
+}
