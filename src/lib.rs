@@ -32,6 +32,7 @@
 //! | `live` | servers as processes, which follow a simulated run; their journals, files and connections | what a message means |
 //! | [`report`] | tables, CSV, pages, figures, sequence charts, films, stories, JUnit | running anything |
 //! | `study_store` | the files of a study's folder: its description, journals of finished runs, results | the command line |
+//! | `trace` | charts, stories, films and Perfetto events, built from runs and replays | files, screens |
 //! | [`what_if`] | the simulator behind a page that answers to changes: texts in, texts out | files, clocks, browsers |
 //! | [`cli`] | one file a verb | |
 //!
@@ -131,6 +132,8 @@ mod storage;
 #[cfg(feature = "cli")]
 mod study_store;
 pub mod systems;
+#[cfg(feature = "cli")]
+mod trace;
 pub mod units;
 pub mod verify;
 pub mod what_if;

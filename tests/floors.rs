@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 const UTILITIES: &str = "ordering";
 
 /// From the ground up: each room, and the rooms below it that it may use.
-const FLOORS: [(&str, &[&str]); 24] = [
+const FLOORS: [(&str, &[&str]); 25] = [
     (UTILITIES, &[]),
     ("units", &[]),
     ("ids", &[]),
@@ -69,6 +69,10 @@ const FLOORS: [(&str, &[&str]); 24] = [
     ),
     ("report", &["units", "ids", "protocol", "statistics", "record", "scenario"]),
     ("study_store", &["units", "ids", "record", "scenario", "experiment", "report"]),
+    (
+        "trace",
+        &["units", "ids", "protocol", "record", "scenario", "simulation", "verify", "report"],
+    ),
     ("what_if", &["units", "systems", "record", "scenario", "simulation", "experiment", "report"]),
     (
         "cli",
@@ -87,6 +91,7 @@ const FLOORS: [(&str, &[&str]); 24] = [
             "verify",
             "report",
             "study_store",
+            "trace",
             "what_if",
         ],
     ),

@@ -10,9 +10,7 @@ use clap::{Args, value_parser};
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::exit::{Exit, Failure};
-use super::judged::Judged;
 use super::reporting::{Report, ReportArguments};
-use super::trace::{self, draw};
 use super::{examples, file_name, log_file, options, running, screen};
 use crate::cli::load;
 use crate::ids::JobId;
@@ -26,6 +24,9 @@ use crate::report::words::{self, quoted};
 use crate::scenario::{Loaded, Overrides, Scenario};
 use crate::simulation;
 use crate::study_store::fingerprint::fingerprint;
+use crate::trace::judged::Judged;
+use crate::trace::picture::draw;
+use crate::trace::story;
 use crate::units::Span;
 use crate::verify::fuzz::campaign::{self, Effort, Outcome, SAME_TWICE};
 use crate::verify::fuzz::plan::Network;
@@ -230,7 +231,7 @@ impl Fuzz {
         let job = job(what);
         let all = chart(&play, None)?;
         let of_job = job.map_or(Ok(None), |job| chart(&play, Some(job)))?;
-        let story = trace::story::lines(&play, job, None)?;
+        let story = story::lines(&play, job, None)?;
         let file = |extension: &str| format!("{}.{extension}", small.plan.seed);
         let toml = network.text(&small.plan, &what.to_string());
         let toml = toml + &expectation(what.law, &scenario);

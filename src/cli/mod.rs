@@ -3,7 +3,6 @@
 
 mod call_file;
 mod callers;
-mod cast;
 mod check;
 mod compare;
 mod completions;
@@ -14,7 +13,6 @@ mod folder;
 mod fuzz;
 mod help;
 mod job_file;
-mod judged;
 mod keys;
 mod left_out;
 mod live;

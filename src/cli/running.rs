@@ -17,7 +17,8 @@ use crate::record::Results;
 use crate::record::course::Course;
 use crate::report::words;
 use crate::scenario::Scenario;
-use crate::simulation::{self, Observer, Progress, Simulation};
+use crate::simulation::{self, Observer, Progress};
+use crate::trace::{Driver, Run, RunError};
 use crate::units::Time;
 
 /// A run that takes less shows no bar.
@@ -50,66 +51,50 @@ pub(super) fn run_with_course(
     }
 }
 
-/// Runs the scenario before an observer, unless there is trouble.
-pub(super) fn play(
-    scenario: &Scenario,
-    observer: &mut dyn Observer,
-    trouble: &Trouble,
-) -> Result<(), Failure> {
-    look(scenario, observer, &|| trouble.borrow().is_none())?;
-    trouble.take().map_or(Ok(()), Err)
-}
-
 /// Runs the scenario for as long as the observer wants to see more.
 pub(super) fn look(
     scenario: &Scenario,
     observer: &mut dyn Observer,
     wanted: &dyn Fn() -> bool,
 ) -> Result<(), Failure> {
-    drive(scenario, wanted, |progress| Simulation::new(scenario, observer).run(progress)).map(drop)
+    Ok(Run::new(scenario, &Console).look(observer, wanted)?)
 }
 
-/// Runs the scenario before an observer, and has `look` see after every event how things stand, for as long as it
-/// wants to see more.
-pub(super) fn look_at_all(
-    scenario: &Scenario,
-    observer: &mut dyn Observer,
-    look: &mut dyn FnMut(&Simulation<'_, &mut dyn Observer>) -> bool,
-) -> Result<(), Failure> {
-    let run = |progress: Progress| {
-        let mut run = Simulation::new(scenario, observer);
-        let end = Time::ZERO + scenario.length;
-        let mut steps = 0_u64;
-        while look(&run) {
-            if !run.advance(end) {
-                return run.run(progress).map(drop);
-            }
-            steps += 1;
-            if steps.is_multiple_of(STEPS_BETWEEN_LOOKS) && !progress(run.now()) {
-                return None;
-            }
+/// Drives runs with a progress bar, and cancels them on Ctrl-C.
+pub(super) struct Console;
+
+impl Driver for Console {
+    fn drive(&self, scenario: &Scenario, run: &mut dyn FnMut(Progress)) -> Result<(), RunError> {
+        let run = |progress: Progress| {
+            run(progress);
+            Some(())
+        };
+        drive(scenario, &|| true, run).map(drop)
+    }
+}
+
+impl From<RunError> for Failure {
+    fn from(error: RunError) -> Self {
+        match error {
+            RunError::Interrupted => Self::interrupted(),
+            RunError::Setup(message) => Self::new(Exit::Vacuous, message),
         }
-        Some(())
-    };
-    drive(scenario, &|| true, run).map(drop)
+    }
 }
-
-/// Events between two looks at the clock.
-const STEPS_BETWEEN_LOOKS: u64 = 4_096;
 
 fn drive<T>(
     scenario: &Scenario,
     wanted: &dyn Fn() -> bool,
     run: impl FnOnce(Progress) -> Option<T>,
-) -> Result<Option<T>, Failure> {
-    listen_for_interrupts()?;
+) -> Result<Option<T>, RunError> {
+    install_interrupt_handler()?;
     let mut bar = Bar::new(scenario);
     let finished = run(&mut |now| {
         bar.show(now);
         !interrupted() && wanted()
     });
     bar.remove();
-    if interrupted() { Err(Failure::interrupted()) } else { Ok(finished) }
+    if interrupted() { Err(RunError::Interrupted) } else { Ok(finished) }
 }
 
 /// So many threads, or as many as there are processors.
@@ -194,14 +179,16 @@ pub(super) fn interrupted() -> bool {
 
 /// From here on Ctrl-C no longer ends the program, but the run.
 pub(super) fn listen_for_interrupts() -> Result<(), Failure> {
+    Ok(install_interrupt_handler()?)
+}
+
+fn install_interrupt_handler() -> Result<(), RunError> {
     static LISTENING: Once = Once::new();
     let mut result = Ok(());
     LISTENING.call_once(|| {
         result = ctrlc::set_handler(|| INTERRUPTED.store(true, Ordering::Relaxed));
     });
-    result.map_err(|error| {
-        Failure::new(Exit::Vacuous, format_args!("cannot install the Ctrl-C handler: {error}"))
-    })
+    result.map_err(|error| RunError::Setup(format!("cannot install the Ctrl-C handler: {error}")))
 }
 
 /// How far a run is, on standard error where that is a terminal.

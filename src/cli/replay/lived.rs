@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::super::exit::{Exit, Failure};
-use super::super::judged::Judged;
 use super::super::live::{SCENARIO, end};
-use super::super::{running, screen, trace};
+use super::super::running::{self, Console};
+use super::super::{screen, trace};
 use super::{Format, Replay};
 use crate::cli::load;
 use crate::ids::{JobId, ServerId};
@@ -16,6 +16,8 @@ use crate::report::headline::counted;
 use crate::report::words;
 use crate::scenario::{Overrides, Scenario};
 use crate::simulation::{Observer, Simulation, Step, TraceEvent};
+use crate::trace::Run;
+use crate::trace::judged::Judged;
 use crate::units::Time;
 use crate::verify::fuzz::trial::{self, Trial};
 
@@ -60,7 +62,7 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
             return Err(Failure::new(Exit::Usage, message));
         }
         Some(Format::Animation) => {
-            trace::film::animate(&scenario, replay.job.map(JobId))?;
+            trace::animate(&Run::new(&scenario, &Console), replay.job.map(JobId))?;
         }
         Some(Format::Chart(format)) => replay.show(&Judged::new(&scenario, &trial), format)?,
     }

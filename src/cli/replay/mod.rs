@@ -1,10 +1,7 @@
 //! `faxsim replay`: what a log says happens again, and every law is looked at.
 
-mod entries;
-mod fates;
 mod lived;
 mod network;
-mod played;
 
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
@@ -18,11 +15,12 @@ use super::{examples, screen};
 use crate::ids::JobId;
 use crate::report::invariants;
 use crate::scenario::{ActionLog, LogLine, Problem};
+use crate::trace::replay::entries::Entries;
+use crate::trace::replay::played::{self, Played};
+use crate::trace::{Play, picture, story};
 use crate::verify::invariants::Violation;
 use crate::verify::log::{self, Line, Start};
 use crate::verify::replay::{Outcome, Place, Skipped, Tail, replay};
-use entries::Entries;
-use played::Played;
 
 const EXAMPLES: &str = "  faxsim replay found/27.log
   faxsim replay found/27.log --format story
@@ -147,7 +145,7 @@ impl Replay {
     }
 
     /// Shows what was played. A reader who goes has seen enough, but not yet been told whether a law is broken.
-    fn show(&self, play: &impl trace::Play, format: trace::Format) -> Result<(), Failure> {
+    fn show(&self, play: &impl Play, format: trace::Format) -> Result<(), Failure> {
         match (trace::show(play, self.job.map(JobId), format), self.job) {
             (Err(failure), _) if !failure.is_reader_gone() => return Err(failure),
             (Ok(0), Some(job)) => {
@@ -180,7 +178,7 @@ pub(super) fn shown(name: &str, text: &str) -> Result<(Option<String>, Vec<Strin
     let outcome = replay(&start, &lines, None, &mut entries);
     let broken = outcome.broken.as_ref().map(|(_, violation)| described(violation));
     let played = Played::new(&scenario, entries.all(), broken);
-    Ok((trace::draw(&played, None)?.whole(), trace::story::lines(&played, None, None)?))
+    Ok((picture::draw(&played, None)?.whole(), story::lines(&played, None, None)?))
 }
 
 /// Where a log begins, and its lines.

@@ -5,13 +5,15 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use super::super::exit::{Exit, Failure};
-use super::super::judged::Judged;
+use super::super::running::Console;
 use super::super::{screen, trace};
 use super::{Format, Replay};
 use crate::cli::load;
 use crate::ids::JobId;
 use crate::report::words;
 use crate::scenario::{ActionLog, LogLine, NetworkHead, Overrides};
+use crate::trace::Run;
+use crate::trace::judged::Judged;
 use crate::verify::fuzz::chance;
 use crate::verify::fuzz::plan::{Action, Kind, Network, Plan};
 use crate::verify::fuzz::trial::{self, Trial};
@@ -59,7 +61,7 @@ pub(super) fn replay(replay: &Replay, log: &ActionLog, head: NetworkHead) -> Res
             screen::print(&(law + &plan.log(&scenario, &set)))?;
         }
         Some(Format::Animation) => {
-            trace::film::animate(&loaded, replay.job.map(JobId))?;
+            trace::animate(&Run::new(&loaded, &Console), replay.job.map(JobId))?;
         }
         Some(Format::Chart(format)) => replay.show(&Judged::new(&loaded, &trial), format)?,
     }

@@ -5,7 +5,7 @@ use std::io::Write as _;
 use super::super::callers::Calls;
 use super::super::exit::Failure;
 use super::super::folder::Folder;
-use super::super::trace::film;
+use super::super::running::Console;
 use super::stories;
 use crate::record::Results;
 use crate::record::course::{Course, Run};
@@ -16,6 +16,7 @@ use crate::report::page::run::{self, Expected, Report};
 use crate::report::page::{self, FILE};
 use crate::report::words;
 use crate::scenario::Scenario;
+use crate::trace::{self, film};
 use crate::verify::expect;
 
 /// Writes the page and what belongs to it, with another page beside it; the names of the files.
@@ -46,7 +47,7 @@ pub(super) fn write(
         folder.write(&name, &|mut out| Ok(out.write_all(svg.as_bytes())?))?;
         files.push(name);
     }
-    if let Some(film) = film::page(scenario, None)? {
+    if let Some(film) = film::page(&trace::Run::new(scenario, &Console), None)? {
         folder.write(page::film::FILE, &|mut out| Ok(out.write_all(film.as_bytes())?))?;
         files.push(page::film::FILE.to_owned());
     }

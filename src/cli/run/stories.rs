@@ -4,8 +4,6 @@ use std::cell::RefCell;
 
 use super::super::exit::Failure;
 use super::super::running;
-use super::super::trace::news::{Listener, News, Watch};
-use super::super::trace::story::Teller;
 use crate::ids::JobId;
 use crate::record::causes::Reckoning;
 use crate::record::course::Remarkable;
@@ -13,6 +11,8 @@ use crate::report::story::{self, Sentence};
 use crate::report::words::At;
 use crate::scenario::Scenario;
 use crate::simulation::TraceEvent;
+use crate::trace::news::{Listener, News, Watch};
+use crate::trace::story::Teller;
 use crate::units::{Span, Time};
 
 /// Lines of a story, at most.

@@ -1,12 +1,12 @@
 //! Names the fax that shows why a run is not as expected, and tells its story.
 
 use super::super::exit::Failure;
-use super::super::running;
-use super::super::trace::{self, Run, story};
+use super::super::running::{self, Console};
 use super::cases::Subject;
 use super::judge::arguments;
 use crate::ids::JobId;
 use crate::scenario::{Claim, Comparison, Scenario};
+use crate::trace::{Run, picture, story};
 use crate::units::Time;
 use crate::verify::suspect::Search;
 
@@ -44,13 +44,14 @@ impl Wrong<'_> {
 
     /// The sequence chart of this fax, if it is not too large.
     pub(super) fn chart(&self, job: JobId) -> Result<Option<String>, Failure> {
-        Ok(trace::draw(&Run(&self.scenario()), Some(job))?.whole())
+        Ok(picture::draw(&Run::new(&self.scenario(), &Console), Some(job))?.whole())
     }
 
     /// This fax.
     pub(super) fn tell(&self, job: JobId) -> Result<String, Failure> {
         let scenario = self.scenario();
-        let lines = story::lines(&Run(&scenario), Some(job), scenario.known_start())?;
+        let lines =
+            story::lines(&Run::new(&scenario, &Console), Some(job), scenario.known_start())?;
         let options = self.subject.options(self.variant);
         let arguments = arguments(&self.subject.file, self.seed, &options);
         let mut told = vec![format!(

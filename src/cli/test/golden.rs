@@ -5,15 +5,16 @@ use std::fs;
 use std::path::Path;
 
 use super::super::exit::Failure;
+use super::super::running::Console;
 use super::cases::Subject;
 use super::find::{GOLDEN, LETTERS, STORY};
 use super::judge::Found;
 use super::lines::difference;
 use super::plan::{self, Ran};
-use crate::cli::trace;
 use crate::record::revision::REVISION;
 use crate::record::verdict::Verdict;
 use crate::report::words;
+use crate::trace::{self, Run};
 use crate::units::Time;
 use crate::verify::golden::{Account, Difference, Kept, Seen};
 use crate::verify::letters::{self, Letter};
@@ -119,7 +120,8 @@ pub(super) fn story(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found, 
     if before != now {
         // The file may be as `trace` prints it: with times of day, and with timed calls told when they begin.
         let scenario = subject.scenario(None);
-        let printed = trace::story::lines(&trace::Run(scenario), None, scenario.known_start())?;
+        let printed =
+            trace::story::lines(&Run::new(scenario, &Console), None, scenario.known_start())?;
         let common = |lines: &[String]| {
             lines.iter().zip(&before).take_while(|(one, other)| one == other).count()
         };

@@ -20,13 +20,14 @@ use clap::Args;
 
 use super::exit::{Exit, Failure};
 use super::reporting::{Report, ReportArguments};
-use super::trace::{self, Run};
+use super::running::Console;
 use super::{examples, options, screen};
 use crate::ordering::CollectByInsertion as _;
 use crate::record::verdict::{Check, Verdict, full_name, is_of};
 use crate::report::junit;
 use crate::report::origin::Command;
 use crate::report::page::checks as page;
+use crate::trace::{Run, picture};
 use cases::Subject;
 use fax::Wrong;
 pub(super) use find::LETTERS;
@@ -266,7 +267,7 @@ fn charts(
             _ if check.verdict != Verdict::Failed || charts.len() == CHARTS => None,
             Some((variant, seed, job)) => Wrong { subject, variant, seed }.chart(job)?,
             None if is_record && drawn.insert(&check.file) => {
-                trace::draw(&Run(subject.scenario(None)), None)?.whole()
+                picture::draw(&Run::new(subject.scenario(None), &Console), None)?.whole()
             }
             None => None,
         };

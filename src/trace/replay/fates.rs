@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use super::super::trace::rows::Fate;
 use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::simulation::Departure;
+use crate::trace::rows::Fate;
 use crate::verify::world::{Client, Mail, Parcel, Transfer, World};
 
 /// What a message is known by: sender, receiver, letter, job.

@@ -14,15 +14,15 @@ use crate::units::Time;
 
 /// Something that happens.
 #[derive(Clone, Debug)]
-pub(in crate::cli) struct News<'s> {
-    pub(in crate::cli) at: Time,
-    pub(in crate::cli) what: TraceEvent,
+pub(crate) struct News<'s> {
+    pub(crate) at: Time,
+    pub(crate) what: TraceEvent,
     /// What a story says of it, if anything.
-    pub(in crate::cli) said: Option<Sentence<'s>>,
+    pub(crate) said: Option<Sentence<'s>>,
 }
 
 /// Makes something of what happens.
-pub(in crate::cli) trait Listener<'s> {
+pub(crate) trait Listener<'s> {
     /// The next thing happens.
     fn hear(&mut self, news: &News<'s>);
 
@@ -53,21 +53,21 @@ impl<'s, A: Listener<'s>, B: Listener<'s>> Listener<'s> for (A, B) {
 }
 
 /// Watches a run for a listener.
-pub(in crate::cli) struct Watch<'s, L> {
+pub(crate) struct Watch<'s, L> {
     scene: Scene<'s>,
     /// Faxes in calls that were told of when the call began; `None` if each is told when its first page leaves.
     announced: Option<HashSet<JobId>>,
-    pub(in crate::cli) listener: L,
+    pub(crate) listener: L,
 }
 
 impl<'s, L> Watch<'s, L> {
     /// Each message is told when it leaves. Stored stories have this form.
-    pub(in crate::cli) fn new(scenario: &'s Scenario, listener: L) -> Self {
+    pub(crate) fn new(scenario: &'s Scenario, listener: L) -> Self {
         Self { scene: Scene::new(scenario), announced: None, listener }
     }
 
     /// The same, but a fax whose call has a given length is told of when that call begins.
-    pub(in crate::cli) fn for_reading(scenario: &'s Scenario, listener: L) -> Self {
+    pub(crate) fn for_reading(scenario: &'s Scenario, listener: L) -> Self {
         Self { announced: Some(HashSet::new()), ..Self::new(scenario, listener) }
     }
 }

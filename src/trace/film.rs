@@ -3,10 +3,9 @@
 use std::borrow::Cow;
 use std::cell::RefCell;
 
-use super::super::exit::{Exit, Failure};
-use super::super::{running, screen};
 use super::news::{Listener, News, Watch};
 use super::story::Teller;
+use super::{Run, TraceError};
 use crate::ids::{JobId, ServerId};
 use crate::ordering::StableSort as _;
 use crate::protocol::{CallResult, Message, Node, Part, Purpose, Way};
@@ -29,45 +28,39 @@ const DRAINED: &str = "▲ draining";
 const CONGESTED: &str = "▲ congested";
 
 /// Plays the run and makes the page of its film, or of what is about one job; none where there are too many servers.
-pub(in crate::cli) fn page(
-    scenario: &Scenario,
-    job: Option<JobId>,
-) -> Result<Option<String>, Failure> {
-    let film = film(scenario, job)?;
+pub(crate) fn page(run: &Run<'_>, job: Option<JobId>) -> Result<Option<String>, TraceError> {
+    let film = film(run, job)?;
     Ok(film.map(|film| page::film::html(&film)))
 }
 
-/// Plays the run and writes it as a picture that plays; how many things move in it.
-pub(in crate::cli) fn animate(scenario: &Scenario, job: Option<JobId>) -> Result<u64, Failure> {
-    let too_large = |what: String| {
-        let message = format!(
-            "{what}; choose one job with --job, shorten the run with --set length=..., or use --report"
-        );
-        Failure::new(Exit::Usage, message)
-    };
-    let Some(film) = film(scenario, job)? else {
-        return Err(too_large(format!("an animation can show at most {SERVERS} servers")));
-    };
+/// A film as an SVG that plays.
+pub(crate) struct Animation {
+    /// The number of things that move in it.
+    pub(crate) moves: u64,
+    pub(crate) svg: String,
+}
+
+/// Plays the run and makes a picture of it that plays; none where nothing moves.
+pub(crate) fn animate(run: &Run<'_>, job: Option<JobId>) -> Result<Option<Animation>, TraceError> {
+    let film = film(run, job)?.ok_or(TraceError::TooManyServers { max: SERVERS })?;
     if film.moves.is_empty() {
-        return Ok(0);
+        return Ok(None);
     }
-    let (count, most) = (film.moves.len(), film::MOST);
-    let Some(picture) = film::animation(&film) else {
-        let what = format!("{count} messages are too many for an animation (at most {most})");
-        return Err(too_large(what));
-    };
-    screen::print(&picture).map(|()| count as u64)
+    let (count, max) = (film.moves.len(), film::MOST);
+    let svg = film::animation(&film).ok_or(TraceError::TooManyMessages { count, max })?;
+    Ok(Some(Animation { moves: count as u64, svg }))
 }
 
 /// Plays the run and films it.
-fn film(scenario: &Scenario, job: Option<JobId>) -> Result<Option<Film<'_>>, Failure> {
+fn film<'s>(run: &Run<'s>, job: Option<JobId>) -> Result<Option<Film<'s>>, TraceError> {
+    let scenario = run.scenario;
     if scenario.sites().len() > SERVERS {
         return Ok(None);
     }
     let camera = RefCell::new(Camera::new(scenario, job));
     let teller = Teller::new(job, |at, said: &Sentence<'_>| camera.borrow_mut().say(at, said));
     let mut watch = Watch::new(scenario, (teller, &camera));
-    running::look_at_all(scenario, &mut watch, &mut |run| camera.borrow_mut().look(run))?;
+    run.look_at_all(&mut watch, &mut |run| camera.borrow_mut().look(run))?;
     watch.listener.0.finish();
     Ok(Some(camera.into_inner().finish()))
 }

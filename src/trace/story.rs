@@ -4,11 +4,8 @@
 use std::collections::VecDeque;
 use std::io::Write;
 
-use super::super::exit::Failure;
-use super::super::running::Trouble;
-use super::super::screen;
-use super::Play;
 use super::news::{Listener, News};
+use super::{Play, TraceError, WriteErrorSlot};
 use crate::ids::JobId;
 use crate::record::causes::{End, Reckoning};
 use crate::report::story::{self, JobNews, Sentence};
@@ -20,38 +17,41 @@ pub(super) const SOON: Span = Span::from_secs(1);
 
 /// Plays and writes the story, of one job where one is given; how many sentences it has of those
 /// asked for.
-pub(super) fn write<P: Play>(play: &P, job: Option<JobId>) -> Result<u64, Failure> {
-    let trouble = Trouble::default();
-    let mut out = screen::stream();
+pub(crate) fn write<P: Play>(
+    play: &P,
+    job: Option<JobId>,
+    out: &mut dyn Write,
+) -> Result<u64, TraceError> {
+    let trouble = WriteErrorSlot::default();
     let write = |at, said: &Sentence<'_>| {
         if let Err(error) = writeln!(out, "{}", story::line_by_clock(play.start(), P::at(at), said))
         {
-            trouble.borrow_mut().get_or_insert_with(|| Failure::printing(&error));
+            trouble.borrow_mut().get_or_insert(error);
         }
     };
     let mut teller = Teller::new(job, write);
     play.tell(&mut teller, &trouble)?;
     let told = teller.finish();
-    let flushed = out.flush().map_err(|error| Failure::printing(&error));
-    trouble.take().map_or(flushed, Err).map(|()| told)
+    let flushed = out.flush();
+    trouble.take().map_or(flushed, Err).map(|()| told).map_err(TraceError::Write)
 }
 
 /// The story, of one job where one is given. It has weekdays and times of day with a `start`: so long after a Monday's midnight.
-pub(in crate::cli) fn lines<P: Play>(
+pub(crate) fn lines<P: Play>(
     play: &P,
     job: Option<JobId>,
     start: Option<Span>,
-) -> Result<Vec<String>, Failure> {
+) -> Result<Vec<String>, TraceError> {
     let mut lines = Vec::new();
     let hear = |at, said: &Sentence<'_>| lines.push(story::line_by_clock(start, P::at(at), said));
     let mut teller = Teller::new(job, hear);
-    play.tell(&mut teller, &Trouble::default())?;
+    play.tell(&mut teller, &WriteErrorSlot::default())?;
     teller.finish();
     Ok(lines)
 }
 
 /// Tells a run: each sentence with its instant, in order.
-pub(in crate::cli) struct Teller<'r, F> {
+pub(crate) struct Teller<'r, F> {
     /// The only job that is told of.
     job: Option<u32>,
     /// Sentences that may still change, and since when.
@@ -90,7 +90,7 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Listener<'r> for Teller<'r, F> {
 
 impl<'r, F: FnMut(Time, &Sentence<'r>)> Teller<'r, F> {
     /// Tells this as well, if it is about what was asked for.
-    pub(in crate::cli) fn say(&mut self, now: Time, sentence: Sentence<'r>) {
+    pub(crate) fn say(&mut self, now: Time, sentence: Sentence<'r>) {
         self.tell(Some(now));
         let about = sentence.job();
         let concerns = about == self.job || about.is_none() && !sentence.is_of_all_jobs();
@@ -100,7 +100,7 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Teller<'r, F> {
     }
 
     /// Tells of one job where one is given, and of all otherwise.
-    pub(in crate::cli) fn new(job: Option<JobId>, hear: F) -> Self {
+    pub(crate) fn new(job: Option<JobId>, hear: F) -> Self {
         Self {
             job: job.map(|job| job.0),
             recent: VecDeque::new(),
@@ -112,7 +112,7 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Teller<'r, F> {
     }
 
     /// Tells the rest, after the run; how many lines there were of those asked for.
-    pub(in crate::cli) fn finish(mut self) -> u64 {
+    pub(crate) fn finish(mut self) -> u64 {
         self.tell(None);
         self.told
     }

@@ -3,9 +3,9 @@
 
 use std::collections::VecDeque;
 
+use super::cast::name;
 use super::news::{Listener, News};
 use super::story::SOON;
-use crate::cli::cast::name;
 use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::report::sequence::Sign;
@@ -17,7 +17,7 @@ use crate::units::Time;
 
 /// A row of a chart.
 #[derive(Clone, Debug)]
-pub(in crate::cli) enum Row {
+pub(crate) enum Row {
     /// A message leaves.
     Message(Departure, Fate),
     /// Something else happens.
@@ -30,7 +30,7 @@ pub(in crate::cli) enum Row {
 
 /// What becomes of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum Fate {
+pub(crate) enum Fate {
     /// It arrives in time.
     Usual,
     /// It arrives in this step.
@@ -43,7 +43,7 @@ pub(in crate::cli) enum Fate {
 
 /// Something that happens and is no message.
 #[derive(Clone, Debug)]
-pub(in crate::cli) struct Mark {
+pub(crate) struct Mark {
     /// The job that it is about; none where it is the network's.
     about: Option<JobId>,
     /// To whom; to none of those who have a lifeline, where it happens to a LAN or a bridge.
@@ -54,7 +54,7 @@ pub(in crate::cli) struct Mark {
 
 /// A state of a server begins or ends.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::cli) struct Change {
+pub(crate) struct Change {
     about: Option<JobId>,
     pub(super) on: Node,
     pub(super) state: State,
@@ -63,7 +63,7 @@ pub(in crate::cli) struct Change {
 
 impl Row {
     /// What is said of somebody.
-    pub(in crate::cli) fn mark(on: Option<Node>, sentence: &Sentence<'_>) -> Self {
+    pub(crate) fn mark(on: Option<Node>, sentence: &Sentence<'_>) -> Self {
         let is_timer = matches!(
             sentence,
             Sentence::Job(_, JobNews::TimerOver(..))
@@ -97,13 +97,13 @@ impl Row {
     }
 
     /// Whether it is wanted where only `job` is shown, if one is given.
-    pub(in crate::cli) fn is_wanted(&self, job: Option<JobId>) -> bool {
+    pub(crate) fn is_wanted(&self, job: Option<JobId>) -> bool {
         job.is_none() || self.about() == job || self.is_of_network()
     }
 }
 
 /// Makes rows of a run.
-pub(in crate::cli) struct Rows<'r, 's> {
+pub(crate) struct Rows<'r, 's> {
     scenario: &'s Scenario,
     job: Option<JobId>,
     see: &'r mut dyn FnMut(Time, &Row),
@@ -123,7 +123,7 @@ pub(in crate::cli) struct Rows<'r, 's> {
 impl<'r, 's> Rows<'r, 's> {
     /// Rows of a run, or those about one job and what happens to the network meanwhile. Where it
     /// `needs_message` there are none without a message.
-    pub(in crate::cli) fn new(
+    pub(crate) fn new(
         scenario: &'s Scenario,
         job: Option<JobId>,
         needs_message: bool,
@@ -142,7 +142,7 @@ impl<'r, 's> Rows<'r, 's> {
     }
 
     /// Makes the last rows, after the run; when the last was.
-    pub(in crate::cli) fn finish(mut self) -> Time {
+    pub(crate) fn finish(mut self) -> Time {
         self.settle(None);
         self.last
     }
@@ -283,7 +283,7 @@ const fn place(happening: &TraceEvent) -> Option<Place> {
 }
 
 /// The states of servers that begin or end with it.
-pub(in crate::cli) fn changes(happening: &TraceEvent) -> Vec<Change> {
+pub(crate) fn changes(happening: &TraceEvent) -> Vec<Change> {
     let change = |about, on, state, begins| {
         let on = Node::Server(on);
         Change { about, on, state, begins }

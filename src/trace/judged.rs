@@ -2,12 +2,10 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use super::exit::Failure;
-use super::running::Trouble;
-use super::trace::Play;
-use super::trace::news::Watch;
-use super::trace::rows::{Row, Rows};
-use super::trace::story::Teller;
+use super::news::Watch;
+use super::rows::{Row, Rows};
+use super::story::Teller;
+use super::{Play, TraceError, WriteErrorSlot};
 use crate::ids::JobId;
 use crate::report::invariants;
 use crate::report::story::{NetworkNews, Sentence};
@@ -18,7 +16,7 @@ use crate::units::Time;
 use crate::verify::fuzz::trial::Trial;
 
 /// A run that is judged.
-pub(super) struct Judged<'s> {
+pub(crate) struct Judged<'s> {
     scenario: &'s Scenario,
     /// When it is over.
     end: Time,
@@ -28,7 +26,7 @@ pub(super) struct Judged<'s> {
 
 impl<'s> Judged<'s> {
     /// The run of a scenario of which this has come.
-    pub(super) fn new(scenario: &'s Scenario, trial: &Trial) -> Self {
+    pub(crate) fn new(scenario: &'s Scenario, trial: &Trial) -> Self {
         let broken = trial.broken.as_ref().map(|it| invariants::violation(it.law, &it.what));
         Self { scenario, end: trial.end, broken }
     }
@@ -59,7 +57,7 @@ impl Play for Judged<'_> {
         job: Option<JobId>,
         see: &mut dyn FnMut(Time, &Row),
         wanted: &dyn Fn() -> bool,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), TraceError> {
         let mut rows = Rows::new(self.scenario, job, false, see);
         self.run(&mut Watch::new(self.scenario, &mut rows), wanted);
         let last = rows.finish();
@@ -72,8 +70,8 @@ impl Play for Judged<'_> {
     fn tell<'t>(
         &'t self,
         teller: &mut Teller<'t, impl FnMut(Time, &Sentence<'t>)>,
-        trouble: &Trouble,
-    ) -> Result<(), Failure> {
+        trouble: &WriteErrorSlot,
+    ) -> Result<(), TraceError> {
         let mut watch = Watch::new(self.scenario, &mut *teller);
         self.run(&mut watch, &|| trouble.borrow().is_none());
         if let Some(law) = &self.broken {

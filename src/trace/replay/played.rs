@@ -3,24 +3,22 @@
 
 use std::fmt::Write as _;
 
-use super::super::exit::Failure;
-use super::super::running::Trouble;
-use super::super::trace::Play;
-use super::super::trace::news::Watch;
-use super::super::trace::rows::{Fate, Row, changes};
-use super::super::trace::story::Teller;
 use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::report::story::{NetworkNews, Scene, Sentence, sentence};
 use crate::report::words::At;
 use crate::scenario::{self, Overrides, Scenario};
 use crate::simulation::{Departure, Observer as _, TraceEvent};
+use crate::trace::news::Watch;
+use crate::trace::rows::{Fate, Row, changes};
+use crate::trace::story::Teller;
+use crate::trace::{Play, TraceError, WriteErrorSlot};
 use crate::units::{NANOS_PER_SECOND, Time};
 use crate::verify::world::Setting;
 
 /// Something that happens, in the step of this number.
 #[derive(Clone, Debug)]
-pub(super) struct Entry<'s> {
+pub(crate) struct Entry<'s> {
     pub(super) step: u32,
     pub(super) what: What<'s>,
 }
@@ -37,7 +35,7 @@ pub(super) enum What<'s> {
 }
 
 /// What happens in a replay.
-pub(super) struct Played<'s> {
+pub(crate) struct Played<'s> {
     scenario: &'s Scenario,
     entries: Vec<Entry<'s>>,
     /// The law that is broken in the end.
@@ -46,7 +44,7 @@ pub(super) struct Played<'s> {
 
 /// A scenario with so many servers, each with its terminal, a facsimile, and the queue where there is
 /// one: for their names.
-pub(super) fn scenario(title: &str, &Setting { servers, ref rules, .. }: &Setting) -> Scenario {
+pub(crate) fn scenario(title: &str, &Setting { servers, ref rules, .. }: &Setting) -> Scenario {
     let mut text = "length = \"1 s\"\n[lans.lan]\n[facsimiles.f0]\n".to_owned();
     if rules.have_queue() {
         let _ = writeln!(text, "[queues.s{servers}]");
@@ -61,7 +59,7 @@ pub(super) fn scenario(title: &str, &Setting { servers, ref rules, .. }: &Settin
 }
 
 impl<'s> Played<'s> {
-    pub(super) fn new(
+    pub(crate) fn new(
         scenario: &'s Scenario,
         entries: Vec<Entry<'s>>,
         broken: Option<String>,
@@ -101,7 +99,7 @@ impl Play for Played<'_> {
         job: Option<JobId>,
         see: &mut dyn FnMut(Time, &Row),
         wanted: &dyn Fn() -> bool,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), TraceError> {
         let mut scene = Scene::new(self.scenario);
         for Entry { step, what } in &self.entries {
             let now = Self::time(*step);
@@ -140,8 +138,8 @@ impl Play for Played<'_> {
     fn tell<'t>(
         &'t self,
         teller: &mut Teller<'t, impl FnMut(Time, &Sentence<'t>)>,
-        _: &Trouble,
-    ) -> Result<(), Failure> {
+        _: &WriteErrorSlot,
+    ) -> Result<(), TraceError> {
         let mut watch = Watch::new(self.scenario, &mut *teller);
         for Entry { step, what } in &self.entries {
             let now = Self::time(*step);

@@ -3,8 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use super::super::cast::name;
-use super::super::trace::rows::Fate;
 use super::fates::Fates;
 use super::played::{Entry, What};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
@@ -15,6 +13,8 @@ use crate::protocol::{
 use crate::report::story::{JobNews, NetworkNews, Sentence, timer};
 use crate::scenario::{self, Scenario};
 use crate::simulation::{Departure, TraceEvent};
+use crate::trace::cast::name;
+use crate::trace::rows::Fate;
 use crate::units::Octets;
 use crate::verify::replay::Watch;
 use crate::verify::world::{Action, Call, Client, Journey, Mail, PAUSE, Parcel, World};
@@ -23,7 +23,7 @@ use crate::verify::world::{Action, Call, Client, Journey, Mail, PAUSE, Parcel, W
 const FACSIMILE: Node = Node::Facsimile(FacsimileId(0));
 
 /// Collects what happens.
-pub(super) struct Entries<'s> {
+pub(crate) struct Entries<'s> {
     scenario: &'s Scenario,
     all: Vec<Entry<'s>>,
     /// The number of the action that happens; the first is 1.
@@ -67,7 +67,7 @@ impl Before {
 
 impl<'s> Entries<'s> {
     /// Nothing has happened.
-    pub(super) fn new(scenario: &'s Scenario) -> Self {
+    pub(crate) fn new(scenario: &'s Scenario) -> Self {
         Self {
             scenario,
             all: Vec::new(),
@@ -81,7 +81,7 @@ impl<'s> Entries<'s> {
     }
 
     /// All that has happened.
-    pub(super) fn all(self) -> Vec<Entry<'s>> {
+    pub(crate) fn all(self) -> Vec<Entry<'s>> {
         let (mut all, mut fates) = (self.all, self.fates.all().into_iter());
         for Entry { what, .. } in &mut all {
             if let What::Message(_, fate) = what {

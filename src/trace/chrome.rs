@@ -6,11 +6,9 @@ use std::io::{self, Write};
 
 use serde_json::{Value as Json, json};
 
-use super::super::cast::name;
-use super::super::exit::Failure;
-use super::super::running::{self, Trouble};
-use super::super::screen;
+use super::cast::name;
 use super::news::{Listener, News, Watch};
+use super::{Run, TraceError, WriteErrorSlot};
 use crate::ids::JobId;
 use crate::protocol::{CallEnd, Node, Way};
 use crate::scenario::{Part, Scenario};
@@ -18,15 +16,19 @@ use crate::simulation::{CallOver, Departure, TraceEvent};
 use crate::units::Time;
 
 /// Plays the run and writes it, or what is about one job; how many calls and messages there were.
-pub(super) fn write(scenario: &Scenario, job: Option<JobId>) -> Result<u64, Failure> {
-    let trouble = Trouble::default();
-    let out = screen::stream();
+pub(crate) fn write(
+    run: &Run<'_>,
+    job: Option<JobId>,
+    out: &mut dyn Write,
+) -> Result<u64, TraceError> {
+    let scenario = run.scenario;
+    let trouble = WriteErrorSlot::default();
     let mut events = Events { scenario, job, out, count: 0, trouble: &trouble };
     let begun = events.out.write_all(b"[\n").and_then(|()| events.names());
-    begun.map_err(|error| Failure::printing(&error))?;
-    running::play(scenario, &mut Watch::new(scenario, &mut events), &trouble)?;
+    begun.map_err(TraceError::Write)?;
+    run.play(&mut Watch::new(scenario, &mut events), &trouble)?;
     let ended = events.out.write_all(b"{}]\n").and_then(|()| events.out.flush());
-    ended.map_err(|error| Failure::printing(&error))?;
+    ended.map_err(TraceError::Write)?;
     Ok(events.count)
 }
 
@@ -36,7 +38,7 @@ struct Events<'r, W> {
     job: Option<JobId>,
     out: W,
     count: u64,
-    trouble: &'r Trouble,
+    trouble: &'r WriteErrorSlot,
 }
 
 /// The number of the process that stands for a part.
@@ -172,7 +174,7 @@ impl<W: Write> Listener<'_> for Events<'_, W> {
             _ => Ok(()),
         };
         if let Err(error) = written {
-            self.trouble.borrow_mut().get_or_insert_with(|| Failure::printing(&error));
+            self.trouble.borrow_mut().get_or_insert(error);
         }
     }
 }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::super::cast::Cast;
+use super::cast::Cast;
 use super::rows::{Change, Fate, Mark, Row};
 use crate::ordering::StableSort as _;
 use crate::protocol::Way;
@@ -174,12 +174,12 @@ fn arrow(cast: &Cast<'_>, at: At, departure: &Departure, fate: Fate) -> Arrow {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cli::trace::rows::changes;
     use crate::ids::{JobId, ServerId};
     use crate::protocol::Node;
     use crate::report::story::{NetworkNews, Sentence};
     use crate::scenario::{self, Overrides, Part};
     use crate::simulation::{Caller, TraceEvent};
+    use crate::trace::rows::changes;
     use crate::units::{NANOS_PER_SECOND, Time};
 
     const S0: ServerId = ServerId(0);
