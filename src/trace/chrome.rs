@@ -8,9 +8,9 @@ use serde_json::{Value as Json, json};
 
 use super::cast::name;
 use super::news::{Listener, News, Watch};
-use super::{Run, TraceError, WriteErrorSlot};
+use super::{Run, TraceError, WriteErrorSlot, ends};
 use crate::ids::JobId;
-use crate::protocol::{CallEnd, Node, Way};
+use crate::protocol::{CallEnd, Node};
 use crate::scenario::{Part, Scenario};
 use crate::simulation::{CallOver, Departure, TraceEvent};
 use crate::units::Time;
@@ -93,16 +93,12 @@ impl<W: Write> Events<'_, W> {
     }
 
     fn message(&mut self, now: Time, departure: &Departure) -> io::Result<()> {
-        let Departure { from, to, way, message, .. } = departure;
+        let Departure { from, message, .. } = departure;
         if !self.is_wanted(message.job()) {
             return Ok(());
         }
         self.count += 1;
-        let way = match way {
-            Way::Lan => "lan",
-            Way::Pstn => "pstn",
-        };
-        let to = name(self.scenario, *to);
+        let (_, to, way) = ends(self.scenario, departure);
         self.put(&json!({
             "ph": "i", "s": "t", "pid": process(*from), "tid": MESSAGES, "ts": micros(now),
             "name": format!("{} {message}", message.letter()),

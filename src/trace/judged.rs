@@ -62,7 +62,7 @@ impl Play for Judged<'_> {
         self.run(&mut Watch::new(self.scenario, &mut rows), wanted);
         let last = rows.finish();
         if let Some(law) = &self.broken {
-            see(last, &Row::Closing(format!("Violated: {law}.")));
+            see(last, &Row::violation(law));
         }
         Ok(())
     }

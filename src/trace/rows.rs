@@ -77,6 +77,11 @@ impl Row {
         })
     }
 
+    /// The closing row of a run or replay that violates an invariant.
+    pub(super) fn violation(law: &str) -> Self {
+        Self::Closing(format!("Violated: {law}."))
+    }
+
     fn about(&self) -> Option<JobId> {
         match self {
             Self::Message(departure, _) => departure.message.job(),

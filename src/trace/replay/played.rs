@@ -130,7 +130,7 @@ impl Play for Played<'_> {
             }
         }
         if let Some(law) = &self.broken {
-            see(self.last(), &Row::Closing(format!("Violated: {law}.")));
+            see(self.last(), &Row::violation(law));
         }
         Ok(())
     }
