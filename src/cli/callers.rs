@@ -1,11 +1,9 @@
 //! The calls that hear busy, told beside what is asked of documents that are blocked: where callers dial again, few faxes
 //! are blocked and many calls are.
 
-use std::ops::Add;
-
 use super::study::Place;
-use crate::record::metrics::Value;
 use crate::record::study::{Measured, Plan};
+use crate::report::busy_calls::{Calls, Heard};
 use crate::report::words;
 use crate::scenario::Scenario;
 use crate::study_store::journal::Journal;
@@ -13,73 +11,6 @@ use crate::study_store::journal::Journal;
 /// Measures that are told of beside others that are asked for.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Beside(Vec<Calls>);
-
-/// A measure of calls.
-#[derive(Clone, Debug)]
-pub(super) struct Calls {
-    /// The measure beside which it is told.
-    pub(super) asked: String,
-    /// What share of the calls hears busy.
-    pub(super) busy: String,
-    /// How many calls there are.
-    made: String,
-}
-
-/// Calls of some runs.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Heard {
-    busy: f64,
-    made: f64,
-    runs: u32,
-}
-
-impl Heard {
-    /// Of one run: the share that heard busy, and all.
-    fn new([busy, made]: [Option<f64>; 2]) -> Option<Self> {
-        let made = made.filter(|made| *made > 0.0)?;
-        Some(Self { busy: busy? * made, made, runs: 1 })
-    }
-
-    pub(super) fn share(&self) -> f64 {
-        self.busy / self.made
-    }
-
-    /// Such as "29.4 % of calls get a busy signal, 363 of 1234 per run".
-    pub(super) fn in_words(&self) -> String {
-        let [busy, made] = [self.busy, self.made].map(|it| words::count(it / f64::from(self.runs)));
-        let share = words::share(self.share());
-        format!("{share} of calls get a busy signal, {busy} of {made} per run")
-    }
-}
-
-impl Add for Heard {
-    type Output = Self;
-
-    fn add(self, other: Self) -> Self {
-        let [busy, made] = [self.busy + other.busy, self.made + other.made];
-        Self { busy, made, runs: self.runs + other.runs }
-    }
-}
-
-impl Calls {
-    /// Beside this measure, where its callers dial again.
-    pub(super) fn beside(asked: &str, scenario: &Scenario) -> Option<Self> {
-        let busy = scenario.calls_beside(asked)?;
-        let made = format!("{}made", busy.strip_suffix("busy")?);
-        Some(Self { asked: asked.to_owned(), busy, made })
-    }
-
-    /// What a claim of a scenario is told with, after what was seen.
-    pub(super) fn after(&self, heard: &Heard) -> String {
-        format!("; {} ({})", heard.in_words(), self.busy)
-    }
-
-    /// In a run with these values.
-    pub(super) fn in_run(&self, values: &[Value]) -> Option<Heard> {
-        let value = |name: &String| values.iter().find(|value| value.name == *name)?.value;
-        Heard::new([&self.busy, &self.made].map(value))
-    }
-}
 
 impl Beside {
     /// Beside these measures.

@@ -3,6 +3,7 @@
 
 pub(crate) mod answer;
 pub(crate) mod better;
+pub(crate) mod busy_calls;
 pub mod comparison;
 pub mod csv;
 pub mod figure;

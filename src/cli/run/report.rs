@@ -2,7 +2,6 @@
 
 use std::io::Write as _;
 
-use super::super::callers::Calls;
 use super::super::exit::Failure;
 use super::super::folder::Folder;
 use super::super::running::Console;
@@ -10,6 +9,7 @@ use super::stories;
 use crate::record::Results;
 use crate::record::course::{Course, Run};
 use crate::record::day::Day;
+use crate::report::busy_calls::Calls;
 use crate::report::csv;
 use crate::report::origin::Command;
 use crate::report::page::run::{self, Expected, Report};

@@ -3,7 +3,6 @@
 
 use std::time::{Duration, Instant};
 
-use super::super::callers::Calls;
 use super::super::exit::Failure;
 use super::super::screen;
 use super::cases::{About, Case, Subject, What};
@@ -12,6 +11,7 @@ use super::golden;
 use super::plan::{Ran, Runs, seeds};
 use crate::ids::JobId;
 use crate::record::verdict::{Check, Exact, Verdict};
+use crate::report::busy_calls::Calls;
 use crate::report::words::{self, quoted};
 use crate::scenario::{Claim, Comparison, Problem};
 use crate::statistics::interval::{Interval, Mean};

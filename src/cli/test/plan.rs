@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use super::super::callers::{Calls, Heard};
 use super::super::exit::Failure;
 use super::super::running;
 use super::cases::{About, Subject, What};
 use crate::ordering::CollectByInsertion as _;
+use crate::report::busy_calls::{Calls, Heard};
 use crate::report::story::{self, Sentence};
 use crate::report::words::At;
 use crate::scenario::Scenario;
