@@ -33,6 +33,7 @@
 //! | [`report`] | tables, CSV, pages, figures, sequence charts, films, stories, JUnit | running anything |
 //! | `study_store` | the files of a study's folder: its description, journals of finished runs, results | the command line |
 //! | `trace` | charts, stories, films and Perfetto events, built from runs and replays | files, screens |
+//! | `test_runner` | finds scenarios and checks them against their expectations and golden records | the command line |
 //! | [`what_if`] | the simulator behind a page that answers to changes: texts in, texts out | files, clocks, browsers |
 //! | [`cli`] | one file a verb | |
 //!
@@ -132,6 +133,8 @@ mod storage;
 #[cfg(feature = "cli")]
 mod study_store;
 pub mod systems;
+#[cfg(feature = "cli")]
+mod test_runner;
 #[cfg(feature = "cli")]
 mod trace;
 pub mod units;

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 const UTILITIES: &str = "ordering";
 
 /// From the ground up: each room, and the rooms below it that it may use.
-const FLOORS: [(&str, &[&str]); 25] = [
+const FLOORS: [(&str, &[&str]); 26] = [
     (UTILITIES, &[]),
     ("units", &[]),
     ("ids", &[]),
@@ -73,6 +73,21 @@ const FLOORS: [(&str, &[&str]); 25] = [
         "trace",
         &["units", "ids", "protocol", "record", "scenario", "simulation", "verify", "report"],
     ),
+    (
+        "test_runner",
+        &[
+            "units",
+            "ids",
+            "statistics",
+            "record",
+            "scenario",
+            "simulation",
+            "verify",
+            "report",
+            "study_store",
+            "trace",
+        ],
+    ),
     ("what_if", &["units", "systems", "record", "scenario", "simulation", "experiment", "report"]),
     (
         "cli",
@@ -92,6 +107,7 @@ const FLOORS: [(&str, &[&str]); 25] = [
             "report",
             "study_store",
             "trace",
+            "test_runner",
             "what_if",
         ],
     ),

@@ -111,7 +111,17 @@ pub(super) fn all<T: Sync, A, R: Send>(
     what: &str,
     work: impl Fn(&T, &mut dyn FnMut(A) -> bool) -> Option<R> + Sync,
 ) -> Result<Vec<R>, Failure> {
-    listen_for_interrupts()?;
+    Ok(try_all(list, jobs, what, work)?)
+}
+
+/// Like [`all`], with the library's error type.
+pub(super) fn try_all<T: Sync, A, R: Send>(
+    list: &[T],
+    jobs: Option<NonZeroUsize>,
+    what: &str,
+    work: impl Fn(&T, &mut dyn FnMut(A) -> bool) -> Option<R> + Sync,
+) -> Result<Vec<R>, RunError> {
+    install_interrupt_handler()?;
     let steps = Steps::new(list.len(), what);
     let done = in_order::map(list, threads(jobs), |item| {
         let mut progress = |_| {
@@ -123,7 +133,7 @@ pub(super) fn all<T: Sync, A, R: Send>(
         done
     });
     steps.remove();
-    done.into_iter().collect::<Option<_>>().ok_or_else(Failure::interrupted)
+    done.into_iter().collect::<Option<_>>().ok_or(RunError::Interrupted)
 }
 
 /// Does work in which a panic is the breach of a law, and told as such, not by itself.

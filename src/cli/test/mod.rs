@@ -1,18 +1,12 @@
 //! `faxsim test`: are the runs of scenarios as they should be? What a scenario expects of them,
 //! and golden records of how they went.
 
-mod cases;
 mod failed;
-mod fax;
-mod find;
 mod github;
-mod golden;
-mod judge;
-mod lines;
-mod plan;
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -20,19 +14,16 @@ use clap::Args;
 
 use super::exit::{Exit, Failure};
 use super::reporting::{Report, ReportArguments};
-use super::running::Console;
-use super::{examples, options, screen};
-use crate::ordering::CollectByInsertion as _;
-use crate::record::verdict::{Check, Verdict, full_name, is_of};
+use super::running::{self, Console};
+use super::{examples, load, options, screen};
+use crate::record::verdict::{Check, Verdict};
 use crate::report::junit;
 use crate::report::origin::Command;
 use crate::report::page::checks as page;
-use crate::trace::{Run, picture};
-use cases::Subject;
-use fax::Wrong;
-pub(super) use find::LETTERS;
-use find::{GOLDEN, STORY};
-use judge::Fax;
+use crate::scenario::{Loaded, Overrides, Problem};
+use crate::simulation::Progress;
+use crate::test_runner::{self, Fax, GOLDEN, Host, LETTERS, Ran, STORY, Subject, TestError};
+use crate::trace::RunError;
 
 const EXAMPLES: &str = "  faxsim test office.toml
   faxsim test scenarios --junit results.xml
@@ -103,7 +94,10 @@ impl Test {
         }
         let command = self.command(&subjects);
         let report = self.report.begin(&command)?;
-        let (checks, times, faxes) = judge::all(&subjects, self.bless)?;
+        let (mut checks, times, faxes) = test_runner::run(&Console, &subjects, self.bless)?;
+        for check in &mut checks {
+            check.report = screen::in_own_name(&check.report).into_owned();
+        }
         let annotations =
             if is_set("GITHUB_ACTIONS") { github::annotations(&checks) } else { String::new() };
         screen::print(&(text(&checks) + &annotations))?;
@@ -129,24 +123,12 @@ impl Test {
     /// The scenarios with the checks that are wanted, and the names of all that there are in them.
     fn subjects(&self) -> Result<(Vec<Subject>, BTreeSet<String>), Failure> {
         let failed = if self.rerun_failed { Some(failed::names()?) } else { None };
-        let found = find::scenarios(&self.paths)?;
+        let found = test_runner::scenarios(&self.paths)?;
         let mut subjects: Vec<_> = found
             .iter()
-            .map(|found| Subject::new(found, self.bless, self.full, &self.set))
+            .map(|found| Subject::new(&Console, found, self.bless, self.full, &self.set))
             .collect();
-        let names: BTreeSet<_> = subjects.iter().flat_map(Subject::names).collect_by_insertion();
-        for Subject { file, loaded, cases, .. } in &mut subjects {
-            // Of a file in which one that failed says something else now, all are made.
-            let is_changed = |name: &String| is_of(file, name) && !names.contains(name);
-            let failed = failed.as_ref().filter(|failed| !failed.iter().any(is_changed));
-            cases.retain(|case| {
-                let name = full_name(file, &case.name);
-                // Nobody knows which checks there are in a file that can't be read.
-                (loaded.is_none() || self.filter.as_ref().is_none_or(|it| name.contains(it)))
-                    && failed.is_none_or(|failed| failed.contains(&name))
-            });
-        }
-        subjects.retain(|subject| !subject.cases.is_empty());
+        let names = test_runner::select(&mut subjects, self.filter.as_deref(), failed.as_ref());
         Ok((subjects, names))
     }
 
@@ -188,6 +170,38 @@ impl Test {
                 .to_owned(),
         };
         Failure::new(Exit::Vacuous, message)
+    }
+}
+
+impl Host for Console {
+    fn load(&self, path: &Path, overrides: &Overrides) -> Result<Loaded, Problem> {
+        load(path, overrides)
+    }
+
+    fn run_all(
+        &self,
+        count: usize,
+        run: &(dyn Fn(usize, Progress) -> Option<Ran> + Sync),
+    ) -> Result<Vec<Ran>, RunError> {
+        let numbers: Vec<_> = (0..count).collect();
+        running::try_all(&numbers, None, "runs", |&number, progress| run(number, progress))
+    }
+}
+
+impl From<TestError> for Failure {
+    fn from(error: TestError) -> Self {
+        match error {
+            TestError::Run(error) => error.into(),
+            TestError::Trace(error) => error.into(),
+            TestError::Read { path, error } => {
+                let message = match error.kind() {
+                    ErrorKind::NotFound => format!("{}: no such file or folder", path.display()),
+                    _ => format!("{} can't be read: {error}", path.display()),
+                };
+                Self::new(Exit::Usage, message)
+            }
+            TestError::Write { path, error } => Self::writing(&path, error),
+        }
     }
 }
 
@@ -240,43 +254,12 @@ fn write_report(
 ) -> Result<(), Failure> {
     report.add(page::CHECKS, &|out| page::csv(checks, out))?;
     report.add(page::EXACT, &|out| page::exact(checks, out))?;
-    let charts = charts(checks, faxes, subjects)?;
+    let charts = test_runner::charts(&Console, checks, faxes, subjects)?;
     for chart in &charts {
         report.add_text(&chart.file, &chart.svg)?;
     }
     let figures = page::figures(checks);
     report.finish(&figures, |made| page::html(checks, &sum(checks), (&charts, &figures), made))
-}
-
-/// Charts in a report, at most.
-const CHARTS: usize = 20;
-
-/// Sequence charts of what did not pass: of a run that is not as its first record has it, or of the fax that shows why it
-/// is not as expected; but of those that are too large to be drawn.
-fn charts(
-    checks: &[Check],
-    faxes: &[Option<Fax>],
-    subjects: &[Subject],
-) -> Result<Vec<page::Chart>, Failure> {
-    let mut charts: Vec<page::Chart> = Vec::new();
-    let mut drawn = BTreeSet::new();
-    for (check, fax) in checks.iter().zip(faxes) {
-        let Some(subject) = subjects.iter().find(|it| it.file == check.file) else { continue };
-        let is_record = [GOLDEN, STORY, LETTERS].contains(&check.name.as_str());
-        let svg = match *fax {
-            _ if check.verdict != Verdict::Failed || charts.len() == CHARTS => None,
-            Some((variant, seed, job)) => Wrong { subject, variant, seed }.chart(job)?,
-            None if is_record && drawn.insert(&check.file) => {
-                picture::draw(&Run::new(subject.scenario(None), &Console), None)?.whole()
-            }
-            None => None,
-        };
-        if let Some(svg) = svg {
-            let file = format!("run-{}.svg", charts.len() + 1);
-            charts.push(page::Chart { check: check.full_name(), svg, file });
-        }
-    }
-    Ok(charts)
 }
 
 /// Whether nothing is lost with what is in this file, if it is there.

@@ -6,7 +6,6 @@ use std::io::ErrorKind;
 
 use super::super::exit::{Exit, Failure};
 use super::super::running::Console;
-use super::super::test::LETTERS;
 use super::super::{file_name, options};
 use super::{Trace, say_what_is_left_out};
 use crate::ids::JobId;
@@ -15,6 +14,7 @@ use crate::report::page;
 use crate::report::page::sequence::{self, Described, Sequence};
 use crate::scenario::Loaded;
 use crate::study_store::fingerprint::fingerprint;
+use crate::test_runner::LETTERS;
 use crate::trace::picture::{Picture, draw};
 use crate::trace::report::{described, differs, headline, messages, row};
 use crate::trace::{Run, film, story};

@@ -4,9 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use super::super::exit::Failure;
-use super::super::running;
 use super::cases::{About, Subject, What};
+use super::{Host, TestError};
 use crate::ordering::CollectByInsertion as _;
 use crate::report::busy_calls::{Calls, Heard};
 use crate::report::story::{self, Sentence};
@@ -39,7 +38,7 @@ struct Wanted {
 }
 
 /// What a run left: of its measures only what claims are about, since there may be very many runs.
-pub(super) struct Ran {
+pub(crate) struct Ran {
     /// Its seed.
     pub(super) seed: u64,
     /// Whether anything was offered.
@@ -82,7 +81,7 @@ pub(super) struct Runs(BTreeMap<Key, Ran>);
 
 impl Runs {
     /// Makes every run that the checks need.
-    pub(super) fn make(subjects: &[Subject]) -> Result<Self, Failure> {
+    pub(super) fn make(host: &dyn Host, subjects: &[Subject]) -> Result<Self, TestError> {
         let mut wanted: BTreeMap<Key, Wanted> = BTreeMap::new();
         for (number, subject) in subjects.iter().enumerate() {
             for case in &subject.cases {
@@ -109,14 +108,14 @@ impl Runs {
             }
         }
         let list: Vec<_> = wanted.into_iter().collect();
-        let ran =
-            running::all(&list, None, "runs", |((subject, variant, seed), wanted), progress| {
-                let scenario = subjects[*subject].scenario(*variant);
-                match *seed {
-                    Some(seed) => run(&Scenario { seed, ..scenario.clone() }, wanted, progress),
-                    None => run(scenario, wanted, progress),
-                }
-            })?;
+        let ran = host.run_all(list.len(), &|index, progress| {
+            let ((subject, variant, seed), wanted) = &list[index];
+            let scenario = subjects[*subject].scenario(*variant);
+            match *seed {
+                Some(seed) => run(&Scenario { seed, ..scenario.clone() }, wanted, progress),
+                None => run(scenario, wanted, progress),
+            }
+        })?;
         Ok(Self(list.into_iter().map(|(key, _)| key).zip(ran).collect_by_insertion()))
     }
 
@@ -146,9 +145,12 @@ pub(super) fn seeds(about: About) -> Vec<Option<u64>> {
 }
 
 /// The story of a run of the scenario, line by line.
-pub(super) fn story(scenario: &Scenario) -> Result<Vec<(Time, String)>, Failure> {
+pub(super) fn story(
+    host: &dyn Host,
+    scenario: &Scenario,
+) -> Result<Vec<(Time, String)>, TestError> {
     let wanted = Wanted { story: true, ..Wanted::default() };
-    let ran = running::all(&[scenario], None, "runs", |it, progress| run(it, &wanted, progress))?;
+    let ran = host.run_all(1, &|_, progress| run(scenario, &wanted, progress))?;
     Ok(ran.into_iter().filter_map(|ran| ran.story).flatten().collect())
 }
 

@@ -1,9 +1,8 @@
 //! Names the fax that shows why a run is not as expected, and tells its story.
 
-use super::super::exit::Failure;
-use super::super::running::{self, Console};
 use super::cases::Subject;
 use super::judge::arguments;
+use super::{Host, TestError};
 use crate::ids::JobId;
 use crate::scenario::{Claim, Comparison, Scenario};
 use crate::trace::{Run, picture, story};
@@ -15,6 +14,7 @@ const SHOWN: (usize, usize) = (8, 12);
 
 /// A run that is not as expected.
 pub(super) struct Wrong<'s> {
+    pub(super) host: &'s dyn Host,
     pub(super) subject: &'s Subject,
     pub(super) variant: Option<usize>,
     /// Its seed, where that is not the scenario's own.
@@ -28,7 +28,7 @@ impl Wrong<'_> {
     }
 
     /// The fax that shows best why this claim is not met by this value, if one alone can.
-    pub(super) fn by_claim(&self, that: &Claim, value: f64) -> Result<Option<JobId>, Failure> {
+    pub(super) fn by_claim(&self, that: &Claim, value: f64) -> Result<Option<JobId>, TestError> {
         let scenario = self.scenario();
         let is_large = match that.comparison {
             Comparison::Less | Comparison::AtMost => true,
@@ -38,20 +38,20 @@ impl Wrong<'_> {
         let Some(mut search) = Search::new(&scenario, &that.measure, is_large) else {
             return Ok(None);
         };
-        running::look(&scenario, &mut search, &|| true)?;
+        Run::new(&scenario, self.host).look(&mut search, &|| true)?;
         Ok(search.end(Time::ZERO + scenario.length))
     }
 
     /// The sequence chart of this fax, if it is not too large.
-    pub(super) fn chart(&self, job: JobId) -> Result<Option<String>, Failure> {
-        Ok(picture::draw(&Run::new(&self.scenario(), &Console), Some(job))?.whole())
+    pub(super) fn chart(&self, job: JobId) -> Result<Option<String>, TestError> {
+        Ok(picture::draw(&Run::new(&self.scenario(), self.host), Some(job))?.whole())
     }
 
     /// This fax.
-    pub(super) fn tell(&self, job: JobId) -> Result<String, Failure> {
+    pub(super) fn tell(&self, job: JobId) -> Result<String, TestError> {
         let scenario = self.scenario();
         let lines =
-            story::lines(&Run::new(&scenario, &Console), Some(job), scenario.known_start())?;
+            story::lines(&Run::new(&scenario, self.host), Some(job), scenario.known_start())?;
         let options = self.subject.options(self.variant);
         let arguments = arguments(&self.subject.file, self.seed, &options);
         let mut told = vec![format!(

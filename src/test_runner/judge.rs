@@ -3,12 +3,11 @@
 
 use std::time::{Duration, Instant};
 
-use super::super::exit::Failure;
-use super::super::screen;
 use super::cases::{About, Case, Subject, What};
 use super::fax::Wrong;
 use super::golden;
 use super::plan::{Ran, Runs, seeds};
+use super::{Host, TestError};
 use crate::ids::JobId;
 use crate::record::verdict::{Check, Exact, Verdict};
 use crate::report::busy_calls::Calls;
@@ -31,10 +30,10 @@ pub(super) struct Found {
 }
 
 /// A fax of a run: the variant of the scenario, the seed where that is not its own, and the job.
-pub(super) type Fax = (Option<usize>, Option<u64>, JobId);
+pub(crate) type Fax = (Option<usize>, Option<u64>, JobId);
 
 /// Of each check the fax that shows why it failed, if one does.
-pub(super) type Faxes = Vec<Option<Fax>>;
+pub(crate) type Faxes = Vec<Option<Fax>>;
 
 impl Found {
     /// What is not about an exact value.
@@ -57,11 +56,12 @@ impl Found {
 
 /// Makes all checks, in order, and says how long each took, and which fax shows why it failed. With `bless` golden records
 /// are written, not compared.
-pub(super) fn all(
+pub(crate) fn all(
+    host: &dyn Host,
     subjects: &[Subject],
     bless: bool,
-) -> Result<(Vec<Check>, Vec<Duration>, Faxes), Failure> {
-    let mut runs = Runs::make(subjects)?;
+) -> Result<(Vec<Check>, Vec<Duration>, Faxes), TestError> {
+    let mut runs = Runs::make(host, subjects)?;
     let (mut checks, mut times, mut faxes) = (Vec::new(), Vec::new(), Vec::new());
     let mut agreements = Vec::new();
     for (number, subject) in subjects.iter().enumerate() {
@@ -72,18 +72,17 @@ pub(super) fn all(
                 What::Nothing(ref problem) => nothing(subject, problem),
                 What::NoChecks => no_checks(subject),
                 What::Claim(about) => {
-                    claim(subject, about, &|seed| runs.of(number, about.variant, seed))?
+                    claim(host, subject, about, &|seed| runs.of(number, about.variant, seed))?
                 }
                 What::Messages(about) => {
-                    messages(subject, about, &|seed| runs.of(number, about.variant, seed))?
+                    messages(host, subject, about, &|seed| runs.of(number, about.variant, seed))?
                 }
-                What::Golden => golden::record(subject, runs.of(number, None, None), bless)?,
+                What::Golden => golden::record(host, subject, runs.of(number, None, None), bless)?,
                 What::Letters => golden::letters(subject, runs.of(number, None, None), bless)?,
-                What::Story => golden::story(subject, runs.of(number, None, None), bless)?,
+                What::Story => golden::story(host, subject, runs.of(number, None, None), bless)?,
             };
             let Found { verdict, seen, report, agreement, fax } = found;
             let (agreement, exact) = agreement.unzip();
-            let report = screen::in_own_name(&report).into_owned();
             let (file, line, name) = (subject.file.clone(), *line, name.clone());
             checks.push(Check { file, line, name, verdict, seen, report, exact });
             agreements.push(agreement);
@@ -146,10 +145,11 @@ fn no_checks(subject: &Subject) -> Found {
 
 /// Judges a claim by its runs.
 fn claim<'r>(
+    host: &dyn Host,
     subject: &Subject,
     about: About,
     run: &dyn Fn(Option<u64>) -> &'r Ran,
-) -> Result<Found, Failure> {
+) -> Result<Found, TestError> {
     let expectation = &subject.scenario(None).expect[about.expectation];
     let that = &expectation.that[about.claim];
     let runs: Vec<_> = seeds(about).into_iter().map(run).collect();
@@ -200,7 +200,7 @@ fn claim<'r>(
     let mut fax = None;
     if let (Verdict::Failed, false, Some((_, value))) = (judgement.verdict, agrees, judgement.worst)
     {
-        let wrong = Wrong { subject, variant: about.variant, seed: of_worst };
+        let wrong = Wrong { host, subject, variant: about.variant, seed: of_worst };
         if let Some(job) = wrong.by_claim(that, value)? {
             report += &wrong.tell(job)?;
             fax = Some((about.variant, of_worst, job));
@@ -219,10 +219,11 @@ fn claim<'r>(
 
 /// Judges whether in each run there is a fax with the messages that are expected.
 fn messages<'r>(
+    host: &dyn Host,
     subject: &Subject,
     about: About,
     run: &dyn Fn(Option<u64>) -> &'r Ran,
-) -> Result<Found, Failure> {
+) -> Result<Found, TestError> {
     let expected = &subject.scenario(None).expect[about.expectation].messages;
     let seeds = seeds(about);
     let is_without = |seed: &&Option<u64>| {
@@ -252,7 +253,7 @@ fn messages<'r>(
     );
     let job = farthest.filter(|_| verdict == Verdict::Failed).map(|(job, _)| job);
     if let Some(job) = job {
-        report += &Wrong { subject, variant: about.variant, seed: which }.tell(job)?;
+        report += &Wrong { host, subject, variant: about.variant, seed: which }.tell(job)?;
     }
     let fax = job.map(|job| (about.variant, which, job));
     Ok(Found { fax, ..Found::new(verdict, seen, report) })

@@ -5,21 +5,21 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::super::exit::{Exit, Failure};
+use super::TestError;
 use crate::ordering::StableSort as _;
 use crate::report::origin;
 use crate::study_store::origin::FILE as STUDY;
 
 /// The endings of golden records.
-pub(super) const GOLDEN: &str = "golden";
+pub(crate) const GOLDEN: &str = "golden";
 /// The same of stories.
-pub(super) const STORY: &str = "story";
+pub(crate) const STORY: &str = "story";
 /// The same of sequences of letters.
-pub(in crate::cli) const LETTERS: &str = "letters";
+pub(crate) const LETTERS: &str = "letters";
 
 /// A scenario file, or the place where one is missing.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Found {
+pub(crate) struct Found {
     /// Its path, as messages have it.
     pub(super) path: PathBuf,
     /// Whether it was named itself, and not found in a folder.
@@ -27,16 +27,16 @@ pub(super) struct Found {
 }
 
 /// The scenarios of these files and folders, each once, folders in the order of names.
-pub(super) fn scenarios(paths: &[PathBuf]) -> Result<Vec<Found>, Failure> {
+pub(crate) fn scenarios(paths: &[PathBuf]) -> Result<Vec<Found>, TestError> {
     let here = [PathBuf::from(".")];
     let mut found: Vec<Found> = Vec::new();
     for path in if paths.is_empty() { &here } else { paths } {
         let path = path.strip_prefix(".").unwrap_or(path);
         let place = if path.as_os_str().is_empty() { Path::new(".") } else { path };
-        let kind = fs::metadata(place).map_err(|error| unreadable(place, &error))?;
+        let kind = fs::metadata(place).map_err(|error| unreadable(place, error))?;
         let mut new = Vec::new();
         if kind.is_dir() {
-            walk(place, path, &mut new).map_err(|error| unreadable(place, &error))?;
+            walk(place, path, &mut new).map_err(|error| unreadable(place, error))?;
         } else {
             new.push(Found { path: path.to_owned(), is_named: true });
         }
@@ -51,14 +51,8 @@ pub(super) fn scenarios(paths: &[PathBuf]) -> Result<Vec<Found>, Failure> {
     Ok(found)
 }
 
-fn unreadable(path: &Path, error: &io::Error) -> Failure {
-    let message = match error.kind() {
-        io::ErrorKind::NotFound => {
-            format!("{}: no such file or folder", path.display())
-        }
-        _ => format!("{} can't be read: {error}", path.display()),
-    };
-    Failure::new(Exit::Usage, message)
+fn unreadable(path: &Path, error: io::Error) -> TestError {
+    TestError::Read { path: path.to_owned(), error }
 }
 
 /// Adds the scenarios in `folder`, which messages call `shown`, and in those below it; hidden ones

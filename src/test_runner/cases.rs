@@ -1,18 +1,20 @@
 //! A scenario and its checks. Knows what is to be checked, never how it comes out.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use super::Host;
 use super::find::{Found, GOLDEN, LETTERS, STORY};
-use crate::cli::load;
-use crate::record::verdict::full_name;
+use crate::ordering::CollectByInsertion as _;
+use crate::record::verdict::{full_name, is_of};
 use crate::scenario::{Comparison, Expectation, Loaded, Overrides, Problem, Scenario};
 
 /// A scenario file with its checks.
-pub(super) struct Subject {
+pub(crate) struct Subject {
     /// Its path, as messages and names of checks have it.
     pub(super) file: String,
     /// Its path.
-    pub(super) path: PathBuf,
+    pub(crate) path: PathBuf,
     /// The options `--set` of the command line.
     set: Vec<String>,
     /// What is in it; nothing when it is wrong.
@@ -79,7 +81,13 @@ impl Subject {
     /// Reads a scenario. One that is to be blessed and was named itself will have a golden record. With
     /// `full` what agrees with exact values is run as long as the scenario says for that. With other values than in the
     /// file there is nothing to compare with its records.
-    pub(super) fn new(found: &Found, bless: bool, full: bool, set: &[String]) -> Self {
+    pub(crate) fn new(
+        host: &dyn Host,
+        found: &Found,
+        bless: bool,
+        full: bool,
+        set: &[String],
+    ) -> Self {
         let path = found.path.clone();
         let mut subject = Self {
             file: path.display().to_string(),
@@ -89,11 +97,11 @@ impl Subject {
             variants: Vec::new(),
             cases: Vec::new(),
         };
-        match load(&subject.path, &Overrides { seed: None, set: set.to_vec() }) {
+        match host.load(&subject.path, &Overrides { seed: None, set: set.to_vec() }) {
             Ok(loaded) => {
                 let expectations = loaded.scenario.expect.iter().enumerate();
                 for (number, expectation) in expectations.filter(|(_, it)| full || !it.only_full) {
-                    subject.expect(number, expectation, &loaded, full);
+                    subject.expect(host, number, expectation, &loaded, full);
                 }
                 subject.loaded = Some(loaded);
             }
@@ -118,12 +126,19 @@ impl Subject {
     }
 
     /// The names of its checks among those of all files.
-    pub(super) fn names(&self) -> impl Iterator<Item = String> {
+    pub(crate) fn names(&self) -> impl Iterator<Item = String> {
         self.cases.iter().map(|case| full_name(&self.file, &case.name))
     }
 
     /// Adds the checks of an expectation: for each of its rules, one for each claim and one for its messages.
-    fn expect(&mut self, number: usize, expectation: &Expectation, loaded: &Loaded, full: bool) {
+    fn expect(
+        &mut self,
+        host: &dyn Host,
+        number: usize,
+        expectation: &Expectation,
+        loaded: &Loaded,
+        full: bool,
+    ) {
         let scenario = &loaded.scenario;
         let rules = expectation.rules.iter().flatten().map(|&rules| Some(rules));
         let rules: Vec<_> = rules.collect();
@@ -138,7 +153,7 @@ impl Subject {
                     let (expectation, claim, full) = (number, 0, false);
                     What::Messages(About { expectation, claim, variant, replications, full })
                 };
-                let what = self.variant(&set, false).map_or_else(What::Nothing, about);
+                let what = self.variant(host, &set, false).map_or_else(What::Nothing, about);
                 let each =
                     replications.map_or(String::new(), |of| format!(", in each of {of} runs"));
                 let messages = expectation.messages.join(", then ");
@@ -150,7 +165,7 @@ impl Subject {
                 let more = scenario.full.replications.filter(|_| full);
                 let replications = more.or(expectation.replications);
                 let mean = replications.map_or(String::new(), |of| format!(", mean of {of} runs"));
-                let what = match self.variant(&set, full) {
+                let what = match self.variant(host, &set, full) {
                     Ok(variant) => {
                         let expectation = number;
                         What::Claim(About { expectation, claim, variant, replications, full })
@@ -167,7 +182,12 @@ impl Subject {
     }
 
     /// The number of a variant; none for the scenario as the file has it.
-    fn variant(&mut self, set: &[String], full: bool) -> Result<Option<usize>, Problem> {
+    fn variant(
+        &mut self,
+        host: &dyn Host,
+        set: &[String],
+        full: bool,
+    ) -> Result<Option<usize>, Problem> {
         if set.is_empty() && !full {
             return Ok(None);
         }
@@ -176,7 +196,7 @@ impl Subject {
             return Ok(Some(known));
         }
         let all = [&self.set, set].concat();
-        let mut scenario = load(&self.path, &Overrides { seed: None, set: all })?.scenario;
+        let mut scenario = host.load(&self.path, &Overrides { seed: None, set: all })?.scenario;
         if full {
             scenario.length = scenario.full.length.unwrap_or(scenario.length);
         }
@@ -207,4 +227,27 @@ impl Subject {
         let given = self.set.iter().filter(|it| !(has_rules && it.starts_with("rules=")));
         given.chain(set).cloned().chain(length).collect()
     }
+}
+
+/// Keeps the checks whose names contain `filter` and are among `failed`, where those are given, and drops subjects that
+/// have none left. Returns the names of all checks before that.
+pub(crate) fn select(
+    subjects: &mut Vec<Subject>,
+    filter: Option<&str>,
+    failed: Option<&BTreeSet<String>>,
+) -> BTreeSet<String> {
+    let names: BTreeSet<_> = subjects.iter().flat_map(Subject::names).collect_by_insertion();
+    for Subject { file, loaded, cases, .. } in subjects.iter_mut() {
+        // Of a file in which one that failed says something else now, all are made.
+        let is_changed = |name: &String| is_of(file, name) && !names.contains(name);
+        let failed = failed.filter(|failed| !failed.iter().any(is_changed));
+        cases.retain(|case| {
+            let name = full_name(file, &case.name);
+            // Nobody knows which checks there are in a file that can't be read.
+            (loaded.is_none() || filter.is_none_or(|it| name.contains(it)))
+                && failed.is_none_or(|failed| failed.contains(&name))
+        });
+    }
+    subjects.retain(|subject| !subject.cases.is_empty());
+    names
 }

@@ -4,13 +4,12 @@
 use std::fs;
 use std::path::Path;
 
-use super::super::exit::Failure;
-use super::super::running::Console;
 use super::cases::Subject;
 use super::find::{GOLDEN, LETTERS, STORY};
 use super::judge::Found;
 use super::lines::difference;
 use super::plan::{self, Ran};
+use super::{Host, TestError};
 use crate::record::revision::REVISION;
 use crate::record::verdict::Verdict;
 use crate::report::words;
@@ -32,7 +31,12 @@ const MEASURES: usize = 10;
 const MISSING: usize = 10;
 
 /// Compares a run with its golden record, or writes that.
-pub(super) fn record(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found, Failure> {
+pub(super) fn record(
+    host: &dyn Host,
+    subject: &Subject,
+    ran: &Ran,
+    bless: bool,
+) -> Result<Found, TestError> {
     let path = subject.path.with_extension(GOLDEN);
     let now = ran.golden.as_ref().expect("it was asked for");
     let before = read(&path).and_then(|text| Kept::parse(&text));
@@ -61,7 +65,9 @@ pub(super) fn record(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found,
         Kept::Version1(_) => {
             "first     unknown: a version 1 record holds only digests\n".to_owned()
         }
-        Kept::Version2(before) => lines(subject, before, now)? + &measures(before, &now.account),
+        Kept::Version2(before) => {
+            lines(host, subject, before, now)? + &measures(before, &now.account)
+        }
     };
     let model = match before.revision() {
         REVISION => String::new(),
@@ -79,7 +85,12 @@ pub(super) fn record(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found,
 
 /// The first messages and outcomes that differ, old beside new. Where the record does not keep them: what is told
 /// of the run when it begins to differ.
-fn lines(subject: &Subject, before: &Account, now: &Seen) -> Result<String, Failure> {
+fn lines(
+    host: &dyn Host,
+    subject: &Subject,
+    before: &Account,
+    now: &Seen,
+) -> Result<String, TestError> {
     if let Some((same, shown)) = difference(before.lines(), now.account.lines()) {
         return Ok(format!("first     in line {}\n{}", same + 1, text(&shown)));
     }
@@ -87,7 +98,7 @@ fn lines(subject: &Subject, before: &Account, now: &Seen) -> Result<String, Fail
         // Only the measures differ, unless somebody has changed the file by hand.
         return Ok(String::new());
     }
-    let story = plan::story(subject.scenario(None))?;
+    let story = plan::story(host, subject.scenario(None))?;
     Ok(where_it_begins(before.first_difference(&now.checkpoints), &story))
 }
 
@@ -106,7 +117,12 @@ fn measures(before: &Account, now: &Account) -> String {
 }
 
 /// Compares a run's story with the file beside its scenario, or writes that.
-pub(super) fn story(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found, Failure> {
+pub(super) fn story(
+    host: &dyn Host,
+    subject: &Subject,
+    ran: &Ran,
+    bless: bool,
+) -> Result<Found, TestError> {
     let path = subject.path.with_extension(STORY);
     let mut now: Vec<_> = ran.story.iter().flatten().map(|(_, line)| line.clone()).collect();
     if bless {
@@ -120,8 +136,7 @@ pub(super) fn story(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found, 
     if before != now {
         // The file may be as `trace` prints it: with times of day, and with timed calls told when they begin.
         let scenario = subject.scenario(None);
-        let printed =
-            trace::story::lines(&Run::new(scenario, &Console), None, scenario.known_start())?;
+        let printed = trace::story::lines(&Run::new(scenario, host), None, scenario.known_start())?;
         let common = |lines: &[String]| {
             lines.iter().zip(&before).take_while(|(one, other)| one == other).count()
         };
@@ -137,7 +152,7 @@ pub(super) fn story(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found, 
 
 /// Compares a run's messages with the file beside its scenario, or writes that, unless comments or gaps would be
 /// lost with it.
-pub(super) fn letters(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found, Failure> {
+pub(super) fn letters(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found, TestError> {
     let path = subject.path.with_extension(LETTERS);
     let now = ran.letters.as_ref().expect("they were asked for");
     let read = read(&path);
@@ -251,11 +266,11 @@ fn read(path: &Path) -> Result<String, String> {
 }
 
 /// Writes a file, if it is not as it should be already.
-fn write(path: &Path, text: &str) -> Result<Found, Failure> {
+fn write(path: &Path, text: &str) -> Result<Found, TestError> {
     if fs::read(path).is_ok_and(|before| before == text.as_bytes()) {
         return Ok(as_it_was());
     }
-    fs::write(path, text).map_err(|error| Failure::writing(path, error))?;
+    fs::write(path, text).map_err(|error| TestError::Write { path: path.to_owned(), error })?;
     Ok(Found::passed("written"))
 }
 

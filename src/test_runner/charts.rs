@@ -1,0 +1,44 @@
+//! Sequence charts of failed checks, for the report.
+
+use std::collections::BTreeSet;
+
+use super::cases::Subject;
+use super::fax::Wrong;
+use super::find::{GOLDEN, LETTERS, STORY};
+use super::judge::Fax;
+use super::{Host, TestError};
+use crate::record::verdict::{Check, Verdict};
+use crate::report::page::checks as page;
+use crate::trace::{Run, picture};
+
+/// Charts in a report, at most.
+const CHARTS: usize = 20;
+
+/// Sequence charts of what did not pass: of a run that is not as its first record has it, or of the fax that shows why it
+/// is not as expected; but of those that are too large to be drawn.
+pub(crate) fn charts(
+    host: &dyn Host,
+    checks: &[Check],
+    faxes: &[Option<Fax>],
+    subjects: &[Subject],
+) -> Result<Vec<page::Chart>, TestError> {
+    let mut charts: Vec<page::Chart> = Vec::new();
+    let mut drawn = BTreeSet::new();
+    for (check, fax) in checks.iter().zip(faxes) {
+        let Some(subject) = subjects.iter().find(|it| it.file == check.file) else { continue };
+        let is_record = [GOLDEN, STORY, LETTERS].contains(&check.name.as_str());
+        let svg = match *fax {
+            _ if check.verdict != Verdict::Failed || charts.len() == CHARTS => None,
+            Some((variant, seed, job)) => Wrong { host, subject, variant, seed }.chart(job)?,
+            None if is_record && drawn.insert(&check.file) => {
+                picture::draw(&Run::new(subject.scenario(None), host), None)?.whole()
+            }
+            None => None,
+        };
+        if let Some(svg) = svg {
+            let file = format!("run-{}.svg", charts.len() + 1);
+            charts.push(page::Chart { check: check.full_name(), svg, file });
+        }
+    }
+    Ok(charts)
+}
