@@ -86,7 +86,7 @@
 //! - No parallelism inside a run: a run is one thread, and the same everywhere. Threads are for
 //!   many runs at a time, and their number changes nothing.
 //! - No transcendental function of the standard library: they differ between platforms.
-//! - No steps of single protocols outside [`protocol`] and [`systems`]: all are trait objects, and say what they assume.
+//! - No steps of single protocols outside [`protocol`]: all are trait objects, and say what they assume.
 //!
 //! # In a program
 //!

@@ -19,7 +19,7 @@ const FLOORS: [(&str, &[&str]); 26] = [
     ("storage", &["units", "ids", "engine"]),
     ("network", &["units", "ids", "engine", "storage"]),
     ("image", &["units", "network"]),
-    ("systems", &["units", "ids", "settings", "protocol"]),
+    ("systems", &["units", "ids", "protocol"]),
     ("station", &["units", "ids", "storage", "protocol", "systems"]),
     ("statistics", &["units"]),
     ("record", &["units", "ids", "protocol", "network", "statistics"]),

@@ -9,6 +9,11 @@
 //! Two sets of rules stand behind the one surface: `literal`, which takes the patent's text as it
 //! stands, and what is sold beside it, and `hardened`, which fills the holes that the text leaves.
 //! `desk` is what servers do with their own faxes, under `literal` and in protocols that stand on [`Faxes`].
+//!
+//! Two more protocols have a central node:
+//!
+//! - `shared_queue`: servers that all work from one queue and store, a node of its own;
+//! - `ideal_pool`: a dispatcher that sees all of them without delay, the bound of all others.
 
 mod choice;
 mod contract;
@@ -16,6 +21,7 @@ mod desk;
 mod expression;
 mod faxes;
 pub(crate) mod hardened;
+pub(crate) mod ideal_pool;
 mod interface;
 mod line_queue;
 pub(crate) mod literal;
@@ -24,6 +30,7 @@ mod parts;
 mod policy;
 mod retries;
 mod rules;
+pub(crate) mod shared_queue;
 mod table;
 
 pub use choice::Choose;

@@ -1,9 +1,5 @@
 //! Whole systems: which nodes there are and which rules they follow. A scenario names one in its
-//! key `rules`. Most are FAX servers alone, whose logic is [`protocol`]'s; besides
-//! there are
-//!
-//! - `shared_queue`: servers that all work from one queue and store, a node of its own;
-//! - `ideal_pool`: a dispatcher that sees all of them without delay, the bound of all others.
+//! key `rules`. Their logic is in [`protocol`].
 //!
 //! `registry` lists them all, with those that a program adds: what it takes to be one is the trait
 //! [`protocol::Protocol`]. `node` is one node of any of them.
@@ -11,21 +7,21 @@
 //! As in the protocol, a node is a value with a total step: it knows no clock, no dice and no sizes
 //! of documents. This room must never know the network below.
 
-mod ideal_pool;
 mod node;
 mod registered;
 mod registry;
-mod shared_queue;
 
 pub use crate::protocol::Act;
+pub use crate::protocol::shared_queue::SharedQueueSettings;
 pub use node::Logic;
 pub use registered::Registered;
 pub(crate) use registry::with_own_settings;
 pub use registry::{Entry, added, entries, register};
-pub use shared_queue::SharedQueueSettings;
 
 use crate::ids::ServerId;
-use crate::protocol::{self, Assumptions, HardenedSettings, Mutant, hardened};
+use crate::protocol::{
+    self, Assumptions, HardenedSettings, Mutant, hardened, ideal_pool, shared_queue,
+};
 
 /// A system by name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

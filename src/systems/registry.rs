@@ -9,10 +9,10 @@ use serde_json::{Value as Json, json};
 
 use super::node::Logic;
 use super::registered::Registered;
-use super::{ALL, Rules, SharedQueueSettings, System, ideal_pool, shared_queue};
+use super::{ALL, Rules, SharedQueueSettings, System};
 use crate::protocol::{
     Choose, Layout, Protocol, RankedSettings, Rules as Servers, SeedSettings, for_good, hardened,
-    literal,
+    ideal_pool, literal, shared_queue,
 };
 
 /// A protocol in the registry: what it is called, what it is, and how it is made of its settings.

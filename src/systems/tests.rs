@@ -6,11 +6,11 @@ use proptest::prelude::*;
 use serde_json::json;
 
 use super::registered::Registered;
-use super::{ALL, Act, Logic, Rules, SharedQueueSettings, entries, shared_queue};
+use super::{ALL, Act, Logic, Rules, SharedQueueSettings, entries};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
     CallEnd, CallResult, DiagnosisReason, Findings, Free, Header, Input, Layout, Message, Node,
-    Outbox, Output, Part, Parts, Request, Retries, Setup, Side, Timer,
+    Outbox, Output, Part, Parts, Request, Retries, Setup, Side, Timer, shared_queue,
 };
 use crate::units::{Octets, Span};
 

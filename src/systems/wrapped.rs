@@ -3,9 +3,10 @@
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{
     Assumptions, HandoverId, Input, Layout, Message, Outbox, Part, Protocol, Term, View,
+    ideal_pool, shared_queue,
 };
 
-use super::{Registered, Rules, ideal_pool, shared_queue};
+use super::{Registered, Rules};
 
 /// A node that leaves everything to another protocol's.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

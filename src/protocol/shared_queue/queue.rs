@@ -17,7 +17,7 @@ use crate::units::Span;
 
 /// The queue, what it knows of its servers, and its documents.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(in crate::systems) struct Queue {
+pub(crate) struct Queue {
     servers: Vec<Server>,
     jobs: BTreeMap<JobId, Job>,
     /// Documents that wait to be sent, by priority.
@@ -105,7 +105,7 @@ struct Step<'a, O> {
 }
 
 impl Queue {
-    pub(in crate::systems) fn new(setups: &[Setup]) -> Self {
+    pub(super) fn new(setups: &[Setup]) -> Self {
         let server = |setup: &Setup| Server {
             retries: setup.retries,
             lines: 0,
@@ -121,18 +121,18 @@ impl Queue {
         }
     }
 
-    pub(in crate::systems) fn view(&self) -> View {
+    pub(super) fn view(&self) -> View {
         View { jobs: self.jobs.len(), waiting_for_line: self.waiting.len(), ..View::default() }
     }
 
     /// Whether a heartbeat of this server would do more than restart its silence timer.
-    pub(in crate::systems) fn heeds(&self, server: ServerId) -> bool {
+    pub(super) fn heeds(&self, server: ServerId) -> bool {
         self.servers[server.index()].hearing != Hearing::Lives
     }
 
     /// Hands over every number of a round that stands in the queue, whose number is `own`, with the
     /// node that has given it.
-    pub(in crate::systems) fn rounds_mut(
+    pub(super) fn rounds_mut(
         &mut self,
         own: ServerId,
         each: &mut impl FnMut(ServerId, &mut HandoverId),
@@ -148,7 +148,7 @@ impl Queue {
         }
     }
 
-    pub(in crate::systems) fn step(
+    pub(super) fn step(
         &mut self,
         settings: &SharedQueueSettings,
         input: Input,

@@ -16,7 +16,7 @@ use crate::protocol::{
 /// A server, its jobs and what it has told the queue. Every step is written to its journal before
 /// its outputs leave.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(in crate::systems) struct Server {
+pub(crate) struct Server {
     queue: ServerId,
     jobs: BTreeMap<JobId, Job>,
     /// The last number of a document that it passed on, or of a message that says how many it can take.
@@ -90,7 +90,7 @@ struct Step<'a, O> {
 }
 
 impl Server {
-    pub(in crate::systems) const fn new(queue: ServerId) -> Self {
+    pub(super) const fn new(queue: ServerId) -> Self {
         Self {
             queue,
             jobs: BTreeMap::new(),
@@ -103,18 +103,18 @@ impl Server {
     }
 
     /// As when it was made.
-    pub(in crate::systems) fn begin_anew(&mut self) {
+    pub(super) fn begin_anew(&mut self) {
         *self = Self::new(self.queue);
     }
 
-    pub(in crate::systems) fn view(&self) -> View {
+    pub(super) fn view(&self) -> View {
         let asking = self.jobs.values().filter(|job| matches!(job, Job::Passing { .. })).count();
         View { jobs: self.jobs.len(), asking, ..View::default() }
     }
 
     /// Hands over every number of a round that stands in this server, whose number is `own`, with the
     /// node that has given it.
-    pub(in crate::systems) fn rounds_mut(
+    pub(super) fn rounds_mut(
         &mut self,
         own: ServerId,
         each: &mut impl FnMut(ServerId, &mut HandoverId),
@@ -130,7 +130,7 @@ impl Server {
         }
     }
 
-    pub(in crate::systems) fn step(
+    pub(super) fn step(
         &mut self,
         settings: &SharedQueueSettings,
         input: Input,

@@ -27,7 +27,7 @@ use job::{Job, Phase, Task};
 
 /// What the dispatcher knows of all servers and documents.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Dispatcher {
+pub(crate) struct Dispatcher {
     servers: Vec<Server>,
     /// The server that each terminal deals with, where it runs.
     homes: Vec<ServerId>,
@@ -70,7 +70,7 @@ struct Step<'a, O> {
 }
 
 /// What it takes for granted.
-pub(super) const ASSUMPTIONS: Assumptions =
+pub(crate) const ASSUMPTIONS: Assumptions =
     Assumptions { peers_are_mutual: true, one_dispatcher: true, ..Assumptions::DEFAULT };
 
 impl Protocol for Dispatcher {

@@ -45,7 +45,7 @@ impl SharedQueueSettings {
 }
 
 /// What it assumes of its surroundings.
-pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+pub(crate) const ASSUMPTIONS: Assumptions = Assumptions {
     clients_go_on: false,
     peers_are_mutual: true,
     has_queue: true,
@@ -55,7 +55,7 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 
 /// A node: a server, or the queue.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Node {
+pub(crate) enum Node {
     Server(Server),
     Queue(Queue),
 }
