@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use super::answer::span_in_words;
-use super::figure::unit_of_time;
+use super::chart::axis::unit_of_time;
 use super::words;
 use crate::ordering::StableSort as _;
 use crate::record::conclusion::{BOUND, Comparison, Conclusion, Place, Table};

@@ -4,6 +4,7 @@
 pub(crate) mod answer;
 pub(crate) mod better;
 pub(crate) mod busy_calls;
+pub(crate) mod chart;
 pub mod comparison;
 pub mod csv;
 pub mod figure;

@@ -3,7 +3,7 @@
 use maud::html;
 
 use crate::ordering::StableSort as _;
-use crate::report::page::picture::{FILE, alone, percent};
+use crate::report::chart::picture::{FILE, alone, percent};
 
 /// From the exact value to the top and the bottom.
 const HALF: f64 = 90.0;

@@ -2,8 +2,8 @@
 
 use maud::html;
 
+use crate::report::chart::picture::{FILE, alone, percent};
 use crate::report::headline::counted;
-use crate::report::page::picture::{FILE, alone, percent};
 use crate::report::words::abridged;
 
 /// A count.

@@ -3,12 +3,13 @@
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, VPos};
 
-use super::drawn::{
+use super::Size;
+use crate::record::conclusion::BOUND;
+use crate::report::chart::axis::{ValueAxis, enough_ticks, labels, logarithmic_ticks};
+use crate::report::chart::drawn::{
     Area, COLOURS, GRID, INK, INTO_A_TEXT, LINE, PALE, fine, line, picture_of, put_lines, shade,
     text, width_of, wrapped,
 };
-use super::{Size, ValueAxis, enough_ticks, labels, logarithmic_ticks};
-use crate::record::conclusion::BOUND;
 
 /// A curve.
 #[derive(Clone, Debug)]

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use maud::{Markup, html};
 
 use crate::record::course::Distribution;
-use crate::report::page::picture::{FILE, Sign, alone, along, percent, stretched};
+use crate::report::chart::picture::{FILE, Sign, alone, along, percent, stretched};
 use crate::report::words;
 
 /// Instants that may stand on the axis, in seconds.

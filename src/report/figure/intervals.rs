@@ -3,11 +3,12 @@
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, VPos};
 
-use super::drawn::{
+use super::Size;
+use crate::report::chart::axis::{enough_ticks, labels};
+use crate::report::chart::drawn::{
     COLOURS, GRID, INK, INTO_A_TEXT, LINE, PALE, fine, line, picture_of, put_lines, text, width_of,
     wrapped,
 };
-use super::{Size, enough_ticks, labels};
 
 /// A value with its interval.
 #[derive(Clone, Debug)]

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use maud::{Markup, PreEscaped, html};
 
-use crate::report::page::picture::{FILE, alone, along, percent, stretched};
+use crate::report::chart::picture::{FILE, alone, along, percent, stretched};
 use crate::report::words;
 use crate::units::Span;
 

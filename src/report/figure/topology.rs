@@ -4,8 +4,8 @@ use maud::PreEscaped;
 
 use crate::record::Record;
 use crate::record::course::Network;
+use crate::report::chart::picture::{FILE, alone};
 use crate::report::film::{self, Changes, Map, drawn};
-use crate::report::page::picture::{FILE, alone};
 use crate::report::words;
 
 /// The picture.

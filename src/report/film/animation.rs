@@ -10,7 +10,7 @@ use super::pace::Pace;
 use super::picture::{Changes, drawn, legend};
 use super::{Film, Kind};
 use crate::ordering::CollectByInsertion as _;
-use crate::report::page::picture::alone;
+use crate::report::chart::picture::alone;
 use crate::report::words::{escaped, span};
 
 /// Things that move in a picture, at most.

@@ -6,7 +6,7 @@ use maud::html;
 
 use super::Network;
 use super::map::{CHIP, Chip, Map, Point, WIRE};
-use crate::report::page::picture::Sign;
+use crate::report::chart::picture::Sign;
 use crate::report::words::{abridged, escaped};
 
 /// What the signs on a map mean.

@@ -6,10 +6,10 @@ use std::fmt::Write as _;
 
 use maud::{Markup, PreEscaped, html};
 
-use super::picture::{self, Picture, Sign, along, cross, percent, stretched};
 use crate::ordering::StableSort as _;
 use crate::record::course::{Course, Outage, Run};
 use crate::record::day::{Day, Fate, OnLine, ServerDay};
+use crate::report::chart::picture::{self, Picture, Sign, along, cross, percent, stretched};
 use crate::report::figure::over_time::{Times, instants};
 use crate::report::headline::{counted, grouped};
 use crate::report::words::{abridged, clock, instant, round_span};

@@ -2,7 +2,8 @@
 
 use maud::{Markup, PreEscaped, html};
 
-use super::{head, page_with, picture};
+use super::{head, page_with};
+use crate::report::chart::picture;
 use crate::report::film::{Film, for_script, legend};
 use crate::report::words;
 

@@ -5,14 +5,14 @@ use std::fmt::Write as _;
 
 use maud::{Markup, PreEscaped, html};
 
-use super::picture::{Picture, Sign, along, percent, stretched};
 use super::study::look;
 use crate::ordering::StableSort as _;
 use crate::record::conclusion::{BOUND, is_significant};
 use crate::record::metrics;
 use crate::record::study::Scale;
 use crate::report::better::{Found, heading};
-use crate::report::figure::ValueAxis;
+use crate::report::chart::axis::ValueAxis;
+use crate::report::chart::picture::{Picture, Sign, along, percent, stretched};
 use crate::report::words::{self, wrapped};
 
 /// Colours and marks of the baseline, of others, and of the bound.

@@ -10,7 +10,6 @@ pub(crate) mod film;
 #[cfg(feature = "figures")]
 mod means;
 pub mod mutants;
-pub(crate) mod picture;
 pub mod run;
 #[cfg(feature = "figures")]
 pub mod search;
@@ -22,8 +21,7 @@ pub(crate) mod what_if;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
-use picture::{Picture, Sign};
-
+use super::chart::picture::{self, Picture, Sign};
 use super::figure::Figure;
 use super::origin::Command;
 use super::{sequence_svg, words};

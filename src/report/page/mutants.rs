@@ -4,9 +4,9 @@ use std::io::Write;
 
 use maud::html;
 
-use super::picture::percent;
 use super::{figure, folded, head, origin, page, sign};
 use crate::ordering::StableSort as _;
+use crate::report::chart::picture::percent;
 use crate::report::figure::{Figure, bars};
 use crate::report::headline::grouped;
 use crate::report::invariants;

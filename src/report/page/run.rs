@@ -5,7 +5,6 @@ use std::io::Write;
 
 use maud::{Markup, html};
 
-use super::picture::{self, Picture};
 use super::{day, figure, film, folded, head, origin, page, shown, sign, table, times, what_if};
 use crate::ordering::StableSort as _;
 use crate::record::course::{Course, Outage, Remarkable, Run};
@@ -13,6 +12,7 @@ use crate::record::day::{Day, SOON};
 use crate::record::findings::{FaxCounts, PartState, RunFindings};
 use crate::record::verdict::Verdict;
 use crate::record::{InTime, More, Record, Results, Server, Takeovers};
+use crate::report::chart::picture::{self, Picture};
 use crate::report::figure::{Figure, over_time, topology};
 use crate::report::headline::{self, Headline, grouped};
 use crate::report::origin::Command;

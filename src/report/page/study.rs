@@ -2,13 +2,13 @@
 
 use maud::{Markup, html};
 
-use super::picture::{self, Picture};
 use super::{figure, folded, head, means, page, shown};
 use crate::ordering::StableSort as _;
 use crate::record::conclusion::{BOUND, Place, is_significant};
 use crate::record::metrics::{Better, is_share, of_whom};
 use crate::record::study::{Finding, Measured, Outcome, Plan};
 use crate::report::better::{Found, gloss, heading};
+use crate::report::chart::picture::{self, Picture};
 use crate::report::comparison::{estimate, same_everywhere, shown_verdict};
 use crate::report::figure::{Figure, Size, curves, intervals};
 use crate::report::words::policy;

@@ -2,11 +2,11 @@
 
 use maud::{PreEscaped, html};
 
-use super::picture::{Picture, Sign, percent};
 use crate::record::causes::Cause;
 use crate::record::day::Took;
 use crate::record::events::Direction;
 use crate::record::findings::RunFindings;
+use crate::report::chart::picture::{Picture, Sign, percent};
 use crate::report::figure::distributions::{HEIGHT, STEPS, steps};
 use crate::report::headline;
 use crate::report::words::{self, span};

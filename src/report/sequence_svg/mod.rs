@@ -9,7 +9,7 @@ mod rows;
 
 use maud::{PreEscaped, html};
 
-use super::page::picture::{self, alone};
+use super::chart::picture::{self, alone};
 use super::sequence::Sign;
 use super::words::At;
 

@@ -11,9 +11,9 @@ const POINT: f64 = 25.4 / 72.0;
 #[non_exhaustive]
 pub struct Size {
     /// Units of the drawing across and down.
-    pub(super) units: [u32; 2],
+    pub(in crate::report) units: [u32; 2],
     /// What a unit measures on paper, in millimetres; nothing on a screen, where it is a pixel.
-    pub(super) unit: Option<f64>,
+    pub(in crate::report) unit: Option<f64>,
 }
 
 impl Size {
@@ -37,12 +37,12 @@ impl Size {
     }
 
     /// Whether names have no room beside the curves.
-    pub(super) const fn is_narrow(self) -> bool {
+    pub(in crate::report) const fn is_narrow(self) -> bool {
         self.units[0] < 560
     }
 
     /// The same width with another height.
-    pub(super) const fn with_height(self, height: u32) -> Self {
+    pub(in crate::report) const fn with_height(self, height: u32) -> Self {
         Self { units: [self.units[0], height], unit: self.unit }
     }
 }

@@ -6,28 +6,28 @@ use plotters::coord::Shift;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
-use super::Size;
+use super::size::Size;
 use crate::report::words;
 
 /// A picture that is made smaller than this can't be read any more; who has less room scrolls.
 const NARROWEST: u32 = 560;
 
 /// What is drawn on.
-pub(super) type Area<'a> = DrawingArea<SVGBackend<'a>, Shift>;
+pub(in crate::report) type Area<'a> = DrawingArea<SVGBackend<'a>, Shift>;
 
 /// Units of a drawing for each unit of its size: plotters knows whole numbers only.
 const FINE: u32 = 10;
 
 /// Text, lines that are read, and what is black otherwise.
-pub(super) const INK: RGBColor = RGBColor(26, 29, 33);
+pub(in crate::report) const INK: RGBColor = RGBColor(26, 29, 33);
 /// Text that matters less.
-pub(super) const PALE: RGBColor = RGBColor(92, 101, 111);
+pub(in crate::report) const PALE: RGBColor = RGBColor(92, 101, 111);
 /// Lines of a grid.
-pub(super) const GRID: RGBColor = RGBColor(217, 221, 225);
+pub(in crate::report) const GRID: RGBColor = RGBColor(217, 221, 225);
 
 /// The colours of the baseline, of other rules, and of the ideal pool: as in pages, of Okabe and Ito (2008, Color
 /// Universal Design).
-pub(super) const COLOURS: [RGBColor; 7] = [
+pub(in crate::report) const COLOURS: [RGBColor; 7] = [
     RGBColor(74, 83, 92),
     RGBColor(230, 159, 0),
     RGBColor(0, 114, 178),
@@ -55,10 +55,14 @@ fn hex(RGBColor(red, green, blue): RGBColor) -> String {
 }
 
 /// What is drawn never fails to be written: it is written into a text.
-pub(super) const INTO_A_TEXT: &str = "a text takes all";
+pub(in crate::report) const INTO_A_TEXT: &str = "a text takes all";
 
 /// A picture of this size, with the text that stands for it.
-pub(super) fn picture_of(text: &str, size: Size, draw: impl FnOnce(&Area<'_>)) -> String {
+pub(in crate::report) fn picture_of(
+    text: &str,
+    size: Size,
+    draw: impl FnOnce(&Area<'_>),
+) -> String {
     let [width, height] = size.units;
     let mut drawn = String::new();
     {
@@ -99,42 +103,42 @@ pub(super) fn picture_of(text: &str, size: Size, draw: impl FnOnce(&Area<'_>)) -
 }
 
 /// A length in units of the drawing.
-pub(super) const fn fine(length: i32) -> i32 {
+pub(in crate::report) const fn fine(length: i32) -> i32 {
     length * FINE as i32
 }
 
 /// Text of this size and colour, anchored at this point of it.
-pub(super) fn text<'a>(size: u32, colour: RGBColor, x: HPos, y: VPos) -> TextStyle<'a> {
+pub(in crate::report) fn text<'a>(size: u32, colour: RGBColor, x: HPos, y: VPos) -> TextStyle<'a> {
     // Plotters makes letters smaller by this.
     ("sans-serif", f64::from(size * FINE) * 1.24).into_font().color(&colour).pos(Pos::new(x, y))
 }
 
 /// A line of this width.
-pub(super) fn line(colour: RGBColor, width: f64) -> ShapeStyle {
+pub(in crate::report) fn line(colour: RGBColor, width: f64) -> ShapeStyle {
     colour.stroke_width((width * f64::from(FINE)) as u32)
 }
 
 /// A face that what lies below shines through.
-pub(super) fn shade(colour: RGBColor, opacity: f64) -> ShapeStyle {
+pub(in crate::report) fn shade(colour: RGBColor, opacity: f64) -> ShapeStyle {
     colour.mix(opacity).filled()
 }
 
 /// About how wide a text of this size is, at most.
-pub(super) fn width_of(words: &str, size: u32) -> i32 {
+pub(in crate::report) fn width_of(words: &str, size: u32) -> i32 {
     (words.chars().count() as u32 * size * 6 / 10) as i32
 }
 
 /// A text in lines that fit into a width.
-pub(super) fn wrapped(text: &str, width: i32, size: u32) -> Vec<String> {
+pub(in crate::report) fn wrapped(text: &str, width: i32, size: u32) -> Vec<String> {
     // As many characters as `width_of` says.
     words::wrapped(text, ((width * 10 + 9) / (size as i32 * 6)).max(1) as usize)
 }
 
 /// From one line of text to the next.
-pub(super) const LINE: i32 = 14;
+pub(in crate::report) const LINE: i32 = 14;
 
 /// Draws lines of text, the first at a place that is given in units of the drawing.
-pub(super) fn put_lines(
+pub(in crate::report) fn put_lines(
     area: &Area<'_>,
     lines: &[String],
     (x, y): (i32, i32),
