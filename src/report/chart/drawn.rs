@@ -6,6 +6,7 @@ use plotters::coord::Shift;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
+use super::palette::{self, SERIES};
 use super::size::Size;
 use crate::report::words;
 
@@ -19,39 +20,26 @@ pub(in crate::report) type Area<'a> = DrawingArea<SVGBackend<'a>, Shift>;
 const FINE: u32 = 10;
 
 /// Text, lines that are read, and what is black otherwise.
-pub(in crate::report) const INK: RGBColor = RGBColor(26, 29, 33);
+pub(in crate::report) const INK: RGBColor = rgb(palette::INK.light);
 /// Text that matters less.
-pub(in crate::report) const PALE: RGBColor = RGBColor(92, 101, 111);
+pub(in crate::report) const PALE: RGBColor = rgb(palette::PALE.light);
 /// Lines of a grid.
-pub(in crate::report) const GRID: RGBColor = RGBColor(217, 221, 225);
+pub(in crate::report) const GRID: RGBColor = rgb(palette::GRID.light);
 
-/// The colours of the baseline, of other rules, and of the ideal pool: as in pages, of Okabe and Ito (2008, Color
-/// Universal Design).
-pub(in crate::report) const COLOURS: [RGBColor; 7] = [
-    RGBColor(74, 83, 92),
-    RGBColor(230, 159, 0),
-    RGBColor(0, 114, 178),
-    RGBColor(204, 121, 167),
-    RGBColor(213, 94, 0),
-    RGBColor(170, 179, 188),
-    RGBColor(0, 158, 115),
-];
+/// The colours of [`SERIES`] on a light background.
+pub(in crate::report) const COLOURS: [RGBColor; SERIES.len()] = {
+    let mut colours = [INK; SERIES.len()];
+    let mut index = 0;
+    while index < SERIES.len() {
+        colours[index] = rgb(SERIES[index].light);
+        index += 1;
+    }
+    colours
+};
 
-/// Each colour's counterpart on black.
-const DARK: [(RGBColor, RGBColor); 9] = [
-    (INK, RGBColor(232, 236, 240)),
-    (PALE, RGBColor(157, 168, 179)),
-    (GRID, RGBColor(51, 60, 70)),
-    (COLOURS[0], RGBColor(195, 204, 213)),
-    (COLOURS[2], RGBColor(86, 180, 233)),
-    (COLOURS[3], RGBColor(224, 160, 195)),
-    (COLOURS[4], RGBColor(255, 122, 46)),
-    (COLOURS[5], RGBColor(91, 103, 114)),
-    (COLOURS[6], RGBColor(47, 196, 154)),
-];
-
-fn hex(RGBColor(red, green, blue): RGBColor) -> String {
-    format!("#{red:02X}{green:02X}{blue:02X}")
+const fn rgb(value: u32) -> RGBColor {
+    let [_, red, green, blue] = value.to_be_bytes();
+    RGBColor(red, green, blue)
 }
 
 /// What is drawn never fails to be written: it is written into a text.
@@ -74,7 +62,9 @@ pub(in crate::report) fn picture_of(
     // The head is ours: plotters knows neither texts that stand for pictures nor styles.
     let body = drawn.split_once('>').map_or("", |(_, body)| body);
     let mut dark = String::new();
-    for (light, other) in DARK.map(|(light, other)| (hex(light), hex(other))) {
+    for colour in [palette::INK, palette::PALE, palette::GRID].iter().chain(&SERIES) {
+        let Some(other) = colour.dark else { continue };
+        let [light, other] = [colour.light, other].map(|value| format!("#{value:06X}"));
         let _ = write!(
             dark,
             "[fill=\"{light}\"]{{fill:{other}}}[stroke=\"{light}\"]{{stroke:{other}}}"

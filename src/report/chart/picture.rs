@@ -1,12 +1,16 @@
 //! Pictures of pages: SVG that is as wide as its place while its text keeps its size, in a page and as a file of its own.
 //! Places along a picture are shares of its width. Colours are classes, whose meaning [`Sign`]s explain.
 
+use std::sync::LazyLock;
+
 use maud::{Markup, PreEscaped, Render, html};
 
+use super::palette;
 use crate::report::words;
 
 /// The looks of pictures: a page has them once, a file has them in itself.
-pub(crate) const STYLE: &str = include_str!("picture.css");
+pub(crate) static STYLE: LazyLock<String> =
+    LazyLock::new(|| palette::css_variables() + include_str!("picture.css"));
 
 /// What is out of order is hatched like this: a page has it once, a file in itself.
 pub(crate) const HATCHING: &str = "<pattern id=\"out\" width=\"4\" height=\"4\" patternUnits=\"userSpaceOnUse\" patternTransform=\"rotate(45)\">\
@@ -126,7 +130,7 @@ pub(crate) fn alone(
     let units = has_units.then(|| format!("0 0 {width} {height}"));
     let drawn = html! {
         svg xmlns="http://www.w3.org/2000/svg" viewBox=(frame) width=(outer[0]) height=(outer[1]) {
-            style { (PreEscaped(STYLE)) "svg{background:var(--bg)}" }
+            style { (PreEscaped(STYLE.as_str())) "svg{background:var(--bg)}" }
             (PreEscaped(HATCHING))
             svg.p width=(width) height=(height) viewBox=[units] role="img" {
                 title { (text) }

@@ -12,23 +12,25 @@ use crate::record::metrics;
 use crate::record::study::Scale;
 use crate::report::better::{Found, heading};
 use crate::report::chart::axis::ValueAxis;
+use crate::report::chart::palette::SERIES;
 use crate::report::chart::picture::{Picture, Sign, along, percent, stretched};
 use crate::report::words::{self, wrapped};
 
-/// Colours and marks of the baseline, of others, and of the bound.
-const LOOKS: [(&str, &str); 7] = [
-    ("slow", "M-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0-7 0z"),
-    ("help", "M-3-3h6v6h-6z"),
-    ("work", "M0-4l4 7h-8z"),
-    ("other", "M0 4l4-7h-8z"),
-    ("bad", "M-4-1.5h8v3h-8z"),
-    ("rest", "M-1.5-4h3v8h-3z"),
-    ("good", "M0-4.5l4 4.5l-4 4.5l-4-4.5z"),
+/// Marks of the baseline, of others, and of the bound.
+const MARKS: [&str; SERIES.len()] = [
+    "M-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0-7 0z",
+    "M-3-3h6v6h-6z",
+    "M0-4l4 7h-8z",
+    "M0 4l4-7h-8z",
+    "M-4-1.5h8v3h-8z",
+    "M-1.5-4h3v8h-3z",
+    "M0-4.5l4 4.5l-4 4.5l-4-4.5z",
 ];
 
 /// How some rules look in all pictures of a study.
 pub(super) fn looks(found: &Found<'_>, rules: usize) -> (&'static str, &'static str) {
-    LOOKS[look(found.plan, rules)]
+    let look = look(found.plan, rules);
+    (SERIES[look].name, MARKS[look])
 }
 
 /// The mark of some rules beside their name.
@@ -51,7 +53,7 @@ pub(super) fn legend(found: &Found<'_>) -> Vec<Sign> {
     if signs.len() > 1 {
         let differs =
             format!("differs significantly from {}", words::policy(found.plan.baseline()));
-        let any = |is_filled| mark(("ink", LOOKS[0].1), is_filled);
+        let any = |is_filled| mark(("ink", MARKS[0]), is_filled);
         signs.push(Sign::centred(&any(true), &differs));
         signs.push(Sign::centred(&any(false), "no significant difference"));
     }

@@ -55,7 +55,7 @@ fn page_with(title: &str, head: &Markup, body: &Markup) -> String {
                 meta name="generator" content="faxsim";
                 link rel="icon" href="data:,";
                 title { (title) }
-                style { (PreEscaped(picture::STYLE)) }
+                style { (PreEscaped(picture::STYLE.as_str())) }
                 style { (PreEscaped(STYLE)) }
                 (head)
             }
