@@ -5,11 +5,12 @@ use plotters::style::text_anchor::{HPos, VPos};
 
 use super::Size;
 use crate::record::conclusion::BOUND;
-use crate::report::chart::axis::{ValueAxis, enough_ticks, labels, logarithmic_ticks};
+use crate::report::chart::axis::{enough_ticks, labels, logarithmic_ticks};
 use crate::report::chart::drawn::{
     Area, COLOURS, GRID, INK, INTO_A_TEXT, LINE, PALE, fine, line, picture_of, put_lines, shade,
     text, width_of, wrapped,
 };
+use crate::report::chart::series::value_axis;
 
 /// A curve.
 #[derive(Clone, Debug)]
@@ -96,11 +97,9 @@ pub fn draw_as(
 ) -> String {
     let names: Vec<_> = curves.iter().map(|it| it.name).chain(exact.map(|it| it.name)).collect();
     let legend = Legend::new(size, &names);
-    let known =
-        exact.into_iter().flat_map(|exact| exact.points.iter().flatten().map(|it| [*it; 3]));
-    let points: Vec<_> =
-        curves.iter().flat_map(|it| it.points.iter().flatten().copied()).chain(known).collect();
-    let vertical = ValueAxis::new(&points, false);
+    let means = curves.iter().flat_map(|it| it.points.iter().flatten().copied());
+    let known = exact.into_iter().flat_map(|exact| exact.points.iter().flatten().copied());
+    let vertical = value_axis(means, known, false);
     let [width, height] = size.units.map(|length| length as i32);
     let titles = [vertical.title(&axes.up), axes.across.clone()]
         .map(|title| wrapped(&title, width - 16, 12));

@@ -5,7 +5,6 @@ use std::fmt::Write as _;
 
 use maud::{Markup, PreEscaped, html};
 
-use super::study::look;
 use crate::ordering::StableSort as _;
 use crate::record::conclusion::{BOUND, is_significant};
 use crate::record::metrics;
@@ -14,7 +13,9 @@ use crate::report::better::{Found, heading};
 use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::palette::SERIES;
 use crate::report::chart::picture::{Picture, Sign, along, percent, stretched};
+use crate::report::chart::series::{look, scale_title, value_axis, with_ends};
 use crate::report::words::{self, wrapped};
+use crate::statistics::interval::Interval;
 
 /// Marks of the baseline, of others, and of the bound.
 const MARKS: [&str; SERIES.len()] = [
@@ -76,15 +77,6 @@ const COLUMNS: usize = 42;
 /// From one line of text to the next.
 const LINE: i32 = 14;
 
-/// The title of an axis of what is varied.
-pub(super) fn scale_title(scale: &Scale) -> String {
-    match scale.unit.trim() {
-        "" if scale.path == "load" => "load (1 = the scenario\u{2019}s traffic)".to_owned(),
-        "" => scale.path.clone(),
-        unit => format!("{} in {unit}", scale.path),
-    }
-}
-
 /// The title of an axis of a metric's values.
 fn value_title(found: &Found<'_>, metric: usize, what: &str) -> String {
     let name = &found.plan.metrics[metric].name;
@@ -132,8 +124,8 @@ impl Means<'_> {
     /// A mean with the ends of its interval.
     fn point(&self, variation: usize, rules: usize) -> Option<[f64; 3]> {
         let mean = self.found.at(variation, rules, self.metric).mean?;
-        let interval = mean.interval.map_or([mean.value; 2], |it| [it.low.max(0.0), it.high]);
-        Some([mean.value, interval[0], interval[1]].map(|value| value / self.size))
+        let interval = mean.interval.map(|it| Interval { low: it.low.max(0.0), ..it });
+        Some(with_ends(mean.value, interval).map(|value| value / self.size))
     }
 
     fn exact(&self, variation: usize) -> Option<f64> {
@@ -146,8 +138,8 @@ impl Means<'_> {
             .variations
             .iter()
             .flat_map(|&it| policies.clone().filter_map(move |rules| self.point(it, rules)));
-        let exact = self.variations.iter().filter_map(|&it| self.exact(it)).map(|it| [it; 3]);
-        ValueAxis::new(&all.chain(exact).collect::<Vec<_>>(), true)
+        let exact = self.variations.iter().filter_map(|&it| self.exact(it));
+        value_axis(all, exact, true)
     }
 
     fn mark(&self, variation: usize, rules: usize) -> Markup {

@@ -9,10 +9,11 @@ use crate::record::metrics::{Better, is_share, of_whom};
 use crate::record::study::{Finding, Measured, Outcome, Plan};
 use crate::report::better::{Found, gloss, heading};
 use crate::report::chart::picture::{self, Picture};
+use crate::report::chart::series::{look, scale_title, with_ends};
 use crate::report::comparison::{estimate, same_everywhere, shown_verdict};
 use crate::report::figure::{Figure, Size, curves, intervals};
 use crate::report::words::policy;
-use crate::statistics::interval::{Interval, LEVEL, Mean};
+use crate::statistics::interval::{LEVEL, Mean};
 use crate::statistics::verdict::Verdict;
 
 /// The file that has the figures' values.
@@ -55,21 +56,6 @@ pub fn figures_as(size: Size, plan: &Plan, found: &[Finding]) -> Vec<Figure> {
         std::iter::once(means).chain(differences).collect()
     });
     of_metric.collect()
-}
-
-/// The number of the colour and mark of some rules: the baseline has the first, the ideal pool the last.
-pub(super) fn look(plan: &Plan, rules: usize) -> usize {
-    if rules == plan.baseline {
-        return 0;
-    }
-    let is_other = |it: &usize| *it != plan.baseline && plan.rules[*it] != BOUND;
-    if is_other(&rules) { 1 + (0..rules).filter(is_other).count() % 5 } else { 6 }
-}
-
-/// A value with the ends of its interval.
-fn with_ends(value: f64, interval: Option<Interval>) -> [f64; 3] {
-    let Interval { low, high } = interval.unwrap_or(Interval { low: value, high: value });
-    [value, low, high]
 }
 
 /// The factor with which figures show a metric: shares are percentages.
@@ -117,7 +103,7 @@ fn means(size: Size, plan: &Plan, number: usize, metric: &Measured, found: &[&Fi
         let mut rules: Vec<_> = (0..plan.rules.len()).collect();
         rules.stable_sort_by_key(|&rules| look(plan, rules));
         let curves: Vec<_> = rules.into_iter().map(curve).collect();
-        let across = means::scale_title(&scale);
+        let across = scale_title(&scale);
         let axes = curves::Axes { across, values: &scale.values, up: with_unit(metric) };
         let reading = "Each point is the mean over all replications of one variation; bands are individual 95\u{a0}% \
                        confidence intervals. A difference can be significant even where bands overlap, because all \
