@@ -7,6 +7,7 @@ use anstyle::Style;
 
 use super::better::{Found, gloss};
 use super::json::rounded;
+pub use super::json::verdict_name as words;
 use super::tables::plain;
 use super::words::policy;
 use crate::ordering::StableSort as _;
@@ -16,17 +17,6 @@ use crate::record::revision::REVISION;
 use crate::record::study::{Finding, Measured, Outcome, Plan};
 use crate::statistics::interval::{Interval, LEVEL};
 use crate::statistics::verdict::Verdict;
-
-/// A verdict as CSV and JSON have it: of a metric of which people want less, less is better.
-pub fn words(verdict: Verdict, better: Option<Better>) -> &'static str {
-    match (verdict, better) {
-        (Verdict::NotToldApart | Verdict::Same, _) => "not told apart",
-        (Verdict::More, Some(Better::More)) | (Verdict::Less, Some(Better::Less)) => "better",
-        (Verdict::More, Some(Better::Less)) | (Verdict::Less, Some(Better::More)) => "worse",
-        (Verdict::More, None) => "more",
-        (Verdict::Less, None) => "less",
-    }
-}
 
 /// What tables say of a metric that has the same value under both rules in each of the runs.
 const SAME: &str = "identical in every run";

@@ -9,7 +9,7 @@ use crate::experiment::answer::supply::Supply;
 use crate::experiment::answer::{Question, answer, situations};
 use crate::experiment::criteria::Targets;
 use crate::record::answer::{Answer, Down, Kind};
-use crate::report::page::{self, answer as page_of_answer, what_if as page_of_changes};
+use crate::report::page::{self, answer as page_of_answer};
 use crate::report::{answer as words, json};
 use crate::scenario::{Axis, Loaded, bare};
 use crate::study_store::fingerprint::fingerprint;
@@ -53,7 +53,7 @@ impl Plan {
                 ..Given::default()
             };
             if let Some(page) = what_if::page(&self.file, loaded, asked) {
-                report.add_text(page_of_changes::FILE, &page)?;
+                report.add_text(page::WHAT_IF_FILE, &page)?;
             }
             report.finish(&[], |(command, files)| {
                 page_of_answer::html(&answer, &source, command, files)

@@ -109,7 +109,7 @@ impl Run {
             let day = diary.finish();
             let asked = Given { vary: self.varied.vary.clone(), ..Given::default() };
             let page = what_if::page(&self.scenario.file, loaded, asked);
-            let beside = page.map(|page| (page::what_if::FILE, page));
+            let beside = page.map(|page| (page::WHAT_IF_FILE, page));
             files.extend(report::write(
                 &folder,
                 scenario,

@@ -1,7 +1,7 @@
 //! What lines or channels and lost faxes cost, in words: which number costs least, and a table of those beside it.
 
 use super::target::span_in_words;
-use super::{about, some, with_commas};
+use super::{about, money, some};
 use crate::record::answer::{Answer, Cost, Costs};
 
 /// Which number costs least.
@@ -40,15 +40,6 @@ pub(crate) fn row(costs: &Costs, cost: &Cost) -> [String; 5] {
     let highest = costs.of.iter().map(|cost| cost.lines).fold(0.0, f64::max);
     let money = |amount| money(amount, highest);
     [number.to_string(), money(lines), about(faxes), money(lost), money(lines + lost)]
-}
-
-/// An amount of money beside others: hundredths matter only where there is little.
-pub(super) fn money(amount: f64, highest: f64) -> String {
-    if highest >= 100.0 || highest.fract() == 0.0 && amount.fract() == 0.0 {
-        with_commas(amount)
-    } else {
-        format!("{amount:.2}")
-    }
 }
 
 /// What is left out of the costs.

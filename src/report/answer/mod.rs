@@ -41,6 +41,15 @@ fn with_commas(number: f64) -> String {
     text
 }
 
+/// An amount of money beside others: hundredths matter only where there is little.
+fn money(amount: f64, highest: f64) -> String {
+    if highest >= 100.0 || highest.fract() == 0.0 && amount.fract() == 0.0 {
+        with_commas(amount)
+    } else {
+        format!("{amount:.2}")
+    }
+}
+
 /// So many of what is asked about.
 fn some(answer: &Answer, count: u32) -> String {
     let noun = answer.noun;
@@ -175,7 +184,7 @@ pub(crate) fn question(answer: &Answer) -> String {
     let usual = &answer.situations[0];
     let noun = answer.noun;
     let costs = answer.costs.as_ref().map(|Costs { prices, .. }| {
-        let [line, fax] = [prices.line, prices.fax].map(|price| costs::money(price, price));
+        let [line, fax] = [prices.line, prices.fax].map(|price| money(price, price));
         let (one, time) = (noun.trim_end_matches('s'), span_in_words(prices.time));
         format!("A {one} costs {line} for {time} and a lost fax costs {fax}. How many {noun} cost least?")
     });

@@ -6,7 +6,9 @@ pub(crate) mod study;
 
 use serde_json::{Value as Json, json};
 
+use crate::record::metrics::Better;
 use crate::statistics::interval::Interval;
+use crate::statistics::verdict::Verdict;
 
 /// A document as it is printed.
 fn printed(document: &Json) -> String {
@@ -21,4 +23,15 @@ pub(super) fn rounded(value: f64) -> f64 {
 /// The two ends of an interval.
 pub(super) fn ends(interval: Option<Interval>) -> Json {
     interval.map_or(Json::Null, |it| json!([rounded(it.low), rounded(it.high)]))
+}
+
+/// A verdict as CSV and JSON have it: of a metric of which people want less, less is better.
+pub fn verdict_name(verdict: Verdict, better: Option<Better>) -> &'static str {
+    match (verdict, better) {
+        (Verdict::NotToldApart | Verdict::Same, _) => "not told apart",
+        (Verdict::More, Some(Better::More)) | (Verdict::Less, Some(Better::Less)) => "better",
+        (Verdict::More, Some(Better::Less)) | (Verdict::Less, Some(Better::More)) => "worse",
+        (Verdict::More, None) => "more",
+        (Verdict::Less, None) => "less",
+    }
 }

@@ -2,10 +2,9 @@
 
 use serde_json::{Value as Json, json};
 
-use super::{ends, printed, rounded};
+use super::{ends, printed, rounded, verdict_name};
 use crate::record::conclusion::{Comparison, Conclusion, Place, Table};
 use crate::record::study::{Finding, Measured, Plan};
-use crate::report::comparison::words;
 use crate::statistics::interval::LEVEL;
 use crate::statistics::verdict::Difference;
 
@@ -57,7 +56,7 @@ fn document(revision: u32, plan: &Plan, found: &[Finding]) -> Json {
                 json!({
                     "mean": rounded(value),
                     "interval": ends(interval),
-                    "verdict": words(verdict, *better),
+                    "verdict": verdict_name(verdict, *better),
                 })
             });
             json!({

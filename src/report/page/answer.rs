@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use maud::{Markup, PreEscaped, html};
 
-use super::{page_with, what_if};
+use super::{page_with, what_if_link};
 use crate::record::answer::{Answer, Costs, Count, Found, Held};
 use crate::record::causes::NOTICED;
 use crate::record::sizing::Met;
@@ -52,7 +52,7 @@ pub(crate) fn html(
         }
         @for warning in warnings(answer) { p.note { b { (warning) } } }
         (situations(answer))
-        (what_if::link(files))
+        (what_if_link(files))
         @for found in &answer.situations {
             @let notes = effects::notes(answer, found);
             @if !notes.is_empty() { p.effects { b { (situation_name(answer, found)) "." } " " (notes.join(" ")) } }

@@ -30,6 +30,9 @@ use crate::record::revision::REVISION;
 /// The name of a page's file.
 pub const FILE: &str = "index.html";
 
+/// The name of the what-if page's file.
+pub(crate) const WHAT_IF_FILE: &str = "what-if.html";
+
 const STYLE: &str = include_str!("page.css");
 
 /// Lets readers save pictures as PNG.
@@ -112,6 +115,11 @@ fn shown(picture: &Picture, heading: &str, what: &str, legend: &[Sign]) -> Marku
             (picture.html())
         }
     }
+}
+
+/// A link to the what-if page, if it is among these files.
+fn what_if_link(files: &[&str]) -> Markup {
+    html! { @if files.contains(&WHAT_IF_FILE) { a href=(WHAT_IF_FILE) { "Try other values" } } }
 }
 
 /// What only some readers want to see.

@@ -5,7 +5,10 @@ use std::io::Write;
 
 use maud::{Markup, html};
 
-use super::{day, figure, film, folded, head, origin, page, shown, sign, table, times, what_if};
+pub(crate) use super::times::ARRIVALS;
+use super::{
+    day, figure, film, folded, head, origin, page, shown, sign, table, times, what_if_link,
+};
 use crate::ordering::StableSort as _;
 use crate::record::course::{Course, Outage, Remarkable, Run};
 use crate::record::day::{Day, SOON};
@@ -25,8 +28,6 @@ pub const OVER_TIME: &str = "over-time.csv";
 pub const OUTAGES: &str = "outages.csv";
 /// The file that has the distributions of delivery times.
 pub const DISTRIBUTIONS: &str = "delivery-times.csv";
-/// The file that has how soon faxes arrived.
-pub(crate) const ARRIVALS: &str = "arrivals.csv";
 /// The file that has the measures of each server.
 const SERVERS: &str = "servers.csv";
 
@@ -313,7 +314,7 @@ fn about(record: &Record, files: &[&str]) -> Markup {
         }
         span { "policy " (words::policy(&record.rules)) }
         (film::link(files))
-        (what_if::link(files))
+        (what_if_link(files))
     }
 }
 

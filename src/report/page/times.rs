@@ -11,6 +11,9 @@ use crate::report::figure::distributions::{HEIGHT, STEPS, steps};
 use crate::report::headline;
 use crate::report::words::{self, span};
 
+/// The file that has how soon faxes arrived.
+pub(crate) const ARRIVALS: &str = "arrivals.csv";
+
 /// What the time of faxes goes to, as colours.
 const GROUPS: [(&str, &str, &[Cause]); 5] = [
     ("work", "in calls", &[Cause::Call]),
@@ -109,7 +112,7 @@ pub(super) fn soon(took: &[Took; 2]) -> Option<(Picture, String)> {
         legend,
         height: HEIGHT,
         body,
-        values: super::run::ARRIVALS,
+        values: ARRIVALS,
     };
     Some((picture, most_within(took)))
 }

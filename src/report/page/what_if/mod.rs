@@ -18,9 +18,6 @@ use crate::report::words;
 #[cfg(feature = "cli")]
 pub(crate) use page::page;
 
-/// The name of its file.
-pub(crate) const FILE: &str = "what-if.html";
-
 /// Something that can be changed.
 #[derive(Clone, Debug)]
 pub(crate) struct Control {
@@ -57,11 +54,6 @@ pub(crate) struct Shown<'s> {
     pub(crate) controls: &'s [Control],
     /// What each control is set to.
     pub(crate) choices: &'s [usize],
-}
-
-/// Leads to the page, where it is among these files.
-pub(super) fn link(files: &[&str]) -> Markup {
-    html! { @if files.contains(&FILE) { a href=(FILE) { "Try other values" } } }
 }
 
 /// The controls of a site.
