@@ -351,6 +351,16 @@ fn half_of_day(time: Span, afternoon: Option<bool>) -> Option<Span> {
     Some(if afternoon { time + noon } else { time })
 }
 
+pub(super) fn shifted(date: Date, seconds: i32) -> Date {
+    let span = Span::from_secs(u64::from(seconds.unsigned_abs()));
+    if seconds < 0 { date - span } else { date + span }
+}
+
+/// Converts a date to UTC, from a clock that is so many seconds ahead of it.
+pub(super) fn utc(date: Date, zone: Option<i32>) -> Date {
+    shifted(date, -zone.unwrap_or(0))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

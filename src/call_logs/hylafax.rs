@@ -6,8 +6,9 @@
 //! (HylaFAX+, 20 fields). Other programs write the same rows, with words of their own in some
 //! fields. So fields that no replay needs are not read.
 
+use super::call::{Direction, End};
+use super::dates;
 use super::values::{self, Verdict};
-use super::{Direction, End, dates};
 use crate::units::{Date, Span};
 
 /// How many fields a row has at least.

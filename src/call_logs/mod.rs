@@ -1,6 +1,7 @@
 //! Records that fax servers and telephone systems keep of their calls. Whatever their form, they
 //! become values of one type, [`Call`]. Never knows a scenario, nor what is made of a log.
 //!
+//! - `call` defines calls, `interner` stores their strings, and `error` reports invalid logs.
 //! - `text` reads the text of files as people save them, and `dates` the dates in it.
 //! - `hylafax` reads rows of HylaFAX's activity log. `layout` finds the layout of any other table,
 //!   by the column names in `columns` or by the cells. `table` holds the rows of such tables, which
@@ -14,13 +15,15 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::PathBuf;
-use std::sync::Arc;
 
 mod begin;
+mod call;
 mod columns;
 mod dates;
+mod error;
 mod faxes;
 mod hylafax;
+mod interner;
 mod layout;
 mod reading;
 mod row;
@@ -32,8 +35,12 @@ mod tests;
 mod text;
 mod values;
 
+pub use call::Direction;
+pub(crate) use call::{Call, End, Known, NamedEnd};
 pub(crate) use dates::Written;
+pub(crate) use error::Wrong;
 pub(crate) use faxes::Fax;
+pub(crate) use interner::Text;
 pub(crate) use reading::Reading;
 pub(crate) use row::column;
 pub(crate) use servers::Servers;
@@ -42,6 +49,7 @@ pub(crate) use values::{duration, is_phone};
 
 use columns::Field;
 use hylafax::Row as Line;
+use interner::Texts;
 use row::Row;
 use table::Table;
 
@@ -57,115 +65,6 @@ const CUT: &str = "cut off";
 pub(crate) const OTHER_CALLS: &str = "other calls";
 /// A log is HylaFAX's if one of so many first lines is such a row.
 const TOP: usize = 20;
-
-/// Which way a document goes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Direction {
-    /// From a terminal to a facsimile.
-    Outgoing,
-    /// From a facsimile to a terminal.
-    Incoming,
-}
-
-/// How a call ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum End {
-    /// All pages got through. If nothing is known of pages: the call was answered.
-    Through,
-    /// The number was busy.
-    Busy,
-    /// There was no connection for another reason.
-    NoAnswer,
-    /// There was a connection, and not all pages got through.
-    Broken,
-}
-
-/// A call with a fax, or an attempt at one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Call {
-    pub(crate) date: Date,
-    /// When its fax was submitted, if that is known.
-    pub(crate) submitted: Option<Date>,
-    /// How long it took, if that is known.
-    pub(crate) time: Option<Span>,
-    pub(crate) direction: Direction,
-    pub(crate) end: End,
-    /// Pages that got through in it.
-    pub(crate) pages: u32,
-    /// The fax's pages, where they are known.
-    pub(crate) all_pages: Option<u32>,
-    pub(crate) modem: Text,
-    /// The job's number, or the file of what was received; perhaps nothing.
-    pub(crate) job: Text,
-    pub(crate) near: NamedEnd,
-    pub(crate) far: NamedEnd,
-    /// The file's number and the line, from 1, of its row.
-    file: u32,
-    line: u32,
-}
-
-/// One end of a call as a row names it, and the column of the name.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct NamedEnd {
-    pub(crate) text: Text,
-    column: u32,
-}
-
-/// A text of a log, by its number.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct Text(u32);
-
-/// The texts of a log, each once.
-#[derive(Clone, Debug, Default, PartialEq)]
-struct Texts {
-    all: Vec<Arc<str>>,
-    numbers: HashMap<Arc<str>, Text>,
-}
-
-impl Text {
-    fn index(self) -> usize {
-        self.0 as usize
-    }
-}
-
-impl Texts {
-    fn add(&mut self, text: &str) -> Text {
-        if let Some(&number) = self.numbers.get(text) {
-            return number;
-        }
-        let (number, text) = (Text(self.all.len() as u32), Arc::from(text));
-        self.all.push(Arc::clone(&text));
-        self.numbers.insert(text, number);
-        number
-    }
-
-    fn get(&self, text: Text) -> &str {
-        &self.all[text.index()]
-    }
-
-    fn all(&self) -> impl Iterator<Item = (Text, &str)> {
-        (0..).map(Text).zip(self.all.iter().map(AsRef::as_ref))
-    }
-}
-
-/// What records know of calls.
-#[allow(clippy::struct_excessive_bools)]
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Known {
-    /// Calls begin at a second; otherwise at a minute.
-    pub(crate) seconds: bool,
-    pub(crate) durations: bool,
-    pub(crate) pages: bool,
-    /// Calls that failed, and why.
-    pub(crate) failures: bool,
-    /// The time before the answer of calls that went out, and of those that came in.
-    pub(crate) dialling: bool,
-    pub(crate) ringing: bool,
-    /// When faxes were submitted.
-    pub(crate) submissions: bool,
-    /// Whether dates are by UTC, and not by the site's clock.
-    pub(crate) utc: bool,
-}
 
 /// What HylaFAX writes: a `SEND` takes its time from the dialling on, a `RECV` from the answer on.
 const HYLAFAX: Known = Known {
@@ -199,21 +98,6 @@ pub(crate) struct CallLog {
     noted: Vec<Date>,
     /// How many rows are about no document, by their kinds.
     left_out: BTreeMap<&'static str, u32>,
-}
-
-/// What is wrong with a log.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Wrong {
-    /// This file can't be read, and why.
-    Unreadable(PathBuf, String),
-    /// Something in it: where, and what would be right.
-    Content { location: String, message: String },
-}
-
-impl Wrong {
-    fn of_file(name: &str, message: String) -> Self {
-        Self::Content { location: name.to_owned(), message }
-    }
 }
 
 impl CallLog {
@@ -567,20 +451,4 @@ struct Activity {
 /// Whether this is an activity log of HylaFAX: one of its first lines is such a row.
 fn is_of_hylafax(text: &LogText) -> bool {
     text.lines().take(TOP).any(|(_, line)| hylafax::is_row(&line))
-}
-
-impl Known {
-    /// What two records both know.
-    fn both(self, other: Self) -> Self {
-        Self {
-            seconds: self.seconds && other.seconds,
-            durations: self.durations && other.durations,
-            pages: self.pages && other.pages,
-            failures: self.failures && other.failures,
-            dialling: self.dialling && other.dialling,
-            ringing: self.ringing && other.ringing,
-            submissions: self.submissions && other.submissions,
-            utc: self.utc || other.utc,
-        }
-    }
 }

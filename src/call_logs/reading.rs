@@ -3,7 +3,7 @@
 use tz::{LocalTimeType, TimeZone};
 
 use super::columns::Field;
-use super::table::utc;
+use super::dates::utc;
 use crate::units::{Date, Span};
 
 /// How to read records, as far as a user has said so.

@@ -4,13 +4,15 @@ use std::borrow::Cow;
 
 use csv::StringRecord;
 
+use super::Reading;
+use super::call::Direction;
 use super::columns::Field;
-use super::dates::{self, Stamp, Written};
+use super::dates::{self, Stamp, Written, utc};
+use super::error::Wrong;
+use super::interner::{Text, Texts};
 use super::layout::{Column, Layout};
 use super::reading::SiteClock;
-use super::table::{parser, utc};
 use super::values::{self, Verdict, Way};
-use super::{Direction, Reading, Text, Texts, Wrong};
 use crate::units::{Date, Span};
 
 /// The change of clocks for summer time.
@@ -87,6 +89,15 @@ pub(crate) fn column(record: &str, field: usize, delimiter: u8) -> usize {
         before += usize::from(letter == char::from(delimiter) && !in_quotes);
     }
     1
+}
+
+/// Reads rows with their fields between these delimiters.
+pub(super) fn parser<'t>(layout: &Layout, text: &'t str) -> csv::Reader<&'t [u8]> {
+    csv::ReaderBuilder::new()
+        .has_headers(false)
+        .flexible(true)
+        .delimiter(layout.delimiter)
+        .from_reader(&text.as_bytes()[layout.begin..])
 }
 
 /// Reads the rows of one table.

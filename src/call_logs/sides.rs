@@ -8,9 +8,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::call::Direction;
+use super::interner::{Text, Texts};
 use super::row::Row;
 use super::values::Way;
-use super::{Direction, Text, Texts};
 use crate::ordering::CollectByInsertion as _;
 
 /// Shorter numbers must be equal as a whole.

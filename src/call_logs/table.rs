@@ -3,12 +3,16 @@
 
 use std::collections::BTreeSet;
 
+use super::Reading;
+use super::call::Known;
 use super::columns::Field;
+use super::dates::{shifted, utc};
+use super::error::Wrong;
+use super::interner::Texts;
 use super::layout::Layout;
-use super::row::{Reader, Row};
-use super::{Known, Reading, Texts, Wrong};
+use super::row::{Reader, Row, parser};
 use crate::ordering::CollectByInsertion as _;
-use crate::units::{Date, Span};
+use crate::units::Span;
 
 /// The rows of some tables.
 #[derive(Debug, Default)]
@@ -135,23 +139,4 @@ impl Table {
             }
         }
     }
-}
-
-/// Reads rows with their fields between these delimiters.
-pub(super) fn parser<'t>(layout: &Layout, text: &'t str) -> csv::Reader<&'t [u8]> {
-    csv::ReaderBuilder::new()
-        .has_headers(false)
-        .flexible(true)
-        .delimiter(layout.delimiter)
-        .from_reader(&text.as_bytes()[layout.begin..])
-}
-
-fn shifted(date: Date, seconds: i32) -> Date {
-    let span = Span::from_secs(u64::from(seconds.unsigned_abs()));
-    if seconds < 0 { date - span } else { date + span }
-}
-
-/// Converts a date to UTC, from a clock that is so many seconds ahead of it.
-pub(super) fn utc(date: Date, zone: Option<i32>) -> Date {
-    shifted(date, -zone.unwrap_or(0))
 }

@@ -3,7 +3,7 @@
 
 use std::borrow::Cow;
 
-use super::{Direction, End};
+use super::call::{Direction, End};
 use crate::units::Span;
 
 /// A duration: `248`, `248,5`, `4:08`, `0:04:08`, `4 min 8 s`; `None` if it is empty or no
