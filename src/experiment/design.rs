@@ -4,8 +4,10 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use super::error::Trouble;
+use super::source::Source;
+use super::theory;
 use super::warm_up::{WarmUp, warm_up};
-use super::{Source, Trouble, theory};
 use crate::ordering::CollectByInsertion as _;
 use crate::record::Results;
 use crate::record::metrics::{Measure, Value, better, spelled};

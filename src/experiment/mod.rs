@@ -7,34 +7,27 @@ pub mod busy_hour;
 pub(crate) mod criteria;
 pub mod design;
 pub(crate) mod erlang_sizing;
+mod error;
 pub mod findings;
 pub mod in_order;
 pub(crate) mod lan_load;
 pub mod offered;
 pub(crate) mod sampling;
 pub mod sizing;
+mod source;
 pub mod stopping;
 pub mod theory;
 pub mod warm_up;
 pub mod workers;
 
-use std::fmt;
 use std::num::{NonZeroU32, NonZeroUsize};
 
 use design::{Design, Unit};
+pub use error::Trouble;
+pub use source::Source;
 
 pub use crate::record::study::Variation;
-use crate::scenario::Problem;
 use crate::statistics::interval::{self, Mean};
-
-/// A scenario file that has been read.
-#[derive(Clone, Copy, Debug)]
-pub struct Source<'a> {
-    /// Its path, or what problems are to call it.
-    pub name: &'a str,
-    /// What is in it.
-    pub text: &'a str,
-}
 
 /// How much is run, and by how many at once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,32 +62,6 @@ pub struct Row {
     /// The metrics, in the order in which they were asked for.
     pub samples: Vec<Sample>,
 }
-
-/// Why a study can't be made.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Trouble {
-    /// Something is wrong with the scenario, a variation or the rules' name.
-    Scenario(Problem),
-    /// The scenario's runs have no metric of this name; what may have been meant.
-    NoMetric(String, String),
-}
-
-impl From<Problem> for Trouble {
-    fn from(problem: Problem) -> Self {
-        Self::Scenario(problem)
-    }
-}
-
-impl fmt::Display for Trouble {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Scenario(problem) => problem.fmt(f),
-            Self::NoMetric(name, hint) => write!(f, "this scenario has no metric `{name}`; {hint}"),
-        }
-    }
-}
-
-impl std::error::Error for Trouble {}
 
 /// Runs every variation under every one of these rules, and takes these metrics: variation by
 /// variation, in the order of the rules.

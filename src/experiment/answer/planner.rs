@@ -3,10 +3,12 @@
 use std::collections::BTreeMap;
 
 use super::headroom::headroom;
+use super::question::Question;
+use super::remedy;
 use super::trial::{Runs, Situation, Trial};
-use super::{Question, expected_faxes, remedy};
 use crate::record::answer::{Assessment, Found, Kind, Limit, Needed, Remedy};
 use crate::record::sizing::Met;
+use crate::scenario::{Scenario, Traffic};
 
 /// Runs of each number on a curve, at least.
 pub(super) const DRAWN: u32 = 10;
@@ -198,4 +200,12 @@ impl Found {
             faxes: expected_faxes(situation.scenario()),
         }
     }
+}
+
+/// Faxes that are expected after the warm-up.
+fn expected_faxes(scenario: &Scenario) -> f64 {
+    let active = scenario.traffic.iter().filter(|traffic| traffic.active);
+    let (measured, until) =
+        (scenario.measured(), |it: &Traffic, at| it.come_until(scenario.load, at));
+    active.map(|traffic| until(traffic, measured.until) - until(traffic, measured.from)).sum()
 }
