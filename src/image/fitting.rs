@@ -1,7 +1,7 @@
 //! Makes pages of images, as fax servers do before they send them. Knows resolutions, never files.
 
 use super::bitmap::{Bitmap, blacken};
-use super::{Page, WIDTH};
+use super::page::{Page, WIDTH};
 use crate::network::page::Resolution;
 
 /// How close the pels of an image are: hundredths of pels to an inch, across and down. None is 0.

@@ -1,8 +1,9 @@
 //! PBM files, of Netpbm: a header in words, then pels as digits (P1) or packed (P4). A file may have several images.
 
 use super::bitmap::Bitmap;
+use super::error::Error;
 use super::fitting::fitted;
-use super::{Error, Page};
+use super::page::Page;
 
 pub(super) fn read(octets: &[u8]) -> Result<Vec<Page>, Error> {
     let mut reader = Reader { octets, at: 0 };

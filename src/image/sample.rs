@@ -1,7 +1,7 @@
 //! A page to try things with, which says in large letters of which job it is, and has as much on it as a letter.
 
 use super::bitmap::{Bitmap, blacken};
-use super::{Page, WIDTH};
+use super::page::{Page, WIDTH};
 use crate::network::page::Resolution;
 
 /// Lines of an A4 page at fine resolution: 297 mm with 7.7 lines each.

@@ -9,8 +9,10 @@ use proptest::prelude::*;
 use super::bitmap::{Bitmap, blacken};
 use super::coding::{Scheme, decode, encode};
 use super::fitting::{Density, fitted};
+use super::page::WIDTH;
 use super::*;
-use crate::network::page::charts;
+use crate::network::facsimile::Coding;
+use crate::network::page::{Resolution, charts};
 
 const SCHEMES: [Scheme; 5] = [Scheme::Mh, Scheme::Plain, Scheme::Mr(2), Scheme::Mr(4), Scheme::Mmr];
 

@@ -1,6 +1,6 @@
 //! How a TIFF file is laid out: directories, one a page, of numbered fields (TIFF 6.0, section 2). Knows no image.
 
-use super::super::Error;
+use super::super::error::Error;
 
 /// The octets of a TIFF file.
 #[derive(Clone, Copy)]

@@ -1,6 +1,7 @@
 //! TIFF files as fax servers and scanners write them: black and white pages in strips (TIFF 6.0; TIFF-F, RFC 2306).
 
 mod directory;
+mod field;
 mod strips;
 mod write;
 
@@ -9,30 +10,10 @@ use std::collections::BTreeSet;
 pub(crate) use write::write;
 
 use super::bitmap::Bitmap;
+use super::error::Error;
 use super::fitting::{Density, fitted};
-use super::{Error, Page};
+use super::page::Page;
 use directory::{Directory, File};
-
-/// The fields of a page that matter here, by their numbers.
-mod field {
-    pub(super) const SUBFILE: u16 = 254;
-    pub(super) const WIDTH: u16 = 256;
-    pub(super) const HEIGHT: u16 = 257;
-    pub(super) const BITS: u16 = 258;
-    pub(super) const COMPRESSION: u16 = 259;
-    pub(super) const PHOTOMETRIC: u16 = 262;
-    pub(super) const FILL_ORDER: u16 = 266;
-    pub(super) const OFFSETS: u16 = 273;
-    pub(super) const SAMPLES: u16 = 277;
-    pub(super) const STRIP_ROWS: u16 = 278;
-    pub(super) const LENGTHS: u16 = 279;
-    pub(super) const ACROSS: u16 = 282;
-    pub(super) const DOWN: u16 = 283;
-    pub(super) const T4_OPTIONS: u16 = 292;
-    pub(super) const UNIT: u16 = 296;
-    pub(super) const PAGE: u16 = 297;
-    pub(super) const COLOURS: u16 = 320;
-}
 
 /// Reads the pages of a TIFF file.
 pub(super) fn read(octets: &[u8]) -> Result<Vec<Page>, Error> {

@@ -5,9 +5,9 @@ use std::io::Read;
 
 use weezl::{BitOrder, LzwStatus};
 
-use super::super::Error;
 use super::super::bitmap::Bitmap;
 use super::super::coding::{self, Scheme};
+use super::super::error::Error;
 use super::directory::Directory;
 use super::field;
 

@@ -1,6 +1,6 @@
 //! Writes pages as TIFF-F (RFC 2306) with Group 4 compression, which viewers and fax servers open.
 
-use super::super::Page;
+use super::super::page::Page;
 use super::field;
 use crate::network::facsimile::Coding;
 use crate::network::page::Resolution;
