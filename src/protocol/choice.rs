@@ -5,11 +5,11 @@
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::Setup;
-use super::interface::{DiagnosisReason, Findings, Free, Node, Outbox, Output, Timer, Way};
-use super::message::{Message, State};
+use super::interface::{DiagnosisReason, Findings, Node, Outbox, Output, Timer, Way};
+use super::message::{Free, Message, State};
 use super::parts::{Part, Parts};
 use super::policy::{Candidate, Need, Policy};
+use super::setup::Setup;
 use crate::ids::ServerId;
 use crate::ordering::StableSort as _;
 use crate::units::Span;

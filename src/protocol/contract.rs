@@ -5,9 +5,9 @@ use std::hash::Hash;
 
 use super::interface::{Input, Outbox};
 use super::message::{HandoverId, Message, Term};
+use super::options::WaitsAt;
 use super::parts::Part;
-use super::rules::WaitsAt;
-use super::{Setup, View};
+use super::setup::Setup;
 use crate::ids::{JobId, ServerId};
 use crate::units::Span;
 
@@ -166,6 +166,25 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// Visits the term of each job that this node knows. Of two terms with one number, that of the server with the higher
     /// id counts.
     fn terms(&self, _each: &mut impl FnMut(Term)) {}
+}
+
+/// What can be seen of a server from outside, for invariants and measures.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct View {
+    /// Jobs in the table.
+    pub jobs: usize,
+    /// Of these, jobs that peers have handed over.
+    pub helping: usize,
+    /// Of these, jobs that wait for a line.
+    pub waiting_for_line: usize,
+    /// Of these, jobs about which the peers are being asked.
+    pub asking: usize,
+    /// Of these, second copies of jobs of peers.
+    pub mirrored: usize,
+    /// Of these, received documents that a peer has as well, or alone, and that nobody looks at here.
+    pub safe: usize,
+    /// Offers to peers that still hold what they offered.
+    pub promised: usize,
 }
 
 /// What a protocol's nodes are made for.

@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::message::{CallResult, HandoverId, Header, Message, Request, Side};
+use super::message::{CallResult, Free, HandoverId, Header, Message, Request, Side};
 use super::parts::{Part, Parts};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::units::{Octets, Span};
@@ -91,26 +91,6 @@ impl About {
             Self::Trouble(Part::Imaging) => Parts::of(&[Part::Line, Part::Unit, Part::Imaging]),
         }
     }
-}
-
-/// How much of a server's storage and lines is free: the part of its management information (claim 1)
-/// by which it is compared with others.
-#[derive(
-    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
-)]
-pub struct Free {
-    /// Memory left.
-    pub memory: Octets,
-    /// Memory in all.
-    pub memory_in_all: Octets,
-    /// Lines that are idle and promised to nobody.
-    pub lines: u32,
-    /// Lines in all that work.
-    pub lines_in_all: u32,
-    /// How many more documents may wait for a line; 0 where that is not said.
-    pub places: u32,
-    /// How many do, where that is said.
-    pub waiting: u32,
 }
 
 /// What a diagnosis (17) found.

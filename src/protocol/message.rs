@@ -4,7 +4,6 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::interface::Free;
 use super::parts::{Part, Parts};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::units::{Octets, Span};
@@ -128,6 +127,26 @@ pub struct State {
     pub waiting: u32,
     /// What a call costs there, as the time that one would wait to save it.
     pub call_cost: Span,
+}
+
+/// How much of a server's storage and lines is free: the part of its management information (claim 1)
+/// by which it is compared with others.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
+pub struct Free {
+    /// Memory left.
+    pub memory: Octets,
+    /// Memory in all.
+    pub memory_in_all: Octets,
+    /// Lines that are idle and promised to nobody.
+    pub lines: u32,
+    /// Lines in all that work.
+    pub lines_in_all: u32,
+    /// How many more documents may wait for a line; 0 where that is not said.
+    pub places: u32,
+    /// How many do, where that is said.
+    pub waiting: u32,
 }
 
 /// How a job to send ended, as **m** reports it.

@@ -26,88 +26,43 @@ mod interface;
 mod line_queue;
 pub(crate) mod literal;
 mod message;
+mod options;
 mod parts;
 mod policy;
 mod retries;
 mod rules;
+mod setup;
 pub(crate) mod shared_queue;
 mod table;
 
 pub use choice::Choose;
-pub use contract::{Assumptions, Guarantees, Layout, Protocol};
+pub use contract::{Assumptions, Guarantees, Layout, Protocol, View};
 pub use expression::Expression;
 pub(crate) use expression::Mistake;
 pub use faxes::Faxes;
-pub use hardened::Mutant;
+pub use hardened::{HardenedSettings, Mutant};
 /// The former name of [`DiagnosisReason`].
 pub use interface::DiagnosisReason as Subject;
 pub(crate) use interface::DynOutbox;
 pub use interface::{
-    About, Act, CallEnd, DiagnosisReason, Findings, Free, Input, Node, Outbox, Output, Timer, Way,
+    About, Act, CallEnd, DiagnosisReason, Findings, Input, Node, Outbox, Output, Timer, Way,
 };
 pub use message::{
-    CallResult, Handling, HandoverId, Header, Message, Purpose, Request, Round, Side, State, Term,
+    CallResult, Free, Handling, HandoverId, Header, Message, Purpose, Request, Round, Side, State,
+    Term,
 };
+pub use options::{Delivery, WaitsAt, WhenCongested};
 pub use parts::{Part, Parts};
 pub(crate) use policy::{FACTS, Fact, for_good};
 pub use policy::{Order, Policy};
 pub(crate) use retries::Failures;
 pub use retries::Retries;
-pub use rules::{
-    Delivery, HardenedSettings, RankedSettings, Rules, SeedSettings, WaitsAt, WhenCongested,
-};
-
-use std::hash::{Hash, Hasher};
+pub use rules::{RankedSettings, Rules, SeedSettings};
+pub use setup::Setup;
 
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{JobId, ServerId};
-use crate::units::Span;
-
-/// What a server is told once, when it is set up.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Setup {
-    /// Its own identity.
-    pub id: ServerId,
-    /// Its peers, in the order in which they are told; 18 and 19 of all servers are connected to
-    /// each other beforehand (the patent \[0022\]).
-    pub peers: Vec<ServerId>,
-    /// Those of them that are on its own LAN.
-    pub near: Vec<ServerId>,
-    /// Under `static-proxy`: the peer that gets what this server can't send.
-    pub proxy: Option<ServerId>,
-    /// What a call costs here, as the time that one would wait to save it.
-    pub call_cost: Span,
-    /// How many documents may wait for a line at once; the client of one more is told so. Any number
-    /// for `None`.
-    pub waiting_room: Option<u32>,
-    /// When a document that could not be sent is dialled again.
-    pub retries: Retries,
-}
-
-impl Hash for Setup {
-    /// The identity is enough: the rest never changes.
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.id.hash(state);
-    }
-}
-
-/// A set-up that several values of a server share, in a journal.
-mod shared_setup {
-    use std::sync::Arc;
-
-    use serde::{Deserialize, Deserializer, Serialize, Serializer};
-
-    use super::Setup;
-
-    pub(super) fn serialize<S: Serializer>(it: &Arc<Setup>, to: S) -> Result<S::Ok, S::Error> {
-        Setup::serialize(it, to)
-    }
-
-    pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Arc<Setup>, D::Error> {
-        Setup::deserialize(from).map(Arc::new)
-    }
-}
 
 /// A FAX server: diagnosis, notice, reception, main control and their jobs. Every step is written
 /// to its journal before its outputs leave, so that the value is what a restart finds.
@@ -118,25 +73,6 @@ pub struct Server(Logic);
 enum Logic {
     Literal(literal::Server),
     Hardened(hardened::Server),
-}
-
-/// What can be seen of a server from outside, for invariants and measures.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct View {
-    /// Jobs in the table.
-    pub jobs: usize,
-    /// Of these, jobs that peers have handed over.
-    pub helping: usize,
-    /// Of these, jobs that wait for a line.
-    pub waiting_for_line: usize,
-    /// Of these, jobs about which the peers are being asked.
-    pub asking: usize,
-    /// Of these, second copies of jobs of peers.
-    pub mirrored: usize,
-    /// Of these, received documents that a peer has as well, or alone, and that nobody looks at here.
-    pub safe: usize,
-    /// Offers to peers that still hold what they offered.
-    pub promised: usize,
 }
 
 /// The same of whichever server it is.

@@ -4,10 +4,10 @@
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 
-use super::Setup;
 use super::expression::Expression;
-use super::interface::Free;
+use super::message::Free;
 use super::parts::Part;
+use super::setup::Setup;
 use crate::ids::ServerId;
 use crate::units::{Octets, Span};
 

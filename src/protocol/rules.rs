@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::Mutex;
 
-use serde::{Deserialize, Serialize};
-
 use super::choice::Choose;
 use super::contract::{Assumptions, Guarantees};
-use super::hardened::{self, Mutant};
+use super::hardened::{self, HardenedSettings};
+use super::options::{Delivery, WaitsAt, WhenCongested};
 use super::policy::for_good;
-use crate::settings::{Kind, settings};
+use crate::settings::settings;
 use crate::units::Span;
 
 /// Which protocol the servers follow.
@@ -52,20 +51,6 @@ settings! {
     }
 }
 
-/// Where a document waits that no server that was asked has an idle line for.
-#[derive(
-    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
-)]
-#[serde(rename_all = "kebab-case")]
-pub enum WaitsAt {
-    /// At its own server, as long as that has a place.
-    #[default]
-    Home,
-    /// Where the fewest wait, of all that were asked and its own server. (Under `hardened` a policy whose expression
-    /// speaks of `waiting` decides instead.)
-    ShortestQueue,
-}
-
 settings! {
     /// Settings of the `ranked` policy.
     pub struct RankedSettings {
@@ -78,86 +63,6 @@ settings! {
     }
 }
 
-/// What goes over the public line while the LAN is congested.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum WhenCongested {
-    /// Image and coded data only (embodiment 4).
-    Image,
-    /// Diagnosis results and requests to process as well (claim 5).
-    Everything,
-}
-
-/// Settings of the rules `hardened`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
-pub struct HardenedSettings {
-    /// How long an asking server waits for its peers' answers.
-    pub answer_time: Span,
-    /// What goes over the public line while the LAN is congested.
-    pub when_congested: WhenCongested,
-    /// How a helper is picked; part of the rules' name.
-    #[serde(skip)]
-    pub choose: Choose,
-    /// How long an offer holds what it offers, unless the document begins to come.
-    pub lease: Span,
-    /// From a round in which nobody helped to the next one.
-    pub ask_again_after: Span,
-    /// How long an expected confirmation may be missing before the other side is asked.
-    pub confirm_after: Span,
-    /// How often a server that has a job for another makes sure that it is still wanted.
-    pub check_after: Span,
-    /// Between two heartbeats to a peer.
-    pub heartbeat: Span,
-    /// Heartbeats in a row that are missed before the LAN to a peer counts as broken.
-    pub misses: u32,
-    /// Storages that hold a job before it is accepted: 1, or 2 with a mirror.
-    pub copies: u32,
-    /// What happens to a job of which nobody can tell whether the facsimile has it.
-    pub delivery: Delivery,
-    /// Under [`Delivery::AtMostOnce`]: how long a helper that has died may take to come back and
-    /// tell, before the client is told that the result is not known.
-    pub give_up_after: Span,
-    /// How long the confirmed pages of a call that broke are kept for its redial.
-    pub keep_pages: Span,
-    /// A fault that is built in, for tests of the checks.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub mutant: Option<Mutant>,
-}
-
-impl WaitsAt {
-    /// Its names in files.
-    pub(super) fn kind() -> Kind {
-        Kind::OneOf(vec!["home", "shortest-queue"])
-    }
-}
-
-impl WhenCongested {
-    /// Its names in files.
-    pub(super) fn kind() -> Kind {
-        Kind::OneOf(vec!["image", "everything"])
-    }
-}
-
-/// What happens to a job of which nobody can tell whether the facsimile has it: the server that
-/// called it has died between the facsimile's confirmation and the result (**m**).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Delivery {
-    /// It is sent again: possibly twice.
-    AtLeastOnce,
-    /// It is not sent again, and the client is told that the result is not known: possibly never.
-    AtMostOnce,
-}
-
-impl Default for HardenedSettings {
-    /// Answers as under `seed`; a lease longer than the answers, coding and a short call take
-    /// together; a dead peer is noticed after 15 s and one call.
-    fn default() -> Self {
-        hardened::Settings::default().known()
-    }
-}
-
 /// All settings, where some are such that [`HardenedSettings`] has no fields for them.
 impl From<hardened::Settings> for Rules {
     fn from(all: hardened::Settings) -> Self {
@@ -167,6 +72,12 @@ impl From<hardened::Settings> for Rules {
             return Self::Hardened(known);
         }
         Self::HardenedWith(for_good(&ALL, Box::new(hardened::AllSettings { known, all })))
+    }
+}
+
+impl From<hardened::Section> for Rules {
+    fn from(section: hardened::Section) -> Self {
+        hardened::Settings::from(section).into()
     }
 }
 

@@ -7,8 +7,8 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::choice::Peers;
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, Message, Side, Term};
+use crate::protocol::options::Delivery;
 use crate::protocol::parts::Part;
-use crate::protocol::rules::Delivery;
 
 impl<O: Outbox> Step<'_, O> {
     /// Asks the living peers who works on a dead server's job.

@@ -6,7 +6,7 @@ use super::{Mutant, Step};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Outbox, Output, Way};
 use crate::protocol::message::{Purpose, Side};
-use crate::protocol::rules::Delivery;
+use crate::protocol::options::Delivery;
 
 impl<O: Outbox> Step<'_, O> {
     /// Whether jobs have a second copy: the settings ask for one, and there are peers.

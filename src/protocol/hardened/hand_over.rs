@@ -9,7 +9,7 @@ use super::{Mutant, Step};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Node, Outbox, Output, Way};
 use crate::protocol::message::{CallResult, Message, Purpose, Side, Term};
-use crate::protocol::rules::Delivery;
+use crate::protocol::options::Delivery;
 
 impl<O: Outbox> Step<'_, O> {
     /// Hands the document and the request to process to the helper.

@@ -6,9 +6,9 @@ use smallvec::SmallVec;
 
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::choice::Peers;
-use crate::protocol::interface::{Free, Way};
+use crate::protocol::interface::Way;
 use crate::protocol::message::{
-    CallResult, Handling, HandoverId, Header, Message, Purpose, Request, Side, Term,
+    CallResult, Free, Handling, HandoverId, Header, Message, Purpose, Request, Side, Term,
 };
 use crate::protocol::parts::Part;
 use crate::protocol::retries::Failures;

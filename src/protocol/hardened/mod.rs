@@ -64,20 +64,20 @@ use super::choice::{self, Choose, Memory};
 use super::interface::{DiagnosisReason, Node, Outbox, Output, Timer, Way};
 use super::line_queue::LineQueue;
 use super::message::{HandoverId, Message, Term};
+use super::options::WaitsAt;
 use super::parts::Parts;
-use super::rules::WaitsAt;
 use super::table::Table;
 use crate::ids::{JobId, ServerId};
 use job::{Job, Task};
 
 pub use mutant::Mutant;
-pub use settings::Section;
 pub(crate) use settings::{AllSettings, Settings};
+pub use settings::{HardenedSettings, Section};
 
 /// A FAX server under the rules `hardened`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) struct Server {
-    #[serde(with = "super::shared_setup")]
+    #[serde(with = "super::setup::shared_setup")]
     setup: Arc<Setup>,
     jobs: Table<Job>,
     waiting_for_line: LineQueue,

@@ -9,7 +9,7 @@ use crate::ids::ServerId;
 use crate::protocol::contract::Protocol;
 use crate::protocol::interface::{CallEnd, Node, Outbox, Output, Timer, Way};
 use crate::protocol::message::{HandoverId, Message, Side};
-use crate::protocol::rules::WhenCongested;
+use crate::protocol::options::WhenCongested;
 
 /// What is known of a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -6,10 +6,11 @@
 use super::job::{Job, Offer, SendingPhase, Stage};
 use super::{Server, Step};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::interface::{Findings, Free, Outbox};
+use crate::protocol::interface::{Findings, Outbox};
+use crate::protocol::message::Free;
+use crate::protocol::options::WaitsAt;
 use crate::protocol::parts::{Part, Parts};
 use crate::protocol::policy::Need;
-use crate::protocol::rules::WaitsAt;
 
 /// What a document needs where it comes to wait for a line.
 pub(super) fn parts_to_wait() -> Parts {

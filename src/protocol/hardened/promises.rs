@@ -7,8 +7,8 @@ use super::Step;
 use super::job::{Link, Sending, Task};
 use super::places::parts_to_wait;
 use crate::ids::{JobId, ServerId};
-use crate::protocol::interface::{About, DiagnosisReason, Findings, Free, Outbox, Output, Timer};
-use crate::protocol::message::{HandoverId, Message, Side};
+use crate::protocol::interface::{About, DiagnosisReason, Findings, Outbox, Output, Timer};
+use crate::protocol::message::{Free, HandoverId, Message, Side};
 use crate::protocol::parts::{Part, Parts};
 use crate::units::Octets;
 

@@ -8,7 +8,7 @@ use crate::ids::JobId;
 use crate::protocol::choice::Memory;
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, Side};
-use crate::protocol::rules::Delivery;
+use crate::protocol::options::Delivery;
 
 impl Server {
     /// Clears what a stop ends: promises, the queue for a line, what peers have told. All peers count as alive until they are

@@ -8,8 +8,8 @@ use super::job::{Inbound, Inquiry, Offer, Page, SendingPhase, Showing, Stage, Ta
 use super::{Server, Step};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::choice::Peers;
-use crate::protocol::interface::{DiagnosisReason, Free, Outbox, Output, Timer, Way};
-use crate::protocol::message::{HandoverId, Message};
+use crate::protocol::interface::{DiagnosisReason, Outbox, Output, Timer, Way};
+use crate::protocol::message::{Free, HandoverId, Message};
 use crate::protocol::parts::Part;
 use crate::protocol::policy::Need;
 

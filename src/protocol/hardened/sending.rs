@@ -6,8 +6,8 @@ use super::{Mutant, Server, Step};
 use crate::ids::JobId;
 use crate::protocol::interface::{CallEnd, Findings, Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, Message, Side, Term};
+use crate::protocol::options::Delivery;
 use crate::protocol::parts::Part;
-use crate::protocol::rules::Delivery;
 
 impl<O: Outbox> Step<'_, O> {
     pub(super) fn sending(&mut self, id: JobId) -> Option<&mut Sending> {

@@ -1,7 +1,9 @@
 //! The settings of the rules `hardened`: a new one is a line in [`Settings`].
 
+use serde::{Deserialize, Serialize};
+
 use super::Mutant;
-use crate::protocol::{Choose, Delivery, HardenedSettings, Rules, WaitsAt, WhenCongested};
+use crate::protocol::{Choose, Delivery, WaitsAt, WhenCongested};
 use crate::settings::settings;
 use crate::units::Span;
 
@@ -99,9 +101,48 @@ impl From<HardenedSettings> for Section {
     }
 }
 
-impl From<Section> for Rules {
-    fn from(section: Section) -> Self {
-        Settings::from(section).into()
+/// Settings of the rules `hardened`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
+pub struct HardenedSettings {
+    /// How long an asking server waits for its peers' answers.
+    pub answer_time: Span,
+    /// What goes over the public line while the LAN is congested.
+    pub when_congested: WhenCongested,
+    /// How a helper is picked; part of the rules' name.
+    #[serde(skip)]
+    pub choose: Choose,
+    /// How long an offer holds what it offers, unless the document begins to come.
+    pub lease: Span,
+    /// From a round in which nobody helped to the next one.
+    pub ask_again_after: Span,
+    /// How long an expected confirmation may be missing before the other side is asked.
+    pub confirm_after: Span,
+    /// How often a server that has a job for another makes sure that it is still wanted.
+    pub check_after: Span,
+    /// Between two heartbeats to a peer.
+    pub heartbeat: Span,
+    /// Heartbeats in a row that are missed before the LAN to a peer counts as broken.
+    pub misses: u32,
+    /// Storages that hold a job before it is accepted: 1, or 2 with a mirror.
+    pub copies: u32,
+    /// What happens to a job of which nobody can tell whether the facsimile has it.
+    pub delivery: Delivery,
+    /// Under [`Delivery::AtMostOnce`]: how long a helper that has died may take to come back and
+    /// tell, before the client is told that the result is not known.
+    pub give_up_after: Span,
+    /// How long the confirmed pages of a call that broke are kept for its redial.
+    pub keep_pages: Span,
+    /// A fault that is built in, for tests of the checks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mutant: Option<Mutant>,
+}
+
+impl Default for HardenedSettings {
+    /// Answers as under `seed`; a lease longer than the answers, coding and a short call take
+    /// together; a dead peer is noticed after 15 s and one call.
+    fn default() -> Self {
+        Settings::default().known()
     }
 }
 

@@ -6,7 +6,7 @@ use super::{Mutant, Step, Takeover};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::{Message, Side, Term};
-use crate::protocol::rules::Delivery;
+use crate::protocol::options::Delivery;
 
 impl<O: Outbox> Step<'_, O> {
     /// The owner of a job has died, for which this server is the mirror or the helper. The mirror takes the job over; without

@@ -8,8 +8,8 @@ use super::job::{
 };
 use crate::ids::ServerId;
 use crate::protocol::interface::Way;
+use crate::protocol::options::Delivery;
 use crate::protocol::parts::Part;
-use crate::protocol::rules::Delivery;
 use crate::units::Span;
 
 /// Facts about the server that a job's wait depends on.

@@ -2,7 +2,7 @@
 
 use super::Step;
 use crate::protocol::interface::{Outbox, Way};
-use crate::protocol::rules::WhenCongested;
+use crate::protocol::options::WhenCongested;
 
 impl<O: Outbox> Step<'_, O> {
     /// The way of diagnosis results and requests to process.

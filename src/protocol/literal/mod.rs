@@ -31,7 +31,7 @@ use help::{Fax, Help, Inquiry};
 /// A FAX server: diagnosis, notice, reception, main control and their faxes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) struct Server {
-    #[serde(with = "super::shared_setup")]
+    #[serde(with = "super::setup::shared_setup")]
     setup: Arc<Setup>,
     desk: Desk<Help>,
     /// What the LAN interface (61) has measured last.

@@ -14,12 +14,13 @@ use crate::ordering::StableSort as _;
 use crate::protocol::choice::Peers;
 use crate::protocol::desk::{Phase, Place};
 use crate::protocol::interface::{
-    About, DiagnosisReason, Findings, Free, Node, Outbox, Output, Timer, Way,
+    About, DiagnosisReason, Findings, Node, Outbox, Output, Timer, Way,
 };
-use crate::protocol::message::{HandoverId, Message};
+use crate::protocol::message::{Free, HandoverId, Message};
+use crate::protocol::options::WaitsAt;
 use crate::protocol::parts::{Part, Parts};
 use crate::protocol::policy::Need;
-use crate::protocol::rules::{SeedSettings, WaitsAt};
+use crate::protocol::rules::SeedSettings;
 use crate::units::Octets;
 
 impl<'a, O: Outbox> Step<'a, O> {
