@@ -16,7 +16,7 @@ pub mod study;
 pub mod verdict;
 pub(crate) mod window;
 
-pub use results::{CallCounts, Calls, More, Results};
+pub use results::{More, Results};
 
 use crate::units::{Octets, Span};
 
@@ -368,4 +368,29 @@ pub struct Trunk {
     pub calls: Calls,
     /// Those of them that facsimiles make.
     pub incoming_calls: Calls,
+}
+
+/// Calls between servers and facsimiles, each redial a call of its own.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Calls {
+    /// All of them.
+    pub all: CallCounts,
+    /// Calls in the busiest hour of the run or part: the 60 minutes in which the scenario has the
+    /// most documents arrive. If several hours are equally busy, calls in all of these.
+    pub busiest_hour: CallCounts,
+}
+
+/// How many calls there were, and how many heard busy.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CallCounts {
+    /// Calls that were made.
+    pub made: u64,
+    /// Of these, calls that found no idle line or channel at the servers. Of a trunk: no idle channel.
+    pub busy: u64,
+    /// Of these, calls to a facsimile that was busy with others.
+    pub engaged: u64,
+    /// Of these, calls from facsimiles that did not get through.
+    pub(crate) unanswered: u64,
 }

@@ -3,7 +3,7 @@
 
 use super::causes::Causes;
 use super::findings::RunFindings;
-use super::{Record, Times};
+use super::{Calls, Record, Times};
 
 /// A run: its record, and more of the whole run and its parts.
 #[derive(Clone, Debug, PartialEq)]
@@ -45,29 +45,4 @@ pub struct More {
     pub(crate) referred: u64,
     /// Of a run: harm, outages and their causes.
     pub(crate) findings: RunFindings,
-}
-
-/// Calls between servers and facsimiles, each redial a call of its own.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Calls {
-    /// All of them.
-    pub all: CallCounts,
-    /// Calls in the busiest hour of the run or part: the 60 minutes in which the scenario has the
-    /// most documents arrive. If several hours are equally busy, calls in all of these.
-    pub busiest_hour: CallCounts,
-}
-
-/// How many calls there were, and how many heard busy.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct CallCounts {
-    /// Calls that were made.
-    pub made: u64,
-    /// Of these, calls that found no idle line or channel at the servers. Of a trunk: no idle channel.
-    pub busy: u64,
-    /// Of these, calls to a facsimile that was busy with others.
-    pub engaged: u64,
-    /// Of these, calls from facsimiles that did not get through.
-    pub(crate) unanswered: u64,
 }
