@@ -5,7 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::groups::{self, COUNT};
-use super::names::{Kind, names_of};
+use super::kind::Kind;
+use super::names::names_of;
 use super::problem::Place;
 use super::tree::{Entry, Node, Table, Value, quoted};
 use crate::ordering::CollectByInsertion as _;

@@ -3,7 +3,8 @@
 
 use serde_json::{Value as Json, json};
 
-use super::names::{Kind, NAME_PATTERN};
+use super::kind::Kind;
+use super::names::NAME_PATTERN;
 use super::problem::Problem;
 use super::reader::Reader;
 use super::section::section;

@@ -1,7 +1,7 @@
 //! Documents and their pages as a scenario file describes them. Knows sizes, never what is on a
 //! page.
 
-use super::page_files::{FilePage, page_file};
+use super::page_files::{FilePage, RESOLUTIONS, page_file};
 use super::problem::Problem;
 use super::reader::Reader;
 use super::section::{Section, section};
@@ -12,10 +12,6 @@ use super::tree::Table;
 use crate::engine::Distribution;
 use crate::network::page::{PageSizes, Resolution, charts};
 use crate::units::Octets;
-
-/// Resolutions by their names.
-pub(super) const RESOLUTIONS: [(&str, Resolution); 2] =
-    [("standard", Resolution::Standard), ("fine", Resolution::Fine)];
 
 section! {
     /// A custom page type, in addition to the ITU-T test charts itu1 to itu8: the pages of a file,

@@ -5,7 +5,7 @@ use std::fmt::{self, Write as _};
 
 use serde_json::{Value as Json, json};
 
-use super::names::Kind;
+use super::kind::Kind;
 use super::problem::{Place, Problem};
 use super::reader::Reader;
 use super::rules::RulesName;

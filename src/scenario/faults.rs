@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use serde_json::{Value as Json, json};
 
 use super::Scenario;
-use super::names::Kind;
+use super::kind::Kind;
 use super::problem::Problem;
 use super::reader::Reader;
 use super::section::section;

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use super::names::Kind;
+use super::kind::Kind;
 use super::problem::{Place, Problem, Source};
 use super::tree::{Entry, Node, Table, Value};
 use crate::ordering::CollectByInsertion as _;

@@ -7,7 +7,7 @@
 use std::path::{Path, PathBuf};
 
 use super::calendar::{Clock, Moment};
-use super::names::Kind;
+use super::kind::Kind;
 use super::problem::Problem;
 use super::reader::Reader;
 use super::replay::StandIns;

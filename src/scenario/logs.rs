@@ -10,8 +10,8 @@ use serde_json::{Value as Json, json};
 
 use super::calendar::{Clock, Moment};
 use super::defaults;
+use super::kind::Kind;
 use super::log::CallTable;
-use super::names::Kind;
 use super::problem::{Place, Problem, Source};
 use super::reader::Reader;
 use super::shape::Shape;

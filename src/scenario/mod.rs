@@ -33,6 +33,7 @@ mod arrivals;
 pub(crate) mod busy_hour;
 pub mod calendar;
 mod callers;
+mod choices;
 mod defaults;
 mod disturbances;
 mod documents;
@@ -48,6 +49,7 @@ mod from_log;
 mod groups;
 pub mod hours;
 mod keys;
+mod kind;
 mod log;
 mod logs;
 mod names;
@@ -166,7 +168,8 @@ impl Loaded {
     /// What is on the pages of each kind of document, in the order of [`DocumentSpec::pages`]; none where no file says it.
     pub(crate) fn pictures(&self) -> Result<Vec<Vec<Option<Page>>>, Problem> {
         let documents = self.scenario.documents.iter();
-        let pictures = documents.map(|it| page_files::pictures(&self.root, &self.source, it));
+        let pictures = documents
+            .map(|it| page_files::pictures(&self.root, &self.source, &it.name, it.resolution));
         let pictures = pictures.collect::<Result<_, _>>();
         pictures.map_err(|message| Problem::of(self.source.name.clone(), message))
     }

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Deref;
 
+use super::choices::is_choice;
 use super::groups::{self, Group, Groups};
+use super::kind::Kind;
 use super::problem::{Place, Problem, Source};
-use super::reader::Reader;
-use super::rules;
 use super::tree::{Node, Table, Value};
 use super::words::{either, hint, quoted_list};
 use crate::ids::{BridgeId, FacsimileId, LanId, ServerId, TerminalId, TrunkId};
@@ -56,94 +56,6 @@ impl<I: Copy> Name<I> {
 impl<I> fmt::Display for Name<I> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.pad(&self.text)
-    }
-}
-
-/// Kinds of things that have names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
-    Lan,
-    Bridge,
-    Server,
-    Queue,
-    Policy,
-    HuntGroup,
-    Trunk,
-    Terminal,
-    Facsimile,
-    Page,
-    Document,
-    Traffic,
-    Fault,
-    Drain,
-    Disturbance,
-}
-
-impl Kind {
-    /// All, in the order in which scenarios list them.
-    pub(super) const ALL: [Self; 15] = [
-        Self::Lan,
-        Self::Bridge,
-        Self::Server,
-        Self::Queue,
-        Self::Policy,
-        Self::HuntGroup,
-        Self::Trunk,
-        Self::Terminal,
-        Self::Facsimile,
-        Self::Page,
-        Self::Document,
-        Self::Traffic,
-        Self::Fault,
-        Self::Drain,
-        Self::Disturbance,
-    ];
-
-    /// The top-level key that holds them.
-    pub(super) fn key(self) -> &'static str {
-        match self {
-            Self::Lan => "lans",
-            Self::Bridge => "bridges",
-            Self::Server => "servers",
-            Self::Queue => "queues",
-            Self::Policy => "policies",
-            Self::HuntGroup => "hunt-groups",
-            Self::Trunk => "trunks",
-            Self::Terminal => "terminals",
-            Self::Facsimile => "facsimiles",
-            Self::Page => "pages",
-            Self::Document => "documents",
-            Self::Traffic => "traffic",
-            Self::Fault => "faults",
-            Self::Drain => "drains",
-            Self::Disturbance => "disturbances",
-        }
-    }
-
-    /// One of them, in words.
-    pub(super) fn noun(self) -> &'static str {
-        match self {
-            Self::Lan => "LAN",
-            Self::Bridge => "bridge",
-            Self::Server => "server",
-            Self::Queue => "queue",
-            Self::Policy => "selection strategy",
-            Self::HuntGroup => "hunt group",
-            Self::Trunk => "trunk",
-            Self::Terminal => "client",
-            Self::Facsimile => "remote fax machine",
-            Self::Page => "page type",
-            Self::Document => "document",
-            Self::Traffic => "traffic",
-            Self::Fault => "fault",
-            Self::Drain => "drain",
-            Self::Disturbance => "disturbance",
-        }
-    }
-
-    /// Whether they stand in a list and name themselves by a key `name`.
-    fn is_listed(self) -> bool {
-        matches!(self, Self::Traffic | Self::Fault | Self::Drain | Self::Disturbance)
     }
 }
 
@@ -234,7 +146,7 @@ impl Names {
                  another name"
             ));
         }
-        if kind == Kind::Policy && rules::is_choice(name) {
+        if kind == Kind::Policy && is_choice(name) {
             return Err(format!(
                 "`{name}` is a built-in selection strategy; give yours another name"
             ));
@@ -287,24 +199,6 @@ impl Names {
                 };
                 Err(format!("unknown {nouns} `{name}`; {}", hint(name, &known, otherwise)))
             }
-        }
-    }
-}
-
-/// Refuses a list under `key` that names a part twice.
-pub(super) fn once_each<I: Identity + PartialEq>(
-    names: &[Name<I>],
-    key: &str,
-    table: &Table,
-    reader: &Reader,
-) -> Result<(), Problem> {
-    let twice = |name: &&Name<I>| names.iter().filter(|other| other.id() == name.id()).count() > 1;
-    match names.iter().find(twice) {
-        None => Ok(()),
-        Some(name) => {
-            let message =
-                format!("`{name}` is listed twice; list each {} only once", I::KIND.noun());
-            Err(reader.problem_of_keys(table, &[key], &message))
         }
     }
 }

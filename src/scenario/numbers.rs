@@ -4,11 +4,12 @@
 use serde_json::{Value as Json, json};
 
 use super::Scenario;
-use super::names::{Kind, NAME_PATTERN, Name, once_each};
+use super::kind::Kind;
+use super::names::{NAME_PATTERN, Name};
 use super::problem::Problem;
 use super::reader::Reader;
 use super::section::{Section, section};
-use super::shape::{Shape, list, name};
+use super::shape::{Shape, list, name, once_each};
 use super::tree::{Node, Table, Value};
 use crate::ids::{ServerId, TerminalId};
 

@@ -7,18 +7,21 @@ use std::path::Path;
 
 use serde_json::{Value as Json, json};
 
-use super::documents::{DocumentSpec, RESOLUTIONS};
+use super::file;
 use super::problem::{Place, Problem, Source};
 use super::reader::Reader;
 use super::shape::Shape;
 use super::tree::{Node, Table, Value};
-use super::{Named, file};
 use crate::image::{self, Page};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, Modem};
 use crate::network::page::{PageSizes, Resolution};
 use crate::ordering::StableSort as _;
 use crate::units::{Octets, Span};
+
+/// Resolutions by their names.
+pub(super) const RESOLUTIONS: [(&str, Resolution); 2] =
+    [("standard", Resolution::Standard), ("fine", Resolution::Fine)];
 
 /// The most megabytes that a file with pages can have.
 const MOST: u64 = 256;
@@ -128,14 +131,15 @@ impl PageFiles {
     }
 }
 
-/// What is on the pages of this kind of document, in the order of [`DocumentSpec::pages`]; none where no file says it.
+/// What is on the pages of this kind of document, in the order of its `pages`; none where no file says it.
 pub(super) fn pictures(
     root: &Table,
     source: &Source,
-    document: &Named<DocumentSpec>,
+    document: &str,
+    resolution: Resolution,
 ) -> Result<Vec<Option<Page>>, String> {
     let mut pictures = Vec::new();
-    let kinds = root.table("documents").and_then(|all| all.table(&document.name)?.get(PAGES));
+    let kinds = root.table("documents").and_then(|all| all.table(document)?.get(PAGES));
     let Some(Node { value: Value::List(kinds), .. }) = kinds else { return Ok(pictures) };
     for kind in kinds {
         let Value::Text(kind) = &kind.value else { continue };
@@ -146,7 +150,7 @@ pub(super) fn pictures(
             }
             Some(Value::Text(path)) => {
                 let pages = open(&source.beside(path))?.into_iter();
-                pictures.extend(pages.map(|page| Some(page.at(document.resolution))));
+                pictures.extend(pages.map(|page| Some(page.at(resolution))));
             }
             _ => pictures.push(None),
         }

@@ -4,14 +4,15 @@
 use serde_json::Value as Json;
 
 use super::hours::{Hours, hours};
-use super::names::{Name, once_each};
+use super::names::Name;
 use super::numbers::{Number, number};
 use super::problem::Problem;
 use super::reader::Reader;
 use super::section::section;
 use super::shape::{
     List, Shape, WithUnit, boolean, chance, displayed, dots_per_inch, factor, in_order, instant,
-    list, name, one_or_many, part_of_one, quantity, record, share, time_distribution, whole,
+    list, name, once_each, one_or_many, part_of_one, quantity, record, share, time_distribution,
+    whole,
 };
 use super::tree::{Node, Table, Value};
 use crate::engine::Distribution;

@@ -3,7 +3,8 @@
 
 use serde_json::{Value as Json, json};
 
-use super::names::{Kind, Named, names_of};
+use super::kind::Kind;
+use super::names::{Named, names_of};
 use super::problem::{Place, Problem};
 use super::reader::Reader;
 use super::root::Scenario;

@@ -5,9 +5,10 @@ use serde_json::{Map, Value as Json, json};
 
 use super::problem::Problem;
 use super::reader::Reader;
-use super::section::{Content, Description, Key, Presence, Section, spelling};
+use super::section::{Content, Description, Key, Presence, Section};
 use super::shape::{Shape, boolean, choice, quantity, whole};
 use super::tree::{Node, Table, Value};
+use super::words::spelling;
 use crate::settings::{Described, Kind, Setting};
 use crate::systems::{self, Entry, Rules};
 use crate::units::Span;

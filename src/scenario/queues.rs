@@ -1,7 +1,8 @@
 //! The queue of the rules `shared-queue` as a scenario file describes it: a node like a server, but
 //! without lines. Knows its keys and defaults, never how it behaves.
 
-use super::names::{Kind, Name, Named, names_of};
+use super::kind::Kind;
+use super::names::{Name, Named, names_of};
 use super::parts::ServerSpec;
 use super::problem::Place;
 use super::root::Scenario;

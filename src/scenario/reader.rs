@@ -4,13 +4,13 @@
 use std::ops::Range;
 
 use super::calendar::Clock;
+use super::kind::Kind;
 use super::logs::Logs;
-use super::names::{Kind, Names};
+use super::names::Names;
 use super::problem::{Place, Problem, Source};
-use super::section::spelling;
 use super::shape::Shape;
 use super::tree::{Node, Table};
-use super::words::{hint, quoted_list};
+use super::words::{hint, quoted_list, spelling};
 use crate::ids::ServerId;
 use crate::units::Date;
 

@@ -7,7 +7,9 @@ use std::sync::Mutex;
 
 use serde_json::{Value as Json, json};
 
-use super::names::{Kind, NAME_PATTERN, names_of};
+use super::choices::CHOICES;
+use super::kind::Kind;
+use super::names::{NAME_PATTERN, names_of};
 use super::problem::{Problem, Source};
 use super::reader::Reader;
 use super::root::Scenario;
@@ -30,27 +32,6 @@ section! {
         gossip_every: Span = quantity("10 ms", "1 d"), default r#""30 s""#;
     }
 }
-
-/// The name of a choice, and of the rules that make it.
-macro_rules! with_choices {
-    ($($choose:literal),*) => {
-        [$(($choose, [concat!("seed/", $choose), concat!("hardened/", $choose)])),*]
-    };
-}
-
-/// How helpers may be picked, by name.
-const CHOICES: [(&str, [&str; 2]); 10] = with_choices![
-    "first-offer",
-    "nearest",
-    "most-free",
-    "least-loaded",
-    "round-robin",
-    "random",
-    "listed-order",
-    "d-peers",
-    "threshold",
-    "gossip"
-];
 
 /// What rules may be called: a system's name, perhaps with how a helper is picked.
 pub fn rule_names() -> Vec<&'static str> {
@@ -98,11 +79,6 @@ pub(super) fn unify_names(root: &mut Table, source: &Source) -> Result<(), Probl
         }
         None => Ok(()),
     }
-}
-
-/// Whether a way of picking a helper that needs no policy has this name.
-pub(super) fn is_choice(name: &str) -> bool {
-    CHOICES.iter().any(|(choice, _)| *choice == name)
 }
 
 /// What rules may be called where there are policies of these names.

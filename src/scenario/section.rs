@@ -10,6 +10,7 @@ use super::problem::Problem;
 use super::reader::Reader;
 use super::shape::Shape;
 use super::tree::{Node, Table};
+use super::words::spelling;
 
 /// A table with known keys.
 pub(super) trait Section: Sized {
@@ -148,11 +149,6 @@ impl Key {
         }
         schema
     }
-}
-
-/// A field's name as files spell it; a key that is a word of Rust has the field `r#key`.
-pub(super) fn spelling(field: &str) -> String {
-    field.strip_prefix("r#").unwrap_or(field).replace('_', "-")
 }
 
 /// Makes a struct and its [`Section`] from

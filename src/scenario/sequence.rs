@@ -3,7 +3,7 @@
 
 use serde_json::{Value as Json, json};
 
-use super::names::Kind;
+use super::kind::Kind;
 use super::problem::Problem;
 use super::reader::Reader;
 use super::shape::Shape;

@@ -2,7 +2,8 @@
 //! description of the keys, so it knows none itself.
 
 use super::groups;
-use super::names::{Kind, names_of};
+use super::kind::Kind;
+use super::names::names_of;
 use super::problem::{Place, Problem, Source};
 use super::rules::PATENT;
 use super::section::{Content, Description, Key};

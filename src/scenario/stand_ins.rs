@@ -5,7 +5,8 @@
 use std::collections::HashMap;
 
 use crate::ids::ServerId;
-use crate::scenario::names::{Identity, Kind, Name};
+use crate::scenario::kind::Kind;
+use crate::scenario::names::{Identity, Name};
 use crate::scenario::reader::Reader;
 use crate::scenario::tree::Value;
 use crate::units::Date;

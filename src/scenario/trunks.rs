@@ -4,12 +4,14 @@
 use serde_json::{Value as Json, json};
 
 use super::calendar::{Clock, DAY, Moment, WEEK};
-use super::names::{Name, once_each};
+use super::names::Name;
 use super::problem::Problem;
 use super::reader::Reader;
 use super::root::Scenario;
 use super::section::section;
-use super::shape::{Shape, choice, in_order, list, moment, name, quantity, record, whole};
+use super::shape::{
+    Shape, choice, in_order, list, moment, name, once_each, quantity, record, whole,
+};
 use super::traffic::Stage;
 use super::tree::{Node, Table, Value};
 use crate::ids::{ServerId, TrunkId};

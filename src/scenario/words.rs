@@ -1,4 +1,4 @@
-//! Words for problems: what was probably meant, and lists of what there is.
+//! Words for problems: what was probably meant, lists of what there is, and the spelling of keys.
 
 /// At most so many words of a list are spelled out.
 const LISTED: usize = 12;
@@ -47,6 +47,11 @@ fn nearest<'a, S: AsRef<str>>(word: &str, known: &'a [S]) -> Option<&'a str> {
         })
         .min_by_key(|&(distance, _)| distance)
         .map(|(_, candidate)| candidate)
+}
+
+/// A field's name as files spell it; a key that is a word of Rust has the field `r#key`.
+pub(super) fn spelling(field: &str) -> String {
+    field.strip_prefix("r#").unwrap_or(field).replace('_', "-")
 }
 
 #[cfg(test)]

@@ -7,10 +7,11 @@ use serde_json::{Value as Json, json};
 use super::Shape;
 use crate::ids::{FacsimileId, TerminalId};
 use crate::network::page::charts;
-use crate::scenario::names::{Identity, Kind, NAME_PATTERN, Name};
+use crate::scenario::kind::Kind;
+use crate::scenario::names::{Identity, NAME_PATTERN, Name};
 use crate::scenario::problem::Problem;
 use crate::scenario::reader::Reader;
-use crate::scenario::tree::{Entry, Node, Value};
+use crate::scenario::tree::{Entry, Node, Table, Value};
 use crate::scenario::words::hint;
 
 /// The kind, number and text of the name in `node`, which must be of one of `kinds`.
@@ -198,5 +199,23 @@ impl Shape for DocumentWeights {
             return Err(reader.problem(&node.place, message));
         }
         Ok(weights)
+    }
+}
+
+/// Refuses a list under `key` that names a part twice.
+pub(in crate::scenario) fn once_each<I: Identity + PartialEq>(
+    names: &[Name<I>],
+    key: &str,
+    table: &Table,
+    reader: &Reader,
+) -> Result<(), Problem> {
+    let twice = |name: &&Name<I>| names.iter().filter(|other| other.id() == name.id()).count() > 1;
+    match names.iter().find(twice) {
+        None => Ok(()),
+        Some(name) => {
+            let message =
+                format!("`{name}` is listed twice; list each {} only once", I::KIND.noun());
+            Err(reader.problem_of_keys(table, &[key], &message))
+        }
     }
 }
