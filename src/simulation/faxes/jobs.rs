@@ -9,9 +9,9 @@ use std::collections::{BTreeSet, VecDeque};
 use slab::Slab;
 use smallvec::SmallVec;
 
+use super::attribution::Attribution;
 use super::causes::first_cause;
 use super::references::{Reference, References};
-use super::root_causes::Attribution;
 use crate::engine::Key;
 use crate::ids::{self, FacsimileId, JobId, ServerId, TerminalId};
 use crate::network::facsimile::Coding;

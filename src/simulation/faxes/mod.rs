@@ -1,6 +1,7 @@
 //! The faxes of a run, whatever the servers believe: who sends them (`traffic`, `services`), what is true of each (`jobs`),
 //! what its client does about it (`submissions`, `reading`), what its time goes to (`causes`, `root_causes`, `backlog`), and how it ended (`ledger`).
 
+pub(crate) mod attribution;
 pub(crate) mod backlog;
 pub(crate) mod causes;
 pub(crate) mod jobs;

@@ -4,8 +4,8 @@
 
 use slab::Slab;
 
-use super::LanSink;
 use super::messages::CONTROL;
+use super::sink::LanSink;
 use crate::ids::ServerId;
 use crate::protocol::{DiagnosisReason, Message, Node, Timer, Way};
 use crate::simulation::observer::Observer;

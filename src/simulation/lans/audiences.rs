@@ -11,8 +11,8 @@ use std::ops::Range;
 
 use smallvec::{SmallVec, smallvec};
 
-use super::LanSink;
 use super::messages::CONTROL;
+use super::sink::LanSink;
 use crate::engine::Key;
 use crate::ids::{LanId, ServerId};
 use crate::ordering::StableSort as _;

@@ -11,25 +11,24 @@ pub(crate) mod heartbeats;
 pub(crate) mod messages;
 pub(crate) mod outside;
 pub(crate) mod sessions;
-
-use std::collections::VecDeque;
+mod sink;
 
 use slab::Slab;
 
+use super::Simulation;
 use super::faxes::references::Reference;
 use super::observer::Observer;
 use super::servers::site::{self, Site};
-use super::{Event, Simulation, Todo};
-use crate::engine::{Key, Queue};
-use crate::ids::{LanId, ServerId};
+use crate::engine::Key;
+use crate::ids::ServerId;
 use crate::network::lan::fluid::Fluid;
-use crate::network::lan::{LanEvent, Sink};
 use crate::scenario::Scenario;
 use crate::units::Time;
 use announcements::Announcements;
 use audiences::Heartbeats;
 use disturbances::Stray;
 use sessions::Sessions;
+use sink::LanSink;
 
 /// The LANs, and what is on its way over them.
 pub(crate) struct Lans {
@@ -90,31 +89,5 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn with_lans(&mut self, act: impl FnOnce(&mut Fluid<Key>, Time, &mut LanSink<'_>)) {
         let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.todo };
         act(&mut self.lans.model, self.now, &mut sink);
-    }
-}
-
-/// Takes what the model of the LANs asks for.
-pub(crate) struct LanSink<'a> {
-    queue: &'a mut Queue<Event>,
-    todo: &'a mut VecDeque<Todo>,
-}
-
-impl Sink for LanSink<'_> {
-    type Key = Key;
-
-    fn at(&mut self, at: Time, event: LanEvent) -> Key {
-        self.queue.push_cancellable(at, Event::Lan(event))
-    }
-
-    fn cancel(&mut self, key: Key) {
-        self.queue.cancel(key);
-    }
-
-    fn arrived(&mut self, token: u32) {
-        self.todo.push_back(Todo::Arrived(token));
-    }
-
-    fn congestion(&mut self, lan: LanId, congested: bool) {
-        self.todo.push_back(Todo::Congestion(lan, congested));
     }
 }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::callers::Ends;
+use super::ends::Ends;
 use crate::ids::TerminalId;
 use crate::ordering::CollectByInsertion as _;
 use crate::scenario::busy_hour::{apart, busiest, steps};

@@ -8,11 +8,11 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use super::busiest::{ALL_TIME, BusiestHours, Hours, Now, Spans};
-use crate::ids::{ServerId, TerminalId};
+use super::ends::Ends;
+use crate::ids::ServerId;
 use crate::record::events::UnansweredCall;
 use crate::record::{CallCounts, Calls, More};
-use crate::scenario::{Number, Scenario, which_number};
-use crate::simulation::faxes::jobs::Direction;
+use crate::scenario::{Number, Scenario};
 use crate::simulation::observer::{Dial, Finds};
 use crate::units::Time;
 
@@ -50,40 +50,6 @@ struct Group {
     /// Where they end.
     ends: Vec<usize>,
     hours: Hours,
-}
-
-/// Where calls end: first each number that is called, then each server that calls.
-#[derive(Debug)]
-pub(crate) struct Ends {
-    /// The number of each terminal.
-    terminals: Vec<usize>,
-    /// The other numbers of each source of traffic.
-    others: Vec<Vec<usize>>,
-    /// How many numbers there are.
-    numbers: usize,
-}
-
-impl Ends {
-    /// The number of a terminal.
-    pub(crate) fn called(&self, terminal: TerminalId) -> usize {
-        self.terminals[terminal.index()]
-    }
-
-    /// A server that calls.
-    pub(crate) fn calling(&self, server: ServerId) -> usize {
-        self.numbers + server.index()
-    }
-
-    fn of(&self, dial: &Dial) -> usize {
-        if dial.direction != Direction::Incoming {
-            return self.calling(dial.server);
-        }
-        let others = &self.others[dial.flow as usize];
-        match which_number(others.len(), dial.number) {
-            0 => self.called(dial.terminal),
-            other => others[other - 1],
-        }
-    }
 }
 
 impl Plan {

@@ -7,6 +7,7 @@ mod busiest;
 mod callers;
 pub(crate) mod course;
 pub(crate) mod diary;
+mod ends;
 pub(crate) mod facts;
 pub(crate) mod harm;
 mod health;

@@ -3,7 +3,7 @@
 use crate::ids::ServerId;
 use crate::protocol::{CallEnd, Output, Timer};
 use crate::record::causes::Cause;
-use crate::simulation::faxes::root_causes::Attribution;
+use crate::simulation::faxes::attribution::Attribution;
 use crate::simulation::lans::audiences::by_clock;
 use crate::simulation::observer::{Observer, TraceEvent};
 use crate::simulation::{Event, Simulation};
