@@ -155,7 +155,7 @@ impl Golden {
 
     /// The text of the golden file of the scenario `name`, in version 1.
     pub fn to_text(&self, name: &str) -> String {
-        let mut text = file::head(name);
+        let mut text = head(name);
         for ((grain, _), digest) in GRAINS.iter().zip(self.digest) {
             writeln!(text, "{grain} = \"{digest:016x}\"").expect("there is memory");
         }
@@ -199,6 +199,11 @@ impl Golden {
             differs: marks.get(same).map(|mark| (events(same + 1), mark.at)),
         }
     }
+}
+
+/// The comment at the top of the record of the scenario `name`.
+fn head(name: &str) -> String {
+    format!("# How {name} runs. `faxsim test --bless` writes this anew.\n")
 }
 
 #[cfg(test)]

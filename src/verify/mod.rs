@@ -24,4 +24,5 @@ pub mod replay;
 pub(crate) mod sequence;
 pub(crate) mod suspect;
 pub mod walk;
+mod wording;
 pub mod world;

@@ -3,10 +3,12 @@
 
 use toml::{Table, Value};
 
+use super::edits::{all_are_peers, for_survivors, milliseconds, names, seconds, setting};
 use super::plan::{Action, Kind, Network, Plan};
+use super::random::Dice;
 use super::{situations, trial};
-use crate::engine::{Stream, Streams};
-use crate::scenario::{Named, Problem, Scenario};
+use crate::engine::Streams;
+use crate::scenario::{Problem, Scenario};
 use crate::systems::Rules;
 use crate::units::{Span, Time};
 
@@ -96,25 +98,6 @@ impl Trouble {
     }
 }
 
-/// Whether every server has peers for second copies.
-pub(super) fn all_are_peers(scenario: &Scenario) -> bool {
-    let has_peers = |peers: &Option<Vec<_>>| peers.as_ref().is_none_or(|it| !it.is_empty());
-    scenario.servers.len() > 1 && scenario.servers.iter().all(|server| has_peers(&server.peers))
-}
-
-/// The settings that let a network survive the loss of a server: second copies, and terminals that know the other servers.
-pub(super) fn for_survivors(scenario: &Scenario) -> Vec<Action> {
-    let mut actions: Vec<_> = setting(scenario, "copies", 2).into_iter().collect();
-    let servers = names(&scenario.servers);
-    for terminal in &scenario.terminals {
-        let own = &servers[terminal.servers[0].index()];
-        let others = servers.iter().filter(|&other| other != own);
-        let list: Vec<String> = std::iter::once(own).chain(others).cloned().collect();
-        actions.push(Action::set(&["terminals", &terminal.name, "server"], list));
-    }
-    actions
-}
-
 /// The plan that this seed draws for a network.
 pub fn plan(network: &Network, seed: u64) -> Plan {
     let scenario = &network.scenario;
@@ -180,13 +163,6 @@ fn stops_within_steps(scenario: &Scenario, seed: u64) -> Vec<Action> {
         action
     };
     (0..=dice.below(4)).map(|_| stop(&mut dice)).collect()
-}
-
-/// Changes a setting of the rules, if they have it and are made for lost messages.
-pub(super) fn setting(scenario: &Scenario, key: &str, value: impl Into<Value>) -> Option<Action> {
-    let rules = scenario.rules_of(scenario.rules)?;
-    (rules.assumptions().expects_losses && rules.has_setting(key))
-        .then(|| Action::set(&["settings", rules.name(), key], value))
 }
 
 /// Adds `count` random actions after those of a plan, and makes the run long enough for them. Fails
@@ -571,52 +547,5 @@ impl Draw<'_> {
         put("effect", effect.into());
         put("by", seconds(dice.between(0.01, 300.0)).into());
         Action { kind: Kind::Disturbance, keys }
-    }
-}
-
-pub(super) fn names<T>(parts: &[Named<T>]) -> Vec<String> {
-    parts.iter().map(|part| part.name.clone()).collect()
-}
-
-/// A span as scenario files write it, to the millisecond.
-pub(super) fn seconds(span: f64) -> String {
-    milliseconds((span * 1_000.0).round().max(1.0) as u64)
-}
-
-pub(super) fn milliseconds(at: u64) -> String {
-    format!("{}.{:03} s", at / 1_000, at % 1_000)
-}
-
-/// The random draws for one run.
-pub(super) struct Dice(pub(super) Stream);
-
-impl Dice {
-    pub(super) fn chance(&mut self, share: f64) -> bool {
-        self.0.unit_open() < share
-    }
-
-    pub(super) fn below(&mut self, n: u32) -> u32 {
-        self.0.below(n)
-    }
-
-    /// A number between two bounds. Each order of magnitude is equally likely.
-    pub(super) fn between(&mut self, low: f64, high: f64) -> f64 {
-        low * libm::pow(high / low, self.0.unit_open())
-    }
-
-    pub(super) fn one_of<T: Clone>(&mut self, all: &[T]) -> T {
-        all[self.below(all.len() as u32) as usize].clone()
-    }
-
-    /// At least one of them, in their order.
-    pub(super) fn some_of<T: Clone>(&mut self, all: &[T]) -> Vec<T> {
-        let sure = self.below(all.len() as u32) as usize;
-        let mut some = Vec::new();
-        for (number, one) in all.iter().enumerate() {
-            if number == sure || self.chance(0.4) {
-                some.push(one.clone());
-            }
-        }
-        some
     }
 }

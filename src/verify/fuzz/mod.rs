@@ -9,10 +9,12 @@ pub mod campaign;
 pub mod chance;
 #[cfg(test)]
 mod coverage;
+mod edits;
 pub mod laws;
 pub mod marks;
 mod monitor;
 pub mod plan;
+mod random;
 pub mod shrink;
 mod situations;
 pub mod trial;

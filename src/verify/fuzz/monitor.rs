@@ -102,7 +102,7 @@ impl Monitor {
     }
 
     fn lost_after_restoration(&mut self, run: &Run<'_>) -> Option<String> {
-        let (watch, storages_lost) = (run.observer(), laws::storages_lost(run));
+        let (watch, storages_lost) = (run.observer(), laws::kept::storages_lost(run));
         let must_be_kept = |job: &JobId| {
             self.restored_after
                 .get(job)
@@ -154,7 +154,7 @@ impl Monitor {
                     job.0
                 ));
             }
-            self.restored_after.insert(job, laws::storages_lost(run));
+            self.restored_after.insert(job, laws::kept::storages_lost(run));
         }
         None
     }

@@ -3,8 +3,9 @@
 
 use toml::Value;
 
-use super::chance::{Dice, all_are_peers, for_survivors, names, seconds, setting};
+use super::edits::{all_are_peers, for_survivors, names, seconds, setting};
 use super::plan::{Action, Kind};
+use super::random::Dice;
 use crate::engine::Streams;
 use crate::scenario::Scenario;
 

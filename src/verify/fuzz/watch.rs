@@ -8,9 +8,12 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::{Delivery, Guarantees, Node};
 use crate::record::events::{Annotation, Detail};
 use crate::scenario::{Part, Scenario, When};
-use crate::simulation::{Direction, Observer, Outcome, TraceEvent};
+use crate::simulation::{Direction, Observer, Outcome, Simulation, TraceEvent};
 use crate::systems::Rules;
 use crate::units::{Span, Time};
+
+/// A run that is watched.
+pub type Run<'s> = Simulation<'s, Watch>;
 
 /// Observes a run for the laws.
 #[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]

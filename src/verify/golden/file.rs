@@ -11,7 +11,7 @@ use flate2::write::ZlibEncoder;
 use serde::Deserialize;
 
 use super::account::{Account, Seen};
-use super::{GRAINS, Golden};
+use super::{GRAINS, Golden, head};
 use crate::engine::{Digest, Grain};
 
 /// The most lines that a file has as plain text. More are packed.
@@ -19,11 +19,6 @@ const PLAIN: usize = 400;
 
 /// Columns of packed lines.
 const WIDTH: usize = 100;
-
-/// The comment at the top of the record of the scenario `name`.
-pub(super) fn head(name: &str) -> String {
-    format!("# How {name} runs. `faxsim test --bless` writes this anew.\n")
-}
 
 /// A golden record that was read.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,6 +8,7 @@
 //!   its own terminal would ask it. Jobs to be sent are excused only if all servers are gone.
 
 use crate::ids::JobId;
+use crate::verify::wording::{counted, jobs};
 use crate::verify::world::{Client, Job, Journey, State, World};
 
 fn gone(world: &World) -> u32 {
@@ -82,8 +83,7 @@ pub(super) fn left_behind(world: &World) -> Option<String> {
         let view = site.logic().view();
         if let Some((asker, job, what)) = site.station.memory.promises.all().next() {
             let (pages, lines) = (what.room.get(), what.lines());
-            let what =
-                format!("{} and {}", super::counted(pages, "page"), super::counted(lines, "line"));
+            let what = format!("{} and {}", counted(pages, "page"), counted(lines, "line"));
             return Some(format!(
                 "s{number} still reserves {what} for s{}'s job {}",
                 asker.0, job.0
@@ -96,12 +96,12 @@ pub(super) fn left_behind(world: &World) -> Option<String> {
             let pages = world.pages(number.into(), job);
             return Some(format!(
                 "s{number} still stores {} of job {}",
-                super::counted(pages, "page"),
+                counted(pages, "page"),
                 job.0
             ));
         }
         if view.jobs > 0 && nobody_waits {
-            return Some(format!("s{number} still has {}", super::jobs(view.jobs)));
+            return Some(format!("s{number} still has {}", jobs(view.jobs)));
         }
     }
     let moving = world.transfers().iter().find(|transfer| !waits(transfer.tie.job));

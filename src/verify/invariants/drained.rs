@@ -3,6 +3,7 @@
 //! second copies of its peers' jobs, documents that a peer has as well, and jobs that peers have
 //! handed over.
 
+use crate::verify::wording::jobs;
 use crate::verify::world::World;
 
 pub(super) fn broken(world: &World) -> Option<String> {
@@ -15,6 +16,6 @@ pub(super) fn broken(world: &World) -> Option<String> {
         world.sites().iter().enumerate().filter(|(_, site)| site.is_up() && site.draining);
     drained.map(|(number, site)| (number, site.logic().view())).find_map(|(number, view)| {
         let left = view.jobs.saturating_sub(view.mirrored + view.helping + view.safe);
-        (left > 0).then(|| format!("s{number} still has {} of its own", super::jobs(left)))
+        (left > 0).then(|| format!("s{number} still has {} of its own", jobs(left)))
     })
 }

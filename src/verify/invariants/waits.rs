@@ -11,6 +11,7 @@
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Assumptions, Node, Timer};
 use crate::station::Promise;
+use crate::verify::wording::counted;
 use crate::verify::world::{Journey, Mail, Parcel, Tie, World};
 
 /// Checks only protocols that promise this. The rules of the patent's text, for instance, wait for
@@ -38,7 +39,7 @@ fn jobs(world: &World, id: ServerId) -> Option<String> {
         format!(
             "a job on s{} is waiting with no timer or pending event ({} there)",
             id.0,
-            super::counted(view.jobs as u64, "job")
+            counted(view.jobs as u64, "job")
         )
     })
 }

@@ -8,8 +8,8 @@
 mod shape;
 
 use std::fmt::{self, Write as _};
-use std::ops::Range;
 
+use self::shape::Wrong;
 use super::invariants::Violation;
 use super::replay::Replay;
 use super::world::{Action, Budget, Offered, Setting};
@@ -202,6 +202,3 @@ impl fmt::Display for Line {
         Ok(())
     }
 }
-
-/// What is wrong with a line: the range of octets, and what would be right.
-type Wrong = (Range<usize>, String);

@@ -1,9 +1,13 @@
 //! How each kind of action is written, word by word. That is enough to tell a typing error from an
 //! action that can't happen now. It never makes an action.
 
-use super::Wrong;
+use std::ops::Range;
+
 use crate::scenario::{hint, quoted_list};
 use crate::verify::world::Setting;
+
+/// What is wrong with a line: the range of octets, and what would be right.
+pub(super) type Wrong = (Range<usize>, String);
 
 /// The words that follow the verb of an action; some verbs have several shapes. A word in capitals stands for what
 /// [`Word`] says.

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{Before, Diagnosis, PAUSE, Tie};
+use super::{Diagnosis, Tie};
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, Timer};
 
@@ -95,6 +95,29 @@ pub enum Action {
     Congest(ServerId, bool),
     /// A server is taken out of use, or put into use again.
     Drain(ServerId, bool),
+}
+
+/// [`Action::Fail`] of this part pauses a server, and [`Action::Repair`] resumes it. Programs match actions exhaustively, so
+/// there can be no new one, and lines never fail in a world.
+pub(crate) const PAUSE: Part = Part::Line;
+
+/// Where in the next action a server stops.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Before {
+    /// A document has come and is in its storage, and its journal does not say so yet. At the restart the driver deletes what the
+    /// journal does not know, so that this is as if the document had not come.
+    Input,
+    /// It has carried out its outputs before this one, of which the first is number 1.
+    Output(u32),
+}
+
+impl fmt::Display for Before {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Input => f.write_str("input"),
+            Self::Output(number) => write!(f, "output {number}"),
+        }
+    }
 }
 
 /// The kind of an action.

@@ -21,18 +21,19 @@ mod numbers;
 mod offered;
 mod pauses;
 mod perform;
+mod setting;
 mod site;
 mod state_reduction;
 mod within_step;
 
-pub use action::{Action, Kind, Mail, Parcel, TimerName};
+pub(crate) use action::PAUSE;
+pub use action::{Action, Before, Kind, Mail, Parcel, TimerName};
 pub(in crate::verify) use dial_log::WrongCall;
 pub use job::{Call, Client, Job, Journey, Stage};
 pub use offered::Offered;
-pub(crate) use pauses::PAUSE;
+pub use setting::{Budget, Setting};
 use site::size;
 pub use site::{Diagnosis, Site, State};
-pub use within_step::Before;
 
 /// The former name of [`Promise`](crate::station::Promise).
 pub use crate::station::Promise as Reservation;
@@ -48,50 +49,6 @@ use crate::protocol::{Input, Layout, Message, Output, Side};
 use crate::station::Event;
 use crate::systems::Rules;
 use crate::units::Octets;
-
-/// What a world is made of.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Setting {
-    /// The rules of all servers. Each server must decide for itself: no dispatcher decides for all.
-    pub rules: Rules,
-    /// How many servers there are; each has one terminal with the same number. The shared queue, where
-    /// there is one, is numbered after them.
-    pub servers: u32,
-    /// Lines of each server.
-    pub lines: u32,
-    /// Pages that each storage holds.
-    pub room: u32,
-    /// Dials for one job before its client is told that it could not be sent.
-    pub attempts: u32,
-    /// The jobs that there will be, numbered from 1.
-    pub jobs: Vec<Offered>,
-    /// What may go wrong.
-    pub budget: Budget,
-}
-
-/// How often each kind of thing may still go wrong.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Budget {
-    /// Messages and documents that get lost, calls that break.
-    pub losses: u32,
-    /// Messages that come twice.
-    pub doubles: u32,
-    /// Servers that stop and come back.
-    pub stops: u32,
-    /// Servers that stop for good.
-    pub deaths: u32,
-    /// Parts that fail: units and image processing.
-    pub failures: u32,
-    /// Storages that fail.
-    pub storages: u32,
-}
-
-impl Setting {
-    /// How many servers there are, with the queue where there is one.
-    pub const fn sites(&self) -> u32 {
-        self.servers + self.rules.have_queue() as u32
-    }
-}
 
 /// A document on its way between servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -3,13 +3,9 @@
 //!
 //! A server pauses only between calls and transfers. To pause within one is to break it first, which is a loss.
 
-use super::{Action, Client, Mail, World};
+use super::{Action, Client, Mail, PAUSE, World};
 use crate::ids::ServerId;
-use crate::protocol::{Node, Part};
-
-/// [`Action::Fail`] of this part pauses a server, and [`Action::Repair`] resumes it. Programs match actions exhaustively, so
-/// there can be no new one, and lines never fail in a world.
-pub(crate) const PAUSE: Part = Part::Line;
+use crate::protocol::Node;
 
 /// Retries would pile up at a paused server without end. A peer's job timers are therefore suspended while this many of its
 /// messages are queued there.

@@ -1,33 +1,12 @@
 //! Servers that stop within a step. The journal has the input, some of the outputs are carried out, and the rest never
 //! happens, but for what [is on disk](Output::outlives_stop) by then.
 
-use std::fmt;
-
 use smallvec::SmallVec;
 
-use super::{Action, State, World};
+use super::{Action, Before, State, World};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallResult, Message, Output};
 use crate::station::Event;
-
-/// Where in the next action a server stops.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Before {
-    /// A document has come and is in its storage, and its journal does not say so yet. At the restart the driver deletes what the
-    /// journal does not know, so that this is as if the document had not come.
-    Input,
-    /// It has carried out its outputs before this one, of which the first is number 1.
-    Output(u32),
-}
-
-impl fmt::Display for Before {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Input => f.write_str("input"),
-            Self::Output(number) => write!(f, "output {number}"),
-        }
-    }
-}
 
 impl Action {
     /// The action of a server that stops within the next one, from its text.

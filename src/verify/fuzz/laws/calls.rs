@@ -3,6 +3,7 @@
 
 use super::Run;
 use crate::simulation::JobFacts;
+use crate::verify::wording::times;
 
 pub(super) fn outside_window(run: &Run<'_>, job: &JobFacts<'_>) -> Option<String> {
     let server =
@@ -23,7 +24,7 @@ pub(super) fn surplus(run: &Run<'_>, job: &JobFacts<'_>) -> Option<String> {
             "{} dials job {} {}, but the limit is {limit}",
             run.name_of(server),
             job.id.0,
-            crate::verify::invariants::times(calls)
+            times(calls)
         )
     })
 }

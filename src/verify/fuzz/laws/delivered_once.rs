@@ -3,15 +3,11 @@
 
 use super::Run;
 use crate::simulation::JobFacts;
+use crate::verify::wording::times;
 
 pub(super) fn broken(run: &Run<'_>, job: &JobFacts<'_>) -> Option<String> {
     let watch = run.observer();
     let may_be = || watch.may_doubt && watch.in_doubt.contains(&job.id);
-    (job.deliveries > 1 && !may_be()).then(|| {
-        format!(
-            "job {} was delivered {}",
-            job.id.0,
-            crate::verify::invariants::times(job.deliveries)
-        )
-    })
+    (job.deliveries > 1 && !may_be())
+        .then(|| format!("job {} was delivered {}", job.id.0, times(job.deliveries)))
 }

@@ -2,7 +2,8 @@
 //! never comes back has failed, too. A job that was given up is not lost while the message about
 //! that is on its way.
 
-use super::{Run, may_lose};
+use super::Run;
+use crate::ids::ServerId;
 use crate::simulation::JobFacts;
 
 /// A job that was lost and is not known any more.
@@ -20,4 +21,17 @@ pub(super) fn broken(run: &Run<'_>, job: &JobFacts<'_>) -> Option<String> {
 /// Whether no storage has the job, except those that are gone for good with their servers.
 pub(in crate::verify::fuzz) fn nobody_has(run: &Run<'_>, job: &JobFacts<'_>) -> bool {
     job.whole_at.iter().all(|&server| run.is_gone_for_good(server)) && !job.moves
+}
+
+/// How many storages have failed, or are gone with their servers.
+pub(in crate::verify::fuzz) fn storages_lost(run: &Run<'_>) -> u32 {
+    let servers = (0..run.servers().count()).map(ServerId::from);
+    let gone = servers.filter(|&server| run.is_gone_for_good(server)).count() as u32;
+    run.observer().storages_failed + gone
+}
+
+/// Whether a job may be lost, since as many storages are lost as hold it.
+pub(super) fn may_lose(run: &Run<'_>) -> bool {
+    let watch = run.observer();
+    storages_lost(run) >= if watch.has_single_copies { 1 } else { watch.copies }
 }

@@ -12,29 +12,13 @@ mod sound;
 mod told;
 mod told_once;
 
-use super::watch::Watch;
-use crate::ids::{JobId, ServerId};
-use crate::simulation::{JobFacts, Simulation};
+pub use super::watch::Run;
+use crate::ids::JobId;
+use crate::simulation::JobFacts;
 use crate::verify::invariants::{
     ASKS_FOR_WHAT_IS, COMES_TO_AN_END, DELIVERED_ONCE, KEEPS_SEND_TIMES, LIMITS_DIALS,
     NONE_IS_LOST, NOTHING_IS_LEFT, TOLD_ONCE, Violation,
 };
-
-/// A run that is watched.
-pub type Run<'s> = Simulation<'s, Watch>;
-
-/// How many storages have failed, or are gone with their servers.
-pub(super) fn storages_lost(run: &Run<'_>) -> u32 {
-    let servers = (0..run.servers().count()).map(ServerId::from);
-    let gone = servers.filter(|&server| run.is_gone_for_good(server)).count() as u32;
-    run.observer().storages_failed + gone
-}
-
-/// Whether a job may be lost, since as many storages are lost as hold it.
-fn may_lose(run: &Run<'_>) -> bool {
-    let watch = run.observer();
-    storages_lost(run) >= if watch.has_single_copies { 1 } else { watch.copies }
-}
 
 /// Says what is wrong with a job, if anything.
 type OfJob = fn(&Run<'_>, &JobFacts<'_>) -> Option<String>;

@@ -1,10 +1,11 @@
 //! Once every fault is over and the run has had its time, every job is settled, its client knows
 //! the result, and only servers that never come back keep anything.
 
-use super::{Run, kept, may_lose};
+use super::kept::may_lose;
+use super::{Run, kept};
 use crate::ids::{JobId, ServerId};
 use crate::simulation::JobFacts;
-use crate::verify::invariants::jobs;
+use crate::verify::wording::jobs;
 use crate::verify::world::TimerName;
 
 /// Whether the job is over and its client knows the result, or the job was lost with its storage.
