@@ -86,6 +86,11 @@ pub struct Failure {
     message: String,
 }
 
+/// The failure for an invalid command line.
+pub(super) fn usage(message: impl std::fmt::Display) -> Failure {
+    Failure::new(Exit::Usage, message)
+}
+
 impl Failure {
     /// Ends with `exit` and says why, in a sentence without a full stop.
     pub fn new(exit: Exit, message: impl std::fmt::Display) -> Self {

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Command, Error};
 
+use super::exit::Exit;
 use crate::report::words::wrapped;
 
 const GROUPS: [(&str, &[&str]); 6] = [
@@ -50,6 +51,11 @@ pub(super) fn with_policy_tip(mut error: Error) -> Error {
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
     }
     error
+}
+
+/// The end of a command's help: examples, then the exit codes.
+pub(super) fn examples(examples: &str) -> String {
+    format!("Examples:\n{examples}\n\n{}", Exit::help())
 }
 
 #[cfg(test)]

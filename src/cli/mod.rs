@@ -1,6 +1,7 @@
 //! The command line: one file a verb. It joins all rooms for a user at a terminal, and knows no
 //! model and no rule of any of them.
 
+mod arguments;
 mod call_file;
 mod callers;
 mod check;
@@ -41,19 +42,18 @@ mod window;
 mod words;
 
 use std::ffi::OsString;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::ExitCode;
 use std::sync::LazyLock;
 
-use clap::{Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
+use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
+use arguments::{ScenarioArguments, file_name, load, options};
 pub use exit::{Exit, Failure};
+use help::examples;
 
 use crate::record::revision::REVISION;
-use crate::report::origin;
 use crate::report::words::set_program;
-use crate::scenario::{self, Loaded, Overrides, Problem};
-use crate::study_store::fingerprint::fingerprint;
 use crate::systems::{self, Entry};
 
 /// Simulate a network of fax servers: size its lines, compare load sharing policies, and test failover.
@@ -114,33 +114,6 @@ impl Command {
     }
 }
 
-/// Which scenario, and what is to be different from what its file says.
-#[derive(Debug, Args)]
-struct ScenarioArguments {
-    /// The scenario file
-    #[arg(value_name = "FILE")]
-    file: PathBuf,
-    /// Random seed: any non-negative integer
-    #[arg(long, value_name = "N")]
-    seed: Option<u64>,
-    /// Override a scenario value, such as `server1.lines=6` or `length="2 h"`; repeatable
-    #[arg(long, value_name = "PATH=VALUE")]
-    set: Vec<String>,
-}
-
-impl ScenarioArguments {
-    fn load(&self) -> Result<Loaded, Problem> {
-        load(&self.file, &Overrides { seed: self.seed, set: self.set.clone() })
-    }
-
-    /// The command of this verb about it.
-    fn command(&self, verb: &str, loaded: &Loaded) -> origin::Command {
-        let words = [verb.to_owned(), file_name(&self.file)].into_iter();
-        let words = words.chain(options("--seed", self.seed)).chain(options("--set", &self.set));
-        origin::Command::new(words, Some(fingerprint(loaded, "")))
-    }
-}
-
 /// The version of the program, with the commit that it was built from, where that is known, and the revision of the model.
 static VERSION: LazyLock<String> = LazyLock::new(|| {
     let commit = option_env!("FAXSIM_BUILT_FROM").map(|commit| format!("commit {commit}, "));
@@ -189,28 +162,4 @@ fn parse(arguments: Vec<OsString>) -> Result<Cli, clap::Error> {
         spelling::follow_options(options);
     }
     Cli::from_arg_matches(&matches)
-}
-
-/// Loads a scenario, and from then on names policies as its file does.
-fn load(path: &Path, overrides: &Overrides) -> Result<Loaded, Problem> {
-    scenario::load(path, overrides).inspect(|loaded| spelling::follow_scenario(loaded.text()))
-}
-
-/// The last part of a path, as on a command line, where no name is taken for an option.
-fn file_name(path: &Path) -> String {
-    let name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned();
-    if name.starts_with('-') { format!("./{name}") } else { name }
-}
-
-/// An option with each of these values, as words of a command line.
-fn options(
-    name: &str,
-    values: impl IntoIterator<Item = impl ToString>,
-) -> impl Iterator<Item = String> {
-    values.into_iter().flat_map(move |value| [name.to_owned(), value.to_string()])
-}
-
-/// The end of a command's help: examples, then the exit codes.
-fn examples(examples: &str) -> String {
-    format!("Examples:\n{examples}\n\n{}", Exit::help())
 }

@@ -1,24 +1,25 @@
 //! `faxsim new`: a scenario to start from, or a protocol.
 
 mod example;
+mod file;
 mod from_log;
 mod protocol;
 mod site;
 mod trial;
 
-use std::fs::{self, File};
-use std::io::{ErrorKind, Write};
-use std::path::{Path, PathBuf};
+use std::io::Write;
+use std::path::PathBuf;
 
 use clap::Args;
 
+use self::file::write_new;
 use self::from_log::{FromLog, Model};
 use self::protocol::Protocol;
 use self::site::Site;
 use super::exit::{Exit, Failure};
 use super::{examples, screen, what_if};
 use crate::report::words;
-use crate::scenario::{is_device, template};
+use crate::scenario::template;
 
 const EXAMPLES: &str = "  faxsim new
   faxsim new office.toml
@@ -112,26 +113,4 @@ impl New {
         );
         screen::print(&(model.account()? + &next))
     }
-}
-
-/// Writes a file that is not there yet, whole or not at all.
-fn write_new(path: &Path, text: &str) -> Result<(), Failure> {
-    if is_device(path) {
-        let message = format_args!(
-            "{} is a reserved device name on Windows; choose another name",
-            path.display()
-        );
-        return Err(Failure::new(Exit::Usage, message));
-    }
-    let mut file = File::create_new(path).map_err(|error| match error.kind() {
-        ErrorKind::AlreadyExists => {
-            let message = format_args!("{} already exists; choose another name", path.display());
-            Failure::new(Exit::Usage, message)
-        }
-        _ => Failure::writing(path, error),
-    })?;
-    file.write_all(text.as_bytes()).map_err(|error| {
-        let _ = fs::remove_file(path);
-        Failure::writing(path, error)
-    })
 }

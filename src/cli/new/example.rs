@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
-use super::write_new;
+use super::file::write_new;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::screen;
 use crate::report::words;

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use clap::{Args, value_parser};
 
 use self::prices::PriceOptions;
-use super::exit::{Exit, Failure};
+use super::exit::{Failure, usage};
 use super::study::Keeping;
 use super::what_if::Varied;
 use super::{examples, file_name, options, running};
@@ -157,10 +157,6 @@ impl Plan {
             ));
         Command::new(words, None)
     }
-}
-
-fn usage(message: impl std::fmt::Display) -> Failure {
-    Failure::new(Exit::Usage, message)
 }
 
 fn span(text: &str) -> Result<Span, String> {

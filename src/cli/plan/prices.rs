@@ -2,8 +2,7 @@
 
 use clap::Args;
 
-use super::usage;
-use crate::cli::exit::Failure;
+use crate::cli::exit::{Failure, usage};
 use crate::cli::options;
 use crate::record::answer::Prices;
 use crate::scenario::Axis;

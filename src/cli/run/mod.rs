@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
+use self::report::FILES;
 use super::call_file::CallFile;
 use super::exit::{Exit, Failure};
 use super::folder::Folder;
@@ -29,9 +30,6 @@ const EXAMPLES: &str = "  faxsim run office.toml
   faxsim run office.toml --seed 7 --set server1.lines=6
   faxsim run office.toml --report monday --open
   faxsim run office.toml --out monday";
-
-/// The files in every folder beside `origin.json`.
-const FILES: [&str; 5] = ["metrics.csv", "servers.csv", "takeovers.csv", "jobs.csv", "xferfaxlog"];
 
 /// Simulate a scenario once and show the results
 #[derive(Debug, Args)]

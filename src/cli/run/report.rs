@@ -19,6 +19,10 @@ use crate::scenario::Scenario;
 use crate::trace::{self, film};
 use crate::verify::expect;
 
+/// The files in every folder beside `origin.json`.
+pub(super) const FILES: [&str; 5] =
+    ["metrics.csv", "servers.csv", "takeovers.csv", "jobs.csv", "xferfaxlog"];
+
 /// Writes the page and what belongs to it, with another page beside it; the names of the files.
 pub(super) fn write(
     folder: &Folder<'_>,
@@ -55,7 +59,7 @@ pub(super) fn write(
         folder.write(name, &|mut out| Ok(out.write_all(page.as_bytes())?))?;
         files.push(name.to_owned());
     }
-    let beside: Vec<_> = super::FILES.into_iter().chain(files.iter().map(String::as_str)).collect();
+    let beside: Vec<_> = FILES.into_iter().chain(files.iter().map(String::as_str)).collect();
     let page = report.html(&pictures, command, &beside);
     folder.write(FILE, &|mut out| Ok(out.write_all(page.as_bytes())?))?;
     files.push(FILE.to_owned());
