@@ -65,6 +65,14 @@ impl<O: Outbox> Step<'_, O> {
         }
     }
 
+    /// Asks the peer that this server works for to take the fax back, by a notice to it alone. The fax stays here until the
+    /// peer withdraws it, since this may be its only copy.
+    pub(super) fn offer_back(&mut self, id: JobId, link: Link) {
+        let Some(room) = self.job(id).map(|job| job.size) else { return };
+        let round = self.next_round();
+        self.send(link.peer, Message::Notice { trouble: Part::Unit, job: id, round, room });
+    }
+
     /// The helper is to take over the client as well.
     pub(super) fn give_away(&mut self, id: JobId, link: Link) {
         let (copy, round, purpose) = (link.round, link.round, Purpose::Adopt);

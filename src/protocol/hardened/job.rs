@@ -134,7 +134,7 @@ pub(super) enum SendingPhase {
     /// A helper has it.
     With(Link),
     /// Waiting for a local part, or for the next request to the peers. [`Part::Unit`] marks a dial that the driver has returned
-    /// without a call, which is retried at once.
+    /// without a call, which is retried at once, unless a draining helper has offered the fax back.
     Waiting(Part),
     /// It is over: its client is being told.
     Ended(CallResult),

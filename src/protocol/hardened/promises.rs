@@ -109,7 +109,7 @@ impl<O: Outbox> Step<'_, O> {
         let Some(peer) = self.peer(asker).filter(|peer| peer.heard < round) else { return };
         peer.heard = round;
         self.drop_promise(asker, job);
-        self.take_from_helper(asker, job);
+        self.take_from_helper(asker, trouble, job);
         let about = About::Trouble(trouble);
         let subject = DiagnosisReason::Peer { asker, about, job, round };
         if self.can_promise(asker, trouble, job) {
@@ -125,14 +125,19 @@ impl<O: Outbox> Step<'_, O> {
 
     /// A helper in trouble with this server's own job may give it back, where the document is here, and
     /// there are as many copies without the helper's: it says whether it has.
-    fn take_from_helper(&mut self, helper: ServerId, id: JobId) {
-        if self.mirrors() && self.who_has_copy(id).is_none() {
-            return;
-        }
+    ///
+    /// A helper that is being drained, or whose unit has failed, must get rid of the job. If the owner can't take it back,
+    /// the helper becomes the owner. A server that has only passed the job on always takes it back: its owner keeps the copies.
+    fn take_from_helper(&mut self, helper: ServerId, trouble: Part, id: JobId) {
+        let lacks_copy = self.mirrors() && self.who_has_copy(id).is_none();
         let Some(job) = self.job(id) else { return };
         let link = job.helper().filter(|link| link.peer == helper);
-        if let (Some(link), Task::Send(Sending { here: true, .. })) = (link, &job.task) {
+        let (Some(link), Task::Send(Sending { here, .. })) = (link, &job.task) else { return };
+        let must_leave = trouble == Part::Unit;
+        if *here && !lacks_copy || must_leave && !job.is_owner {
             self.say_void(id, link, Side::Giver);
+        } else if must_leave && job.is_movable() {
+            self.give_away(id, link);
         }
     }
 

@@ -276,9 +276,8 @@ impl<O: Outbox> Step<'_, O> {
             sending.phase = SendingPhase::Waiting(Part::Unit);
             let delegator = self.job(id).and_then(|job| job.delegator);
             if let Some(link) = delegator.filter(|_| self.server.draining) {
-                // A wait for the send window would block the drain, so the owner gets the fax back.
-                self.help_is_over(id);
-                self.say_void(id, link, Side::Taker);
+                // A wait for the send window would block the drain.
+                self.offer_back(id, link);
             }
         } else if self.in_phase(id, SendingPhase::Redialling).is_some() {
             if let Some(job) = self.job(id) {

@@ -58,6 +58,12 @@ impl Job {
             {
                 Some(settings.ask_again_after)
             }
+            // The fax has been offered back, and could not be withdrawn once it is dialled again.
+            Task::Send(Sending { phase: SendingPhase::Waiting(Part::Unit), .. })
+                if gives_away && self.delegator.is_some() =>
+            {
+                Some(settings.confirm_after)
+            }
             Task::Send(sending) => sending_retry_delay(sending, settings, asks_for_line, is_dead),
             Task::Receive(inbound) => self.inbound_retry_delay(inbound, settings, gives_away),
         };
