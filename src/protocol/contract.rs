@@ -267,6 +267,8 @@ pub struct Assumptions {
     pub takes_back_dials: bool,
     /// A server without disk space for a client's fax refers the client to a peer that has space. Heartbeats tell which peer has.
     pub refers_clients: bool,
+    /// A client that gets the result of a fax while it is submitting the fax again aborts that upload.
+    pub result_ends_upload: bool,
     /// A server without a living peer accepts faxes with fewer than [`copies`](Self::copies) copies.
     pub accepts_one_copy: bool,
     /// The optional invariants that searches and random runs check.
@@ -332,6 +334,7 @@ impl Assumptions {
         dials_by_priority: false,
         takes_back_dials: false,
         refers_clients: false,
+        result_ends_upload: false,
         accepts_one_copy: false,
         guarantees: Guarantees::NONE,
     };

@@ -144,6 +144,7 @@ impl Rules {
             dials_by_priority: true,
             takes_back_dials: is_hardened,
             refers_clients: is_hardened,
+            result_ends_upload: is_hardened,
             accepts_one_copy: matches!(self, Self::HardenedWith(it) if it.all.accept_one_copy),
             guarantees: if is_hardened { Guarantees::ALL } else { Guarantees::NONE },
             ..Assumptions::DEFAULT

@@ -477,6 +477,9 @@ impl<O: Observer> Simulation<'_, O> {
         let sender = self.faxes.get(id).sender;
         self.circulates(id, sender, result == CallResult::Sent);
         self.client_lets_go(id);
+        if self.assumes.result_ends_upload {
+            self.abort_upload(id);
+        }
     }
 
     /// The client knows how its job ended, or that its document has come.

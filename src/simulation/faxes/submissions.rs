@@ -3,6 +3,8 @@
 
 use super::jobs::Submission;
 use crate::ids::{JobId, ServerId};
+use crate::protocol::Node;
+use crate::simulation::lans::sessions::Transfer;
 use crate::simulation::observer::Observer;
 use crate::simulation::{Simulation, Todo};
 use crate::units::Octets;
@@ -27,6 +29,15 @@ impl<O: Observer> Simulation<'_, O> {
         if self.faxes.set_submission(id, Submission::Over) != Submission::Over {
             self.faxes.get_mut(id).brought = None;
         }
+    }
+
+    /// The terminal aborts its upload of this document, if one is under way or waits for room.
+    pub(crate) fn abort_upload(&mut self, id: JobId) {
+        let upload = self.lans.sessions().documents(id).find(|(_, it)| it.is_submission());
+        let Some((token, &Transfer { to: Node::Server(server), .. })) = upload else { return };
+        self.drop_transfers(vec![token]);
+        // Others may have waited behind this one.
+        self.frees_room(server);
     }
 
     /// A server has lost a document that it had not accepted yet, or has stopped: the terminal will submit it anew.
