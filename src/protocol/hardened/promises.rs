@@ -7,6 +7,7 @@ use super::Step;
 use super::job::{Link, Sending, Task};
 use super::places::parts_to_wait;
 use crate::ids::{JobId, ServerId};
+use crate::protocol::choice::Peers;
 use crate::protocol::interface::{About, DiagnosisReason, Findings, Outbox, Output, Timer};
 use crate::protocol::message::{Free, HandoverId, Message, Side};
 use crate::protocol::parts::{Part, Parts};
@@ -244,6 +245,12 @@ impl<O: Outbox> Step<'_, O> {
         {
             self.server.promises.push(Promise { asker, job, round, state: State::Copy });
         }
+    }
+
+    /// The peers from which a second copy of this job is coming.
+    pub(super) fn copies_coming(&self, job: JobId) -> Peers {
+        let is_copy = |promise: &&Promise| promise.job == job && promise.state == State::Copy;
+        self.server.promises.iter().filter(is_copy).map(|promise| promise.asker).collect()
     }
 
     /// A document that was coming from this peer has come or broken off; says whether one was.

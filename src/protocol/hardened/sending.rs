@@ -427,6 +427,12 @@ impl<O: Outbox> Step<'_, O> {
     pub(super) fn finish(&mut self, id: JobId) {
         let own = self.server.setup.id;
         self.is_whose(id, Term::over(own));
+        if self.untold_result(id).is_some() {
+            // A peer whose copy is still coming takes the job for its own, and would send the fax again.
+            for peer in self.copies_coming(id) {
+                self.is_to_know(id, peer, Term::over(own));
+            }
+        }
         self.drop_copy(id);
         if self.job(id).is_some_and(|job| job.replica_of.is_some()) {
             self.help_is_over(id);
