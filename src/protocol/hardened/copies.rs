@@ -141,7 +141,7 @@ impl<O: Outbox> Step<'_, O> {
     pub(super) fn copy_is_there(&mut self, id: JobId, link: Link) {
         let Some(job) = self.job(id) else { return };
         let is_prompt = matches!(job.copy, Copy::Sending { timeouts: 0, .. });
-        (job.copy, job.aborted_copies) = (Copy::At(link), 0);
+        (job.copy, job.former_copy, job.aborted_copies) = (Copy::At(link), None, 0);
         let checking = std::mem::take(&mut job.checking);
         if let Some(peer) = self.peer(link.peer).filter(|_| is_prompt) {
             peer.is_slow = false;

@@ -156,6 +156,7 @@ impl<O: Outbox> Step<'_, O> {
         job.is_owner = false;
         job.accepted = true;
         job.claimed_from = None;
+        job.former_copy = None;
         job.checking = false;
         match &mut job.task {
             // (A result is kept, too.)

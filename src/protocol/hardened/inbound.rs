@@ -399,8 +399,11 @@ impl<O: Outbox> Step<'_, O> {
         self.image_is_shown(id);
     }
 
-    /// A received document exists nowhere any more.
+    /// A received document exists nowhere any more, unless a former mirror has it.
     pub(super) fn is_lost(&mut self, id: JobId) {
+        if self.relies_on_former_copy(id) {
+            return;
+        }
         self.hand_back(id);
         let Some(job) = self.job(id) else { return };
         let delegator = job.delegator;

@@ -78,6 +78,9 @@ pub(super) struct Job {
     /// A mirror was replaced without a reply. It may still have its copy, and take the job over.
     #[serde(default)]
     pub(super) has_former_mirror: bool,
+    /// The confirmed copy of a dead mirror, until its replacement has confirmed. The mirror may come back with it.
+    #[serde(default)]
+    pub(super) former_copy: Option<Link>,
     /// How many transfers of the second copy were aborted for taking too long, since one was last confirmed.
     #[serde(default)]
     pub(super) aborted_copies: u8,
@@ -325,6 +328,7 @@ impl Job {
             inquiry: None,
             copy: Copy::None,
             has_former_mirror: false,
+            former_copy: None,
             aborted_copies: 0,
             armed: None,
         }

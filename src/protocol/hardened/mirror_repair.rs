@@ -78,8 +78,19 @@ impl<O: Outbox> Step<'_, O> {
         }
         if let Some(job) = self.job(id) {
             job.has_former_mirror |= job.copy != Copy::None;
+            job.former_copy = job.copy_link().or(job.former_copy);
         }
         self.want_copy(id);
+    }
+
+    /// The document was lost before a new mirror had it. The former mirror gets the job, with its copy. Returns whether there
+    /// is one.
+    pub(super) fn relies_on_former_copy(&mut self, id: JobId) -> bool {
+        let Some(link) = self.job(id).and_then(|job| job.former_copy.take()) else { return false };
+        self.stop_inquiry(id);
+        self.drop_copy(id);
+        self.rely_on_copy(id, link);
+        true
     }
 
     /// The retry timer has run out, and the mirror has not confirmed the copy. Asks for its status, and replaces the mirror after repeated timeouts.

@@ -42,7 +42,8 @@ fn of_job(job: &mut Job, rename: &impl Fn(&mut ServerId)) {
         Copy::Sending { link, .. } | Copy::At(link) => Some(link),
         Copy::None | Copy::Wanted(_) => None,
     };
-    let links = [job.delegator.as_mut(), job.replica_of.as_mut(), of_task, of_copy];
+    let of_former = job.former_copy.as_mut();
+    let links = [job.delegator.as_mut(), job.replica_of.as_mut(), of_task, of_copy, of_former];
     links.into_iter().flatten().for_each(|link| rename(&mut link.peer));
     if let Some(inquiry) = &mut job.inquiry {
         if let Stage::AskingLine(peer) = &mut inquiry.stage {

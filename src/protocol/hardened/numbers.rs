@@ -66,6 +66,9 @@ macro_rules! walk {
             if let Copy::Sending { link, .. } | Copy::At(link) = $($reference)+ job.copy {
                 each(own, $($reference)+ link.round);
             }
+            if let Some(link) = $($reference)+ job.former_copy {
+                each(own, $($reference)+ link.round);
+            }
             if let Some(inquiry) = $($reference)+ job.inquiry {
                 each(own, $($reference)+ inquiry.round);
             }

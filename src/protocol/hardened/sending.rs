@@ -460,6 +460,7 @@ impl<O: Outbox> Step<'_, O> {
                 self.say_void(id, link, Side::Taker);
                 self.forget_and_discard(id);
             }
+            _ if self.relies_on_former_copy(id) => {}
             _ if self.hand_back(id) => self.forget_and_discard(id),
             _ if in_doubt => self.end(id, CallResult::Unknown),
             _ => self.end(id, CallResult::StorageFailed),
