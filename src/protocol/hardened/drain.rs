@@ -33,11 +33,15 @@ impl<O: Outbox> Step<'_, O> {
         self.server.draining && self.server.jobs.get(id).is_some_and(|job| self.gives_away(job))
     }
 
-    /// Asks peers to adopt the job, unless it is busy.
+    /// Asks peers to adopt the job, unless it is busy. A peer's fax that waits for its `send-at` is offered back.
     pub(super) fn evacuate(&mut self, id: JobId) {
         let drops = self.is(Mutant::DrainDrops);
         if !self.is_leaving(id) {
             return;
+        }
+        let waits = self.job(id).filter(|job| job.awaits_send_time() && !job.checking);
+        if let Some(link) = waits.and_then(|job| job.delegator) {
+            return self.offer_back(id, link);
         }
         let Some(job) = self.job(id).filter(|job| job.is_movable()) else { return };
         if let Some(link) = job.helper() {

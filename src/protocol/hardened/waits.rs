@@ -54,7 +54,7 @@ impl Job {
         };
         let task = match &self.task {
             Task::Send(_)
-                if gives_away && asks_for_line && self.is_owner && self.awaits_send_time() =>
+                if gives_away && self.awaits_send_time() && (asks_for_line || !self.is_owner) =>
             {
                 Some(settings.ask_again_after)
             }
