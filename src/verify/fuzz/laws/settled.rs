@@ -72,11 +72,17 @@ pub(super) fn left_behind(run: &Run<'_>) -> Option<String> {
     if run.jobs().any(|job| job.outcome.is_none() && may_wait(run, &job)) {
         return None;
     }
+    // No server can tell a permanent failure from a long outage. It must keep its record of a fax
+    // that is stored only on dead peers, or the fax would be deleted when one of them returned.
+    let is_stranded = |job: &JobFacts<'_>| {
+        job.accepted && job.outcome.is_none() && !job.whole_at.is_empty() && is_settled(run, job)
+    };
+    let stranded = run.jobs().filter(is_stranded).count();
     let servers = run.servers().enumerate().map(|(number, facts)| (ServerId::from(number), facts));
     servers.filter(|&(id, _)| !run.is_gone_for_good(id)).find_map(|(id, server)| {
         let name = run.name_of(id);
         let view = server.view;
-        if view.jobs > 0 {
+        if view.jobs > stranded {
             return Some(format!("{name} still has {}", jobs(view.jobs)));
         }
         if view.promised > 0 || server.sets_aside {
