@@ -144,6 +144,8 @@ impl Observer for Watch {
                     self.have_left.extend(matches!(departure.from, Node::Server(_)).then_some(job));
                 }
             }
+            // The document may queue behind a failed bridge, and never depart.
+            TraceEvent::Takeover(takeover) => _ = self.have_left.insert(takeover.job),
             TraceEvent::NoResult(Span::MAX) => self.never_told = true,
             TraceEvent::InDoubt { job, .. } => {
                 self.in_doubt.insert(*job);
