@@ -2,8 +2,8 @@
 //! Mitsubishi patent application JP H07-131571 A ("the patent").
 //!
 //! A scenario file and a seed go in. A deterministic event queue drives models of LANs, a bridge,
-//! public lines, facsimiles and disks, and FAX servers whose diagnosis, notice and takeover are
-//! the real thing, written as a pure state machine. Out come load balance, failover outcomes and
+//! public lines, facsimiles and disks, and FAX servers whose diagnosis, notice and takeover are the
+//! real thing, written as a pure state machine. Out come load balance, failover outcomes and
 //! message sequences.
 //!
 //! # The house
@@ -42,7 +42,8 @@
 //!
 //! # Words
 //!
-//! One word for one thing, and the field's word where there is one. Some public names are older; the table says what they are.
+//! One word for one thing, and the field's word where there is one. Some public names are older;
+//! the table says what they are.
 //!
 //! | word | stands for |
 //! |---|---|
@@ -66,7 +67,7 @@
 //! | asker, helper | the server in trouble, and the one that works for it; of a document on its way between them, *giver* and *taker* |
 //! | round | one question of an asker to its peers about one job; its number also names the hand-over that follows |
 //! | offer, promise | the answer of a peer that can help, and what it sets aside until the *lease* ends |
-//! | hand-over | the transfer of a document to a helper; [`station::Tie`] names one |
+//! | hand-over | the transfer of a document to a helper; [`station::TransferKey`] names one |
 //! | takeover | a hand-over that was accepted; *for good* where the asker was dead or drained |
 //! | owner, term | the server that the client deals with, and the number of its ownership: the highest counts |
 //! | copy, mirror | a job's second copy, and the peer that stores it |
@@ -86,7 +87,8 @@
 //! - No parallelism inside a run: a run is one thread, and the same everywhere. Threads are for
 //!   many runs at a time, and their number changes nothing.
 //! - No transcendental function of the standard library: they differ between platforms.
-//! - No steps of single protocols outside [`protocol`]: all are trait objects, and say what they assume.
+//! - No steps of single protocols outside [`protocol`]: all are trait objects, and say what they
+//!   assume.
 //!
 //! # In a program
 //!
@@ -102,8 +104,9 @@
 //! # Ok::<(), scenario::Problem>(())
 //! ```
 //!
-//! The feature `cli`, on by default, is the command line with the crates that only it needs. Without it the library also runs
-//! where there are no threads and clocks, such as in a browser; `figures` adds the pages of studies.
+//! The feature `cli`, on by default, is the command line with the crates that only it needs.
+//! Without it the library also runs where there are no threads and clocks, such as in a browser;
+//! `figures` adds the pages of studies.
 
 #![cfg_attr(
     not(feature = "cli"),
@@ -113,6 +116,7 @@
 mod call_logs;
 #[cfg(feature = "cli")]
 pub mod cli;
+mod compat;
 pub mod engine;
 pub mod experiment;
 pub mod ids;

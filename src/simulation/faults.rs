@@ -290,7 +290,7 @@ impl<O: Observer> Simulation<'_, O> {
             Act::Move { .. } => None,
         });
         for job in accepted {
-            self.befalls(server, station::Event::Unheard(job));
+            self.befalls(server, station::Event::AcceptInterrupted(job));
         }
         for (number, act) in acts.drain(..).enumerate() {
             match act {
@@ -456,14 +456,14 @@ impl<O: Observer> Simulation<'_, O> {
             scenario::Part::Line(_) | scenario::Part::Hook(_) => {
                 unreachable!("lines fail one by one")
             }
-            scenario::Part::Unit(server) => self.befalls(server, station::Event::UnitFails),
+            scenario::Part::Unit(server) => self.befalls(server, station::Event::UnitFailed),
             scenario::Part::Storage(server) => {
                 self.documents_stop_moving(server);
-                self.befalls(server, station::Event::StorageFails);
+                self.befalls(server, station::Event::StorageFailed);
             }
             scenario::Part::Imaging(server) => {
                 let jobs = self.imaging_stops(server);
-                self.befalls(server, station::Event::ImagingFails(&jobs));
+                self.befalls(server, station::Event::ImagingFailed(&jobs));
             }
             scenario::Part::Server(server) => self.server_stops(server),
             scenario::Part::Lan(lan) => {
@@ -482,8 +482,10 @@ impl<O: Observer> Simulation<'_, O> {
             scenario::Part::Line(_) | scenario::Part::Hook(_) => {
                 unreachable!("lines are repaired one by one")
             }
-            scenario::Part::Unit(server) => self.befalls(server, station::Event::UnitWorks),
-            scenario::Part::Storage(server) => self.befalls(server, station::Event::StorageWorks),
+            scenario::Part::Unit(server) => self.befalls(server, station::Event::UnitRepaired),
+            scenario::Part::Storage(server) => {
+                self.befalls(server, station::Event::StorageRepaired)
+            }
             scenario::Part::Imaging(server) => {
                 // Nothing has been queued since the failure: the logic is told so at once.
                 let next = self.sites[server.index()].imaging.repair(self.now);
@@ -537,7 +539,7 @@ impl<O: Observer> Simulation<'_, O> {
             // Image processing itself is sound; only its queue is gone.
             self.sites[server.index()].imaging.repair(self.now);
         }
-        self.befalls(server, station::Event::Stops);
+        self.befalls(server, station::Event::Stopped);
         self.sessions_break(server);
         self.submissions_fail(server);
         self.submissions_move_on();
@@ -574,7 +576,7 @@ impl<O: Observer> Simulation<'_, O> {
         let site = &mut self.sites[server.index()];
         let draining = site.drains > 0;
         let congested = self.lans.model().is_congested(site.lan);
-        self.befalls(server, station::Event::Starts { congested, draining });
+        self.befalls(server, station::Event::Restarted { congested, draining });
         self.lines_seen(server);
         self.frees_room(server);
         self.submissions_move_on();

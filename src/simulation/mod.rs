@@ -52,7 +52,7 @@ use crate::network::facsimile::{Coding, negotiate};
 use crate::network::lan::LanEvent;
 use crate::protocol::{Assumptions, Input, Layout, Setup, Timer};
 use crate::scenario::{Peers, Scenario};
-use crate::station::{self, Diagnosis};
+use crate::station::{self, DiagnosisRequest};
 use crate::systems::{Logic, Rules};
 use crate::units::{Span, Time};
 use faults::Faults;
@@ -164,7 +164,7 @@ pub struct Simulation<'s, O> {
     peers: Peers<'s>,
     steps: Steps,
     /// Diagnoses under way, each with the incarnation of its server.
-    diagnoses: Slab<(Diagnosis, u32, Option<Reference>)>,
+    diagnoses: Slab<(DiagnosisRequest, u32, Option<Reference>)>,
     in_pool: servers::pool::Room,
     lans: Lans,
     telephony: Telephony,
@@ -412,7 +412,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             Todo::JournalIsRead(server) => self.let_go_of_journal(server),
             Todo::Stops(fault) => self.fault(fault),
             Todo::NumberIsFree(server, to) => {
-                self.befalls(server, station::Event::NumberIsFree(to));
+                self.befalls(server, station::Event::DestinationAvailable(to));
             }
             Todo::ChannelIsIdle(trunk) => self.channel_is_idle(trunk),
         }

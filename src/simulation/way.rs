@@ -66,7 +66,10 @@ impl<O: Observer> Simulation<'_, O> {
     /// A document has come in whole from its terminal. The literal rules take it with that.
     pub(super) fn submission_is_whole(&mut self, server: ServerId, id: JobId) {
         self.whole_copy_at(server, id);
-        self.befalls(server, station::Event::Whole { document: (id, None), is_coded: false });
+        self.befalls(
+            server,
+            station::Event::TransferComplete { document: (id, None), is_encoded: false },
+        );
         let keeps = self.clients_know_jobs();
         let job = self.faxes.get_mut(id);
         if !keeps {
@@ -131,7 +134,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
         if self.assumes.one_dispatcher && self.is_shared(job) {
             let is_coded = self.is_coded_at(self.holder(job).unwrap_or(server), job);
-            self.befalls(server, station::Event::CodesForPool { job, is_coded });
+            self.befalls(server, station::Event::EncodeForPool { job, is_encoded: is_coded });
         } else {
             self.befalls(server, station::Event::Output(&Output::Code(job)));
         }
@@ -158,7 +161,7 @@ impl<O: Observer> Simulation<'_, O> {
         if self.faxes.get(id).direction == Direction::Outgoing {
             self.replace_by_coded(server, id);
         }
-        self.befalls(server, station::Event::Coded(id));
+        self.befalls(server, station::Event::Encoded(id));
     }
 
     /// The document is coded, or in the queue of all servers: from now on it waits for its first call.
@@ -352,7 +355,7 @@ impl<O: Observer> Simulation<'_, O> {
                     last && call.had == 0 && self.faxes.get(job).has_result;
                 self.hold(id);
                 let octets = self.page_size(&self.telephony[id]);
-                self.befalls(server, station::Event::Page { job, octets, last });
+                self.befalls(server, station::Event::PageReceived { job, octets, last });
             }
             Kind::HandOver(_) => {
                 self.hold(id);

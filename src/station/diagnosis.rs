@@ -1,38 +1,46 @@
-//! What a diagnosis (17) finds: which parts can't be used, and how much is free. What a peer asks for is promised with that.
+//! Diagnosis (17 in the patent): determines which parts are unusable and how much capacity is free,
+//! and reserves the parts that a peer requests.
 
-use super::{Books, Deed, Diagnosis, Promise, Readings, Room, Surroundings, Turn};
+use super::{
+    DiagnosisRequest, Environment, EventContext, Reservation, ResourceReadings, Room, ServerState,
+    StationEffect,
+};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{About, DiagnosisReason, Findings, Free, Input, Part, Parts};
 use crate::units::Octets;
 
-/// A server's parts when they are looked at.
+/// A snapshot of a server's parts, taken for a diagnosis.
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "each is true or not, whatever the others are")]
-pub struct Look {
-    /// The storage has no room to spare beside what is to be stored.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+pub struct ResourceStatus {
+    /// Whether the storage would have no spare space after storing the data in question.
     pub storage_is_short: bool,
-    /// The page that waits to be stored fits; true when none waits.
+    /// Whether the pending page fits into the storage. True if there is no pending page.
     pub fits: bool,
-    /// The FAX communication control (63) works.
+    /// Whether the fax unit works (the patent's FAX communication control, 63).
     pub unit_works: bool,
-    /// Image processing (62) works.
+    /// Whether image processing works (62 in the patent).
     pub imaging_works: bool,
-    /// Lines that are idle and promised to nobody.
+    /// Lines that are idle and not reserved.
     pub idle_lines: u32,
-    /// Of these, how many the server keeps for its own clients.
+    /// The number of idle lines that the server keeps for its own clients.
     pub own_lines: u32,
-    /// Lines in all that work.
+    /// Total lines in service.
+    #[doc(alias = "total_lines")]
     pub lines_in_all: u32,
-    /// Memory left.
+    /// Free storage space.
+    #[doc(alias = "free_space")]
     pub memory: Octets,
-    /// Memory in all.
+    /// Total storage capacity.
+    #[doc(alias = "capacity")]
     pub memory_in_all: Octets,
-    /// The size of the job's document as far as it has come, with the page that waits to be stored.
+    /// The size of the job's document received so far, including the pending page.
     pub size: Octets,
 }
 
-impl Look {
-    /// What is found of these parts. Lines that a server keeps for its clients are not there for a peer in trouble.
+impl ResourceStatus {
+    /// Returns the findings for `parts`. Lines that the server keeps for its own clients are not
+    /// available to a peer with a shortage.
     pub fn findings(&self, parts: Parts, subject: &DiagnosisReason) -> Findings {
         let lines = match subject {
             DiagnosisReason::Peer { about: About::Trouble(_), .. } => {
@@ -40,13 +48,13 @@ impl Look {
             }
             _ => self.idle_lines,
         };
-        let found = [
+        let checks = [
             (Part::Storage, self.storage_is_short),
             (Part::Line, lines == 0),
             (Part::Unit, !self.unit_works),
             (Part::Imaging, !self.imaging_works),
         ];
-        let unusable = found.iter().filter(|(_, is_unusable)| *is_unusable);
+        let unusable = checks.iter().filter(|(_, is_unusable)| *is_unusable);
         let unusable = unusable.fold(Parts::NONE, |parts, &(part, _)| parts.with(part));
         Findings {
             unusable: unusable.and(parts),
@@ -64,71 +72,78 @@ impl Look {
     }
 }
 
-impl<W: Surroundings> Turn<'_, W> {
-    pub(super) fn diagnosed(&mut self, diagnosis: Diagnosis, readings: Readings) {
-        let Diagnosis { parts, subject, reserve } = diagnosis;
-        let (Some(room), DiagnosisReason::Peer { asker, about, job, .. }) = (reserve, subject)
+impl<W: Environment> EventContext<'_, W> {
+    pub(super) fn on_diagnosed(&mut self, diagnosis: DiagnosisRequest, readings: ResourceReadings) {
+        let DiagnosisRequest { parts, subject, reserve } = diagnosis;
+        let (Some(space), DiagnosisReason::Peer { asker: requester, about: topic, job, .. }) =
+            (reserve, subject)
         else {
-            let findings = self.look(diagnosis, readings);
+            let findings = self.inspect(diagnosis, readings);
             if subject == DiagnosisReason::Work {
-                self.books.was_short = findings.unusable.has(Part::Storage);
+                self.state.was_short_of_space = findings.unusable.has(Part::Storage);
             }
-            return self.tell(Input::Diagnosed { subject, findings });
+            return self.notify_node(Input::Diagnosed { subject, findings });
         };
-        let former = self.books.memory.renew(&mut self.books.storage, (asker, job), about);
-        let findings = self.look(diagnosis, readings);
-        self.does(Deed::Booked(job));
-        let room = if parts.has(Part::Storage) { room } else { Octets::ZERO };
-        let line = parts.has(Part::Line);
+        let previous = self.state.volatile.renew(&mut self.state.storage, (requester, job), topic);
+        let findings = self.inspect(diagnosis, readings);
+        self.emit(StationEffect::UsageChanged(job));
+        let space = if parts.has(Part::Storage) { space } else { Octets::ZERO };
+        let needs_line = parts.has(Part::Line);
         if !findings.unusable.is_empty() {
-            self.usable_again(former);
-        } else if room > Octets::ZERO || line {
-            self.books.memory.promise(&mut self.books.storage, (asker, job), about, (room, line));
-            self.does(Deed::Promised { asker, job, parts });
+            self.announce_released(previous);
+        } else if space > Octets::ZERO || needs_line {
+            self.state.volatile.reserve(
+                &mut self.state.storage,
+                (requester, job),
+                topic,
+                (space, needs_line),
+            );
+            self.emit(StationEffect::Reserved { requester, job, parts });
         }
-        self.tell(Input::Diagnosed { subject, findings });
+        self.notify_node(Input::Diagnosed { subject, findings });
     }
 
-    fn look(&mut self, diagnosis: Diagnosis, readings: Readings) -> Findings {
-        let Diagnosis { parts, subject, reserve } = diagnosis;
+    fn inspect(&mut self, diagnosis: DiagnosisRequest, readings: ResourceReadings) -> Findings {
+        let DiagnosisRequest { parts, subject, reserve } = diagnosis;
         let page = match subject {
-            DiagnosisReason::Job(job) => self.page_to_store(job),
+            DiagnosisReason::Job(job) => self.unstored_page_size(job),
             _ => None,
         };
-        let store_takes = page.is_none_or(|page| self.store_takes(page));
-        let Books { storage, memory, unit_works, .. } = &*self.books;
-        let wanted = reserve.map(|room| room.saturating_sub(W::ROUNDING)).or(page);
-        let room = storage.room_for(wanted.unwrap_or_default() + readings.withheld);
-        let stored = |job| storage.size(self.world.document(job).image, job);
-        let look = Look {
-            storage_is_short: room != Room::Plenty,
-            fits: store_takes && (!parts.has(Part::Storage) || room != Room::None),
+        let fits_shared_store = page.is_none_or(|page| self.check_shared_store_space(page));
+        let ServerState { storage, volatile, unit_works, .. } = &*self.state;
+        let wanted =
+            reserve.map(|space_level| space_level.saturating_sub(W::SIZE_ROUNDING)).or(page);
+        let space_level = storage.room_for(wanted.unwrap_or_default() + readings.withheld_space);
+        let stored_size = |job| storage.size(self.env.document(job).image, job);
+        let status = ResourceStatus {
+            storage_is_short: space_level != Room::Plenty,
+            fits: fits_shared_store && (!parts.has(Part::Storage) || space_level != Room::None),
             unit_works: *unit_works,
-            imaging_works: readings.imaging_is_sound,
-            idle_lines: memory.lines_to_promise(self.spare_lines()),
-            own_lines: readings.own_lines,
+            imaging_works: readings.imaging_is_healthy,
+            idle_lines: volatile.reservable_lines(self.spare_lines()),
+            own_lines: readings.client_only_lines,
             lines_in_all: readings.lines_in_service,
-            memory: storage.free().saturating_sub(readings.withheld),
+            memory: storage.free().saturating_sub(readings.withheld_space),
             memory_in_all: storage.capacity(),
-            size: subject.own_job().map_or(Octets::ZERO, stored) + page.unwrap_or_default(),
+            size: subject.own_job().map_or(Octets::ZERO, stored_size) + page.unwrap_or_default(),
         };
-        look.findings(parts, &subject)
+        status.findings(parts, &subject)
     }
 
-    pub(super) fn free(&mut self, asker: ServerId, job: JobId) {
-        let promise = self.books.memory.free(&mut self.books.storage, (asker, job));
-        if promise != Promise::default() {
-            self.does(Deed::Booked(job));
-            self.does(Deed::Released { asker, job });
-            self.usable_again(promise);
+    pub(super) fn release_reservation(&mut self, requester: ServerId, job: JobId) {
+        let reservation = self.state.volatile.free(&mut self.state.storage, (requester, job));
+        if reservation != Reservation::default() {
+            self.emit(StationEffect::UsageChanged(job));
+            self.emit(StationEffect::Released { requester, job });
+            self.announce_released(reservation);
         }
     }
 
-    /// What was promised is there for everybody again.
-    fn usable_again(&mut self, promise: Promise) {
-        self.lines_are_usable(promise.lines());
-        if promise.room > Octets::ZERO {
-            self.does(Deed::FreesRoom);
+    /// Announces that the lines and space of a released reservation are available again.
+    fn announce_released(&mut self, reservation: Reservation) {
+        self.announce_spare_lines(reservation.lines());
+        if reservation.room > Octets::ZERO {
+            self.emit(StationEffect::SpaceFreed);
         }
     }
 }
@@ -138,8 +153,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_server_keeps_lines_for_its_own_clients() {
-        let look = Look {
+    fn client_only_lines_are_unavailable_to_a_peer_with_a_shortage() {
+        let status = ResourceStatus {
             storage_is_short: true,
             fits: true,
             unit_works: true,
@@ -151,10 +166,10 @@ mod tests {
             memory_in_all: Octets::ZERO,
             size: Octets::ZERO,
         };
-        let (asker, job, round) = (ServerId(1), JobId(2), 3);
-        let peer = |about| DiagnosisReason::Peer { asker, about, job, round };
+        let (requester, job, round) = (ServerId(1), JobId(2), 3);
+        let peer = |topic| DiagnosisReason::Peer { asker: requester, about: topic, job, round };
         let parts = Parts::of(&[Part::Line, Part::Imaging]);
-        let unusable = |subject| look.findings(parts, &subject).unusable;
+        let unusable = |subject| status.findings(parts, &subject).unusable;
         assert_eq!(unusable(peer(About::Trouble(Part::Unit))), parts);
         assert_eq!(unusable(peer(About::LineUse)), Parts::of(&[Part::Imaging]));
         assert_eq!(unusable(DiagnosisReason::Job(job)), Parts::of(&[Part::Imaging]));

@@ -1,144 +1,153 @@
-//! Calls to facsimiles (63): a document waits until its number is free, and then takes the line that was promised for it, or one
-//! that is promised to nobody.
+//! Outbound calls to facsimiles (63 in the patent). A document waits until its destination is free,
+//! and then takes the line reserved for it, or else an unreserved line.
 
-use super::{Deed, Document, Station, Surroundings, Turn};
+use super::{DocumentInfo, Environment, EventContext, Station, StationEffect};
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{CallEnd, Input, Part, Timer};
 
 impl<K, H> Station<K, H> {
-    /// For searches, where a number may have its turn at any time: forgets that it wants one with the next idle line.
-    pub(crate) fn forget_wanted_line(&mut self, to: FacsimileId) {
-        self.books.numbers.have_turn(to);
+    /// Clears the flag that marks destination `to` as waiting for an idle line. The exhaustive
+    /// search does not need the flag, because it may serve a destination at any time.
+    pub(crate) fn clear_line_wait(&mut self, to: FacsimileId) {
+        self.state.destinations.clear_awaiting_line(to);
     }
 }
 
-impl<W: Surroundings> Turn<'_, W> {
+impl<W: Environment> EventContext<'_, W> {
     pub(super) fn dial(&mut self, job: JobId, to: FacsimileId) {
-        if self.books.can_call() && self.keeps_busy(to) {
-            let place = (to, self.world.document(job).priority, job);
-            self.books.numbers.waits(place, (self.world.server(), self.world.hold(job)));
-            self.does(Deed::WaitsForNumber(job));
-            self.needs_no_line(job);
+        if self.state.can_call() && self.is_destination_busy(to) {
+            let queue_key = (to, self.env.document(job).priority, job);
+            self.state
+                .destinations
+                .enqueue(queue_key, (self.env.server(), self.env.job_handle(job)));
+            self.emit(StationEffect::QueuedForDestination(job));
+            self.yield_line(job);
         } else {
-            self.call(job, to);
+            self.try_call(job, to);
         }
     }
 
-    /// Whether the server's own calls take all lines of this number.
-    fn keeps_busy(&self, to: FacsimileId) -> bool {
-        self.books.numbers.calls(to) >= self.world.lines_of(to)
+    /// Returns whether the server's own calls occupy all lines of destination `to`.
+    fn is_destination_busy(&self, to: FacsimileId) -> bool {
+        self.state.destinations.calls(to) >= self.env.destination_lines(to)
     }
 
-    /// Calls, if there is a line. Returns whether there was.
-    fn call(&mut self, job: JobId, to: FacsimileId) -> bool {
-        let idle = self.world.idle_lines();
-        let may_try = self.books.can_call() && (idle == 0 || !self.world.trunks_are_full(job));
-        // A promised line may have failed.
+    /// Places a call if a line is available. Returns whether the call was placed.
+    fn try_call(&mut self, job: JobId, to: FacsimileId) -> bool {
+        let idle = self.env.idle_lines();
+        let may_try = self.state.can_call() && (idle == 0 || !self.env.trunks_are_full(job));
+        // A reserved line may have failed.
         let has_line = may_try
-            && (self.uses_promised_line(job) && idle > 0
-                || idle > self.books.memory.promises.lines());
+            && (self.take_reserved_line(job) && idle > 0
+                || idle > self.state.volatile.promises.lines());
         if has_line {
-            self.books.numbers.begins(to);
-            self.does(Deed::Call(job, to));
+            self.state.destinations.start_call(to);
+            self.emit(StationEffect::PlaceCall(job, to));
         } else {
-            self.not_dialled(job, false);
+            self.report_not_dialled(job, false);
         }
         has_line
     }
 
-    fn not_dialled(&mut self, job: JobId, is_overdue: bool) {
-        self.does(Deed::NotDialled { job, is_overdue });
-        self.tell(Input::CallEnded { job, end: CallEnd::NotDialled });
+    fn report_not_dialled(&mut self, job: JobId, is_overdue: bool) {
+        self.emit(StationEffect::NotDialled { job, is_overdue });
+        self.notify_node(Input::CallEnded { job, end: CallEnd::NotDialled });
     }
 
-    /// Ends the promise of a line to send this document by. Returns whether there was one.
-    fn uses_promised_line(&mut self, job: JobId) -> bool {
-        let promises = &mut self.books.memory.promises;
-        let was_promised = promises.lines() > 0 && promises.use_line_to_dial(job);
-        if was_promised {
-            self.does(Deed::Booked(job));
+    /// Consumes the reservation of a line for sending the job's document. Returns whether there was
+    /// one.
+    fn take_reserved_line(&mut self, job: JobId) -> bool {
+        let reservations = &mut self.state.volatile.promises;
+        let was_reserved = reservations.lines() > 0 && reservations.use_line_to_dial(job);
+        if was_reserved {
+            self.emit(StationEffect::UsageChanged(job));
         }
-        was_promised
+        was_reserved
     }
 
-    /// A document waits without a line, so that another can have it.
-    pub(super) fn needs_no_line(&mut self, job: JobId) {
-        self.uses_promised_line(job);
-        self.does(Deed::FreesLine);
+    /// Gives up the job's line while the job waits, so that another job can use it.
+    pub(super) fn yield_line(&mut self, job: JobId) {
+        self.take_reserved_line(job);
+        self.emit(StationEffect::LineFreed);
     }
 
-    pub(super) fn peer_calls(&mut self, asker: ServerId, job: JobId) {
-        self.books.memory.promises.use_line_to_be_called(asker, job);
-        self.does(Deed::Booked(job));
+    pub(super) fn on_peer_call_answered(&mut self, requester: ServerId, job: JobId) {
+        self.state.volatile.promises.use_line_to_be_called(requester, job);
+        self.emit(StationEffect::UsageChanged(job));
     }
 
-    pub(super) fn dial_ended(&mut self, to: FacsimileId) {
-        if self.books.numbers.ends(to) {
-            self.does(Deed::FreesNumber(to));
+    pub(super) fn on_outbound_call_ended(&mut self, to: FacsimileId) {
+        if self.state.destinations.end_call(to) {
+            self.emit(StationEffect::DestinationFreed(to));
         }
     }
 
-    /// The next document for this number is dialled. If it finds no line, it waits for one like all others.
-    pub(super) fn number_is_free(&mut self, to: FacsimileId) {
-        self.books.numbers.have_turn(to);
-        let next = self.books.numbers.peek(to).filter(|_| !self.keeps_busy(to));
+    /// Dials the next document queued for destination `to`. If no line is available, the document
+    /// waits for one like any other.
+    pub(super) fn on_destination_available(&mut self, to: FacsimileId) {
+        self.state.destinations.clear_awaiting_line(to);
+        let next = self.state.destinations.peek(to).filter(|_| !self.is_destination_busy(to));
         let Some((job, &(server, _))) = next else { return };
-        if server == self.world.server() {
-            self.books.numbers.next(to);
-            if self.world.document(job).is_overdue {
-                self.not_dialled(job, true);
-                self.does(Deed::FreesLine);
-            } else if !self.world.may_be_sent(job) {
-                self.does(Deed::Postpone(job));
-            } else if !self.call(job, to) {
-                return self.books.numbers.finds_no_line(to);
+        if server == self.env.server() {
+            self.state.destinations.next(to);
+            if self.env.document(job).is_overdue {
+                self.report_not_dialled(job, true);
+                self.emit(StationEffect::LineFreed);
+            } else if !self.env.is_in_send_window(job) {
+                self.emit(StationEffect::Postpone(job));
+            } else if !self.try_call(job, to) {
+                return self.state.destinations.mark_awaiting_line(to);
             }
         }
-        self.does(Deed::DialsOn(server, to));
+        self.emit(StationEffect::DialNext(server, to));
     }
 
-    /// A document does not wait for its number any longer, if it does.
-    pub(super) fn leaves_number(&mut self, job: JobId, end: CallEnd) {
-        let Document { to, priority, .. } = self.world.document(job);
-        if let Some((server, _)) = self.books.numbers.leaves((to, priority, job)) {
-            self.does(Deed::Tell(server, Input::CallEnded { job, end }));
+    /// Removes the job from its destination's queue, if it is queued, and reports its call as ended
+    /// with `end`.
+    pub(super) fn cancel_queued_dial(&mut self, job: JobId, end: CallEnd) {
+        let DocumentInfo { to, priority, .. } = self.env.document(job);
+        if let Some((server, _)) = self.state.destinations.remove((to, priority, job)) {
+            self.emit(StationEffect::QueueInput(server, Input::CallEnded { job, end }));
         }
     }
 
-    /// The server can't call any more, so that none of its documents waits for a number.
-    pub(super) fn calls_are_over(&mut self, end: CallEnd) {
-        let server = self.world.server();
-        for job in self.books.numbers.of_such(|(by, _)| *by == server) {
-            if self.world.takes_back_dials() {
-                let Document { to, priority, .. } = self.world.document(job);
-                self.books.numbers.leaves((to, priority, job));
-                self.returns_dial(job);
+    /// Removes all of the server's documents from the destination queues, because the server can no
+    /// longer make calls.
+    pub(super) fn on_all_calls_dropped(&mut self, end: CallEnd) {
+        let server = self.env.server();
+        for job in self.state.destinations.jobs_where(|(dialler, _)| *dialler == server) {
+            if self.env.takes_back_dials() {
+                let DocumentInfo { to, priority, .. } = self.env.document(job);
+                self.state.destinations.remove((to, priority, job));
+                self.return_dial(job);
             } else {
-                self.leaves_number(job, end);
+                self.cancel_queued_dial(job, end);
             }
         }
     }
 
-    /// The node learns that no call was made for this job: at once, or when it starts again.
-    pub(super) fn returns_dial(&mut self, job: JobId) {
-        if self.books.is_up {
-            self.tell(Input::Elapsed(Timer::Redial(job)));
+    /// Notifies the node that no call was made for `job`: immediately if the server is up, and
+    /// otherwise at its restart.
+    pub(super) fn return_dial(&mut self, job: JobId) {
+        if self.state.is_up {
+            self.notify_node(Input::Elapsed(Timer::Redial(job)));
         } else {
-            self.books.undialled.push(job);
+            self.state.returned_dials.push(job);
         }
     }
 
-    /// Lines that are idle, have a channel, and are promised to nobody.
+    /// Returns the number of lines that are idle, unreserved and have a trunk channel.
     pub(super) fn spare_lines(&self) -> u32 {
-        let spare = self.world.idle_lines().saturating_sub(self.books.memory.promises.lines());
-        spare.min(self.world.idle_channels())
+        let spare = self.env.idle_lines().saturating_sub(self.state.volatile.promises.lines());
+        spare.min(self.env.idle_channels())
     }
 
-    /// The node hears of each spare line, for a job each: of so many at most.
-    pub(super) fn lines_are_usable(&mut self, most: u32) {
-        if most > 0 && self.books.can_call() {
-            for _ in 0..most.min(self.spare_lines()) {
-                self.tell(Input::Usable(Part::Line));
+    /// Notifies the node once per spare line, at most `max_lines` times. Each notification lets one
+    /// job proceed.
+    pub(super) fn announce_spare_lines(&mut self, max_lines: u32) {
+        if max_lines > 0 && self.state.can_call() {
+            for _ in 0..max_lines.min(self.spare_lines()) {
+                self.notify_node(Input::Usable(Part::Line));
             }
         }
     }

@@ -1,83 +1,85 @@
-//! Documents come into the storage (64), and leave it.
+//! Adds documents to the storage (64 in the patent) and removes them.
 
-use super::{Books, Deed, Document, Incoming, Surroundings, Turn};
+use super::{DocumentInfo, Environment, EventContext, Incoming, ServerState, StationEffect};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Input, Part};
 use crate::units::Octets;
 
-impl<W: Surroundings> Turn<'_, W> {
-    pub(super) fn comes(&mut self, document: Incoming, octets: Octets) {
-        let Books { memory, storage, .. } = self.books;
-        memory.comes(storage, document, octets);
-        self.does(Deed::Booked(document.0));
+impl<W: Environment> EventContext<'_, W> {
+    pub(super) fn on_chunk_received(&mut self, document: Incoming, octets: Octets) {
+        let ServerState { volatile, storage, .. } = self.state;
+        volatile.receive_chunk(storage, document, octets);
+        self.emit(StationEffect::UsageChanged(document.0));
     }
 
     #[inline]
-    pub(super) fn grows(&mut self, job: JobId, octets: Octets) {
-        self.books.storage.add(job, octets);
-        self.does(Deed::Booked(job));
+    pub(super) fn store_chunk(&mut self, job: JobId, octets: Octets) {
+        self.state.storage.add(job, octets);
+        self.emit(StationEffect::UsageChanged(job));
     }
 
-    /// The document replaces what was stored of its job. If its image is here already, only its header stays.
+    /// Replaces the job's stored data with the completed document. If the document's image is
+    /// already stored, only its header is kept.
     #[inline]
-    pub(super) fn is_whole(&mut self, document: Incoming, is_coded: bool) {
+    pub(super) fn on_transfer_complete(&mut self, document: Incoming, is_encoded: bool) {
         let (job, _) = document;
-        let Document { image, is_shared, .. } = self.world.document(job);
-        let Books { memory, storage, .. } = self.books;
+        let DocumentInfo { image, is_shared, .. } = self.env.document(job);
+        let ServerState { volatile, storage, .. } = self.state;
         if storage.is_coming(document) {
-            let free = storage.free();
-            memory.is_whole(storage, document);
-            self.world.put(Deed::Booked(job));
-            if storage.free() > free {
-                self.world.put(Deed::FreesRoom);
+            let free_before = storage.free();
+            volatile.complete_transfer(storage, document);
+            self.env.push_effect(StationEffect::UsageChanged(job));
+            if storage.free() > free_before {
+                self.env.push_effect(StationEffect::SpaceFreed);
             }
         }
-        if is_shared && storage.shares(image, job, is_coded, W::HEADER) {
-            self.does(Deed::Booked(job));
-            self.does(Deed::FreesRoom);
+        if is_shared && storage.shares(image, job, is_encoded, W::HEADER_SIZE) {
+            self.emit(StationEffect::UsageChanged(job));
+            self.emit(StationEffect::SpaceFreed);
         }
     }
 
-    pub(super) fn broke_off(&mut self, document: Incoming) {
-        let had_come = self.books.storage.broke_off(document);
-        self.does(Deed::Booked(document.0));
-        if had_come > Octets::ZERO {
-            self.does(Deed::Dropped(document));
-            self.does(Deed::FreesRoom);
+    pub(super) fn on_transfer_aborted(&mut self, document: Incoming) {
+        let received = self.state.storage.broke_off(document);
+        self.emit(StationEffect::UsageChanged(document.0));
+        if received > Octets::ZERO {
+            self.emit(StationEffect::PartialDeleted(document));
+            self.emit(StationEffect::SpaceFreed);
         }
     }
 
     #[inline]
     pub(super) fn discard(&mut self, job: JobId) {
-        if self.books.storage.has(job) {
-            self.truncated(job, Octets::ZERO);
-            self.does(Deed::FreesRoom);
-            self.does(Deed::Deleted(job));
+        if self.state.storage.has(job) {
+            self.truncate(job, Octets::ZERO);
+            self.emit(StationEffect::SpaceFreed);
+            self.emit(StationEffect::Deleted(job));
         }
     }
 
-    pub(super) fn truncated(&mut self, job: JobId, octets: Octets) {
-        let storage = &mut self.books.storage;
+    pub(super) fn truncate(&mut self, job: JobId, octets: Octets) {
+        let storage = &mut self.state.storage;
         if octets > Octets::ZERO {
             storage.replace(job, octets);
         } else {
-            storage.leaves(self.world.document(job).image, job, W::HEADER);
+            storage.leaves(self.env.document(job).image, job, W::HEADER_SIZE);
             storage.remove(job);
         }
-        self.does(Deed::Booked(job));
+        self.emit(StationEffect::UsageChanged(job));
     }
 
-    pub(super) fn expects_no_more(&mut self, job: JobId, from: ServerId) {
-        if self.books.storage.give_back(job, from) > Octets::ZERO {
-            self.does(Deed::FreesRoom);
+    pub(super) fn release_store_space(&mut self, job: JobId, from: ServerId) {
+        if self.state.storage.give_back(job, from) > Octets::ZERO {
+            self.emit(StationEffect::SpaceFreed);
         }
     }
 
-    /// The node hears of free room only if it has missed some: for a page, or for work from the shared queue.
+    /// Notifies the node of free space only if the node may be waiting for it: for a pending page,
+    /// or for work from the shared queue.
     #[inline]
-    pub(super) fn room_is_free(&mut self) {
-        if std::mem::take(&mut self.books.was_short) || self.books.holds_a_caller() {
-            self.tell(Input::Usable(Part::Storage));
+    pub(super) fn on_space_available(&mut self) {
+        if std::mem::take(&mut self.state.was_short_of_space) || self.state.has_pending_page() {
+            self.notify_node(Input::Usable(Part::Storage));
         }
     }
 }

@@ -1,41 +1,42 @@
-//! A document on its way from one server to another, and what both are told of it.
+//! Identifies a document transfer between two servers, and builds the inputs that notify both ends.
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{HandoverId, Input, Purpose, Side};
 
-/// Identifies a document on its way between servers.
+/// Identifies the transfer of a document between two servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Tie {
-    /// Its sender.
+pub struct TransferKey {
+    /// The sending server.
     pub from: ServerId,
-    /// Its receiver.
+    /// The receiving server.
     pub to: ServerId,
     /// The job of the document.
     pub job: JobId,
-    /// The sender's number for the hand-over.
+    /// The ID that the sender assigned to the handover.
     pub round: HandoverId,
-    /// Why it is sent.
+    /// The reason for the transfer.
     pub purpose: Purpose,
 }
 
-impl Tie {
-    /// What its receiver is told when the document begins to come.
-    pub const fn begins(&self) -> Input {
+impl TransferKey {
+    /// Returns the input for the receiver when the document starts to arrive.
+    pub const fn start_input(&self) -> Input {
         let Self { from, job, round, .. } = *self;
         Input::Arriving { from, job, round }
     }
 
-    /// Who is told what when the document is not on its way any more: its sender always, and its receiver if the document
-    /// had begun to come and is not `whole`. (A whole one is received.)
-    pub fn ends(
+    /// Returns the inputs that report the end of the transfer, each with the server to notify. The
+    /// sender is always notified. The receiver is notified only if the transfer had `started` but
+    /// is not `complete`; a complete document arrives as a message instead.
+    pub fn end_inputs(
         &self,
-        begun: bool,
-        whole: bool,
+        started: bool,
+        complete: bool,
     ) -> impl Iterator<Item = (ServerId, Input)> + use<> {
         let Self { from, to, job, round, .. } = *self;
-        let ended = |peer, side| Input::TransferEnded { peer, job, round, side, whole };
-        let taker = (begun && !whole).then(|| (to, ended(from, Side::Taker)));
-        [(from, ended(to, Side::Giver))].into_iter().chain(taker)
+        let ended = |peer, side| Input::TransferEnded { peer, job, round, side, whole: complete };
+        let receiver = (started && !complete).then(|| (to, ended(from, Side::Taker)));
+        [(from, ended(to, Side::Giver))].into_iter().chain(receiver)
     }
 }
 
@@ -44,13 +45,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_receiver_is_told_of_what_it_has_begun_to_take_in() {
+    fn receiver_is_notified_only_of_a_partial_transfer() {
         let (from, to) = (ServerId(1), ServerId(2));
-        let tie = Tie { from, to, job: JobId(3), round: 4, purpose: Purpose::Help };
-        let told =
-            |begun, whole| tie.ends(begun, whole).map(|(server, _)| server).collect::<Vec<_>>();
-        assert_eq!(told(false, false), [from]);
-        assert_eq!(told(true, false), [from, to]);
-        assert_eq!(told(true, true), [from]);
+        let transfer = TransferKey { from, to, job: JobId(3), round: 4, purpose: Purpose::Help };
+        let notified = |started, complete| {
+            transfer.end_inputs(started, complete).map(|(server, _)| server).collect::<Vec<_>>()
+        };
+        assert_eq!(notified(false, false), [from]);
+        assert_eq!(notified(true, false), [from, to]);
+        assert_eq!(notified(true, true), [from]);
     }
 }

@@ -1,4 +1,5 @@
-//! The whole surface of a station: what happens to it, what it does, and what it reads off its surroundings.
+//! The interface of a station: the events it handles, the effects it emits, and the queries it
+//! makes of its environment.
 
 use super::Incoming;
 use crate::ids::{FacsimileId, JobId, ServerId};
@@ -7,109 +8,116 @@ use crate::protocol::{
 };
 use crate::units::{Octets, Span};
 
-/// What happens to a station.
+/// An event that a station handles.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Event<'a, K = ()> {
-    /// The node takes a step. Its outputs go to [`Surroundings::decides`].
+    /// Steps the node with an input. The outputs go to [`Environment::queue_output`].
     Input(&'a Input),
-    /// A dispatcher sees that a part, or with `None` the whole server, is about to fail.
-    Foresees(Option<Part>),
-    /// An output of the node is carried out.
+    /// Warns the dispatcher of an ideal pool that a part is about to fail. `None` means the whole
+    /// server.
+    FaultImminent(Option<Part>),
+    /// Executes an output of the node.
     Output(&'a Output),
-    /// The clock has set a timer, and knows it by this key.
-    Armed(Timer, K),
-    Elapsed(Timer),
-    Diagnosed(Diagnosis, Readings),
+    /// The environment has set a timer, which it identifies by the key.
+    TimerArmed(Timer, K),
+    TimerElapsed(Timer),
+    Diagnosed(DiagnosisRequest, ResourceReadings),
 
-    /// More of a document has come, which counts as stored once it is whole. There must be room.
-    Comes(Incoming, Octets),
-    /// More of a document has come, which counts as stored at once. There must be room.
-    Grows(JobId, Octets),
-    Whole {
+    /// A chunk of a document has arrived. The document counts as stored only once it is complete.
+    /// The storage must have space for the chunk.
+    ChunkReceived(Incoming, Octets),
+    /// A chunk of a document has arrived and counts as stored immediately. The storage must have
+    /// space for the chunk.
+    ChunkStored(JobId, Octets),
+    TransferComplete {
         document: Incoming,
-        is_coded: bool,
+        is_encoded: bool,
     },
-    /// What was coming will not be whole.
-    BrokeOff(Incoming),
-    /// Only so much of a document stays: the rest comes again, or has moved to another storage.
+    /// An incoming transfer has ended before the document was complete.
+    TransferAborted(Incoming),
+    /// A stored document is cut to the given size. The rest will be sent again, or has moved to
+    /// another storage.
     Truncated(JobId, Octets),
-    /// The shared store sets room aside for what this server has taken in.
-    Expects(JobId, ServerId, Octets),
-    ExpectsNoMore(JobId, ServerId),
-    /// It is the node's turn for room that has become free.
-    RoomIsFree,
+    /// The shared store reserves space for data that the given server has received.
+    ReserveStoreSpace(JobId, ServerId, Octets),
+    ReleaseStoreSpace(JobId, ServerId),
+    /// Freed storage space is available to the node.
+    SpaceAvailable,
 
-    /// A facsimile has sent a page, and waits for the confirmation.
-    Page {
+    /// A facsimile has sent a page and is waiting for its confirmation.
+    PageReceived {
         job: JobId,
         octets: Octets,
         last: bool,
     },
-    /// A relayed page leaves for the helper.
-    PageLeaves(JobId),
-    /// A relayed page can't leave yet.
-    PageIsBehind(JobId),
+    /// A relayed page is being sent to the helper.
+    RelayStarted(JobId),
+    /// A relayed page cannot be sent to the helper yet.
+    RelayDelayed(JobId),
     /// The helper has stored a relayed page.
-    PageIsAcross(JobId),
-    /// A transfer of this document to a peer has broken off.
-    HandOverBroke(JobId),
-    /// The call from a facsimile is over.
-    CallerLeaves(JobId),
+    RelayComplete(JobId),
+    /// A transfer of the job's document to a peer has been aborted.
+    HandoverAborted(JobId),
+    /// An inbound call from a facsimile has ended.
+    InboundCallEnded(JobId),
 
-    /// As [`Output::Code`] in an ideal pool, where the image may be in another storage.
-    CodesForPool {
+    /// Like [`Output::Code`], but for an ideal pool, where the encoded image may be in another
+    /// server's storage.
+    EncodeForPool {
         job: JobId,
-        is_coded: bool,
+        is_encoded: bool,
     },
-    /// The coded form of an image, of this size, replaces its bitmap.
-    Recoded(JobId, Octets),
-    /// Image processing (62) is done with a document.
-    Coded(JobId),
+    /// The encoded image, of the given size, replaces the stored bitmap.
+    ImageReplaced(JobId, Octets),
+    /// Image processing (62 in the patent) has finished with a document.
+    Encoded(JobId),
 
-    /// A document that was to be dialled has to wait for its hours.
+    /// A document that was due to be dialled has to wait for its send window.
     Postponed(JobId),
-    /// A dial that was held back [goes back to the node](crate::protocol::Assumptions::takes_back_dials).
+    /// A deferred dial is [returned to the node](crate::protocol::Assumptions::takes_back_dials).
     DialReturned(JobId),
-    /// A call to this number is over.
-    DialEnded(FacsimileId),
-    /// The next document that waits for this number may be dialled.
-    NumberIsFree(FacsimileId),
-    /// All calls have broken off.
-    CallsAreOver(CallEnd),
-    /// A peer's call takes the line that was promised for handing this document over.
-    PeerCalls(ServerId, JobId),
+    /// An outbound call to the destination has ended.
+    OutboundCallEnded(FacsimileId),
+    /// The next document queued for the destination may be dialled.
+    DestinationAvailable(FacsimileId),
+    /// All calls of the server have been dropped.
+    AllCallsDropped(CallEnd),
+    /// A call from a peer takes the line that was reserved for handing over the job's document.
+    PeerCallAnswered(ServerId, JobId),
 
-    /// The server is about to stop within the step that accepts this job.
-    Unheard(JobId),
-    Stops,
-    Starts {
+    /// The server is about to crash during the step that accepts the job.
+    AcceptInterrupted(JobId),
+    Stopped,
+    Restarted {
         congested: bool,
         draining: bool,
     },
-    /// What was coming in must have broken off before.
-    StorageFails,
-    StorageWorks,
-    UnitFails,
-    /// The unit can be used again. The node hears of each spare line.
-    UnitWorks,
-    /// Image processing fails, with these documents in it.
-    ImagingFails(&'a [JobId]),
+    /// The storage has failed. Incoming transfers must be aborted before this event.
+    StorageFailed,
+    StorageRepaired,
+    UnitFailed,
+    /// The fax unit works again. The node is notified of each spare line.
+    UnitRepaired,
+    /// Image processing has failed while working on the given jobs.
+    ImagingFailed(&'a [JobId]),
 }
 
-/// What a station does. Those without a comment are as the [`Output`] of the same name.
+/// An effect that a station emits for its environment to apply. Undocumented variants match the
+/// [`Output`] of the same name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
-pub(crate) enum Deed<K = ()> {
-    /// A node is to take this input in its turn. Only in an ideal pool is it for another server.
-    Tell(ServerId, Input),
-    /// The node is to take this input before all that wait.
-    TellFirst(Input),
-    /// An output that only says what the node has concluded.
-    Note(Output),
+pub(crate) enum StationEffect<K = ()> {
+    /// Queues an input for a server's node. The server differs from the emitting one only in an
+    /// ideal pool.
+    QueueInput(ServerId, Input),
+    /// Queues an input for the node ahead of all waiting inputs.
+    QueueInputFirst(Input),
+    /// Records an informational output, which only reports a conclusion of the node.
+    Record(Output),
     Send {
         to: Node,
         message: Message,
-        way: Way,
+        medium: Way,
     },
     Abort {
         job: JobId,
@@ -117,163 +125,175 @@ pub(crate) enum Deed<K = ()> {
     },
     Accept(JobId),
     Refuse(JobId),
-    /// Set a timer: for this span, or for the time that its document says. [`Event::Armed`] follows.
-    Arm(Timer, Option<Span>),
-    /// Stop the timer with this key.
-    Cancel(K),
-    /// Look at the parts. [`Event::Diagnosed`] follows.
-    Diagnose(Diagnosis),
-    /// Give the document to image processing. [`Event::Coded`] follows.
-    Code(JobId),
+    /// Sets a timer for the given span or, with `None`, for the time that its document specifies.
+    /// [`Event::TimerArmed`] follows.
+    ArmTimer(Timer, Option<Span>),
+    /// Cancels the timer with the given key.
+    CancelTimer(K),
+    /// Checks the server's parts. [`Event::Diagnosed`] follows.
+    Diagnose(DiagnosisRequest),
+    /// Submits the document to image processing. [`Event::Encoded`] follows.
+    Encode(JobId),
 
-    /// What is stored or promised for this job has changed.
-    Booked(JobId),
-    /// These parts are set aside for a peer.
-    Promised {
-        asker: ServerId,
+    /// The job's stored data or reservations have changed.
+    UsageChanged(JobId),
+    /// The parts have been reserved for a peer.
+    Reserved {
+        requester: ServerId,
         job: JobId,
         parts: Parts,
     },
-    /// A promise has ended unused.
+    /// A reservation has been released unused.
     Released {
-        asker: ServerId,
+        requester: ServerId,
         job: JobId,
     },
-    /// The document is deleted.
+    /// The document has been deleted.
     Deleted(JobId),
-    /// What had come of a document is deleted.
-    Dropped(Incoming),
-    /// The storage has failed with this document in it.
+    /// The received part of an incomplete document has been deleted.
+    PartialDeleted(Incoming),
+    /// The document was lost when the storage failed.
     Lost(JobId),
-    /// Documents that wait outside may come in. [`Event::RoomIsFree`] follows.
-    FreesRoom,
-    /// The shared store has no room for a page.
-    WaitsForStore,
+    /// Space has been freed, so documents waiting for admission may enter.
+    /// [`Event::SpaceAvailable`] follows.
+    SpaceFreed,
+    /// The shared store has no space for a page.
+    SharedStoreFull,
 
     Answer(JobId),
-    /// The page that waits is in the storage.
-    Stored(JobId, Octets),
-    /// Send the page that waits to the helper.
-    Relay(JobId, Octets),
-    /// The facsimile has to wait for its confirmation.
-    Holds(JobId),
-    /// Confirm the page (MCF). It `is_safe` if a server has it.
+    /// The pending page has been stored.
+    PageStored(JobId, Octets),
+    /// Sends the pending page to the helper.
+    RelayPage(JobId, Octets),
+    /// Keeps the facsimile waiting for its confirmation.
+    HoldCaller(JobId),
+    /// Confirms the page (T.30 MCF). `is_safe` is true if a server has the page.
     Confirm {
         job: JobId,
         is_safe: bool,
     },
 
-    /// Seize an idle line, and call. [`Event::DialEnded`] follows.
-    Call(JobId, FacsimileId),
-    /// No call is made: the document is overdue, or there is no line, channel or unit.
+    /// Seizes an idle line and places a call. [`Event::OutboundCallEnded`] follows.
+    PlaceCall(JobId, FacsimileId),
+    /// No call was made: the document is overdue, or no line, channel or fax unit is available.
     NotDialled {
         job: JobId,
         is_overdue: bool,
     },
-    /// The server is calling the document's number already.
-    WaitsForNumber(JobId),
-    /// The document's send window has closed while it waited for its number. [`Event::Postponed`] follows.
+    /// The document was queued because the server is already calling its destination.
+    QueuedForDestination(JobId),
+    /// The document's send window closed while it was queued for its destination.
+    /// [`Event::Postponed`] follows.
     Postpone(JobId),
-    /// A line may be idle for the next document.
-    FreesLine,
-    /// Documents wait for a number whose call has ended. [`Event::NumberIsFree`] follows.
-    FreesNumber(FacsimileId),
-    /// The turn of a number goes on at once, at this server.
-    DialsOn(ServerId, FacsimileId),
+    /// A line may have become available for the next document.
+    LineFreed,
+    /// A call has ended to a destination for which documents are queued.
+    /// [`Event::DestinationAvailable`] follows.
+    DestinationFreed(FacsimileId),
+    /// Continues immediately with the next document queued for the destination, at the given
+    /// server.
+    DialNext(ServerId, FacsimileId),
     HangUp(JobId),
-    /// Every call of the server breaks off. [`Event::CallsAreOver`] follows.
-    BreakCalls(CallEnd),
+    /// Drops every call of the server. [`Event::AllCallsDropped`] follows.
+    DropAllCalls(CallEnd),
 }
 
-/// A look at some parts (17).
+/// A request to check some of the server's parts (the patent's diagnosis, 17).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Diagnosis {
+pub(crate) struct DiagnosisRequest {
     pub(crate) parts: Parts,
     pub(crate) subject: DiagnosisReason,
-    /// What is found usable is promised to the peer, with so much room.
+    /// The space to reserve. If set, and all parts are usable, they are reserved for the requesting
+    /// peer.
     pub(crate) reserve: Option<Octets>,
 }
 
-/// What a diagnosis reads off the parts outside the books.
+/// The inputs to a diagnosis that come from the environment rather than from the station's own
+/// state.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Readings {
-    /// Image processing works at its full rate.
-    pub(crate) imaging_is_sound: bool,
+pub(crate) struct ResourceReadings {
+    /// Whether image processing works at its full rate.
+    pub(crate) imaging_is_healthy: bool,
     pub(crate) lines_in_service: u32,
     /// Idle lines that the server keeps for its own clients.
-    pub(crate) own_lines: u32,
-    /// Room that the shared store keeps for its servers, if the world has not booked it by [`Event::Expects`].
-    pub(crate) withheld: Octets,
+    pub(crate) client_only_lines: u32,
+    /// Space that the shared store holds back for its servers, unless the environment has already
+    /// reserved it with [`Event::ReserveStoreSpace`].
+    pub(crate) withheld_space: Octets,
 }
 
-/// What the header of a document says.
+/// The metadata of a job's document.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Document {
-    /// The first job with the same image.
+pub(crate) struct DocumentInfo {
+    /// Identifies the document's image, by the first job that has the same image.
     pub(crate) image: JobId,
-    /// Other documents have the same image.
+    /// Whether other documents have the same image.
     pub(crate) is_shared: bool,
-    /// It is for a facsimile.
+    /// Whether the document is addressed to a facsimile.
     pub(crate) is_outgoing: bool,
     pub(crate) to: FacsimileId,
     pub(crate) priority: u8,
     pub(crate) is_overdue: bool,
 }
 
-/// The world as one station sees it. It stands still while the station takes an event, and carries the deeds out afterwards.
-pub(crate) trait Surroundings {
-    /// What the clock knows a timer by.
-    type Key;
-    /// What keeps a job in the world's memory while it waits in the books.
-    type Hold;
-    /// What is stored of a document whose image another one keeps.
-    const HEADER: Octets;
-    /// By how much the size of a document is rounded up. A promise must leave some room, and that much is left in any case.
-    const ROUNDING: Octets;
+/// A station's view of the outside world. The environment does not change while the station handles
+/// an event; it applies the effects afterwards.
+pub(crate) trait Environment {
+    /// Identifies an armed timer, for cancelling it.
+    type TimerKey;
+    /// Keeps a job's record alive in the environment while the station refers to the job.
+    type JobHandle;
+    /// The stored size of a document whose image is stored under another job.
+    const HEADER_SIZE: Octets;
+    /// The amount by which document sizes are rounded up. A reservation must leave some space free,
+    /// and the rounding always leaves this much.
+    const SIZE_ROUNDING: Octets;
 
-    /// Takes the next deed.
-    fn put(&mut self, deed: Deed<Self::Key>);
-    /// Takes the node's next output, to give it back as an [`Event::Output`]. The server may stop before that.
-    fn decides(&mut self, act: Act);
-    /// Draws one of `n` possibilities for the node.
+    /// Queues an effect.
+    fn push_effect(&mut self, effect: StationEffect<Self::TimerKey>);
+    /// Queues an output of the node, to be passed back as an [`Event::Output`]. The server may
+    /// crash before that happens.
+    fn queue_output(&mut self, act: Act);
+    /// Chooses one of `n` alternatives on behalf of the node.
     fn choose(&mut self, n: u32) -> u32;
 
-    /// Which server the station is.
+    /// Returns the station's server ID.
     fn server(&self) -> ServerId;
-    fn hold(&self, job: JobId) -> Self::Hold;
-    fn document(&self, job: JobId) -> Document;
-    /// Whether the page that waits has come before: in an earlier call, or from a peer.
+    fn job_handle(&self, job: JobId) -> Self::JobHandle;
+    fn document(&self, job: JobId) -> DocumentInfo;
+    /// Returns whether the job's pending page was already received, in an earlier call or from a
+    /// peer.
     fn has_page(&self, job: JobId) -> bool;
-    /// Whether the document is on its way to a helper.
-    fn hands_over(&self, job: JobId) -> bool;
-    /// What is free in the shared store, if the server passes its documents on to one.
-    fn room_in_store(&self) -> Option<Octets>;
+    /// Returns whether the document is being transferred to a helper.
+    fn is_handing_over(&self, job: JobId) -> bool;
+    /// Returns the free space in the shared store, if the server forwards its documents to one.
+    fn shared_store_space(&self) -> Option<Octets>;
     fn imaging_works(&self) -> bool;
-    /// Lines that are idle, promised or not.
+    /// Returns the number of idle lines, including reserved ones.
     fn idle_lines(&self) -> u32;
 
-    /// As [`Assumptions::takes_back_dials`](crate::protocol::Assumptions::takes_back_dials).
+    /// See [`Assumptions::takes_back_dials`](crate::protocol::Assumptions::takes_back_dials).
     fn takes_back_dials(&self) -> bool {
         false
     }
 
-    /// Whether the document's send window is open.
-    fn may_be_sent(&self, _: JobId) -> bool {
+    /// Returns whether the document's send window is open.
+    fn is_in_send_window(&self, _: JobId) -> bool {
         true
     }
 
-    /// Channels that the server's trunks have left.
+    /// Returns the number of idle channels on the server's trunks.
     fn idle_channels(&self) -> u32 {
         u32::MAX
     }
 
-    /// Whether the server knows its trunks to be too full for this call.
+    /// Returns whether the server knows that its trunks are too full for the job's call.
     fn trunks_are_full(&self, _: JobId) -> bool {
         false
     }
 
-    /// How many calls a number takes at once.
-    fn lines_of(&self, _: FacsimileId) -> u32 {
+    /// Returns the number of concurrent calls that a destination accepts.
+    fn destination_lines(&self, _: FacsimileId) -> u32 {
         1
     }
 }

@@ -1,301 +1,344 @@
-//! A FAX server as one value: the box of the patent's figure 1. A `Station` is a protocol's node with its books. It takes one
-//! `Event` at a time, and answers with `Deed`s. Runs put models with rates around it, searches a world without time.
+//! A fax server as a sans-IO state machine (the patent's figure 1). A `Station` combines a protocol
+//! node with the server's resource state. It handles one `Event` at a time and emits
+//! `StationEffect`s. The simulator surrounds it with timed models of the hardware, and the
+//! exhaustive search with an untimed environment.
 //!
-//! The node decides what is next for a fax. Each of its outputs comes back as an event, and is carried out here:
+//! The node decides what happens next to each fax. Each of its outputs comes back as an event,
+//! which the submodules execute:
 //!
-//! | a fax | in |
+//! | Module | Responsibility |
 //! |---|---|
-//! | comes from a terminal or a peer into the [storage](Storage), and is deleted in the end | `documents` |
-//! | comes in a call: each [page](Page) waits, is stored or relayed, and is confirmed | `page` |
-//! | needs parts, which are [looked at](Look) and perhaps [promised](Promises) to a peer | `diagnosis` |
-//! | is [coded](Coding), once for all that share its image | `coding` |
-//! | waits for its [number](Numbers), and takes a line | `dialling` |
-//! | is [on its way](Tie) to a peer | `handover` |
-//! | meets a stop, a start or a part that fails | `outages` |
+//! | `documents` | Adding documents from terminals and peers to the [storage](Storage), and deleting them |
+//! | `page` | Storing or relaying each [page](PageState) of an inbound call, and confirming it |
+//! | `diagnosis` | Checking the [status](ResourceStatus) of parts, and [reserving](Reservations) them for peers |
+//! | `encoding` | [Encoding](PendingEncodings) an image once for all jobs that share it |
+//! | `dialling` | [Queueing](DestinationQueues) for a destination number, and seizing a line |
+//! | `handover` | [Transfers](TransferKey) of documents to peers |
+//! | `outages` | Crashes, restarts and failures of parts |
 //!
-//! A station has no clock, no rates and no measures. It never steps its node by itself: an input is a deed, which waits in the
-//! world's one queue. Otherwise the order within an instant would change.
+//! A station has no clock, no transfer rates and no metrics. It never steps its node directly: it
+//! emits each input as an effect, which waits in the environment's single queue. This preserves the
+//! order of events within an instant.
 
-mod coding;
+mod destinations;
 mod diagnosis;
 mod dialling;
 mod documents;
+mod encoding;
 mod handover;
 mod interface;
-mod memory;
-mod numbers;
 mod outages;
 mod page;
-mod promises;
+mod reservations;
 #[cfg(test)]
 mod tests;
+mod volatile;
 
 use std::collections::BTreeMap;
 use std::ops::Deref;
 
 pub use crate::storage::{Incoming, Room, Storage};
-pub use coding::Coding;
-pub use diagnosis::Look;
-pub use handover::Tie;
-pub(crate) use interface::{Deed, Diagnosis, Document, Event, Readings, Surroundings};
-pub use memory::Memory;
-pub use numbers::Numbers;
-#[expect(deprecated, reason = "programs may use it")]
+pub use destinations::DestinationQueues;
+pub use diagnosis::ResourceStatus;
+pub use encoding::PendingEncodings;
+pub use handover::TransferKey;
+pub(crate) use interface::{
+    DiagnosisRequest, DocumentInfo, Environment, Event, ResourceReadings, StationEffect,
+};
+#[expect(deprecated, reason = "re-exported for downstream code")]
 pub use outages::after_start;
-pub use outages::told_after_start;
-pub use page::Page;
-pub use promises::{Promise, Promises};
+pub use outages::restart_inputs;
+pub use page::PageState;
+pub use reservations::{Reservation, Reservations};
+pub use volatile::VolatileState;
 
 use crate::ids::{JobId, ServerId};
 use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{Act, CallEnd, Input, Mutant, Outbox, Output, Timer};
 use crate::systems::Logic;
 
-/// A server, or the shared queue. `K` and `H` are [`Surroundings::Key`] and [`Surroundings::Hold`].
+#[doc(hidden)]
+pub use crate::compat::station::*;
+
+/// A server, or the shared queue. `K` is [`Environment::TimerKey`], and `H` is
+/// [`Environment::JobHandle`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Station<K = (), H = ()> {
-    /// Of the servers of an ideal pool only one [has the node](Self::borrows_dispatcher) at a time.
+    /// The servers of an ideal pool share one node, and only one of them [holds
+    /// it](Self::swap_dispatcher) at a time.
     node: Option<Logic>,
-    books: Books<K, H>,
+    state: ServerState<K, H>,
 }
 
-/// What a server keeps beside its node. Everybody may read the books; events change them.
-#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
+/// A server's state apart from its protocol node. Other modules may read it, but only events change
+/// it.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Books<K, H> {
+pub(crate) struct ServerState<K, H> {
     pub(crate) storage: Storage,
-    pub(crate) memory: Memory<(K, Option<H>)>,
-    /// Each document that waits for a number, with the server that is to call.
-    pub(crate) numbers: Numbers<(ServerId, H)>,
-    coding: Coding<(JobId, H)>,
-    /// Pages that facsimiles have sent, and that are not confirmed yet.
-    pages: BTreeMap<JobId, page::Held>,
+    pub(crate) volatile: VolatileState<(K, Option<H>)>,
+    /// Calls in progress and waiting documents per destination number. Each document is stored with
+    /// the server that will dial it.
+    pub(crate) destinations: DestinationQueues<(ServerId, H)>,
+    encodings: PendingEncodings<(JobId, H)>,
+    /// Pages received from facsimiles and not yet confirmed.
+    pages: BTreeMap<JobId, page::PendingPage>,
     pub(crate) is_up: bool,
-    /// The FAX communication control (63) works.
+    /// Whether the fax unit works (the patent's FAX communication control, 63).
     pub(crate) unit_works: bool,
-    /// The storage has lost documents, and the node does not know yet.
-    has_lost: bool,
-    /// The storage was short of room when the server last looked for work.
-    was_short: bool,
-    /// Jobs that the server accepted in a step within which it stopped.
-    unheard: Vec<JobId>,
-    /// Jobs whose dials were still held back when the server stopped.
-    undialled: Vec<JobId>,
+    /// Whether the storage has lost documents and the node has not been notified yet.
+    has_unreported_loss: bool,
+    /// Whether the storage was short of space when the server last asked the shared queue for work.
+    was_short_of_space: bool,
+    /// Jobs whose acceptance was interrupted by a crash in the same step.
+    interrupted_accepts: Vec<JobId>,
+    /// Jobs whose dials were still deferred when the server crashed.
+    returned_dials: Vec<JobId>,
 }
 
-impl<K, H> Books<K, H> {
-    /// Whether the server can take or make calls at all.
+impl<K, H> ServerState<K, H> {
+    /// Returns whether the server can answer or make calls at all.
     pub(crate) const fn can_call(&self) -> bool {
         self.is_up && self.unit_works
     }
 
-    /// Whether the node will be told anything before [`Input::Restarted`].
-    pub(crate) const fn has_news(&self) -> bool {
-        self.has_lost || !self.unheard.is_empty() || !self.undialled.is_empty()
+    /// Returns whether the node will receive other inputs before [`Input::Restarted`].
+    pub(crate) const fn has_pending_inputs(&self) -> bool {
+        self.has_unreported_loss
+            || !self.interrupted_accepts.is_empty()
+            || !self.returned_dials.is_empty()
     }
 }
 
 impl<K, H> Deref for Station<K, H> {
-    type Target = Books<K, H>;
+    type Target = ServerState<K, H>;
 
-    fn deref(&self) -> &Books<K, H> {
-        &self.books
+    fn deref(&self) -> &ServerState<K, H> {
+        &self.state
     }
 }
 
 impl<K, H> Station<K, H> {
-    /// A server that runs, with this fault built in.
+    /// Creates a server that is up. `mutant` is a bug to inject.
     pub(crate) fn new(node: Option<Logic>, storage: Storage, mutant: Option<Mutant>) -> Self {
-        let books = Books {
+        let state = ServerState {
             storage,
-            memory: Memory::with(mutant),
-            numbers: Numbers::default(),
-            coding: Coding::default(),
+            volatile: VolatileState::with_mutant(mutant),
+            destinations: DestinationQueues::default(),
+            encodings: PendingEncodings::default(),
             pages: BTreeMap::new(),
             is_up: true,
             unit_works: true,
-            has_lost: false,
-            was_short: false,
-            unheard: Vec::new(),
-            undialled: Vec::new(),
+            has_unreported_loss: false,
+            was_short_of_space: false,
+            interrupted_accepts: Vec::new(),
+            returned_dials: Vec::new(),
         };
-        Self { node, books }
+        Self { node, state }
     }
 
-    /// Takes one event. The deeds go to `world`, in order.
-    #[expect(clippy::inline_always, reason = "callers know their event, so that one arm is left")]
+    /// Handles one event, and emits the resulting effects to `env` in order.
+    #[expect(
+        clippy::inline_always,
+        reason = "callers pass a known variant, so only one arm remains"
+    )]
     #[inline(always)]
-    pub(crate) fn take<W>(&mut self, event: Event<'_, K>, world: &mut W)
+    pub(crate) fn handle_event<W>(&mut self, event: Event<'_, K>, env: &mut W)
     where
-        W: Surroundings<Key = K, Hold = H>,
+        W: Environment<TimerKey = K, JobHandle = H>,
     {
-        let server = world.server();
-        let mut turn = Turn { books: &mut self.books, world };
+        let server = env.server();
+        let mut context = EventContext { state: &mut self.state, env };
         match event {
-            Event::Input(input) => self.node_mut().step_for(server, *input, &mut Decisions(world)),
-            Event::Foresees(part) => self.node_mut().foresee(server, part, &mut Decisions(world)),
-            Event::Output(output) => turn.carry_out(output),
-            Event::Armed(timer, key) => turn.armed(timer, key),
-            Event::Elapsed(timer) => turn.elapsed(timer),
-            Event::Diagnosed(diagnosis, readings) => turn.diagnosed(diagnosis, readings),
+            Event::Input(input) => self.node_mut().step_for(server, *input, &mut NodeOutbox(env)),
+            Event::FaultImminent(part) => {
+                self.node_mut().foresee(server, part, &mut NodeOutbox(env))
+            }
+            Event::Output(output) => context.execute_output(output),
+            Event::TimerArmed(timer, key) => context.on_timer_armed(timer, key),
+            Event::TimerElapsed(timer) => context.on_timer_elapsed(timer),
+            Event::Diagnosed(diagnosis, readings) => context.on_diagnosed(diagnosis, readings),
 
-            Event::Comes(document, octets) => turn.comes(document, octets),
-            Event::Grows(job, octets) => turn.grows(job, octets),
-            Event::Whole { document, is_coded } => turn.is_whole(document, is_coded),
-            Event::BrokeOff(document) => turn.broke_off(document),
-            Event::Truncated(job, octets) => turn.truncated(job, octets),
-            Event::Expects(job, from, octets) => turn.books.storage.set_aside(job, from, octets),
-            Event::ExpectsNoMore(job, from) => turn.expects_no_more(job, from),
-            Event::RoomIsFree => turn.room_is_free(),
+            Event::ChunkReceived(document, octets) => context.on_chunk_received(document, octets),
+            Event::ChunkStored(job, octets) => context.store_chunk(job, octets),
+            Event::TransferComplete { document, is_encoded } => {
+                context.on_transfer_complete(document, is_encoded)
+            }
+            Event::TransferAborted(document) => context.on_transfer_aborted(document),
+            Event::Truncated(job, octets) => context.truncate(job, octets),
+            Event::ReserveStoreSpace(job, from, octets) => {
+                context.state.storage.set_aside(job, from, octets)
+            }
+            Event::ReleaseStoreSpace(job, from) => context.release_store_space(job, from),
+            Event::SpaceAvailable => context.on_space_available(),
 
-            Event::Page { job, octets, last } => turn.page_comes(job, octets, last),
-            Event::PageLeaves(job) => turn.page_leaves(job),
-            Event::PageIsBehind(job) => turn.page_is_behind(job),
-            Event::PageIsAcross(job) => turn.page_is_across(job),
-            Event::HandOverBroke(job) => turn.hand_over_broke(job),
-            Event::CallerLeaves(job) => _ = turn.books.pages.remove(&job),
+            Event::PageReceived { job, octets, last } => {
+                context.on_page_received(job, octets, last)
+            }
+            Event::RelayStarted(job) => context.on_relay_started(job),
+            Event::RelayDelayed(job) => context.on_relay_delayed(job),
+            Event::RelayComplete(job) => context.on_relay_complete(job),
+            Event::HandoverAborted(job) => context.on_handover_aborted(job),
+            Event::InboundCallEnded(job) => _ = context.state.pages.remove(&job),
 
-            Event::CodesForPool { job, is_coded } => turn.code(job, Some(is_coded)),
-            Event::Recoded(job, octets) => turn.recoded(job, octets),
-            Event::Coded(job) => turn.coding_ends(&[job], Input::Coded),
+            Event::EncodeForPool { job, is_encoded } => context.encode(job, Some(is_encoded)),
+            Event::ImageReplaced(job, octets) => context.on_image_replaced(job, octets),
+            Event::Encoded(job) => context.on_encoding_ended(&[job], Input::Coded),
 
-            Event::Postponed(job) => turn.needs_no_line(job),
-            Event::DialReturned(job) => turn.returns_dial(job),
-            Event::DialEnded(to) => turn.dial_ended(to),
-            Event::NumberIsFree(to) => turn.number_is_free(to),
-            Event::CallsAreOver(end) => turn.calls_are_over(end),
-            Event::PeerCalls(asker, job) => turn.peer_calls(asker, job),
+            Event::Postponed(job) => context.yield_line(job),
+            Event::DialReturned(job) => context.return_dial(job),
+            Event::OutboundCallEnded(to) => context.on_outbound_call_ended(to),
+            Event::DestinationAvailable(to) => context.on_destination_available(to),
+            Event::AllCallsDropped(end) => context.on_all_calls_dropped(end),
+            Event::PeerCallAnswered(requester, job) => {
+                context.on_peer_call_answered(requester, job)
+            }
 
-            Event::Unheard(job) => turn.books.unheard.push(job),
-            Event::Stops => turn.stops(),
-            Event::Starts { congested, draining } => turn.starts(congested, draining),
-            Event::StorageFails => turn.storage_fails(),
-            Event::StorageWorks => turn.storage_works(),
-            Event::UnitFails => turn.unit_fails(),
-            Event::UnitWorks => turn.unit_works(),
-            Event::ImagingFails(jobs) => turn.coding_ends(jobs, Input::CodingFailed),
+            Event::AcceptInterrupted(job) => context.state.interrupted_accepts.push(job),
+            Event::Stopped => context.on_stopped(),
+            Event::Restarted { congested, draining } => context.on_restarted(congested, draining),
+            Event::StorageFailed => context.on_storage_failed(),
+            Event::StorageRepaired => context.on_storage_repaired(),
+            Event::UnitFailed => context.on_unit_failed(),
+            Event::UnitRepaired => context.on_unit_repaired(),
+            Event::ImagingFailed(jobs) => context.on_encoding_ended(jobs, Input::CodingFailed),
         }
     }
 
-    pub(crate) const fn books(&self) -> &Books<K, H> {
-        &self.books
+    pub(crate) const fn state(&self) -> &ServerState<K, H> {
+        &self.state
     }
 
     pub(crate) const fn node(&self) -> &Logic {
-        self.node.as_ref().expect("a station with a node")
+        self.node.as_ref().expect("the station holds a node")
     }
 
-    /// For searches, which give equivalent nodes one form.
+    /// Returns the node mutably, so that the exhaustive search can canonicalize it.
     pub(crate) const fn node_mut(&mut self) -> &mut Logic {
-        self.node.as_mut().expect("a station with a node")
+        self.node.as_mut().expect("the station holds a node")
     }
 
-    /// An ideal pool has one node, and calls numbers like one server. A station borrows both before it takes an event.
-    pub(crate) const fn borrows_dispatcher(&mut self, from: &mut Self) {
-        std::mem::swap(&mut self.node, &mut from.node);
-        std::mem::swap(&mut self.books.numbers, &mut from.books.numbers);
+    /// Swaps the node and the destination queues with `other`. All servers of an ideal pool share
+    /// these, so a station must acquire them before it handles an event.
+    pub(crate) const fn swap_dispatcher(&mut self, other: &mut Self) {
+        std::mem::swap(&mut self.node, &mut other.node);
+        std::mem::swap(&mut self.state.destinations, &mut other.state.destinations);
     }
 
-    /// Gives the servers in the books other names.
-    pub(crate) fn rename(&mut self, name: &impl Fn(ServerId) -> ServerId) {
-        let Books { storage, memory, numbers, .. } = &mut self.books;
-        *storage = storage.renamed(name);
-        memory.promises = memory.promises.renamed(name);
-        let renamed = |timer| match timer {
-            Timer::Lease { asker, job } => Timer::Lease { asker: name(asker), job },
-            Timer::Silence(peer) => Timer::Silence(name(peer)),
+    /// Replaces every server ID in the state according to `map_id`.
+    pub(crate) fn remap_servers(&mut self, map_id: &impl Fn(ServerId) -> ServerId) {
+        let ServerState { storage, volatile, destinations, .. } = &mut self.state;
+        *storage = storage.renamed(map_id);
+        volatile.promises = volatile.promises.renamed(map_id);
+        let map_timer = |timer| match timer {
+            Timer::Lease { asker: requester, job } => {
+                Timer::Lease { asker: map_id(requester), job }
+            }
+            Timer::Silence(peer) => Timer::Silence(map_id(peer)),
             timer => timer,
         };
-        let timers = std::mem::take(&mut memory.timers).into_iter();
-        memory.timers = timers.map(|(timer, armed)| (renamed(timer), armed)).collect_by_insertion();
-        numbers.all_mut().for_each(|(server, _)| *server = name(*server));
+        let timers = std::mem::take(&mut volatile.timers).into_iter();
+        volatile.timers =
+            timers.map(|(timer, armed)| (map_timer(timer), armed)).collect_by_insertion();
+        destinations.waiters_mut().for_each(|(server, _)| *server = map_id(*server));
     }
 }
 
-/// One event under way: the books, and where the deeds go.
-struct Turn<'a, W: Surroundings> {
-    books: &'a mut Books<W::Key, W::Hold>,
-    world: &'a mut W,
+/// The context for handling one event: the server's state, and the environment that receives the
+/// effects.
+struct EventContext<'a, W: Environment> {
+    state: &'a mut ServerState<W::TimerKey, W::JobHandle>,
+    env: &'a mut W,
 }
 
-impl<W: Surroundings> Turn<'_, W> {
-    #[expect(clippy::inline_always, reason = "as for `Station::take`")]
+impl<W: Environment> EventContext<'_, W> {
+    #[expect(clippy::inline_always, reason = "see `Station::handle_event`")]
     #[inline(always)]
-    fn carry_out(&mut self, output: &Output) {
+    fn execute_output(&mut self, output: &Output) {
         match *output {
-            Output::Send { to, message, way } => self.does(Deed::Send { to, message, way }),
+            Output::Send { to, message, way: medium } => {
+                self.emit(StationEffect::Send { to, message, medium })
+            }
             Output::Diagnose { parts, subject } => {
-                self.does(Deed::Diagnose(Diagnosis { parts, subject, reserve: None }));
+                self.emit(StationEffect::Diagnose(DiagnosisRequest {
+                    parts,
+                    subject,
+                    reserve: None,
+                }));
             }
-            Output::Reserve { parts, subject, room } => {
-                self.does(Deed::Diagnose(Diagnosis { parts, subject, reserve: Some(room) }));
+            Output::Reserve { parts, subject, room: space } => {
+                self.emit(StationEffect::Diagnose(DiagnosisRequest {
+                    parts,
+                    subject,
+                    reserve: Some(space),
+                }));
             }
-            Output::Free { asker, job } => self.free(asker, job),
-            Output::Arm { timer, span } => self.does(Deed::Arm(timer, Some(span))),
-            Output::Await(timer) => self.does(Deed::Arm(timer, None)),
+            Output::Free { asker: requester, job } => self.release_reservation(requester, job),
+            Output::Arm { timer, span } => self.emit(StationEffect::ArmTimer(timer, Some(span))),
+            Output::Await(timer) => self.emit(StationEffect::ArmTimer(timer, None)),
             Output::Disarm(timer) => {
-                if let Some((key, _)) = self.books.memory.timers.remove(&timer) {
-                    self.does(Deed::Cancel(key));
+                if let Some((key, _)) = self.state.volatile.timers.remove(&timer) {
+                    self.emit(StationEffect::CancelTimer(key));
                 }
             }
-            Output::Code(job) => self.code(job, None),
+            Output::Code(job) => self.encode(job, None),
             Output::Dial { job, to } => self.dial(job, to),
-            Output::Answer(job) => self.does(Deed::Answer(job)),
+            Output::Answer(job) => self.emit(StationEffect::Answer(job)),
             Output::HangUp(job) => {
-                self.does(Deed::HangUp(job));
-                self.leaves_number(job, CallEnd::Broken);
+                self.emit(StationEffect::HangUp(job));
+                self.cancel_queued_dial(job, CallEnd::Broken);
             }
-            Output::Store { job, confirm } => self.store(job, confirm),
-            Output::Relay { job, confirm } => self.relay(job, confirm),
-            Output::Confirm(job) => self.confirm(job),
-            Output::Accept(job) => self.does(Deed::Accept(job)),
-            Output::Refuse(job) => self.does(Deed::Refuse(job)),
-            Output::Abort { job, to } => self.does(Deed::Abort { job, to }),
+            Output::Store { job, confirm } => self.store_page(job, confirm),
+            Output::Relay { job, confirm } => self.relay_page(job, confirm),
+            Output::Confirm(job) => self.confirm_page(job),
+            Output::Accept(job) => self.emit(StationEffect::Accept(job)),
+            Output::Refuse(job) => self.emit(StationEffect::Refuse(job)),
+            Output::Abort { job, to } => self.emit(StationEffect::Abort { job, to }),
             Output::Discard(job) => self.discard(job),
             Output::Expired(_)
             | Output::Gives { .. }
             | Output::Unhelped(_)
             | Output::InDoubt(_)
             | Output::TakenOver(_)
-            | Output::Reach { .. } => self.does(Deed::Note(*output)),
+            | Output::Reach { .. } => self.emit(StationEffect::Record(*output)),
         }
     }
 
     #[inline]
-    fn does(&mut self, deed: Deed<W::Key>) {
-        self.world.put(deed);
+    fn emit(&mut self, effect: StationEffect<W::TimerKey>) {
+        self.env.push_effect(effect);
     }
 
     #[inline]
-    fn tell(&mut self, input: Input) {
-        self.does(Deed::Tell(self.world.server(), input));
+    fn notify_node(&mut self, input: Input) {
+        self.emit(StationEffect::QueueInput(self.env.server(), input));
     }
 
-    fn armed(&mut self, timer: Timer, key: W::Key) {
-        if self.books.memory.loses(timer) {
-            return self.does(Deed::Cancel(key));
+    fn on_timer_armed(&mut self, timer: Timer, key: W::TimerKey) {
+        if self.state.volatile.should_drop_timer(timer) {
+            return self.emit(StationEffect::CancelTimer(key));
         }
-        let hold = timer.job().map(|job| self.world.hold(job));
-        if let Some((former, _)) = self.books.memory.timers.insert(timer, (key, hold)) {
-            self.does(Deed::Cancel(former));
+        let handle = timer.job().map(|job| self.env.job_handle(job));
+        if let Some((previous_key, _)) = self.state.volatile.timers.insert(timer, (key, handle)) {
+            self.emit(StationEffect::CancelTimer(previous_key));
         }
     }
 
-    fn elapsed(&mut self, timer: Timer) {
-        self.books.memory.timers.remove(&timer);
-        self.tell(Input::Elapsed(timer));
+    fn on_timer_elapsed(&mut self, timer: Timer) {
+        self.state.volatile.timers.remove(&timer);
+        self.notify_node(Input::Elapsed(timer));
         if let Timer::Expiry(job) = timer {
-            self.leaves_number(job, CallEnd::Broken);
+            self.cancel_queued_dial(job, CallEnd::Broken);
         }
     }
 }
 
-/// Passes a node's outputs on to the world.
-struct Decisions<'a, W>(&'a mut W);
+/// Forwards a node's outputs to the environment.
+struct NodeOutbox<'a, W>(&'a mut W);
 
-impl<W: Surroundings> Outbox for Decisions<'_, W> {
+impl<W: Environment> Outbox for NodeOutbox<'_, W> {
     fn put(&mut self, output: Output) {
-        self.0.decides(Act::At(self.0.server(), output));
+        self.0.queue_output(Act::At(self.0.server(), output));
     }
 
     fn choose(&mut self, n: u32) -> u32 {
@@ -303,6 +346,6 @@ impl<W: Surroundings> Outbox for Decisions<'_, W> {
     }
 
     fn act(&mut self, act: Act) {
-        self.0.decides(act);
+        self.0.queue_output(act);
     }
 }

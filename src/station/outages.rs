@@ -1,85 +1,88 @@
-//! What a stop ends, what a node is told after a start, and what a part takes along when it fails.
+//! Handles crashes and restarts of a server, and failures and repairs of its parts.
 
-use super::{Coding, Deed, Surroundings, Turn};
+use super::{Environment, EventContext, PendingEncodings, StationEffect};
 use crate::protocol::{CallEnd, Input, Timer};
 
-/// What a server is told when it is up again, in this order. If its storage has failed meanwhile, it is told so before: it
-/// must not go on with documents that are gone.
-pub const fn told_after_start(congested: bool, draining: bool) -> [Input; 3] {
+/// Returns the inputs that a node receives, in order, when its server restarts. If the storage
+/// failed while the server was down, the node must be notified before these inputs, so that it does
+/// not continue with lost documents.
+pub const fn restart_inputs(congested: bool, draining: bool) -> [Input; 3] {
     [Input::Restarted, Input::Congestion(congested), Input::Drain(draining)]
 }
 
-/// The first two of [`told_after_start`].
+/// Returns the first two inputs of [`restart_inputs`].
 #[deprecated = "a server is also told whether it is being drained: use `told_after_start`"]
 pub const fn after_start(congested: bool) -> [Input; 2] {
     [Input::Restarted, Input::Congestion(congested)]
 }
 
-impl<W: Surroundings> Turn<'_, W> {
-    /// The node and the documents are on disk. All else ends.
-    pub(super) fn stops(&mut self) {
-        self.books.is_up = false;
-        self.books.coding = Coding::default();
-        self.books.pages.clear();
-        let memory = self.books.memory.stops();
-        for (key, _) in memory.timers.into_values() {
-            self.does(Deed::Cancel(key));
+impl<W: Environment> EventContext<'_, W> {
+    /// Handles a crash. The node and the documents survive on disk; all other state is lost.
+    pub(super) fn on_stopped(&mut self) {
+        self.state.is_up = false;
+        self.state.encodings = PendingEncodings::default();
+        self.state.pages.clear();
+        let lost = self.state.volatile.crash();
+        for (key, _) in lost.timers.into_values() {
+            self.emit(StationEffect::CancelTimer(key));
         }
-        memory.promises.give_back(&mut self.books.storage);
-        for (_, job, _) in memory.promises.all() {
-            self.does(Deed::Booked(job));
+        lost.promises.release_space(&mut self.state.storage);
+        for (_, job, _) in lost.promises.all() {
+            self.emit(StationEffect::UsageChanged(job));
         }
-        self.does(Deed::BreakCalls(CallEnd::Broken));
+        self.emit(StationEffect::DropAllCalls(CallEnd::Broken));
     }
 
-    pub(super) fn starts(&mut self, congested: bool, draining: bool) {
-        self.books.is_up = true;
-        for job in std::mem::take(&mut self.books.unheard) {
-            self.does(Deed::TellFirst(Input::Unheard(job)));
+    pub(super) fn on_restarted(&mut self, congested: bool, draining: bool) {
+        self.state.is_up = true;
+        for job in std::mem::take(&mut self.state.interrupted_accepts) {
+            self.emit(StationEffect::QueueInputFirst(Input::Unheard(job)));
         }
-        for job in std::mem::take(&mut self.books.undialled) {
-            self.does(Deed::TellFirst(Input::Elapsed(Timer::Redial(job))));
+        for job in std::mem::take(&mut self.state.returned_dials) {
+            self.emit(StationEffect::QueueInputFirst(Input::Elapsed(Timer::Redial(job))));
         }
-        self.tell_of_loss();
-        for input in told_after_start(congested, draining) {
-            self.tell(input);
-        }
-    }
-
-    /// A server notices a failed disk by errors on its files (POSIX, `EIO`): its documents, and a page that it is about to write.
-    /// Otherwise the next diagnosis finds it.
-    pub(super) fn storage_fails(&mut self) {
-        self.books.has_lost |= self.books.holds_a_caller();
-        for job in self.books.storage.fail() {
-            self.books.has_lost = true;
-            self.does(Deed::Lost(job));
-            self.does(Deed::Booked(job));
-        }
-        for job in self.books.memory.promises.lose_room() {
-            self.does(Deed::Booked(job));
-        }
-        self.tell_of_loss();
-    }
-
-    /// The node learns that documents are lost: at once, or when it starts again.
-    fn tell_of_loss(&mut self) {
-        if self.books.is_up && std::mem::take(&mut self.books.has_lost) {
-            self.does(Deed::TellFirst(Input::StorageFailed));
+        self.report_loss();
+        for input in restart_inputs(congested, draining) {
+            self.notify_node(input);
         }
     }
 
-    pub(super) fn storage_works(&mut self) {
-        self.books.storage.repair();
-        self.does(Deed::FreesRoom);
+    /// Handles a disk failure. A server notices the failure through I/O errors (POSIX `EIO`) on its
+    /// documents, or on a page that it is about to write. If it has neither, the next diagnosis
+    /// detects the failure.
+    pub(super) fn on_storage_failed(&mut self) {
+        self.state.has_unreported_loss |= self.state.has_pending_page();
+        for job in self.state.storage.fail() {
+            self.state.has_unreported_loss = true;
+            self.emit(StationEffect::Lost(job));
+            self.emit(StationEffect::UsageChanged(job));
+        }
+        for job in self.state.volatile.promises.drop_space() {
+            self.emit(StationEffect::UsageChanged(job));
+        }
+        self.report_loss();
     }
 
-    pub(super) fn unit_fails(&mut self) {
-        self.books.unit_works = false;
-        self.does(Deed::BreakCalls(CallEnd::UnitFailed));
+    /// Notifies the node of lost documents if the server is up. Otherwise the notification waits
+    /// for the restart.
+    fn report_loss(&mut self) {
+        if self.state.is_up && std::mem::take(&mut self.state.has_unreported_loss) {
+            self.emit(StationEffect::QueueInputFirst(Input::StorageFailed));
+        }
     }
 
-    pub(super) fn unit_works(&mut self) {
-        self.books.unit_works = true;
-        self.lines_are_usable(u32::MAX);
+    pub(super) fn on_storage_repaired(&mut self) {
+        self.state.storage.repair();
+        self.emit(StationEffect::SpaceFreed);
+    }
+
+    pub(super) fn on_unit_failed(&mut self) {
+        self.state.unit_works = false;
+        self.emit(StationEffect::DropAllCalls(CallEnd::UnitFailed));
+    }
+
+    pub(super) fn on_unit_repaired(&mut self) {
+        self.state.unit_works = true;
+        self.announce_spare_lines(u32::MAX);
     }
 }

@@ -1,42 +1,46 @@
-//! The page that waits: a facsimile has sent it, and waits for its confirmation.
+//! Handles the pending page of an inbound call: a page that a facsimile has sent and that has not
+//! been confirmed yet.
 
-use super::{Books, Deed, Surroundings, Turn};
+use super::{Environment, EventContext, ServerState, StationEffect};
 use crate::ids::JobId;
 use crate::protocol::Input;
 use crate::units::Octets;
 
-/// Where a page is that is not confirmed yet.
+/// The location of a page that has not been confirmed yet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum Page {
-    /// In the call.
+pub enum PageState {
+    /// Received in the call, but neither stored nor relayed.
     #[default]
+    #[doc(alias = "Pending")]
     Waits,
     /// In the storage of the server that was called.
     Stored,
     /// On its way to a helper.
     Relaying {
-        /// It is confirmed as soon as it is passed on.
+        /// Whether the page is confirmed as soon as it is forwarded.
         confirm: bool,
     },
     /// In the helper's storage.
     Relayed,
 }
 
-impl Page {
-    /// It is not in this server's storage, so that the server may still choose where it goes.
-    pub const fn is_loose(self) -> bool {
+impl PageState {
+    /// Returns whether the page is not in this server's storage, so that the server can still
+    /// choose where it goes.
+    pub const fn is_unstored(self) -> bool {
         !matches!(self, Self::Stored)
     }
 
-    /// The server passes it on to a helper, unless it has stored it.
+    /// Marks the page as being relayed to a helper, unless it is stored locally.
     pub const fn relay(&mut self, confirm: bool) {
-        if self.is_loose() {
+        if self.is_unstored() {
             *self = Self::Relaying { confirm };
         }
     }
 
-    /// The helper has stored it. Says whether the server waits to be told so.
-    pub const fn gets_across(&mut self) -> bool {
+    /// Records that the helper has stored the page. Returns whether the node is waiting for that
+    /// notification.
+    pub const fn complete_relay(&mut self) -> bool {
         let is_awaited = matches!(self, Self::Relaying { confirm: false });
         if is_awaited {
             *self = Self::Relayed;
@@ -44,122 +48,128 @@ impl Page {
         is_awaited
     }
 
-    /// The way to the helper has broken off, who keeps nothing that came by it: the page waits again.
-    pub const fn comes_back(&mut self) {
-        if self.is_loose() {
+    /// Records that the transfer to the helper was aborted. The helper discards what it received,
+    /// so the page is pending again unless it is stored locally.
+    pub const fn abort_relay(&mut self) {
+        if self.is_unstored() {
             *self = Self::Waits;
         }
     }
 
-    /// Whether it may be confirmed: a server has it, or will have it without the facsimile.
+    /// Returns whether the page may be confirmed: a server has it, or will get it without the
+    /// facsimile resending it.
     pub const fn is_safe(self) -> bool {
         !matches!(self, Self::Waits | Self::Relaying { confirm: false })
     }
 }
 
-/// A page that is not confirmed yet.
+/// A page that has not been confirmed yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Held {
-    page: Page,
+pub(super) struct PendingPage {
+    state: PageState,
     octets: Octets,
-    /// It is the last of its document.
+    /// Whether this is the last page of its document.
     last: bool,
 }
 
-impl<K, H> Books<K, H> {
-    /// Where the page of this job is that waits for its confirmation.
-    pub(crate) fn page(&self, job: JobId) -> Option<Page> {
-        self.pages.get(&job).map(|held| held.page)
+impl<K, H> ServerState<K, H> {
+    /// Returns the state of the job's pending page, if it has one.
+    pub(crate) fn page_state(&self, job: JobId) -> Option<PageState> {
+        self.pages.get(&job).map(|pending| pending.state)
     }
 
-    /// Whether any facsimile waits for a confirmation.
-    pub(crate) fn holds_a_caller(&self) -> bool {
+    /// Returns whether any facsimile is waiting for a confirmation.
+    pub(crate) fn has_pending_page(&self) -> bool {
         !self.pages.is_empty()
     }
 }
 
-impl<W: Surroundings> Turn<'_, W> {
-    pub(super) fn page_comes(&mut self, job: JobId, octets: Octets, last: bool) {
-        self.books.pages.insert(job, Held { page: Page::Waits, octets, last });
-        self.tell(Input::Page { job, last });
+impl<W: Environment> EventContext<'_, W> {
+    pub(super) fn on_page_received(&mut self, job: JobId, octets: Octets, last: bool) {
+        self.state.pages.insert(job, PendingPage { state: PageState::Waits, octets, last });
+        self.notify_node(Input::Page { job, last });
     }
 
-    /// The size of this job's page that still needs room.
-    pub(super) fn page_to_store(&self, job: JobId) -> Option<Octets> {
-        let held = self.books.pages.get(&job)?;
-        let is_stored = held.page == Page::Stored && self.books.storage.has(job);
-        (!is_stored && !self.world.has_page(job)).then_some(held.octets)
+    /// Returns the size of the job's pending page, if that page still needs space.
+    pub(super) fn unstored_page_size(&self, job: JobId) -> Option<Octets> {
+        let pending = self.state.pages.get(&job)?;
+        let is_stored = pending.state == PageState::Stored && self.state.storage.has(job);
+        (!is_stored && !self.env.has_page(job)).then_some(pending.octets)
     }
 
-    /// Whether the shared store, if there is one, can take a page. If not, the server waits for room there.
-    pub(super) fn store_takes(&mut self, octets: Octets) -> bool {
-        let fits = self.world.room_in_store().is_none_or(|room| octets <= room);
+    /// Returns whether the shared store, if there is one, has space for `octets`. If not, emits
+    /// [`StationEffect::SharedStoreFull`].
+    pub(super) fn check_shared_store_space(&mut self, octets: Octets) -> bool {
+        let fits = self.env.shared_store_space().is_none_or(|space| octets <= space);
         if !fits {
-            self.does(Deed::WaitsForStore);
+            self.emit(StationEffect::SharedStoreFull);
         }
         fits
     }
 
-    /// If the room has gone since the node looked, it is told of the page again.
-    pub(super) fn store(&mut self, job: JobId, confirm: bool) {
-        let Some(&held) = self.books.pages.get(&job) else { return };
-        if let Some(octets) = self.page_to_store(job) {
-            if !(self.store_takes(octets) && self.books.storage.fits(octets)) {
-                return self.tell(Input::Page { job, last: held.last });
+    /// Stores the job's pending page. If the space has been used up since the node's diagnosis, the
+    /// node is notified of the page again.
+    pub(super) fn store_page(&mut self, job: JobId, confirm: bool) {
+        let Some(&pending) = self.state.pages.get(&job) else { return };
+        if let Some(octets) = self.unstored_page_size(job) {
+            if !(self.check_shared_store_space(octets) && self.state.storage.fits(octets)) {
+                return self.notify_node(Input::Page { job, last: pending.last });
             }
-            self.grows(job, octets);
-            self.does(Deed::Stored(job, octets));
+            self.store_chunk(job, octets);
+            self.emit(StationEffect::PageStored(job, octets));
         }
-        self.books.pages.insert(job, Held { page: Page::Stored, ..held });
-        if confirm { self.confirm(job) } else { self.does(Deed::Holds(job)) }
+        self.state.pages.insert(job, PendingPage { state: PageState::Stored, ..pending });
+        if confirm { self.confirm_page(job) } else { self.emit(StationEffect::HoldCaller(job)) }
     }
 
-    pub(super) fn relay(&mut self, job: JobId, confirm: bool) {
-        if let Some(held) = self.books.pages.get_mut(&job)
-            && self.world.hands_over(job)
+    pub(super) fn relay_page(&mut self, job: JobId, confirm: bool) {
+        if let Some(pending) = self.state.pages.get_mut(&job)
+            && self.env.is_handing_over(job)
         {
-            held.page.relay(confirm);
-            self.world.put(Deed::Relay(job, held.octets));
-            if confirm && held.page == Page::Stored {
-                self.confirm(job);
+            pending.state.relay(confirm);
+            self.env.push_effect(StationEffect::RelayPage(job, pending.octets));
+            if confirm && pending.state == PageState::Stored {
+                self.confirm_page(job);
             }
         }
     }
 
-    pub(super) fn page_leaves(&mut self, job: JobId) {
-        if self.books.page(job) == Some(Page::Relaying { confirm: true }) {
-            self.confirm(job);
+    pub(super) fn on_relay_started(&mut self, job: JobId) {
+        if self.state.page_state(job) == Some(PageState::Relaying { confirm: true }) {
+            self.confirm_page(job);
         }
     }
 
-    /// A page that is to be confirmed is stored until it can leave. Without room, it holds the facsimile.
-    pub(super) fn page_is_behind(&mut self, job: JobId) {
-        let Some(&Held { page, octets, .. }) = self.books.pages.get(&job) else { return };
-        if page == (Page::Relaying { confirm: true }) && self.books.storage.fits(octets) {
-            self.grows(job, octets);
-            self.confirm(job);
+    /// Handles a page that cannot be relayed yet. A page that is to be confirmed on forwarding is
+    /// buffered in the storage and confirmed. Otherwise, or without space, the facsimile is kept
+    /// waiting.
+    pub(super) fn on_relay_delayed(&mut self, job: JobId) {
+        let Some(&PendingPage { state, octets, .. }) = self.state.pages.get(&job) else { return };
+        if state == (PageState::Relaying { confirm: true }) && self.state.storage.fits(octets) {
+            self.store_chunk(job, octets);
+            self.confirm_page(job);
         } else {
-            self.does(Deed::Holds(job));
+            self.emit(StationEffect::HoldCaller(job));
         }
     }
 
-    pub(super) fn page_is_across(&mut self, job: JobId) {
-        if self.books.pages.get_mut(&job).is_some_and(|held| held.page.gets_across()) {
-            self.tell(Input::Relayed(job));
+    pub(super) fn on_relay_complete(&mut self, job: JobId) {
+        if self.state.pages.get_mut(&job).is_some_and(|pending| pending.state.complete_relay()) {
+            self.notify_node(Input::Relayed(job));
         }
     }
 
-    pub(super) fn hand_over_broke(&mut self, job: JobId) {
-        if let Some(held) = self.books.pages.get_mut(&job)
-            && !self.world.hands_over(job)
+    pub(super) fn on_handover_aborted(&mut self, job: JobId) {
+        if let Some(pending) = self.state.pages.get_mut(&job)
+            && !self.env.is_handing_over(job)
         {
-            held.page.comes_back();
+            pending.state.abort_relay();
         }
     }
 
-    pub(super) fn confirm(&mut self, job: JobId) {
-        if let Some(held) = self.books.pages.remove(&job) {
-            self.does(Deed::Confirm { job, is_safe: held.page.is_safe() });
+    pub(super) fn confirm_page(&mut self, job: JobId) {
+        if let Some(pending) = self.state.pages.remove(&job) {
+            self.emit(StationEffect::Confirm { job, is_safe: pending.state.is_safe() });
         }
     }
 }
@@ -169,23 +179,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_page_is_confirmed_when_a_server_has_it() {
-        let mut page = Page::default();
+    fn page_is_safe_to_confirm_once_a_server_has_it() {
+        let mut page = PageState::default();
         assert!(!page.is_safe());
         page.relay(false);
-        assert!(!page.is_safe() && page.gets_across() && page.is_safe());
-        assert!(!page.gets_across(), "the server is told once");
-        page.comes_back();
-        assert_eq!(page, Page::Waits, "the helper has dropped it");
+        assert!(!page.is_safe() && page.complete_relay() && page.is_safe());
+        assert!(!page.complete_relay(), "the node is notified only once");
+        page.abort_relay();
+        assert_eq!(page, PageState::Waits, "the helper discarded the page");
         page.relay(true);
-        assert!(page.is_safe() && !page.gets_across());
+        assert!(page.is_safe() && !page.complete_relay());
     }
 
     #[test]
-    fn a_stored_page_stays_where_it_is() {
-        let mut page = Page::Stored;
+    fn relaying_does_not_change_a_stored_page() {
+        let mut page = PageState::Stored;
         page.relay(false);
-        page.comes_back();
-        assert_eq!(page, Page::Stored);
+        page.abort_relay();
+        assert_eq!(page, PageState::Stored);
     }
 }

@@ -1,4 +1,4 @@
-//! A station alone: events in, deeds out.
+//! Tests of a single station: events go in, and the emitted effects are checked.
 
 use super::*;
 use crate::ids::{FacsimileId, TerminalId};
@@ -9,39 +9,43 @@ use crate::protocol::{
 use crate::systems::Rules;
 use crate::units::{Octets, Span};
 
-const OWN: ServerId = ServerId(0);
+const LOCAL: ServerId = ServerId(0);
 const PEER: ServerId = ServerId(1);
 const FAX: FacsimileId = FacsimileId(0);
-const PC: TerminalId = TerminalId(0);
+const TERMINAL: TerminalId = TerminalId(0);
 const JOB: JobId = JobId(1);
-const OTHER: JobId = JobId(2);
-const PAGE: Octets = Octets::new(40);
-const READINGS: Readings =
-    Readings { imaging_is_sound: true, lines_in_service: 1, own_lines: 0, withheld: Octets::ZERO };
+const OTHER_JOB: JobId = JobId(2);
+const PAGE_SIZE: Octets = Octets::new(40);
+const READINGS: ResourceReadings = ResourceReadings {
+    imaging_is_healthy: true,
+    lines_in_service: 1,
+    client_only_lines: 0,
+    withheld_space: Octets::ZERO,
+};
 
 #[derive(Default)]
-struct World {
-    deeds: Vec<Deed<u32>>,
+struct TestEnvironment {
+    effects: Vec<StationEffect<u32>>,
     outputs: Vec<Output>,
     busy_lines: u32,
-    hands_over: bool,
-    /// All documents have the image of the first.
+    is_handing_over: bool,
+    /// Whether all documents share the image of `JOB`.
     is_broadcast: bool,
 }
 
-impl Surroundings for World {
-    type Key = u32;
-    type Hold = ();
-    const HEADER: Octets = Octets::new(1);
-    const ROUNDING: Octets = Octets::ZERO;
+impl Environment for TestEnvironment {
+    type TimerKey = u32;
+    type JobHandle = ();
+    const HEADER_SIZE: Octets = Octets::new(1);
+    const SIZE_ROUNDING: Octets = Octets::ZERO;
 
-    fn put(&mut self, deed: Deed<u32>) {
-        if !matches!(deed, Deed::Booked(_)) {
-            self.deeds.push(deed);
+    fn push_effect(&mut self, effect: StationEffect<u32>) {
+        if !matches!(effect, StationEffect::UsageChanged(_)) {
+            self.effects.push(effect);
         }
     }
 
-    fn decides(&mut self, act: Act) {
+    fn queue_output(&mut self, act: Act) {
         self.outputs.act(act);
     }
 
@@ -50,25 +54,32 @@ impl Surroundings for World {
     }
 
     fn server(&self) -> ServerId {
-        OWN
+        LOCAL
     }
 
-    fn hold(&self, _: JobId) {}
+    fn job_handle(&self, _: JobId) {}
 
-    fn document(&self, job: JobId) -> Document {
+    fn document(&self, job: JobId) -> DocumentInfo {
         let (image, is_shared) = if self.is_broadcast { (JOB, true) } else { (job, false) };
-        Document { image, is_shared, is_outgoing: true, to: FAX, priority: 127, is_overdue: false }
+        DocumentInfo {
+            image,
+            is_shared,
+            is_outgoing: true,
+            to: FAX,
+            priority: 127,
+            is_overdue: false,
+        }
     }
 
     fn has_page(&self, _: JobId) -> bool {
         false
     }
 
-    fn hands_over(&self, _: JobId) -> bool {
-        self.hands_over
+    fn is_handing_over(&self, _: JobId) -> bool {
+        self.is_handing_over
     }
 
-    fn room_in_store(&self) -> Option<Octets> {
+    fn shared_store_space(&self) -> Option<Octets> {
         None
     }
 
@@ -81,16 +92,16 @@ impl Surroundings for World {
     }
 }
 
-/// A conventional server with one line, and room for two pages and a half.
-struct Bench {
+/// A conventional server with one line and space for two and a half pages.
+struct Fixture {
     station: Station<u32>,
-    world: World,
+    env: TestEnvironment,
 }
 
-impl Bench {
+impl Fixture {
     fn new() -> Self {
         let setup = Setup {
-            id: OWN,
+            id: LOCAL,
             peers: Vec::new(),
             near: Vec::new(),
             proxy: None,
@@ -99,224 +110,291 @@ impl Bench {
             retries: Retries::default(),
         };
         let rules = Rules::from(protocol::Rules::Conventional);
-        let node = rules.nodes(&Layout::new(&[setup], &[OWN])).pop();
+        let node = rules.nodes(&Layout::new(&[setup], &[LOCAL])).pop();
         let station = Station::new(node, Storage::new(Octets::new(100), Octets::ZERO), None);
-        Self { station, world: World::default() }
+        Self { station, env: TestEnvironment::default() }
     }
 
-    fn take(&mut self, event: Event<'_, u32>) -> Vec<Deed<u32>> {
-        self.station.take(event, &mut self.world);
-        for output in std::mem::take(&mut self.world.outputs) {
-            self.station.take(Event::Output(&output), &mut self.world);
+    fn handle(&mut self, event: Event<'_, u32>) -> Vec<StationEffect<u32>> {
+        self.station.handle_event(event, &mut self.env);
+        for output in std::mem::take(&mut self.env.outputs) {
+            self.station.handle_event(Event::Output(&output), &mut self.env);
         }
-        std::mem::take(&mut self.world.deeds)
+        std::mem::take(&mut self.env.effects)
     }
 
-    fn output(&mut self, output: Output) -> Vec<Deed<u32>> {
-        self.take(Event::Output(&output))
+    fn execute(&mut self, output: Output) -> Vec<StationEffect<u32>> {
+        self.handle(Event::Output(&output))
     }
 
     fn submit(&mut self, job: JobId) {
-        self.take(Event::Comes((job, None), PAGE));
-        self.take(Event::Whole { document: (job, None), is_coded: false });
+        self.handle(Event::ChunkReceived((job, None), PAGE_SIZE));
+        self.handle(Event::TransferComplete { document: (job, None), is_encoded: false });
     }
 
-    /// The peer asks for a line and room for a page. Returns whether they are promised.
-    fn promises(&mut self, job: JobId) -> bool {
-        let (parts, about) = (Parts::of(&[Part::Line, Part::Storage]), About::Trouble(Part::Line));
-        let subject = DiagnosisReason::Peer { asker: PEER, about, job, round: 1 };
-        let diagnosis = Diagnosis { parts, subject, reserve: Some(PAGE) };
-        let deeds = self.take(Event::Diagnosed(diagnosis, READINGS));
-        deeds.contains(&Deed::Promised { asker: PEER, job, parts })
-    }
-}
-
-fn tell(input: Input) -> Deed<u32> {
-    Deed::Tell(OWN, input)
-}
-
-#[test]
-fn a_fax_is_stored_coded_dialled_reported_and_deleted() {
-    let mut it = Bench::new();
-    it.submit(JOB);
-    let (request, header) = (Request::Send(FAX), Header::of_client(PC));
-    let (from, message) = (Node::Terminal(PC), Message::Image { job: JOB, request, header });
-    assert_eq!(it.take(Event::Input(&Input::Received { from, message })), [Deed::Code(JOB)]);
-    assert_eq!(it.take(Event::Coded(JOB)), [tell(Input::Coded(JOB))]);
-    assert_eq!(it.take(Event::Input(&Input::Coded(JOB))), [Deed::Call(JOB, FAX)]);
-    assert_eq!(it.take(Event::DialEnded(FAX)), []);
-    let deeds = it.take(Event::Input(&Input::CallEnded { job: JOB, end: CallEnd::Complete }));
-    let message = Message::Result { job: JOB, round: 0, result: CallResult::Sent };
-    assert!(deeds.contains(&Deed::Send { to: from, message, way: Way::Lan }), "{deeds:?}");
-    it.take(Event::Input(&Input::Told(JOB)));
-    assert_eq!(it.station.books, Bench::new().station.books);
-}
-
-#[test]
-fn a_promised_line_is_for_its_document_alone() {
-    let mut it = Bench::new();
-    assert!(it.promises(JOB) && !it.promises(OTHER));
-    assert!(it.promises(JOB), "the same question gets the same line");
-    let deeds = it.output(Output::Dial { job: OTHER, to: FAX });
-    assert_eq!(deeds[1], tell(Input::CallEnded { job: OTHER, end: CallEnd::NotDialled }));
-    assert_eq!(it.output(Output::Dial { job: JOB, to: FAX }), [Deed::Call(JOB, FAX)]);
-    assert_eq!(it.station.memory.promises.lines(), 0);
-}
-
-#[test]
-fn the_node_hears_of_a_line_that_is_promised_no_more() {
-    let mut it = Bench::new();
-    it.promises(JOB);
-    let (asker, job) = (PEER, JOB);
-    let freed = [Deed::Released { asker, job }, tell(Input::Usable(Part::Line)), Deed::FreesRoom];
-    assert_eq!(it.output(Output::Free { asker, job }), freed);
-    assert_eq!(it.output(Output::Free { asker, job }), []);
-}
-
-#[test]
-fn a_document_waits_for_its_number_until_that_is_free_or_it_expires() {
-    let mut it = Bench::new();
-    it.output(Output::Dial { job: JOB, to: FAX });
-    for job in [OTHER, JobId(3)] {
-        let deeds = it.output(Output::Dial { job, to: FAX });
-        assert_eq!(deeds, [Deed::WaitsForNumber(job), Deed::FreesLine]);
-    }
-    assert_eq!(it.take(Event::NumberIsFree(FAX)), []);
-    let deeds = it.take(Event::Elapsed(Timer::Expiry(OTHER)));
-    assert_eq!(deeds[1], tell(Input::CallEnded { job: OTHER, end: CallEnd::Broken }));
-    assert_eq!(it.take(Event::DialEnded(FAX)), [Deed::FreesNumber(FAX)]);
-    assert_eq!(it.take(Event::NumberIsFree(FAX))[0], Deed::Call(JobId(3), FAX));
-}
-
-#[test]
-fn a_page_without_room_holds_its_caller() {
-    let mut it = Bench::new();
-    it.take(Event::Grows(OTHER, Octets::new(70)));
-    assert_eq!(it.take(Event::RoomIsFree), [], "nobody has missed any");
-    let told = it.take(Event::Page { job: JOB, octets: PAGE, last: true });
-    let store = Output::Store { job: JOB, confirm: true };
-    assert_eq!(it.output(store), told);
-    assert_eq!(it.output(Output::Discard(OTHER)), [Deed::FreesRoom, Deed::Deleted(OTHER)]);
-    assert_eq!(it.take(Event::RoomIsFree), [tell(Input::Usable(Part::Storage))]);
-    let confirm = Deed::Confirm { job: JOB, is_safe: true };
-    assert_eq!(it.output(store), [Deed::Stored(JOB, PAGE), confirm]);
-    assert_eq!(it.output(store), []);
-}
-
-#[test]
-fn a_page_is_stored_once_unless_it_was_deleted() {
-    let mut it = Bench::new();
-    it.take(Event::Page { job: JOB, octets: PAGE, last: true });
-    let store = Output::Store { job: JOB, confirm: false };
-    for _ in 0..2 {
-        it.output(Output::Discard(JOB));
-        assert_eq!(it.output(store), [Deed::Stored(JOB, PAGE), Deed::Holds(JOB)]);
-        assert_eq!(it.output(store), [Deed::Holds(JOB)]);
-    }
-    it.world.hands_over = true;
-    let deeds = it.output(Output::Relay { job: JOB, confirm: true });
-    assert_eq!(deeds, [Deed::Relay(JOB, PAGE), Deed::Confirm { job: JOB, is_safe: true }]);
-}
-
-#[test]
-fn no_document_waits_for_a_number_when_all_calls_have_broken_off() {
-    let mut it = Bench::new();
-    it.output(Output::Dial { job: JOB, to: FAX });
-    it.output(Output::Dial { job: OTHER, to: FAX });
-    let end = CallEnd::UnitFailed;
-    assert_eq!(it.take(Event::CallsAreOver(end)), [tell(Input::CallEnded { job: OTHER, end })]);
-    assert!(!it.station.numbers.has(OTHER));
-}
-
-#[test]
-fn a_relayed_page_is_safe_no_more_when_its_hand_over_breaks() {
-    for hands_over in [true, false] {
-        let mut it = Bench::new();
-        it.world.hands_over = true;
-        it.take(Event::Page { job: JOB, octets: PAGE, last: false });
-        assert_eq!(it.output(Output::Relay { job: JOB, confirm: false }), [Deed::Relay(JOB, PAGE)]);
-        assert_eq!(it.take(Event::PageIsAcross(JOB)), [tell(Input::Relayed(JOB))]);
-        it.world.hands_over = hands_over;
-        it.take(Event::HandOverBroke(JOB));
-        let confirm = Deed::Confirm { job: JOB, is_safe: hands_over };
-        assert_eq!(it.output(Output::Confirm(JOB)), [confirm]);
+    /// Requests a line and space for one page on behalf of the peer. Returns whether they were
+    /// reserved.
+    fn reserve(&mut self, job: JobId) -> bool {
+        let (parts, topic) = (Parts::of(&[Part::Line, Part::Storage]), About::Trouble(Part::Line));
+        let subject = DiagnosisReason::Peer { asker: PEER, about: topic, job, round: 1 };
+        let diagnosis = DiagnosisRequest { parts, subject, reserve: Some(PAGE_SIZE) };
+        let effects = self.handle(Event::Diagnosed(diagnosis, READINGS));
+        effects.contains(&StationEffect::Reserved { requester: PEER, job, parts })
     }
 }
 
-#[test]
-fn a_shared_image_is_stored_and_coded_once() {
-    let mut it = Bench::new();
-    it.world.is_broadcast = true;
-    it.submit(JOB);
-    it.submit(OTHER);
-    assert_eq!(it.station.storage.used(), PAGE + World::HEADER);
-    assert_eq!(it.output(Output::Code(JOB)), [Deed::Code(JOB)]);
-    assert_eq!(it.output(Output::Code(OTHER)), []);
-    it.take(Event::Recoded(JOB, Octets::new(5)));
-    assert_eq!(it.take(Event::Coded(JOB)), [JOB, OTHER].map(Input::Coded).map(tell));
-    it.output(Output::Discard(JOB));
-    assert_eq!(it.station.storage.held(OTHER), Octets::new(5));
-    assert_eq!(it.output(Output::Code(OTHER)), [tell(Input::Coded(OTHER))]);
+fn queued_input(input: Input) -> StationEffect<u32> {
+    StationEffect::QueueInput(LOCAL, input)
 }
 
 #[test]
-fn a_stop_ends_all_but_the_documents() {
-    let mut it = Bench::new();
-    it.submit(JOB);
-    let before = it.station.clone();
-    it.promises(OTHER);
-    it.take(Event::Page { job: JobId(3), octets: PAGE, last: true });
-    it.take(Event::Armed(Timer::Heartbeat, 7));
-    assert_eq!(it.take(Event::Armed(Timer::Heartbeat, 8)), [Deed::Cancel(7)]);
-    assert_eq!(it.take(Event::Stops), [Deed::Cancel(8), Deed::BreakCalls(CallEnd::Broken)]);
-    it.take(Event::Starts { congested: false, draining: false });
-    assert_eq!(it.station, before);
-}
-
-#[test]
-fn a_node_that_starts_hears_first_what_it_has_missed() {
-    let mut it = Bench::new();
-    it.submit(JOB);
-    it.take(Event::Unheard(JOB));
-    it.take(Event::Stops);
-    assert_eq!(it.take(Event::StorageFails), [Deed::Lost(JOB)]);
-    let deeds = it.take(Event::Starts { congested: true, draining: false });
-    assert_eq!(deeds[..2], [Input::Unheard(JOB), Input::StorageFailed].map(Deed::TellFirst));
+fn fax_is_stored_encoded_dialled_reported_and_deleted() {
+    let mut fixture = Fixture::new();
+    fixture.submit(JOB);
+    let (request, header) = (Request::Send(FAX), Header::of_client(TERMINAL));
+    let (from, message) = (Node::Terminal(TERMINAL), Message::Image { job: JOB, request, header });
     assert_eq!(
-        deeds[2..],
-        [Input::Restarted, Input::Congestion(true), Input::Drain(false)].map(tell)
+        fixture.handle(Event::Input(&Input::Received { from, message })),
+        [StationEffect::Encode(JOB)]
+    );
+    assert_eq!(fixture.handle(Event::Encoded(JOB)), [queued_input(Input::Coded(JOB))]);
+    assert_eq!(
+        fixture.handle(Event::Input(&Input::Coded(JOB))),
+        [StationEffect::PlaceCall(JOB, FAX)]
+    );
+    assert_eq!(fixture.handle(Event::OutboundCallEnded(FAX)), []);
+    let effects =
+        fixture.handle(Event::Input(&Input::CallEnded { job: JOB, end: CallEnd::Complete }));
+    let message = Message::Result { job: JOB, round: 0, result: CallResult::Sent };
+    assert!(
+        effects.contains(&StationEffect::Send { to: from, message, medium: Way::Lan }),
+        "{effects:?}"
+    );
+    fixture.handle(Event::Input(&Input::Told(JOB)));
+    assert_eq!(fixture.station.state, Fixture::new().station.state);
+}
+
+#[test]
+fn reserved_line_is_unavailable_to_other_jobs() {
+    let mut fixture = Fixture::new();
+    assert!(fixture.reserve(JOB) && !fixture.reserve(OTHER_JOB));
+    assert!(fixture.reserve(JOB), "a repeated request gets the same line");
+    let effects = fixture.execute(Output::Dial { job: OTHER_JOB, to: FAX });
+    assert_eq!(
+        effects[1],
+        queued_input(Input::CallEnded { job: OTHER_JOB, end: CallEnd::NotDialled })
+    );
+    assert_eq!(
+        fixture.execute(Output::Dial { job: JOB, to: FAX }),
+        [StationEffect::PlaceCall(JOB, FAX)]
+    );
+    assert_eq!(fixture.station.volatile.promises.lines(), 0);
+}
+
+#[test]
+fn node_is_notified_of_a_released_line() {
+    let mut fixture = Fixture::new();
+    fixture.reserve(JOB);
+    let (requester, job) = (PEER, JOB);
+    let freed = [
+        StationEffect::Released { requester, job },
+        queued_input(Input::Usable(Part::Line)),
+        StationEffect::SpaceFreed,
+    ];
+    assert_eq!(fixture.execute(Output::Free { asker: requester, job }), freed);
+    assert_eq!(fixture.execute(Output::Free { asker: requester, job }), []);
+}
+
+#[test]
+fn queued_document_waits_until_destination_is_free_or_expiry() {
+    let mut fixture = Fixture::new();
+    fixture.execute(Output::Dial { job: JOB, to: FAX });
+    for job in [OTHER_JOB, JobId(3)] {
+        let effects = fixture.execute(Output::Dial { job, to: FAX });
+        assert_eq!(effects, [StationEffect::QueuedForDestination(job), StationEffect::LineFreed]);
+    }
+    assert_eq!(fixture.handle(Event::DestinationAvailable(FAX)), []);
+    let effects = fixture.handle(Event::TimerElapsed(Timer::Expiry(OTHER_JOB)));
+    assert_eq!(effects[1], queued_input(Input::CallEnded { job: OTHER_JOB, end: CallEnd::Broken }));
+    assert_eq!(
+        fixture.handle(Event::OutboundCallEnded(FAX)),
+        [StationEffect::DestinationFreed(FAX)]
+    );
+    assert_eq!(
+        fixture.handle(Event::DestinationAvailable(FAX))[0],
+        StationEffect::PlaceCall(JobId(3), FAX)
     );
 }
 
 #[test]
-fn the_node_hears_of_an_empty_storage_that_fails_only_if_a_page_waits() {
-    let mut it = Bench::new();
-    assert_eq!(it.take(Event::StorageFails), []);
-    it.take(Event::StorageWorks);
-    it.take(Event::Page { job: JOB, octets: PAGE, last: true });
-    assert_eq!(it.take(Event::StorageFails), [Deed::TellFirst(Input::StorageFailed)]);
+fn page_without_space_keeps_the_caller_waiting() {
+    let mut fixture = Fixture::new();
+    fixture.handle(Event::ChunkStored(OTHER_JOB, Octets::new(70)));
+    assert_eq!(fixture.handle(Event::SpaceAvailable), [], "the node is not waiting for space");
+    let page_notification =
+        fixture.handle(Event::PageReceived { job: JOB, octets: PAGE_SIZE, last: true });
+    let store = Output::Store { job: JOB, confirm: true };
+    assert_eq!(fixture.execute(store), page_notification);
+    assert_eq!(
+        fixture.execute(Output::Discard(OTHER_JOB)),
+        [StationEffect::SpaceFreed, StationEffect::Deleted(OTHER_JOB)]
+    );
+    assert_eq!(fixture.handle(Event::SpaceAvailable), [queued_input(Input::Usable(Part::Storage))]);
+    let confirm = StationEffect::Confirm { job: JOB, is_safe: true };
+    assert_eq!(fixture.execute(store), [StationEffect::PageStored(JOB, PAGE_SIZE), confirm]);
+    assert_eq!(fixture.execute(store), []);
 }
 
 #[test]
-fn a_repaired_unit_tells_of_idle_lines() {
-    let mut it = Bench::new();
-    assert_eq!(it.take(Event::UnitFails), [Deed::BreakCalls(CallEnd::UnitFailed)]);
-    let deeds = it.output(Output::Dial { job: JOB, to: FAX });
-    assert_eq!(deeds[0], Deed::NotDialled { job: JOB, is_overdue: false });
-    assert_eq!(it.take(Event::UnitWorks), [tell(Input::Usable(Part::Line))]);
-    it.world.busy_lines = 1;
-    assert_eq!(it.take(Event::UnitWorks), []);
+fn page_is_stored_once_unless_it_was_deleted() {
+    let mut fixture = Fixture::new();
+    fixture.handle(Event::PageReceived { job: JOB, octets: PAGE_SIZE, last: true });
+    let store = Output::Store { job: JOB, confirm: false };
+    for _ in 0..2 {
+        fixture.execute(Output::Discard(JOB));
+        assert_eq!(
+            fixture.execute(store),
+            [StationEffect::PageStored(JOB, PAGE_SIZE), StationEffect::HoldCaller(JOB)]
+        );
+        assert_eq!(fixture.execute(store), [StationEffect::HoldCaller(JOB)]);
+    }
+    fixture.env.is_handing_over = true;
+    let effects = fixture.execute(Output::Relay { job: JOB, confirm: true });
+    assert_eq!(
+        effects,
+        [
+            StationEffect::RelayPage(JOB, PAGE_SIZE),
+            StationEffect::Confirm { job: JOB, is_safe: true }
+        ]
+    );
 }
 
 #[test]
-fn servers_are_renamed_in_all_books() {
-    let mut it = Bench::new();
-    it.output(Output::Dial { job: JOB, to: FAX });
-    it.output(Output::Dial { job: OTHER, to: FAX });
-    it.promises(JobId(3));
-    it.take(Event::Armed(Timer::Silence(PEER), 1));
-    it.station.rename(&|id| ServerId(1 - id.0));
-    assert_eq!(it.station.numbers.of_such(|(by, ())| *by == PEER), [OTHER]);
-    assert_eq!(it.station.memory.promises.line_to_dial(JobId(3)), Some(OWN));
-    assert!(it.station.memory.timers.contains_key(&Timer::Silence(OWN)));
+fn dropping_all_calls_empties_the_destination_queues() {
+    let mut fixture = Fixture::new();
+    fixture.execute(Output::Dial { job: JOB, to: FAX });
+    fixture.execute(Output::Dial { job: OTHER_JOB, to: FAX });
+    let end = CallEnd::UnitFailed;
+    assert_eq!(
+        fixture.handle(Event::AllCallsDropped(end)),
+        [queued_input(Input::CallEnded { job: OTHER_JOB, end })]
+    );
+    assert!(!fixture.station.destinations.has(OTHER_JOB));
+}
+
+#[test]
+fn relayed_page_becomes_unsafe_when_its_handover_is_aborted() {
+    for is_handing_over in [true, false] {
+        let mut fixture = Fixture::new();
+        fixture.env.is_handing_over = true;
+        fixture.handle(Event::PageReceived { job: JOB, octets: PAGE_SIZE, last: false });
+        assert_eq!(
+            fixture.execute(Output::Relay { job: JOB, confirm: false }),
+            [StationEffect::RelayPage(JOB, PAGE_SIZE)]
+        );
+        assert_eq!(fixture.handle(Event::RelayComplete(JOB)), [queued_input(Input::Relayed(JOB))]);
+        fixture.env.is_handing_over = is_handing_over;
+        fixture.handle(Event::HandoverAborted(JOB));
+        let confirm = StationEffect::Confirm { job: JOB, is_safe: is_handing_over };
+        assert_eq!(fixture.execute(Output::Confirm(JOB)), [confirm]);
+    }
+}
+
+#[test]
+fn shared_image_is_stored_and_encoded_once() {
+    let mut fixture = Fixture::new();
+    fixture.env.is_broadcast = true;
+    fixture.submit(JOB);
+    fixture.submit(OTHER_JOB);
+    assert_eq!(fixture.station.storage.used(), PAGE_SIZE + TestEnvironment::HEADER_SIZE);
+    assert_eq!(fixture.execute(Output::Code(JOB)), [StationEffect::Encode(JOB)]);
+    assert_eq!(fixture.execute(Output::Code(OTHER_JOB)), []);
+    fixture.handle(Event::ImageReplaced(JOB, Octets::new(5)));
+    assert_eq!(
+        fixture.handle(Event::Encoded(JOB)),
+        [JOB, OTHER_JOB].map(Input::Coded).map(queued_input)
+    );
+    fixture.execute(Output::Discard(JOB));
+    assert_eq!(fixture.station.storage.held(OTHER_JOB), Octets::new(5));
+    assert_eq!(fixture.execute(Output::Code(OTHER_JOB)), [queued_input(Input::Coded(OTHER_JOB))]);
+}
+
+#[test]
+fn crash_clears_everything_except_documents() {
+    let mut fixture = Fixture::new();
+    fixture.submit(JOB);
+    let before = fixture.station.clone();
+    fixture.reserve(OTHER_JOB);
+    fixture.handle(Event::PageReceived { job: JobId(3), octets: PAGE_SIZE, last: true });
+    fixture.handle(Event::TimerArmed(Timer::Heartbeat, 7));
+    assert_eq!(
+        fixture.handle(Event::TimerArmed(Timer::Heartbeat, 8)),
+        [StationEffect::CancelTimer(7)]
+    );
+    assert_eq!(
+        fixture.handle(Event::Stopped),
+        [StationEffect::CancelTimer(8), StationEffect::DropAllCalls(CallEnd::Broken)]
+    );
+    fixture.handle(Event::Restarted { congested: false, draining: false });
+    assert_eq!(fixture.station, before);
+}
+
+#[test]
+fn restarted_node_receives_missed_inputs_first() {
+    let mut fixture = Fixture::new();
+    fixture.submit(JOB);
+    fixture.handle(Event::AcceptInterrupted(JOB));
+    fixture.handle(Event::Stopped);
+    assert_eq!(fixture.handle(Event::StorageFailed), [StationEffect::Lost(JOB)]);
+    let effects = fixture.handle(Event::Restarted { congested: true, draining: false });
+    assert_eq!(
+        effects[..2],
+        [Input::Unheard(JOB), Input::StorageFailed].map(StationEffect::QueueInputFirst)
+    );
+    assert_eq!(
+        effects[2..],
+        [Input::Restarted, Input::Congestion(true), Input::Drain(false)].map(queued_input)
+    );
+}
+
+#[test]
+fn empty_storage_failure_is_reported_only_with_a_pending_page() {
+    let mut fixture = Fixture::new();
+    assert_eq!(fixture.handle(Event::StorageFailed), []);
+    fixture.handle(Event::StorageRepaired);
+    fixture.handle(Event::PageReceived { job: JOB, octets: PAGE_SIZE, last: true });
+    assert_eq!(
+        fixture.handle(Event::StorageFailed),
+        [StationEffect::QueueInputFirst(Input::StorageFailed)]
+    );
+}
+
+#[test]
+fn unit_repair_announces_idle_lines() {
+    let mut fixture = Fixture::new();
+    assert_eq!(
+        fixture.handle(Event::UnitFailed),
+        [StationEffect::DropAllCalls(CallEnd::UnitFailed)]
+    );
+    let effects = fixture.execute(Output::Dial { job: JOB, to: FAX });
+    assert_eq!(effects[0], StationEffect::NotDialled { job: JOB, is_overdue: false });
+    assert_eq!(fixture.handle(Event::UnitRepaired), [queued_input(Input::Usable(Part::Line))]);
+    fixture.env.busy_lines = 1;
+    assert_eq!(fixture.handle(Event::UnitRepaired), []);
+}
+
+#[test]
+fn remapping_covers_queues_reservations_and_timers() {
+    let mut fixture = Fixture::new();
+    fixture.execute(Output::Dial { job: JOB, to: FAX });
+    fixture.execute(Output::Dial { job: OTHER_JOB, to: FAX });
+    fixture.reserve(JobId(3));
+    fixture.handle(Event::TimerArmed(Timer::Silence(PEER), 1));
+    fixture.station.remap_servers(&|id| ServerId(1 - id.0));
+    assert_eq!(
+        fixture.station.destinations.jobs_where(|(dialler, ())| *dialler == PEER),
+        [OTHER_JOB]
+    );
+    assert_eq!(fixture.station.volatile.promises.line_to_dial(JobId(3)), Some(LOCAL));
+    assert!(fixture.station.volatile.timers.contains_key(&Timer::Silence(LOCAL)));
 }

@@ -195,7 +195,7 @@ pub fn rest(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
 /// come in time.
 fn timers_run_out(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
     let armed = |id: ServerId| {
-        world.sites()[id.index()].station.memory.timers.keys().map(move |&it| (id, it))
+        world.sites()[id.index()].station.volatile.timers.keys().map(move |&it| (id, it))
     };
     let timers: Vec<(ServerId, Timer)> = servers(world).flat_map(armed).collect();
     for (id, timer) in timers {

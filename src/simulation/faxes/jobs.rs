@@ -20,7 +20,7 @@ use crate::protocol::{CallResult, Handling, Header, Message, Part, Purpose};
 use crate::record::causes::{Account, Cause, End, Spent};
 pub use crate::record::events::{Direction, Outcome};
 use crate::scenario::{DocumentSpec, Named, Scenario};
-use crate::station::Tie;
+use crate::station::TransferKey;
 use crate::units::{Octets, Span, Time};
 
 /// One document on its journey.
@@ -178,9 +178,9 @@ impl HandOver {
     }
 
     /// Its name, for the document of this job.
-    pub(crate) fn tie(&self, job: JobId) -> Tie {
+    pub(crate) fn tie(&self, job: JobId) -> TransferKey {
         let Header { round, purpose, .. } = self.header();
-        Tie { from: self.from, to: self.to, job, round, purpose }
+        TransferKey { from: self.from, to: self.to, job, round, purpose }
     }
 }
 

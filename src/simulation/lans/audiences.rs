@@ -409,10 +409,10 @@ impl<O: Observer> Simulation<'_, O> {
         let timer = Timer::Silence(*from);
         for server in peers.clone() {
             let site = &self.sites[server.index()];
-            if site.is_up() && !site.station.memory.timers.contains_key(&timer) {
+            if site.is_up() && !site.station.volatile.timers.contains_key(&timer) {
                 // Before all else that is due: this event was.
                 let key = self.queue.push_first(self.now, Event::Timer { server, timer });
-                self.befalls(server, station::Event::Armed(timer, key));
+                self.befalls(server, station::Event::TimerArmed(timer, key));
             }
         }
     }

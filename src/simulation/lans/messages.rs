@@ -294,7 +294,7 @@ impl<O: Observer> Simulation<'_, O> {
             return self.send_next(direction);
         }
         if let (Node::Server(from), Load::Pages { first: false, .. }) = (from, load) {
-            self.befalls(from, station::Event::PageIsAcross(load.job()));
+            self.befalls(from, station::Event::RelayComplete(load.job()));
         }
         match load {
             Load::Control(_) | Load::Document(_) | Load::Pages { last: true, .. } => {
@@ -463,7 +463,7 @@ impl<O: Observer> Simulation<'_, O> {
         if self.assumes.one_dispatcher {
             self.room_is_free_in_pool(server);
         } else {
-            self.befalls(server, station::Event::RoomIsFree);
+            self.befalls(server, station::Event::SpaceAvailable);
         }
     }
 

@@ -135,7 +135,7 @@ impl<O: Observer> Simulation<'_, O> {
             ServerFacts {
                 view: self.node(id).view_of(id),
                 stored: site.station.storage.used(),
-                sets_aside: !site.station.memory.promises.is_empty(),
+                sets_aside: !site.station.volatile.promises.is_empty(),
             }
         })
     }
@@ -204,7 +204,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// The timers of a server that name a job, each with it.
     pub fn timers(&self, server: ServerId) -> impl Iterator<Item = (Timer, JobId)> {
-        let timers = self.sites[server.index()].station.memory.timers.keys();
+        let timers = self.sites[server.index()].station.volatile.timers.keys();
         timers.filter_map(|&timer| Some((timer, timer.job()?)))
     }
 }

@@ -1,4 +1,4 @@
-//! Carries out what a station does: each [`Deed`] moves one of the models.
+//! Carries out what a station does: each [`StationEffect`] moves one of the models.
 
 use crate::ids::{self, JobId, ServerId};
 use crate::protocol::{Input, Message, Node, Output, Part, Request, Way};
@@ -7,7 +7,7 @@ use crate::simulation::faxes::jobs::Submission;
 use crate::simulation::lans::sessions::Load;
 use crate::simulation::observer::{Observer, TraceEvent};
 use crate::simulation::{Event, Simulation, Site, Todo};
-use crate::station::{self, Deed, Diagnosis, Readings};
+use crate::station::{self, DiagnosisRequest, ResourceReadings, StationEffect};
 use crate::units::Octets;
 
 impl<O: Observer> Simulation<'_, O> {
@@ -23,7 +23,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// The deed is matched in its place: a copy would load the fields of all variants.
     fn does(&mut self, server: ServerId, place: usize) {
         match self.steps.deeds[place] {
-            Deed::Tell(server, input) => {
+            StationEffect::QueueInput(server, input) => {
                 self.give(server, input);
                 match input {
                     Input::Coded(job) => self.is_ready(server, job),
@@ -31,51 +31,61 @@ impl<O: Observer> Simulation<'_, O> {
                     _ => {}
                 }
             }
-            Deed::TellFirst(Input::StorageFailed) => self.tell_of_lost_documents(server),
-            Deed::TellFirst(input) => self.step(server, input),
-            Deed::Note(output) => self.note(server, output),
-            Deed::Send { to, message, way } => self.send(server, to, message, way),
-            Deed::Abort { job, to } => self.abort(server, to, job),
-            Deed::Accept(job) => self.accept(server, job),
-            Deed::Refuse(job) => self.goes_back(server, job, Submission::Refused),
-            Deed::Arm(timer, Some(span)) => self.arm(server, timer, span),
-            Deed::Arm(timer, None) => self.await_time(server, timer),
-            Deed::Cancel(key) => _ = self.queue.cancel(key),
-            Deed::Diagnose(diagnosis) => self.diagnose(server, diagnosis),
-            Deed::Code(job) => self.code(server, job),
+            StationEffect::QueueInputFirst(Input::StorageFailed) => {
+                self.tell_of_lost_documents(server)
+            }
+            StationEffect::QueueInputFirst(input) => self.step(server, input),
+            StationEffect::Record(output) => self.note(server, output),
+            StationEffect::Send { to, message, medium: way } => self.send(server, to, message, way),
+            StationEffect::Abort { job, to } => self.abort(server, to, job),
+            StationEffect::Accept(job) => self.accept(server, job),
+            StationEffect::Refuse(job) => self.goes_back(server, job, Submission::Refused),
+            StationEffect::ArmTimer(timer, Some(span)) => self.arm(server, timer, span),
+            StationEffect::ArmTimer(timer, None) => self.await_time(server, timer),
+            StationEffect::CancelTimer(key) => _ = self.queue.cancel(key),
+            StationEffect::Diagnose(diagnosis) => self.diagnose(server, diagnosis),
+            StationEffect::Encode(job) => self.code(server, job),
 
-            Deed::Booked(job) => self.follow_books(server, job),
-            Deed::Promised { asker, job, parts } => {
+            StationEffect::UsageChanged(job) => self.follow_books(server, job),
+            StationEffect::Reserved { requester: asker, job, parts } => {
                 let lines = &self.sites[server.index()].lines;
                 let is_idle = lines.all_set_aside() <= lines.idle();
                 assert!(is_idle || !parts.has(Part::Line), "a line is promised that is idle");
                 self.tell_of(job, TraceEvent::Reserved { server, asker, job, parts });
             }
-            Deed::Released { asker, job } => {
+            StationEffect::Released { requester: asker, job } => {
                 self.tell_of(job, TraceEvent::Released { server, asker, job });
             }
-            Deed::Deleted(job) => self.copy_leaves(server, job),
-            Deed::Dropped((job, Some(from))) => self.set_aside_again(server, job, from),
-            Deed::Dropped((job, None)) => self.free_in_store(server, job),
-            Deed::Lost(job) => self.disk_loses(server, job),
-            Deed::FreesRoom => self.frees_room(server),
-            Deed::WaitsForStore => self.waits_for_store(server),
+            StationEffect::Deleted(job) => self.copy_leaves(server, job),
+            StationEffect::PartialDeleted((job, Some(from))) => {
+                self.set_aside_again(server, job, from)
+            }
+            StationEffect::PartialDeleted((job, None)) => self.free_in_store(server, job),
+            StationEffect::Lost(job) => self.disk_loses(server, job),
+            StationEffect::SpaceFreed => self.frees_room(server),
+            StationEffect::SharedStoreFull => self.waits_for_store(server),
 
-            Deed::Answer(job) => self.server_answers(job),
-            Deed::Stored(job, octets) => self.page_is_stored(server, job, octets),
-            Deed::Relay(job, octets) => self.relay_page(server, job, octets),
-            Deed::Holds(job) => self.held_if_waiting(server, job),
-            Deed::Confirm { job, .. } => self.confirm_page(server, job),
+            StationEffect::Answer(job) => self.server_answers(job),
+            StationEffect::PageStored(job, octets) => self.page_is_stored(server, job, octets),
+            StationEffect::RelayPage(job, octets) => self.relay_page(server, job, octets),
+            StationEffect::HoldCaller(job) => self.held_if_waiting(server, job),
+            StationEffect::Confirm { job, .. } => self.confirm_page(server, job),
 
-            Deed::Call(job, to) => self.call_facsimile(server, job, to),
-            Deed::NotDialled { job, is_overdue } => self.not_dialled(server, job, is_overdue),
-            Deed::WaitsForNumber(job) => self.goes_to_at(server, job, Cause::Number),
-            Deed::Postpone(job) => _ = self.waits_for_hours(server, job),
-            Deed::FreesLine => self.line_is_idle(server),
-            Deed::FreesNumber(to) => self.todo.push_back(Todo::NumberIsFree(server, to)),
-            Deed::DialsOn(server, to) => self.todo.push_front(Todo::NumberIsFree(server, to)),
-            Deed::HangUp(job) => self.hang_up(server, job),
-            Deed::BreakCalls(end) => self.break_calls(server, end),
+            StationEffect::PlaceCall(job, to) => self.call_facsimile(server, job, to),
+            StationEffect::NotDialled { job, is_overdue } => {
+                self.not_dialled(server, job, is_overdue)
+            }
+            StationEffect::QueuedForDestination(job) => self.goes_to_at(server, job, Cause::Number),
+            StationEffect::Postpone(job) => _ = self.waits_for_hours(server, job),
+            StationEffect::LineFreed => self.line_is_idle(server),
+            StationEffect::DestinationFreed(to) => {
+                self.todo.push_back(Todo::NumberIsFree(server, to))
+            }
+            StationEffect::DialNext(server, to) => {
+                self.todo.push_front(Todo::NumberIsFree(server, to))
+            }
+            StationEffect::HangUp(job) => self.hang_up(server, job),
+            StationEffect::DropAllCalls(end) => self.break_calls(server, end),
         }
     }
 
@@ -113,15 +123,15 @@ impl<O: Observer> Simulation<'_, O> {
     fn follow_books(&mut self, server: ServerId, id: JobId) {
         let Site { station, occupancy, lines, keeps, .. } = &mut self.sites[server.index()];
         occupancy.follow(self.now, &station.storage);
-        lines.keep(station.memory.promises.lines());
-        if station.storage.is_about(id) || station.memory.promises.is_about(id) {
+        lines.keep(station.volatile.promises.lines());
+        if station.storage.is_about(id) || station.volatile.promises.contains_job(id) {
             keeps.entry(id).or_insert_with(|| self.faxes.refer(id));
         } else {
             keeps.remove(&id);
         }
     }
 
-    fn diagnose(&mut self, server: ServerId, diagnosis: Diagnosis) {
+    fn diagnose(&mut self, server: ServerId, diagnosis: DiagnosisRequest) {
         let site = &self.sites[server.index()];
         let (incarnation, at) = (site.incarnation, self.now + site.diagnosis_time);
         let job = diagnosis.subject.job().map(|job| self.faxes.refer(job));
@@ -140,11 +150,11 @@ impl<O: Observer> Simulation<'_, O> {
         let site = &self.sites[server.index()];
         // What was begun before a stop is void.
         if site.incarnation == incarnation {
-            let readings = Readings {
-                imaging_is_sound: site.imaging.is_sound(),
+            let readings = ResourceReadings {
+                imaging_is_healthy: site.imaging.is_sound(),
                 lines_in_service: site.lines.in_service(),
-                own_lines: site.own_lines,
-                withheld: Octets::ZERO,
+                client_only_lines: site.own_lines,
+                withheld_space: Octets::ZERO,
             };
             self.befalls(server, station::Event::Diagnosed(diagnosis, readings));
         }

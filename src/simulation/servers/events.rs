@@ -15,7 +15,7 @@ use crate::simulation::lans::messages::CONTROL;
 use crate::simulation::observer::Observer;
 use crate::simulation::telephony::Telephony;
 use crate::simulation::telephony::hours::next_window;
-use crate::station::{Deed, Document, Event, Surroundings};
+use crate::station::{DocumentInfo, Environment, Event, StationEffect};
 use crate::systems::Logic;
 use crate::units::{Octets, Time};
 
@@ -28,7 +28,7 @@ pub(crate) struct Steps {
     /// The outputs of the last step.
     acts: Vec<Act>,
     /// A stack: a deed may lead to another event, whose deeds are done before the next.
-    pub(super) deeds: Vec<Deed<Key>>,
+    pub(super) deeds: Vec<StationEffect<Key>>,
     /// The station that has the dispatcher, if there is one.
     dispatcher: ServerId,
 }
@@ -76,7 +76,7 @@ impl<O: Observer> Simulation<'_, O> {
             store,
             steps,
         };
-        station.take(event, &mut around);
+        station.handle_event(event, &mut around);
         if self.steps.deeds.len() > first {
             self.do_deeds(server, first);
         }
@@ -86,7 +86,7 @@ impl<O: Observer> Simulation<'_, O> {
     fn lend_dispatcher(&mut self, to: ServerId) {
         let from = std::mem::replace(&mut self.steps.dispatcher, to);
         if let Ok([from, to]) = self.sites.get_disjoint_mut([from.index(), to.index()]) {
-            to.station.borrows_dispatcher(&mut from.station);
+            to.station.swap_dispatcher(&mut from.station);
         }
     }
 
@@ -123,7 +123,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// The dispatcher does what is to be done before this part, or the whole server, fails.
     pub(crate) fn dispatcher_foresees(&mut self, server: ServerId, part: Option<Part>) {
-        self.befalls(server, Event::Foresees(part));
+        self.befalls(server, Event::FaultImminent(part));
         // It is no step that anybody follows.
         self.steps.drawn();
         let mut acts = std::mem::take(&mut self.steps.acts);
@@ -175,19 +175,19 @@ struct Around<'a> {
     steps: &'a mut Steps,
 }
 
-impl Surroundings for Around<'_> {
-    type Key = Key;
-    type Hold = Reference;
-    const HEADER: Octets = CONTROL;
-    const ROUNDING: Octets = Octets::ZERO;
+impl Environment for Around<'_> {
+    type TimerKey = Key;
+    type JobHandle = Reference;
+    const HEADER_SIZE: Octets = CONTROL;
+    const SIZE_ROUNDING: Octets = Octets::ZERO;
 
     #[inline]
-    fn put(&mut self, deed: Deed<Key>) {
+    fn push_effect(&mut self, deed: StationEffect<Key>) {
         self.steps.deeds.push(deed);
     }
 
     #[inline]
-    fn decides(&mut self, act: Act) {
+    fn queue_output(&mut self, act: Act) {
         self.steps.acts.push(act);
     }
 
@@ -204,14 +204,14 @@ impl Surroundings for Around<'_> {
     }
 
     #[inline]
-    fn hold(&self, job: JobId) -> Reference {
+    fn job_handle(&self, job: JobId) -> Reference {
         self.faxes.refer(job)
     }
 
     #[inline]
-    fn document(&self, job: JobId) -> Document {
+    fn document(&self, job: JobId) -> DocumentInfo {
         let job = self.faxes.get(job);
-        Document {
+        DocumentInfo {
             image: job.legs.first,
             is_shared: job.legs.count > 1,
             is_outgoing: job.direction == Direction::Outgoing,
@@ -227,11 +227,11 @@ impl Surroundings for Around<'_> {
             || job.whole_at.contains(&self.server)
     }
 
-    fn hands_over(&self, job: JobId) -> bool {
+    fn is_handing_over(&self, job: JobId) -> bool {
         self.faxes.get(job).passed_on_by(self.server).is_some()
     }
 
-    fn room_in_store(&self) -> Option<Octets> {
+    fn shared_store_space(&self) -> Option<Octets> {
         self.store
     }
 
@@ -247,7 +247,7 @@ impl Surroundings for Around<'_> {
         self.assumes.takes_back_dials
     }
 
-    fn may_be_sent(&self, job: JobId) -> bool {
+    fn is_in_send_window(&self, job: JobId) -> bool {
         next_window(self.scenario, self.faxes.get(job), self.now).is_none()
     }
 
@@ -260,7 +260,7 @@ impl Surroundings for Around<'_> {
         self.telephony.trunks_are_full(self.server, flow.channels)
     }
 
-    fn lines_of(&self, to: FacsimileId) -> u32 {
+    fn destination_lines(&self, to: FacsimileId) -> u32 {
         self.scenario.facsimiles[to.index()].lines
     }
 }

@@ -109,7 +109,7 @@ impl<O: Observer> Simulation<'_, O> {
             return;
         };
         hand_over.arriving = true;
-        let begins = hand_over.tie(id).begins();
+        let begins = hand_over.tie(id).start_input();
         self.tell_of_session([(to, begins)]);
     }
 
@@ -127,7 +127,10 @@ impl<O: Observer> Simulation<'_, O> {
         is_coded: bool,
     ) {
         self.whole_copy_at(to, id);
-        self.befalls(to, Event::Whole { document: (id, Some(from)), is_coded });
+        self.befalls(
+            to,
+            Event::TransferComplete { document: (id, Some(from)), is_encoded: is_coded },
+        );
         let job = self.faxes.get(id);
         let (counted, asked) = (job.counted, job.asked);
         let at = job.hand_overs().iter().position(|way| way.from == from && way.to == to);
@@ -152,7 +155,7 @@ impl<O: Observer> Simulation<'_, O> {
         } else if let Some((asked, _)) = asked {
             self.tell(counted, TraceEvent::TakenOver(self.now.since(asked)));
         }
-        self.tell_of_session(hand_over.tie(id).ends(true, true));
+        self.tell_of_session(hand_over.tie(id).end_inputs(true, true));
     }
 
     /// A server breaks off the transfer of a document.
@@ -184,9 +187,9 @@ impl<O: Observer> Simulation<'_, O> {
             self.is_ready(from, id);
         }
         self.tell(counted, TraceEvent::TransferBroken { from, to, job: id });
-        self.tell_of_session(hand_over.tie(id).ends(arriving, false));
+        self.tell_of_session(hand_over.tie(id).end_inputs(arriving, false));
         if self.sessions_tell() {
-            self.befalls(from, Event::HandOverBroke(id));
+            self.befalls(from, Event::HandoverAborted(id));
         }
     }
 
@@ -227,9 +230,12 @@ impl<O: Observer> Simulation<'_, O> {
         octets: Octets,
     ) -> bool {
         let (fits, event) = if self.sessions_tell() {
-            (self.storage(server).takes((id, from), octets), Event::Comes((id, from), octets))
+            (
+                self.storage(server).takes((id, from), octets),
+                Event::ChunkReceived((id, from), octets),
+            )
         } else {
-            (self.storage(server).fits(octets), Event::Grows(id, octets))
+            (self.storage(server).fits(octets), Event::ChunkStored(id, octets))
         };
         if fits {
             self.befalls(server, event);
@@ -240,7 +246,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// A document that was coming from a peer or a terminal will not be whole.
     pub(crate) fn drop_incoming(&mut self, server: ServerId, id: JobId, from: Option<ServerId>) {
         if self.sessions_tell() {
-            self.befalls(server, Event::BrokeOff((id, from)));
+            self.befalls(server, Event::TransferAborted((id, from)));
         } else if !self.faxes.get(id).whole_at.contains(&server) {
             self.perform(server, Output::Discard(id));
         }

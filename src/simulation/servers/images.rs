@@ -104,6 +104,6 @@ impl<O: Observer> Simulation<'_, O> {
             }
         }
         let size = self.faxes.get(id).coded_size(&self.scenario.documents);
-        self.befalls(server, Event::Recoded(id, size));
+        self.befalls(server, Event::ImageReplaced(id, size));
     }
 }

@@ -7,7 +7,7 @@ use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::{Observer, TraceEvent};
 use crate::simulation::telephony::calls::{Call, Far, Kind, Stage};
 use crate::simulation::{Event, Simulation};
-use crate::station::{self, Page};
+use crate::station::{self, PageState};
 use crate::units::{Octets, Span};
 
 impl<O: Observer> Simulation<'_, O> {
@@ -45,7 +45,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// A helper has stored a page of a call between servers: perhaps the one that waits.
     pub(crate) fn relayed_page(&mut self, server: ServerId, job: JobId, page: u32) {
         if self.faxes.get(job).pages_received < page {
-            self.befalls(server, station::Event::PageIsAcross(job));
+            self.befalls(server, station::Event::RelayComplete(job));
         }
     }
 
@@ -154,7 +154,7 @@ impl<O: Observer> Simulation<'_, O> {
             Some(_) => {}
             None => self.relay_over_lan(&hand_over, job, octets),
         }
-        self.befalls(server, station::Event::PageIsBehind(job));
+        self.befalls(server, station::Event::RelayDelayed(job));
     }
 
     /// The way to the helper is free for a page that is to be relayed.
@@ -162,11 +162,11 @@ impl<O: Observer> Simulation<'_, O> {
         let Some(call) = self.faxes.get(job).call else { return };
         let server = self.telephony[call].server;
         let by_call = self.faxes.get(job).passed_on_by(server).and_then(|hand_over| hand_over.call);
-        match (self.sites[server.index()].station.page(job), by_call) {
-            (Some(Page::Relaying { confirm: false }), Some(call)) => {
+        match (self.sites[server.index()].station.page_state(job), by_call) {
+            (Some(PageState::Relaying { confirm: false }), Some(call)) => {
                 self.page_goes(call, Span::ZERO);
             }
-            _ => self.befalls(server, station::Event::PageLeaves(job)),
+            _ => self.befalls(server, station::Event::RelayStarted(job)),
         }
     }
 }

@@ -157,8 +157,11 @@ impl<O: Observer> Simulation<'_, O> {
             return;
         }
         let octets = self.room_needed(to, id, octets);
-        self.befalls(to, Event::Grows(id, octets));
-        self.befalls(to, Event::Whole { document: (id, Some(from)), is_coded });
+        self.befalls(to, Event::ChunkStored(id, octets));
+        self.befalls(
+            to,
+            Event::TransferComplete { document: (id, Some(from)), is_encoded: is_coded },
+        );
         self.frees_room(from);
         self.tell_of(id, TraceEvent::Moved { job: id, from, to });
     }
@@ -179,7 +182,7 @@ impl<O: Observer> Simulation<'_, O> {
             self.tell_place(id, holder, Some(to));
             holder = to;
         }
-        self.befalls(holder, Event::Grows(id, octets));
+        self.befalls(holder, Event::ChunkStored(id, octets));
         let job = self.faxes.get_mut(id);
         job.receiver = Some(holder);
         job.pages_stored += 1;
@@ -193,7 +196,7 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn room_is_free_in_pool(&mut self, server: ServerId) {
         self.submissions_move_in_pool();
         let is_waiting =
-            |site: &crate::simulation::Site| site.station.holds_a_caller() || site.drains > 0;
+            |site: &crate::simulation::Site| site.station.has_pending_page() || site.drains > 0;
         if self.sites.iter().any(is_waiting) {
             self.give(server, Input::Usable(Part::Storage));
         }
@@ -202,7 +205,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// The dispatcher sees each idle line of a server that takes part again, as after a repair of its unit.
     pub(crate) fn lines_seen(&mut self, server: ServerId) {
         if self.assumes.one_dispatcher && self.sites[server.index()].can_call() {
-            self.befalls(server, Event::UnitWorks);
+            self.befalls(server, Event::UnitRepaired);
         }
     }
 

@@ -160,7 +160,7 @@ impl Site {
 
     /// Panics unless every line that is set aside is so for a job, and the room that is promised is set aside.
     pub(crate) fn audit_promises(&self) {
-        let promises = &self.station.memory.promises;
+        let promises = &self.station.volatile.promises;
         let set_aside = self.lines.all_set_aside();
         assert_eq!(promises.lines(), set_aside, "lines set aside, and promises of lines");
         for (asker, job, promise) in promises.all() {

@@ -53,7 +53,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// A server has taken in so much more of a document.
     pub(crate) fn set_aside_in_store(&mut self, server: ServerId, job: JobId, octets: Octets) {
         if let Some(store) = self.store_of(server) {
-            self.befalls(store, Event::Expects(job, server, octets));
+            self.befalls(store, Event::ReserveStoreSpace(job, server, octets));
         }
     }
 
@@ -62,7 +62,7 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(store) = self.store_of(server)
             && self.storage(server).held(job) == Octets::ZERO
         {
-            self.befalls(store, Event::ExpectsNoMore(job, server));
+            self.befalls(store, Event::ReleaseStoreSpace(job, server));
         }
     }
 

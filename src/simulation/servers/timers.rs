@@ -47,7 +47,7 @@ impl<O: Observer> Simulation<'_, O> {
             _ => {}
         }
         let key = self.queue.push_cancellable(at, Event::Timer { server, timer });
-        self.befalls(server, station::Event::Armed(timer, key));
+        self.befalls(server, station::Event::TimerArmed(timer, key));
     }
 
     /// Arms a timer for the time that its document says, if it says one. That is a time of day, which all servers agree on,
@@ -66,7 +66,7 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn timer_elapsed(&mut self, server: ServerId, timer: Timer) {
         if let Some(until) = self.sites[server.index()].paused_until() {
             let key = self.queue.push_cancellable(until, Event::Timer { server, timer });
-            return self.befalls(server, station::Event::Armed(timer, key));
+            return self.befalls(server, station::Event::TimerArmed(timer, key));
         }
         if let Timer::Silence(peer) = timer {
             self.misses(server, peer);
@@ -74,7 +74,7 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(job) = timer.job() {
             self.tell_of(job, TraceEvent::Elapsed { server, timer });
         }
-        self.befalls(server, station::Event::Elapsed(timer));
+        self.befalls(server, station::Event::TimerElapsed(timer));
         match timer {
             Timer::Redial(job) if self.is_queue(server) => self.is_ready(server, job),
             Timer::Redial(job) if self.assumes.one_dispatcher => self.waits_for_line(server, job),

@@ -417,7 +417,7 @@ impl<O: Observer> Simulation<'_, O> {
             self.break_call(call, end);
         }
         self.nobody_waits_for_hours(server, end);
-        self.befalls(server, station::Event::CallsAreOver(end));
+        self.befalls(server, station::Event::AllCallsDropped(end));
     }
 
     /// A call breaks off. Its document has got through all the same when every page was
@@ -464,9 +464,11 @@ impl<O: Observer> Simulation<'_, O> {
         match call.kind {
             Kind::Outgoing => {
                 let to = self.faxes.get(call.job()).facsimile;
-                self.befalls(call.server, station::Event::DialEnded(to));
+                self.befalls(call.server, station::Event::OutboundCallEnded(to));
             }
-            Kind::Incoming => self.befalls(call.server, station::Event::CallerLeaves(call.job())),
+            Kind::Incoming => {
+                self.befalls(call.server, station::Event::InboundCallEnded(call.job()))
+            }
             _ => {}
         }
         call
@@ -533,7 +535,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// A line of this server's is idle: a document that waits only for its number may be next.
     pub(crate) fn numbers_want_line(&mut self, server: ServerId) {
-        if let Some(to) = self.deciding(server).station.numbers.wants_line() {
+        if let Some(to) = self.deciding(server).station.destinations.first_awaiting_line() {
             self.todo.push_back(Todo::NumberIsFree(server, to));
         }
     }

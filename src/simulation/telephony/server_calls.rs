@@ -25,8 +25,8 @@ impl<O: Observer> Simulation<'_, O> {
         {
             return None;
         }
-        let promises = &self.sites[to.index()].station.memory.promises;
-        let awaited = document.filter(|&job| promises.of(from, job).to_be_called);
+        let promises = &self.sites[to.index()].station.volatile.promises;
+        let awaited = document.filter(|&job| promises.get(from, job).to_be_called);
         let far_lines = &self.sites[to.index()].lines;
         let far_idle = if awaited.is_some() { far_lines.idle() } else { far_lines.spare() };
         if far_idle == 0 {
@@ -34,7 +34,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let line = self.sites[from.index()].lines.seize(now, token)?;
         if let Some(job) = awaited {
-            self.befalls(to, Event::PeerCalls(from, job));
+            self.befalls(to, Event::PeerCallAnswered(from, job));
         }
         let far_line = self.sites[to.index()].lines.seize_lowest(now, token);
         Some(((from, line), Far::Server(to, far_line)))

@@ -106,7 +106,7 @@ fn the_line_is_for_the_dial_of_that_job() {
     script.does(S15, Output::Dial { job: SENT, to: FAX });
     assert_eq!(script.told(), []);
     assert_eq!((script.run.sites[1].lines.busy(), script.run.sites[1].lines.spare()), (1, 0));
-    assert!(script.run.sites[1].station.memory.promises.is_empty());
+    assert!(script.run.sites[1].station.volatile.promises.is_empty());
 }
 
 #[test]

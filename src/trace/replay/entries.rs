@@ -58,7 +58,7 @@ impl Before {
         });
         let sites = world.sites().iter().enumerate();
         let set_aside = sites.flat_map(|(id, site)| {
-            let promises = site.station.memory.promises.all();
+            let promises = site.station.volatile.promises.all();
             promises.map(move |(asker, job, _)| (ServerId::from(id), asker, job))
         });
         Self { jobs: jobs.collect(), set_aside: set_aside.collect_by_insertion() }
@@ -311,7 +311,7 @@ impl<'s> Entries<'s> {
         }
         for (id, site) in world.sites().iter().enumerate() {
             let server = ServerId::from(id);
-            for (asker, job, what) in site.station.memory.promises.all() {
+            for (asker, job, what) in site.station.volatile.promises.all() {
                 if !before.set_aside.contains(&(server, asker, job)) {
                     let has =
                         [(what.room > Octets::ZERO, Part::Storage), (what.lines() > 0, Part::Line)];

@@ -81,7 +81,7 @@ pub(super) fn left_behind(world: &World) -> Option<String> {
     let nobody_waits = gone(world) == 0 && !world.job_ids().any(waits);
     for (number, site) in world.sites().iter().enumerate().filter(|(_, site)| site.is_up()) {
         let view = site.logic().view();
-        if let Some((asker, job, what)) = site.station.memory.promises.all().next() {
+        if let Some((asker, job, what)) = site.station.volatile.promises.all().next() {
             let (pages, lines) = (what.room.get(), what.lines());
             let what = format!("{} and {}", counted(pages, "page"), counted(lines, "line"));
             return Some(format!(

@@ -10,9 +10,9 @@
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Assumptions, Node, Timer};
-use crate::station::Promise;
+use crate::station::Reservation;
 use crate::verify::wording::counted;
-use crate::verify::world::{Journey, Mail, Parcel, Tie, World};
+use crate::verify::world::{Journey, Mail, Parcel, TransferKey, World};
 
 /// Checks only protocols that promise this. The rules of the patent's text, for instance, wait for
 /// parts of their own without a timer.
@@ -46,13 +46,13 @@ fn jobs(world: &World, id: ServerId) -> Option<String> {
 
 fn set_aside(world: &World, id: ServerId) -> Option<String> {
     let site = &world.sites()[id.index()];
-    let ends = |&(asker, job, _): &(ServerId, JobId, Promise)| {
-        let is_its = |tie: Tie| (tie.from, tie.to, tie.job) == (asker, id, job);
-        site.station.memory.timers.contains_key(&Timer::Lease { asker, job })
+    let ends = |&(asker, job, _): &(ServerId, JobId, Reservation)| {
+        let is_its = |tie: TransferKey| (tie.from, tie.to, tie.job) == (asker, id, job);
+        site.station.volatile.timers.contains_key(&Timer::Lease { asker, job })
             || site.station.storage.has(job)
             || world.transfers().iter().any(|transfer| transfer.begun && is_its(transfer.tie))
     };
-    let (asker, job, _) = site.station.memory.promises.all().find(|promise| !ends(promise))?;
+    let (asker, job, _) = site.station.volatile.promises.all().find(|promise| !ends(promise))?;
     Some(format!(
         "s{} holds a reservation for s{}'s job {} that never expires",
         id.0, asker.0, job.0
@@ -68,7 +68,7 @@ fn peers(world: &World, id: ServerId) -> Option<String> {
         world.is_queue(id) && heartbeat.is_some_and(|it| site.logic().heeds(peer, &it))
     };
     let is_watched =
-        |peer| site.station.memory.timers.contains_key(&Timer::Silence(peer)) || is_unheard(peer);
+        |peer| site.station.volatile.timers.contains_key(&Timer::Silence(peer)) || is_unheard(peer);
     let unwatched = others.into_iter().find(|&peer| !is_watched(peer));
     unwatched.map(|peer| format!("s{} has no heartbeat timeout for s{}", id.0, peer.0))
 }
@@ -76,7 +76,7 @@ fn peers(world: &World, id: ServerId) -> Option<String> {
 /// Whether a job's wait at this server has an end.
 fn has_an_end(world: &World, id: ServerId, job: JobId) -> bool {
     let site = &world.sites()[id.index()];
-    let is_moving = |tie: Tie| tie.job == job && (tie.from == id || tie.to == id);
+    let is_moving = |tie: TransferKey| tie.job == job && (tie.from == id || tie.to == id);
     let is_told = match &world.job(job).journey {
         Journey::Incoming { told, .. } => !told.is_empty(),
         Journey::Outgoing { .. } => false,
@@ -88,11 +88,11 @@ fn has_an_end(world: &World, id: ServerId, job: JobId) -> bool {
     };
     is_told
         || world.job(job).call_at(id).is_some()
-        || site.station.memory.timers.keys().any(|timer| timer.job() == Some(job))
+        || site.station.volatile.timers.keys().any(|timer| timer.job() == Some(job))
         || site.diagnoses.iter().any(|diagnosis| diagnosis.subject.job() == Some(job))
         || site.coding.contains(&job)
-        || site.station.waits_for_image(job)
-        || site.station.numbers.has(job)
+        || site.station.is_waiting_for_image(job)
+        || site.station.destinations.has(job)
         || site.calls.contains_key(&job)
         || world.transfers().iter().any(|transfer| is_moving(transfer.tie))
         || world.queue().is_some() && world.mail().iter().any(is_word)

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{Diagnosis, Tie};
+use super::{Diagnosis, TransferKey};
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, Timer};
 
@@ -54,15 +54,15 @@ pub enum Action {
     /// A message will come twice.
     Double(Mail),
     /// A document begins to come.
-    Begin(Tie),
+    Begin(TransferKey),
     /// The receiver gets a page that the sender relays.
-    Pass(Tie),
+    Pass(TransferKey),
     /// A document has arrived completely.
-    Carry(Tie),
+    Carry(TransferKey),
     /// The transfer of a document breaks.
-    Break(Tie),
+    Break(TransferKey),
     /// The sender learns that its document's receiver has stopped.
-    LearnBroken(Tie),
+    LearnBroken(TransferKey),
     /// A diagnosis is done.
     Diagnose(ServerId, Diagnosis),
     /// A diagnosis for a peer in trouble is done, and the server keeps its idle lines for its own clients.
@@ -249,7 +249,7 @@ impl fmt::Display for Mail {
     }
 }
 
-impl fmt::Display for Tie {
+impl fmt::Display for TransferKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { from, to, job, round, purpose } = *self;
         write!(f, "{} > {} ", server(from), server(to))?;

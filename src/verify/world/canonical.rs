@@ -38,7 +38,7 @@ impl World {
         let up = || self.sites.iter().enumerate().filter(|&(id, _)| self.is_responsive(id.into()));
         let mut heeded = SmallVec::new();
         for (id, site) in
-            up().filter(|(_, site)| site.station.memory.timers.contains_key(&Timer::Heartbeat))
+            up().filter(|(_, site)| site.station.volatile.timers.contains_key(&Timer::Heartbeat))
         {
             let Some(message) = site.logic().heartbeat() else { continue };
             let from = ServerId::from(id);

@@ -1,8 +1,8 @@
 //! What can happen next, and whether a given action can.
 
 use super::{
-    Action, Call, Client, Diagnosis, Journey, Mail, NUMBER, PAUSE, Page, Parcel, Stage, State, Tie,
-    Transfer, World, size,
+    Action, Call, Client, Diagnosis, Journey, Mail, NUMBER, PAUSE, PageState, Parcel, Stage, State,
+    Transfer, TransferKey, World, size,
 };
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{About, CallEnd, DiagnosisReason, Message, Node, Part};
@@ -92,7 +92,7 @@ impl World {
             self.add(actions, candidates);
         }
         actions.extend(site.coding.iter().map(|&job| Action::Code(id, job)));
-        if let Some(job) = site.station.numbers.first(NUMBER) {
+        if let Some(job) = site.station.destinations.first(NUMBER) {
             self.add(actions, [Action::Dial(id, job)]);
         }
         for &job in site.calls.keys() {
@@ -102,7 +102,7 @@ impl World {
             }
         }
         actions.extend(site.probes.iter().map(|&peer| Action::Probe(id, peer)));
-        actions.extend(site.station.memory.timers.keys().map(|&timer| Action::Elapse(id, timer)));
+        actions.extend(site.station.volatile.timers.keys().map(|&timer| Action::Elapse(id, timer)));
         self.add(actions, [Action::Stop(id), Action::Restart(id), Action::Die(id)]);
         for part in PARTS {
             self.add(actions, [Action::Fail(id, part), Action::Repair(id, part)]);
@@ -161,8 +161,8 @@ impl World {
             Action::KeepLines(id, diagnosis) => self.can_keep_lines(id, &diagnosis),
             Action::Dial(id, job) => {
                 let site = self.site(id);
-                site.station.numbers.calls(NUMBER) == 0
-                    && site.station.numbers.first(NUMBER) == Some(job)
+                site.station.destinations.calls(NUMBER) == 0
+                    && site.station.destinations.first(NUMBER) == Some(job)
             }
             Action::Code(id, job) => self.site(id).coding.contains(&job),
             Action::Confirm(id, job) => self.site(id).calls.get(&job) == Some(&false),
@@ -174,7 +174,7 @@ impl World {
                 CallEnd::NotDialled | CallEnd::UnitFailed | CallEnd::Unconfirmed => false,
             },
             Action::Probe(id, peer) => self.site(id).probes.contains(&peer),
-            Action::Elapse(id, timer) => self.site(id).station.memory.timers.contains_key(&timer),
+            Action::Elapse(id, timer) => self.site(id).station.volatile.timers.contains_key(&timer),
             Action::Stop(id) => self.budget.stops > 0 && self.site(id).is_up(),
             Action::StopWithin(id, _) => self.can_stop_within(id),
             Action::Restart(id) => self.site(id).state == State::Down,
@@ -237,7 +237,7 @@ impl World {
         is_for_peer
             && diagnosis.parts.has(Part::Line)
             && site.diagnoses.contains(diagnosis)
-            && site.station.memory.lines_to_promise(self.free_lines(id)) > 0
+            && site.station.volatile.reservable_lines(self.free_lines(id)) > 0
     }
 
     fn can_call(&self, id: JobId) -> bool {
@@ -261,7 +261,7 @@ impl World {
         self.mail.binary_search(mail).is_ok()
     }
 
-    pub(super) fn transfer(&self, tie: Tie) -> Option<&Transfer> {
+    pub(super) fn transfer(&self, tie: TransferKey) -> Option<&Transfer> {
         self.transfers.iter().find(|transfer| transfer.tie == tie)
     }
 
@@ -287,13 +287,13 @@ impl World {
 
     /// What has still to come of a document so that so many of its pages are there.
     pub(super) fn missing(&self, transfer: &Transfer, pages: u32) -> Octets {
-        let Tie { from, to, job, .. } = transfer.tie;
+        let TransferKey { from, to, job, .. } = transfer.tie;
         let needed = self.room_needed(to, job, transfer.is_coded()).min(size(pages));
         needed.saturating_sub(self.site(to).station.storage.come((job, Some(from))))
     }
 
     fn takes(&self, transfer: &Transfer, pages: u32) -> bool {
-        let Tie { from, to, job, .. } = transfer.tie;
+        let TransferKey { from, to, job, .. } = transfer.tie;
         self.has_room(to, (job, Some(from)), self.missing(transfer, pages))
     }
 
@@ -303,8 +303,9 @@ impl World {
 
     /// Whether the next relayed page can come.
     fn can_pass(&self, transfer: &Transfer) -> bool {
-        let Tie { from, job, .. } = transfer.tie;
-        let relaying = matches!(self.site(from).station.page(job), Some(Page::Relaying { .. }));
+        let TransferKey { from, job, .. } = transfer.tie;
+        let relaying =
+            matches!(self.site(from).station.page_state(job), Some(PageState::Relaying { .. }));
         transfer.begun
             && !transfer.broken
             && relaying

@@ -7,7 +7,7 @@ use smallvec::SmallVec;
 use super::{Job, Journey, NUMBER, Transfer, World};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Act, Output, Purpose};
-use crate::station::{Deed, Document, Event, Surroundings};
+use crate::station::{DocumentInfo, Environment, Event, StationEffect};
 use crate::systems::Rules;
 use crate::units::Octets;
 
@@ -30,7 +30,7 @@ impl World {
     ) {
         let (mut store, mut whole) = (None, SmallVec::new());
         // Only a page that waits depends on these.
-        if self.site(server).station.holds_a_caller() {
+        if self.site(server).station.has_pending_page() {
             store = self.queue().map(|store| self.room_in_store(store));
             whole.extend(self.job_ids().filter(|&id| self.pages(server, id) == self.job(id).pages));
         }
@@ -51,7 +51,7 @@ impl World {
             outputs,
             choose,
         };
-        Arc::make_mut(&mut sites[server.index()]).station.take(event, &mut around);
+        Arc::make_mut(&mut sites[server.index()]).station.handle_event(event, &mut around);
         for &deed in &*deeds {
             self.does(server, deed);
         }
@@ -69,23 +69,23 @@ struct Around<'a> {
     store: Option<Octets>,
     /// The documents of which the server has every page.
     whole: SmallVec<[JobId; 4]>,
-    deeds: &'a mut SmallVec<[Deed; 4]>,
+    deeds: &'a mut SmallVec<[StationEffect; 4]>,
     outputs: &'a mut Outputs,
     choose: &'a mut dyn FnMut(u32) -> u32,
 }
 
-impl Surroundings for Around<'_> {
-    type Key = ();
-    type Hold = ();
-    const HEADER: Octets = Octets::ZERO;
+impl Environment for Around<'_> {
+    type TimerKey = ();
+    type JobHandle = ();
+    const HEADER_SIZE: Octets = Octets::ZERO;
     // So a storage for one page can promise room for one.
-    const ROUNDING: Octets = Octets::new(1);
+    const SIZE_ROUNDING: Octets = Octets::new(1);
 
-    fn put(&mut self, deed: Deed) {
+    fn push_effect(&mut self, deed: StationEffect) {
         self.deeds.push(deed);
     }
 
-    fn decides(&mut self, act: Act) {
+    fn queue_output(&mut self, act: Act) {
         if let Act::At(_, output) = act {
             self.outputs.push(output);
         }
@@ -99,11 +99,11 @@ impl Surroundings for Around<'_> {
         self.server
     }
 
-    fn hold(&self, _: JobId) {}
+    fn job_handle(&self, _: JobId) {}
 
-    fn document(&self, id: JobId) -> Document {
+    fn document(&self, id: JobId) -> DocumentInfo {
         let job = &self.jobs[id.index() - 1];
-        Document {
+        DocumentInfo {
             image: job.image,
             is_shared: self.jobs.iter().filter(|other| other.image == job.image).count() > 1,
             is_outgoing: matches!(job.journey, Journey::Outgoing { .. }),
@@ -117,12 +117,12 @@ impl Surroundings for Around<'_> {
         self.whole.contains(&job)
     }
 
-    fn hands_over(&self, job: JobId) -> bool {
+    fn is_handing_over(&self, job: JobId) -> bool {
         let mut ties = self.transfers.iter().map(|transfer| transfer.tie);
         ties.any(|tie| (tie.from, tie.job) == (self.server, job) && tie.purpose != Purpose::Mirror)
     }
 
-    fn room_in_store(&self) -> Option<Octets> {
+    fn shared_store_space(&self) -> Option<Octets> {
         self.store
     }
 

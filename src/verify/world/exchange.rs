@@ -92,8 +92,8 @@ impl World {
             view.asking,
             view.promised,
             site.station.storage.jobs().count(),
-            site.station.memory.promises.len(),
-            site.station.memory.timers.len(),
+            site.station.volatile.promises.len(),
+            site.station.volatile.timers.len(),
             site.diagnoses.len(),
             site.coding.len(),
             site.calls.len(),
@@ -160,7 +160,7 @@ fn of_message(message: &mut Message, name: &impl Fn(ServerId) -> ServerId) {
 
 impl Site {
     fn rename(&mut self, name: &impl Fn(ServerId) -> ServerId) {
-        self.station.rename(name);
+        self.station.remap_servers(name);
         self.probes = self.probes.iter().map(|&peer| name(peer)).collect_by_insertion();
         for Diagnosis { subject, .. } in &mut self.diagnoses {
             if let DiagnosisReason::Peer { asker, .. } = subject {

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use super::{Client, PAUSE, Site, State, Tie, World};
+use super::{Client, PAUSE, Site, State, TransferKey, World};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Input, Node, Part};
 use crate::station::Event;
@@ -20,7 +20,7 @@ impl World {
         site.coding.clear();
         site.probes.clear();
         self.todo.retain(|&(server, _)| server != id);
-        self.befalls(id, Event::Stops);
+        self.befalls(id, Event::Stopped);
         self.submissions_fail(id);
         let stopped = Node::Server(id);
         self.mail.retain(|mail| mail.to != stopped && !(mail.from == stopped && mail.is_image()));
@@ -54,7 +54,7 @@ impl World {
         let site = self.site_mut(id);
         site.state = State::Up;
         let (congested, draining) = (site.congested, site.draining);
-        self.befalls(id, Event::Starts { congested, draining });
+        self.befalls(id, Event::Restarted { congested, draining });
     }
 
     pub(super) fn die(&mut self, id: ServerId) {
@@ -65,14 +65,16 @@ impl World {
         logic.begin_anew();
         let site = Site::new(logic, None, self.site(id).station.storage.capacity());
         self.sites[id.index()] = Arc::new(Site { state: State::Gone, ..site });
-        self.befalls(id, Event::Stops);
+        self.befalls(id, Event::Stopped);
     }
 
     /// Nothing of what was coming to this server is kept.
     fn drop_incoming(&mut self, id: ServerId) {
-        for Tie { from, to, job, .. } in self.transfers.iter().map(|t| t.tie).collect::<Vec<_>>() {
+        for TransferKey { from, to, job, .. } in
+            self.transfers.iter().map(|t| t.tie).collect::<Vec<_>>()
+        {
             if to == id {
-                self.befalls(id, Event::BrokeOff((job, Some(from))));
+                self.befalls(id, Event::TransferAborted((job, Some(from))));
             }
         }
     }
@@ -83,7 +85,7 @@ impl World {
         self.drop_incoming(id);
         let stored = self.site(id).station.storage.jobs().map(|job| (job, self.pages(id, job)));
         let stored: Vec<(JobId, u32)> = stored.collect();
-        self.befalls(id, Event::StorageFails);
+        self.befalls(id, Event::StorageFailed);
         let queue = self.queue();
         for (job, pages) in stored {
             let is_kept = queue.is_some_and(|queue| queue != id && self.pages(queue, job) == pages);
@@ -104,7 +106,7 @@ impl World {
                 let site = self.site_mut(id);
                 site.imaging_works = false;
                 let jobs = Vec::from_iter(std::mem::take(&mut site.coding));
-                self.befalls(id, Event::ImagingFails(&jobs));
+                self.befalls(id, Event::ImagingFailed(&jobs));
             }
             PAUSE => self.pause(id),
         }
@@ -120,14 +122,14 @@ impl World {
 
     fn unit_fails(&mut self, id: ServerId) {
         self.budget.failures -= 1;
-        self.befalls(id, Event::UnitFails);
+        self.befalls(id, Event::UnitFailed);
         self.break_transfers(|tie, in_call| in_call && (tie.from == id || tie.to == id));
     }
 
     pub(super) fn repair(&mut self, id: ServerId, part: Part) {
         match part {
-            Part::Storage => self.befalls(id, Event::StorageWorks),
-            Part::Unit => self.befalls(id, Event::UnitWorks),
+            Part::Storage => self.befalls(id, Event::StorageRepaired),
+            Part::Unit => self.befalls(id, Event::UnitRepaired),
             Part::Imaging => {
                 self.site_mut(id).imaging_works = true;
                 self.give(id, Input::Usable(Part::Imaging));

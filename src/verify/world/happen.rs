@@ -2,13 +2,13 @@
 //! follow. Failures and repairs are in `faults`.
 
 use super::{
-    Action, Call, Client, Diagnosis, Job, Journey, Mail, NUMBER, Parcel, Stage, State, Tie, World,
-    size,
+    Action, Call, Client, Diagnosis, Job, Journey, Mail, NUMBER, Parcel, Stage, State, TransferKey,
+    World, size,
 };
 
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{CallEnd, Header, Input, Message, Node, Part, Request, Timer};
-use crate::station::{self, Event, Readings};
+use crate::station::{self, Event, ResourceReadings};
 use crate::units::Octets;
 
 impl World {
@@ -60,7 +60,7 @@ impl World {
             Action::Code(server, job) => self.image_is_coded(server, job),
             Action::Dial(server, job) => {
                 self.has_what_it_calls_for(server, job);
-                self.befalls(server, Event::NumberIsFree(NUMBER));
+                self.befalls(server, Event::DestinationAvailable(NUMBER));
             }
             Action::Confirm(server, job) => {
                 self.site_mut(server).calls.insert(job, true);
@@ -79,7 +79,7 @@ impl World {
                 if let Timer::Redial(job) = timer {
                     self.dials.is_due(job);
                 }
-                self.befalls(server, Event::Elapsed(timer));
+                self.befalls(server, Event::TimerElapsed(timer));
             }
             Action::Stop(server) => {
                 self.budget.stops -= 1;
@@ -114,9 +114,9 @@ impl World {
     fn image_is_coded(&mut self, server: ServerId, job: JobId) {
         self.site_mut(server).coding.remove(&job);
         if let Job { journey: Journey::Outgoing { .. }, pages, .. } = *self.job(job) {
-            self.befalls(server, Event::Recoded(job, size(pages)));
+            self.befalls(server, Event::ImageReplaced(job, size(pages)));
         }
-        self.befalls(server, Event::Coded(job));
+        self.befalls(server, Event::Encoded(job));
     }
 
     fn submit(&mut self, id: JobId, to: ServerId) {
@@ -153,8 +153,8 @@ impl World {
         }
         self.dials.reset(id, to);
         let octets = self.room_needed(to, id, false);
-        self.befalls(to, Event::Comes((id, None), octets));
-        self.befalls(to, Event::Whole { document: (id, None), is_coded: false });
+        self.befalls(to, Event::ChunkReceived((id, None), octets));
+        self.befalls(to, Event::TransferComplete { document: (id, None), is_encoded: false });
         if at_once {
             self.terminal_looks(id, to);
         }
@@ -181,13 +181,13 @@ impl World {
         {
             call.stage = Stage::Holding;
             let (server, last) = (call.server, *confirmed + 1 == pages);
-            self.befalls(server, Event::Page { job: id, octets: size(1), last });
+            self.befalls(server, Event::PageReceived { job: id, octets: size(1), last });
         }
     }
 
     pub(super) fn incoming_call_ends(&mut self, job: JobId, end: CallEnd) {
         if let Some(Call { server, .. }) = self.job_mut(job).call().and_then(Option::take) {
-            self.befalls(server, Event::CallerLeaves(job));
+            self.befalls(server, Event::InboundCallEnded(job));
             if end == CallEnd::Complete {
                 self.terminal_looks(job, server);
             }
@@ -209,7 +209,7 @@ impl World {
     pub(super) fn dialled_call_ends(&mut self, server: ServerId, job: JobId, end: CallEnd) {
         if let Some(confirmed) = self.site_mut(server).calls.remove(&job) {
             let end = if confirmed { CallEnd::Complete } else { end };
-            self.befalls(server, Event::DialEnded(NUMBER));
+            self.befalls(server, Event::OutboundCallEnded(NUMBER));
             self.give(server, Input::CallEnded { job, end });
             self.line_is_idle(server);
         }
@@ -224,8 +224,8 @@ impl World {
     /// Room in the store is for the pages that wait at its servers, too.
     pub(super) fn room_is_free(&mut self, at: ServerId) {
         for server in (0..self.sites.len()).map(ServerId::from) {
-            if server == at || self.is_queue(at) && self.site(server).station.holds_a_caller() {
-                self.befalls(server, Event::RoomIsFree);
+            if server == at || self.is_queue(at) && self.site(server).station.has_pending_page() {
+                self.befalls(server, Event::SpaceAvailable);
             }
         }
     }
@@ -288,39 +288,39 @@ impl World {
         }
     }
 
-    fn begin(&mut self, tie: Tie) {
+    fn begin(&mut self, tie: TransferKey) {
         let pages = self.transfer(tie).map_or(0, |t| self.across(t));
         self.pages_come(tie, pages);
         if let Some(transfer) = self.transfers.iter_mut().find(|t| t.tie == tie) {
             transfer.begun = true;
         }
-        self.give(tie.to, tie.begins());
+        self.give(tie.to, tie.start_input());
     }
 
     /// The receiver has so many pages, which first use up the room that is set aside for them.
-    fn pages_come(&mut self, tie: Tie, pages: u32) {
-        let Tie { from, to, job, .. } = tie;
+    fn pages_come(&mut self, tie: TransferKey, pages: u32) {
+        let TransferKey { from, to, job, .. } = tie;
         let octets = self.transfer(tie).map_or(Octets::ZERO, |t| self.missing(t, pages));
         if let Some(transfer) = self.transfers.iter_mut().find(|t| t.tie == tie) {
             transfer.pages = pages;
         }
-        self.befalls(to, Event::Comes((job, Some(from)), octets));
+        self.befalls(to, Event::ChunkReceived((job, Some(from)), octets));
     }
 
     /// The receiver gets the page that waits at the sender.
-    fn pass(&mut self, tie: Tie) {
-        let Tie { from, job, .. } = tie;
+    fn pass(&mut self, tie: TransferKey) {
+        let TransferKey { from, job, .. } = tie;
         let Some(pages) = self.transfer(tie).map(|t| self.across(t) + 1) else { return };
         self.pages_come(tie, pages);
-        self.befalls(from, Event::PageLeaves(job));
-        self.befalls(from, Event::PageIsAcross(job));
+        self.befalls(from, Event::RelayStarted(job));
+        self.befalls(from, Event::RelayComplete(job));
         if pages == self.job(job).pages {
             self.carry(tie);
         }
     }
 
-    fn carry(&mut self, tie: Tie) {
-        let Tie { from, to, job, .. } = tie;
+    fn carry(&mut self, tie: TransferKey) {
+        let TransferKey { from, to, job, .. } = tie;
         if self.stops_before_input(to) {
             return;
         }
@@ -328,7 +328,10 @@ impl World {
         let transfer = self.transfer(tie).map(|t| (t.message, t.is_coded()));
         let Some((message, is_coded)) = transfer else { return };
         self.pages_come(tie, pages);
-        self.befalls(to, Event::Whole { document: (job, Some(from)), is_coded });
+        self.befalls(
+            to,
+            Event::TransferComplete { document: (job, Some(from)), is_encoded: is_coded },
+        );
         self.dials.reset(job, to);
         let ledger = self.job_mut(job);
         ledger.made_good = ledger.copies_lost > 0;
@@ -337,16 +340,16 @@ impl World {
     }
 
     /// Ends a transfer. It is `whole` if the document has arrived completely.
-    pub(super) fn end_transfer(&mut self, tie: Tie, whole: bool) {
+    pub(super) fn end_transfer(&mut self, tie: TransferKey, whole: bool) {
         let Some(at) = self.transfers.iter().position(|t| t.tie == tie) else { return };
         let transfer = self.transfers.remove(at);
-        let Tie { from, to, job, .. } = tie;
+        let TransferKey { from, to, job, .. } = tie;
         let begun = transfer.begun && !transfer.broken;
-        for (server, input) in tie.ends(begun, whole) {
+        for (server, input) in tie.end_inputs(begun, whole) {
             self.give(server, input);
         }
         if begun && !whole {
-            self.befalls(to, Event::BrokeOff((job, Some(from))));
+            self.befalls(to, Event::TransferAborted((job, Some(from))));
         }
         if !whole {
             self.hand_over_broke(from, job);
@@ -360,12 +363,12 @@ impl World {
     /// The sender's station hears of that, if its sessions tell.
     pub(super) fn hand_over_broke(&mut self, from: ServerId, job: JobId) {
         if self.rules.assumptions().sessions_tell {
-            self.befalls(from, Event::HandOverBroke(job));
+            self.befalls(from, Event::HandoverAborted(job));
         }
     }
 
     /// Breaks off the transfers for which `such` is true.
-    pub(super) fn break_transfers(&mut self, such: impl Fn(&Tie, bool) -> bool) {
+    pub(super) fn break_transfers(&mut self, such: impl Fn(&TransferKey, bool) -> bool) {
         let those = self.transfers.iter().filter(|t| !t.broken && such(&t.tie, t.in_call));
         for tie in those.map(|t| t.tie).collect::<Vec<_>>() {
             self.end_transfer(tie, false);
@@ -380,9 +383,14 @@ impl World {
             site.diagnoses.remove(at);
         }
         let (imaging_is_sound, lines_in_service) = (site.imaging_works, self.lines);
-        let diagnosis = station::Diagnosis { parts, subject, reserve: reserve.map(size) };
+        let diagnosis = station::DiagnosisRequest { parts, subject, reserve: reserve.map(size) };
         let withheld = if self.is_queue(id) { self.set_aside_in_store() } else { Octets::ZERO };
-        let readings = Readings { imaging_is_sound, lines_in_service, own_lines, withheld };
+        let readings = ResourceReadings {
+            imaging_is_healthy: imaging_is_sound,
+            lines_in_service,
+            client_only_lines: own_lines,
+            withheld_space: withheld,
+        };
         self.befalls(id, Event::Diagnosed(diagnosis, readings));
     }
 

@@ -28,6 +28,10 @@ mod within_step;
 
 pub(crate) use action::PAUSE;
 pub use action::{Action, Before, Kind, Mail, Parcel, TimerName};
+
+#[doc(hidden)]
+pub use crate::compat::verify_world::*;
+
 pub(in crate::verify) use dial_log::WrongCall;
 pub use job::{Call, Client, Job, Journey, Stage};
 pub use offered::Offered;
@@ -35,9 +39,9 @@ pub use setting::{Budget, Setting};
 use site::size;
 pub use site::{Diagnosis, Site, State};
 
-/// The former name of [`Promise`](crate::station::Promise).
-pub use crate::station::Promise as Reservation;
-pub use crate::station::{Page, Tie};
+/// The former name of [`Reservation`](crate::station::Reservation).
+pub use crate::station::Reservation;
+pub use crate::station::{PageState, TransferKey};
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -54,7 +58,7 @@ use crate::units::Octets;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Transfer {
     /// Who sends what to whom.
-    pub tie: Tie,
+    pub tie: TransferKey,
     /// The message that carries the document.
     pub message: Message,
     /// It goes in a call, which takes a line on both sides.
@@ -377,7 +381,7 @@ impl World {
 
     /// Lines of a server that are idle and promised to nobody.
     fn free_lines(&self, server: ServerId) -> u32 {
-        self.idle_lines(server).saturating_sub(self.site(server).station.memory.promises.lines())
+        self.idle_lines(server).saturating_sub(self.site(server).station.volatile.promises.lines())
     }
 
     /// Room that the store keeps free for nobody.

@@ -1,7 +1,8 @@
 //! Carries out the deeds of a station. What takes time waits for an action.
 
 use super::{
-    Call, Client, Diagnosis, Journey, Mail, NUMBER, Parcel, Stage, Tie, Transfer, World, size,
+    Call, Client, Diagnosis, Journey, Mail, NUMBER, Parcel, Stage, Transfer, TransferKey, World,
+    size,
 };
 use smallvec::SmallVec;
 
@@ -9,7 +10,7 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::{
     CallEnd, HandoverId, Input, Message, Node, Output, Purpose, Request, Timer, Way,
 };
-use crate::station::{self, Deed, Event};
+use crate::station::{self, Event, StationEffect};
 
 /// The hand-over that a document's header names.
 const fn hand_over(message: &Message) -> Option<(JobId, HandoverId, Purpose)> {
@@ -35,20 +36,20 @@ impl World {
         }
     }
 
-    pub(super) fn does(&mut self, server: ServerId, deed: Deed) {
+    pub(super) fn does(&mut self, server: ServerId, deed: StationEffect) {
         match deed {
-            Deed::Tell(server, input) => self.give(server, input),
-            Deed::TellFirst(input) => {
+            StationEffect::QueueInput(server, input) => self.give(server, input),
+            StationEffect::QueueInputFirst(input) => {
                 let is_news =
                     |it: &Input| matches!(it, Input::Unheard(_) | Input::Elapsed(Timer::Redial(_)));
                 let first = self.todo.iter().take_while(|(_, it)| is_news(it));
                 self.todo.insert(first.count(), (server, input));
             }
-            Deed::Note(output) => self.note(server, output),
-            Deed::Send { to: Node::Server(to), message, way } => {
+            StationEffect::Record(output) => self.note(server, output),
+            StationEffect::Send { to: Node::Server(to), message, medium: way } => {
                 self.send_to_server(server, to, message, way);
             }
-            Deed::Send { to, message, .. } => {
+            StationEffect::Send { to, message, .. } => {
                 if let (Message::Image { job, .. }, true) = (message, message.is_document())
                     && self.pages(server, job) != self.job(job).pages
                 {
@@ -57,63 +58,65 @@ impl World {
                 let parcel = Parcel::Message(message);
                 self.post(Mail { from: Node::Server(server), to, parcel });
             }
-            Deed::Abort { job, to } => {
+            StationEffect::Abort { job, to } => {
                 self.break_transfers(|tie, _| tie.from == server && tie.to == to && tie.job == job);
                 // The receiver may have stopped. Then the sender gives up before it learns that.
                 self.transfers.retain(|t| (t.tie.from, t.tie.to, t.tie.job) != (server, to, job));
                 self.hand_over_broke(server, job);
             }
-            Deed::Accept(job) => self.accept(server, job),
-            Deed::Refuse(job) => {
+            StationEffect::Accept(job) => self.accept(server, job),
+            StationEffect::Refuse(job) => {
                 if let Some(client) = self.job_mut(job).client()
                     && *client == Client::Sent(server)
                 {
                     *client = Client::Waits;
                 }
             }
-            Deed::Arm(timer, _) => self.befalls(server, Event::Armed(timer, ())),
-            Deed::Diagnose(station::Diagnosis { parts, subject, reserve }) => {
+            StationEffect::ArmTimer(timer, _) => self.befalls(server, Event::TimerArmed(timer, ())),
+            StationEffect::Diagnose(station::DiagnosisRequest { parts, subject, reserve }) => {
                 let reserve = reserve.map(|room| room.get() as u32);
                 self.site_mut(server).diagnoses.push(Diagnosis { parts, subject, reserve });
             }
-            Deed::Code(job) => _ = self.site_mut(server).coding.insert(job),
-            Deed::Promised { .. } => {
-                if self.site(server).station.memory.promises.lines() > self.idle_lines(server) {
+            StationEffect::Encode(job) => _ = self.site_mut(server).coding.insert(job),
+            StationEffect::Reserved { .. } => {
+                if self.site(server).station.volatile.promises.lines() > self.idle_lines(server) {
                     self.flaw = Some("more lines are reserved than are idle");
                 }
             }
-            Deed::FreesRoom => self.room_is_free(server),
-            Deed::Answer(job) => self.answer(server, job),
-            Deed::Confirm { job, is_safe: true } => self.confirm(server, job),
-            Deed::Confirm { .. } => {
+            StationEffect::SpaceFreed => self.room_is_free(server),
+            StationEffect::Answer(job) => self.answer(server, job),
+            StationEffect::Confirm { job, is_safe: true } => self.confirm(server, job),
+            StationEffect::Confirm { .. } => {
                 self.flaw = Some("a server confirms a page that is not stored anywhere");
             }
-            Deed::Call(job, _) => {
+            StationEffect::PlaceCall(job, _) => {
                 self.dials.call(job, server);
                 self.site_mut(server).calls.insert(job, false);
             }
-            Deed::NotDialled { .. } => self.site_mut(server).station.forget_wanted_line(NUMBER),
-            Deed::FreesLine => self.line_is_idle(server),
-            Deed::HangUp(job) => self.hang_up(server, job, CallEnd::Broken),
-            Deed::BreakCalls(end) => {
+            StationEffect::NotDialled { .. } => {
+                self.site_mut(server).station.clear_line_wait(NUMBER)
+            }
+            StationEffect::LineFreed => self.line_is_idle(server),
+            StationEffect::HangUp(job) => self.hang_up(server, job, CallEnd::Broken),
+            StationEffect::DropAllCalls(end) => {
                 self.job_ids().for_each(|job| self.hang_up(server, job, end));
-                self.befalls(server, Event::CallsAreOver(end));
+                self.befalls(server, Event::AllCallsDropped(end));
             }
             // What can happen next is read off the books.
-            Deed::Cancel(())
-            | Deed::Booked(_)
-            | Deed::Released { .. }
-            | Deed::Deleted(_)
-            | Deed::Dropped(_)
-            | Deed::Lost(_)
-            | Deed::WaitsForStore
-            | Deed::Stored(..)
-            | Deed::Relay(..)
-            | Deed::Holds(_)
-            | Deed::WaitsForNumber(_)
-            | Deed::Postpone(_)
-            | Deed::FreesNumber(_)
-            | Deed::DialsOn(..) => {}
+            StationEffect::CancelTimer(())
+            | StationEffect::UsageChanged(_)
+            | StationEffect::Released { .. }
+            | StationEffect::Deleted(_)
+            | StationEffect::PartialDeleted(_)
+            | StationEffect::Lost(_)
+            | StationEffect::SharedStoreFull
+            | StationEffect::PageStored(..)
+            | StationEffect::RelayPage(..)
+            | StationEffect::HoldCaller(_)
+            | StationEffect::QueuedForDestination(_)
+            | StationEffect::Postpone(_)
+            | StationEffect::DestinationFreed(_)
+            | StationEffect::DialNext(..) => {}
         }
     }
 
@@ -149,15 +152,16 @@ impl World {
             }
             let in_call = way == Way::Pstn && self.seize_both(from, to, job);
             let broken = !self.site(to).is_up();
-            let tie = Tie { from, to, job, round, purpose };
+            let tie = TransferKey { from, to, job, round, purpose };
             if self.transfer(tie).is_some() {
                 self.flaw = Some("a handover is started twice");
                 return;
             }
             // There is one way for a document between two servers.
-            let is_former = |other: &Tie| (other.from, other.to, other.job) == (from, to, job);
+            let is_former =
+                |other: &TransferKey| (other.from, other.to, other.job) == (from, to, job);
             let former = self.transfers.iter().map(|t| t.tie).filter(is_former);
-            for tie in former.collect::<SmallVec<[Tie; 2]>>() {
+            for tie in former.collect::<SmallVec<[TransferKey; 2]>>() {
                 self.end_transfer(tie, false);
             }
             self.transfers.push(Transfer { tie, message, in_call, begun: false, broken, pages: 0 });
@@ -176,8 +180,8 @@ impl World {
         if !can_call(from) || !can_call(to) || self.free_lines(from) == 0 {
             return false;
         }
-        if self.site(to).station.memory.promises.of(from, job).to_be_called {
-            self.befalls(to, Event::PeerCalls(from, job));
+        if self.site(to).station.volatile.promises.get(from, job).to_be_called {
+            self.befalls(to, Event::PeerCallAnswered(from, job));
         }
         self.free_lines(to) > 0
     }
@@ -266,7 +270,8 @@ impl World {
         let is_unsent = |t: &&Transfer| {
             (t.tie.from, t.tie.job) == (server, job) && t.pages < pages && !t.broken
         };
-        let unsent: Vec<Tie> = self.transfers.iter().filter(is_unsent).map(|t| t.tie).collect();
+        let unsent: Vec<TransferKey> =
+            self.transfers.iter().filter(is_unsent).map(|t| t.tie).collect();
         for tie in unsent {
             self.end_transfer(tie, false);
         }

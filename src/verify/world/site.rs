@@ -97,7 +97,7 @@ impl Site {
 
     /// Whether it can take or make calls at all.
     pub const fn can_call(&self) -> bool {
-        self.station.books().can_call()
+        self.station.state().can_call()
     }
 
     /// The real logic.

@@ -18,7 +18,8 @@ impl World {
         let storages_may_fail = self.budget.storages > 0;
         for id in (0..self.sites.len()).map(ServerId::from) {
             let site = self.site(id);
-            if site.state == State::Down && !storages_may_fail && !site.station.has_news() {
+            if site.state == State::Down && !storages_may_fail && !site.station.has_pending_inputs()
+            {
                 self.forget_before_restart(id);
             }
             while let Some(peer) = self.need_not_be_known(id) {

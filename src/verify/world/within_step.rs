@@ -65,7 +65,7 @@ impl World {
             return false;
         }
         for job in accepted {
-            self.befalls(server, Event::Unheard(job));
+            self.befalls(server, Event::AcceptInterrupted(job));
         }
         let others: SmallVec<[Output; 8]> = outputs.drain(done..).collect();
         for output in others {

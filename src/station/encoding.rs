@@ -1,0 +1,121 @@
+//! Tracks the images being encoded. An image that several documents share is encoded once, for all
+//! jobs that request it in the meantime.
+
+use std::collections::BTreeMap;
+
+use smallvec::SmallVec;
+
+use super::{DocumentInfo, Environment, EventContext, ServerState, StationEffect};
+use crate::ids::JobId;
+use crate::protocol::Input;
+use crate::units::Octets;
+
+/// For each image being encoded, the other jobs that are waiting for the result. Cleared when the
+/// server crashes.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct PendingEncodings<J = JobId>(BTreeMap<JobId, SmallVec<[J; 4]>>);
+
+impl<J> Default for PendingEncodings<J> {
+    fn default() -> Self {
+        Self(BTreeMap::new())
+    }
+}
+
+impl<J> PendingEncodings<J> {
+    /// Registers that `job` needs `image` encoded. Returns `true` if the caller must start the
+    /// encoding, and `false` if `job` was queued behind an encoding in progress.
+    pub fn request(&mut self, image: JobId, job: J) -> bool {
+        match self.0.get_mut(&image) {
+            Some(waiting) => waiting.push(job),
+            None => return self.0.insert(image, SmallVec::new()).is_none(),
+        }
+        false
+    }
+
+    /// Ends the encoding of `image`, whether it succeeded or failed. Returns the jobs that were
+    /// waiting for it.
+    pub fn finish(&mut self, image: JobId) -> SmallVec<[J; 4]> {
+        self.0.remove(&image).unwrap_or_default()
+    }
+}
+
+impl PendingEncodings {
+    /// Returns whether `job` is waiting for an image that is being encoded for another job.
+    pub fn has(&self, job: JobId) -> bool {
+        self.0.values().any(|waiting| waiting.contains(&job))
+    }
+}
+
+impl<K, H> ServerState<K, H> {
+    /// Returns whether `job` is waiting for an image that is being encoded for another job.
+    pub(crate) fn is_waiting_for_image(&self, job: JobId) -> bool {
+        self.encodings.0.values().flatten().any(|(waiting, _)| *waiting == job)
+    }
+}
+
+impl<W: Environment> EventContext<'_, W> {
+    /// Encodes the job's document, unless its shared image is already encoded or being encoded. If
+    /// `is_encoded` is `None`, the server's own storage is consulted.
+    pub(super) fn encode(&mut self, job: JobId, is_encoded: Option<bool>) {
+        let DocumentInfo { image, is_shared, is_outgoing, .. } = self.env.document(job);
+        // Inbound images are decoded separately for each terminal.
+        let shares_encoding = is_shared && is_outgoing;
+        if !self.env.imaging_works() {
+            self.notify_node(Input::CodingFailed(job));
+        } else if shares_encoding
+            && is_encoded.unwrap_or_else(|| self.state.storage.is_coded(image))
+        {
+            self.notify_node(Input::Coded(job));
+        } else if !shares_encoding
+            || self.state.encodings.request(image, (job, self.env.job_handle(job)))
+        {
+            self.emit(StationEffect::Encode(job));
+        }
+    }
+
+    pub(super) fn on_image_replaced(&mut self, job: JobId, octets: Octets) {
+        let (image, storage) = (self.env.document(job).image, &mut self.state.storage);
+        let image_owner = storage.keeper(image, job);
+        storage.codes(image);
+        if storage.has(image_owner) && storage.fits_in_place(image_owner, octets) {
+            storage.replace(image_owner, octets);
+            self.emit(StationEffect::UsageChanged(image_owner));
+            self.emit(StationEffect::SpaceFreed);
+        }
+    }
+
+    /// Notifies the node of the result for `jobs`, and then for the jobs that were waiting for the
+    /// same images.
+    pub(super) fn on_encoding_ended(
+        &mut self,
+        jobs: &[JobId],
+        make_input: impl Fn(JobId) -> Input,
+    ) {
+        for &job in jobs {
+            self.notify_node(make_input(job));
+        }
+        for &job in jobs {
+            let DocumentInfo { image, is_shared, is_outgoing, .. } = self.env.document(job);
+            if is_shared && is_outgoing {
+                for (other, _) in self.state.encodings.finish(image) {
+                    self.notify_node(make_input(other));
+                }
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn concurrent_requests_share_one_encoding() {
+        let [image, other, third] = [1, 2, 3].map(JobId);
+        let mut encodings = PendingEncodings::default();
+        assert!(encodings.request(image, image) && !encodings.request(image, other));
+        assert!(encodings.request(third, third), "a different image is encoded separately");
+        assert_eq!(encodings.finish(image)[..], [other]);
+        assert!(encodings.finish(image).is_empty() && encodings.request(image, other));
+    }
+}

@@ -1,0 +1,231 @@
+//! Resources that a server has reserved for its peers' jobs: storage space, a line for sending the
+//! document, and a line for the call that hands the document over. Each reservation is for one job
+//! of one requester, and lasts until it is used or released, or the server crashes.
+
+use std::collections::BTreeMap;
+
+use super::Storage;
+use crate::ids::{JobId, ServerId};
+use crate::ordering::CollectByInsertion as _;
+use crate::protocol::About;
+use crate::units::Octets;
+
+/// The resources reserved for one job of a peer.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub struct Reservation {
+    /// Reserved storage space.
+    #[doc(alias = "space")]
+    pub room: Octets,
+    /// Whether an outbound line is reserved for sending the document.
+    pub to_dial: bool,
+    /// Whether an inbound line is reserved for the call that hands the document over.
+    pub to_be_called: bool,
+}
+
+impl Reservation {
+    /// Returns the number of reserved lines.
+    pub fn lines(self) -> u32 {
+        u32::from(self.to_dial) + u32::from(self.to_be_called)
+    }
+
+    /// Removes and returns the part of the reservation that concerns `topic`. When the peer repeats
+    /// a request, the new answer may reuse these resources.
+    #[must_use]
+    pub fn renew(&mut self, topic: About) -> Self {
+        let remaining = match topic {
+            About::LineUse => Self { to_be_called: false, ..*self },
+            About::Trouble(_) => Self { to_be_called: self.to_be_called, ..Self::default() },
+        };
+        let previous = std::mem::replace(self, remaining);
+        match topic {
+            About::LineUse => Self { to_be_called: previous.to_be_called, ..Self::default() },
+            About::Trouble(_) => Self { to_be_called: false, ..previous },
+        }
+    }
+
+    /// Adds `space` to the reservation and, if `line` is true, the kind of line that `topic` calls
+    /// for.
+    pub fn add(&mut self, topic: About, space: Octets, line: bool) {
+        self.room += space;
+        match topic {
+            About::LineUse => self.to_be_called |= line,
+            About::Trouble(_) => self.to_dial |= line,
+        }
+    }
+}
+
+/// All reservations of a server.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Reservations {
+    by_job: BTreeMap<(JobId, ServerId), Reservation>,
+    /// The total number of reserved lines.
+    lines: u32,
+}
+
+impl Reservations {
+    /// Applies `change` to the reservation for `job` of `requester`. An empty reservation is
+    /// removed.
+    pub fn change<R>(
+        &mut self,
+        requester: ServerId,
+        job: JobId,
+        change: impl FnOnce(&mut Reservation) -> R,
+    ) -> R {
+        let previous = self.get(requester, job);
+        let mut reservation = previous;
+        let result = change(&mut reservation);
+        self.lines = self.lines + reservation.lines() - previous.lines();
+        if reservation == Reservation::default() && previous != reservation {
+            self.by_job.remove(&(job, requester));
+        } else if previous != reservation {
+            self.by_job.insert((job, requester), reservation);
+        }
+        result
+    }
+
+    /// Drops all reserved space after a storage failure. Returns the job of each reservation that
+    /// became empty.
+    pub fn drop_space(&mut self) -> Vec<JobId> {
+        let mut emptied = Vec::new();
+        self.by_job.retain(|&(job, _), reservation| {
+            reservation.room = Octets::ZERO;
+            if reservation.lines() == 0 {
+                emptied.push(job);
+            }
+            reservation.lines() > 0
+        });
+        emptied
+    }
+
+    /// Releases the space of all these reservations in `storage`.
+    pub fn release_space(&self, storage: &mut Storage) {
+        for &(job, requester) in self.by_job.keys() {
+            storage.give_back(job, requester);
+        }
+    }
+
+    /// Returns the reservation for `job` of `requester`, which is empty if there is none.
+    pub fn get(&self, requester: ServerId, job: JobId) -> Reservation {
+        self.by_job.get(&(job, requester)).copied().unwrap_or_default()
+    }
+
+    fn for_job(&self, job: JobId) -> impl Iterator<Item = (&(JobId, ServerId), &Reservation)> {
+        self.by_job.range((job, ServerId(0))..=(job, ServerId(u32::MAX)))
+    }
+
+    /// Returns whether anything is reserved for `job`.
+    pub fn contains_job(&self, job: JobId) -> bool {
+        !self.by_job.is_empty() && self.for_job(job).next().is_some()
+    }
+
+    /// Returns the requester for which an outbound line is reserved to send `job`.
+    pub fn line_to_dial(&self, job: JobId) -> Option<ServerId> {
+        self.for_job(job)
+            .find(|(_, reservation)| reservation.to_dial)
+            .map(|(&(_, requester), _)| requester)
+    }
+
+    /// Consumes the outbound line reserved for sending `job`. Returns whether there was one.
+    pub fn use_line_to_dial(&mut self, job: JobId) -> bool {
+        let requester = self.line_to_dial(job);
+        requester.is_some_and(|requester| {
+            self.change(requester, job, |reservation| std::mem::take(&mut reservation.to_dial))
+        })
+    }
+
+    /// Consumes the inbound line reserved for the call in which `requester` hands `job` over.
+    /// Returns whether there was one.
+    pub fn use_line_to_be_called(&mut self, requester: ServerId, job: JobId) -> bool {
+        self.change(requester, job, |reservation| std::mem::take(&mut reservation.to_be_called))
+    }
+
+    /// Returns the total number of reserved lines.
+    pub fn lines(&self) -> u32 {
+        self.lines
+    }
+
+    /// Returns the total reserved space.
+    pub fn reserved_space(&self) -> Octets {
+        self.by_job.values().map(|reservation| reservation.room).sum()
+    }
+
+    /// Iterates over all reservations, each with its requester and job.
+    pub fn all(&self) -> impl Iterator<Item = (ServerId, JobId, Reservation)> {
+        self.by_job.iter().map(|(&(job, requester), &reservation)| (requester, job, reservation))
+    }
+
+    /// Returns the number of reservations.
+    pub fn len(&self) -> usize {
+        self.by_job.len()
+    }
+
+    /// Returns whether there are no reservations.
+    pub fn is_empty(&self) -> bool {
+        self.by_job.is_empty()
+    }
+
+    /// Returns a copy in which every server ID is replaced according to `map_id`.
+    #[must_use]
+    pub fn renamed(&self, map_id: &impl Fn(ServerId) -> ServerId) -> Self {
+        let entries =
+            self.all().map(|(requester, job, reservation)| ((job, map_id(requester)), reservation));
+        Self { by_job: entries.collect_by_insertion(), lines: self.lines }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::Part;
+
+    const REQUESTER: ServerId = ServerId(3);
+    const JOB: JobId = JobId(7);
+    const SHORTAGE: About = About::Trouble(Part::Line);
+
+    #[test]
+    fn renew_releases_only_the_resources_of_the_same_topic() {
+        let mut reservations = Reservations::default();
+        let space = Octets::new(40);
+        reservations.change(REQUESTER, JOB, |reservation| reservation.add(SHORTAGE, space, true));
+        reservations.change(REQUESTER, JOB, |reservation| {
+            reservation.add(About::LineUse, Octets::ZERO, true)
+        });
+        assert_eq!((reservations.lines(), reservations.reserved_space()), (2, space));
+        let call =
+            reservations.change(REQUESTER, JOB, |reservation| reservation.renew(About::LineUse));
+        assert_eq!((call.lines(), call.room), (1, Octets::ZERO));
+        let previous =
+            reservations.change(REQUESTER, JOB, |reservation| reservation.renew(SHORTAGE));
+        assert_eq!((previous.lines(), previous.room), (1, space));
+        assert!(reservations.is_empty(), "an empty reservation is removed");
+    }
+
+    #[test]
+    fn storage_failure_removes_only_reservations_without_a_line() {
+        let mut reservations = Reservations::default();
+        let space = Octets::new(40);
+        reservations.change(REQUESTER, JOB, |reservation| reservation.add(SHORTAGE, space, true));
+        reservations
+            .change(REQUESTER, JobId(8), |reservation| reservation.add(SHORTAGE, space, false));
+        assert_eq!(reservations.drop_space(), [JobId(8)]);
+        assert_eq!((reservations.lines(), reservations.reserved_space()), (1, Octets::ZERO));
+    }
+
+    #[test]
+    fn outbound_line_is_reserved_for_one_job() {
+        let mut reservations = Reservations::default();
+        reservations.change(REQUESTER, JOB, |reservation| {
+            reservation.add(About::LineUse, Octets::ZERO, true)
+        });
+        assert_eq!(reservations.line_to_dial(JOB), None, "only an inbound line is reserved");
+        reservations
+            .change(REQUESTER, JOB, |reservation| reservation.add(SHORTAGE, Octets::ZERO, true));
+        assert_eq!(
+            (reservations.line_to_dial(JOB), reservations.line_to_dial(JobId(8))),
+            (Some(REQUESTER), None)
+        );
+        let renamed = reservations.renamed(&|_| ServerId(4));
+        assert_eq!(renamed.line_to_dial(JOB), Some(ServerId(4)));
+    }
+}

@@ -1,0 +1,130 @@
+//! A server's volatile state: reservations and timers, which are lost in a crash.
+
+use std::collections::BTreeMap;
+
+use super::{Incoming, Reservation, Reservations, Storage};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::{About, Mutant, Timer};
+use crate::units::Octets;
+
+/// The state that a server keeps in memory rather than on disk, and loses in a crash. `K` is the
+/// key by which the driver identifies a timer.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub struct VolatileState<K = ()> {
+    /// Reservations for peers.
+    #[doc(alias = "reservations")]
+    pub promises: Reservations,
+    /// Armed timers.
+    pub timers: BTreeMap<Timer, K>,
+    /// An injected bug, used only to test the invariant checks.
+    mutant: Option<Mutant>,
+    /// Whether the next timer for a job will be dropped. Set only by
+    /// [`Mutant::TimerLostAtRestart`].
+    drop_next_timer: bool,
+}
+
+impl<K> Default for VolatileState<K> {
+    fn default() -> Self {
+        Self::with_mutant(None)
+    }
+}
+
+impl<K> VolatileState<K> {
+    /// Creates an empty state. `mutant` is a bug to inject.
+    pub(crate) fn with_mutant(mutant: Option<Mutant>) -> Self {
+        let (reservations, timers) = Default::default();
+        Self { promises: reservations, timers, mutant, drop_next_timer: false }
+    }
+
+    /// Clears the state, as a crash does, and returns the previous contents.
+    #[must_use]
+    pub fn crash(&mut self) -> Self {
+        let mut before = std::mem::replace(self, Self::with_mutant(self.mutant));
+        match self.mutant {
+            Some(Mutant::PromiseOutlivesStop) => {
+                self.promises = std::mem::take(&mut before.promises);
+            }
+            Some(Mutant::TimerLostAtRestart) => self.drop_next_timer = true,
+            _ => {}
+        }
+        before
+    }
+
+    /// Releases the part of a job's reservation that concerns `topic`, so that a new diagnosis for
+    /// `requester` can reuse it. Returns the released part.
+    pub fn renew(
+        &mut self,
+        storage: &mut Storage,
+        (requester, job): (ServerId, JobId),
+        topic: About,
+    ) -> Reservation {
+        let previous = self.promises.change(requester, job, |reservation| reservation.renew(topic));
+        if previous.room > Octets::ZERO {
+            storage.give_back(job, requester);
+        }
+        previous
+    }
+
+    /// Reserves `space` and, if `line` is true, a line for a job of `requester`.
+    pub fn reserve(
+        &mut self,
+        storage: &mut Storage,
+        (requester, job): (ServerId, JobId),
+        topic: About,
+        (space, line): (Octets, bool),
+    ) {
+        if space > Octets::ZERO {
+            storage.set_aside(job, requester, space);
+        }
+        self.promises.change(requester, job, |reservation| reservation.add(topic, space, line));
+    }
+
+    /// Releases the whole reservation for a job of `requester`, and returns it.
+    pub fn free(
+        &mut self,
+        storage: &mut Storage,
+        (requester, job): (ServerId, JobId),
+    ) -> Reservation {
+        storage.give_back(job, requester);
+        self.promises.change(requester, job, std::mem::take)
+    }
+
+    /// Records that another `octets` of `document` have arrived. The data uses up the document's
+    /// reserved space first.
+    pub fn receive_chunk(&mut self, storage: &mut Storage, document: Incoming, octets: Octets) {
+        storage.comes(document, octets);
+        self.sync_reserved_space(storage, document);
+    }
+
+    /// Records that `document` has arrived completely and needs no more space.
+    pub fn complete_transfer(&mut self, storage: &mut Storage, document: Incoming) {
+        storage.is_whole(document);
+        self.sync_reserved_space(storage, document);
+    }
+
+    fn sync_reserved_space(&mut self, storage: &Storage, (job, from): Incoming) {
+        if let Some(from) = from {
+            let remaining = storage.held_ready(job, from);
+            self.promises.change(from, job, |reservation| {
+                reservation.room = reservation.room.min(remaining)
+            });
+        }
+    }
+
+    /// Returns whether `timer` is dropped instead of being armed. Only a mutant drops timers.
+    pub(crate) const fn should_drop_timer(&mut self, timer: Timer) -> bool {
+        self.drop_next_timer
+            && timer.job().is_some()
+            && std::mem::replace(&mut self.drop_next_timer, false)
+    }
+
+    /// Returns the number of lines that can be reserved, given the number of unreserved `idle`
+    /// lines.
+    pub(crate) fn reservable_lines(&self, idle: u32) -> u32 {
+        match self.mutant {
+            Some(Mutant::LinePromisedTwice) => idle + self.promises.lines(),
+            _ => idle,
+        }
+    }
+}
