@@ -127,7 +127,7 @@ impl Server {
     fn knows_its_rounds(&self) -> bool {
         match &self.0 {
             Logic::Literal(_) => true,
-            Logic::Hardened(server) => server.knows_its_rounds(),
+            Logic::Hardened(server) => server.has_consistent_open_rounds(),
         }
     }
 
@@ -188,7 +188,7 @@ impl Protocol for Server {
     }
 
     fn timeless(rules: Rules) -> Rules {
-        rules.all_hardened().map_or(rules, |settings| settings.timeless().into())
+        rules.all_hardened().map_or(rules, |settings| settings.with_uniform_durations().into())
     }
 
     fn heartbeat(&self) -> Option<Message> {

@@ -67,11 +67,14 @@ settings! {
 impl From<hardened::Settings> for Rules {
     fn from(all: hardened::Settings) -> Self {
         static ALL: Mutex<BTreeSet<&hardened::AllSettings>> = Mutex::new(BTreeSet::new());
-        let known = all.known();
+        let known = all.public_subset();
         if hardened::Settings::from(known) == all {
             return Self::Hardened(known);
         }
-        Self::HardenedWith(for_good(&ALL, Box::new(hardened::AllSettings { known, all })))
+        Self::HardenedWith(for_good(
+            &ALL,
+            Box::new(hardened::AllSettings { public: known, complete: all }),
+        ))
     }
 }
 
@@ -96,9 +99,8 @@ impl Rules {
     /// The settings of the rules `hardened`, if it is these, as far as that type has fields for them.
     pub(crate) const fn hardened(&self) -> Option<&HardenedSettings> {
         match self {
-            Self::Hardened(known) | Self::HardenedWith(hardened::AllSettings { known, .. }) => {
-                Some(known)
-            }
+            Self::Hardened(known)
+            | Self::HardenedWith(hardened::AllSettings { public: known, .. }) => Some(known),
             _ => None,
         }
     }
@@ -107,7 +109,7 @@ impl Rules {
     pub(crate) fn all_hardened(&self) -> Option<hardened::Settings> {
         match self {
             Self::Hardened(known) => Some((*known).into()),
-            Self::HardenedWith(settings) => Some(settings.all),
+            Self::HardenedWith(settings) => Some(settings.complete),
             _ => None,
         }
     }
@@ -117,7 +119,7 @@ impl Rules {
     pub const fn assumptions(&self) -> Assumptions {
         let is_literal = matches!(self, Self::Conventional | Self::Seed(_));
         let (heartbeat, copies, at_most_once, names_matter) = match self {
-            Self::Hardened(it) | Self::HardenedWith(hardened::AllSettings { known: it, .. }) => {
+            Self::Hardened(it) | Self::HardenedWith(hardened::AllSettings { public: it, .. }) => {
                 let HardenedSettings { copies, delivery, choose, heartbeat, misses, .. } = it;
                 let has_order = *copies > 1 || !matches!(choose, Choose::MostFree);
                 let at_most_once = matches!(delivery, Delivery::AtMostOnce);
@@ -145,7 +147,7 @@ impl Rules {
             takes_back_dials: is_hardened,
             refers_clients: is_hardened,
             result_ends_upload: is_hardened,
-            accepts_one_copy: matches!(self, Self::HardenedWith(it) if it.all.accept_one_copy),
+            accepts_one_copy: matches!(self, Self::HardenedWith(it) if it.complete.accept_one_copy),
             guarantees: if is_hardened { Guarantees::ALL } else { Guarantees::NONE },
             ..Assumptions::DEFAULT
         }

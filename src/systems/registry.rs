@@ -160,7 +160,7 @@ impl Rules {
     #[must_use]
     pub fn timeless(self) -> Self {
         if let Some(settings) = self.all_hardened() {
-            return Servers::from(settings.timeless()).into();
+            return Servers::from(settings.with_uniform_durations()).into();
         }
         match self {
             Self::SharedQueue(settings) => {

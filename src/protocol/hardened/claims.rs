@@ -1,8 +1,8 @@
-//! Claims: the mirror that takes over a dead server's job asks all living peers who works on it. The helper goes on, and
-//! reports to the mirror from then on.
+//! Claims (**u**). A mirror that takes over a dead server's job asks all live peers which of them
+//! is processing the job. That helper continues, and reports to the mirror from then on.
 
-use super::job::{Inquiry, Job, Link, SendingPhase, Stage, Task};
-use super::{Mutant, Step};
+use super::job::{HandoverLink, InquiryStage, Job, PeerInquiry, SendPhase, Task};
+use super::{Mutant, StepContext};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::choice::Peers;
 use crate::protocol::interface::{Outbox, Output, Timer};
@@ -10,130 +10,157 @@ use crate::protocol::message::{CallResult, Message, Side, Term};
 use crate::protocol::options::Delivery;
 use crate::protocol::parts::Part;
 
-impl<O: Outbox> Step<'_, O> {
-    /// Asks the living peers who works on a dead server's job.
-    pub(super) fn claim(&mut self, id: JobId, of: ServerId) {
-        if self.is(Mutant::ClaimNotMade) {
+impl<O: Outbox> StepContext<'_, O> {
+    /// Asks the live peers which of them is processing a job of `former_owner`.
+    pub(super) fn start_claim(&mut self, id: JobId, former_owner: ServerId) {
+        if self.has_mutant(Mutant::ClaimNotMade) {
             return self.start_sending(id);
         }
-        let waiting: Peers = self.living().collect();
-        let peers = waiting.clone();
+        let awaited: Peers = self.live_peers().collect();
+        let peers = awaited.clone();
         let round = self.next_round();
         let Some(job) = self.job(id) else { return };
-        if let Task::Send(sending) = &mut job.task {
-            sending.phase = SendingPhase::Asking;
+        if let Task::Send(outbound) = &mut job.task {
+            outbound.phase = SendPhase::AskingPeers;
         }
-        job.claimed_from = Some(of);
-        let inquiry = Inquiry::new(round, Part::Line, waiting);
-        self.begin_inquiry(id, Inquiry { stage: Stage::Claiming, ..inquiry });
+        job.claimed_from = Some(former_owner);
+        let inquiry = PeerInquiry::new(round, Part::Line, awaited);
+        self.open_inquiry(id, PeerInquiry { stage: InquiryStage::Claiming, ..inquiry });
         if peers.is_empty() {
-            return self.nobody_works_on(id);
+            return self.finish_claim_without_helper(id);
         }
-        self.claim_again(id);
+        self.send_claim(id);
     }
 
-    /// Asks again those that have not answered.
-    pub(super) fn claim_again(&mut self, id: JobId) {
+    /// Sends the claim to every peer that has not answered yet.
+    pub(super) fn send_claim(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let Some(inquiry) = &job.inquiry else { return };
-        let (round, peers, term) = (inquiry.round, inquiry.waiting.clone(), job.term);
-        let Some(of) = job.claimed_from else { return };
+        let (round, peers, term) = (inquiry.round, inquiry.awaited.clone(), job.term);
+        let Some(former_owner) = job.claimed_from else { return };
         self.out.put(Output::Arm { timer: Timer::Answers(id), span: self.settings.confirm_after });
         for peer in peers {
-            self.send(peer, Message::Claim { job: id, of, round, term });
+            self.send(peer, Message::Claim { job: id, of: former_owner, round, term });
         }
     }
 
-    /// A peer has answered that it does not work on the job.
-    pub(super) fn claim_is_answered(&mut self, id: JobId, peer: ServerId) {
+    /// Handles a reply that `peer` is not processing the claimed job.
+    pub(super) fn on_negative_claim_reply(&mut self, id: JobId, peer: ServerId) {
         let Some(inquiry) = self.inquiry(id) else { return };
-        inquiry.waiting.retain(|other| *other != peer);
-        if inquiry.waiting.is_empty() {
-            self.nobody_works_on(id);
+        inquiry.awaited.retain(|other| *other != peer);
+        if inquiry.awaited.is_empty() {
+            self.finish_claim_without_helper(id);
         }
     }
 
-    /// Nobody works on a dead server's job. Whether it was sent is in doubt.
-    pub(super) fn nobody_works_on(&mut self, id: JobId) {
-        self.stop_inquiry(id);
+    /// Continues a claimed job that no peer is processing. An outbound fax is in doubt, because its
+    /// former owner may have sent it.
+    pub(super) fn finish_claim_without_helper(&mut self, id: JobId) {
+        self.cancel_inquiry(id);
         if self.job(id).and_then(|job| job.claimed_from.take()) == Some(self.server.setup.id) {
-            // A second copy may have waited for the answers.
+            // The second copy may have been postponed until all peers had answered.
             self.send_copy(id);
         }
         let Some(job) = self.job(id) else { return };
-        if job.as_send().is_none() {
-            return if self.has_document(id) { self.rests(id) } else { self.is_lost(id) };
+        if job.as_outbound().is_none() {
+            return if self.has_document(id) {
+                self.notify_or_deliver(id)
+            } else {
+                self.on_inbound_lost(id)
+            };
         }
         self.out.put(Output::InDoubt(id));
         match self.settings.delivery {
-            Delivery::AtMostOnce if self.is(Mutant::MirrorSendsAgain) => self.start_sending(id),
+            Delivery::AtMostOnce if self.has_mutant(Mutant::MirrorSendsAgain) => {
+                self.start_sending(id)
+            }
             Delivery::AtLeastOnce => self.start_sending(id),
-            Delivery::AtMostOnce => self.end(id, CallResult::Unknown),
+            Delivery::AtMostOnce => self.end_outbound(id, CallResult::Unknown),
         }
     }
 
-    /// A peer has taken over the job of a dead server, or of this one, which it took for dead. If this server works on the
-    /// job, it reports to that peer from now on. Or it is the peer's own job `of` which the client may not know that it was accepted.
-    pub(super) fn claimed(&mut self, id: JobId, of: ServerId, link: Link, term: Term) {
-        let own = self.server.setup.id;
-        let is_for_client = of == link.peer;
-        // A takeover waits for every living peer. If the claim is repeated, the LAN may lose all answers of this server.
-        let is_repeated = self.peer(link.peer).is_some_and(|peer| peer.mirrored >= link.round)
-            || self.server.jobs.get(id).is_some_and(|job| job.delegator == Some(link));
-        if is_repeated && !is_for_client && of != own {
-            self.deaf_peer = Some(link.peer);
+    /// Handles a peer's claim (**u**). If this server is processing the job, it reports to that
+    /// peer from now on.
+    ///
+    /// The peer has taken the job over from `former_owner`, which it considers dead and which may
+    /// be this server. If `former_owner` is the peer itself, the job is the peer's own, and its
+    /// client may have missed the acceptance.
+    pub(super) fn on_claim(
+        &mut self,
+        id: JobId,
+        former_owner: ServerId,
+        link: HandoverLink,
+        term: Term,
+    ) {
+        let own_id = self.server.setup.id;
+        let is_self_claim = former_owner == link.peer;
+        // A takeover waits for every live peer. A repeated claim suggests that the LAN is losing
+        // this server's replies.
+        let is_repeated =
+            self.peer(link.peer).is_some_and(|peer| peer.last_copy_round >= link.round)
+                || self.server.jobs.get(id).is_some_and(|job| job.delegator == Some(link));
+        if is_repeated && !is_self_claim && former_owner != own_id {
+            self.pstn_fallback_peer = Some(link.peer);
         }
         if let Some(job) = self.job(id)
-            && is_for_client
+            && is_self_claim
             && job.is_owner
             && job.accepted
-            && job.claimed_from != Some(own)
+            && job.claimed_from != Some(own_id)
         {
-            if job.is_given_to(of) {
-                // It has heard the answer, and helps by now.
+            if job.is_transferred_to(former_owner) {
+                // The claim is stale: the peer has received the reply and has since become this
+                // job's helper.
                 return;
             }
-            // Its client has not heard that it had accepted the job, and has turned here since.
-            job.term = job.term.max(term.after(own));
+            // The client missed the peer's acceptance and failed over to this server, which keeps
+            // the job with a later term.
+            job.term = job.term.max(term.after(own_id));
         }
-        let is_former = of == own;
-        let comes_too_late = |job: &mut Job| {
-            let is_earlier = job.checking && job.term < term;
-            job.is_owner && !is_former && (job.is_given_to(of) || is_earlier)
+        let is_former_owner = former_owner == own_id;
+        let is_superseded = |job: &mut Job| {
+            let has_earlier_term = job.suspended && job.term < term;
+            job.is_owner
+                && !is_former_owner
+                && (job.is_transferred_to(former_owner) || has_earlier_term)
         };
-        if self.job(id).is_some_and(comes_too_late) {
-            // Its mirror or helper had taken the job over before it died.
-            self.leave_to(id, term);
-            return self.say_void(id, link, Side::Taker);
+        if self.job(id).is_some_and(is_superseded) {
+            // This server's mirror or helper took the job over before dying, so the claimant is the
+            // owner.
+            self.relinquish(id, term);
+            return self.send_void(id, link, Side::Taker);
         }
-        if is_for_client && self.untold_result(id).is_some() {
-            // The client has turned here, and gets its result from here alone.
-            let term = Term::over(own);
-            self.is_to_know(id, link.peer, term);
+        if is_self_claim && self.unreported_result(id).is_some() {
+            // The client has failed over to this server, and must get the result from this server
+            // only.
+            let term = Term::over(own_id);
+            self.queue_takeover_notice(id, link.peer, term);
             return self.send(link.peer, Message::Adopted { job: id, term });
         }
-        let is_own = self.job(id).is_some_and(|job| job.is_owner && job.accepted);
-        if is_own || is_former {
-            // (Where its own copy is needed no longer it will be told so.)
-            if !(is_own && self.keeps_from(id, link, term)) {
-                self.say_void(id, link, Side::Taker);
+        let is_owned = self.job(id).is_some_and(|job| job.is_owner && job.accepted);
+        if is_owned || is_former_owner {
+            // If this server remains the owner, the claimant is told so once the claimant's copy is
+            // no longer needed.
+            if !(is_owned && self.try_defend_ownership(id, link, term)) {
+                self.send_void(id, link, Side::Taker);
             }
             return;
         }
-        let is_renamed = |former: Link| former.peer == link.peer && former.round < link.round;
+        let is_older_round =
+            |old_link: HandoverLink| old_link.peer == link.peer && old_link.round < link.round;
         if let Some(job) = self.job(id)
-            && job
-                .delegator
-                .is_some_and(|former| former.peer == of && !is_for_client || is_renamed(former))
+            && job.delegator.is_some_and(|old_link| {
+                old_link.peer == former_owner && !is_self_claim || is_older_round(old_link)
+            })
         {
             job.delegator = Some(link);
             job.term = job.term.max(term);
-            let checking = std::mem::take(&mut job.checking);
-            self.drop_promise(of, id);
-            if checking {
+            let was_suspended = std::mem::take(&mut job.suspended);
+            self.release_reservation(former_owner, id);
+            if was_suspended {
                 self.resume(id);
             }
         }
-        self.answer_giver(id, link);
+        self.answer_sender(id, link);
     }
 }

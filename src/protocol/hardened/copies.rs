@@ -1,287 +1,319 @@
-//! Second copies of this server's jobs: one is accepted when a mirror has its document and header on disk, too.
+//! Second copies of this server's jobs. A job is accepted once a mirror also has its document and
+//! header on disk.
 
-use super::job::{Copy, HandOver, Link, Page, Reception, SendingPhase, Showing, Task};
-use super::peers::{Peer, Reach};
-use super::{Mutant, Step};
+use super::job::{
+    CopyState, Handover, HandoverLink, PageState, ReceptionState, RetrievalState, SendPhase, Task,
+};
+use super::peers::{PeerState, Reachability};
+use super::{Mutant, StepContext};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Outbox, Output, Way};
 use crate::protocol::message::{Purpose, Side};
 use crate::protocol::options::Delivery;
 
-impl<O: Outbox> Step<'_, O> {
-    /// Whether jobs have a second copy: the settings ask for one, and there are peers.
-    pub(super) fn mirrors(&self) -> bool {
+impl<O: Outbox> StepContext<'_, O> {
+    /// Returns whether jobs get a second copy: the settings require one, and the server has peers.
+    pub(super) fn is_mirroring(&self) -> bool {
         self.settings.copies > 1 && !self.server.peers.is_empty()
     }
 
-    /// Starts to make a second copy. Returns whether there is to be one.
-    pub(super) fn want_copy(&mut self, id: JobId) -> bool {
-        let wanted = self.mirrors() && self.has_document(id);
+    /// Starts making a second copy if one is required. Returns whether the acceptance has to wait
+    /// for that copy.
+    pub(super) fn start_mirroring(&mut self, id: JobId) -> bool {
+        let is_needed = self.is_mirroring() && self.has_document(id);
         if let Some(job) = self.job(id)
-            && wanted
+            && is_needed
         {
-            job.copy = Copy::wanted();
+            job.copy = CopyState::needed();
             self.send_copy(id);
         }
-        wanted && !self.is(Mutant::AcceptedBeforeMirrored)
+        is_needed && !self.has_mutant(Mutant::AcceptedBeforeMirrored)
     }
 
-    /// Sends a copy to the next peer, beginning with the one after this server, that is not dead and does not work on the
-    /// job. Peers that are slow or not heard on the LAN come after the others.
+    /// Sends a second copy to the next candidate in the ring of peers, which starts after this
+    /// server. Skips dead peers and the job's helper. Peers that are slow or unreachable on the LAN
+    /// come last.
     pub(super) fn send_copy(&mut self, id: JobId) {
-        let own = self.server.setup.id;
+        let own_id = self.server.setup.id;
         let Some(job) = self.job(id) else { return };
-        let Copy::Wanted(tried) = job.copy else { return };
-        if job.claimed_from == Some(own) {
-            // The client may have turned to a peer. A mirror keeps a job for one owner, so this copy could displace the peer's.
+        let CopyState::Needed(next_position) = job.copy else { return };
+        if job.claimed_from == Some(own_id) {
+            // The client may have failed over to a peer. A mirror holds a job for only one owner,
+            // so this copy could displace that peer's.
             return;
         }
-        let helper = job.given_to().map(|link| link.peer);
-        // The server that gives the job away may keep the second copy, if no other takes it.
-        let last = job.delegator.map(|link| link.peer);
+        let helper = job.helper_link().map(|link| link.peer);
+        // The server that handed the job over is the mirror of last resort.
+        let last_resort = job.delegator.map(|link| link.peer);
         let peers = &self.server.peers;
-        let first = self.start_of_ring();
-        // The ring is gone through once for each rank. So a peer that turns out slow does not move the others.
-        let rank = |peer: &Peer| match (Some(peer.id) == last, peer.reach, peer.is_slow) {
+        let first = self.ring_start();
+        // The ring is traversed once per rank, so demoting a slow peer does not shift the positions
+        // of the others.
+        let rank = |peer: &PeerState| match (
+            Some(peer.id) == last_resort,
+            peer.reachability,
+            peer.is_slow,
+        ) {
             (true, ..) => 3,
-            (_, Reach::Pstn, _) => 2,
+            (_, Reachability::Pstn, _) => 2,
             (.., is_slow) => usize::from(is_slow),
         };
         let ring = peers[first..].iter().chain(&peers[..first]).enumerate();
-        let candidates =
-            ring.filter(|(_, peer)| peer.reach != Reach::Dead && Some(peer.id) != helper);
-        let places = candidates.map(|(at, peer)| (rank(peer) * peers.len() + at, peer.id));
-        let Some((at, peer)) = places.filter(|&(at, _)| at >= tried).min() else {
-            // All have been tried: again when the retry timer runs out.
-            let accepts_alone = self.accepts_alone();
+        let candidates = ring
+            .filter(|(_, peer)| peer.reachability != Reachability::Dead && Some(peer.id) != helper);
+        let positions =
+            candidates.map(|(position, peer)| (rank(peer) * peers.len() + position, peer.id));
+        let Some((position, peer)) =
+            positions.filter(|&(position, _)| position >= next_position).min()
+        else {
+            // Every peer has been tried. Start over when the retry timer fires.
+            let accepts_one_copy = self.can_accept_one_copy();
             let Some(job) = self.job(id) else { return };
-            job.copy = Copy::wanted();
-            if accepts_alone && !job.accepted {
+            job.copy = CopyState::needed();
+            if accepts_one_copy && !job.accepted {
                 return self.accept(id);
             }
-            return self.may_refuse(id);
+            return self.maybe_refuse_submission(id);
         };
-        self.send_copy_to(id, peer, at + 1);
+        self.send_copy_to(id, peer, position + 1);
     }
 
-    /// The index of the peer that is asked first for a copy.
-    fn start_of_ring(&self) -> usize {
+    /// Returns the index of the first peer to ask for a copy.
+    fn ring_start(&self) -> usize {
         self.server.peers.iter().position(|peer| peer.id > self.server.setup.id).unwrap_or(0)
     }
 
-    /// The place at which [`Self::send_copy`] goes on after this slow peer.
-    pub(super) fn place_after_slow_peer(&self, slow: ServerId) -> usize {
+    /// Returns the position at which [`Self::send_copy`] continues after `slow_peer`.
+    pub(super) fn position_after_slow_peer(&self, slow_peer: ServerId) -> usize {
         let count = self.server.peers.len();
-        let index = self.server.peers.iter().position(|peer| peer.id == slow).unwrap_or(0);
-        count + (index + count - self.start_of_ring()) % count + 1
+        let index = self.server.peers.iter().position(|peer| peer.id == slow_peer).unwrap_or(0);
+        count + (index + count - self.ring_start()) % count + 1
     }
 
-    /// Sends a copy in a new round, and goes on at the place `tried` of the ring if that is refused.
-    pub(super) fn send_copy_to(&mut self, id: JobId, peer: ServerId, tried: usize) {
+    /// Sends a second copy to `peer` in a new round. If `peer` refuses, the search continues at
+    /// `next_position` in the ring.
+    pub(super) fn send_copy_to(&mut self, id: JobId, peer: ServerId, next_position: usize) {
         let round = self.next_round();
         let Some(job) = self.job(id) else { return };
-        job.copy = Copy::Sending { link: Link { peer, round }, tried, gone: false, timeouts: 0 };
-        let message = job.document(round, Purpose::Mirror);
+        job.copy = CopyState::Sending {
+            link: HandoverLink { peer, round },
+            next_position,
+            transferred: false,
+            timeouts: 0,
+        };
+        let message = job.document_message(round, Purpose::Mirror);
         self.send(peer, message);
     }
 
-    /// Whether jobs are accepted with one copy, since no peer is left.
-    pub(super) fn accepts_alone(&self) -> bool {
-        self.settings.accept_one_copy && self.living().next().is_none()
+    /// Returns whether jobs are accepted without a second copy because all peers are dead.
+    pub(super) fn can_accept_one_copy(&self) -> bool {
+        self.settings.accept_one_copy && self.live_peers().next().is_none()
     }
 
-    /// The copy has left whole, or has broken off.
-    pub(super) fn copy_has_left(&mut self, id: JobId, whole: bool) {
+    /// Handles the completion or failure of the transfer of a second copy.
+    pub(super) fn on_copy_transfer_ended(&mut self, id: JobId, is_complete: bool) {
         match self.job(id).map(|job| &mut job.copy) {
-            Some(Copy::Sending { gone, timeouts, .. }) if whole => {
-                (*gone, *timeouts) = (true, (*timeouts).min(1));
+            Some(CopyState::Sending { transferred, timeouts, .. }) if is_complete => {
+                (*transferred, *timeouts) = (true, (*timeouts).min(1));
             }
-            Some(Copy::Sending { link, .. }) => {
+            Some(CopyState::Sending { link, .. }) => {
                 let link = *link;
-                self.say_void(id, link, Side::Giver);
-                self.copy_is_void(id);
+                self.send_void(id, link, Side::Giver);
+                self.on_copy_failed(id);
             }
             _ => {}
         }
     }
 
-    /// The peer has no copy, and will not take it: the next peer is tried.
-    pub(super) fn copy_is_void(&mut self, id: JobId) {
-        let sent_once = self.is(Mutant::CopySentOnce);
+    /// Handles a second copy that was refused, lost or not delivered, by trying the next peer.
+    pub(super) fn on_copy_failed(&mut self, id: JobId) {
+        let sent_once = self.has_mutant(Mutant::CopySentOnce);
         let Some(job) = self.job(id) else { return };
         if sent_once {
-            return job.copy = Copy::None;
+            return job.copy = CopyState::None;
         }
-        let checking = std::mem::take(&mut job.checking);
+        let was_suspended = std::mem::take(&mut job.suspended);
         match job.copy {
-            Copy::Sending { link, tried, .. } => {
-                job.copy = Copy::Wanted(tried);
+            CopyState::Sending { link, next_position, .. } => {
+                job.copy = CopyState::Needed(next_position);
                 self.out.put(Output::Abort { job: id, to: link.peer });
             }
-            _ => job.copy = Copy::wanted(),
+            _ => job.copy = CopyState::needed(),
         }
-        let mirrors = self.mirrors();
-        if self.job(id).is_some_and(|job| job.is_ended() || !mirrors) {
+        let is_mirroring = self.is_mirroring();
+        if self.job(id).is_some_and(|job| job.is_ended() || !is_mirroring) {
             if let Some(job) = self.job(id) {
-                job.copy = Copy::None;
+                job.copy = CopyState::None;
             }
         } else if self.has_document(id) {
             self.send_copy(id);
         } else if let Some(job) = self.job(id) {
-            job.copy = Copy::None;
+            job.copy = CopyState::None;
         }
-        if checking {
-            // It may have taken the job over, and lost it.
-            self.is_unsure(id);
+        if was_suspended {
+            // The mirror may have taken the job over and then lost it.
+            self.mark_retrieval_unconfirmed(id);
             self.resume(id);
         }
     }
 
-    /// The peer has the copy on disk: the job may be accepted.
-    pub(super) fn copy_is_there(&mut self, id: JobId, link: Link) {
+    /// Handles the mirror's confirmation that the copy is on disk, which allows the job to be
+    /// accepted.
+    pub(super) fn on_copy_confirmed(&mut self, id: JobId, link: HandoverLink) {
         let Some(job) = self.job(id) else { return };
-        let is_prompt = matches!(job.copy, Copy::Sending { timeouts: 0, .. });
-        (job.copy, job.former_copy, job.aborted_copies) = (Copy::At(link), None, 0);
-        let checking = std::mem::take(&mut job.checking);
+        let is_prompt = matches!(job.copy, CopyState::Sending { timeouts: 0, .. });
+        (job.copy, job.former_copy, job.aborted_copies) = (CopyState::StoredAt(link), None, 0);
+        let was_suspended = std::mem::take(&mut job.suspended);
         if let Some(peer) = self.peer(link.peer).filter(|_| is_prompt) {
             peer.is_slow = false;
         }
-        if checking {
+        if was_suspended {
             self.resume(id);
         }
         if self.job(id).is_some_and(|job| !job.accepted) {
             self.accept(id);
         }
-        self.tell_adopted(|it| it.job == id);
+        self.send_takeover_notices(|it| it.job == id);
     }
 
-    /// The client's side is told that the job is accepted.
+    /// Accepts the job and notifies its submitter: a terminal, a calling fax machine or a peer.
     pub(super) fn accept(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         if let Some(link) = job.delegator {
-            return self.has_taken(id, link);
+            return self.confirm_handover(id, link);
         }
         match &mut job.task {
-            Task::Send(sending) => {
-                let begins =
-                    matches!(sending.phase, SendingPhase::Accepting | SendingPhase::Resting);
+            Task::Send(outbound) => {
+                let should_start =
+                    matches!(outbound.phase, SendPhase::AwaitingAcceptance | SendPhase::Standby);
                 job.accepted = true;
                 self.out.put(Output::Accept(id));
-                if begins {
+                if should_start {
                     self.start_sending(id);
                 }
             }
-            Task::Receive(inbound) if inbound.page == Page::Stored => {
-                inbound.page = Page::None;
+            Task::Receive(inbound) if inbound.page == PageState::Stored => {
+                inbound.page = PageState::None;
                 job.accepted = true;
                 self.out.put(Output::Confirm(id));
             }
-            // From a terminal.
-            Task::Receive(inbound) if inbound.reception == Reception::Over => {
+            // A terminal submitted the document for another terminal.
+            Task::Receive(inbound) if inbound.reception == ReceptionState::Complete => {
                 job.accepted = true;
                 self.out.put(Output::Accept(id));
-                self.rests(id);
+                self.notify_or_deliver(id);
                 self.diagnose(id);
             }
             Task::Receive(_) => {}
         }
     }
 
-    /// No peer has taken the second copy of a document. Two servers can block each other with documents that their
-    /// terminals have just submitted. So each gives its document back with probability 1/2, and the terminal submits it
-    /// again.
-    fn may_refuse(&mut self, id: JobId) {
-        let has_peers = self.living().next().is_some();
-        let is_only_submitted = self.job(id).is_some_and(|job| job.is_only_submitted());
-        if !(has_peers && is_only_submitted && self.out.choose(2) == 0) {
+    /// Refuses a fresh submission with probability 1/2 after no peer has taken its second copy. Two
+    /// servers can deadlock, each filled by a document that its terminal has just submitted. The
+    /// random refusal breaks the deadlock, and the terminal submits the document again.
+    fn maybe_refuse_submission(&mut self, id: JobId) {
+        let has_peers = self.live_peers().next().is_some();
+        let is_fresh_submission = self.job(id).is_some_and(|job| job.is_fresh_submission());
+        if !(has_peers && is_fresh_submission && self.out.choose(2) == 0) {
             return;
         }
         self.drop_copy(id);
-        self.let_go(id);
+        self.release_job(id);
         self.out.put(Output::Refuse(id));
     }
 
-    pub(super) fn copy_holder_is_dead(&mut self, id: JobId, peer: ServerId) {
+    /// Handles the death of `peer`, if it holds or is receiving the job's second copy.
+    pub(super) fn on_mirror_dead(&mut self, id: JobId, peer: ServerId) {
         let Some(job) = self.job(id) else { return };
         match job.copy {
-            Copy::Sending { link, gone, .. } if link.peer == peer => {
-                job.has_former_mirror |= gone;
-                self.copy_is_void(id);
+            CopyState::Sending { link, transferred, .. } if link.peer == peer => {
+                job.has_former_mirror |= transferred;
+                self.on_copy_failed(id);
             }
-            Copy::At(link) if link.peer == peer && job.checking && job.is_owner => {
-                if job.as_send().is_some() {
-                    // It may have taken the job over, and sent it.
+            CopyState::StoredAt(link) if link.peer == peer && job.suspended && job.is_owner => {
+                if job.as_outbound().is_some() {
+                    // The mirror may have taken the job over and sent the fax.
                     self.out.put(Output::InDoubt(id));
                     if self.settings.delivery == Delivery::AtMostOnce {
                         return;
                     }
                 }
-                self.is_unsure(id);
+                self.mark_retrieval_unconfirmed(id);
                 self.resume(id);
             }
             _ => {}
         }
     }
 
-    /// The second copy is not needed any more.
+    /// Cancels the second copy and tells the mirror to delete it.
     pub(super) fn drop_copy(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let link = job.copy_link();
-        let on_its_way = matches!(job.copy, Copy::Sending { .. });
-        job.copy = Copy::None;
+        let is_in_transit = matches!(job.copy, CopyState::Sending { .. });
+        job.copy = CopyState::None;
         if let Some(link) = link {
-            if on_its_way {
+            if is_in_transit {
                 self.out.put(Output::Abort { job: id, to: link.peer });
             }
-            self.say_void(id, link, Side::Giver);
+            self.send_void(id, link, Side::Giver);
         }
     }
 
-    /// The document is lost here. The mirror gets the job, with its copy.
-    pub(super) fn rely_on_copy(&mut self, id: JobId, link: Link) {
+    /// Makes the mirror at `link` the job's helper, reusing its copy, because the local document is
+    /// lost.
+    pub(super) fn assign_to_mirror(&mut self, id: JobId, link: HandoverLink) {
         let purpose = Purpose::Help;
-        // Without second copies it is what a helper had been given that was lost from sight.
-        let assigned = self.mirrors().then_some(link.round);
-        let round = if assigned.is_some() { self.next_round() } else { link.round };
-        let link = Link { round, ..link };
-        let hand_over = HandOver { link, purpose, way: Way::Lan, gone: true, asked: 0, assigned };
+        // Without mirroring, the copy is the document that was handed to a helper later declared
+        // dead.
+        let reused_copy = self.is_mirroring().then_some(link.round);
+        let round = if reused_copy.is_some() { self.next_round() } else { link.round };
+        let link = HandoverLink { round, ..link };
+        let handover = Handover {
+            link,
+            purpose,
+            medium: Way::Lan,
+            transferred: true,
+            status_queries: 0,
+            reused_copy,
+        };
         let Some(job) = self.job(id) else { return };
-        job.copy = Copy::None;
-        job.hand(hand_over);
-        self.ask_helper(id);
+        job.copy = CopyState::None;
+        job.set_pending_handover(handover);
+        self.query_helper(id);
     }
 
-    /// Whether the former server of this job may be told that it has been taken over: it deletes
-    /// its copy then, so there must be as many without it.
-    pub(super) fn is_safe_here(&mut self, id: JobId) -> bool {
+    /// Returns whether the job has enough copies without its former owner's. Only then may the
+    /// former owner be told of the takeover, because it deletes its copy in response.
+    pub(super) fn has_enough_copies(&mut self, id: JobId) -> bool {
         let Some(job) = self.job(id) else { return true };
-        let helped = job.helper().is_some_and(|link| !self.is_dead(link.peer));
-        helped || !self.mirrors() || self.who_has_copy(id).is_some()
+        let has_live_helper = job.confirmed_helper().is_some_and(|link| !self.is_dead(link.peer));
+        has_live_helper || !self.is_mirroring() || self.live_mirror(id).is_some()
     }
 
-    /// Whether only a dead peer has a received document.
-    pub(super) fn is_with_the_dead(&mut self, id: JobId) -> bool {
-        let helper = self.job(id).and_then(|job| job.given_to());
+    /// Returns whether the only copy of an inbound document is at a dead peer.
+    pub(super) fn is_only_at_dead_peer(&mut self, id: JobId) -> bool {
+        let helper = self.job(id).and_then(|job| job.helper_link());
         helper.is_some_and(|link| self.is_dead(link.peer))
-            && self.who_has_copy(id).is_none()
+            && self.live_mirror(id).is_none()
             && self.inbound(id).is_some_and(|inbound| !inbound.stored)
     }
 
-    /// The living peer that has confirmed a second copy of this job.
-    pub(super) fn who_has_copy(&mut self, id: JobId) -> Option<ServerId> {
+    /// Returns the live peer that has confirmed a second copy of the job.
+    pub(super) fn live_mirror(&mut self, id: JobId) -> Option<ServerId> {
         let copy = self.job(id)?.copy;
         match copy {
-            Copy::At(link) if !self.is_dead(link.peer) => Some(link.peer),
+            CopyState::StoredAt(link) if !self.is_dead(link.peer) => Some(link.peer),
             _ => None,
         }
     }
 
-    /// Another server may have shown the image, or the terminal may not know whom to ask.
-    pub(super) fn is_unsure(&mut self, id: JobId) {
+    /// Marks the retrieval as uncertain: another server may have delivered the image, or the
+    /// terminal may not know which server to ask.
+    pub(super) fn mark_retrieval_unconfirmed(&mut self, id: JobId) {
         if let Some(inbound) = self.inbound(id)
-            && inbound.showing == Showing::NotAsked
+            && inbound.retrieval == RetrievalState::NotRequested
         {
-            inbound.showing = Showing::Unsure;
+            inbound.retrieval = RetrievalState::Unconfirmed;
         }
     }
 }

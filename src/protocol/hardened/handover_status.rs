@@ -1,152 +1,167 @@
-//! Status requests about hand-overs (**r**). Either side may ask, and the other answers from its journal. Answers about an
-//! earlier hand-over change nothing.
+//! Status requests for handovers (**r**) and their replies. Either side may ask, and the other
+//! answers from its journal. Replies about an earlier handover are ignored.
 
 use super::job::{
-    Copy, HandOver, Job, Link, Page, Sending, SendingPhase, Showing, Stage, Task, Whereabouts,
+    CopyState, DocumentLocation, Handover, HandoverLink, InquiryStage, Job, OutboundState,
+    PageState, RetrievalState, SendPhase, Task,
 };
-use super::{Mutant, Step};
+use super::{Mutant, StepContext};
 use crate::ids::JobId;
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{Message, Purpose, Side};
 
-impl<O: Outbox> Step<'_, O> {
-    pub(super) fn ask_status(&mut self, id: JobId, link: Link, side: Side) {
+impl<O: Outbox> StepContext<'_, O> {
+    pub(super) fn request_status(&mut self, id: JobId, link: HandoverLink, side: Side) {
         self.send(link.peer, Message::StatusRequest { job: id, round: link.round, side });
     }
 
-    /// Asks the helper about the hand-over, or repeats what it may have missed.
-    pub(super) fn ask_helper(&mut self, id: JobId) {
-        let wants_adoption = self.server.jobs.get(id).is_some_and(|job| self.wants_adoption(job));
+    /// Queries the helper about the handover, or resends an assignment (**v**) that it may have
+    /// missed.
+    pub(super) fn query_helper(&mut self, id: JobId) {
+        let needs_adoption = self.server.jobs.get(id).is_some_and(|job| self.needs_adoption(job));
         let Some(job) = self.job(id) else { return };
-        if let Some(HandOver { link, purpose, assigned: Some(copy), .. }) = job.handing() {
+        if let Some(Handover { link, purpose, reused_copy: Some(copy), .. }) =
+            job.pending_handover()
+        {
             let round = link.round;
             self.send(link.peer, Message::Assigned { job: id, copy, round, purpose });
-        } else if let Some(hand_over) = job.handing() {
-            self.ask_status(id, hand_over.link, Side::Giver);
-        } else if let Some(link) = job.helper() {
-            if wants_adoption {
-                self.give_away(id, link);
+        } else if let Some(handover) = job.pending_handover() {
+            self.request_status(id, handover.link, Side::Giver);
+        } else if let Some(link) = job.confirmed_helper() {
+            if needs_adoption {
+                self.request_adoption(id, link);
             } else {
-                self.ask_status(id, link, Side::Giver);
+                self.request_status(id, link, Side::Giver);
             }
         }
     }
 
-    pub(super) fn say_void(&mut self, id: JobId, link: Link, side: Side) {
+    pub(super) fn send_void(&mut self, id: JobId, link: HandoverLink, side: Side) {
         self.send(link.peer, Message::Void { job: id, round: link.round, side });
     }
 
-    /// A peer asks about what it has taken from this server.
-    pub(super) fn answer_taker(&mut self, id: JobId, link: Link) {
+    /// Answers a status request from the receiver of a handover.
+    pub(super) fn answer_receiver(&mut self, id: JobId, link: HandoverLink) {
         let (round, side) = (link.round, Side::Giver);
-        if let Some(result) = self.untold_result(id) {
-            // Should this server die before its client knows, the peer tells it.
+        if let Some(result) = self.unreported_result(id) {
+            // If this server dies before the client has the result, the peer reports it.
             self.send(link.peer, Message::Result { job: id, round: 0, result });
-        } else if self.job(id).is_some_and(|job| is_owed_by(job, link)) {
+        } else if self.job(id).is_some_and(|job| is_active_link(job, link)) {
             self.send(link.peer, Message::Wanted { job: id, round, side });
         } else {
-            self.wants_it_no_more(id, link);
+            self.release_peer_copy(id, link);
         }
     }
 
-    /// Tells the peer to drop what it was given. While a second copy is missing here, it is told nothing, keeps its copy and
-    /// asks again later.
-    fn wants_it_no_more(&mut self, id: JobId, link: Link) {
-        let is_own = |job: &mut Job| job.is_owner && job.accepted && !job.is_ended();
-        if !self.job(id).is_some_and(is_own) || self.is_safe_here(id) {
-            self.say_void(id, link, Side::Giver);
+    /// Tells the peer to drop its document. While the job lacks a second copy, sends nothing, so
+    /// that the peer keeps the document and asks again later.
+    fn release_peer_copy(&mut self, id: JobId, link: HandoverLink) {
+        let is_owned = |job: &mut Job| job.is_owner && job.accepted && !job.is_ended();
+        if !self.job(id).is_some_and(is_owned) || self.has_enough_copies(id) {
+            self.send_void(id, link, Side::Giver);
         }
     }
 
-    /// The giver still wants what this server has taken.
-    pub(super) fn is_wanted(&mut self, id: JobId, link: Link) {
-        let waits = |job: &mut Job| job.checking && job.delegator.or(job.replica_of) == Some(link);
-        if self.job(id).is_some_and(waits) {
+    /// Handles the sender's reply that it still needs the handover (**w**).
+    pub(super) fn on_still_wanted(&mut self, id: JobId, link: HandoverLink) {
+        let is_awaiting_reply =
+            |job: &mut Job| job.suspended && job.delegator.or(job.replica_of) == Some(link);
+        if self.job(id).is_some_and(is_awaiting_reply) {
             self.resume(id);
         }
     }
 
-    /// The giver does not want a hand-over any more.
-    pub(super) fn is_withdrawn(&mut self, id: JobId, link: Link) {
-        let any_round = self.is(Mutant::VoidOfAnyRound);
-        let is_this = |tie: Link| tie == link || any_round && tie.peer == link.peer;
-        self.drop_promise_of(id, link);
+    /// Handles the sender's withdrawal of a handover (**x**).
+    pub(super) fn on_withdrawn(&mut self, id: JobId, link: HandoverLink) {
+        let any_round = self.has_mutant(Mutant::VoidOfAnyRound);
+        let matches_link =
+            |other: HandoverLink| other == link || any_round && other.peer == link.peer;
+        self.release_withdrawn_reservation(id, link);
         let Some(job) = self.job(id) else { return };
-        let gets_copy = job.copy_link().is_some_and(|copy| copy.peer == link.peer);
-        if job.delegator == Some(link) && gets_copy && job.awaits_acceptance() && !job.checking {
-            // It is as its terminal has submitted it here: with the peer's second copy it is this server's.
+        let is_peer_the_mirror = job.copy_link().is_some_and(|copy| copy.peer == link.peer);
+        if job.delegator == Some(link)
+            && is_peer_the_mirror
+            && job.is_awaiting_acceptance()
+            && !job.suspended
+        {
+            // The terminal also submitted the job here. This server keeps it as owner, with the
+            // peer as its mirror.
             job.delegator = None;
-            self.drop_promise(link.peer, id);
-        } else if job.delegator.is_some_and(is_this) {
+            self.release_reservation(link.peer, id);
+        } else if job.delegator.is_some_and(matches_link) {
             let is_calling =
-                matches!(job.task, Task::Send(Sending { phase: SendingPhase::Calling, .. }))
-                    && !job.checking;
-            // (Whom it was handed on to may be calling.)
-            let is_handed_on = job.as_send().is_some()
-                && (job.helper().is_some() || job.handing().is_some_and(|it| it.gone));
+                matches!(job.task, Task::Send(OutboundState { phase: SendPhase::Calling, .. }))
+                    && !job.suspended;
+            // If the job was passed on to another helper, that helper may be in a call.
+            let is_passed_on = job.as_outbound().is_some()
+                && (job.confirmed_helper().is_some()
+                    || job.pending_handover().is_some_and(|it| it.transferred));
             if job.is_ended() {
-                return self.answer_giver(id, link);
+                return self.answer_sender(id, link);
             }
-            if is_calling || is_handed_on {
-                // It can't be given back any more: the result will be told.
-                if job.checking {
+            if is_calling || is_passed_on {
+                // Too late to give the job back. The result will be reported instead.
+                if job.suspended {
                     self.resume(id);
                 }
                 return;
             }
-            self.help_is_over(id);
-            self.say_void(id, link, Side::Taker);
-        } else if job.replica_of.is_some_and(is_this) {
+            self.stop_helping(id);
+            self.send_void(id, link, Side::Taker);
+        } else if job.replica_of.is_some_and(matches_link) {
             job.replica_of = None;
             if !job.is_owner && job.delegator.is_none() {
                 if !job.is_ended() {
-                    // A takeover by this server is undone. A later owner may have sent the fax, so its takeover is still told.
-                    let own = self.server.setup.id;
-                    self.server.adopted.retain(|it| it.job != id || it.term.server != own);
+                    // Undo any takeover by this server. Keep notices of a later owner's takeover,
+                    // because that owner may have sent the fax.
+                    let own_id = self.server.setup.id;
+                    self.server
+                        .takeover_notices
+                        .retain(|it| it.job != id || it.term.server != own_id);
                 }
-                self.forget_and_discard(id);
+                self.discard_job(id);
             }
         }
     }
 
-    /// A peer has not got, or not kept, what it was given.
-    pub(super) fn is_not_taken(&mut self, id: JobId, link: Link) {
-        if self.asks_mirror(id, link) {
+    /// Handles the receiver's reply that it refused, lost or never received the document (**x**).
+    pub(super) fn on_void_from_receiver(&mut self, id: JobId, link: HandoverLink) {
+        if self.try_consult_mirror(id, link) {
             return;
         }
         let Some(job) = self.job(id) else { return };
         if job.copy_link() == Some(link) {
-            self.copy_is_void(id);
-        } else if job.handing().is_some_and(|hand_over| hand_over.link == link) {
+            self.on_copy_failed(id);
+        } else if job.pending_handover().is_some_and(|handover| handover.link == link) {
             self.out.put(Output::Abort { job: id, to: link.peer });
-            self.not_handed_over(id);
-        } else if job.helper() == Some(link) {
-            self.helper_has_lost_it(id);
-        } else if claims(job, link) {
-            self.claim_is_answered(id, link.peer);
+            self.on_handover_failed(id);
+        } else if job.confirmed_helper() == Some(link) {
+            self.on_helper_lost_document(id);
+        } else if is_awaiting_claim_reply(job, link) {
+            self.on_negative_claim_reply(id, link.peer);
         }
     }
 
-    fn drop_promise_of(&mut self, id: JobId, link: Link) {
-        if self.awaits(id, link) {
-            // Its owner has thought better of it while it was coming.
-            self.drop_promise(link.peer, id);
+    fn release_withdrawn_reservation(&mut self, id: JobId, link: HandoverLink) {
+        if self.check_in_transit(id, link) {
+            // The sender withdrew the document during the transfer.
+            self.release_reservation(link.peer, id);
         }
     }
 
-    /// This server's help has ended. Only a second copy may be left.
-    pub(super) fn help_is_over(&mut self, id: JobId) {
-        // (Whoever needs no help has it.)
-        self.accept_submitted(id);
-        self.stop_call(id);
-        self.withdraw(id);
+    /// Stops processing a job for a peer. Keeps the document only if it is also a second copy.
+    pub(super) fn stop_helping(&mut self, id: JobId) {
+        // The peer that no longer needs help has the job, so a pending submission can be accepted.
+        self.accept_if_submitted(id);
+        self.cancel_call(id);
+        self.withdraw_handover(id);
         self.drop_copy(id);
-        self.let_go(id);
+        self.release_job(id);
     }
 
-    /// From now on the document is nothing but a peer's second copy.
-    pub(super) fn only_mirrors(&mut self, id: JobId) {
-        self.stop_inquiry(id);
+    /// Drops all of this server's roles in the job except that of mirror.
+    pub(super) fn demote_to_mirror(&mut self, id: JobId) {
+        self.cancel_inquiry(id);
         self.leave_queue(id);
         let Some(job) = self.job(id) else { return };
         let link = job.delegator.take();
@@ -157,58 +172,63 @@ impl<O: Outbox> Step<'_, O> {
         job.accepted = true;
         job.claimed_from = None;
         job.former_copy = None;
-        job.checking = false;
+        job.suspended = false;
         match &mut job.task {
-            // (A result is kept, too.)
-            Task::Send(Sending { phase: SendingPhase::Ended(_), .. }) => {}
-            Task::Send(sending) => sending.phase = SendingPhase::Resting,
+            // A mirror also keeps the result.
+            Task::Send(OutboundState { phase: SendPhase::Ended(_), .. }) => {}
+            Task::Send(outbound) => outbound.phase = SendPhase::Standby,
             Task::Receive(inbound) => {
-                inbound.place = Whereabouts::Here;
-                inbound.showing = Showing::NotAsked;
+                inbound.location = DocumentLocation::Local;
+                inbound.retrieval = RetrievalState::NotRequested;
             }
         }
         if let Some(link) = link {
-            self.drop_promise(link.peer, id);
+            self.release_reservation(link.peer, id);
         }
     }
 
-    /// The helper has the whole document (**d**), or has it again after a question.
-    pub(super) fn helper_has_it(&mut self, id: JobId, link: Link) {
-        let Some(job) = self.job(id) else { return self.say_void(id, link, Side::Giver) };
+    /// Handles a peer's confirmation that it has the whole document (**d**), sent after the
+    /// transfer or in reply to a query.
+    pub(super) fn on_reception_complete(&mut self, id: JobId, link: HandoverLink) {
+        let Some(job) = self.job(id) else { return self.send_void(id, link, Side::Giver) };
         if job.copy_link() == Some(link) {
-            return self.copy_is_there(id, link);
+            return self.on_copy_confirmed(id, link);
         }
-        // The helper of a dead server works for this one from now on.
-        if job.handing().is_some_and(|hand_over| hand_over.link == link) || claims(job, link) {
-            return self.is_with(id, link);
+        // In the case of a claim, the dead server's helper works for this server from now on.
+        if job.pending_handover().is_some_and(|handover| handover.link == link)
+            || is_awaiting_claim_reply(job, link)
+        {
+            return self.complete_handover(id, link);
         }
-        if !is_owed_by(job, link) {
-            self.wants_it_no_more(id, link);
+        if !is_active_link(job, link) {
+            self.release_peer_copy(id, link);
         }
     }
 
-    /// The document is the helper's to work on: the copy of a received one is deleted here.
-    pub(super) fn is_with(&mut self, id: JobId, link: Link) {
-        self.stop_inquiry(id);
-        let mirrors = self.mirrors();
-        let other = self.who_has_copy(id).is_some_and(|peer| peer != link.peer);
+    /// Records that the helper at `link` is processing the job, and deletes the local copy of an
+    /// inbound document unless it is still needed.
+    pub(super) fn complete_handover(&mut self, id: JobId, link: HandoverLink) {
+        self.cancel_inquiry(id);
+        let is_mirroring = self.is_mirroring();
+        let has_other_mirror = self.live_mirror(id).is_some_and(|peer| peer != link.peer);
         let Some(job) = self.job(id) else { return };
         job.claimed_from = None;
-        self.accept_submitted(id);
+        self.accept_if_submitted(id);
         let Some(job) = self.job(id) else { return };
-        // With second copies, this one is kept until there is another besides the helper's.
-        let keeps_copy = job.replica_of.is_some() || mirrors && !other;
+        // With mirroring, keep the local copy until a server other than the helper has one.
+        let keeps_copy = job.replica_of.is_some() || is_mirroring && !has_other_mirror;
         match &mut job.task {
-            Task::Send(sending) => {
-                sending.phase = SendingPhase::With(link);
-                if mirrors {
+            Task::Send(outbound) => {
+                outbound.phase = SendPhase::AtHelper(link);
+                if is_mirroring {
                     self.evacuate(id);
                 }
             }
             Task::Receive(inbound) => {
-                inbound.place = Whereabouts::At(link);
-                let was_last = std::mem::replace(&mut inbound.page, Page::None) != Page::None;
-                if was_last {
+                inbound.location = DocumentLocation::AtHelper(link);
+                let has_unconfirmed_page =
+                    std::mem::replace(&mut inbound.page, PageState::None) != PageState::None;
+                if has_unconfirmed_page {
                     self.out.put(Output::Confirm(id));
                 }
                 if let Some(job) = self.job(id) {
@@ -220,45 +240,52 @@ impl<O: Outbox> Step<'_, O> {
                     }
                     self.out.put(Output::Discard(id));
                 }
-                self.goes_on_showing(id);
-                self.rests(id);
+                self.resume_retrieval(id);
+                self.notify_or_deliver(id);
             }
         }
     }
 
-    /// The peer's **m** or **h** has reached the server that asked for it.
-    pub(super) fn acknowledged(&mut self, id: JobId, link: Link) {
-        self.knows_whose_it_is(id, link.peer);
+    /// Handles the acknowledgement (**y**) of a result, retrieval report or takeover notice.
+    pub(super) fn on_acknowledged(&mut self, id: JobId, link: HandoverLink) {
+        self.clear_takeover_notice(id, link.peer);
         if self.job(id).is_some_and(|job| job.delegator == Some(link) && job.is_ended()) {
-            self.help_is_over(id);
+            self.stop_helping(id);
         }
     }
 
-    /// The mirror's copy gets another purpose.
-    pub(super) fn assigned(&mut self, id: JobId, copy: Link, link: Link, purpose: Purpose) {
-        let Some(job) = self.job(id) else { return self.answer_giver(id, link) };
+    /// Handles an assignment (**v**), which turns a mirror into a helper or owner, or a helper into
+    /// the owner.
+    pub(super) fn on_assigned(
+        &mut self,
+        id: JobId,
+        copy: HandoverLink,
+        link: HandoverLink,
+        purpose: Purpose,
+    ) {
+        let Some(job) = self.job(id) else { return self.answer_sender(id, link) };
         if job.delegator.is_none() && job.replica_of == Some(copy) {
-            // The mirror's copy becomes the only one, or needs a second one elsewhere.
-            self.stop_postponing(id);
-            self.accept_submitted(id);
+            // This mirror's copy becomes the primary one, and may need a second copy elsewhere.
+            self.cancel_postponed_takeover(id);
+            self.accept_if_submitted(id);
             self.drop_copy(id);
             let Some(job) = self.job(id) else { return };
             job.replica_of = None;
             job.delegator = Some(link);
-            // (What its terminal has turned to this server with stays its own.)
+            // If the terminal has failed over to this server, this server remains the owner.
             job.is_owner |= purpose == Purpose::Adopt;
             job.accepted = false;
-            job.checking = false;
-            let adopts = job.is_owner;
-            if !(adopts && self.want_copy(id)) {
+            job.suspended = false;
+            let is_adopting = job.is_owner;
+            if !(is_adopting && self.start_mirroring(id)) {
                 self.accept(id);
             }
             return;
         }
-        let is_theirs =
+        let has_older_handover =
             job.delegator.is_some_and(|it| it.peer == link.peer && it.round < link.round);
-        if purpose == Purpose::Help && is_theirs && matches!(job.task, Task::Receive(_)) {
-            // It was handed over before, and is named anew.
+        if purpose == Purpose::Help && has_older_handover && matches!(job.task, Task::Receive(_)) {
+            // The document was handed over in an earlier round, so only the link changes.
             job.delegator = Some(link);
         } else if purpose == Purpose::Adopt
             && job.delegator == Some(link)
@@ -268,42 +295,44 @@ impl<O: Outbox> Step<'_, O> {
             job.delegator = None;
             job.replica_of = job.replica_of.filter(|mirror| mirror.peer != link.peer);
             job.is_owner = true;
-            self.drop_promise(link.peer, id);
-            self.adopts(id, link.peer);
-            self.want_copy(id);
-            return self.rests(id);
+            self.release_reservation(link.peer, id);
+            self.adopt(id, link.peer);
+            self.start_mirroring(id);
+            return self.notify_or_deliver(id);
         }
-        self.answer_giver(id, link);
+        self.answer_sender(id, link);
     }
 }
 
-/// Whether this job's document was given to the link's peer, as its helper or mirror.
-fn is_owed_by(job: &Job, link: Link) -> bool {
-    let is_handed = |hand_over: HandOver| {
-        let copy = hand_over.assigned.map(|round| Link { round, ..hand_over.link });
-        hand_over.link == link || copy == Some(link)
+/// Returns whether `job` relies on the peer at `link`, as its helper or mirror or for a reply to a
+/// claim.
+fn is_active_link(job: &Job, link: HandoverLink) -> bool {
+    let matches_link = |handover: Handover| {
+        let copy = handover.reused_copy.map(|round| HandoverLink { round, ..handover.link });
+        handover.link == link || copy == Some(link)
     };
-    // Whoever has a received document has it, whatever it was given for.
-    let has_it = matches!((&job.task, job.copy), (Task::Receive(_), Copy::At(copy)) if copy.peer == link.peer);
-    job.handing().is_some_and(is_handed)
-        || job.helper() == Some(link)
+    // For an inbound document, the peer's copy counts whichever round it came from.
+    let peer_has_copy = matches!((&job.task, job.copy), (Task::Receive(_), CopyState::StoredAt(copy)) if copy.peer == link.peer);
+    job.pending_handover().is_some_and(matches_link)
+        || job.confirmed_helper() == Some(link)
         || job.copy_link() == Some(link)
-        || has_it
-        || claims(job, link)
+        || peer_has_copy
+        || is_awaiting_claim_reply(job, link)
 }
 
-/// Whether the job is being claimed in the link's round.
-fn claims(job: &Job, link: Link) -> bool {
+/// Returns whether `job` is being claimed in the round of `link`, and that peer has not replied
+/// yet.
+fn is_awaiting_claim_reply(job: &Job, link: HandoverLink) -> bool {
     job.inquiry.as_ref().is_some_and(|inquiry| {
-        inquiry.stage == Stage::Claiming
+        inquiry.stage == InquiryStage::Claiming
             && inquiry.round == link.round
-            && inquiry.waiting.contains(&link.peer)
+            && inquiry.awaited.contains(&link.peer)
     })
 }
 
-impl Copy {
-    /// One is wanted, and every peer may be tried.
-    pub(super) const fn wanted() -> Self {
-        Self::Wanted(0)
+impl CopyState {
+    /// Returns the state in which a copy is needed and no peer has been tried.
+    pub(super) const fn needed() -> Self {
+        Self::Needed(0)
     }
 }

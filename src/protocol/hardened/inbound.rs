@@ -1,31 +1,38 @@
-//! Main control (59) of documents received for terminals: storing page by page (64), passing on to
-//! a helper, keeping the confirmed pages of a call that broke, showing on request.
+//! The patent's main control (59) for inbound faxes: stores them page by page (64), relays them to
+//! a helper, keeps the confirmed pages of a dropped call, and delivers them to the terminal on
+//! request.
 
-use super::job::{Copy, Inbound, Inquiry, Job, Page, Reception, Showing, Task, Whereabouts};
-use super::{Mutant, Step};
+use super::job::{
+    CopyState, DocumentLocation, InboundState, Job, PageState, PeerInquiry, ReceptionState,
+    RetrievalState, Task,
+};
+use super::{Mutant, StepContext};
 use crate::ids::{JobId, TerminalId};
 use crate::protocol::choice::Peers;
 use crate::protocol::interface::{CallEnd, Findings, Outbox, Output};
 use crate::protocol::message::{Handling, Message, Side};
 use crate::protocol::parts::Part;
 
-impl<O: Outbox> Step<'_, O> {
-    pub(super) fn inbound(&mut self, id: JobId) -> Option<&mut Inbound> {
+impl<O: Outbox> StepContext<'_, O> {
+    pub(super) fn inbound(&mut self, id: JobId) -> Option<&mut InboundState> {
         self.job(id).and_then(Job::as_inbound)
     }
 
-    /// A facsimile calls with a document, or with the rest of one whose call broke.
-    pub(super) fn ring(&mut self, id: JobId, terminal: TerminalId) {
+    /// Handles an inbound call, which brings a new document or the rest of one whose call dropped.
+    pub(super) fn on_ringing(&mut self, id: JobId, terminal: TerminalId) {
         if self.server.draining {
             return self.out.put(Output::HangUp(id));
         }
-        let is_here = self.has_document_of_earlier_call(id);
+        let is_resend = self.has_document_of_earlier_call(id);
         match self.inbound(id).map(|inbound| &mut inbound.reception) {
-            Some(reception) if *reception == Reception::Broken => *reception = Reception::GoesOn,
-            Some(_) if is_here => {}
+            Some(reception) if *reception == ReceptionState::Dropped => {
+                *reception = ReceptionState::InProgress
+            }
+            Some(_) if is_resend => {}
             Some(_) => return self.out.put(Output::HangUp(id)),
             None => {
-                let mut job = Job::inbound(id, terminal, Handling::PLAIN, Reception::GoesOn);
+                let mut job =
+                    Job::inbound(id, terminal, Handling::PLAIN, ReceptionState::InProgress);
                 job.is_owner = true;
                 job.term = job.term.after(self.server.setup.id);
                 job.accepted = false;
@@ -37,17 +44,19 @@ impl<O: Outbox> Step<'_, O> {
         self.out.put(Output::Answer(id));
     }
 
-    /// A facsimile has sent the whole document before, and did not learn that it was taken: it was taken over from the
-    /// server that was called. T.30 has no name for a document, so it comes as a new one.
+    /// Returns whether the caller is resending a document that is already stored here. The caller
+    /// missed the confirmation of its earlier call, and this server has since taken the job over
+    /// from the server that answered. T.30 has no document IDs, so the resend looks like a new fax.
     fn has_document_of_earlier_call(&mut self, id: JobId) -> bool {
         self.job(id).is_some_and(|job| {
-            let is_own = job.is_owner && job.accepted && job.delegator.is_none() && !job.checking;
-            is_own
+            let is_owned =
+                job.is_owner && job.accepted && job.delegator.is_none() && !job.suspended;
+            is_owned
                 && matches!(
                     job.task,
-                    Task::Receive(Inbound {
-                        reception: Reception::Over,
-                        place: Whereabouts::Here,
+                    Task::Receive(InboundState {
+                        reception: ReceptionState::Complete,
+                        location: DocumentLocation::Local,
                         stored: true,
                         ..
                     })
@@ -55,114 +64,123 @@ impl<O: Outbox> Step<'_, O> {
         })
     }
 
-    /// A page has come: whether it fits is looked at.
-    pub(super) fn page_has_come(&mut self, id: JobId, last: bool) {
+    /// Handles a received page by checking whether it fits on the disk.
+    pub(super) fn on_page_received(&mut self, id: JobId, is_last: bool) {
         if self.has_document_of_earlier_call(id) {
-            // Like any other fax, it is accepted only with its second copy.
-            let confirms = !last || self.is_safe_here(id) || self.accepts_alone();
-            return self.out.put(if confirms {
+            // Like any other fax, a resend is accepted only if it has a second copy.
+            let can_confirm = !is_last || self.has_enough_copies(id) || self.can_accept_one_copy();
+            return self.out.put(if can_confirm {
                 Output::Store { job: id, confirm: true }
             } else {
                 Output::HangUp(id)
             });
         }
         let Some(inbound) = self.inbound(id) else { return };
-        if matches!(inbound.reception, Reception::Broken | Reception::Over) {
+        if matches!(inbound.reception, ReceptionState::Dropped | ReceptionState::Complete) {
             return;
         }
-        inbound.page = Page::Waits;
-        inbound.reception = if last { Reception::LastPage } else { Reception::GoesOn };
+        inbound.page = PageState::Pending;
+        inbound.reception =
+            if is_last { ReceptionState::LastPage } else { ReceptionState::InProgress };
         self.diagnose(id);
     }
 
-    /// Passes the page that waits, if one does, on to the helper.
-    pub(super) fn relay_waiting_page(&mut self, id: JobId) {
-        let confirm = self.is(Mutant::LastPageConfirmedEarly);
+    /// Relays the pending page, if any, to the helper.
+    pub(super) fn relay_pending_page(&mut self, id: JobId) {
+        let confirm = self.has_mutant(Mutant::LastPageConfirmedEarly);
         if let Some(inbound) = self.inbound(id)
-            && inbound.page == Page::Waits
+            && inbound.page == PageState::Pending
         {
-            inbound.page = Page::Relaying;
+            inbound.page = PageState::Relaying;
             self.out.put(Output::Relay { job: id, confirm });
         }
     }
 
-    /// The page is in the helper's storage. The last one is confirmed when the helper has said that
-    /// the document is whole.
-    pub(super) fn page_is_relayed(&mut self, id: JobId) {
+    /// Confirms a page that has reached the helper's disk. The last page is not confirmed until the
+    /// helper has confirmed the whole document.
+    pub(super) fn on_page_relayed(&mut self, id: JobId) {
         let Some(inbound) = self.inbound(id) else { return };
-        if inbound.page != Page::Relaying {
+        if inbound.page != PageState::Relaying {
             return;
         }
         inbound.relayed = true;
-        if inbound.reception == Reception::LastPage {
-            inbound.page = Page::Relayed;
+        if inbound.reception == ReceptionState::LastPage {
+            inbound.page = PageState::Relayed;
         } else {
-            inbound.page = Page::None;
+            inbound.page = PageState::None;
             self.out.put(Output::Confirm(id));
         }
     }
 
-    /// The storage has been diagnosed, for a waiting page or for a document from a peer.
-    pub(super) fn inbound_diagnosed(&mut self, id: JobId, findings: Findings) {
-        let low = findings.unusable.has(Part::Storage);
+    /// Handles the disk diagnosis for a pending page or for a document from a peer.
+    pub(super) fn on_inbound_diagnosed(&mut self, id: JobId, findings: Findings) {
+        let is_space_low = findings.unusable.has(Part::Storage);
         let Some(job) = self.job(id) else { return };
-        // Late offers of the last round may still come.
-        let awaits = |inquiry: &Inquiry| !inquiry.waiting.is_empty() && findings.fits;
-        let is_open = job.is_asking() || job.inquiry.as_deref().is_some_and(awaits);
-        let asks = low && !is_open && !job.is_only_mirror();
+        // Late offers from the last round may still arrive.
+        let expects_offers = |inquiry: &PeerInquiry| !inquiry.awaited.is_empty() && findings.fits;
+        let has_open_inquiry =
+            job.is_asking_peers() || job.inquiry.as_deref().is_some_and(expects_offers);
+        let should_ask_peers = is_space_low && !has_open_inquiry && !job.is_only_mirror();
         let Some(inbound) = job.as_inbound() else { return };
-        if inbound.place != Whereabouts::Here {
-            // Where a page fits it is stored, and follows the others; else it, and what comes after
-            // it, is only passed on.
-            return if inbound.page == Page::Waits && findings.fits && !inbound.relayed {
+        if inbound.location != DocumentLocation::Local {
+            // A page that fits is stored, and follows the earlier pages to the helper. Otherwise
+            // that page and all later ones are only relayed.
+            return if inbound.page == PageState::Pending && findings.fits && !inbound.relayed {
                 self.store_page(id);
             } else {
-                self.relay_waiting_page(id);
+                self.relay_pending_page(id);
             };
         }
-        let page_waits = inbound.page == Page::Waits;
-        let rests = self.job(id).is_some_and(|job| job.is_idle());
-        let has_copy = self.who_has_copy(id).is_some();
-        if page_waits && !findings.fits && self.is(Mutant::PageConfirmedUnstored) {
+        let has_pending_page = inbound.page == PageState::Pending;
+        let is_idle = self.job(id).is_some_and(|job| job.is_idle());
+        let has_copy = self.live_mirror(id).is_some();
+        if has_pending_page && !findings.fits && self.has_mutant(Mutant::PageConfirmedUnstored) {
             return self.out.put(Output::Confirm(id));
         }
-        if page_waits && findings.fits {
+        if has_pending_page && findings.fits {
             self.store_page(id);
         }
-        // With second copies a document moves when it is whole, and has one.
-        let moves = if self.mirrors() { rests && has_copy } else { page_waits || rests };
-        if asks && moves {
-            self.in_trouble(id, Part::Storage);
-        } else if page_waits && !findings.fits {
-            self.make_room();
+        // With mirroring, a document moves only once it is complete and has a second copy.
+        let can_move =
+            if self.is_mirroring() { is_idle && has_copy } else { has_pending_page || is_idle };
+        if should_ask_peers && can_move {
+            self.request_help(id, Part::Storage);
+        } else if has_pending_page && !findings.fits {
+            self.free_up_space();
         }
     }
 
-    /// A page does not fit. The oldest document that nobody is looking at moves to a peer.
-    fn make_room(&mut self) {
+    /// Makes space for a page that does not fit, by moving the oldest idle document to a peer.
+    fn free_up_space(&mut self) {
         let can_move = |job: &&Job| {
-            let is_open = job.checking || job.inquiry.is_some();
-            // A helper would have to keep the document: the owner does not know the next helper, and would not notice its death.
-            let stays = self.mirrors() && !job.is_owner && !matches!(job.copy, Copy::At(_));
-            job.is_idle() && job.accepted && !job.is_only_mirror() && !is_open && !stays
+            let is_in_transition = job.suspended || job.inquiry.is_some();
+            // A helper without a mirror keeps the document: the owner would not know the next
+            // helper, and so would not notice its death.
+            let must_stay =
+                self.is_mirroring() && !job.is_owner && !matches!(job.copy, CopyState::StoredAt(_));
+            job.is_idle()
+                && job.accepted
+                && !job.is_only_mirror()
+                && !is_in_transition
+                && !must_stay
         };
         let oldest = self.server.jobs.iter().find(can_move).map(|job| job.id);
         if let Some(id) = oldest {
-            self.in_trouble(id, Part::Storage);
+            self.request_help(id, Part::Storage);
             self.rearm_retry_timer(id);
         }
     }
 
-    /// Stores the page that waits. The last one is confirmed, and so the job accepted, when there
-    /// are as many copies as there are to be.
+    /// Stores the pending page. The last page is confirmed, which accepts the job, only when all
+    /// required copies exist.
     fn store_page(&mut self, id: JobId) {
         let Some(inbound) = self.inbound(id) else { return };
         inbound.stored = true;
-        inbound.page = Page::None;
-        if inbound.reception == Reception::LastPage {
-            inbound.page = Page::Stored;
+        inbound.page = PageState::None;
+        if inbound.reception == ReceptionState::LastPage {
+            inbound.page = PageState::Stored;
             self.out.put(Output::Store { job: id, confirm: false });
-            if !self.want_copy(id) {
+            if !self.start_mirroring(id) {
                 self.accept(id);
             }
         } else {
@@ -170,248 +188,279 @@ impl<O: Outbox> Step<'_, O> {
         }
     }
 
-    /// Room has become free: pages that wait for it are diagnosed anew.
-    pub(super) fn room_is_free(&mut self) {
-        for id in self.ids() {
-            if self
-                .inbound(id)
-                .is_some_and(|it| it.page == Page::Waits && it.place == Whereabouts::Here)
-            {
+    /// Repeats the diagnosis for pages that are waiting for disk space.
+    pub(super) fn on_space_freed(&mut self) {
+        for id in self.job_ids() {
+            if self.inbound(id).is_some_and(|it| {
+                it.page == PageState::Pending && it.location == DocumentLocation::Local
+            }) {
                 self.diagnose(id);
             }
         }
     }
 
-    /// The call that brings the document is over. When it broke, the pages that are here wait for
-    /// the redial.
-    pub(super) fn reception_ended(&mut self, id: JobId, end: CallEnd) {
+    /// Handles the end of an inbound call. If the call dropped, the stored pages are kept for the
+    /// caller's retry.
+    pub(super) fn on_inbound_call_ended(&mut self, id: JobId, end: CallEnd) {
         let Some(job) = self.job(id) else { return };
         let accepted = job.accepted;
         let Some(inbound) = job.as_inbound() else { return };
-        if matches!(inbound.reception, Reception::Broken | Reception::Over) {
+        if matches!(inbound.reception, ReceptionState::Dropped | ReceptionState::Complete) {
             return;
         }
         if end == CallEnd::Complete || accepted {
-            inbound.reception = Reception::Over;
-            self.rests(id);
-            if self.mirrors() {
+            inbound.reception = ReceptionState::Complete;
+            self.notify_or_deliver(id);
+            if self.is_mirroring() {
                 self.diagnose(id);
             }
             return;
         }
-        self.reception_breaks(id);
+        self.on_reception_dropped(id);
     }
 
-    pub(super) fn reception_breaks(&mut self, id: JobId) {
-        self.stop_inquiry(id);
+    pub(super) fn on_reception_dropped(&mut self, id: JobId) {
+        self.cancel_inquiry(id);
         self.drop_copy(id);
-        self.withdraw(id);
+        self.withdraw_handover(id);
         let Some(inbound) = self.inbound(id) else { return };
-        inbound.place = Whereabouts::Here;
-        inbound.page = Page::None;
-        inbound.reception = Reception::Broken;
+        inbound.location = DocumentLocation::Local;
+        inbound.page = PageState::None;
+        inbound.reception = ReceptionState::Dropped;
         if inbound.relayed || !inbound.stored {
-            self.forget_and_discard(id);
+            self.discard_job(id);
         }
     }
 
-    /// The document can't be received: the sender is told so by the end of the call.
-    pub(super) fn reception_fails(&mut self, id: JobId) {
+    /// Hangs up and discards a document that cannot be received.
+    pub(super) fn abort_reception(&mut self, id: JobId) {
         self.out.put(Output::HangUp(id));
         self.drop_copy(id);
-        self.forget_and_discard(id);
+        self.discard_job(id);
     }
 
-    /// The document is whole, and stays where it is. The terminal is told (**e**), or gets the image if it has asked.
-    pub(super) fn rests(&mut self, id: JobId) {
+    /// Notifies the terminal (**e**) of a complete document that is not moving, or delivers the
+    /// image if the terminal has requested it.
+    pub(super) fn notify_or_deliver(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let is_settled = !job.checking && !job.is_asking() && job.handing().is_none();
+        let is_stable =
+            !job.suspended && !job.is_asking_peers() && job.pending_handover().is_none();
         match job.as_inbound() {
-            Some(Inbound { showing: Showing::Asked, .. }) if is_settled => self.goes_on_showing(id),
-            Some(Inbound { told: false, .. }) => self.remind(id),
+            Some(InboundState { retrieval: RetrievalState::Requested, .. }) if is_stable => {
+                self.resume_retrieval(id)
+            }
+            Some(InboundState { notified: false, .. }) => self.notify_terminal(id),
             _ => {}
         }
     }
 
-    /// Tells the terminal (**e**) once more. It may have the image already, and says so then.
-    pub(super) fn remind(&mut self, id: JobId) {
+    /// Notifies the terminal (**e**), possibly again. A terminal that already has the image reports
+    /// so.
+    pub(super) fn notify_terminal(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let (has_come, terminal) = (job.has_come(), job.terminal);
+        let (is_ready, terminal) = (job.is_ready_for_retrieval(), job.terminal);
         let Some(inbound) = job.as_inbound() else { return };
-        let is_not_shown =
-            matches!(inbound.showing, Showing::NotAsked | Showing::Asked | Showing::Unsure);
-        if has_come && (!inbound.told || is_not_shown) {
+        let is_undelivered = matches!(
+            inbound.retrieval,
+            RetrievalState::NotRequested | RetrievalState::Requested | RetrievalState::Unconfirmed
+        );
+        if is_ready && (!inbound.notified || is_undelivered) {
             self.out.put(Output::tell_of(terminal, id));
         }
     }
 
-    /// The terminal asks what has come for it (**S**), and is told of each document (**e**). After a restart, jobs are left
-    /// out until it is clear whose they are.
-    pub(super) fn searched(&mut self, terminal: TerminalId) {
-        let is_its = |job: &&Job| {
-            job.terminal == terminal && job.has_come() && !job.checking && !job.is_ended()
+    /// Answers a terminal's poll (**S**) with a notification (**e**) for each of its documents.
+    /// After a restart, omits jobs whose owner is still uncertain.
+    pub(super) fn on_terminal_poll(&mut self, terminal: TerminalId) {
+        let is_available = |job: &&Job| {
+            job.terminal == terminal
+                && job.is_ready_for_retrieval()
+                && !job.suspended
+                && !job.is_ended()
         };
-        let its: Vec<_> = self.server.jobs.iter().filter(is_its).map(|job| job.id).collect();
-        for id in its {
+        let available_ids: Vec<_> =
+            self.server.jobs.iter().filter(is_available).map(|job| job.id).collect();
+        for id in available_ids {
             self.out.put(Output::tell_of(terminal, id));
         }
     }
 
-    /// The terminal asks for its image (**f**). A peer may have taken the job over, from this server or from a dead one
-    /// that has the document: then all living peers are asked to show it (**g**), too.
-    pub(super) fn terminal_asks(&mut self, terminal: TerminalId, id: JobId) {
-        self.image_requested(id);
-        let is_anothers = |job: &mut Job| job.checking || job.is_only_mirror();
-        if !self.job(id).is_none_or(is_anothers) && !self.is_with_the_dead(id) {
+    /// Handles a terminal's request for its image (**f**). If a peer may have taken the job over,
+    /// from this server or from a dead one that has the document, also forwards the request to all
+    /// live peers (**g**).
+    pub(super) fn on_terminal_request(&mut self, terminal: TerminalId, id: JobId) {
+        self.handle_image_request(id);
+        let may_have_other_owner = |job: &mut Job| job.suspended || job.is_only_mirror();
+        if !self.job(id).is_none_or(may_have_other_owner) && !self.is_only_at_dead_peer(id) {
             return;
         }
-        for peer in self.living().collect::<Peers>() {
+        for peer in self.live_peers().collect::<Peers>() {
             self.send(peer, Message::ForwardedRequest { job: id, terminal });
         }
     }
 
-    /// The terminal wants its image: **f** from itself, or **g** from its server. While the document moves, or it is not
-    /// clear whose it is, the request waits.
-    pub(super) fn image_requested(&mut self, id: JobId) {
+    /// Handles a request for an image, from the terminal (**f**) or forwarded by its server
+    /// (**g**). The request waits while the document is in transit or its owner is uncertain.
+    pub(super) fn handle_image_request(&mut self, id: JobId) {
         let Some(job) = self.job(id).filter(|job| !job.is_only_mirror()) else { return };
-        let is_open = job.checking || job.handing().is_some();
-        let Some(inbound) = job.as_inbound().filter(|it| it.reception == Reception::Over) else {
+        let is_in_transition = job.suspended || job.pending_handover().is_some();
+        let Some(inbound) = job.as_inbound().filter(|it| it.reception == ReceptionState::Complete)
+        else {
             return;
         };
-        // After a storage failure the peers are being asked who has the document.
-        let is_missing = inbound.place == Whereabouts::Here && !inbound.stored;
-        if !(is_open || is_missing) {
-            self.show(id);
-        } else if matches!(inbound.showing, Showing::NotAsked | Showing::Unsure) {
-            inbound.showing = Showing::Asked;
+        // After a disk failure, the peers are being asked which of them has the document.
+        let is_missing = inbound.location == DocumentLocation::Local && !inbound.stored;
+        if !(is_in_transition || is_missing) {
+            self.deliver_image(id);
+        } else if matches!(
+            inbound.retrieval,
+            RetrievalState::NotRequested | RetrievalState::Unconfirmed
+        ) {
+            inbound.retrieval = RetrievalState::Requested;
         }
     }
 
-    /// Decodes the image for the terminal, or passes the request on to where it is (**g**).
-    fn show(&mut self, id: JobId) {
+    /// Decodes the image for the terminal, or forwards the request to the helper that has it
+    /// (**g**).
+    fn deliver_image(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let terminal = job.terminal;
         let Some(inbound) = job.as_inbound() else { return };
-        match inbound.place {
-            Whereabouts::At(link) => {
-                inbound.showing = Showing::Sent;
+        match inbound.location {
+            DocumentLocation::AtHelper(link) => {
+                inbound.retrieval = RetrievalState::Sent;
                 self.send(link.peer, Message::ForwardedRequest { job: id, terminal });
             }
-            Whereabouts::Here if matches!(inbound.showing, Showing::NotAsked | Showing::Unsure) => {
+            DocumentLocation::Local
+                if matches!(
+                    inbound.retrieval,
+                    RetrievalState::NotRequested | RetrievalState::Unconfirmed
+                ) =>
+            {
                 self.decode(id);
             }
-            Whereabouts::Here | Whereabouts::Handing(_) => {}
+            DocumentLocation::Local | DocumentLocation::HandingOver(_) => {}
         }
     }
 
     /// Decodes the image for its terminal.
     fn decode(&mut self, id: JobId) {
-        self.stop_inquiry(id);
+        self.cancel_inquiry(id);
         if let Some(job) = self.job(id) {
             job.claimed_from = None;
         }
         if let Some(inbound) = self.inbound(id) {
-            inbound.showing = Showing::Decoding;
+            inbound.retrieval = RetrievalState::Decoding;
         }
         self.out.put(Output::Code(id));
     }
 
-    /// The document has moved while its terminal was waiting for it.
-    pub(super) fn goes_on_showing(&mut self, id: JobId) {
+    /// Restarts a retrieval that was in progress while the document moved.
+    pub(super) fn resume_retrieval(&mut self, id: JobId) {
         if let Some(inbound) = self.inbound(id)
-            && !matches!(inbound.showing, Showing::NotAsked | Showing::Unsure)
+            && !matches!(
+                inbound.retrieval,
+                RetrievalState::NotRequested | RetrievalState::Unconfirmed
+            )
         {
-            inbound.showing = Showing::NotAsked;
-            self.show(id);
+            inbound.retrieval = RetrievalState::NotRequested;
+            self.deliver_image(id);
         }
     }
 
-    /// The image is decoded: it goes straight to the terminal.
-    pub(super) fn inbound_decoded(&mut self, id: JobId) {
+    /// Sends the decoded image directly to the terminal.
+    pub(super) fn on_decoded(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let terminal = job.terminal;
-        let Some(inbound) = job.as_inbound().filter(|k| k.showing == Showing::Decoding) else {
+        let Some(inbound) = job.as_inbound().filter(|it| it.retrieval == RetrievalState::Decoding)
+        else {
             return;
         };
-        inbound.showing = Showing::Sent;
-        if inbound.place != Whereabouts::Here {
-            // It is shown from where it has gone.
+        inbound.retrieval = RetrievalState::Sent;
+        if inbound.location != DocumentLocation::Local {
+            // The document has moved, so the helper delivers the image.
             return;
         }
         self.out.put(Output::show(terminal, id));
     }
 
-    /// Image processing failed while it decoded the image: a peer may take it over (the patent \[0015\]).
-    pub(super) fn inbound_not_decoded(&mut self, id: JobId) {
-        match self.inbound(id).filter(|inbound| inbound.showing == Showing::Decoding) {
-            Some(inbound) if inbound.place == Whereabouts::Here => {
-                self.in_trouble(id, Part::Imaging);
+    /// Handles a failure of image processing during decoding. A peer may take over the work (patent
+    /// \[0015\]).
+    pub(super) fn on_decoding_failed(&mut self, id: JobId) {
+        match self.inbound(id).filter(|inbound| inbound.retrieval == RetrievalState::Decoding) {
+            Some(inbound) if inbound.location == DocumentLocation::Local => {
+                self.request_help(id, Part::Imaging);
             }
-            // It is shown from where it has gone.
-            Some(inbound) => inbound.showing = Showing::Sent,
+            // The document has moved, so the helper delivers the image.
+            Some(inbound) => inbound.retrieval = RetrievalState::Sent,
             None => {}
         }
     }
 
-    /// Image processing works again.
-    pub(super) fn decode_again(&mut self, id: JobId) {
+    /// Decodes an image that was waiting for image processing to be repaired.
+    pub(super) fn retry_decoding(&mut self, id: JobId) {
         if let Some(inbound) = self.inbound(id)
-            && inbound.showing == Showing::WaitingForImaging
-            && inbound.place == Whereabouts::Here
+            && inbound.retrieval == RetrievalState::WaitingForImaging
+            && inbound.location == DocumentLocation::Local
         {
             self.decode(id);
         }
     }
 
-    /// The image has arrived at the terminal, though it may have been given up for lost.
-    pub(super) fn shown(&mut self, id: JobId) {
-        if self.inbound(id).is_some_and(|inbound| inbound.showing != Showing::Done) {
-            self.is_needed_no_more(id);
+    /// Handles the image's arrival at the terminal, even if it had been presumed lost.
+    pub(super) fn on_image_retrieved(&mut self, id: JobId) {
+        if self.inbound(id).is_some_and(|inbound| inbound.retrieval != RetrievalState::Done) {
+            self.withdraw_and_complete(id);
         }
     }
 
-    /// A received document expires. If the terminal may be getting it just now, it is kept until that is known.
-    pub(super) fn inbound_expires(&mut self, id: JobId) {
+    /// Handles the expiry of an inbound document. If the terminal may be retrieving the document,
+    /// keeps it until the outcome is known.
+    pub(super) fn on_inbound_expired(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let is_own = job.is_owner && job.delegator.is_none();
-        let was_unsure = std::mem::replace(&mut job.overdue, true);
+        let is_owned = job.is_owner && job.delegator.is_none();
+        let was_expired = std::mem::replace(&mut job.expired, true);
         let Some(inbound) = job.as_inbound() else { return };
-        let has_not_got_it = match inbound.showing {
-            Showing::NotAsked | Showing::Asked | Showing::WaitingForImaging => true,
-            Showing::Unsure => was_unsure,
-            Showing::Decoding | Showing::Sent | Showing::Done => false,
+        let is_unretrieved = match inbound.retrieval {
+            RetrievalState::NotRequested
+            | RetrievalState::Requested
+            | RetrievalState::WaitingForImaging => true,
+            RetrievalState::Unconfirmed => was_expired,
+            RetrievalState::Decoding | RetrievalState::Sent | RetrievalState::Done => false,
         };
-        if !is_own || inbound.reception != Reception::Over {
+        if !is_owned || inbound.reception != ReceptionState::Complete {
             return;
         }
-        if has_not_got_it {
+        if is_unretrieved {
             self.out.put(Output::Expired(id));
-            self.is_needed_no_more(id);
+            self.withdraw_and_complete(id);
         } else {
-            // A terminal that has it says so; any other takes the reminder.
-            self.remind(id);
+            // A terminal that has the image reports so. Otherwise it just acknowledges the
+            // notification.
+            self.notify_terminal(id);
         }
     }
 
-    /// The terminal has the image, or will not have it: whoever works on it is told.
-    fn is_needed_no_more(&mut self, id: JobId) {
-        self.withdraw(id);
-        self.image_is_shown(id);
+    /// Ends a job whose image was retrieved or has expired, and tells its helper to drop it.
+    fn withdraw_and_complete(&mut self, id: JobId) {
+        self.withdraw_handover(id);
+        self.complete_inbound(id);
     }
 
-    /// A received document exists nowhere any more, unless a former mirror has it.
-    pub(super) fn is_lost(&mut self, id: JobId) {
-        if self.relies_on_former_copy(id) {
+    /// Handles the loss of all current copies of an inbound document. Drops the job, unless a
+    /// former mirror has the document.
+    pub(super) fn on_inbound_lost(&mut self, id: JobId) {
+        if self.try_assign_to_former_mirror(id) {
             return;
         }
-        self.hand_back(id);
+        self.cancel_takeover(id);
         let Some(job) = self.job(id) else { return };
         let delegator = job.delegator;
-        self.withdraw(id);
+        self.withdraw_handover(id);
         if let Some(link) = delegator {
-            self.say_void(id, link, Side::Taker);
+            self.send_void(id, link, Side::Taker);
         }
         self.drop_copy(id);
-        self.forget_and_discard(id);
+        self.discard_job(id);
     }
 }

@@ -1,5 +1,5 @@
-//! The table of jobs: for each document where it stands, and what it waits for. Values only; the
-//! steps that move a job on are in the modules beside this one.
+//! The state of a job: where its document is and what the job is waiting for. The transitions are
+//! in the sibling modules.
 
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -15,291 +15,348 @@ use crate::protocol::retries::Failures;
 use crate::protocol::table::{Entry, first_broken};
 use crate::units::{Octets, Span};
 
-/// A job's tie to a peer: one hand-over, by the number of the server that handed over.
+/// Identifies one handover between this server and a peer. `round` was issued by the sending side.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) struct Link {
+pub(super) struct HandoverLink {
     pub(super) peer: ServerId,
     pub(super) round: HandoverId,
 }
 
-/// One document on its way.
+/// One fax, as known to this server.
 ///
-/// A server has it for one reason or for several:
+/// A server holds a job in one or more roles:
 ///
-/// | field | this server |
+/// | Field | Role of this server |
 /// |---|---|
-/// | `is_owner` | deals with its client |
-/// | `delegator` | works on it for a peer |
-/// | `replica_of` | keeps the second copy of a peer's |
+/// | `is_owner` | owner: deals with the client |
+/// | `delegator` | helper: processes the job for a peer |
+/// | `replica_of` | mirror: holds a peer's second copy |
 ///
-/// [`Job::contradiction`] looks after each step at what goes together:
+/// [`Job::violated_invariant`] checks these invariants after each step:
 ///
-/// - Only its owner has still to accept it, has it copied, or has claimed it from a dead server.
-/// - A claim is being asked about, or is [checked](Self::checking) first.
-/// - What is nothing but a second copy rests here, whole. (The result of a sending is kept like it.)
-/// - A document that is to be sent is here, unless a helper has it or is getting it, or somebody is asked who may.
-/// - It is coded before it is dialled for, or waits for a line.
-/// - Helpers that were found are kept while it is coded for them and while it is on its way, in case it is refused; no
-///   longer.
-/// - A call brings a document to its owner, and to nobody else. When it breaks, the pages that are here wait, and
-///   nothing else is going on.
-/// - A terminal gets what has come whole.
-/// - What has ended asks nobody, and gets no further copy.
-#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
+/// - Only the owner can have a pending acceptance, a mirror, or a claim on a dead server's job.
+/// - A claimed job has an open inquiry about the claim, or is [suspended](Self::suspended).
+/// - A job that is only a second copy is complete and idle. It may also hold the result of an
+///   outbound fax.
+/// - An outbound document is stored locally, unless a helper has it or is receiving it, or a peer
+///   that may have it is being queried.
+/// - An outbound document is encoded before it is dialled or queued for a line.
+/// - Offers are kept only during encoding and the handover, in case the chosen helper refuses.
+/// - Only the owner receives a document by a call. After a dropped call, the stored pages wait and
+///   the job is otherwise inactive.
+/// - A terminal retrieves only complete documents.
+/// - An ended job has no inquiry and gets no new second copy.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct Job {
     pub(super) id: JobId,
-    /// The client in the end, whoever works on it.
+    /// The client that the job belongs to, whichever server processes it.
     pub(super) terminal: TerminalId,
     pub(super) handling: Handling,
-    /// Its time was over while something else had to end first.
-    pub(super) overdue: bool,
-    /// This server is the one that the client deals with.
+    /// The job expired during an operation that has to finish first.
+    #[serde(rename = "overdue")]
+    pub(super) expired: bool,
+    /// This server deals with the client.
     pub(super) is_owner: bool,
-    /// Whose it is, as far as is known here: this server's own where it is the owner.
+    /// The latest known ownership term. It names this server if `is_owner` is set.
     pub(super) term: Term,
-    /// The peer that this server works for.
-    pub(super) delegator: Option<Link>,
-    /// The peer whose second copy this is.
-    pub(super) replica_of: Option<Link>,
-    /// The client's side has been told that the job is accepted.
+    /// The peer for which this server processes the job.
+    pub(super) delegator: Option<HandoverLink>,
+    /// The peer for which this server holds the second copy.
+    pub(super) replica_of: Option<HandoverLink>,
+    /// The submitter has been told that the job is accepted.
     pub(super) accepted: bool,
-    /// It was this dead server's, and the peers are asked who works on it.
+    /// The dead former owner, while the peers are asked which of them is processing the job.
     pub(super) claimed_from: Option<ServerId>,
-    /// After a restart: nothing goes on until the other side has said that it is to.
-    pub(super) checking: bool,
+    /// The job is on hold until the other side confirms that it may continue, as after a restart.
+    #[serde(rename = "checking")]
+    pub(super) suspended: bool,
     pub(super) task: Task,
     /// The document's size when it was last diagnosed.
     pub(super) size: Octets,
-    /// The round of asking that is under way, with the offers that are left. (Few jobs have one, and it is large.)
-    pub(super) inquiry: Option<Box<Inquiry>>,
-    /// Where the second copy is.
-    pub(super) copy: Copy,
-    /// A mirror was replaced without a reply. It may still have its copy, and take the job over.
+    /// The current inquiry and its remaining offers. Boxed because it is large and rare.
+    pub(super) inquiry: Option<Box<PeerInquiry>>,
+    pub(super) copy: CopyState,
+    /// A mirror that did not reply was replaced. That mirror may still have its copy and take the
+    /// job over.
     #[serde(default)]
     pub(super) has_former_mirror: bool,
-    /// The confirmed copy of a dead mirror, until its replacement has confirmed. The mirror may come back with it.
+    /// The confirmed copy at a dead mirror, until a replacement is confirmed. The mirror may
+    /// restart with that copy.
     #[serde(default)]
-    pub(super) former_copy: Option<Link>,
-    /// How many transfers of the second copy were aborted for taking too long, since one was last confirmed.
+    pub(super) former_copy: Option<HandoverLink>,
+    /// Transfers of the second copy that were aborted as too slow since the last confirmed one.
     #[serde(default)]
     pub(super) aborted_copies: u8,
-    /// How long the retry timer was set for, while it is armed.
-    pub(super) armed: Option<Span>,
+    /// The delay of the retry timer, while that timer is armed.
+    #[serde(rename = "armed")]
+    pub(super) armed_retry: Option<Span>,
 }
 
-/// What is to be done with the document.
+/// The direction of a job, with the state specific to that direction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum Task {
-    Send(Sending),
-    Receive(Inbound),
+    Send(OutboundState),
+    Receive(InboundState),
 }
 
-/// A document to be sent to a facsimile.
+/// State of a fax to be sent to a remote fax machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) struct Sending {
+pub(super) struct OutboundState {
     pub(super) to: FacsimileId,
-    pub(super) coded: bool,
-    /// The server's own storage has it.
-    pub(super) here: bool,
-    /// Calls so far that got it nowhere.
+    #[serde(rename = "coded")]
+    pub(super) encoded: bool,
+    /// The document is on the local disk.
+    #[serde(rename = "here")]
+    pub(super) stored: bool,
+    /// Failed calls so far.
     pub(super) failures: Failures,
-    /// Calls that this server has begun. They are counted before they are dialled, so that a stop can't hide one.
+    /// Calls that this server has started. Incremented before dialling, so that a crash cannot hide
+    /// a call.
     #[serde(default)]
     pub(super) calls: u32,
-    pub(super) phase: SendingPhase,
-    /// While it waits for a line: so many rounds of asking are left to others before its next one.
+    pub(super) phase: SendPhase,
+    /// While the job is queued for a line: the number of inquiry intervals to skip before it asks
+    /// the peers again.
     #[serde(default)]
-    pub(super) left_out: u32,
-    /// It has waited for a line, where documents may join the queues of peers: once.
+    #[serde(rename = "left_out")]
+    pub(super) skipped_rounds: u32,
+    /// The job has queued for a line under the `shortest-queue` setting, which lets it choose a
+    /// queue only once.
     #[serde(default)]
-    pub(super) has_waited: bool,
+    #[serde(rename = "has_waited")]
+    pub(super) has_queued: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) enum SendingPhase {
-    /// It is not accepted before a second copy exists.
-    Accepting,
-    /// It is a second copy, and nothing is to be done with it.
-    Resting,
+pub(super) enum SendPhase {
+    /// Waiting for the second copy, without which the job is not accepted.
+    #[serde(rename = "Accepting")]
+    AwaitingAcceptance,
+    /// Held as a second copy, with no work to do.
+    #[serde(rename = "Resting")]
+    Standby,
     /// The server's parts are being diagnosed.
     Diagnosing,
-    /// The document is being coded, for a call of the server's own or for a helper's.
-    Coding,
-    /// The facsimile is being called.
+    /// The document is being encoded, for a local call or for a helper.
+    #[serde(rename = "Coding")]
+    Encoding,
+    /// The remote fax machine is being called.
     Calling,
-    /// It is called, again or at last, when the timer runs out.
-    Redialling,
-    /// The peers are asked (see the job's inquiry).
-    Asking,
-    /// It is on its way to a helper.
-    Handing(HandOver),
-    /// A helper has it.
-    With(Link),
-    /// Waiting for a local part, or for the next request to the peers. [`Part::Unit`] marks a dial that the driver has returned
-    /// without a call, which is retried at once, unless a draining helper has offered the fax back.
-    Waiting(Part),
-    /// It is over: its client is being told.
+    /// Waiting for the redial timer: either a retry interval or the job's `send-at`.
+    #[serde(rename = "Redialling")]
+    AwaitingDial,
+    /// The peers are being asked; see [`Job::inquiry`].
+    #[serde(rename = "Asking")]
+    AskingPeers,
+    /// The document is in transit to a helper.
+    #[serde(rename = "Handing")]
+    HandingOver(Handover),
+    /// A helper has confirmed the document.
+    #[serde(rename = "With")]
+    AtHelper(HandoverLink),
+    /// Waiting for a local part, or for the next inquiry. [`Part::Unit`] marks a dial that the
+    /// driver returned without making a call. That dial is retried at once, unless a draining
+    /// helper has offered the fax back.
+    #[serde(rename = "Waiting")]
+    WaitingFor(Part),
+    /// The job has ended, and its result is being reported.
     Ended(CallResult),
 }
 
-/// A document received for a terminal.
+/// State of a fax received for a terminal.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) struct Inbound {
-    pub(super) reception: Reception,
-    pub(super) page: Page,
-    /// A page has been stored here.
+pub(super) struct InboundState {
+    pub(super) reception: ReceptionState,
+    pub(super) page: PageState,
+    /// At least one page is on the local disk.
     pub(super) stored: bool,
-    /// A page was passed on without being stored here.
+    /// At least one page was relayed to a helper without being stored locally.
     pub(super) relayed: bool,
-    pub(super) place: Whereabouts,
-    /// The terminal knows that it is here (**e**).
-    pub(super) told: bool,
-    pub(super) showing: Showing,
+    #[serde(rename = "place")]
+    pub(super) location: DocumentLocation,
+    /// The terminal has acknowledged the notification (**e**).
+    #[serde(rename = "told")]
+    pub(super) notified: bool,
+    #[serde(rename = "showing")]
+    pub(super) retrieval: RetrievalState,
 }
 
-/// How far the call is that brings a document.
+/// Progress of the call that delivers an inbound document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) enum Reception {
-    GoesOn,
-    /// The last page has come; the call goes on until the sender hangs up.
+pub(super) enum ReceptionState {
+    #[serde(rename = "GoesOn")]
+    InProgress,
+    /// The last page has arrived. The call continues until the caller hangs up.
     LastPage,
-    /// The call broke; the pages so far wait for the redial.
-    Broken,
-    /// The document is here whole, or came from a peer.
-    Over,
+    /// The call dropped. The pages received so far are kept for the caller's retry.
+    #[serde(rename = "Broken")]
+    Dropped,
+    /// The call is complete, or the document came from a peer.
+    #[serde(rename = "Over")]
+    Complete,
 }
 
-/// The page of a call that is not confirmed yet.
+/// State of the received page that has not been confirmed to the caller yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) enum Page {
+pub(super) enum PageState {
     None,
-    /// It has come, and its fate hangs on the storage.
-    Waits,
-    /// It is stored; the second copy is missing before the last page may be confirmed.
+    /// Waiting for disk space or for the disk diagnosis.
+    #[serde(rename = "Waits")]
+    Pending,
+    /// The last page is stored, but cannot be confirmed until the second copy exists.
     Stored,
-    /// It is on its way to the helper.
+    /// In transit to the helper.
     Relaying,
-    /// It is the last, and in the helper's storage; the helper's **d** is missing.
+    /// The last page is on the helper's disk, but the helper has not confirmed the document (**d**)
+    /// yet.
     Relayed,
 }
 
-/// Where a received document is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) enum Whereabouts {
-    Here,
-    /// On its way to a helper.
-    Handing(HandOver),
-    /// In a helper's storage.
-    At(Link),
+pub(super) enum DocumentLocation {
+    #[serde(rename = "Here")]
+    Local,
+    /// In transit to a helper.
+    #[serde(rename = "Handing")]
+    HandingOver(Handover),
+    /// On a helper's disk.
+    #[serde(rename = "At")]
+    AtHelper(HandoverLink),
 }
 
-/// What the terminal has asked for.
+/// Progress of the terminal's retrieval of an inbound document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) enum Showing {
-    NotAsked,
-    /// The terminal has asked, while the document moves or it is not clear whose it is.
-    Asked,
-    /// It is being decoded, here or after it has been handed over.
+pub(super) enum RetrievalState {
+    #[serde(rename = "NotAsked")]
+    NotRequested,
+    /// Requested, but on hold because the document is in transit or its owner is uncertain.
+    #[serde(rename = "Asked")]
+    Requested,
+    /// Being decoded, locally or by a helper after a handover.
     Decoding,
-    /// Image processing has failed and nobody else could be found.
+    /// Image processing has failed, and no peer offered help.
     WaitingForImaging,
-    /// It is on its way to the terminal.
+    /// In transit to the terminal.
     Sent,
-    /// It was sent, and nobody has said that it has arrived. It may be asked for again; a terminal
-    /// that has it says so when it is told of it (**e**) once more.
-    Unsure,
-    /// The terminal has it; the asking server is being told (**h**).
+    /// The image may have reached the terminal, but nothing has confirmed that. It can be requested
+    /// again. A terminal that has the image reports so when it is notified (**e**) again.
+    #[serde(rename = "Unsure")]
+    Unconfirmed,
+    /// The terminal has the image. A helper reports this to its delegator (**h**).
     Done,
 }
 
-/// A document on its way to a helper.
+/// A handover that the helper has not confirmed yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) struct HandOver {
-    pub(super) link: Link,
+pub(super) struct Handover {
+    pub(super) link: HandoverLink,
     pub(super) purpose: Purpose,
-    pub(super) way: Way,
-    /// It has left whole.
-    pub(super) gone: bool,
-    /// How often the helper has been asked for it.
-    pub(super) asked: u32,
-    /// The helper was its mirror, by this hand-over of the copy: nothing but the word has to go.
-    pub(super) assigned: Option<HandoverId>,
+    #[serde(rename = "way")]
+    pub(super) medium: Way,
+    /// The whole document has been transferred.
+    #[serde(rename = "gone")]
+    pub(super) transferred: bool,
+    /// How many times the helper has been queried during the transfer.
+    #[serde(rename = "asked")]
+    pub(super) status_queries: u32,
+    /// If the helper was the job's mirror: the round of its second copy. That copy is reused, so
+    /// only a control message (**v**) is sent.
+    #[serde(rename = "assigned")]
+    pub(super) reused_copy: Option<HandoverId>,
 }
 
-/// A round of asking the peers, from the notice to the helper's **d**.
+/// One round of asking the peers for help, from the notice to the helper's confirmation (**d**).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) struct Inquiry {
+pub(super) struct PeerInquiry {
     pub(super) round: HandoverId,
-    pub(super) trouble: Part,
-    pub(super) stage: Stage,
-    /// Who is asked next, one by one, as long as nobody can take over.
+    /// The part that this server lacks.
+    #[serde(rename = "trouble")]
+    pub(super) shortage: Part,
+    pub(super) stage: InquiryStage,
+    /// Peers to ask next, one at a time, until one makes an offer.
     pub(super) unasked: Peers,
-    /// Who was asked before those that are waited for, and has not answered: an offer counts still.
+    /// Peers that missed the answer timeout. An offer from one of them still counts.
     pub(super) late: Peers,
-    /// Who is waited for.
-    pub(super) waiting: SmallVec<[ServerId; 4]>,
-    /// Who can take over and has not been tried.
-    pub(super) offers: SmallVec<[Offer; 4]>,
-    /// What is free at the server itself, where documents may join the queues of peers.
+    /// Peers whose answers are outstanding.
+    #[serde(rename = "waiting")]
+    pub(super) awaited: SmallVec<[ServerId; 4]>,
+    /// Offers that have not been tried yet.
+    pub(super) offers: SmallVec<[HelpOffer; 4]>,
+    /// This server's free resources, for comparison with the peers under the `shortest-queue`
+    /// setting.
     #[serde(default)]
-    pub(super) home: Free,
+    #[serde(rename = "home")]
+    pub(super) local_free: Free,
 }
 
-/// A peer that can take over.
+/// A peer's offer to help.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) struct Offer {
-    pub(super) helper: ServerId,
+pub(super) struct HelpOffer {
+    #[serde(rename = "helper")]
+    pub(super) confirmed_helper: ServerId,
     pub(super) free: Free,
-    /// It has no line for a call between the servers.
+    /// No line is available for a PSTN transfer to this helper.
     pub(super) no_line: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) enum Stage {
-    /// Answers are collected.
-    Collecting,
-    /// A helper is found; the document is coded before it is handed over (embodiment 2).
-    Coding,
-    /// The server's own line and unit are being diagnosed for a call to the helper.
-    DiagnosingWay,
-    /// The helper has been asked for the line (**n** of embodiment 4).
-    AskingLine(ServerId),
-    /// The document is on its way; the other offers are kept in case it is refused.
-    Handing,
-    /// Nobody helped; an offer that comes late counts still.
-    InVain,
-    /// The job was a dead server's: who works on it?
+pub(super) enum InquiryStage {
+    /// Waiting for the peers' answers.
+    #[serde(rename = "Collecting")]
+    CollectingOffers,
+    /// A helper has been found, and the document is being encoded before the handover (embodiment
+    /// 2).
+    #[serde(rename = "Coding")]
+    Encoding,
+    /// The local line and fax modem are being diagnosed for a call to the helper.
+    #[serde(rename = "DiagnosingWay")]
+    DiagnosingLine,
+    /// The helper has been asked for a line (**n** of embodiment 4).
+    #[serde(rename = "AskingLine")]
+    RequestingLine(ServerId),
+    /// The document is in transit. The other offers are kept in case the helper refuses.
+    #[serde(rename = "Handing")]
+    HandingOver,
+    /// No peer helped. A late offer still counts.
+    #[serde(rename = "InVain")]
+    NoHelper,
+    /// The peers are being asked which of them is processing a dead server's job.
     Claiming,
 }
 
-/// Where the second copy of a job is.
+/// State of a job's second copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) enum Copy {
-    /// There is none, and none is wanted.
+pub(super) enum CopyState {
+    /// No copy exists or is needed.
     None,
-    /// A copy is needed. The search for a mirror continues at this position in the ring.
-    Wanted(usize),
-    /// It is on its way.
+    /// A copy is needed. The search for a mirror continues at this position in the ring of peers.
+    #[serde(rename = "Wanted")]
+    Needed(usize),
+    /// The copy is in transit or unconfirmed.
     Sending {
-        link: Link,
-        tried: usize,
+        link: HandoverLink,
+        /// The ring position at which to continue the search if this peer refuses.
+        #[serde(rename = "tried")]
+        next_position: usize,
         /// The transfer is complete, or a restart has ended it.
-        gone: bool,
+        #[serde(rename = "gone")]
+        transferred: bool,
         /// Retry timeouts without a confirmation.
         #[serde(default)]
         timeouts: u32,
     },
-    /// It is in the peer's storage.
-    At(Link),
+    /// The copy is on the peer's disk.
+    #[serde(rename = "At")]
+    StoredAt(HandoverLink),
 }
 
-impl Inquiry {
-    /// A round of asking `waiting`.
-    pub(super) fn new(round: HandoverId, trouble: Part, waiting: SmallVec<[ServerId; 4]>) -> Self {
+impl PeerInquiry {
+    /// Creates an inquiry that collects offers from the `awaited` peers.
+    pub(super) fn new(round: HandoverId, shortage: Part, awaited: SmallVec<[ServerId; 4]>) -> Self {
         let (unasked, late, offers) = (Peers::new(), Peers::new(), SmallVec::new());
-        let (stage, home) = (Stage::Collecting, Free::default());
-        Self { round, trouble, stage, unasked, late, waiting, offers, home }
+        let (stage, local_free) = (InquiryStage::CollectingOffers, Free::default());
+        Self { round, shortage, stage, unasked, late, awaited, offers, local_free }
     }
 }
 
@@ -315,195 +372,214 @@ impl Job {
             id,
             terminal,
             handling,
-            overdue: false,
+            expired: false,
             is_owner: false,
             term: Term::NONE,
             delegator: None,
             replica_of: None,
             accepted: true,
             claimed_from: None,
-            checking: false,
+            suspended: false,
             task,
             size: Octets::ZERO,
             inquiry: None,
-            copy: Copy::None,
+            copy: CopyState::None,
             has_former_mirror: false,
             former_copy: None,
             aborted_copies: 0,
-            armed: None,
+            armed_retry: None,
         }
     }
 
-    pub(super) fn sending(
+    pub(super) fn outbound(
         id: JobId,
         terminal: TerminalId,
         handling: Handling,
-        (to, coded): (FacsimileId, bool),
-        phase: SendingPhase,
+        (to, encoded): (FacsimileId, bool),
+        phase: SendPhase,
     ) -> Self {
         let failures = Failures::default();
-        let (calls, left_out, has_waited) = (0, 0, false);
-        let sending =
-            Sending { to, coded, here: true, failures, calls, phase, left_out, has_waited };
-        Self::new(id, terminal, handling, Task::Send(sending))
+        let (calls, skipped_rounds, has_queued) = (0, 0, false);
+        let outbound = OutboundState {
+            to,
+            encoded,
+            stored: true,
+            failures,
+            calls,
+            phase,
+            skipped_rounds,
+            has_queued,
+        };
+        Self::new(id, terminal, handling, Task::Send(outbound))
     }
 
     pub(super) fn inbound(
         id: JobId,
         terminal: TerminalId,
         handling: Handling,
-        reception: Reception,
+        reception: ReceptionState,
     ) -> Self {
-        let inbound = Inbound {
+        let inbound = InboundState {
             reception,
-            page: Page::None,
-            stored: reception == Reception::Over,
+            page: PageState::None,
+            stored: reception == ReceptionState::Complete,
             relayed: false,
-            place: Whereabouts::Here,
-            told: false,
-            showing: Showing::NotAsked,
+            location: DocumentLocation::Local,
+            notified: false,
+            retrieval: RetrievalState::NotRequested,
         };
         Self::new(id, terminal, handling, Task::Receive(inbound))
     }
 
-    /// What the message of a document makes of it at its receiver.
-    pub(super) fn handed_over(message: Message, phase: SendingPhase) -> Option<Self> {
-        let (id, request, coded, header) = message.as_document()?;
+    /// Creates the receiver's job from a document message. Returns `None` for any other message.
+    pub(super) fn from_message(message: Message, phase: SendPhase) -> Option<Self> {
+        let (id, request, encoded, header) = message.as_document()?;
         let Header { terminal, handling, term, .. } = header;
         let job = match request {
-            Request::Send(to) => Self::sending(id, terminal, handling, (to, coded), phase),
-            Request::Keep(terminal) => Self::inbound(id, terminal, handling, Reception::Over),
+            Request::Send(to) => Self::outbound(id, terminal, handling, (to, encoded), phase),
+            Request::Keep(terminal) => {
+                Self::inbound(id, terminal, handling, ReceptionState::Complete)
+            }
         };
         Some(Self { term, ..job })
     }
 
-    pub(super) fn as_send(&mut self) -> Option<&mut Sending> {
+    pub(super) fn as_outbound(&mut self) -> Option<&mut OutboundState> {
         match &mut self.task {
-            Task::Send(sending) => Some(sending),
+            Task::Send(outbound) => Some(outbound),
             Task::Receive(_) => None,
         }
     }
 
-    pub(super) fn as_inbound(&mut self) -> Option<&mut Inbound> {
+    pub(super) fn as_inbound(&mut self) -> Option<&mut InboundState> {
         match &mut self.task {
             Task::Receive(inbound) => Some(inbound),
             Task::Send(_) => None,
         }
     }
 
-    /// It came whole, and not by a call: whoever sent it has it until it is accepted.
-    const fn came_whole(&self) -> bool {
+    /// Returns whether the document is complete, with no inbound call in progress or dropped. Its
+    /// submitter keeps a copy until the job is accepted.
+    const fn is_complete(&self) -> bool {
         matches!(
             self.task,
-            Task::Send(_) | Task::Receive(Inbound { reception: Reception::Over, .. })
+            Task::Send(_) | Task::Receive(InboundState { reception: ReceptionState::Complete, .. })
         )
     }
 
-    /// A terminal has submitted it here, and has not been told yet that it is accepted.
-    pub(super) const fn awaits_acceptance(&self) -> bool {
-        self.is_owner && !self.accepted && self.came_whole()
+    /// Returns whether a terminal has submitted the job here and is still waiting for the
+    /// acceptance.
+    pub(super) const fn is_awaiting_acceptance(&self) -> bool {
+        self.is_owner && !self.accepted && self.is_complete()
     }
 
-    /// As [`Self::awaits_acceptance`], and nothing else has been done with it.
-    pub(super) const fn is_only_submitted(&self) -> bool {
+    /// Returns whether the job is [awaiting acceptance](Self::is_awaiting_acceptance) and no work
+    /// on it has started.
+    pub(super) const fn is_fresh_submission(&self) -> bool {
         let is_untouched = match &self.task {
-            Task::Send(sending) => matches!(sending.phase, SendingPhase::Accepting),
-            Task::Receive(inbound) => matches!(inbound.showing, Showing::NotAsked),
+            Task::Send(outbound) => matches!(outbound.phase, SendPhase::AwaitingAcceptance),
+            Task::Receive(inbound) => matches!(inbound.retrieval, RetrievalState::NotRequested),
         };
-        self.awaits_acceptance() && self.delegator.is_none() && is_untouched
+        self.is_awaiting_acceptance() && self.delegator.is_none() && is_untouched
     }
 
-    /// It is this server's own, and not over.
-    pub(super) const fn is_about_to_be_sent(&self) -> bool {
-        let is_own = self.is_owner && self.accepted && self.delegator.is_none();
-        is_own && matches!(self.task, Task::Send(_)) && !self.is_ended()
+    /// Returns whether this is an accepted outbound job that this server owns and that has not
+    /// ended.
+    pub(super) const fn is_owned_active_outbound(&self) -> bool {
+        let is_owned = self.is_owner && self.accepted && self.delegator.is_none();
+        is_owned && matches!(self.task, Task::Send(_)) && !self.is_ended()
     }
 
-    /// Whether the server's own storage has the document.
+    /// Returns whether the document is on the local disk.
     pub(super) const fn has_document(&self) -> bool {
         match &self.task {
-            Task::Send(sending) => sending.here,
+            Task::Send(outbound) => outbound.stored,
             Task::Receive(inbound) => inbound.stored,
         }
     }
 
     /// Whether the job is deferred and its timer for `send-at` has not fired.
-    pub(super) const fn awaits_send_time(&self) -> bool {
+    pub(super) const fn is_awaiting_send_time(&self) -> bool {
         self.handling.deferred
-            && matches!(self.task, Task::Send(Sending { phase: SendingPhase::Redialling, .. }))
+            && matches!(self.task, Task::Send(OutboundState { phase: SendPhase::AwaitingDial, .. }))
     }
 
     /// Whether a drain can move the job now. A fax that is being sent for a peer is finished here.
     pub(super) fn is_movable(&self) -> bool {
         let sends_for_peer = self.delegator.is_some() && matches!(self.task, Task::Send(_));
-        let is_unsettled = self.checking || self.is_asking() || !self.accepted;
-        !(is_unsettled || sends_for_peer || self.is_only_mirror())
+        let is_in_transition = self.suspended || self.is_asking_peers() || !self.accepted;
+        !(is_in_transition || sends_for_peer || self.is_only_mirror())
     }
 
-    /// The server's own storage has the document from now on.
+    /// Records that the document is on the local disk.
     pub(super) fn mark_stored(&mut self) {
         match &mut self.task {
-            Task::Send(sending) => sending.here = true,
+            Task::Send(outbound) => outbound.stored = true,
             Task::Receive(inbound) => inbound.stored = true,
         }
     }
 
-    /// The hand-over that is on its way to a helper.
-    pub(super) const fn handing(&self) -> Option<HandOver> {
+    /// Returns the handover that a helper has not confirmed yet, if any.
+    pub(super) const fn pending_handover(&self) -> Option<Handover> {
         match &self.task {
-            Task::Send(Sending { phase: SendingPhase::Handing(hand_over), .. })
-            | Task::Receive(Inbound { place: Whereabouts::Handing(hand_over), .. }) => {
-                Some(*hand_over)
+            Task::Send(OutboundState { phase: SendPhase::HandingOver(handover), .. })
+            | Task::Receive(InboundState {
+                location: DocumentLocation::HandingOver(handover),
+                ..
+            }) => Some(*handover),
+            _ => None,
+        }
+    }
+
+    /// Returns the link to the helper that has confirmed the document.
+    pub(super) const fn confirmed_helper(&self) -> Option<HandoverLink> {
+        match &self.task {
+            Task::Send(OutboundState { phase: SendPhase::AtHelper(link), .. })
+            | Task::Receive(InboundState { location: DocumentLocation::AtHelper(link), .. }) => {
+                Some(*link)
             }
             _ => None,
         }
     }
 
-    /// The helper that has the document, and has said so.
-    pub(super) const fn helper(&self) -> Option<Link> {
-        match &self.task {
-            Task::Send(Sending { phase: SendingPhase::With(link), .. })
-            | Task::Receive(Inbound { place: Whereabouts::At(link), .. }) => Some(*link),
+    pub(super) const fn pending_handover_mut(&mut self) -> Option<&mut Handover> {
+        match &mut self.task {
+            Task::Send(OutboundState { phase: SendPhase::HandingOver(handover), .. })
+            | Task::Receive(InboundState {
+                location: DocumentLocation::HandingOver(handover),
+                ..
+            }) => Some(handover),
             _ => None,
         }
     }
 
-    /// As [`Self::handing`], to be changed.
-    pub(super) const fn handing_mut(&mut self) -> Option<&mut HandOver> {
+    pub(super) const fn set_pending_handover(&mut self, handover: Handover) {
         match &mut self.task {
-            Task::Send(Sending { phase: SendingPhase::Handing(hand_over), .. })
-            | Task::Receive(Inbound { place: Whereabouts::Handing(hand_over), .. }) => {
-                Some(hand_over)
-            }
-            _ => None,
+            Task::Send(outbound) => outbound.phase = SendPhase::HandingOver(handover),
+            Task::Receive(inbound) => inbound.location = DocumentLocation::HandingOver(handover),
         }
     }
 
-    /// The document goes to a helper.
-    pub(super) const fn hand(&mut self, hand_over: HandOver) {
-        match &mut self.task {
-            Task::Send(sending) => sending.phase = SendingPhase::Handing(hand_over),
-            Task::Receive(inbound) => inbound.place = Whereabouts::Handing(hand_over),
-        }
-    }
-
-    /// The message by which its document goes to a peer.
-    pub(super) const fn document(&self, round: HandoverId, purpose: Purpose) -> Message {
+    /// Builds the message that carries the document to a peer.
+    pub(super) const fn document_message(&self, round: HandoverId, purpose: Purpose) -> Message {
         let Self { id, terminal, handling, term, .. } = *self;
         let header = Header { terminal, round, purpose, handling, term };
         match &self.task {
-            Task::Send(it) => Message::document(id, Request::Send(it.to), it.coded, header),
+            Task::Send(outbound) => {
+                Message::document(id, Request::Send(outbound.to), outbound.encoded, header)
+            }
             Task::Receive(_) => Message::document(id, Request::Keep(terminal), false, header),
         }
     }
 
-    /// The helper that has the document, or is getting it.
-    pub(super) fn given_to(&self) -> Option<Link> {
-        self.handing().map(|hand_over| hand_over.link).or(self.helper())
+    /// Returns the link to the helper that has the document or is receiving it.
+    pub(super) fn helper_link(&self) -> Option<HandoverLink> {
+        self.pending_handover().map(|handover| handover.link).or(self.confirmed_helper())
     }
 
-    /// Who may have decided something about it while this server was down, and on which side of that this server is.
-    pub(super) fn other_side(&self) -> Option<(Link, Side)> {
+    /// Returns the link to the peer that may have made a decision about the job while this server
+    /// was down, and this server's side of that link.
+    pub(super) fn recovery_link(&self) -> Option<(HandoverLink, Side)> {
         if self.is_owner {
             self.copy_link().map(|link| (link, Side::Giver))
         } else {
@@ -511,147 +587,180 @@ impl Job {
         }
     }
 
-    /// The document has gone whole to this peer to work on: it may have taken the job over, by a term
-    /// that follows from the one that it knew.
-    pub(super) fn is_given_to(&self, peer: ServerId) -> bool {
-        let handing = self.handing().filter(|it| it.gone).map(|hand_over| hand_over.link);
-        handing.or(self.helper()).is_some_and(|link| link.peer == peer)
+    /// Returns whether the whole document has been transferred to `peer` as a helper. If so, `peer`
+    /// may have taken the job over, with a term derived from the last one it knew.
+    pub(super) fn is_transferred_to(&self, peer: ServerId) -> bool {
+        let pending_link =
+            self.pending_handover().filter(|it| it.transferred).map(|handover| handover.link);
+        pending_link.or(self.confirmed_helper()).is_some_and(|link| link.peer == peer)
     }
 
     /// The link to the peer that has, or is being sent, the second copy.
-    pub(super) const fn copy_link(&self) -> Option<Link> {
+    pub(super) const fn copy_link(&self) -> Option<HandoverLink> {
         match self.copy {
-            Copy::Sending { link, .. } | Copy::At(link) => Some(link),
-            Copy::None | Copy::Wanted(_) => None,
+            CopyState::Sending { link, .. } | CopyState::StoredAt(link) => Some(link),
+            CopyState::None | CopyState::Needed(_) => None,
         }
     }
 
-    /// Nothing is to be done with it but to keep it for a peer.
+    /// Returns whether this server's only role is to hold a peer's second copy.
     pub(super) const fn is_only_mirror(&self) -> bool {
         self.replica_of.is_some() && !self.is_owner && self.delegator.is_none()
     }
 
-    /// The job is over, and only the telling is left.
+    /// Returns whether the job has ended, so that only its outcome remains to be reported.
     pub(super) const fn is_ended(&self) -> bool {
         matches!(
             self.task,
-            Task::Send(Sending { phase: SendingPhase::Ended(_), .. })
-                | Task::Receive(Inbound { showing: Showing::Done, .. })
+            Task::Send(OutboundState { phase: SendPhase::Ended(_), .. })
+                | Task::Receive(InboundState { retrieval: RetrievalState::Done, .. })
         )
     }
 
-    /// The document rests here, and nobody is looking at it.
+    /// Returns whether this is a local inbound document with no pending page, inquiry or retrieval.
     pub(super) fn is_idle(&self) -> bool {
-        let not_looked_at = |inbound: &Inbound| {
-            inbound.page == Page::None
-                && matches!(inbound.showing, Showing::NotAsked | Showing::Unsure)
+        let is_inactive = |inbound: &InboundState| {
+            inbound.page == PageState::None
+                && matches!(
+                    inbound.retrieval,
+                    RetrievalState::NotRequested | RetrievalState::Unconfirmed
+                )
         };
-        self.rests_here() && matches!(&self.task, Task::Receive(inbound) if not_looked_at(inbound))
+        self.is_parked_locally()
+            && matches!(&self.task, Task::Receive(inbound) if is_inactive(inbound))
     }
 
-    /// A received document that a peer has as well, or alone: it goes on there when this server stops.
-    pub(super) fn is_safe(&self) -> bool {
-        let is_copied = matches!(self.copy, Copy::At(_)) && self.is_idle();
-        matches!(self.task, Task::Receive(_)) && (is_copied || self.helper().is_some())
+    /// Returns whether this is an inbound document that a helper or mirror holds, so that it
+    /// remains available if this server stops.
+    pub(super) fn is_held_by_peer(&self) -> bool {
+        let is_copied = matches!(self.copy, CopyState::StoredAt(_)) && self.is_idle();
+        matches!(self.task, Task::Receive(_)) && (is_copied || self.confirmed_helper().is_some())
     }
 
-    /// The peers are being asked; after that the inquiry only keeps offers in reserve.
-    pub(super) fn is_asking(&self) -> bool {
-        let only_keeps = |stage| matches!(stage, Stage::Handing | Stage::InVain);
-        self.inquiry.as_ref().is_some_and(|inquiry| !only_keeps(inquiry.stage))
+    /// Returns whether an inquiry is still looking for a helper. In its later stages, an inquiry
+    /// only keeps offers in reserve.
+    pub(super) fn is_asking_peers(&self) -> bool {
+        let is_passive =
+            |stage| matches!(stage, InquiryStage::HandingOver | InquiryStage::NoHelper);
+        self.inquiry.as_ref().is_some_and(|inquiry| !is_passive(inquiry.stage))
     }
 
-    /// The peers were asked since the last time that everything was tried, and nobody helped.
-    pub(super) fn asked_in_vain(&self) -> bool {
-        self.inquiry.as_ref().is_some_and(|inquiry| inquiry.stage == Stage::InVain)
+    /// Returns whether the latest inquiry since the last full retry found no helper.
+    pub(super) fn has_failed_inquiry(&self) -> bool {
+        self.inquiry.as_ref().is_some_and(|inquiry| inquiry.stage == InquiryStage::NoHelper)
     }
 
-    /// The document is whole, rests here, and nothing about its place is open.
-    pub(super) fn rests_here(&self) -> bool {
+    /// Returns whether this is a complete, local inbound document for which no helper is being
+    /// sought.
+    pub(super) fn is_parked_locally(&self) -> bool {
         matches!(
             self.task,
-            Task::Receive(Inbound { reception: Reception::Over, place: Whereabouts::Here, .. })
-        ) && !self.is_asking()
+            Task::Receive(InboundState {
+                reception: ReceptionState::Complete,
+                location: DocumentLocation::Local,
+                ..
+            })
+        ) && !self.is_asking_peers()
     }
 
-    /// A document for a client of the server's own has come whole, and is not about to move: it is here, at
-    /// a helper, or where its second copy is.
-    pub(super) fn has_come(&self) -> bool {
-        let whole = matches!(self.task, Task::Receive(Inbound { reception: Reception::Over, .. }));
-        let moves = self.handing().is_some_and(|hand_over| hand_over.assigned.is_none());
-        whole && self.is_owner && self.accepted && !self.is_asking() && !moves
+    /// Returns whether this server can announce the inbound document to its terminal: the job is
+    /// owned, accepted and complete, and the document is not about to move. The document may be
+    /// local, at a helper or at the mirror.
+    pub(super) fn is_ready_for_retrieval(&self) -> bool {
+        let is_complete = matches!(
+            self.task,
+            Task::Receive(InboundState { reception: ReceptionState::Complete, .. })
+        );
+        let is_moving =
+            self.pending_handover().is_some_and(|handover| handover.reused_copy.is_none());
+        is_complete && self.is_owner && self.accepted && !self.is_asking_peers() && !is_moving
     }
 
-    /// What of the [list above](Job) does not hold, if anything.
-    pub(super) fn contradiction(&self) -> Option<&'static str> {
+    /// Returns a description of the first violated [invariant](Job), if any.
+    pub(super) fn violated_invariant(&self) -> Option<&'static str> {
         let stage = self.inquiry.as_ref().map(|inquiry| inquiry.stage);
-        let is_free = self.accepted && self.copy == Copy::None && self.claimed_from.is_none();
+        let has_no_owner_state =
+            self.accepted && self.copy == CopyState::None && self.claimed_from.is_none();
         let is_claimed = self.claimed_from.is_some();
-        let is_claiming = stage == Some(Stage::Claiming);
-        let is_wanted = self.is_owner || self.delegator.is_some() || self.replica_of.is_some();
-        let gets_copy = matches!(self.copy, Copy::Wanted(_));
-        let of_all = first_broken(&[
-            (is_wanted, "nobody wants it"),
-            (self.is_owner || is_free, "it is accepted, copied or claimed for another"),
-            (!is_claimed || is_claiming || self.checking, "a claim is forgotten"),
+        let is_claiming = stage == Some(InquiryStage::Claiming);
+        let has_role = self.is_owner || self.delegator.is_some() || self.replica_of.is_some();
+        let needs_copy = matches!(self.copy, CopyState::Needed(_));
+        let common_violation = first_broken(&[
+            (has_role, "nobody wants it"),
+            (self.is_owner || has_no_owner_state, "it is accepted, copied or claimed for another"),
+            (!is_claimed || is_claiming || self.suspended, "a claim is forgotten"),
             (!is_claiming || is_claimed, "nothing is claimed"),
-            (!self.is_ended() || stage.is_none() && !gets_copy, "it goes on after its end"),
+            (!self.is_ended() || stage.is_none() && !needs_copy, "it goes on after its end"),
         ]);
-        of_all.or_else(|| match &self.task {
-            Task::Send(sending) => self.contradiction_of_sending(sending, stage),
-            Task::Receive(inbound) => self.contradiction_of_inbound(inbound, stage),
+        common_violation.or_else(|| match &self.task {
+            Task::Send(outbound) => self.violated_outbound_invariant(outbound, stage),
+            Task::Receive(inbound) => self.violated_inbound_invariant(inbound, stage),
         })
     }
 
-    fn contradiction_of_sending(
+    fn violated_outbound_invariant(
         &self,
-        sending: &Sending,
-        stage: Option<Stage>,
+        outbound: &OutboundState,
+        stage: Option<InquiryStage>,
     ) -> Option<&'static str> {
-        use SendingPhase::{
-            Accepting, Asking, Calling, Coding, Ended, Handing, Resting, Waiting, With,
+        use SendPhase::{
+            AskingPeers, AtHelper, AwaitingAcceptance, Calling, Encoding, Ended, HandingOver,
+            Standby, WaitingFor,
         };
-        let phase = sending.phase;
-        let is_elsewhere =
-            matches!(phase, Handing(_) | With(_)) || self.checking || self.claimed_from.is_some();
-        let needs_code = matches!(phase, Calling | Waiting(Part::Line));
-        let keeps_offers = match stage {
+        let phase = outbound.phase;
+        let may_be_elsewhere = matches!(phase, HandingOver(_) | AtHelper(_))
+            || self.suspended
+            || self.claimed_from.is_some();
+        let must_be_encoded = matches!(phase, Calling | WaitingFor(Part::Line));
+        let stage_matches_phase = match stage {
             None => true,
-            Some(Stage::Coding) => phase == Coding,
-            Some(Stage::Handing) => matches!(phase, Handing(_)) || phase == Asking && self.checking,
-            Some(_) => !matches!(phase, With(_)),
+            Some(InquiryStage::Encoding) => phase == Encoding,
+            Some(InquiryStage::HandingOver) => {
+                matches!(phase, HandingOver(_)) || phase == AskingPeers && self.suspended
+            }
+            Some(_) => !matches!(phase, AtHelper(_)),
         };
         first_broken(&[
             (
-                !self.is_only_mirror() || matches!(phase, Resting | Ended(_)),
+                !self.is_only_mirror() || matches!(phase, Standby | Ended(_)),
                 "a second copy is sent",
             ),
-            (self.replica_of.is_some() || !self.accepted || phase != Resting, "it is forgotten"),
-            (!self.accepted || phase != Accepting, "it is accepted, and does not begin"),
-            (sending.here || is_elsewhere || self.is_ended(), "it is nowhere"),
-            (sending.coded || !needs_code, "it is called for uncoded"),
-            (keeps_offers, "helpers are kept for nothing"),
+            (self.replica_of.is_some() || !self.accepted || phase != Standby, "it is forgotten"),
+            (!self.accepted || phase != AwaitingAcceptance, "it is accepted, and does not begin"),
+            (outbound.stored || may_be_elsewhere || self.is_ended(), "it is nowhere"),
+            (outbound.encoded || !must_be_encoded, "it is called for uncoded"),
+            (stage_matches_phase, "helpers are kept for nothing"),
         ])
     }
 
-    fn contradiction_of_inbound(
+    fn violated_inbound_invariant(
         &self,
-        inbound: &Inbound,
-        stage: Option<Stage>,
+        inbound: &InboundState,
+        stage: Option<InquiryStage>,
     ) -> Option<&'static str> {
-        let Inbound { reception, page, stored, place, showing, .. } = *inbound;
-        let is_whole = reception == Reception::Over;
-        let rests = place == Whereabouts::Here && stored && showing == Showing::NotAsked;
-        let is_quiet = rests && page == Page::None && self.copy == Copy::None && stage.is_none();
-        let is_own = self.is_owner && self.delegator.or(self.replica_of).is_none();
-        let is_asked_for = !matches!(showing, Showing::NotAsked | Showing::Unsure);
-        let is_on_its_way = matches!(place, Whereabouts::Handing(_));
+        let InboundState { reception, page, stored, location, retrieval, .. } = *inbound;
+        let is_complete = reception == ReceptionState::Complete;
+        let is_parked = location == DocumentLocation::Local
+            && stored
+            && retrieval == RetrievalState::NotRequested;
+        let is_inactive =
+            is_parked && page == PageState::None && self.copy == CopyState::None && stage.is_none();
+        let is_owned = self.is_owner && self.delegator.or(self.replica_of).is_none();
+        let is_requested =
+            !matches!(retrieval, RetrievalState::NotRequested | RetrievalState::Unconfirmed);
+        let is_in_transit = matches!(location, DocumentLocation::HandingOver(_));
         first_broken(&[
-            (!self.is_only_mirror() || is_whole && rests, "a second copy is worked on"),
-            (is_whole || is_own && !self.checking, "a call brings it to another than its owner"),
-            (reception != Reception::Broken || is_quiet, "it goes on without its call"),
-            (is_whole || !is_asked_for, "it is shown in part"),
-            (stage != Some(Stage::Handing) || is_on_its_way, "helpers are kept for nothing"),
+            (!self.is_only_mirror() || is_complete && is_parked, "a second copy is worked on"),
+            (
+                is_complete || is_owned && !self.suspended,
+                "a call brings it to another than its owner",
+            ),
+            (reception != ReceptionState::Dropped || is_inactive, "it goes on without its call"),
+            (is_complete || !is_requested, "it is shown in part"),
+            (
+                stage != Some(InquiryStage::HandingOver) || is_in_transit,
+                "helpers are kept for nothing",
+            ),
         ])
     }
 }

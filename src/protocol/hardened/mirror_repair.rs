@@ -1,156 +1,182 @@
-//! Keeps a job's second copy: replaces a mirror that is dead, slow or does not answer.
+//! Maintains a job's second copy by replacing a mirror that is dead, slow or unresponsive.
 //!
-//! Only a job's owner makes copies. An owner that does not have the document lets its helper adopt the job.
+//! Only a job's owner makes copies. An owner that does not have the document lets its helper adopt
+//! the job.
 
-use super::Step;
-use super::job::{Copy, Job, Link, SendingPhase, Task};
-use super::peers::Peer;
+use super::StepContext;
+use super::job::{CopyState, HandoverLink, Job, SendPhase, Task};
+use super::peers::PeerState;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::Outbox;
 use crate::protocol::message::Side;
 
-/// After so many aborted transfers of a second copy, the next one may take as long as it needs.
+/// After this many aborted transfers of a second copy, the next transfer has no time limit.
 const MAX_ABORTED_COPIES: u8 = 16;
 
 /// How an accepted job gets its second copy back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Repair {
+pub(super) enum CopyRepair {
     /// The owner copies the document to another peer.
     NewMirror,
     /// Only the helper has the document, so it becomes the owner.
     NewOwner,
 }
 
-impl<O: Outbox> Step<'_, O> {
-    /// The repair that a job needs and that is possible now.
-    pub(super) fn copy_repair(&self, job: &Job) -> Option<Repair> {
-        if !self.mirrors() || !job.is_owner {
+impl<O: Outbox> StepContext<'_, O> {
+    /// Returns the repair that `job` needs, if one is possible now.
+    pub(super) fn copy_repair(&self, job: &Job) -> Option<CopyRepair> {
+        if !self.is_mirroring() || !job.is_owner {
             return None;
         }
-        let is_open = job.checking || job.claimed_from.is_some() || job.delegator.is_some();
-        let helper = job.given_to().map(|link| link.peer);
-        if is_open || !job.accepted || job.is_ended() || helper.is_some_and(|it| self.is_dead(it)) {
+        let is_in_transition =
+            job.suspended || job.claimed_from.is_some() || job.delegator.is_some();
+        let helper = job.helper_link().map(|link| link.peer);
+        if is_in_transition
+            || !job.accepted
+            || job.is_ended()
+            || helper.is_some_and(|it| self.is_dead(it))
+        {
             return None;
         }
         let mirror = match job.copy {
-            Copy::Wanted(_) | Copy::Sending { .. } => return None,
-            Copy::At(link) => Some(link.peer).filter(|&peer| !self.is_dead(peer)),
-            Copy::None => None,
+            CopyState::Needed(_) | CopyState::Sending { .. } => return None,
+            CopyState::StoredAt(link) => Some(link.peer).filter(|&peer| !self.is_dead(peer)),
+            CopyState::None => None,
         };
         if job.has_document() {
-            // Until another peer can take the copy, the dead mirror's counts: it may come back.
-            let is_candidate = |peer: &Peer| peer.is_on_lan() && Some(peer.id) != helper;
+            // Until another peer can take the copy, the dead mirror's copy counts, because that
+            // mirror may restart.
+            let is_candidate = |peer: &PeerState| peer.is_on_lan() && Some(peer.id) != helper;
             (mirror.is_none() && self.server.peers.iter().any(is_candidate))
-                .then_some(Repair::NewMirror)
+                .then_some(CopyRepair::NewMirror)
         } else {
-            (job.helper().is_some() && (mirror.is_none() || mirror == helper))
-                .then_some(Repair::NewOwner)
+            (job.confirmed_helper().is_some() && (mirror.is_none() || mirror == helper))
+                .then_some(CopyRepair::NewOwner)
         }
     }
 
-    /// Whether the job's helper is to become its owner: to make a second copy, or since this server is being drained.
-    pub(super) fn wants_adoption(&self, job: &Job) -> bool {
+    /// Returns whether the job's helper should become its owner, either to make a second copy or
+    /// because this server is draining.
+    pub(super) fn needs_adoption(&self, job: &Job) -> bool {
         job.is_owner
-            && job.helper().is_some_and(|link| !self.is_dead(link.peer))
-            && (self.gives_away(job) || self.copy_repair(job) == Some(Repair::NewOwner))
+            && job.confirmed_helper().is_some_and(|link| !self.is_dead(link.peer))
+            && (self.should_evacuate(job) || self.copy_repair(job) == Some(CopyRepair::NewOwner))
     }
 
-    /// The mirror of a job that may rest here for hours. The owner asks it every `check-after` whether it still has the copy, since its report of a lost copy may itself be lost.
-    pub(super) fn mirror_to_poll(&self, job: &Job) -> Option<Link> {
-        let Copy::At(link) = job.copy else { return None };
-        let rests = match &job.task {
-            Task::Send(sending) => {
-                matches!(sending.phase, SendingPhase::Redialling | SendingPhase::Calling)
+    /// Returns the mirror of a job that may stay idle for hours. The owner asks that mirror every
+    /// `check-after` whether it still has the copy, because a report of a lost copy can itself be
+    /// lost.
+    pub(super) fn mirror_to_poll(&self, job: &Job) -> Option<HandoverLink> {
+        let CopyState::StoredAt(link) = job.copy else { return None };
+        let is_long_lived = match &job.task {
+            Task::Send(outbound) => {
+                matches!(outbound.phase, SendPhase::AwaitingDial | SendPhase::Calling)
             }
             Task::Receive(_) => {
-                job.is_safe() && job.helper().is_none_or(|it| !self.is_dead(it.peer))
+                job.is_held_by_peer()
+                    && job.confirmed_helper().is_none_or(|it| !self.is_dead(it.peer))
             }
         };
-        (rests && job.is_owner && job.accepted && self.mirrors() && !self.is_dead(link.peer))
-            .then_some(link)
+        (is_long_lived
+            && job.is_owner
+            && job.accepted
+            && self.is_mirroring()
+            && !self.is_dead(link.peer))
+        .then_some(link)
     }
 
     /// Makes a new second copy if the mirror is dead.
     pub(super) fn replace_dead_mirror(&mut self, id: JobId) {
-        if self.server.jobs.get(id).and_then(|job| self.copy_repair(job)) != Some(Repair::NewMirror)
+        if self.server.jobs.get(id).and_then(|job| self.copy_repair(job))
+            != Some(CopyRepair::NewMirror)
         {
             return;
         }
         if let Some(job) = self.job(id) {
-            job.has_former_mirror |= job.copy != Copy::None;
+            job.has_former_mirror |= job.copy != CopyState::None;
             job.former_copy = job.copy_link().or(job.former_copy);
         }
-        self.want_copy(id);
+        self.start_mirroring(id);
     }
 
-    /// The document was lost before a new mirror had it. The former mirror gets the job, with its copy. Returns whether there
-    /// is one.
-    pub(super) fn relies_on_former_copy(&mut self, id: JobId) -> bool {
+    /// Assigns the job to its former mirror, after the document was lost before a new mirror had
+    /// it. Returns whether a former mirror exists.
+    pub(super) fn try_assign_to_former_mirror(&mut self, id: JobId) -> bool {
         let Some(link) = self.job(id).and_then(|job| job.former_copy.take()) else { return false };
-        self.stop_inquiry(id);
+        self.cancel_inquiry(id);
         self.drop_copy(id);
-        self.rely_on_copy(id, link);
+        self.assign_to_mirror(id, link);
         true
     }
 
-    /// The retry timer has run out, and the mirror has not confirmed the copy. Asks for its status, and replaces the mirror after repeated timeouts.
-    pub(super) fn copy_is_overdue(&mut self, id: JobId) {
+    /// Handles a retry timeout for an unconfirmed second copy. Queries the mirror, and replaces it
+    /// after repeated timeouts.
+    pub(super) fn on_copy_timeout(&mut self, id: JobId) {
         let (settings, has_document) = (self.settings, self.has_document(id));
         let Some(job) = self.job(id) else { return };
-        let (checking, helper) = (job.checking, job.given_to().map(|link| link.peer));
-        let (may_renew, aborted) = (has_document && !job.is_ended(), job.aborted_copies);
-        let Copy::Sending { link, tried, gone, timeouts } = &mut job.copy else { return };
-        let (link, tried, gone) = (*link, *tried, *gone);
-        // The first timeout may be that of an earlier wait.
-        let was_asked = *timeouts > 0;
-        // A slow mirror can't be told from one that does not hear this server. So a transfer is aborted with exponential
-        // backoff: other peers are tried again, and a transfer still completes if all are slow.
-        let timeout = settings.check_after * if gone { 1 } else { 1 << (aborted / 2) };
-        let is_long_overdue = was_asked && settings.confirm_after * u64::from(*timeouts) >= timeout;
+        let (suspended, helper) = (job.suspended, job.helper_link().map(|link| link.peer));
+        let (can_resend, aborted) = (has_document && !job.is_ended(), job.aborted_copies);
+        let CopyState::Sending { link, next_position, transferred, timeouts } = &mut job.copy
+        else {
+            return;
+        };
+        let (link, next_position, transferred) = (*link, *next_position, *transferred);
+        // The first timeout may belong to an earlier wait.
+        let was_queried = *timeouts > 0;
+        // A slow mirror is indistinguishable from one that cannot hear this server, so transfers
+        // are aborted with exponential backoff. Other peers get another try, and a transfer still
+        // completes if all peers are slow.
+        let timeout = settings.check_after * if transferred { 1 } else { 1 << (aborted / 2) };
+        let is_long_overdue =
+            was_queried && settings.confirm_after * u64::from(*timeouts) >= timeout;
         *timeouts += u32::from(!is_long_overdue);
         if let Some(peer) = self.peer(link.peer) {
             peer.is_slow = true;
         }
-        let is_better = |peer: &&Peer| match (gone, peer.is_slow) {
-            (true, false) => was_asked,
+        let is_better = |peer: &&PeerState| match (transferred, peer.is_slow) {
+            (true, false) => was_queried,
             (true, true) => is_long_overdue,
             (false, _) => is_long_overdue && aborted < MAX_ABORTED_COPIES,
         };
         // After a restart only this mirror knows who owns the job.
-        let next = self
+        let replacement = self
             .next_mirror(link.peer, helper)
             .filter(is_better)
-            .filter(|_| !checking)
+            .filter(|_| !suspended)
             .map(|peer| peer.id);
-        if !may_renew || next.is_none() && !(gone && is_long_overdue) {
-            return self.ask_status(id, link, Side::Giver);
+        if !can_resend || replacement.is_none() && !(transferred && is_long_overdue) {
+            return self.request_status(id, link, Side::Giver);
         }
         if let Some(job) = self.job(id) {
-            job.has_former_mirror |= gone;
-            job.aborted_copies += u8::from(!gone);
+            job.has_former_mirror |= transferred;
+            job.aborted_copies += u8::from(!transferred);
         }
-        if let Some(peer) = next {
-            // If this peer refuses, others come before the former mirror again. Off the LAN, that comes last anyway.
-            let is_as_good = self.peer(peer).is_some_and(|peer| peer.is_slow)
+        if let Some(peer) = replacement {
+            // If the replacement refuses, try the other peers before the former mirror again. A
+            // former mirror that is off the LAN comes last anyway.
+            let are_equally_ranked = self.peer(peer).is_some_and(|peer| peer.is_slow)
                 && self.peer(link.peer).is_some_and(|mirror| mirror.is_on_lan());
-            let tried = if is_as_good { self.place_after_slow_peer(peer) } else { 0 };
+            let next_position =
+                if are_equally_ranked { self.position_after_slow_peer(peer) } else { 0 };
             if let Some(peer) = self.peer(peer) {
-                // Counts as slow until it confirms, so that another peer is tried next if it refuses.
-                peer.is_slow |= !gone;
+                // The replacement counts as slow until it confirms, so that another peer is tried
+                // next if it refuses.
+                peer.is_slow |= !transferred;
             }
             self.drop_copy(id);
-            self.send_copy_to(id, peer, tried);
+            self.send_copy_to(id, peer, next_position);
         } else {
-            // The copy may have been lost in a stop. Only a copy carries the term: without it, two servers that have taken the job
-            // over from each other would each wait for the other.
-            self.send_copy_to(id, link.peer, tried);
+            // Resend, because the copy may have been lost in a crash. Only a copy carries the term,
+            // without which two servers that took the job over from each other would deadlock.
+            self.send_copy_to(id, link.peer, next_position);
         }
     }
 
-    /// The next peer after this mirror that is heard on the LAN, if possible one that is not slow.
-    fn next_mirror(&self, mirror: ServerId, helper: Option<ServerId>) -> Option<&Peer> {
+    /// Returns the next peer after `mirror` that is reachable on the LAN, preferring peers that are
+    /// not slow.
+    fn next_mirror(&self, mirror: ServerId, helper: Option<ServerId>) -> Option<&PeerState> {
         let is_candidate =
-            |peer: &&Peer| peer.is_on_lan() && peer.id != mirror && Some(peer.id) != helper;
+            |peer: &&PeerState| peer.is_on_lan() && peer.id != mirror && Some(peer.id) != helper;
         self.server
             .peers
             .iter()

@@ -1,58 +1,70 @@
-//! The rules `hardened`: the patent's protocol with its holes filled, so that a takeover can't lose a
-//! fax.
+//! The `hardened` protocol: the patent's protocol with its gaps closed, so that a takeover cannot
+//! lose a fax.
 //!
-//! - A hand-over is named by the sending server, the job and a round that is never used twice. A
-//!   helper takes a document only for a promise that it has given in that round, once; so
-//!   messages that are lost, doubled, reordered or late change nothing but time.
-//! - Offers set aside what they offer until a lease ends. What is handed over is frozen: the asking
-//!   server keeps its copy until the helper has confirmed it (**d**) or its result has come (**m**).
-//! - What does not come is asked for: either side of a tie may ask the other how it stands
-//!   ([`Message::StatusRequest`]), and every answer follows from what
-//!   the other side's journal says. `waits` is the one place that says how long
-//!   anything is waited for.
-//! - The journal is the state: each step is durable before its outputs leave. A restart forgets
-//!   calls, diagnoses, promises and timers, and asks the other sides before it goes on.
-//! - With two copies a job is accepted when a mirror has it, too; the mirror of a dead server takes
-//!   the job over, asks who works on it, and tells the server when it is back.
-//! - Takeovers are numbered ([`Term`]): of several servers that take a job for their own the one that
-//!   has taken it over last has it.
+//! A job's *owner* is the server that deals with its client. A *helper* processes the job for
+//! another server, and a *mirror* holds its second copy. Bold letters such as **d** name the
+//! [messages](Message).
 //!
-//! `job` says what is known of a job, and which of it goes together; `waits` how long it waits for what.
+//! - A handover is identified by the sending server, the job and a round number that is never
+//!   reused. A helper accepts a document only against a reservation from that round, and only once,
+//!   so lost, duplicated, reordered or late messages affect only timing.
+//! - An offer reserves its resources until a lease expires. A document is frozen during its
+//!   handover: the requester keeps its copy until the helper confirms reception (**d**) or reports
+//!   the result (**m**).
+//! - If a reply is missing, either side of a handover may query its status
+//!   ([`Message::StatusRequest`]). The other side answers from its journal. All retry timeouts are
+//!   defined in `retry_delays`.
+//! - The journal is the state: each step is durable before its outputs are sent. A restart loses
+//!   calls, diagnoses, reservations and timers, and the server queries its peers before it resumes
+//!   a job.
+//! - With two copies, a job is accepted once a mirror has stored it too. If the owner dies, the
+//!   mirror takes the job over, asks which peer is processing it, and notifies the former owner
+//!   when that server returns.
+//! - Takeovers are numbered ([`Term`]). If several servers claim to own a job, the latest term
+//!   wins.
 //!
-//! - `sending` and `inbound` are main control (59), `reception` is 19;
-//! - `rounds`, then `hand_over`: a server in trouble asks its peers, and gives a job to one of them; `turns` says which
-//!   job is next, `places` where a job waits that nobody has an idle line for;
-//! - `promises`, then `from_peers`: a peer sets aside what it offers, and takes the document;
-//! - `handover_status`: either side asks how a hand-over stands;
-//! - `copies` are second copies, `mirror_repair` replaces lost ones, `takeover` and `claims` say what becomes of a dead server's jobs;
-//! - `peers` tells the living from the dead, `recovery` is for restarts and failed storage, `drain` for a server that
-//!   is taken out of use.
+//! The modules are:
+//!
+//! - `job`: the state of a job and its invariants.
+//! - `outbound` and `inbound`: the patent's main control (59). `dispatch`: its message reception
+//!   (19).
+//! - `inquiries`, then `handover`: a server with a shortage asks its peers for offers and hands the
+//!   job to one of them. `ask_in_turn` decides which queued job asks next, and `shortest_queue`
+//!   where a job waits if no server has an idle line.
+//! - `reservations`, then `peer_documents`: a peer reserves the resources it offers, and accepts
+//!   the document.
+//! - `handover_status`: status queries and their replies.
+//! - `copies` and `mirror_repair`: making and replacing second copies.
+//! - `takeover` and `claims`: failover of a dead server's jobs.
+//! - `peers`: the failure detector.
+//! - `recovery`: restarts, disk failures and retry timeouts.
+//! - `drain`: taking a server out of service.
 
+mod ask_in_turn;
 mod claims;
 mod copies;
+mod dispatch;
 mod drain;
-mod from_peers;
-mod hand_over;
+mod handover;
 mod handover_status;
 mod inbound;
+mod inquiries;
 mod job;
 mod mirror_repair;
 mod mutant;
-mod names;
 mod node;
-mod numbers;
+mod outbound;
+mod peer_documents;
 mod peers;
-mod places;
-mod promises;
-mod reception;
 mod recovery;
-mod rounds;
-mod sending;
+mod renumbering;
+mod reservations;
+mod retry_delays;
 mod settings;
+mod shortest_queue;
 mod state_reduction;
+mod symmetry;
 mod takeover;
-mod turns;
-mod waits;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -74,163 +86,173 @@ pub use mutant::Mutant;
 pub(crate) use settings::{AllSettings, Settings};
 pub use settings::{HardenedSettings, Section};
 
-/// A FAX server under the rules `hardened`.
+/// A fax server that runs the `hardened` protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) struct Server {
     #[serde(with = "super::setup::shared_setup")]
     setup: Arc<Setup>,
     jobs: Table<Job>,
     waiting_for_line: LineQueue,
-    /// What the LAN interface (61) has measured last.
+    /// Whether the LAN interface (61) last measured congestion.
     congested: bool,
-    /// The last number of a hand-over, a copy or a claim.
-    round: HandoverId,
-    /// The rounds of asking that are open, in order: those of the jobs' inquiries.
-    open: VecDeque<HandoverId>,
+    /// The last round number issued for a handover, second copy or claim.
+    #[serde(rename = "round")]
+    last_round: HandoverId,
+    /// The round numbers of the jobs' open inquiries, in ascending order.
+    #[serde(rename = "open")]
+    open_rounds: VecDeque<HandoverId>,
     draining: bool,
-    peers: Vec<peers::Peer>,
-    promises: Vec<promises::Promise>,
-    memory: Memory,
-    adopted: Vec<Takeover>,
+    peers: Vec<peers::PeerState>,
+    #[serde(rename = "promises")]
+    reservations: Vec<reservations::Reservation>,
+    /// State of the strategy that selects helpers.
+    #[serde(rename = "memory")]
+    selection_state: Memory,
+    #[serde(rename = "adopted")]
+    takeover_notices: Vec<TakeoverNotice>,
 }
 
-/// A job that was taken over for good, here or from here, and whose former server does not know it yet.
+/// A takeover, by this server or from it, that a former owner of the job does not know about yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct Takeover {
+struct TakeoverNotice {
     job: JobId,
-    former: ServerId,
-    /// Whose it is now.
+    #[serde(rename = "former")]
+    former_owner: ServerId,
+    /// The term of the current owner.
     term: Term,
 }
 
 impl Server {
-    /// A server without jobs.
+    /// Creates a server without jobs.
     pub(super) fn new(setup: Setup) -> Self {
-        let peers = setup.peers.iter().map(|&id| peers::Peer::new(id)).collect();
+        let peers = setup.peers.iter().map(|&id| peers::PeerState::new(id)).collect();
         Self {
             setup: Arc::new(setup),
             jobs: Table::default(),
             waiting_for_line: LineQueue::default(),
             congested: false,
-            round: 0,
-            open: VecDeque::new(),
+            last_round: 0,
+            open_rounds: VecDeque::new(),
             draining: false,
             peers,
-            promises: Vec::new(),
-            memory: Memory::default(),
-            adopted: Vec::new(),
+            reservations: Vec::new(),
+            selection_state: Memory::default(),
+            takeover_notices: Vec::new(),
         }
     }
 
-    /// Whether the rounds that it takes to be open are those of its jobs.
+    /// Returns whether `open_rounds` matches the inquiries of the jobs.
     #[cfg(test)]
-    pub(super) fn knows_its_rounds(&self) -> bool {
+    pub(super) fn has_consistent_open_rounds(&self) -> bool {
         let inquiries = self.jobs.iter().filter_map(|job| job.inquiry.as_ref());
         let rounds = inquiries.map(|inquiry| inquiry.round).filter(|&round| round > 0);
         let rounds: std::collections::BTreeSet<_> = rounds.collect();
-        rounds.iter().eq(&self.open)
+        rounds.iter().eq(&self.open_rounds)
     }
 
     #[cfg(test)]
-    pub(super) fn knows(&self, id: JobId) -> bool {
+    pub(super) fn has_job(&self, id: JobId) -> bool {
         self.jobs.get(id).is_some()
     }
 }
 
-/// One step under way: the server, its settings and where the outputs go.
-struct Step<'a, O> {
+/// The context for handling one input: the server, its settings and the outbox.
+struct StepContext<'a, O> {
     server: &'a mut Server,
     settings: &'a Settings,
     out: &'a mut O,
-    /// A peer that may not hear this server on the LAN. In this step, messages to it go over the PSTN as well.
-    deaf_peer: Option<ServerId>,
+    /// A peer that may not be receiving this server's LAN traffic. During this step, control
+    /// messages to that peer are also sent over the PSTN.
+    pstn_fallback_peer: Option<ServerId>,
 }
 
-impl<O: Outbox> Step<'_, O> {
-    /// Whether this fault is built in.
-    fn is(&self, mutant: Mutant) -> bool {
-        self.settings.is(mutant)
+impl<O: Outbox> StepContext<'_, O> {
+    /// Returns whether the bug `mutant` is injected.
+    fn has_mutant(&self, mutant: Mutant) -> bool {
+        self.settings.has_mutant(mutant)
     }
 
     fn job(&mut self, id: JobId) -> Option<&mut Job> {
         self.server.jobs.get_mut(id)
     }
 
-    /// The ids of all jobs, for a step that changes several.
-    fn ids(&self) -> Vec<JobId> {
+    /// Collects the IDs of all jobs, so that the caller can modify jobs while iterating.
+    fn job_ids(&self) -> Vec<JobId> {
         self.server.jobs.iter().map(|job| job.id).collect()
     }
 
     fn next_round(&mut self) -> HandoverId {
-        self.server.round += 1;
-        self.server.round
+        self.server.last_round += 1;
+        self.server.last_round
     }
 
     fn send(&mut self, peer: ServerId, message: Message) {
-        let way = self.way_of(peer, &message);
+        let medium = self.medium_for(peer, &message);
         let to = Node::Server(peer);
-        self.out.put(Output::Send { to, message, way });
-        if self.deaf_peer == Some(peer) && way == Way::Lan && message.header().is_none() {
+        self.out.put(Output::Send { to, message, way: medium });
+        if self.pstn_fallback_peer == Some(peer) && medium == Way::Lan && message.header().is_none()
+        {
             self.out.put(Output::Send { to, message, way: Way::Pstn });
         }
     }
 
-    /// Has the parts looked at that a job of the server's own needs.
+    /// Requests a diagnosis of the local parts that the job needs.
     fn diagnose(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let parts = match &job.task {
-            Task::Send(sending) => Parts::to_send(sending.coded),
+            Task::Send(outbound) => Parts::to_send(outbound.encoded),
             Task::Receive(_) => Parts::of(&[super::Part::Storage]),
         };
         self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Job(id) });
     }
 
-    /// Sets the retry timer as the job's state asks for. Every job that a step has changed comes by here after it.
+    /// Arms or disarms the retry timer to match the job's state. Must be called for every job that
+    /// a step has changed.
     fn rearm_retry_timer(&mut self, id: JobId) {
         let settings = self.settings;
         let Some(job) = self.server.jobs.get(id) else { return };
-        debug_assert_eq!(job.contradiction(), None, "{job:?}");
+        debug_assert_eq!(job.violated_invariant(), None, "{job:?}");
         let peers = &self.server.peers;
         let joins_queue = settings.waits_at == WaitsAt::ShortestQueue && job.delegator.is_some();
-        let context = waits::Context {
-            gives_away: self.gives_away(job),
-            asks_for_line: !peers.is_empty() && !joins_queue,
-            needs_repair: self.copy_repair(job).is_some() || self.wants_adoption(job),
+        let context = retry_delays::RetryContext {
+            should_evacuate: self.should_evacuate(job),
+            asks_while_queued: !peers.is_empty() && !joins_queue,
+            needs_repair: self.copy_repair(job).is_some() || self.needs_adoption(job),
             polls_mirror: self.mirror_to_poll(job).is_some(),
         };
-        let wanted = job.retry_delay(settings, context, |peer| peers::is_dead(peers, peer));
-        if wanted == job.armed {
+        let delay = job.retry_delay(settings, context, |peer| peers::is_dead(peers, peer));
+        if delay == job.armed_retry {
             return;
         }
         if let Some(job) = self.job(id) {
-            job.armed = wanted;
+            job.armed_retry = delay;
         }
         let timer = Timer::Retry(id);
-        self.out.put(match wanted {
+        self.out.put(match delay {
             Some(span) => Output::Arm { timer, span },
             None => Output::Disarm(timer),
         });
     }
 
-    fn look_at_state(&mut self) {
-        if let Choose::Gossip(every) = self.settings.choose {
-            choice::look_at_state(every, &self.server.setup, self.out);
+    fn gossip_state(&mut self) {
+        if let Choose::Gossip(interval) = self.settings.choose {
+            choice::look_at_state(interval, &self.server.setup, self.out);
         }
     }
 
     fn rearm_retry_timers(&mut self) {
-        for id in self.ids() {
+        for id in self.job_ids() {
             self.rearm_retry_timer(id);
         }
     }
 
-    /// Removes the job with everything that is armed, promised or queued for it.
-    fn forget(&mut self, id: JobId) {
-        self.stop_inquiry(id);
+    /// Removes the job, along with its timers, reservation and place in the line queue.
+    fn remove_job(&mut self, id: JobId) {
+        self.cancel_inquiry(id);
         self.leave_queue(id);
-        self.stop_postponing(id);
-        let wanted = |job: &Job| (job.armed, job.handling, job.delegator);
-        let Some((armed, handling, delegator)) = self.server.jobs.remove(id, wanted) else {
+        self.cancel_postponed_takeover(id);
+        let extract = |job: &Job| (job.armed_retry, job.handling, job.delegator);
+        let Some((armed, handling, delegator)) = self.server.jobs.remove(id, extract) else {
             return;
         };
         if armed.is_some() {
@@ -240,61 +262,63 @@ impl<O: Outbox> Step<'_, O> {
             self.out.put(Output::Disarm(Timer::Expiry(id)));
         }
         if let Some(link) = delegator {
-            self.drop_promise(link.peer, id);
+            self.release_reservation(link.peer, id);
         }
     }
 
     /// Removes the job and its document.
-    fn forget_and_discard(&mut self, id: JobId) {
-        self.forget(id);
+    fn discard_job(&mut self, id: JobId) {
+        self.remove_job(id);
         self.out.put(Output::Discard(id));
     }
 
-    /// This server has no more to do with it: what is left is a peer's second copy, or nothing.
-    fn let_go(&mut self, id: JobId) {
+    /// Ends this server's work on the job. Keeps the document only if it is also a peer's second
+    /// copy.
+    fn release_job(&mut self, id: JobId) {
         if self.job(id).is_some_and(|job| job.replica_of.is_some()) {
-            self.only_mirrors(id);
+            self.demote_to_mirror(id);
         } else {
-            self.forget_and_discard(id);
+            self.discard_job(id);
         }
     }
 
-    /// A terminal that has submitted it here need not keep it for longer.
-    fn accept_submitted(&mut self, id: JobId) {
-        if self.job(id).is_some_and(|job| job.awaits_acceptance()) {
+    /// Sends the acceptance if a terminal is waiting for one, so that the terminal can delete its
+    /// copy.
+    fn accept_if_submitted(&mut self, id: JobId) {
+        if self.job(id).is_some_and(|job| job.is_awaiting_acceptance()) {
             self.out.put(Output::Accept(id));
         }
     }
 
-    /// Has the job's timer set, where its document says until when it is of use.
-    fn await_expiry(&mut self, id: JobId) {
+    /// Arms the expiry timer if the document has an expiry time.
+    fn arm_expiry_timer(&mut self, id: JobId) {
         if self.job(id).is_some_and(|job| job.handling.expires) {
             self.out.put(Output::Await(Timer::Expiry(id)));
         }
     }
 
-    fn elapsed(&mut self, timer: Timer) {
+    fn on_timer(&mut self, timer: Timer) {
         match timer {
-            Timer::Answers(_) if self.is(Mutant::AnswerTimeIgnored) => {}
-            Timer::Answers(job) => self.answer_time_is_over(job),
-            Timer::LineUse(_) if self.is(Mutant::LineUseTimeIgnored) => {}
-            Timer::LineUse(job) => self.line_use_time_is_over(job),
-            Timer::Redial(_) if self.is(Mutant::RedialForgotten) => {}
-            Timer::Redial(job) => self.redial(job),
-            Timer::Expiry(job) => self.expires(job),
-            Timer::Retry(_) if self.is(Mutant::RetryIgnored) => {}
+            Timer::Answers(_) if self.has_mutant(Mutant::AnswerTimeIgnored) => {}
+            Timer::Answers(job) => self.on_answer_timeout(job),
+            Timer::LineUse(_) if self.has_mutant(Mutant::LineUseTimeIgnored) => {}
+            Timer::LineUse(job) => self.on_line_request_timeout(job),
+            Timer::Redial(_) if self.has_mutant(Mutant::RedialForgotten) => {}
+            Timer::Redial(job) => self.on_redial_timer(job),
+            Timer::Expiry(job) => self.on_expired(job),
+            Timer::Retry(_) if self.has_mutant(Mutant::RetryIgnored) => {}
             Timer::Retry(job) => {
                 if let Some(job) = self.job(job) {
-                    job.armed = None;
+                    job.armed_retry = None;
                 }
                 self.on_retry_timeout(job);
             }
-            Timer::Lease { .. } if self.is(Mutant::LeaseIgnored) => {}
-            Timer::Lease { asker, job } => self.lease_is_over(asker, job),
-            Timer::Heartbeat => self.beat(),
-            Timer::State => self.look_at_state(),
-            Timer::Silence(_) if self.is(Mutant::SilenceIgnored) => {}
-            Timer::Silence(peer) => self.peer_is_silent(peer),
+            Timer::Lease { .. } if self.has_mutant(Mutant::LeaseIgnored) => {}
+            Timer::Lease { asker: requester, job } => self.on_lease_expired(requester, job),
+            Timer::Heartbeat => self.send_heartbeats(),
+            Timer::State => self.gossip_state(),
+            Timer::Silence(_) if self.has_mutant(Mutant::SilenceIgnored) => {}
+            Timer::Silence(peer) => self.on_silence_timeout(peer),
         }
     }
 }

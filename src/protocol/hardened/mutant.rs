@@ -1,16 +1,19 @@
-//! Mutants of the rules `hardened`: each is one small fault, such as a programmer could make. They are
-//! for tests of the checks alone: what a mutant breaks must be found. Where the rules ask for one they
-//! do so by `is`, in one line; what a mutant does is said there, and what is wrong with it here. The last three are
-//! faults of what a server keeps beside its node ([`Memory`](crate::station::Memory)).
+//! Mutants of the `hardened` protocol: small, plausible bugs that can be injected to test that the
+//! checkers detect them.
+//!
+//! This file describes each bug. The protocol code injects it behind a one-line `has_mutant` check.
+//! The last three mutants are bugs in the volatile state that a station keeps outside its node
+//! ([`Memory`](crate::station::Memory)).
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// Makes the mutants with their names from one list; the doc comment is what each does wrong.
+/// Defines the `Mutant` enum from a list of variants and names. Each variant's doc comment also
+/// serves as its description at run time.
 macro_rules! mutants {
     ($($(#[doc = $fault:literal])+ $mutant:ident = $name:literal,)*) => {
-        /// A small fault that can be built into the rules `hardened`.
+        /// A small bug that can be injected into the `hardened` protocol.
         #[derive(
             Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
         )]
@@ -22,14 +25,14 @@ macro_rules! mutants {
             /// Every mutant.
             pub const ALL: &[Self] = &[$(Self::$mutant,)*];
 
-            /// Its name, as files spell it.
+            /// Returns the name used in scenario files.
             pub const fn name(self) -> &'static str {
                 match self {
                     $(Self::$mutant => $name,)*
                 }
             }
 
-            /// What it does wrong, in a sentence.
+            /// Returns a one-sentence description of the bug.
             pub const fn fault(self) -> &'static str {
                 match self {
                     $(Self::$mutant => concat!($($fault),+).trim_ascii(),)*

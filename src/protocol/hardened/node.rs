@@ -1,8 +1,8 @@
-//! A server as everybody knows it who runs one: by the trait of all protocols.
+//! Implements [`Protocol`] for the `hardened` server, and dispatches each input to its handler.
 
-use super::job::Copy;
-use super::peers::{self, Reach};
-use super::{Mutant, Server, Settings, Step};
+use super::job::CopyState;
+use super::peers::{self, Reachability};
+use super::{Mutant, Server, Settings, StepContext};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::choice;
 use crate::protocol::contract::{Assumptions, Layout, Protocol};
@@ -18,20 +18,20 @@ impl Protocol for Server {
     }
 
     fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
-        let mut step = Step { server: self, settings, out, deaf_peer: None };
+        let mut step = StepContext { server: self, settings, out, pstn_fallback_peer: None };
         match input {
             Input::Received { from, message } => step.receive(from, message),
-            Input::Ringing { job, terminal } => step.ring(job, terminal),
-            Input::Page { job, last } => step.page_has_come(job, last),
-            Input::Relayed(job) => step.page_is_relayed(job),
-            Input::CallEnded { job, end } => step.call_ended(job, end),
+            Input::Ringing { job, terminal } => step.on_ringing(job, terminal),
+            Input::Page { job, last } => step.on_page_received(job, last),
+            Input::Relayed(job) => step.on_page_relayed(job),
+            Input::CallEnded { job, end } => step.on_call_ended(job, end),
             Input::Diagnosed { subject, findings } => match subject {
-                DiagnosisReason::Job(job) => step.job_diagnosed(job, findings),
+                DiagnosisReason::Job(job) => step.on_job_diagnosed(job, findings),
                 DiagnosisReason::WayOf(job) => {
-                    step.way_diagnosed(job, findings.unusable.is_empty());
+                    step.on_line_diagnosed(job, findings.unusable.is_empty());
                 }
-                DiagnosisReason::Peer { asker, about, job, round } => {
-                    step.reserved(asker, about, job, round, findings);
+                DiagnosisReason::Peer { asker: requester, about, job, round } => {
+                    step.on_reservation_diagnosed(requester, about, job, round, findings);
                 }
                 DiagnosisReason::State => {
                     let Server { setup, waiting_for_line, .. } = &*step.server;
@@ -39,27 +39,29 @@ impl Protocol for Server {
                 }
                 DiagnosisReason::Work => {}
             },
-            Input::Coded(job) => step.coded(job),
-            Input::CodingFailed(job) => step.coding_failed(job),
-            Input::Shown(_) if step.is(Mutant::ShownIgnored) => {}
-            Input::Shown(job) => step.shown(job),
-            Input::Told(job) => step.told(job),
-            Input::Arriving { from, job, round } => step.arriving(from, job, round),
-            Input::TransferEnded { peer, job, round, side, whole } => match side {
-                Side::Giver => step.transfer_ended(peer, job, round, whole),
+            Input::Coded(job) => step.on_image_processed(job),
+            Input::CodingFailed(job) => step.on_image_processing_failed(job),
+            Input::Shown(_) if step.has_mutant(Mutant::ShownIgnored) => {}
+            Input::Shown(job) => step.on_image_retrieved(job),
+            Input::Told(job) => step.on_terminal_ack(job),
+            Input::Arriving { from, job, round } => {
+                step.on_incoming_transfer_started(from, job, round)
+            }
+            Input::TransferEnded { peer, job, round, side, whole: is_complete } => match side {
+                Side::Giver => step.on_outgoing_transfer_ended(peer, job, round, is_complete),
                 Side::Taker => {
-                    step.arriving_has_ended(peer, job, round);
+                    step.end_incoming_transfer(peer, job, round);
                 }
             },
-            Input::PeerCalled { peer, end } => step.peer_called(peer, end),
-            Input::Usable(part) => step.usable(part),
-            Input::StorageFailed if step.is(Mutant::StorageLossIgnored) => {}
-            Input::StorageFailed => step.storage_failed(),
+            Input::PeerCalled { peer, end } => step.on_probe_ended(peer, end),
+            Input::Usable(part) => step.on_part_usable(part),
+            Input::StorageFailed if step.has_mutant(Mutant::StorageLossIgnored) => {}
+            Input::StorageFailed => step.on_storage_failed(),
             Input::Congestion(congested) => step.server.congested = congested,
-            Input::Elapsed(timer) => step.elapsed(timer),
-            Input::Unheard(job) => return step.may_be_unheard(job),
-            Input::Restarted => step.restarted(),
-            Input::Drain(draining) => step.drain(draining),
+            Input::Elapsed(timer) => step.on_timer(timer),
+            Input::Unheard(job) => return step.on_accept_interrupted(job),
+            Input::Restarted => step.on_restarted(),
+            Input::Drain(draining) => step.set_draining(draining),
         }
         if let Some(job) = input.job() {
             step.rearm_retry_timer(job);
@@ -69,22 +71,22 @@ impl Protocol for Server {
     fn view(&self) -> View {
         let mut view = View {
             waiting_for_line: self.waiting_for_line.len(),
-            promised: self.promises.len(),
+            promised: self.reservations.len(),
             ..View::default()
         };
         for job in self.jobs.iter() {
             view.jobs += 1;
             view.helping += usize::from(job.delegator.is_some());
-            view.asking += usize::from(job.is_asking());
+            view.asking += usize::from(job.is_asking_peers());
             view.mirrored += usize::from(job.is_only_mirror());
-            view.safe += usize::from(job.is_safe());
+            view.safe += usize::from(job.is_held_by_peer());
         }
         view
     }
 
     fn assumptions(settings: &Settings) -> Assumptions {
         let accepts_one_copy = settings.accept_one_copy;
-        Assumptions { accepts_one_copy, ..Rules::Hardened(settings.known()).assumptions() }
+        Assumptions { accepts_one_copy, ..Rules::Hardened(settings.public_subset()).assumptions() }
     }
 
     fn waiting_for_line(&self) -> Option<usize> {
@@ -97,24 +99,24 @@ impl Protocol for Server {
 
     fn counts_on(&self, id: JobId) -> Option<ServerId> {
         match self.jobs.get(id)?.copy {
-            Copy::At(link) => Some(link.peer),
+            CopyState::StoredAt(link) => Some(link.peer),
             _ => None,
         }
     }
 
     fn timeless(settings: Settings) -> Settings {
-        settings.timeless()
+        settings.with_uniform_durations()
     }
 
     fn heartbeat(&self) -> Option<Message> {
-        let open_from = self.open.front().copied().unwrap_or(self.round + 1);
+        let open_from = self.open_rounds.front().copied().unwrap_or(self.last_round + 1);
         Some(Message::Heartbeat { open_from })
     }
 
     fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool {
         let Message::Heartbeat { open_from } = *heartbeat else { return false };
-        peers::reach(&self.peers, peer).is_some_and(|reach| reach != Reach::Lan)
-            || self.promises.iter().any(|promise| promise.is_over(peer, open_from))
+        peers::reachability(&self.peers, peer).is_some_and(|reach| reach != Reachability::Lan)
+            || self.reservations.iter().any(|reservation| reservation.is_obsolete(peer, open_from))
     }
 
     fn owns(&self, id: JobId) -> bool {
@@ -126,61 +128,63 @@ impl Protocol for Server {
         settings: &Settings,
         from: ServerId,
         message: &Message,
-        is_named: bool,
+        is_referenced: bool,
     ) -> bool {
-        self.ignores_for_good(settings, from, message, is_named)
+        self.is_permanently_ignored(settings, from, message, is_referenced)
     }
 
-    /// As when it was made.
     fn begin_anew(&mut self) {
         *self = Self::new(Setup::clone(&self.setup));
     }
 
     fn forget(&mut self) {
-        self.forget_run();
+        self.clear_volatile_state();
     }
 
     fn heard(&self, id: ServerId) -> HandoverId {
-        self.peers.iter().find(|peer| peer.id == id).map_or(0, |peer| peer.heard)
+        self.peers.iter().find(|peer| peer.id == id).map_or(0, |peer| peer.last_notice_round)
     }
 
     fn forget_heard(&mut self, id: ServerId) {
-        self.peers.iter_mut().filter(|peer| peer.id == id).for_each(|peer| peer.heard = 0);
+        self.peers
+            .iter_mut()
+            .filter(|peer| peer.id == id)
+            .for_each(|peer| peer.last_notice_round = 0);
     }
 
     fn ignores_call_to(&self, id: ServerId) -> bool {
-        self.peers.iter().any(|peer| peer.id == id && peer.reach == Reach::Lan)
+        self.peers.iter().any(|peer| peer.id == id && peer.reachability == Reachability::Lan)
     }
 
     fn renumbers(&self) -> bool {
         true
     }
 
-    fn rounds_mut(&mut self, _: ServerId, each: &mut impl FnMut(ServerId, &mut HandoverId)) {
-        self.numbers_mut(each);
+    fn rounds_mut(&mut self, _: ServerId, visit: &mut impl FnMut(ServerId, &mut HandoverId)) {
+        self.visit_rounds_mut(visit);
     }
 
-    fn rounds(&self, _: ServerId, each: &mut impl FnMut(ServerId, &HandoverId)) {
-        self.numbers(each);
+    fn rounds(&self, _: ServerId, visit: &mut impl FnMut(ServerId, &HandoverId)) {
+        self.visit_rounds(visit);
     }
 
     fn last_round(&self) -> Option<HandoverId> {
-        Some(self.round)
+        Some(self.last_round)
     }
 
     fn last_round_mut(&mut self) -> Option<&mut HandoverId> {
-        Some(&mut self.round)
+        Some(&mut self.last_round)
     }
 
-    fn take_place_of(&mut self, other: &Self, name: &impl Fn(ServerId) -> ServerId) {
-        self.rename_as(other, name);
+    fn take_place_of(&mut self, other: &Self, rename: &impl Fn(ServerId) -> ServerId) {
+        self.rename_servers(other, rename);
     }
 
-    fn terms(&self, each: &mut impl FnMut(Term)) {
+    fn terms(&self, visit: &mut impl FnMut(Term)) {
         self.jobs
             .iter()
             .map(|job| job.term)
-            .chain(self.adopted.iter().map(|it| it.term))
-            .for_each(each);
+            .chain(self.takeover_notices.iter().map(|it| it.term))
+            .for_each(visit);
     }
 }

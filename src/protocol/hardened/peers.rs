@@ -1,91 +1,112 @@
-//! The failure detector: which peers can be reached, and how. If a peer's heartbeats stop on the LAN, it is called. If it
-//! answers, its LAN or a bridge is broken; if not, it is dead. Other messages don't count, since they may be late.
+//! The failure detector: tracks which peers are reachable, and over which medium.
+//!
+//! When a peer's heartbeats stop, the peer is probed with a PSTN call. If it answers, its LAN or a
+//! bridge is down; otherwise it is dead. Other messages do not count as signs of life, because they
+//! may be delayed.
 
 use serde::{Deserialize, Serialize};
 
-use super::job::Link;
-use super::{Mutant, Step};
+use super::job::HandoverLink;
+use super::{Mutant, StepContext};
 use crate::ids::ServerId;
 use crate::protocol::contract::Protocol;
 use crate::protocol::interface::{CallEnd, Node, Outbox, Output, Timer, Way};
 use crate::protocol::message::{HandoverId, Message, Side};
 use crate::protocol::options::WhenCongested;
 
-/// What is known of a peer.
+/// This server's view of one peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) struct Peer {
+pub(super) struct PeerState {
     pub(super) id: ServerId,
-    pub(super) reach: Reach,
-    /// It is to be called as soon as a line is idle.
-    pub(super) awaits_line: bool,
-    /// The last of its rounds that is known here. Notices of earlier ones are stale.
-    pub(super) heard: HandoverId,
-    /// The round of the last second copy that was taken from it. Earlier ones are stale.
-    pub(super) mirrored: HandoverId,
+    #[serde(rename = "reach")]
+    pub(super) reachability: Reachability,
+    /// The peer is to be probed as soon as a line is idle.
+    #[serde(rename = "awaits_line")]
+    pub(super) probe_pending: bool,
+    /// The round of the peer's latest known notice. Notices from earlier rounds are stale.
+    #[serde(rename = "heard")]
+    pub(super) last_notice_round: HandoverId,
+    /// The round of the last second copy accepted from the peer. Copies from earlier rounds are
+    /// stale.
+    #[serde(rename = "mirrored")]
+    pub(super) last_copy_round: HandoverId,
     /// A second copy to this peer has timed out, and none has been confirmed promptly since.
     #[serde(default)]
     pub(super) is_slow: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) enum Reach {
+pub(super) enum Reachability {
     Lan,
-    /// Its heartbeats have stopped, and it is being called. The number counts calls that could not be made.
+    /// Heartbeats have stopped, and the peer is being probed. The number counts probes that could
+    /// not be dialled.
     Silent(u32),
-    /// It answers calls, while its heartbeats do not come.
+    /// The peer answers calls, but its heartbeats do not arrive.
     Pstn,
     Dead,
 }
 
-impl Peer {
+impl PeerState {
     pub(super) const fn new(id: ServerId) -> Self {
-        Self { id, reach: Reach::Lan, awaits_line: false, heard: 0, mirrored: 0, is_slow: false }
+        Self {
+            id,
+            reachability: Reachability::Lan,
+            probe_pending: false,
+            last_notice_round: 0,
+            last_copy_round: 0,
+            is_slow: false,
+        }
     }
 
-    /// Whether its heartbeats arrive.
+    /// Returns whether the peer's heartbeats arrive.
     pub(super) fn is_on_lan(&self) -> bool {
-        self.reach == Reach::Lan
+        self.reachability == Reachability::Lan
     }
 }
 
-/// Where a peer stands among the others. Where all servers are peers, that is at its number or one before.
-fn place(peers: &[Peer], id: ServerId) -> Option<usize> {
-    let is_at = |place: &usize| peers.get(*place).is_some_and(|peer| peer.id == id);
-    let likely = [id.index(), id.index().wrapping_sub(1)];
-    likely.into_iter().find(is_at).or_else(|| peers.iter().position(|peer| peer.id == id))
+/// Returns the index of `id` in `peers`. In a full mesh, that is the server's own index or one
+/// less, so those are tried first.
+fn peer_index(peers: &[PeerState], id: ServerId) -> Option<usize> {
+    let is_match = |index: &usize| peers.get(*index).is_some_and(|peer| peer.id == id);
+    let guesses = [id.index(), id.index().wrapping_sub(1)];
+    guesses.into_iter().find(is_match).or_else(|| peers.iter().position(|peer| peer.id == id))
 }
 
-pub(super) fn reach(peers: &[Peer], id: ServerId) -> Option<Reach> {
-    place(peers, id).map(|place| peers[place].reach)
+pub(super) fn reachability(peers: &[PeerState], id: ServerId) -> Option<Reachability> {
+    peer_index(peers, id).map(|index| peers[index].reachability)
 }
 
-pub(super) fn is_dead(peers: &[Peer], id: ServerId) -> bool {
-    reach(peers, id) == Some(Reach::Dead)
+pub(super) fn is_dead(peers: &[PeerState], id: ServerId) -> bool {
+    reachability(peers, id) == Some(Reachability::Dead)
 }
 
-impl<O: Outbox> Step<'_, O> {
-    pub(super) fn peer(&mut self, id: ServerId) -> Option<&mut Peer> {
-        place(&self.server.peers, id).map(|place| &mut self.server.peers[place])
+impl<O: Outbox> StepContext<'_, O> {
+    pub(super) fn peer(&mut self, id: ServerId) -> Option<&mut PeerState> {
+        peer_index(&self.server.peers, id).map(|index| &mut self.server.peers[index])
     }
 
     pub(super) fn is_dead(&self, id: ServerId) -> bool {
         is_dead(&self.server.peers, id)
     }
 
-    /// The peers that are not dead, in order.
-    pub(super) fn living(&self) -> impl Iterator<Item = ServerId> + '_ {
-        self.server.peers.iter().filter(|peer| peer.reach != Reach::Dead).map(|peer| peer.id)
+    /// Returns the peers that are not considered dead, in order.
+    pub(super) fn live_peers(&self) -> impl Iterator<Item = ServerId> + '_ {
+        self.server
+            .peers
+            .iter()
+            .filter(|peer| peer.reachability != Reachability::Dead)
+            .map(|peer| peer.id)
     }
 
-    /// Whether the LAN leads to this peer, as far as is known.
+    /// Returns whether the peer is believed to be reachable on the LAN.
     pub(super) fn has_lan_to(&self, id: ServerId) -> bool {
-        reach(&self.server.peers, id) != Some(Reach::Pstn)
+        reachability(&self.server.peers, id) != Some(Reachability::Pstn)
     }
 
-    /// The way of a message: over the public line where the LAN is broken, and where it is congested
-    /// for what embodiment 4 and claim 5 name.
-    pub(super) fn way_of(&self, peer: ServerId, message: &Message) -> Way {
-        let leaves_congested = match message {
+    /// Chooses the medium for `message`. Uses the PSTN if the LAN path to `peer` is down, or if the
+    /// LAN is congested and the message is one of those listed in embodiment 4 and claim 5.
+    pub(super) fn medium_for(&self, peer: ServerId, message: &Message) -> Way {
+        let avoids_congestion = match message {
             Message::Image { .. } | Message::CodedData { .. } => true,
             Message::Notice { .. }
             | Message::Answer { .. }
@@ -96,23 +117,23 @@ impl<O: Outbox> Step<'_, O> {
             }
             _ => false,
         };
-        let congested = self.server.congested && leaves_congested;
-        if congested || !self.has_lan_to(peer) { Way::Pstn } else { Way::Lan }
+        let is_diverted = self.server.congested && avoids_congestion;
+        if is_diverted || !self.has_lan_to(peer) { Way::Pstn } else { Way::Lan }
     }
 
-    /// The server is up: it watches its peers, and tells them.
-    pub(super) fn meet_peers(&mut self) {
-        let span = self.settings.silence();
-        for at in 0..self.server.peers.len() {
-            let timer = Timer::Silence(self.server.peers[at].id);
+    /// Arms each peer's silence timer and sends the first heartbeats.
+    pub(super) fn start_failure_detector(&mut self) {
+        let span = self.settings.silence_timeout();
+        for index in 0..self.server.peers.len() {
+            let timer = Timer::Silence(self.server.peers[index].id);
             self.out.put(Output::Arm { timer, span });
         }
         if !self.server.peers.is_empty() {
-            self.beat();
+            self.send_heartbeats();
         }
     }
 
-    pub(super) fn beat(&mut self) {
+    pub(super) fn send_heartbeats(&mut self) {
         let Some(message) = self.server.heartbeat() else { return };
         for peer in &self.server.peers {
             let to = Node::Server(peer.id);
@@ -121,145 +142,152 @@ impl<O: Outbox> Step<'_, O> {
         self.out.put(Output::Arm { timer: Timer::Heartbeat, span: self.settings.heartbeat });
     }
 
-    pub(super) fn heard_heartbeat(&mut self, id: ServerId) {
-        let span = self.settings.silence();
+    pub(super) fn on_heartbeat(&mut self, id: ServerId) {
+        let span = self.settings.silence_timeout();
         let Some(peer) = self.peer(id) else { return };
-        let before = std::mem::replace(&mut peer.reach, Reach::Lan);
-        peer.awaits_line = false;
-        peer.is_slow &= before == Reach::Lan;
+        let previous = std::mem::replace(&mut peer.reachability, Reachability::Lan);
+        peer.probe_pending = false;
+        peer.is_slow &= previous == Reachability::Lan;
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
-        if matches!(before, Reach::Pstn | Reach::Dead) {
+        if matches!(previous, Reachability::Pstn | Reachability::Dead) {
             self.out.put(Output::Reach { peer: id, way: Some(Way::Lan) });
         }
-        if before == Reach::Dead {
-            self.peer_is_back(id);
-        } else if before != Reach::Lan && self.mirrors() {
+        if previous == Reachability::Dead {
+            self.on_peer_recovered(id);
+        } else if previous != Reachability::Lan && self.is_mirroring() {
             // This peer is now a candidate to replace a dead mirror.
             self.rearm_retry_timers();
         }
     }
 
-    /// Calls a silent peer, and again after a while for as long as it is not heard on the LAN.
-    pub(super) fn peer_is_silent(&mut self, id: ServerId) {
-        let silence = self.settings.silence();
+    /// Probes a silent peer, and re-arms the timer to repeat the probe until its heartbeats resume.
+    pub(super) fn on_silence_timeout(&mut self, id: ServerId) {
+        let silence_timeout = self.settings.silence_timeout();
         let check_after = self.settings.check_after;
         let Some(peer) = self.peer(id) else { return };
-        let span = match peer.reach {
-            Reach::Lan => {
-                peer.reach = Reach::Silent(0);
-                silence
+        let span = match peer.reachability {
+            Reachability::Lan => {
+                peer.reachability = Reachability::Silent(0);
+                silence_timeout
             }
-            Reach::Silent(_) => silence,
-            Reach::Pstn | Reach::Dead => check_after,
+            Reachability::Silent(_) => silence_timeout,
+            Reachability::Pstn | Reachability::Dead => check_after,
         };
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
-        if self.is(Mutant::SilenceIsDeath) {
-            return self.peer_called(id, CallEnd::Broken);
+        if self.has_mutant(Mutant::SilenceIsDeath) {
+            return self.on_probe_ended(id, CallEnd::Broken);
         }
-        self.call_peer(id);
+        self.probe_peer(id);
     }
 
-    /// A line is idle.
-    pub(super) fn call_peers(&mut self) {
-        for at in 0..self.server.peers.len() {
-            if self.server.peers[at].awaits_line {
-                self.call_peer(self.server.peers[at].id);
+    /// Sends the probes that were waiting for an idle line.
+    pub(super) fn send_pending_probes(&mut self) {
+        for index in 0..self.server.peers.len() {
+            if self.server.peers[index].probe_pending {
+                self.probe_peer(self.server.peers[index].id);
             }
         }
     }
 
-    fn call_peer(&mut self, id: ServerId) {
+    fn probe_peer(&mut self, id: ServerId) {
         if let Some(peer) = self.peer(id) {
-            peer.awaits_line = false;
+            peer.probe_pending = false;
         }
         let to = Node::Server(id);
         let message = Message::Heartbeat { open_from: 0 };
         self.out.put(Output::Send { to, message, way: Way::Pstn });
     }
 
-    pub(super) fn peer_called(&mut self, id: ServerId, end: CallEnd) {
-        let (check_after, silence) = (self.settings.check_after, self.settings.silence());
-        let busy_is_dead = self.is(Mutant::BusyIsDead);
-        let is_isolated = !self.server.peers.iter().any(Peer::is_on_lan);
+    pub(super) fn on_probe_ended(&mut self, id: ServerId, end: CallEnd) {
+        let (check_after, silence_timeout) =
+            (self.settings.check_after, self.settings.silence_timeout());
+        let busy_is_dead = self.has_mutant(Mutant::BusyIsDead);
+        let is_isolated = !self.server.peers.iter().any(PeerState::is_on_lan);
         let Some(peer) = self.peer(id) else { return };
-        let before = peer.reach;
-        peer.reach = match (before, end) {
-            // (Where it is on the LAN, it has been heard of meanwhile.)
-            (Reach::Lan, _) => return,
-            (_, CallEnd::Busy) if busy_is_dead => Reach::Dead,
+        let previous = peer.reachability;
+        peer.reachability = match (previous, end) {
+            // A heartbeat arrived during the probe.
+            (Reachability::Lan, _) => return,
+            (_, CallEnd::Busy) if busy_is_dead => Reachability::Dead,
             // A server whose lines are all busy is not dead.
-            (_, CallEnd::Complete | CallEnd::Busy) => Reach::Pstn,
-            (_, CallEnd::Broken) | (Reach::Dead, _) => Reach::Dead,
-            (Reach::Silent(times), _) if silence * u64::from(times) < check_after => {
-                Reach::Silent(times + 1)
+            (_, CallEnd::Complete | CallEnd::Busy) => Reachability::Pstn,
+            (_, CallEnd::Broken) | (Reachability::Dead, _) => Reachability::Dead,
+            (Reachability::Silent(failed_probes), _)
+                if silence_timeout * u64::from(failed_probes) < check_after =>
+            {
+                Reachability::Silent(failed_probes + 1)
             }
-            // No probe could be made for `check-after`, so the missing heartbeats decide. A server that hears no peer at all may
-            // itself be partitioned, and keeps probing.
-            (Reach::Silent(_), _) if !is_isolated => Reach::Dead,
-            (Reach::Silent(_) | Reach::Pstn, _) => {
-                peer.awaits_line = true;
-                before
+            // No probe could be made for `check-after`, so the missing heartbeats decide. A server
+            // that hears no peer at all may itself be partitioned, and keeps probing.
+            (Reachability::Silent(_), _) if !is_isolated => Reachability::Dead,
+            (Reachability::Silent(_) | Reachability::Pstn, _) => {
+                peer.probe_pending = true;
+                previous
             }
         };
-        let now = peer.reach;
-        let is_dead = now == Reach::Dead;
-        if (now == before && !is_dead) || matches!(now, Reach::Silent(_)) {
+        let current = peer.reachability;
+        let is_dead = current == Reachability::Dead;
+        if (current == previous && !is_dead) || matches!(current, Reachability::Silent(_)) {
             return;
         }
         self.out.put(Output::Arm { timer: Timer::Silence(id), span: check_after });
-        if now != before {
-            let way = (!is_dead).then_some(Way::Pstn);
-            self.out.put(Output::Reach { peer: id, way });
+        if current != previous {
+            let medium = (!is_dead).then_some(Way::Pstn);
+            self.out.put(Output::Reach { peer: id, way: medium });
         }
-        match now {
-            // (Found dead again: it may have run meanwhile, and left something here.)
-            Reach::Dead => self.peer_is_dead(id),
-            _ if before == Reach::Dead => self.peer_is_back(id),
-            _ => self.lan_is_broken(id),
+        match current {
+            // This also applies to a peer that was already dead: it may have been up in between and
+            // left jobs here.
+            Reachability::Dead => self.on_peer_dead(id),
+            _ if previous == Reachability::Dead => self.on_peer_recovered(id),
+            _ => self.on_lan_path_down(id),
         }
         self.rearm_retry_timers();
     }
 
-    /// Documents that were on their way to this peer by the LAN go over the public line.
-    fn lan_is_broken(&mut self, peer: ServerId) {
-        for id in self.ids() {
+    /// Cancels the LAN transfers to `peer`, so that they can be retried over the PSTN.
+    fn on_lan_path_down(&mut self, peer: ServerId) {
+        for id in self.job_ids() {
             let Some(job) = self.job(id) else { continue };
-            if let Some(hand_over) = job.handing()
-                && hand_over.link.peer == peer
-                && hand_over.way == Way::Lan
-                && !hand_over.gone
+            if let Some(handover) = job.pending_handover()
+                && handover.link.peer == peer
+                && handover.medium == Way::Lan
+                && !handover.transferred
             {
-                // The helper's promise of this round is void: the peers are asked again.
-                self.withdraw(id);
-                self.not_handed_over(id);
+                // This voids the helper's reservation for the round, so the peers are asked again.
+                self.withdraw_handover(id);
+                self.on_handover_failed(id);
             }
         }
     }
 
-    /// A peer is dead. Its offers and answers won't come, and its jobs and copies are replaced where that is possible.
-    fn peer_is_dead(&mut self, peer: ServerId) {
-        for id in self.ids() {
-            self.helper_is_dead(id, peer);
-            self.copy_holder_is_dead(id, peer);
-            self.home_is_dead(id, peer);
+    /// Stops waiting for a dead peer's offers and answers, and replaces it as helper, mirror or
+    /// owner where possible.
+    fn on_peer_dead(&mut self, peer: ServerId) {
+        for id in self.job_ids() {
+            self.remove_dead_helper(id, peer);
+            self.on_mirror_dead(id, peer);
+            self.on_owner_dead(id, peer);
         }
     }
 
-    /// A dead peer runs again. Both sides ask about the hand-overs and copies between them.
-    fn peer_is_back(&mut self, peer: ServerId) {
-        self.tell_adopted(|it| it.former == peer);
-        for id in self.ids() {
+    /// Handles the return of a dead peer. Both sides query the handovers and copies that they
+    /// share.
+    fn on_peer_recovered(&mut self, peer: ServerId) {
+        self.send_takeover_notices(|it| it.former_owner == peer);
+        for id in self.job_ids() {
             let Some(job) = self.job(id) else { continue };
-            let is_here = |link: &Link| link.peer == peer;
-            let ties = [job.delegator, job.replica_of].into_iter().flatten().filter(is_here);
-            let job_copy = job.copy_link();
-            let helps = job.given_to().as_ref().is_some_and(is_here);
-            for link in ties {
-                self.ask_status(id, link, Side::Taker);
+            let is_to_peer = |link: &HandoverLink| link.peer == peer;
+            let incoming_links =
+                [job.delegator, job.replica_of].into_iter().flatten().filter(is_to_peer);
+            let copy_link = job.copy_link();
+            let is_helper = job.helper_link().as_ref().is_some_and(is_to_peer);
+            for link in incoming_links {
+                self.request_status(id, link, Side::Taker);
             }
-            if helps {
-                self.ask_helper(id);
-            } else if job_copy.as_ref().is_some_and(is_here) && !self.mirrors() {
+            if is_helper {
+                self.query_helper(id);
+            } else if copy_link.as_ref().is_some_and(is_to_peer) && !self.is_mirroring() {
                 self.drop_copy(id);
             }
         }

@@ -1,9 +1,11 @@
-//! What a server does after a restart, after its storage has failed, and when a retry timer runs out.
+//! Recovery after a restart, a disk failure or a retry timeout.
 
-use super::job::{Copy, Job, Page, Reception, SendingPhase, Showing, Task, Whereabouts};
-use super::peers::Reach;
-use super::waits::waits_for_the_dead;
-use super::{Mutant, Server, Step};
+use super::job::{
+    CopyState, DocumentLocation, Job, PageState, ReceptionState, RetrievalState, SendPhase, Task,
+};
+use super::peers::Reachability;
+use super::retry_delays::should_await_dead_helper;
+use super::{Mutant, Server, StepContext};
 use crate::ids::JobId;
 use crate::protocol::choice::Memory;
 use crate::protocol::interface::{Outbox, Output, Timer};
@@ -11,87 +13,90 @@ use crate::protocol::message::{CallResult, Side};
 use crate::protocol::options::Delivery;
 
 impl Server {
-    /// Clears what a stop ends: promises, the queue for a line, what peers have told. All peers count as alive until they are
-    /// silent for too long.
-    pub(super) fn forget_run(&mut self) {
+    /// Clears the state that a crash loses: reservations, the line queue and information about
+    /// peers. All peers count as alive until their silence timers fire.
+    pub(super) fn clear_volatile_state(&mut self) {
         self.congested = false;
         self.waiting_for_line.clear();
-        self.promises.clear();
-        self.memory = Memory::default();
+        self.reservations.clear();
+        self.selection_state = Memory::default();
         for peer in &mut self.peers {
-            (peer.reach, peer.awaits_line, peer.is_slow) = (Reach::Lan, false, false);
+            (peer.reachability, peer.probe_pending, peer.is_slow) =
+                (Reachability::Lan, false, false);
         }
     }
 }
 
-impl<O: Outbox> Step<'_, O> {
-    /// The server is up. It knows its journal, but not what has happened since. Before a job goes on, the peers are asked
-    /// that may have decided something about it.
-    pub(super) fn restarted(&mut self) {
-        self.server.forget_run();
-        self.meet_peers();
-        self.look_at_state();
-        self.tell_adopted(|_| true);
-        if self.is(Mutant::JournalNotRead) {
+impl<O: Outbox> StepContext<'_, O> {
+    /// Starts the server from its journal. A job resumes only after querying any peer that may have
+    /// made a decision about it during the downtime.
+    pub(super) fn on_restarted(&mut self) {
+        self.server.clear_volatile_state();
+        self.start_failure_detector();
+        self.gossip_state();
+        self.send_takeover_notices(|_| true);
+        if self.has_mutant(Mutant::JournalNotRead) {
             return;
         }
-        for id in self.ids() {
-            self.recover(id);
+        for id in self.job_ids() {
+            self.recover_job(id);
         }
         self.rearm_retry_timers();
     }
 
-    /// The client may not have heard that this job is accepted, and have turned to a peer: these are asked before the job goes on.
-    pub(super) fn may_be_unheard(&mut self, id: JobId) {
-        let (own, has_peers) = (self.server.setup.id, !self.server.peers.is_empty());
-        if let Some(job) = self.job(id).filter(|job| has_peers && job.is_about_to_be_sent()) {
-            job.claimed_from = Some(own);
+    /// Handles a crash that interrupted the acceptance of a job. The client may have missed the
+    /// acceptance and failed over to a peer, so the job is claimed before it resumes.
+    pub(super) fn on_accept_interrupted(&mut self, id: JobId) {
+        let (own_id, has_peers) = (self.server.setup.id, !self.server.peers.is_empty());
+        if let Some(job) = self.job(id).filter(|job| has_peers && job.is_owned_active_outbound()) {
+            job.claimed_from = Some(own_id);
         }
     }
 
-    fn recover(&mut self, id: JobId) {
-        let drops_copies = self.is(Mutant::CopiesDroppedAtRestart);
+    fn recover_job(&mut self, id: JobId) {
+        let drops_copies = self.has_mutant(Mutant::CopiesDroppedAtRestart);
         let Some(job) = self.job(id) else { return };
         if drops_copies && job.is_only_mirror() {
-            return self.forget_and_discard(id);
+            return self.discard_job(id);
         }
-        self.end_inquiry(id);
+        self.close_inquiry(id);
         let Some(job) = self.job(id) else { return };
-        job.armed = None;
-        if let Copy::Sending { gone, timeouts, .. } = &mut job.copy {
-            (*gone, *timeouts) = (true, 0);
+        job.armed_retry = None;
+        if let CopyState::Sending { transferred, timeouts, .. } = &mut job.copy {
+            (*transferred, *timeouts) = (true, 0);
         }
-        // Its time may have come, or be over, since: the clock is asked before it goes on.
+        // The send time or expiry time may have passed during the downtime, so check the clock
+        // before resuming.
         job.handling.deferred |= job.handling.expires;
         if job.is_ended() {
-            // A terminal that had submitted it again has broken off, and is told the result.
-            job.accepted |= job.awaits_acceptance();
+            // The restart aborted any resubmission by the terminal, which gets the result instead.
+            job.accepted |= job.is_awaiting_acceptance();
         }
-        if job.awaits_acceptance() && job.delegator.is_none() {
-            // The terminal has not been told, and submits it again.
-            self.hand_back(id);
+        if job.is_awaiting_acceptance() && job.delegator.is_none() {
+            // The terminal got no acceptance, so it will submit the job again.
+            self.cancel_takeover(id);
             self.drop_copy(id);
-            self.let_go(id);
-            return self.recover(id);
+            self.release_job(id);
+            return self.recover_job(id);
         }
         if let Task::Receive(inbound) = &mut job.task {
-            if !matches!(inbound.showing, Showing::NotAsked | Showing::Done) {
-                inbound.showing = Showing::Unsure;
+            if !matches!(inbound.retrieval, RetrievalState::NotRequested | RetrievalState::Done) {
+                inbound.retrieval = RetrievalState::Unconfirmed;
             }
-            if inbound.reception != Reception::Over {
+            if inbound.reception != ReceptionState::Complete {
                 if !job.accepted {
-                    return self.reception_breaks(id);
+                    return self.on_reception_dropped(id);
                 }
-                inbound.reception = Reception::Over;
+                inbound.reception = ReceptionState::Complete;
             }
         }
-        match job.other_side() {
+        match job.recovery_link() {
             Some((link, side)) if !job.is_ended() || job.is_only_mirror() => {
-                job.checking = true;
-                self.ask_status(id, link, side);
+                job.suspended = true;
+                self.request_status(id, link, side);
             }
             _ => {
-                job.checking = false;
+                job.suspended = false;
                 self.resume(id);
             }
         }
@@ -99,129 +104,136 @@ impl<O: Outbox> Step<'_, O> {
 
     /// Continues the job from its state in the journal.
     pub(super) fn resume(&mut self, id: JobId) {
-        self.await_expiry(id);
+        self.arm_expiry_timer(id);
         let Some(job) = self.job(id) else { return };
-        job.checking = false;
-        if let Some(of) = job.claimed_from {
-            return self.claim(id, of);
+        job.suspended = false;
+        if let Some(former_owner) = job.claimed_from {
+            return self.start_claim(id, former_owner);
         }
         if job.delegator.is_some() && !job.accepted {
-            // It is this server's when a second copy exists.
+            // The adoption completes once a second copy exists.
             return self.send_copy(id);
         }
-        let forgets_call = self.is(Mutant::CallForgotten);
+        let forgets_call = self.has_mutant(Mutant::CallForgotten);
         let at_most_once =
-            self.settings.delivery == Delivery::AtMostOnce && !self.is(Mutant::SentAgain);
+            self.settings.delivery == Delivery::AtMostOnce && !self.has_mutant(Mutant::SentAgain);
         let Some(job) = self.job(id) else { return };
-        let helper = job.given_to();
+        let helper = job.helper_link();
         if helper.is_some_and(|link| self.is_dead(link.peer)) {
-            self.lost_sight_of(id);
-            return self.rests(id);
+            self.on_helper_dead(id);
+            return self.notify_or_deliver(id);
         }
         let Some(job) = self.job(id) else { return };
         let helps_or_owns = job.is_owner || job.delegator.is_some();
         let has_offers = job.inquiry.is_some();
         match &mut job.task {
-            Task::Send(sending) => match sending.phase {
-                SendingPhase::Handing(_) | SendingPhase::With(_) => {
-                    if let SendingPhase::Handing(hand_over) = &mut sending.phase {
-                        hand_over.gone = true;
+            Task::Send(outbound) => match outbound.phase {
+                SendPhase::HandingOver(_) | SendPhase::AtHelper(_) => {
+                    if let SendPhase::HandingOver(handover) = &mut outbound.phase {
+                        handover.transferred = true;
                     }
-                    self.ask_helper(id);
+                    self.query_helper(id);
                 }
-                SendingPhase::Ended(_) => self.tell_result(id),
-                SendingPhase::Calling if forgets_call => self.start_sending(id),
-                SendingPhase::Calling => {
+                SendPhase::Ended(_) => self.report_result(id),
+                SendPhase::Calling if forgets_call => self.start_sending(id),
+                SendPhase::Calling => {
                     self.out.put(Output::InDoubt(id));
-                    if at_most_once || self.has_used_up_dials(id) {
-                        self.end(id, CallResult::Unknown);
+                    if at_most_once || self.has_reached_dial_limit(id) {
+                        self.end_outbound(id, CallResult::Unknown);
                     } else {
                         self.start_sending(id);
                     }
                 }
-                SendingPhase::Resting if !helps_or_owns => {}
-                SendingPhase::Asking if has_offers && sending.here => self.choose_way(id),
+                SendPhase::Standby if !helps_or_owns => {}
+                SendPhase::AskingPeers if has_offers && outbound.stored => self.try_next_offer(id),
                 _ => self.start_sending(id),
             },
             Task::Receive(inbound) => {
-                if let Whereabouts::Handing(hand_over) = &mut inbound.place {
-                    hand_over.gone = true;
-                    self.ask_helper(id);
+                if let DocumentLocation::HandingOver(handover) = &mut inbound.location {
+                    handover.transferred = true;
+                    self.query_helper(id);
                 }
-                self.rests(id);
+                self.notify_or_deliver(id);
             }
         }
-        if matches!(self.job(id).map(|job| job.copy), Some(Copy::Wanted(_))) {
+        if matches!(self.job(id).map(|job| job.copy), Some(CopyState::Needed(_))) {
             self.send_copy(id);
         }
     }
 
-    /// The retry timer has run out: what the job waits for is asked for, or tried again. There is a case for each wait in
+    /// Repeats the request or attempt that the job is waiting for. Has a case for each wait in
     /// [`super::job::Job::retry_delay`].
     pub(super) fn on_retry_timeout(&mut self, id: JobId) {
         let settings = self.settings;
         let delegator = self.job(id).and_then(|job| job.delegator);
         if let Some(link) = delegator.filter(|link| self.is_dead(link.peer)) {
-            // Its mirror would have asked about the job by now.
-            return self.holder_adopts(id, link.peer);
+            // If the dead delegator had a mirror, that mirror would have claimed the job by now.
+            return self.take_over_as_helper(id, link.peer);
         }
         let Some(job) = self.job(id) else { return };
-        if job.checking && matches!(job.copy, Copy::Sending { .. }) {
-            return self.copy_is_overdue(id);
+        if job.suspended && matches!(job.copy, CopyState::Sending { .. }) {
+            return self.on_copy_timeout(id);
         }
-        if job.checking {
-            return match job.other_side() {
-                Some((link, side)) if !self.is_dead(link.peer) => self.ask_status(id, link, side),
-                Some(_) if self.settings.delivery == Delivery::AtMostOnce => self.gives_up(id),
+        if job.suspended {
+            return match job.recovery_link() {
+                Some((link, side)) if !self.is_dead(link.peer) => {
+                    self.request_status(id, link, side)
+                }
+                Some(_) if self.settings.delivery == Delivery::AtMostOnce => {
+                    self.abandon_in_doubt(id)
+                }
                 _ => self.resume(id),
             };
         }
         match job.copy {
-            Copy::Sending { .. } => self.copy_is_overdue(id),
-            Copy::Wanted(_) if job.is_ended() => job.copy = Copy::None,
-            Copy::Wanted(_) => self.send_copy(id),
-            Copy::None | Copy::At(_) => {
+            CopyState::Sending { .. } => self.on_copy_timeout(id),
+            CopyState::Needed(_) if job.is_ended() => job.copy = CopyState::None,
+            CopyState::Needed(_) => self.send_copy(id),
+            CopyState::None | CopyState::StoredAt(_) => {
                 match self.server.jobs.get(id).and_then(|job| self.mirror_to_poll(job)) {
-                    Some(link) => self.ask_status(id, link, Side::Giver),
+                    Some(link) => self.request_status(id, link, Side::Giver),
                     None => self.replace_dead_mirror(id),
                 }
             }
         }
         let Some(job) = self.job(id) else { return };
-        let only_mirrors = job.is_only_mirror();
-        let tie = job.delegator.or(job.replica_of);
-        let helper = job.given_to();
-        let awaits_send_time = job.awaits_send_time();
+        let is_only_mirror = job.is_only_mirror();
+        let sender_link = job.delegator.or(job.replica_of);
+        let helper = job.helper_link();
+        let is_awaiting_send_time = job.is_awaiting_send_time();
         match &mut job.task {
-            Task::Send(_) if awaits_send_time => self.evacuate(id),
-            Task::Send(sending) => match sending.phase {
-                SendingPhase::Handing(_) | SendingPhase::With(_) => {
-                    let waits = waits_for_the_dead(sending, settings);
+            Task::Send(_) if is_awaiting_send_time => self.evacuate(id),
+            Task::Send(outbound) => match outbound.phase {
+                SendPhase::HandingOver(_) | SendPhase::AtHelper(_) => {
+                    let should_wait = should_await_dead_helper(outbound, settings);
                     let Some(link) = helper else { return };
-                    if waits && self.is_dead(link.peer) {
-                        return self.end(id, CallResult::Unknown);
+                    if should_wait && self.is_dead(link.peer) {
+                        return self.end_outbound(id, CallResult::Unknown);
                     }
-                    self.hurry(id);
+                    self.poll_helper(id);
                 }
-                SendingPhase::Waiting(_) => self.try_everything(id),
-                SendingPhase::Ended(_) if settings.is(Mutant::ResultToldOnce) => return,
-                SendingPhase::Ended(_) if !only_mirrors => return self.tell_result(id),
+                SendPhase::WaitingFor(_) => self.retry_sending(id),
+                SendPhase::Ended(_) if settings.has_mutant(Mutant::ResultToldOnce) => return,
+                SendPhase::Ended(_) if !is_only_mirror => return self.report_result(id),
                 _ => {}
             },
             Task::Receive(_) => self.on_inbound_retry_timeout(id),
         }
-        let is_over = |job: &mut Job| job.is_ended() && !only_mirrors;
-        let Some(link) = tie.filter(|_| !self.job(id).is_some_and(is_over)) else { return };
-        self.ask_status(id, link, Side::Taker);
+        let is_finished = |job: &mut Job| job.is_ended() && !is_only_mirror;
+        let Some(link) = sender_link.filter(|_| !self.job(id).is_some_and(is_finished)) else {
+            return;
+        };
+        self.request_status(id, link, Side::Taker);
     }
 
-    /// At most once: whether the document was sent can't be found out, so it is given up.
-    fn gives_up(&mut self, id: JobId) {
+    /// With at-most-once delivery: abandons an outbound fax whose outcome cannot be determined. Any
+    /// other job resumes.
+    fn abandon_in_doubt(&mut self, id: JobId) {
         if let Some(job) = self.job(id) {
-            job.checking = false;
+            job.suspended = false;
         }
-        if self.job(id).is_some_and(|job| job.as_send().is_some() && !job.is_ended()) {
-            self.end(id, CallResult::Unknown);
+        if self.job(id).is_some_and(|job| job.as_outbound().is_some() && !job.is_ended()) {
+            self.end_outbound(id, CallResult::Unknown);
         } else {
             self.resume(id);
         }
@@ -229,22 +241,22 @@ impl<O: Outbox> Step<'_, O> {
 
     fn on_inbound_retry_timeout(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let helper = job.given_to();
+        let helper = job.helper_link();
         let delegator = job.delegator;
         let Some(inbound) = job.as_inbound() else { return };
-        if inbound.reception == Reception::Broken {
-            return self.forget_and_discard(id);
+        if inbound.reception == ReceptionState::Dropped {
+            return self.discard_job(id);
         }
-        if inbound.showing == Showing::Sent {
-            inbound.showing = Showing::Unsure;
+        if inbound.retrieval == RetrievalState::Sent {
+            inbound.retrieval = RetrievalState::Unconfirmed;
         }
         if helper.is_some() {
-            self.hurry(id);
-        } else if inbound.page == Page::Waits {
+            self.poll_helper(id);
+        } else if inbound.page == PageState::Pending {
             self.diagnose(id);
-        } else if inbound.showing == Showing::WaitingForImaging {
-            self.decode_again(id);
-        } else if inbound.showing == Showing::Done
+        } else if inbound.retrieval == RetrievalState::WaitingForImaging {
+            self.retry_decoding(id);
+        } else if inbound.retrieval == RetrievalState::Done
             && let Some(link) = delegator
         {
             let round = link.round;
@@ -253,113 +265,120 @@ impl<O: Outbox> Step<'_, O> {
         } else {
             self.evacuate(id);
         }
-        self.remind(id);
+        self.notify_terminal(id);
     }
 
-    /// The storage has lost its documents. Jobs with a copy elsewhere go on there. Peers that count on this server are told.
-    pub(super) fn storage_failed(&mut self) {
-        for id in self.ids() {
-            self.document_is_lost(id);
+    /// Handles the loss of all documents on the local disk. Jobs with a copy elsewhere continue
+    /// there, and peers that rely on this server are notified.
+    pub(super) fn on_storage_failed(&mut self) {
+        for id in self.job_ids() {
+            self.on_document_lost(id);
         }
         self.rearm_retry_timers();
     }
 
-    fn document_is_lost(&mut self, id: JobId) {
+    fn on_document_lost(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         if job.is_ended() && job.is_only_mirror() {
-            // The result is in the journal, and is what its server may still rely on.
+            // The result survives in the journal, and the owner may still rely on it.
             return;
         }
         if let Some(link) = job.replica_of.take() {
-            self.say_void(id, link, Side::Taker);
+            self.send_void(id, link, Side::Taker);
         }
         let Some(job) = self.job(id) else { return };
         if !job.is_owner && job.delegator.is_none() {
-            return self.forget_and_discard(id);
+            return self.discard_job(id);
         }
         if job.is_ended() {
-            job.accepted |= job.awaits_acceptance();
+            job.accepted |= job.is_awaiting_acceptance();
             return;
         }
-        // What is still to be copied is gone.
-        let is_elsewhere =
-            matches!(job.copy, Copy::None | Copy::At(_) | Copy::Sending { gone: true, .. });
-        if !is_elsewhere {
+        // A second copy that has not been fully transferred can no longer be completed.
+        let is_copy_unaffected = matches!(
+            job.copy,
+            CopyState::None | CopyState::StoredAt(_) | CopyState::Sending { transferred: true, .. }
+        );
+        if !is_copy_unaffected {
             self.drop_copy(id);
         }
         let Some(job) = self.job(id) else { return };
-        if job.awaits_acceptance() {
-            // The terminal has it still.
-            self.stop_call(id);
-            self.hand_back(id);
-            return self.forget_and_discard(id);
+        if job.is_awaiting_acceptance() {
+            // The terminal still has the document.
+            self.cancel_call(id);
+            self.cancel_takeover(id);
+            return self.discard_job(id);
         }
         let copy = job.copy_link();
         let accepted = job.accepted;
-        let handing = job.handing();
+        let pending = job.pending_handover();
         let is_claimed = job.claimed_from.is_some();
         match &mut job.task {
-            Task::Send(sending) => {
-                let phase = sending.phase;
-                sending.here = false;
+            Task::Send(outbound) => {
+                let phase = outbound.phase;
+                outbound.stored = false;
                 match phase {
-                    SendingPhase::With(_) => return,
-                    SendingPhase::Handing(hand_over) if hand_over.gone => return,
-                    SendingPhase::Calling => {
+                    SendPhase::AtHelper(_) => return,
+                    SendPhase::HandingOver(handover) if handover.transferred => return,
+                    SendPhase::Calling => {
                         self.out.put(Output::HangUp(id));
                         self.out.put(Output::InDoubt(id));
                         if self.settings.delivery == Delivery::AtMostOnce {
-                            return self.end(id, CallResult::Unknown);
+                            return self.end_outbound(id, CallResult::Unknown);
                         }
                     }
-                    SendingPhase::Redialling => self.out.put(Output::Disarm(Timer::Redial(id))),
+                    SendPhase::AwaitingDial => self.out.put(Output::Disarm(Timer::Redial(id))),
                     _ => {}
                 }
-                self.stop_inquiry(id);
+                self.cancel_inquiry(id);
                 self.leave_queue(id);
-                self.withdraw(id);
-                self.lost_here(id);
+                self.withdraw_handover(id);
+                self.on_outbound_lost(id);
             }
             Task::Receive(inbound) => {
                 inbound.stored = false;
-                if accepted && handing.is_some_and(|hand_over| !hand_over.gone) {
-                    self.withdraw(id);
+                if accepted && pending.is_some_and(|handover| !handover.transferred) {
+                    self.withdraw_handover(id);
                     if let Some(inbound) = self.inbound(id) {
-                        inbound.place = Whereabouts::Here;
+                        inbound.location = DocumentLocation::Local;
                     }
                 }
                 let Some(inbound) = self.inbound(id) else { return };
                 if accepted {
-                    inbound.reception = Reception::Over;
+                    inbound.reception = ReceptionState::Complete;
                 }
-                match (inbound.place, inbound.reception, copy) {
-                    (Whereabouts::At(_), ..) => {}
-                    // Whoever works on it has it.
-                    (Whereabouts::Here, Reception::Over, None) if is_claimed => {}
-                    (Whereabouts::Handing(hand_over), Reception::Over, _) if hand_over.gone => {}
-                    (Whereabouts::Here, Reception::Over, Some(link)) => {
-                        self.stop_inquiry(id);
+                match (inbound.location, inbound.reception, copy) {
+                    (DocumentLocation::AtHelper(_), ..) => {}
+                    // The claim may still find a helper that has the document.
+                    (DocumentLocation::Local, ReceptionState::Complete, None) if is_claimed => {}
+                    (DocumentLocation::HandingOver(handover), ReceptionState::Complete, _)
+                        if handover.transferred => {}
+                    (DocumentLocation::Local, ReceptionState::Complete, Some(link)) => {
+                        self.cancel_inquiry(id);
                         if let Some(job) = self.job(id) {
                             job.claimed_from = None;
                         }
-                        self.rely_on_copy(id, link);
+                        self.assign_to_mirror(id, link);
                     }
-                    (_, Reception::Over | Reception::Broken, _) => self.is_lost(id),
-                    _ => self.reception_fails(id),
+                    (_, ReceptionState::Complete | ReceptionState::Dropped, _) => {
+                        self.on_inbound_lost(id)
+                    }
+                    _ => self.abort_reception(id),
                 }
             }
         }
     }
 
-    /// A job that was taken over is lost here. If its former owner has not heard of the takeover, it may have the document,
-    /// and goes on when it is back. Returns whether that is so.
-    pub(super) fn hand_back(&mut self, id: JobId) -> bool {
-        let before = self.server.adopted.len();
-        self.server.adopted.retain(|it| it.job != id);
-        self.server.adopted.len() < before
+    /// Cancels the takeover notices of a job whose document was lost here. A former owner that has
+    /// not learned of the takeover may still have the document, and continues when it restarts.
+    /// Returns whether any notice was pending.
+    pub(super) fn cancel_takeover(&mut self, id: JobId) -> bool {
+        let count_before = self.server.takeover_notices.len();
+        self.server.takeover_notices.retain(|it| it.job != id);
+        self.server.takeover_notices.len() < count_before
     }
 
-    /// Whether this server's storage has the document.
+    /// Returns whether the document is on the local disk.
     pub(super) fn has_document(&mut self, id: JobId) -> bool {
         self.job(id).is_some_and(|job| job.has_document())
     }

@@ -1,4 +1,4 @@
-//! The settings of the rules `hardened`: a new one is a line in [`Settings`].
+//! Settings of the `hardened` policy. To add a setting, add a field to [`Settings`].
 
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +7,8 @@ use crate::protocol::{Choose, Delivery, WaitsAt, WhenCongested};
 use crate::settings::settings;
 use crate::units::Span;
 
-/// Makes a struct with the settings that programs know, and with later ones.
+/// Defines a struct with the settings of the stable public API, plus the additional fields given in
+/// braces.
 macro_rules! hardened_settings {
     ($vis:vis struct $name:ident { $($later:tt)* }) => {
         settings! {
@@ -63,7 +64,8 @@ macro_rules! hardened_settings {
     };
 }
 
-// Programs make and match values of this type, so it can't get new fields.
+// Downstream code constructs and destructures this type, so adding a field would be a breaking
+// change.
 hardened_settings! { pub struct Section {} }
 
 hardened_settings! {
@@ -90,84 +92,87 @@ impl From<Section> for Settings {
 }
 
 impl From<Settings> for Section {
-    fn from(all: Settings) -> Self {
-        convert!(all: Settings => Self {})
+    fn from(settings: Settings) -> Self {
+        convert!(settings: Settings => Self {})
     }
 }
 
 impl From<HardenedSettings> for Section {
-    fn from(known: HardenedSettings) -> Self {
-        Settings::from(known).into()
+    fn from(settings: HardenedSettings) -> Self {
+        Settings::from(settings).into()
     }
 }
 
-/// Settings of the rules `hardened`.
+/// Settings of the `hardened` policy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
 pub struct HardenedSettings {
-    /// How long an asking server waits for its peers' answers.
+    /// How long a requester waits for its peers to answer.
     pub answer_time: Span,
-    /// What goes over the public line while the LAN is congested.
+    /// Which traffic goes over the PSTN while the LAN is congested.
     pub when_congested: WhenCongested,
-    /// How a helper is picked; part of the rules' name.
+    /// The strategy that selects a helper. It is part of the policy name.
     #[serde(skip)]
     pub choose: Choose,
-    /// How long an offer holds what it offers, unless the document begins to come.
+    /// How long an offer reserves its resources if the transfer of the document does not start.
     pub lease: Span,
-    /// From a round in which nobody helped to the next one.
+    /// Retry interval after a round in which no peer offered help.
     pub ask_again_after: Span,
-    /// How long an expected confirmation may be missing before the other side is asked.
+    /// How long to wait for a confirmation before querying the other side.
     pub confirm_after: Span,
-    /// How often a server that has a job for another makes sure that it is still wanted.
+    /// How often a server that holds a job for a peer checks that the peer still needs it.
     pub check_after: Span,
-    /// Between two heartbeats to a peer.
+    /// Interval between heartbeats to each peer.
     pub heartbeat: Span,
-    /// Heartbeats in a row that are missed before the LAN to a peer counts as broken.
+    /// Number of consecutive missed heartbeats after which the LAN path to a peer is considered
+    /// down.
     pub misses: u32,
-    /// Storages that hold a job before it is accepted: 1, or 2 with a mirror.
+    /// Number of disks that must hold a job before it is accepted: 1, or 2 with a mirror.
     pub copies: u32,
-    /// What happens to a job of which nobody can tell whether the facsimile has it.
+    /// Delivery guarantee for a fax that the remote fax machine may or may not have received.
     pub delivery: Delivery,
-    /// Under [`Delivery::AtMostOnce`]: how long a helper that has died may take to come back and
-    /// tell, before the client is told that the result is not known.
+    /// With [`Delivery::AtMostOnce`]: how long to wait for a dead helper to restart and report,
+    /// before telling the client that the result is unknown.
     pub give_up_after: Span,
-    /// How long the confirmed pages of a call that broke are kept for its redial.
+    /// How long the confirmed pages of a dropped call are kept for the caller's retry.
     pub keep_pages: Span,
-    /// A fault that is built in, for tests of the checks.
+    /// A bug to inject, for testing the checkers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mutant: Option<Mutant>,
 }
 
 impl Default for HardenedSettings {
-    /// Answers as under `seed`; a lease longer than the answers, coding and a short call take
-    /// together; a dead peer is noticed after 15 s and one call.
+    /// The answer timeout is that of the `patent` policy. The lease outlasts the answers, encoding
+    /// and a short call combined. A dead peer is detected after 15 s and one probe call.
     fn default() -> Self {
-        Settings::default().known()
+        Settings::default().public_subset()
     }
 }
 
-/// All settings, and those of them that [`HardenedSettings`] has fields for.
+/// The complete settings, together with the subset that [`HardenedSettings`] exposes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct AllSettings {
-    pub(crate) known: HardenedSettings,
-    pub(crate) all: Settings,
+    pub(crate) public: HardenedSettings,
+    pub(crate) complete: Settings,
 }
 
 impl Settings {
-    /// How long a peer may be silent.
-    pub(crate) fn silence(&self) -> Span {
+    /// Returns how long a peer may go without a heartbeat before it is probed.
+    pub(crate) fn silence_timeout(&self) -> Span {
         self.heartbeat * u64::from(self.misses)
     }
 
-    /// Whether this fault is built in.
-    pub(super) fn is(&self, mutant: Mutant) -> bool {
+    /// Returns whether the bug `mutant` is injected.
+    pub(super) fn has_mutant(&self, mutant: Mutant) -> bool {
         self.mutant == Some(mutant)
     }
 
-    /// Where there is no time all spans are one, so that states differ in nothing that only time would tell. Two things
-    /// are counted up: a document that does not come across is asked for three times, and a peer that can't be called
-    /// is dead after as many silences.
-    pub(crate) const fn timeless(self) -> Self {
+    /// Returns these settings with all durations equal, so that states in an untimed search do not
+    /// differ in durations alone.
+    ///
+    /// Equal durations also keep two counters small: the status queries during a stalled transfer,
+    /// and the probes of a peer that could not be dialled.
+    pub(crate) const fn with_uniform_durations(self) -> Self {
         let span = Span::from_secs(30);
         Self {
             answer_time: span,
@@ -184,8 +189,9 @@ impl Settings {
         }
     }
 
-    /// Those that [`HardenedSettings`] has fields for. (Programs make values of that type, so it can't get new ones.)
-    pub(crate) const fn known(&self) -> HardenedSettings {
+    /// Returns the subset that [`HardenedSettings`] exposes. Downstream code constructs that type,
+    /// so it cannot gain fields.
+    pub(crate) const fn public_subset(&self) -> HardenedSettings {
         HardenedSettings {
             answer_time: self.answer_time,
             when_congested: self.when_congested,
@@ -205,24 +211,24 @@ impl Settings {
     }
 }
 
-/// What those have no field for is as usual.
+/// Settings that [`HardenedSettings`] lacks get their defaults.
 impl From<HardenedSettings> for Settings {
-    fn from(known: HardenedSettings) -> Self {
+    fn from(public: HardenedSettings) -> Self {
         Self {
-            answer_time: known.answer_time,
-            when_congested: known.when_congested,
-            lease: known.lease,
-            ask_again_after: known.ask_again_after,
-            confirm_after: known.confirm_after,
-            check_after: known.check_after,
-            heartbeat: known.heartbeat,
-            misses: known.misses,
-            copies: known.copies,
-            delivery: known.delivery,
-            give_up_after: known.give_up_after,
-            keep_pages: known.keep_pages,
-            mutant: known.mutant,
-            choose: known.choose,
+            answer_time: public.answer_time,
+            when_congested: public.when_congested,
+            lease: public.lease,
+            ask_again_after: public.ask_again_after,
+            confirm_after: public.confirm_after,
+            check_after: public.check_after,
+            heartbeat: public.heartbeat,
+            misses: public.misses,
+            copies: public.copies,
+            delivery: public.delivery,
+            give_up_after: public.give_up_after,
+            keep_pages: public.keep_pages,
+            mutant: public.mutant,
+            choose: public.choose,
             ..Self::default()
         }
     }

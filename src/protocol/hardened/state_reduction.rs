@@ -1,15 +1,16 @@
-//! What of a server can't matter any more, for a search that must not tell apart what differs in nothing
-//! else (dead variables: Bozga, Fernandez and Ghirvu, SAS 1999). Nothing here is used by a step.
+//! State-space reduction for the exhaustive search: identifies messages that can no longer have any
+//! effect (dead variables: Bozga, Fernandez and Ghirvu, SAS 1999). The protocol itself does not use
+//! this module.
 //!
-//! These messages never change anything later, where they change nothing when they come now:
+//! If one of these messages has no effect now, it never will:
 //!
-//! | message | why |
+//! | Message | Reason |
 //! |---|---|
-//! | notice | Its receiver has heard of that round or a later one, and the last that it has heard of only grows. |
-//! | answer to a notice, or about a line | It counts once, in its own round of asking, while that peer is waited for. Nobody is asked twice in a round, and no number is used twice. |
-//! | void, from the taker | The giver has no hand-over, copy or claim of that number with that peer. A number is given once, and a helper that has had its turn in a round is not asked again in it. Where a tie passes on its number, it does so at once. |
-//! | void, from the giver | The taker would answer that there is nothing of that number, and no document, **v** or **u** that names it is on its way there. A giver that says so has broken off what was coming before. |
-//! | wanted, from the taker | Nobody ever does anything about it. |
+//! | notice | The receiver has seen that round or a later one, and its last seen round only increases. |
+//! | answer to a notice or a line request | An answer counts once, in its own round, while that peer is awaited. No peer is asked twice in a round, and round numbers are never reused. |
+//! | void, from the receiver | The sender has no handover, copy or claim with that round and peer. A round number is issued once, and a helper is tried at most once per round. A link that inherits another link's round does so in the same step. |
+//! | void, from the sender | The receiver would reply that it does not know the round, and no document, **v** or **u** for that round is in transit to it. The sender aborts any transfer before it sends the void. |
+//! | wanted, from the receiver | This message is always ignored. |
 
 use super::{Server, Settings};
 use crate::ids::ServerId;
@@ -18,14 +19,15 @@ use crate::protocol::interface::{DynOutbox, Input, Node, Output};
 use crate::protocol::message::{Message, Side};
 
 impl Server {
-    /// Whether this message of a peer's, if it changes nothing now, never will; `is_named` says whether something on
-    /// its way here names the hand-over that it calls void.
-    pub(super) fn ignores_for_good(
+    /// Returns whether a peer's `message` will never have an effect, given that it has none now.
+    /// For a void message, `is_referenced` says whether another message in transit to this server
+    /// refers to the same handover.
+    pub(super) fn is_permanently_ignored(
         &self,
         settings: &Settings,
         from: ServerId,
         message: &Message,
-        is_named: bool,
+        is_referenced: bool,
     ) -> bool {
         match *message {
             Message::Notice { .. }
@@ -34,13 +36,14 @@ impl Server {
             | Message::Wanted { side: Side::Taker, .. }
             | Message::Void { side: Side::Taker, .. } => true,
             Message::Void { job, round, side: Side::Giver } => {
-                let question = Message::StatusRequest { job, round, side: Side::Giver };
-                let nothing = Message::Void { job, round, side: Side::Taker };
-                let mut says = Vec::new();
-                !is_named && {
-                    let input = Input::Received { from: Node::Server(from), message: question };
-                    self.clone().step(settings, input, &mut DynOutbox(&mut says));
-                    matches!(says[..], [Output::Send { message, .. }] if message == nothing)
+                let status_request = Message::StatusRequest { job, round, side: Side::Giver };
+                let void_reply = Message::Void { job, round, side: Side::Taker };
+                let mut outputs = Vec::new();
+                !is_referenced && {
+                    let input =
+                        Input::Received { from: Node::Server(from), message: status_request };
+                    self.clone().step(settings, input, &mut DynOutbox(&mut outputs));
+                    matches!(outputs[..], [Output::Send { message, .. }] if message == void_reply)
                 }
             }
             _ => false,

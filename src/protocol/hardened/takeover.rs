@@ -1,270 +1,294 @@
-//! Takeovers for good: this server becomes the owner of a job whose owner is dead or drained, or learns that a peer has taken
-//! over one of its own. The former owner is told until it acknowledges.
+//! Ownership changes: this server takes over a job whose owner is dead or draining, or learns that
+//! a peer has taken over one of its jobs. The former owner is notified until it acknowledges.
 
-use super::job::{Copy, Inbound, Job, Link, Page, Reception, Sending, SendingPhase, Showing, Task};
-use super::{Mutant, Step, Takeover};
+use super::job::{
+    CopyState, HandoverLink, InboundState, Job, OutboundState, PageState, ReceptionState,
+    RetrievalState, SendPhase, Task,
+};
+use super::{Mutant, StepContext, TakeoverNotice};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::{Message, Side, Term};
 use crate::protocol::options::Delivery;
 
-impl<O: Outbox> Step<'_, O> {
-    /// The owner of a job has died, for which this server is the mirror or the helper. The mirror takes the job over; without
-    /// second copies the helper does.
-    pub(super) fn home_is_dead(&mut self, id: JobId, home: ServerId) {
-        if self.is(Mutant::DeathIgnored) {
+impl<O: Outbox> StepContext<'_, O> {
+    /// Handles the death of `owner` for a job that this server holds as mirror or helper. The
+    /// mirror takes the job over. Without mirroring, the helper does.
+    pub(super) fn on_owner_dead(&mut self, id: JobId, owner: ServerId) {
+        if self.has_mutant(Mutant::DeathIgnored) {
             return;
         }
-        let (mirrors, is_postponed) = (self.mirrors(), self.postpones_takeover(id));
+        let (is_mirroring, is_postponed) = (self.is_mirroring(), self.should_postpone_takeover(id));
         let Some(job) = self.job(id) else { return };
-        if job.replica_of.is_some_and(|link| link.peer == home) {
+        if job.replica_of.is_some_and(|link| link.peer == owner) {
             if job.is_owner {
                 job.replica_of = None;
                 return;
             }
             if is_postponed {
-                job.checking = false;
+                job.suspended = false;
                 return self.out.put(Output::Await(Timer::Redial(id)));
             }
-            let is_settled = job.delegator.is_some() || job.is_ended();
-            self.takes_over(id, home);
-            if !is_settled {
-                self.claim(id, home);
+            let needs_no_claim = job.delegator.is_some() || job.is_ended();
+            self.take_over(id, owner);
+            if !needs_no_claim {
+                self.start_claim(id, owner);
             }
-        } else if !mirrors || job.is_owner {
-            // (It was about to be this server's in any case where the other gives it away.)
-            self.holder_adopts(id, home);
+        } else if !is_mirroring || job.is_owner {
+            // If `is_owner` is set, this server was in the middle of adopting the job anyway.
+            self.take_over_as_helper(id, owner);
         }
     }
 
-    /// At most once, a takeover gives a fax up, since its owner may have sent it. That can't be before its `send-at`, so the
-    /// mirror waits until then for the owner to come back.
-    fn postpones_takeover(&self, id: JobId) -> bool {
-        let may_be_early = |job: &Job| {
+    /// Returns whether a takeover has to wait for the job's `send-at`. With at-most-once delivery,
+    /// a takeover abandons the fax, because the owner may have sent it. The owner cannot have done
+    /// so before `send-at`, so the mirror waits until then for it to restart.
+    fn should_postpone_takeover(&self, id: JobId) -> bool {
+        let is_deferred_copy = |job: &Job| {
             job.is_only_mirror() && job.handling.deferred && matches!(job.task, Task::Send(_))
         };
         self.settings.delivery == Delivery::AtMostOnce
-            && self.server.jobs.get(id).is_some_and(|job| may_be_early(job) && !job.is_ended())
+            && self.server.jobs.get(id).is_some_and(|job| is_deferred_copy(job) && !job.is_ended())
     }
 
-    /// The `send-at` of a second copy has come.
-    pub(super) fn postponement_ends(&mut self, id: JobId) {
+    /// Handles the `send-at` of a second copy by starting any postponed takeover.
+    pub(super) fn on_copy_send_time(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         job.handling.deferred = false;
         if let Some(link) = job.replica_of.filter(|link| self.is_dead(link.peer)) {
-            self.home_is_dead(id, link.peer);
+            self.on_owner_dead(id, link.peer);
         }
     }
 
-    /// A second copy is deleted or gets another purpose, so that its `send-at` is not waited for.
-    pub(super) fn stop_postponing(&mut self, id: JobId) {
-        if self.postpones_takeover(id) {
+    /// Disarms the `send-at` timer of a second copy that is being deleted or reassigned.
+    pub(super) fn cancel_postponed_takeover(&mut self, id: JobId) {
+        if self.should_postpone_takeover(id) {
             self.out.put(Output::Disarm(Timer::Redial(id)));
         }
     }
 
-    /// The helper takes over the dead owner's job.
-    pub(super) fn holder_adopts(&mut self, id: JobId, home: ServerId) {
-        if self.job(id).is_some_and(|job| job.delegator.is_some_and(|link| link.peer == home)) {
-            self.takes_over(id, home);
+    /// Takes the job over if this server is processing it for the dead `owner`.
+    pub(super) fn take_over_as_helper(&mut self, id: JobId, owner: ServerId) {
+        if self.job(id).is_some_and(|job| job.delegator.is_some_and(|link| link.peer == owner)) {
+            self.take_over(id, owner);
         }
     }
 
-    fn takes_over(&mut self, id: JobId, home: ServerId) {
-        if self.is(Mutant::DroppedWithTheDead) {
-            return self.forget_and_discard(id);
+    fn take_over(&mut self, id: JobId, owner: ServerId) {
+        if self.has_mutant(Mutant::DroppedWithTheDead) {
+            return self.discard_job(id);
         }
-        self.drop_promise(home, id);
+        self.release_reservation(owner, id);
         let Some(job) = self.job(id) else { return };
         job.is_owner = true;
         job.accepted = true;
-        job.replica_of = job.replica_of.filter(|link| link.peer != home);
-        let works_on_it = job.delegator.take().is_some();
-        let checking = std::mem::take(&mut job.checking);
-        self.is_taken_over(id, home);
+        job.replica_of = job.replica_of.filter(|link| link.peer != owner);
+        let was_helper = job.delegator.take().is_some();
+        let was_suspended = std::mem::take(&mut job.suspended);
+        self.start_new_term(id, owner);
         if self.job(id).is_some_and(|job| !job.is_ended()) {
-            self.want_copy(id);
+            self.start_mirroring(id);
         }
         let Some(job) = self.job(id) else { return };
         match &job.task {
-            Task::Send(Sending { phase: SendingPhase::Ended(result), .. }) => {
+            Task::Send(OutboundState { phase: SendPhase::Ended(result), .. }) => {
                 let result = *result;
-                self.end(id, result);
+                self.end_outbound(id, result);
             }
-            Task::Receive(Inbound { showing: Showing::Done, .. }) => self.finish(id),
-            _ if !works_on_it => {}
-            _ if checking => self.resume(id),
-            Task::Send(Sending { phase: SendingPhase::Resting, .. }) => self.start_sending(id),
-            _ => self.rests(id),
+            Task::Receive(InboundState { retrieval: RetrievalState::Done, .. }) => {
+                self.finish_job(id)
+            }
+            _ if !was_helper => {}
+            _ if was_suspended => self.resume(id),
+            Task::Send(OutboundState { phase: SendPhase::Standby, .. }) => self.start_sending(id),
+            _ => self.notify_or_deliver(id),
         }
-        self.await_expiry(id);
-        self.is_unsure(id);
+        self.arm_expiry_timer(id);
+        self.mark_retrieval_unconfirmed(id);
     }
 
-    /// This server owns the job from now on, and tells the former owner.
-    pub(super) fn adopts(&mut self, id: JobId, former: ServerId) {
-        self.is_taken_over(id, former);
-        self.await_expiry(id);
-        self.is_unsure(id);
-        self.tell_adopted(|it| (it.job, it.former) == (id, former));
+    /// Makes this server the job's owner and notifies `former_owner`.
+    pub(super) fn adopt(&mut self, id: JobId, former_owner: ServerId) {
+        self.start_new_term(id, former_owner);
+        self.arm_expiry_timer(id);
+        self.mark_retrieval_unconfirmed(id);
+        self.send_takeover_notices(|it| (it.job, it.former_owner) == (id, former_owner));
     }
 
-    /// This server owns the job by a new term.
-    fn is_taken_over(&mut self, id: JobId, former: ServerId) {
-        let own = self.server.setup.id;
+    /// Starts a new term with this server as owner, and queues a notice for `former_owner`.
+    fn start_new_term(&mut self, id: JobId, former_owner: ServerId) {
+        let own_id = self.server.setup.id;
         let Some(job) = self.job(id) else { return };
-        job.term = job.term.after(own);
+        job.term = job.term.after(own_id);
         let term = job.term;
-        self.is_to_know(id, former, term);
+        self.queue_takeover_notice(id, former_owner, term);
         self.out.put(Output::TakenOver(id));
     }
 
-    /// Notes that a server has a stale idea of the job's owner, and is to be told.
-    pub(super) fn is_to_know(&mut self, job: JobId, former: ServerId, term: Term) {
-        self.knows_whose_it_is(job, former);
-        self.server.adopted.push(Takeover { job, former, term });
+    /// Queues a takeover notice for `former_owner`, whose view of the job's owner is stale.
+    pub(super) fn queue_takeover_notice(&mut self, job: JobId, former_owner: ServerId, term: Term) {
+        self.clear_takeover_notice(job, former_owner);
+        self.server.takeover_notices.push(TakeoverNotice { job, former_owner, term });
     }
 
-    /// The former owner knows, and need not be told again.
-    pub(super) fn knows_whose_it_is(&mut self, job: JobId, former: ServerId) {
-        self.server.adopted.retain(|it| (it.job, it.former) != (job, former));
+    /// Removes the takeover notice for a former owner that already knows the current owner.
+    pub(super) fn clear_takeover_notice(&mut self, job: JobId, former_owner: ServerId) {
+        self.server.takeover_notices.retain(|it| (it.job, it.former_owner) != (job, former_owner));
     }
 
-    /// Those that are still to be told of a takeover of this job will hear of this one, if it is later.
-    pub(super) fn is_whose(&mut self, job: JobId, term: Term) {
-        let adopted = &mut self.server.adopted;
-        for it in adopted.iter_mut().filter(|it| it.job == job) {
-            it.term = it.term.max(term);
+    /// Raises the job's pending takeover notices to at least `term`, and drops any notice addressed
+    /// to the owner that it names.
+    pub(super) fn update_takeover_notices(&mut self, job: JobId, term: Term) {
+        let notices = &mut self.server.takeover_notices;
+        for notice in notices.iter_mut().filter(|notice| notice.job == job) {
+            notice.term = notice.term.max(term);
         }
-        adopted.retain(|it| it.job != job || it.former != it.term.server);
+        notices.retain(|notice| notice.job != job || notice.former_owner != notice.term.server);
     }
 
-    /// The term of the takeover that this former owner does not know yet.
-    pub(super) fn taken_over_from(&self, job: JobId, former: ServerId) -> Option<Term> {
-        let mut adopted = self.server.adopted.iter();
-        adopted.find(|it| (it.job, it.former) == (job, former)).map(|it| it.term)
+    /// Returns the term of the takeover that `former_owner` does not know about yet.
+    pub(super) fn pending_takeover_term(&self, job: JobId, former_owner: ServerId) -> Option<Term> {
+        let mut notices = self.server.takeover_notices.iter();
+        notices.find(|it| (it.job, it.former_owner) == (job, former_owner)).map(|it| it.term)
     }
 
-    /// Tells former owners of these jobs about the takeover, if they live and this server needs their copies no longer.
-    pub(super) fn tell_adopted(&mut self, which: impl Fn(&Takeover) -> bool) {
-        let adopted = self.server.adopted.clone();
-        for Takeover { job, former, term } in adopted.into_iter().filter(which) {
-            if !self.is_dead(former) && self.is_safe_here(job) {
-                self.send(former, Message::Adopted { job, term });
+    /// Sends the pending takeover notices (**z**) that match `filter`, to former owners that are
+    /// alive and whose copies are no longer needed.
+    pub(super) fn send_takeover_notices(&mut self, filter: impl Fn(&TakeoverNotice) -> bool) {
+        let notices = self.server.takeover_notices.clone();
+        for TakeoverNotice { job, former_owner, term } in notices.into_iter().filter(filter) {
+            if !self.is_dead(former_owner) && self.has_enough_copies(job) {
+                self.send(former_owner, Message::Adopted { job, term });
             }
         }
     }
 
-    /// A peer takes this job of the server's own for its own as well, by this term. Where that is
-    /// the earlier one it is told so, when its copy, which it deletes then, is needed no longer; says
-    /// whether it was. A helper may take the job for the peer's by now: it is asked. Where the job has ended
-    /// and its client does not know, the peer gets the result instead.
-    pub(super) fn keeps_from(&mut self, id: JobId, link: Link, term: Term) -> bool {
-        let Link { peer, round } = link;
-        let result = self.untold_result(id).filter(|_| self.mirrors());
+    /// Defends the ownership of a job that the peer at `link` also claims, with `term`. Returns
+    /// whether the peer was sent a reply.
+    ///
+    /// If the peer's term is earlier, the peer is told so once its copy, which it deletes in
+    /// response, is no longer needed. The job's helper may already regard the peer as the owner, so
+    /// the job is claimed again. If the job has ended but its client lacks the result, the peer is
+    /// sent the result instead.
+    pub(super) fn try_defend_ownership(
+        &mut self,
+        id: JobId,
+        link: HandoverLink,
+        term: Term,
+    ) -> bool {
+        let HandoverLink { peer, round } = link;
+        let result = self.unreported_result(id).filter(|_| self.is_mirroring());
         let Some(job) = self.job(id) else { return true };
-        let own = job.term;
-        let is_there = job.copy_link().is_some_and(|link| link.peer == peer);
+        let own_term = job.term;
+        let is_peer_the_mirror = job.copy_link().is_some_and(|link| link.peer == peer);
         let is_ended = job.is_ended();
-        let helper = job.as_send().is_some().then(|| job.helper()).flatten();
-        if own < term {
+        let helper = job.as_outbound().is_some().then(|| job.confirmed_helper()).flatten();
+        if own_term < term {
             return false;
         }
-        self.is_to_know(id, peer, own);
+        self.queue_takeover_notice(id, peer, own_term);
         if let Some(result) = result {
-            // It is kept twice, too, until the client knows.
+            // The result also needs two copies until the client has it.
             self.send(peer, Message::Result { job: id, round, result });
             return true;
         }
-        let is_told = is_ended || !is_there && self.is_safe_here(id);
-        if is_told {
-            self.send(peer, Message::Adopted { job: id, term: own });
+        let can_notify = is_ended || !is_peer_the_mirror && self.has_enough_copies(id);
+        if can_notify {
+            self.send(peer, Message::Adopted { job: id, term: own_term });
             if helper.is_some_and(|link| !self.is_dead(link.peer)) {
-                self.claim(id, peer);
+                self.start_claim(id, peer);
             }
         }
-        is_told
+        can_notify
     }
 
-    /// A peer tells that this job has been taken over for good: where this server knows of no later
-    /// term it is nothing of its any more.
-    pub(super) fn taken_away(&mut self, id: JobId, peer: ServerId, term: Term) {
+    /// Handles a takeover notice (**z**). This server gives the job up, unless it knows of a later
+    /// term.
+    pub(super) fn on_takeover_notice(&mut self, id: JobId, peer: ServerId, term: Term) {
         let is_stale = |job: &mut Job| {
             let is_later = job.term > term || job.term == term && job.is_owner;
-            is_later && !job.is_given_to(term.server)
+            is_later && !job.is_transferred_to(term.server)
         };
         if !self.job(id).is_some_and(is_stale) {
-            self.leave_to(id, term);
+            self.relinquish(id, term);
         } else if self.job(id).is_some_and(|job| job.is_owner && job.accepted) {
-            self.is_unsure(id);
+            self.mark_retrieval_unconfirmed(id);
             if peer == term.server {
-                self.keeps_from(id, Link { peer, round: 0 }, term);
+                self.try_defend_ownership(id, HandoverLink { peer, round: 0 }, term);
             }
         }
         self.send(peer, Message::Acknowledged { job: id, round: 0 });
     }
 
-    /// Leaves the job to its new owner: drops it, or keeps it as the new owner's second copy.
-    pub(super) fn leave_to(&mut self, id: JobId, term: Term) {
-        let by = term.server;
-        self.is_whose(id, term);
-        let mirrors_it = |job: &mut Job| job.replica_of.is_some_and(|link| link.peer == by);
-        let helps_it = |job: &mut Job| job.delegator.is_some_and(|link| link.peer == by);
-        let is_anothers = |job: &mut Job| job.is_only_mirror() && !mirrors_it(job);
-        if self.job(id).is_some_and(helps_it) || self.job(id).is_some_and(is_anothers) {
-            // It knows, and works for its new server, or what is here now is the second copy of another.
-        } else if self.job(id).is_some_and(mirrors_it) {
-            // It has given the job away, and keeps the second copy for its new server.
-            self.accept_submitted(id);
-            self.break_off_quietly(id);
+    /// Gives the job up to its new owner: drops it, or keeps it as the new owner's second copy.
+    pub(super) fn relinquish(&mut self, id: JobId, term: Term) {
+        let new_owner = term.server;
+        self.update_takeover_notices(id, term);
+        let mirrors_new_owner =
+            |job: &mut Job| job.replica_of.is_some_and(|link| link.peer == new_owner);
+        let helps_new_owner =
+            |job: &mut Job| job.delegator.is_some_and(|link| link.peer == new_owner);
+        let mirrors_other_owner = |job: &mut Job| job.is_only_mirror() && !mirrors_new_owner(job);
+        if self.job(id).is_some_and(helps_new_owner)
+            || self.job(id).is_some_and(mirrors_other_owner)
+        {
+            // Nothing to do: this server already works for the new owner, or holds only another
+            // server's second copy.
+        } else if self.job(id).is_some_and(mirrors_new_owner) {
+            // This server has handed the job over, and keeps the second copy for the new owner.
+            self.accept_if_submitted(id);
+            self.stop_local_work(id);
             self.drop_copy(id);
-            self.only_mirrors(id);
+            self.demote_to_mirror(id);
             if let Some(job) = self.job(id) {
                 job.term = term;
             }
         } else {
-            self.accept_submitted(id);
+            self.accept_if_submitted(id);
             let Some(job) = self.job(id) else { return };
-            let copy = job.copy_link().filter(|link| link.peer != by);
-            if let Copy::Sending { link, .. } = job.copy {
+            let copy = job.copy_link().filter(|link| link.peer != new_owner);
+            if let CopyState::Sending { link, .. } = job.copy {
                 self.out.put(Output::Abort { job: id, to: link.peer });
             }
             let Some(job) = self.job(id) else { return };
-            let asker = job.delegator;
+            let delegator = job.delegator;
             job.replica_of = None;
             job.delegator = None;
             if let Some(link) = copy {
-                self.say_void(id, link, Side::Giver);
+                self.send_void(id, link, Side::Giver);
             }
-            self.break_off_quietly(id);
-            self.forget_and_discard(id);
-            if let Some(link) = asker {
-                self.drop_promise(link.peer, id);
-                self.is_to_know(id, link.peer, term);
-                self.tell_adopted(|it| (it.job, it.former) == (id, link.peer));
+            self.stop_local_work(id);
+            self.discard_job(id);
+            if let Some(link) = delegator {
+                self.release_reservation(link.peer, id);
+                self.queue_takeover_notice(id, link.peer, term);
+                self.send_takeover_notices(|it| (it.job, it.former_owner) == (id, link.peer));
             }
         }
     }
 
-    /// Stops work on a job that another server goes on with. (Its helper hears from the new owner.)
-    fn break_off_quietly(&mut self, id: JobId) {
+    /// Stops local work on a job that another server continues. The job's helper is not notified,
+    /// because the new owner will contact it.
+    fn stop_local_work(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let handing = job.handing().map(|hand_over| hand_over.link);
+        let pending_link = job.pending_handover().map(|handover| handover.link);
         match &job.task {
-            Task::Send(_) => self.stop_call(id),
+            Task::Send(_) => self.cancel_call(id),
             Task::Receive(inbound) => match (inbound.reception, inbound.page) {
-                // (A page that is still on its way belongs to a call after the one that was taken over.)
-                (Reception::GoesOn, _) | (Reception::LastPage, Page::Relaying) => {
+                // A page that is still in transit belongs to a later call than the one that was
+                // taken over.
+                (ReceptionState::InProgress, _)
+                | (ReceptionState::LastPage, PageState::Relaying) => {
                     self.out.put(Output::HangUp(id));
                 }
-                // The document is safe where it has gone.
-                (Reception::LastPage, Page::Relayed | Page::Stored) => {
+                // The document is safely stored at the peer.
+                (ReceptionState::LastPage, PageState::Relayed | PageState::Stored) => {
                     self.out.put(Output::Confirm(id));
                 }
                 _ => {}
             },
         }
-        if let Some(link) = handing {
+        if let Some(link) = pending_link {
             self.out.put(Output::Abort { job: id, to: link.peer });
         }
     }

@@ -1,3 +1,3 @@
-//! Small walks through the hardened rules, one server at a time.
+//! Unit tests of the `hardened` protocol.
 
-mod walks;
+mod single_server;

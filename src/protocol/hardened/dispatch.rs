@@ -1,0 +1,98 @@
+//! Dispatches each message from a peer or terminal to its handler. The patent calls this
+//! "other-terminal information reception" (19).
+
+use super::job::HandoverLink;
+use super::{Mutant, StepContext};
+use crate::ids::{ServerId, TerminalId};
+use crate::protocol::interface::{Node, Outbox};
+use crate::protocol::message::{Message, Purpose, Side};
+
+impl<O: Outbox> StepContext<'_, O> {
+    /// Dispatches a completely received message.
+    pub(super) fn receive(&mut self, from: Node, message: Message) {
+        match (from, message) {
+            (Node::Terminal(terminal), _) => self.receive_from_terminal(terminal, message),
+            (Node::Server(peer), _) => self.receive_from_peer(peer, message),
+            // A remote fax machine's document arrives page by page through the fax modem (63), not
+            // as a message.
+            (Node::Facsimile(_), _) => {}
+        }
+    }
+
+    fn receive_from_terminal(&mut self, from: TerminalId, message: Message) {
+        match message {
+            Message::Image { job, .. } => self.on_submitted(job, message),
+            Message::ImageRequest(job) => self.on_terminal_request(from, job),
+            Message::Search(terminal) => self.on_terminal_poll(terminal),
+            _ => {}
+        }
+    }
+
+    fn receive_from_peer(&mut self, peer: ServerId, message: Message) {
+        let link = |round| HandoverLink { peer, round };
+        match message {
+            Message::Notice { trouble: shortage, job, round, room: size } => {
+                self.on_shortage_notice(peer, shortage, job, round, size);
+            }
+            Message::Answer { usable, job, round, free, .. } => {
+                self.on_answer(peer, usable, job, round, free);
+            }
+            Message::State(state) => self.server.selection_state.heard(peer, state),
+            Message::LineUse { job, round } => self.on_line_request(peer, job, round),
+            Message::LineUseAnswer { usable, job, round } => {
+                self.on_line_answer(peer, usable, job, round);
+            }
+            Message::Image { job, header, .. } | Message::CodedData { job, header, .. }
+                if header.purpose == Purpose::Mirror =>
+            {
+                self.on_copy_received(job, link(header.round), message);
+            }
+            Message::Image { job, header, .. } | Message::CodedData { job, header, .. } => {
+                self.on_handover_received(job, link(header.round), message);
+            }
+            Message::ReceptionComplete { job, round } => self.on_reception_complete(job, link(round)),
+            Message::ForwardedRequest { .. } if self.has_mutant(Mutant::WishIgnored) => {}
+            Message::ForwardedRequest { job, .. } => self.handle_image_request(job),
+            Message::TransferComplete { job, round } => self.on_retrieved_from_helper(job, link(round)),
+            Message::Result { job, round, result } => {
+                self.on_result(job, link(round), result);
+            }
+            Message::Acknowledged { .. } if self.has_mutant(Mutant::AcknowledgementIgnored) => {}
+            Message::Acknowledged { job, round } => self.on_acknowledged(job, link(round)),
+            Message::StatusRequest { job, round, side } => match side {
+                Side::Giver if self.has_mutant(Mutant::HelperDoesNotAnswer) => {}
+                Side::Giver => self.answer_sender(job, link(round)),
+                Side::Taker if self.has_mutant(Mutant::AskerDoesNotAnswer) => {}
+                Side::Taker => self.answer_receiver(job, link(round)),
+            },
+            Message::Wanted { job, round, side: Side::Giver } => self.on_still_wanted(job, link(round)),
+            Message::Void { job, round, side } => match side {
+                Side::Giver if self.has_mutant(Mutant::VoidIgnored) => {}
+                Side::Giver => self.on_withdrawn(job, link(round)),
+                Side::Taker if self.has_mutant(Mutant::RefusalIgnored) => {}
+                Side::Taker => self.on_void_from_receiver(job, link(round)),
+            },
+            Message::Assigned { job, copy, round, purpose } => {
+                self.on_assigned(job, link(copy), link(round), purpose);
+            }
+            Message::Claim { job, of: former_owner, round, term } => self.on_claim(job, former_owner, link(round), term),
+            Message::Adopted { job, term } => self.on_takeover_notice(job, peer, term),
+            Message::Heartbeat { open_from } => {
+                self.on_heartbeat(peer);
+                self.release_offers_before(peer, open_from);
+            }
+            // The document is still in transit, so keep waiting.
+            Message::Wanted { side: Side::Taker, .. }
+            | Message::ImageReceived(_)
+            | Message::ImageRequest(_)
+            | Message::Search(_)
+            // Only the shared-queue protocol uses these messages.
+            | Message::WorkWanted { .. }
+            | Message::CanTake { .. }
+            | Message::QueueRuns
+            // `Read` goes between terminals, and `Own` is for custom protocols.
+            | Message::Read(_)
+            | Message::Own { .. } => {}
+        }
+    }
+}

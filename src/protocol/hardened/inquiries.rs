@@ -1,0 +1,360 @@
+//! The requester's side of an inquiry, up to the choice of a helper: notifies the peers (18),
+//! collects their offers, selects one ([`crate::protocol::Choose`]), and chooses between LAN and
+//! PSTN. A late offer still counts while the job waits for the next round.
+
+use smallvec::SmallVec;
+
+use super::job::{
+    DocumentLocation, HelpOffer, InboundState, InquiryStage, PageState, PeerInquiry,
+    RetrievalState, SendPhase, Task,
+};
+use super::{Server, StepContext};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::choice::Peers;
+use crate::protocol::interface::{DiagnosisReason, Outbox, Output, Timer, Way};
+use crate::protocol::message::{Free, HandoverId, Message};
+use crate::protocol::parts::Part;
+use crate::protocol::policy::Need;
+
+impl<O: Outbox> StepContext<'_, O> {
+    /// Asks the live peers for help with a job that lacks the part `shortage`.
+    pub(super) fn request_help(&mut self, id: JobId, shortage: Part) {
+        let peers = self.live_peers().collect();
+        let Server { selection_state, .. } = &*self.server;
+        let (asked, unasked) =
+            selection_state.whom_to_ask(self.settings.choose, shortage, peers, self.out);
+        self.cancel_inquiry(id);
+        if asked.is_empty() {
+            return self.on_no_helper(id, shortage);
+        }
+        if let Some(link) = self.job(id).and_then(|job| job.delegator) {
+            // This server cannot provide the resources that it reserved for its delegator.
+            self.release_reservation(link.peer, id);
+        }
+        let round = self.next_round();
+        let Some(job) = self.job(id) else { return };
+        if let Task::Send(outbound) = &mut job.task {
+            outbound.phase = SendPhase::AskingPeers;
+        }
+        self.open_inquiry(
+            id,
+            PeerInquiry { unasked, ..PeerInquiry::new(round, shortage, Peers::new()) },
+        );
+        self.send_notices(id, asked);
+    }
+
+    /// Attaches `inquiry` to the job, replacing any earlier one.
+    pub(super) fn open_inquiry(&mut self, id: JobId, inquiry: PeerInquiry) {
+        self.close_inquiry(id);
+        if let Some(job) = self.server.jobs.get_mut(id) {
+            self.server.open_rounds.push_back(inquiry.round);
+            job.inquiry = Some(Box::new(inquiry));
+        }
+    }
+
+    /// Removes the job's inquiry without disarming its timers. Returns its last stage.
+    pub(super) fn close_inquiry(&mut self, id: JobId) -> Option<InquiryStage> {
+        let inquiry = self.job(id)?.inquiry.take()?;
+        if let Ok(index) = self.server.open_rounds.binary_search(&inquiry.round) {
+            self.server.open_rounds.remove(index);
+        }
+        Some(inquiry.stage)
+    }
+
+    fn send_notices(&mut self, id: JobId, peers: Peers) {
+        let Some(job) = self.job(id) else { return };
+        let size = job.size;
+        let Some(inquiry) = &mut job.inquiry else { return };
+        let (round, shortage) = (inquiry.round, inquiry.shortage);
+        inquiry.late.extend(std::mem::replace(&mut inquiry.awaited, peers.clone()));
+        self.out.put(Output::Arm { timer: Timer::Answers(id), span: self.settings.answer_time });
+        for peer in peers {
+            self.send(peer, Message::Notice { trouble: shortage, job: id, round, room: size });
+        }
+    }
+
+    /// Continues once all answers have arrived or timed out. Without an offer, a strategy that asks
+    /// one peer at a time moves on to the next peer.
+    fn on_answers_collected(&mut self, id: JobId) {
+        match self.inquiry(id) {
+            Some(inquiry) if inquiry.offers.is_empty() && !inquiry.unasked.is_empty() => {
+                let next = inquiry.unasked.remove(0);
+                self.send_notices(id, Peers::from_slice(&[next]));
+            }
+            _ => self.select_helper(id),
+        }
+    }
+
+    /// Closes the job's inquiry and disarms its timers. Unused offers lapse when their leases
+    /// expire.
+    pub(super) fn cancel_inquiry(&mut self, id: JobId) {
+        match self.close_inquiry(id) {
+            Some(InquiryStage::CollectingOffers | InquiryStage::Claiming) => {
+                self.out.put(Output::Disarm(Timer::Answers(id)));
+            }
+            Some(InquiryStage::RequestingLine(_)) => {
+                self.out.put(Output::Disarm(Timer::LineUse(id)))
+            }
+            Some(
+                InquiryStage::Encoding
+                | InquiryStage::DiagnosingLine
+                | InquiryStage::HandingOver
+                | InquiryStage::NoHelper,
+            )
+            | None => {}
+        }
+    }
+
+    pub(super) fn inquiry(&mut self, id: JobId) -> Option<&mut PeerInquiry> {
+        self.job(id).and_then(|job| job.inquiry.as_deref_mut())
+    }
+
+    /// Handles a peer's answer to a notice. Ignores answers from earlier rounds.
+    pub(super) fn on_answer(
+        &mut self,
+        helper: ServerId,
+        is_usable: bool,
+        id: JobId,
+        round: HandoverId,
+        free: Free,
+    ) {
+        let Some(job) = self.job(id) else { return };
+        let is_delegator = job.delegator.is_some_and(|link| link.peer == helper);
+        let Some(inquiry) = job.inquiry.as_deref_mut().filter(|it| it.round == round) else {
+            return;
+        };
+        let was_awaited = inquiry.awaited.contains(&helper);
+        if !was_awaited && !inquiry.late.contains(&helper) {
+            return;
+        }
+        inquiry.awaited.retain(|peer| *peer != helper);
+        inquiry.late.retain(|peer| *peer != helper);
+        // A delegator that offers to help with its own job has forgotten the job, and is about to
+        // void the handover.
+        if is_usable && !is_delegator {
+            inquiry.offers.push(HelpOffer { confirmed_helper: helper, free, no_line: false });
+        }
+        let all_have_answered = was_awaited && inquiry.awaited.is_empty();
+        let stage = inquiry.stage;
+        match stage {
+            InquiryStage::CollectingOffers if all_have_answered => {
+                self.out.put(Output::Disarm(Timer::Answers(id)));
+                self.on_answers_collected(id);
+            }
+            // A late offer counts while the job waits for the next round.
+            InquiryStage::NoHelper
+                if is_usable && free.places == 0 && self.can_use_late_offer(id) =>
+            {
+                self.select_helper(id);
+            }
+            _ => {}
+        }
+    }
+
+    fn can_use_late_offer(&mut self, id: JobId) -> bool {
+        self.job(id).is_some_and(|job| match &job.task {
+            Task::Send(outbound) => matches!(outbound.phase, SendPhase::WaitingFor(_)),
+            Task::Receive(inbound) => {
+                inbound.location == DocumentLocation::Local
+                    && (inbound.page == PageState::Pending
+                        || inbound.retrieval == RetrievalState::WaitingForImaging)
+            }
+        })
+    }
+
+    pub(super) fn on_answer_timeout(&mut self, id: JobId) {
+        match self.inquiry(id).map(|inquiry| inquiry.stage) {
+            Some(InquiryStage::CollectingOffers) => self.on_answers_collected(id),
+            Some(InquiryStage::Claiming) => self.send_claim(id),
+            _ => {}
+        }
+    }
+
+    /// Ranks the offers and proceeds with the best one. An outbound document is encoded first
+    /// (embodiment 2), unless image processing is the part that failed.
+    pub(super) fn select_helper(&mut self, id: JobId) {
+        self.filter_queue_offers(id);
+        let Some(job) = self.job(id) else { return };
+        let Some(inquiry) = &mut job.inquiry else { return };
+        let shortage = inquiry.shortage;
+        if inquiry.offers.is_empty() {
+            return self.on_no_helper(id, shortage);
+        }
+        self.leave_queue(id);
+        let Server { jobs, selection_state, setup, .. } = &mut *self.server;
+        let Some(job) = jobs.get_mut(id) else { return };
+        let Some(inquiry) = &mut job.inquiry else { return };
+        let offer_key = |offer: &HelpOffer| (offer.confirmed_helper, offer.free);
+        let need = Need { trouble: shortage, size: job.size };
+        selection_state.arrange(
+            self.settings.choose,
+            setup,
+            need,
+            &mut inquiry.offers,
+            offer_key,
+            self.out,
+        );
+        match &mut job.task {
+            Task::Send(outbound) if !outbound.encoded && shortage != Part::Imaging => {
+                inquiry.stage = InquiryStage::Encoding;
+                outbound.phase = SendPhase::Encoding;
+                self.out.put(Output::Code(id));
+            }
+            Task::Send(outbound) => {
+                outbound.phase = SendPhase::AskingPeers;
+                self.try_next_offer(id);
+            }
+            Task::Receive(_) => self.try_next_offer(id),
+        }
+    }
+
+    /// Tries the next offer: over the LAN, or over the PSTN if the LAN is congested or down. If no
+    /// offer is left, the job waits for the next round.
+    pub(super) fn try_next_offer(&mut self, id: JobId) {
+        let Some(job) = self.job(id) else { return };
+        // A bitmap that could not be encoded cannot be sent over the PSTN.
+        let needs_lan = matches!(&job.task, Task::Send(outbound) if !outbound.encoded);
+        let Some(inquiry) = &mut job.inquiry else { return };
+        inquiry.stage = InquiryStage::HandingOver;
+        let (shortage, offers) = (inquiry.shortage, inquiry.offers.clone());
+        let is_usable = |offer: &&HelpOffer| {
+            !self.is_dead(offer.confirmed_helper)
+                && (self.has_lan_to(offer.confirmed_helper) || !(needs_lan || offer.no_line))
+        };
+        let prefers_pstn = !needs_lan
+            && offers
+                .iter()
+                .filter(is_usable)
+                .any(|offer| self.image_medium(offer.confirmed_helper) == Way::Pstn);
+        let has_pstn_route = |offer: &&HelpOffer| prefers_pstn && !offer.no_line;
+        let pstn_offer = offers.iter().filter(is_usable).find(has_pstn_route);
+        let chosen = pstn_offer.or_else(|| offers.iter().find(is_usable)).copied();
+        let Some(offer) = chosen else { return self.on_no_helper(id, shortage) };
+        if !prefers_pstn || offer.no_line || self.image_medium(offer.confirmed_helper) == Way::Lan {
+            return self.hand_over(id, offer.confirmed_helper, Way::Lan);
+        }
+        if let Some(inquiry) = self.inquiry(id) {
+            inquiry.stage = InquiryStage::DiagnosingLine;
+        }
+        let parts = crate::protocol::Parts::of(&[Part::Line, Part::Unit]);
+        self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::WayOf(id) });
+    }
+
+    fn image_medium(&self, peer: ServerId) -> Way {
+        if self.server.congested || !self.has_lan_to(peer) { Way::Pstn } else { Way::Lan }
+    }
+
+    /// Handles the diagnosis of the local line for a call to the helper.
+    pub(super) fn on_line_diagnosed(&mut self, id: JobId, is_usable: bool) {
+        let Some(inquiry) = self.inquiry(id) else { return };
+        if inquiry.stage != InquiryStage::DiagnosingLine {
+            return;
+        }
+        let round = inquiry.round;
+        let offer = inquiry.offers.iter().find(|offer| !offer.no_line);
+        let Some(helper) = offer.filter(|_| is_usable).map(|offer| offer.confirmed_helper) else {
+            inquiry.offers.iter_mut().for_each(|offer| offer.no_line = true);
+            return self.try_next_offer(id);
+        };
+        inquiry.stage = InquiryStage::RequestingLine(helper);
+        self.out.put(Output::Arm { timer: Timer::LineUse(id), span: self.settings.answer_time });
+        self.send(helper, Message::LineUse { job: id, round });
+    }
+
+    /// Handles a helper's answer to a line request.
+    pub(super) fn on_line_answer(
+        &mut self,
+        helper: ServerId,
+        is_usable: bool,
+        id: JobId,
+        round: HandoverId,
+    ) {
+        let Some(inquiry) = self.inquiry(id).filter(|it| it.round == round) else { return };
+        if inquiry.stage != InquiryStage::RequestingLine(helper) {
+            return;
+        }
+        self.out.put(Output::Disarm(Timer::LineUse(id)));
+        if is_usable {
+            self.hand_over(id, helper, Way::Pstn)
+        } else {
+            self.on_helper_line_unavailable(id, helper)
+        }
+    }
+
+    pub(super) fn on_line_request_timeout(&mut self, id: JobId) {
+        if let Some(InquiryStage::RequestingLine(helper)) =
+            self.inquiry(id).map(|inquiry| inquiry.stage)
+        {
+            self.on_helper_line_unavailable(id, helper);
+        }
+    }
+
+    /// Marks the helper as having no line and tries the next offer. If no offer with a line is
+    /// left, the LAN is used.
+    fn on_helper_line_unavailable(&mut self, id: JobId, helper: ServerId) {
+        let Some(inquiry) = self.inquiry(id) else { return };
+        inquiry.stage = InquiryStage::HandingOver;
+        for offer in inquiry.offers.iter_mut().filter(|offer| offer.confirmed_helper == helper) {
+            offer.no_line = true;
+        }
+        self.try_next_offer(id);
+    }
+
+    /// Handles a round in which no peer helped. The server continues locally as far as it can,
+    /// accepts late offers, and asks again later.
+    pub(super) fn on_no_helper(&mut self, id: JobId, shortage: Part) {
+        let Some(job) = self.job(id) else { return };
+        let empty_inquiry = || Box::new(PeerInquiry::new(0, shortage, SmallVec::new()));
+        job.inquiry.get_or_insert_with(empty_inquiry).stage = InquiryStage::NoHelper;
+        self.out.put(Output::Unhelped(id));
+        let Some(job) = self.job(id) else { return };
+        match &mut job.task {
+            Task::Send(outbound) if shortage == Part::Imaging => {
+                outbound.phase = SendPhase::WaitingFor(Part::Imaging);
+            }
+            // Encoding can proceed while the lines are busy, and a line may have become idle.
+            Task::Send(_) => self.send_locally(id),
+            Task::Receive(inbound) if shortage == Part::Imaging => {
+                inbound.retrieval = RetrievalState::WaitingForImaging;
+            }
+            Task::Receive(InboundState { page: PageState::Pending, .. }) => {}
+            Task::Receive(_) => {
+                self.cancel_inquiry(id);
+                self.notify_or_deliver(id);
+            }
+        }
+    }
+
+    /// Removes a dead peer's offers and outstanding answers from the job's inquiry, and recovers
+    /// the job if that peer was its helper.
+    pub(super) fn remove_dead_helper(&mut self, id: JobId, peer: ServerId) {
+        let Some(job) = self.job(id) else { return };
+        let suspended = job.suspended;
+        let is_helper = job.helper_link().is_some_and(|link| link.peer == peer);
+        if let Some(inquiry) = &mut job.inquiry {
+            let stage = inquiry.stage;
+            inquiry.offers.retain(|offer| offer.confirmed_helper != peer);
+            inquiry.unasked.retain(|other| *other != peer);
+            inquiry.late.retain(|other| *other != peer);
+            let awaited_before = inquiry.awaited.len();
+            inquiry.awaited.retain(|other| *other != peer);
+            let was_last_awaited =
+                inquiry.awaited.len() < awaited_before && inquiry.awaited.is_empty();
+            match stage {
+                InquiryStage::CollectingOffers if was_last_awaited => {
+                    self.out.put(Output::Disarm(Timer::Answers(id)));
+                    self.on_answers_collected(id);
+                }
+                InquiryStage::Claiming if was_last_awaited => self.finish_claim_without_helper(id),
+                InquiryStage::RequestingLine(helper) if helper == peer => {
+                    self.out.put(Output::Disarm(Timer::LineUse(id)));
+                    self.try_next_offer(id);
+                }
+                _ => {}
+            }
+        }
+        if is_helper && !suspended {
+            self.on_helper_dead(id);
+        }
+    }
+}

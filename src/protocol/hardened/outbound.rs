@@ -1,0 +1,495 @@
+//! The patent's main control (59) for outbound faxes: encoding (62), calling (63), redialling,
+//! queueing and reporting the result (60).
+
+use super::job::{
+    CopyState, DocumentLocation, InquiryStage, Job, OutboundState, ReceptionState, SendPhase, Task,
+};
+use super::{Mutant, Server, StepContext};
+use crate::ids::JobId;
+use crate::protocol::interface::{CallEnd, Findings, Outbox, Output, Timer};
+use crate::protocol::message::{CallResult, Message, Side, Term};
+use crate::protocol::options::Delivery;
+use crate::protocol::parts::Part;
+
+impl<O: Outbox> StepContext<'_, O> {
+    pub(super) fn outbound(&mut self, id: JobId) -> Option<&mut OutboundState> {
+        self.job(id).and_then(Job::as_outbound)
+    }
+
+    fn outbound_in_phase(&mut self, id: JobId, phase: SendPhase) -> Option<&mut OutboundState> {
+        self.job(id)
+            .filter(|job| !job.suspended)
+            .and_then(Job::as_outbound)
+            .filter(|outbound| outbound.phase == phase)
+    }
+
+    /// Handles a terminal's submission. A duplicate of an accepted job is accepted again.
+    pub(super) fn on_submitted(&mut self, id: JobId, message: Message) {
+        if let Some(job) = self.job(id) {
+            let is_only_mirror = job.is_only_mirror();
+            if !job.is_owner && !is_only_mirror && job.as_inbound().is_some() {
+                // The job's owner has already accepted the document from this client. An inbound
+                // job has no result that would tell the client so, and the owner cannot know that
+                // the client failed over to this server.
+                return self.out.put(Output::Accept(id));
+            }
+            if job.is_owner && job.accepted {
+                if self.live_mirror(id).is_some() || !self.is_mirroring() {
+                    self.out.put(Output::Accept(id));
+                } else if let Some(job) = self.job(id) {
+                    // The job was taken over from a server that had not accepted it, and still
+                    // needs a second copy.
+                    job.accepted = false;
+                    let is_ended = job.is_ended();
+                    let is_copy_pending =
+                        matches!(job.copy, CopyState::Needed(_) | CopyState::Sending { .. });
+                    let is_lost = match &job.task {
+                        Task::Send(outbound) => !outbound.stored,
+                        Task::Receive(inbound) => {
+                            !inbound.stored && inbound.location == DocumentLocation::Local
+                        }
+                    };
+                    if !is_ended && (is_lost || !is_copy_pending) {
+                        // The resubmission restores the local document if it was lost.
+                        job.mark_stored();
+                        self.start_mirroring(id);
+                    }
+                }
+            }
+            if !is_only_mirror {
+                return;
+            }
+        }
+        let Some(mut job) = Job::from_message(message, SendPhase::AwaitingAcceptance) else {
+            return;
+        };
+        // If this server is a peer's mirror for the job, it keeps that role, because the peer may
+        // have accepted the job already.
+        let own_id = self.server.setup.id;
+        job.term = job.term.after(own_id);
+        if let Some(existing) = self.job(id) {
+            job.replica_of = existing.replica_of;
+            job.term = Term { server: own_id, ..existing.term };
+        }
+        self.remove_job(id);
+        job.is_owner = true;
+        job.accepted = false;
+        self.server.jobs.insert(job);
+        self.arm_expiry_timer(id);
+        if !self.start_mirroring(id) {
+            self.accept(id);
+        }
+    }
+
+    /// Waits if the fax is deferred, and otherwise diagnoses the parts needed to send it. Skips the
+    /// diagnosis if no live peer could help.
+    pub(super) fn start_sending(&mut self, id: JobId) {
+        let has_no_peers = self.live_peers().next().is_none();
+        let should_evacuate = self.should_evacuate_by_id(id);
+        self.leave_queue(id);
+        let Some(job) = self.job(id) else { return };
+        let can_evacuate =
+            should_evacuate && job.is_owner && job.is_movable() && !job.has_failed_inquiry();
+        let (deferred, expired) = (job.handling.deferred, job.expired);
+        let Some(outbound) = job.as_outbound() else { return };
+        if expired {
+            return self.end_outbound(id, CallResult::TimedOut);
+        }
+        if !outbound.stored {
+            return self.on_outbound_lost(id);
+        }
+        outbound.phase = SendPhase::Diagnosing;
+        if can_evacuate {
+            self.evacuate(id);
+        } else if deferred {
+            self.await_send_time(id);
+        } else if has_no_peers {
+            self.send_locally(id);
+        } else {
+            self.diagnose(id);
+        }
+    }
+
+    fn await_send_time(&mut self, id: JobId) {
+        if let Some(outbound) = self.outbound(id) {
+            outbound.phase = SendPhase::AwaitingDial;
+            self.out.put(Output::Await(Timer::Redial(id)));
+        }
+    }
+
+    pub(super) fn on_job_diagnosed(&mut self, id: JobId, findings: Findings) {
+        let Some(job) = self.job(id).filter(|job| !job.suspended) else { return };
+        job.size = findings.size;
+        let inquiry_failed = job.has_failed_inquiry();
+        let Some(outbound) = job.as_outbound() else {
+            return self.on_inbound_diagnosed(id, findings);
+        };
+        if outbound.phase != SendPhase::Diagnosing {
+            return;
+        }
+        match findings.unusable.first_trouble() {
+            None => self.send_locally(id),
+            Some(_) if inquiry_failed => self.send_locally(id),
+            Some(shortage) => {
+                self.request_help(id, shortage);
+                self.record_local_resources(id, &findings);
+            }
+        }
+    }
+
+    /// Returns whether this server has reached the attempt limit for the job.
+    pub(super) fn has_reached_dial_limit(&mut self, id: JobId) -> bool {
+        let max_dials = self.server.setup.retries.dials;
+        self.outbound(id).is_some_and(|outbound| outbound.calls >= max_dials)
+    }
+
+    /// Encodes the document if necessary, then dials. Every call starts here, so this function
+    /// enforces the send time and the attempt limit.
+    pub(super) fn send_locally(&mut self, id: JobId) {
+        if self.has_reached_dial_limit(id) {
+            return self.end_outbound(id, CallResult::Broken);
+        }
+        let Some(job) = self.job(id) else { return };
+        if job.handling.deferred {
+            return self.await_send_time(id);
+        }
+        let delegator = job.delegator;
+        let Some(outbound) = job.as_outbound() else { return };
+        if outbound.encoded {
+            outbound.phase = SendPhase::Calling;
+            outbound.calls += 1;
+            let to = outbound.to;
+            self.out.put(Output::Dial { job: id, to });
+            // The call now uses the reserved line.
+            if let Some(link) = delegator {
+                self.release_reservation(link.peer, id);
+            }
+        } else {
+            outbound.phase = SendPhase::Encoding;
+            self.out.put(Output::Code(id));
+        }
+    }
+
+    /// Handles the completion of encoding or decoding.
+    pub(super) fn on_image_processed(&mut self, id: JobId) {
+        let Some(outbound) = self.outbound_in_phase(id, SendPhase::Encoding) else {
+            return self.on_decoded(id);
+        };
+        outbound.encoded = true;
+        outbound.phase = SendPhase::AskingPeers;
+        let offer_count = self.inquiry(id).map_or(0, |inquiry| inquiry.offers.len());
+        match self.inquiry(id).map(|inquiry| inquiry.stage) {
+            Some(InquiryStage::Encoding) => self.try_next_offer(id),
+            // A late offer arrived during encoding.
+            Some(InquiryStage::NoHelper) if offer_count > 0 => self.select_helper(id),
+            _ => self.send_locally(id),
+        }
+    }
+
+    /// Handles a failure of image processing during encoding or decoding.
+    pub(super) fn on_image_processing_failed(&mut self, id: JobId) {
+        if self.outbound_in_phase(id, SendPhase::Encoding).is_some() {
+            self.request_help(id, Part::Imaging);
+        } else {
+            self.on_decoding_failed(id);
+        }
+    }
+
+    pub(super) fn on_call_ended(&mut self, id: JobId, end: CallEnd) {
+        if self.outbound(id).is_none() {
+            return self.on_inbound_call_ended(id, end);
+        }
+        let Some(outbound) = self.outbound_in_phase(id, SendPhase::Calling) else { return };
+        if end == CallEnd::NotDialled {
+            outbound.calls = outbound.calls.saturating_sub(1);
+        }
+        let drop_counts_as_sent = self.has_mutant(Mutant::BrokenCallCounts);
+        let has_no_peers = self.live_peers().next().is_none();
+        let uses_shortest_queue = self.is_shortest_queue_enabled();
+        let Some(job) = self.job(id) else { return };
+        let must_queue_here = uses_shortest_queue && job.delegator.is_some();
+        match end {
+            CallEnd::Complete => self.end_outbound(id, CallResult::Sent),
+            CallEnd::Broken if drop_counts_as_sent => self.end_outbound(id, CallResult::Sent),
+            _ if job.expired && end != CallEnd::Unconfirmed => {
+                self.end_outbound(id, CallResult::TimedOut)
+            }
+            CallEnd::NotDialled if has_no_peers || must_queue_here || job.has_failed_inquiry() => {
+                self.wait_for_line(id);
+            }
+            // A part has become unusable since the diagnosis.
+            CallEnd::NotDialled => self.start_sending(id),
+            CallEnd::UnitFailed => self.request_help(id, Part::Unit),
+            CallEnd::Busy => self.redial_or_give_up(id, CallResult::Busy),
+            CallEnd::NoAnswer => self.redial_or_give_up(id, CallResult::NoAnswer),
+            CallEnd::Broken => self.redial_or_give_up(id, CallResult::Broken),
+            CallEnd::Unconfirmed => {
+                self.out.put(Output::InDoubt(id));
+                match self.settings.delivery {
+                    Delivery::AtLeastOnce => self.redial_or_give_up(id, CallResult::Broken),
+                    Delivery::AtMostOnce => self.end_outbound(id, CallResult::Unknown),
+                }
+            }
+        }
+    }
+
+    /// Queues the job for a line. If the queue is full, a job of this server fails, but a peer's
+    /// job is still queued.
+    fn wait_for_line(&mut self, id: JobId) {
+        let Server { setup, waiting_for_line, .. } = &*self.server;
+        let skipped_rounds = self.rounds_to_skip();
+        let uses_shortest_queue = self.is_shortest_queue_enabled();
+        let is_full =
+            setup.waiting_room.is_some_and(|capacity| waiting_for_line.len() >= capacity as usize);
+        let Some(job) = self.job(id) else { return };
+        if is_full && job.delegator.is_none() {
+            return self.end_outbound(id, CallResult::NoLine);
+        }
+        let Some(outbound) = job.as_outbound() else { return };
+        outbound.phase = SendPhase::WaitingFor(Part::Line);
+        (outbound.skipped_rounds, outbound.has_queued) = (skipped_rounds, uses_shortest_queue);
+        let priority = job.handling.priority;
+        self.server.waiting_for_line.insert(priority, id);
+    }
+
+    pub(super) fn leave_queue(&mut self, id: JobId) {
+        if let Some(priority) = self.job(id).map(|job| job.handling.priority) {
+            self.server.waiting_for_line.remove(priority, id);
+        }
+    }
+
+    fn redial_or_give_up(&mut self, id: JobId, result: CallResult) {
+        let retries = self.server.setup.retries;
+        if self.job(id).is_some_and(|job| job.expired) {
+            return self.end_outbound(id, CallResult::TimedOut);
+        }
+        let Some(outbound) = self.outbound(id) else { return };
+        match outbound.failures.add(result, &retries).filter(|_| outbound.calls < retries.dials) {
+            Some(span) => {
+                outbound.phase = SendPhase::AwaitingDial;
+                self.out.put(Output::Arm { timer: Timer::Redial(id), span });
+            }
+            None => self.end_outbound(id, result),
+        }
+    }
+
+    /// Hangs up the outbound call, or cancels the pending redial.
+    pub(super) fn cancel_call(&mut self, id: JobId) {
+        match self.outbound(id).map(|outbound| outbound.phase) {
+            Some(SendPhase::Calling) => self.out.put(Output::HangUp(id)),
+            Some(SendPhase::AwaitingDial) => self.out.put(Output::Disarm(Timer::Redial(id))),
+            _ => {}
+        }
+    }
+
+    /// Handles the redial timer, or a [dial that the driver
+    /// returns](crate::protocol::Assumptions::takes_back_dials).
+    pub(super) fn on_redial_timer(&mut self, id: JobId) {
+        if self.job(id).is_some_and(|job| job.is_only_mirror()) {
+            self.on_copy_send_time(id);
+        } else if let Some(outbound) = self.outbound_in_phase(id, SendPhase::Calling) {
+            outbound.calls = outbound.calls.saturating_sub(1);
+            outbound.phase = SendPhase::WaitingFor(Part::Unit);
+            let delegator = self.job(id).and_then(|job| job.delegator);
+            if let Some(link) = delegator.filter(|_| self.server.draining) {
+                // A wait for the send window would block the drain.
+                self.offer_back(id, link);
+            }
+        } else if self.outbound_in_phase(id, SendPhase::AwaitingDial).is_some() {
+            if let Some(job) = self.job(id) {
+                job.handling.deferred = false;
+            }
+            self.retry_sending(id);
+        }
+    }
+
+    /// Handles the expiry of a document. A call or handover in progress continues, and the job
+    /// times out only if that attempt fails.
+    pub(super) fn on_expired(&mut self, id: JobId) {
+        let Some(job) = self.job(id).filter(|job| !job.is_only_mirror()) else { return };
+        let is_in_transition = job.suspended || job.claimed_from.is_some();
+        if job.is_awaiting_acceptance() && job.delegator.is_none() {
+            // The terminal still has the document and detects the expiry itself. A job that was
+            // taken over may already be in a call.
+            self.cancel_call(id);
+            self.out.put(Output::Expired(id));
+            self.drop_copy(id);
+            return self.release_job(id);
+        }
+        let Some(outbound) = job.as_outbound() else { return self.on_inbound_expired(id) };
+        match outbound.phase {
+            SendPhase::Ended(_) => {}
+            SendPhase::Calling | SendPhase::HandingOver(_) | SendPhase::AtHelper(_) => {
+                job.expired = true;
+            }
+            _ if is_in_transition => job.expired = true,
+            _ => {
+                self.cancel_call(id);
+                self.end_outbound(id, CallResult::TimedOut);
+            }
+        }
+    }
+
+    /// Retries the job like a new one: first locally, then with the peers.
+    pub(super) fn retry_sending(&mut self, id: JobId) {
+        self.cancel_inquiry(id);
+        self.start_sending(id);
+    }
+
+    /// Handles a part that has become usable again.
+    pub(super) fn on_part_usable(&mut self, part: Part) {
+        match part {
+            Part::Storage => self.on_space_freed(),
+            // After a repair of the fax modem, the driver reports each idle line.
+            Part::Line => {
+                self.send_pending_probes();
+                if let Some(id) = self.server.waiting_for_line.pop() {
+                    self.send_locally(id);
+                    self.rearm_retry_timer(id);
+                }
+            }
+            Part::Unit => {}
+            Part::Imaging => {
+                for id in self.job_ids() {
+                    self.on_imaging_repaired(id);
+                    self.rearm_retry_timer(id);
+                }
+            }
+        }
+    }
+
+    fn on_imaging_repaired(&mut self, id: JobId) {
+        if self.outbound_in_phase(id, SendPhase::WaitingFor(Part::Imaging)).is_some() {
+            self.retry_sending(id);
+        } else {
+            self.retry_decoding(id);
+        }
+    }
+
+    /// Ends an outbound job. The result (**m**) is resent until the client confirms it. A sent
+    /// document is deleted at once, any other after that confirmation.
+    pub(super) fn end_outbound(&mut self, id: JobId, result: CallResult) {
+        let own_id = self.server.setup.id;
+        self.cancel_inquiry(id);
+        self.leave_queue(id);
+        if let Some(link) = self.job(id).and_then(|job| job.delegator) {
+            // Release a reserved line that was never used.
+            self.release_reservation(link.peer, id);
+        }
+        let Some(job) = self.job(id) else { return };
+        job.claimed_from = None;
+        if job.is_owner {
+            job.term = Term::over(own_id);
+        }
+        let keeps_document = job.replica_of.is_some();
+        let Some(outbound) = job.as_outbound() else { return };
+        outbound.phase = SendPhase::Ended(result);
+        if result == CallResult::Sent && !keeps_document {
+            self.out.put(Output::Discard(id));
+        }
+        let copy = self.job(id).map(|job| job.copy);
+        if let Some(
+            CopyState::StoredAt(link) | CopyState::Sending { link, transferred: true, .. },
+        ) = copy
+        {
+            // If this server dies before the client has the result, the mirror reports it.
+            self.send(link.peer, Message::Result { job: id, round: 0, result });
+        } else {
+            self.drop_copy(id);
+        }
+        self.report_result(id);
+    }
+
+    /// Returns the result of a job that this server owns, if the client has not confirmed it yet.
+    pub(super) fn unreported_result(&mut self, id: JobId) -> Option<CallResult> {
+        match self.job(id).filter(|job| job.is_owner)?.task {
+            Task::Send(OutboundState { phase: SendPhase::Ended(result), .. }) => Some(result),
+            _ => None,
+        }
+    }
+
+    /// Sends the result to the delegator, if any, and otherwise to the client.
+    pub(super) fn report_result(&mut self, id: JobId) {
+        let Some(job) = self.job(id) else { return };
+        let (delegator, terminal) = (job.delegator, job.terminal);
+        if job.is_only_mirror() {
+            return;
+        }
+        let Some(&mut OutboundState { phase: SendPhase::Ended(result), .. }) = job.as_outbound()
+        else {
+            return;
+        };
+        if let Some(link) = delegator {
+            self.send(link.peer, Message::Result { job: id, round: link.round, result });
+            if self.has_mutant(Mutant::ResultNotKept) {
+                self.stop_helping(id);
+            }
+        } else {
+            self.out.put(Output::tell_result(terminal, id, result));
+        }
+    }
+
+    /// Handles the terminal's acknowledgement of the last message about the job (**e** or **m**).
+    pub(super) fn on_terminal_ack(&mut self, id: JobId) {
+        let Some(job) = self.job(id).filter(|job| job.is_owner) else { return };
+        if job.is_ended() {
+            return self.finish_job(id);
+        }
+        // While reception is incomplete, the acknowledgement refers to an earlier call.
+        if let Some(inbound) =
+            job.as_inbound().filter(|it| it.reception == ReceptionState::Complete)
+        {
+            inbound.notified = true;
+            if job.expired {
+                // The terminal acknowledged only the notification, so it does not have the image.
+                self.on_inbound_expired(id);
+            }
+        }
+    }
+
+    /// Removes a completed job, and tells its mirror and former owners.
+    pub(super) fn finish_job(&mut self, id: JobId) {
+        let own_id = self.server.setup.id;
+        self.update_takeover_notices(id, Term::over(own_id));
+        if self.unreported_result(id).is_some() {
+            // A peer whose copy is still in transit regards itself as the owner, and would send the
+            // fax again.
+            for peer in self.incoming_copy_senders(id) {
+                self.queue_takeover_notice(id, peer, Term::over(own_id));
+            }
+        }
+        self.drop_copy(id);
+        if self.job(id).is_some_and(|job| job.replica_of.is_some()) {
+            self.stop_helping(id);
+        } else {
+            self.discard_job(id);
+        }
+        self.send_takeover_notices(|it| it.job == id);
+    }
+
+    /// Handles the loss of an outbound document from the local disk. A peer that has a copy sends
+    /// the fax.
+    pub(super) fn on_outbound_lost(&mut self, id: JobId) {
+        let Some(job) = self.job(id) else { return };
+        let in_doubt = job.claimed_from.take().is_some();
+        if in_doubt {
+            // The former owner may have sent the fax.
+            self.out.put(Output::InDoubt(id));
+            if self.settings.delivery == Delivery::AtMostOnce {
+                return self.end_outbound(id, CallResult::Unknown);
+            }
+        }
+        let Some(job) = self.job(id) else { return };
+        match (job.copy_link(), job.delegator) {
+            (Some(link), _) => self.assign_to_mirror(id, link),
+            (_, Some(link)) => {
+                self.send_void(id, link, Side::Taker);
+                self.discard_job(id);
+            }
+            _ if self.try_assign_to_former_mirror(id) => {}
+            _ if self.cancel_takeover(id) => self.discard_job(id),
+            _ if in_doubt => self.end_outbound(id, CallResult::Unknown),
+            _ => self.end_outbound(id, CallResult::StorageFailed),
+        }
+    }
+}

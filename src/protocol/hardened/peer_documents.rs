@@ -1,0 +1,299 @@
+//! Handles documents that peers send for processing or as second copies: decides which to accept,
+//! and answers status requests about them.
+
+use super::StepContext;
+use super::job::{
+    CopyState, Handover, HandoverLink, Job, ReceptionState, RetrievalState, SendPhase, Task,
+};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::interface::{Outbox, Output};
+use crate::protocol::message::{Message, Purpose, Side, Term};
+
+/// The decision on a second copy sent by a peer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum CopyVerdict {
+    /// The copy is already stored, and is confirmed again.
+    Duplicate,
+    /// The job was taken over from the peer, which is told this term.
+    TakenOver(Term),
+    /// This server owns the job and remains its owner. The peer is told so, unless its copy is
+    /// still needed.
+    KeepOwnership,
+    /// The peer has to find another mirror.
+    Refused,
+    /// The peer took this server's job over while this server was down or unreachable. This server
+    /// becomes the mirror.
+    SwapRoles,
+    /// The copy is accepted. If the document is already stored here, it also serves as the copy.
+    Accepted,
+}
+
+impl Job {
+    /// Returns whether this server, as owner, gives the job up to `peer`, which claims ownership
+    /// with `term`.
+    fn should_yield_to(&self, peer: ServerId, term: Term) -> bool {
+        let is_idle = match &self.task {
+            Task::Send(outbound) => matches!(outbound.phase, SendPhase::WaitingFor(_)),
+            Task::Receive(_) => self.is_idle(),
+        };
+        let may_yield = self.suspended || self.accepted && is_idle;
+        let is_later = self.term < term;
+        // A peer that has not confirmed a handover may have refused it, because the peer already
+        // had the document from the terminal. The copy then stems from that submission and does not
+        // imply a takeover.
+        let implies_takeover =
+            |it: Handover| it.purpose == Purpose::Adopt || it.reused_copy.is_some();
+        let peer_took_over = is_later || self.pending_handover().is_none_or(implies_takeover);
+        self.is_owner && (self.is_transferred_to(peer) && peer_took_over || is_later && may_yield)
+    }
+
+    /// Returns whether the inbound call is still in progress.
+    fn is_receiving(&self) -> bool {
+        let reception = match &self.task {
+            Task::Receive(inbound) => inbound.reception,
+            Task::Send(_) => ReceptionState::Complete,
+        };
+        matches!(reception, ReceptionState::InProgress | ReceptionState::LastPage)
+    }
+}
+
+impl<O: Outbox> StepContext<'_, O> {
+    /// Decides on a second copy. The first matching case wins.
+    fn evaluate_copy(
+        &mut self,
+        id: JobId,
+        link: HandoverLink,
+        term: Term,
+        was_in_transit: bool,
+    ) -> CopyVerdict {
+        // A copy in transit was new when its transfer started, even if later rounds have been
+        // answered since.
+        let is_new = was_in_transit
+            || self.peer(link.peer).is_some_and(|peer| peer.last_copy_round < link.round);
+        let can_accept = is_new && !self.server.draining;
+        let takeover_term =
+            self.pending_takeover_term(id, link.peer).filter(|&later_term| later_term > term);
+        let is_unreachable = self.is_only_at_dead_peer(id);
+        let Some(job) = self.job(id) else {
+            return match takeover_term {
+                Some(later_term) => CopyVerdict::TakenOver(later_term),
+                None if can_accept => CopyVerdict::Accepted,
+                None => CopyVerdict::Refused,
+            };
+        };
+        let should_yield = is_unreachable || job.should_yield_to(link.peer, term);
+        // If two servers send each other a copy at the same time, the later term wins.
+        let is_peer_the_mirror = job.copy_link().is_some_and(|copy| copy.peer == link.peer);
+        let wins_race = job.is_owner && is_peer_the_mirror && job.term > term;
+        // A mirror holds a job for only one owner: the one with the later term.
+        let is_outdated = job.replica_of.is_some_and(|it| it.peer != link.peer) && job.term > term;
+        if job.replica_of == Some(link) {
+            CopyVerdict::Duplicate
+        } else if job.is_owner && job.accepted && !should_yield {
+            CopyVerdict::KeepOwnership
+        } else if !is_new || job.is_receiving() {
+            CopyVerdict::Refused
+        } else if should_yield {
+            CopyVerdict::SwapRoles
+        } else if can_accept && !wins_race && !is_outdated {
+            CopyVerdict::Accepted
+        } else {
+            CopyVerdict::Refused
+        }
+    }
+
+    /// Handles a second copy of a peer's job. Copies from earlier rounds are stale.
+    pub(super) fn on_copy_received(&mut self, id: JobId, link: HandoverLink, message: Message) {
+        let was_in_transit = self.end_incoming_transfer(link.peer, id, link.round);
+        let Some(mut job) = Job::from_message(message, SendPhase::Standby) else { return };
+        let term = job.term;
+        let verdict = self.evaluate_copy(id, link, term, was_in_transit);
+        match verdict {
+            CopyVerdict::Duplicate => return self.answer_sender(id, link),
+            CopyVerdict::TakenOver(term) => {
+                self.out.put(Output::Discard(id));
+                return self.send(link.peer, Message::Adopted { job: id, term });
+            }
+            CopyVerdict::KeepOwnership if self.try_defend_ownership(id, link, term) => return,
+            CopyVerdict::KeepOwnership | CopyVerdict::Refused => {
+                return self.refuse_document(id, link);
+            }
+            CopyVerdict::SwapRoles | CopyVerdict::Accepted => {}
+        }
+        // If the same terminal also submitted the job here, the peer's document and this copy
+        // together are enough to accept it.
+        self.accept_if_submitted(id);
+        if let Some(displaced) =
+            self.job(id).and_then(|job| job.replica_of).filter(|it| it.peer != link.peer)
+        {
+            // The displaced owner must stop relying on this mirror.
+            self.send_void(id, displaced, Side::Taker);
+        }
+        if verdict == CopyVerdict::SwapRoles {
+            let has_other_mirror = |job: &mut Job| !matches!(job.copy, CopyState::StoredAt(mirror) if mirror.peer == link.peer);
+            if self.job(id).is_some_and(has_other_mirror) {
+                self.drop_copy(id);
+            }
+            if let Some(job) = self.job(id) {
+                job.copy = CopyState::None;
+                job.replica_of = Some(link);
+                job.term = term;
+            }
+            self.demote_to_mirror(id);
+        }
+        // The peer owns the job now, so any takeover notice for it is obsolete.
+        self.clear_takeover_notice(id, link.peer);
+        if let Some(peer) = self.peer(link.peer) {
+            peer.last_copy_round = peer.last_copy_round.max(link.round);
+        }
+        job.replica_of = Some(link);
+        if self.job(id).is_some_and(|job| job.is_owner) {
+            // A submission here was never accepted, and the client has failed over to the peer.
+            self.cancel_call(id);
+            self.drop_copy(id);
+            self.remove_job(id);
+        }
+        if !self.server.jobs.insert(job)
+            && let Some(job) = self.job(id)
+        {
+            // This server is already processing the job, or holds it for a server that the terminal
+            // considered dead. The stored document also serves as the copy.
+            job.replica_of = Some(link);
+            job.term = job.term.max(term);
+            job.mark_stored();
+        }
+        self.send(link.peer, Message::ReceptionComplete { job: id, round: link.round });
+    }
+
+    /// Refuses a peer's document. Deletes the received data, unless this server holds the job in
+    /// another role.
+    fn refuse_document(&mut self, id: JobId, link: HandoverLink) {
+        if self.job(id).is_none() {
+            self.out.put(Output::Discard(id));
+        }
+        self.send_void(id, link, Side::Taker);
+    }
+
+    /// Handles a document that a peer hands over. Accepts it only once, against the reservation
+    /// from its round.
+    pub(super) fn on_handover_received(&mut self, id: JobId, link: HandoverLink, message: Message) {
+        if self.job(id).is_some_and(|job| job.delegator == Some(link)) {
+            return self.answer_sender(id, link);
+        }
+        // Since the offer, the terminal may have failed over to this server, or this server may
+        // have taken the job over as its mirror.
+        let can_help = self.job(id).is_none_or(|job| job.is_only_mirror());
+        if !(can_help && self.try_use_reservation(id, link)) {
+            self.end_incoming_transfer(link.peer, id, link.round);
+            return self.refuse_document(id, link);
+        }
+        self.start_helping(id, link, message);
+        if self.inbound(id).is_some() {
+            // An inbound document needs no line.
+            self.release_reservation(link.peer, id);
+        }
+    }
+
+    fn start_helping(&mut self, id: JobId, link: HandoverLink, message: Message) {
+        let Some(mut job) = Job::from_message(message, SendPhase::Diagnosing) else { return };
+        self.close_inquiry(id);
+        self.cancel_postponed_takeover(id);
+        // If this server is the job's mirror, it keeps that role, using the same document.
+        let extract = |existing: &Job| (existing.replica_of, existing.armed_retry);
+        if let Some(existing) = self.server.jobs.remove(id, extract) {
+            (job.replica_of, job.armed_retry) = existing;
+        }
+        job.delegator = Some(link);
+        job.is_owner = message.header().is_some_and(|header| header.purpose == Purpose::Adopt);
+        let is_adopting = job.is_owner;
+        job.accepted = false;
+        self.server.jobs.insert(job);
+        if !(is_adopting && self.start_mirroring(id)) {
+            self.accept(id);
+        }
+    }
+
+    /// Confirms a handover to its sender once the document is safely stored, and starts processing
+    /// it.
+    pub(super) fn confirm_handover(&mut self, id: JobId, link: HandoverLink) {
+        let Some(job) = self.job(id) else { return };
+        job.accepted = true;
+        let is_outbound = matches!(job.task, Task::Send(_));
+        if job.is_owner {
+            let is_retrieved = job.is_ended();
+            job.delegator = None;
+            self.release_reservation(link.peer, id);
+            self.adopt(id, link.peer);
+            if is_retrieved {
+                return self.finish_job(id);
+            }
+        } else {
+            self.send(link.peer, Message::ReceptionComplete { job: id, round: link.round });
+        }
+        if is_outbound && self.job(id).is_some_and(|job| job.handling.deferred) {
+            // Do not hold a line until `send-at`, which may be hours away.
+            self.release_reservation(link.peer, id);
+            self.start_sending(id);
+        } else if is_outbound {
+            self.arm_expiry_timer(id);
+            // The parts were diagnosed and reserved for the offer, so no new diagnosis is needed.
+            self.send_locally(id);
+        } else {
+            self.notify_or_deliver(id);
+            // Check proactively: if disk space is low here too, the document moves to another peer.
+            self.diagnose(id);
+        }
+    }
+
+    /// Answers a status request from the sender of a handover. If this server does not know the
+    /// handover, it becomes void, and the document is refused should it arrive later.
+    pub(super) fn answer_sender(&mut self, id: JobId, link: HandoverLink) {
+        let (round, side) = (link.round, Side::Taker);
+        let wanted = Message::Wanted { job: id, round, side };
+        let has_enough_copies = self.has_enough_copies(id);
+        if let Some(term) = self.pending_takeover_term(id, link.peer) {
+            if !has_enough_copies && self.is_only_at_dead_peer(id) {
+                // The former owner still has the document, and continues with the job.
+                self.cancel_takeover(id);
+                self.discard_job(id);
+                return self.send_void(id, link, Side::Taker);
+            }
+            let adopted = Message::Adopted { job: id, term };
+            return self.send(link.peer, if has_enough_copies { adopted } else { wanted });
+        }
+        let Some(job) = self.job(id) else { return self.reply_wanted_or_void(id, link) };
+        let message = if job.delegator == Some(link) {
+            match &job.task {
+                _ if !job.accepted => wanted,
+                Task::Send(outbound) => match outbound.phase {
+                    SendPhase::Ended(result) => Message::Result { job: id, round, result },
+                    _ => Message::ReceptionComplete { job: id, round },
+                },
+                Task::Receive(inbound) if inbound.retrieval == RetrievalState::Done => {
+                    Message::TransferComplete { job: id, round }
+                }
+                Task::Receive(_) => Message::ReceptionComplete { job: id, round },
+            }
+        } else if job.replica_of == Some(link) {
+            Message::ReceptionComplete { job: id, round }
+        } else {
+            return self.reply_wanted_or_void(id, link);
+        };
+        self.send(link.peer, message);
+    }
+
+    /// Replies **w** if the document is in transit to this server, and **x** otherwise.
+    fn reply_wanted_or_void(&mut self, id: JobId, link: HandoverLink) {
+        let (round, side) = (link.round, Side::Taker);
+        let wanted = Message::Wanted { job: id, round, side };
+        let void = Message::Void { job: id, round, side };
+        let is_in_transit = self.check_in_transit(id, link);
+        let must_mark_stale = self.is_mirroring() && !is_in_transit;
+        if let Some(peer) = self.peer(link.peer).filter(|_| must_mark_stale) {
+            // A second copy needs no reservation, so mark the round as stale to refuse a late
+            // arrival.
+            peer.last_copy_round = peer.last_copy_round.max(link.round);
+        }
+        self.send(link.peer, if is_in_transit { wanted } else { void });
+    }
+}

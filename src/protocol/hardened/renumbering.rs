@@ -1,0 +1,82 @@
+//! Visits every round number in a server's state, together with the server that issued it.
+//!
+//! Servers only compare round numbers and increment their own counter, so the exhaustive search can
+//! renumber them to merge otherwise equal states. The protocol itself does not use this module.
+
+use super::Server;
+use super::job::{CopyState, DocumentLocation, Handover, Job, SendPhase, Task};
+use crate::ids::ServerId;
+use crate::protocol::message::HandoverId;
+
+/// Generates the same traversal for shared and for mutable references.
+macro_rules! walk {
+    ($server:ident, $hand_over:ident, $job:ident, $iter:ident, $($reference:tt)+) => {
+        impl Server {
+            /// Visits every round number, with its issuer, except the `last_round` counter.
+            pub(super) fn $server(
+                $($reference)+ self,
+                visit: &mut impl FnMut(ServerId, $($reference)+ HandoverId),
+            ) {
+                let own_id = self.setup.id;
+                for job in self.jobs.$iter() {
+                    $job(job, own_id, visit);
+                }
+                for round in $($reference)+ self.open_rounds {
+                    visit(own_id, round);
+                }
+                for peer in $($reference)+ self.peers {
+                    visit(peer.id, $($reference)+ peer.last_notice_round);
+                    visit(peer.id, $($reference)+ peer.last_copy_round);
+                }
+                for reservation in $($reference)+ self.reservations {
+                    visit(reservation.requester, $($reference)+ reservation.round);
+                }
+            }
+        }
+
+        fn $hand_over(
+            handover: $($reference)+ Handover,
+            own_id: ServerId,
+            visit: &mut impl FnMut(ServerId, $($reference)+ HandoverId),
+        ) {
+            visit(own_id, $($reference)+ handover.link.round);
+            if let Some(copy) = $($reference)+ handover.reused_copy {
+                visit(own_id, copy);
+            }
+        }
+
+        fn $job(
+            job: $($reference)+ Job,
+            own_id: ServerId,
+            visit: &mut impl FnMut(ServerId, $($reference)+ HandoverId),
+        ) {
+            for link in [$($reference)+ job.delegator, $($reference)+ job.replica_of].into_iter().flatten() {
+                visit(link.peer, $($reference)+ link.round);
+            }
+            match $($reference)+ job.task {
+                Task::Send(outbound) => match $($reference)+ outbound.phase {
+                    SendPhase::HandingOver(handover) => $hand_over(handover, own_id, visit),
+                    SendPhase::AtHelper(link) => visit(own_id, $($reference)+ link.round),
+                    _ => {}
+                },
+                Task::Receive(inbound) => match $($reference)+ inbound.location {
+                    DocumentLocation::HandingOver(handover) => $hand_over(handover, own_id, visit),
+                    DocumentLocation::AtHelper(link) => visit(own_id, $($reference)+ link.round),
+                    DocumentLocation::Local => {}
+                },
+            }
+            if let CopyState::Sending { link, .. } | CopyState::StoredAt(link) = $($reference)+ job.copy {
+                visit(own_id, $($reference)+ link.round);
+            }
+            if let Some(link) = $($reference)+ job.former_copy {
+                visit(own_id, $($reference)+ link.round);
+            }
+            if let Some(inquiry) = $($reference)+ job.inquiry {
+                visit(own_id, $($reference)+ inquiry.round);
+            }
+        }
+    };
+}
+
+walk!(visit_rounds, visit_handover, visit_job, iter, &);
+walk!(visit_rounds_mut, visit_handover_mut, visit_job_mut, iter_mut, &mut);

@@ -1,0 +1,351 @@
+//! The helper's side of an inquiry: reserves resources for a peer under a lease. Each round has one
+//! reservation, which can be used once, so a late or duplicate document is refused.
+
+use serde::{Deserialize, Serialize};
+
+use super::StepContext;
+use super::job::{HandoverLink, OutboundState, Task};
+use super::shortest_queue::parts_for_queueing;
+use crate::ids::{JobId, ServerId};
+use crate::protocol::choice::Peers;
+use crate::protocol::interface::{About, DiagnosisReason, Findings, Outbox, Output, Timer};
+use crate::protocol::message::{Free, HandoverId, Message, Side};
+use crate::protocol::parts::{Part, Parts};
+use crate::units::Octets;
+
+/// Resources reserved for one job of a peer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(super) struct Reservation {
+    #[serde(rename = "asker")]
+    pub(super) requester: ServerId,
+    job: JobId,
+    pub(super) round: HandoverId,
+    state: ReservationState,
+}
+
+impl Reservation {
+    /// Returns whether this is an unused offer to `requester` from a round before `open_from`,
+    /// which the requester has closed.
+    pub(super) fn is_obsolete(&self, requester: ServerId, open_from: HandoverId) -> bool {
+        self.requester == requester
+            && self.round < open_from
+            && self.state == ReservationState::Offered
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+enum ReservationState {
+    /// Offered to the requester until the lease expires.
+    Offered,
+    /// The document is in transit. The driver reports when the transfer completes or fails.
+    Arriving,
+    /// The document has arrived. A reserved line is held until the job dials.
+    #[serde(rename = "Taken")]
+    Received,
+    /// A second copy is in transit. No resources were reserved for it.
+    #[serde(rename = "Copy")]
+    CopyArriving,
+}
+
+impl<O: Outbox> StepContext<'_, O> {
+    fn find_reservation(&mut self, requester: ServerId, job: JobId) -> Option<&mut Reservation> {
+        let mut reservations = self.server.reservations.iter_mut();
+        reservations
+            .find(|reservation| reservation.requester == requester && reservation.job == job)
+    }
+
+    /// Releases the resources reserved for the requester's job.
+    pub(super) fn release_reservation(&mut self, requester: ServerId, job: JobId) {
+        let is_match = |reservation: &Reservation| {
+            reservation.requester == requester && reservation.job == job
+        };
+        let Some(index) = self.server.reservations.iter().position(is_match) else { return };
+        let reservation = self.server.reservations.remove(index);
+        if reservation.state == ReservationState::Offered {
+            self.out.put(Output::Disarm(Timer::Lease { asker: requester, job }));
+        }
+        self.out.put(Output::Free { asker: requester, job });
+    }
+
+    /// Consumes the reservation for a document that has arrived. Returns whether a matching
+    /// reservation existed.
+    pub(super) fn try_use_reservation(&mut self, id: JobId, link: HandoverLink) -> bool {
+        let Some(reservation) =
+            self.find_reservation(link.peer, id).filter(|it| it.round == link.round)
+        else {
+            return false;
+        };
+        if !matches!(reservation.state, ReservationState::Offered | ReservationState::Arriving) {
+            return false;
+        }
+        if std::mem::replace(&mut reservation.state, ReservationState::Received)
+            == ReservationState::Offered
+        {
+            let timer = Timer::Lease { asker: link.peer, job: id };
+            self.out.put(Output::Disarm(timer));
+        }
+        self.release_offers_for(id);
+        true
+    }
+
+    /// Releases all other offers for a job whose document has arrived.
+    fn release_offers_for(&mut self, job: JobId) {
+        let is_offer = |reservation: &&Reservation| {
+            reservation.job == job && reservation.state == ReservationState::Offered
+        };
+        while let Some(requester) =
+            self.server.reservations.iter().find(is_offer).map(|it| it.requester)
+        {
+            self.release_reservation(requester, job);
+        }
+    }
+
+    /// Releases the offers for rounds before `open_from`, which the requester has closed. Documents
+    /// that are in transit or have arrived belong to open rounds.
+    pub(super) fn release_offers_before(&mut self, requester: ServerId, open_from: HandoverId) {
+        let is_obsolete =
+            |reservation: &&Reservation| reservation.is_obsolete(requester, open_from);
+        while let Some(job) = self.server.reservations.iter().find(is_obsolete).map(|it| it.job) {
+            self.release_reservation(requester, job);
+        }
+    }
+
+    /// Handles a peer's notice of a shortage by diagnosing and reserving the resources that its job
+    /// needs. Ignores notices that are not newer than the peer's last known round.
+    pub(super) fn on_shortage_notice(
+        &mut self,
+        requester: ServerId,
+        shortage: Part,
+        job: JobId,
+        round: HandoverId,
+        space: Octets,
+    ) {
+        if let Some(&mut reservation) = self.find_reservation(requester, job)
+            && reservation.round == round
+        {
+            // Duplicate notice.
+            return;
+        }
+        let Some(peer) = self.peer(requester).filter(|peer| peer.last_notice_round < round) else {
+            return;
+        };
+        peer.last_notice_round = round;
+        self.release_reservation(requester, job);
+        self.reclaim_from_helper(requester, shortage, job);
+        let topic = About::Trouble(shortage);
+        let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round };
+        if self.can_offer(requester, shortage, job) {
+            let parts = topic.needs().with(Part::Storage);
+            self.out.put(Output::Reserve { parts, subject, room: space });
+        } else if self.can_offer_queue_slot(requester, shortage, job) {
+            self.out.put(Output::Reserve { parts: parts_for_queueing(), subject, room: space });
+        } else {
+            let free = Free::default();
+            self.send(
+                requester,
+                Message::Answer { trouble: shortage, usable: false, job, round, free },
+            );
+        }
+    }
+
+    /// Takes a job back from a helper that reports a shortage, if the document is stored locally
+    /// and has enough copies without the helper's. The helper replies whether it has given the job
+    /// back.
+    ///
+    /// A helper that is draining, or whose fax modem has failed, must get rid of the job. If the
+    /// owner cannot take the job back, the helper becomes the owner. A server that only passed the
+    /// job on always takes it back, because the owner maintains the copies.
+    fn reclaim_from_helper(&mut self, helper: ServerId, shortage: Part, id: JobId) {
+        let lacks_copy = self.is_mirroring() && self.live_mirror(id).is_none();
+        let Some(job) = self.job(id) else { return };
+        let link = job.confirmed_helper().filter(|link| link.peer == helper);
+        let (Some(link), Task::Send(OutboundState { stored, .. })) = (link, &job.task) else {
+            return;
+        };
+        let must_move = shortage == Part::Unit;
+        if *stored && !lacks_copy || must_move && !job.is_owner {
+            self.send_void(id, link, Side::Giver);
+        } else if must_move && job.is_movable() {
+            self.request_adoption(id, link);
+        }
+    }
+
+    /// Returns whether this server may make an offer, provided that its parts are usable. Local
+    /// jobs queued for a line take precedence, except over a request for disk space.
+    fn can_offer(&mut self, requester: ServerId, shortage: Part, job: JobId) -> bool {
+        let has_queued_jobs = shortage != Part::Storage && !self.server.waiting_for_line.is_empty();
+        !has_queued_jobs && self.can_help_with(requester, shortage, job)
+    }
+
+    /// Like [`Self::can_offer`], but ignores the local line queue. A server that already has the
+    /// job may help only as the requester's mirror, and not with a shortage of disk space.
+    pub(super) fn can_help_with(
+        &mut self,
+        requester: ServerId,
+        shortage: Part,
+        job: JobId,
+    ) -> bool {
+        !self.server.draining
+            && self.job(job).is_none_or(|job| {
+                let is_mirror = job.replica_of.is_some_and(|link| link.peer == requester);
+                job.is_only_mirror() && is_mirror && shortage != Part::Storage
+            })
+    }
+
+    /// Handles a peer's request for a line (**n** of embodiment 4), over which to transfer a
+    /// document that has a reservation here.
+    pub(super) fn on_line_request(&mut self, requester: ServerId, job: JobId, round: HandoverId) {
+        let is_reserved = self
+            .find_reservation(requester, job)
+            .is_some_and(|reservation| reservation.round == round);
+        if is_reserved {
+            let topic = About::LineUse;
+            let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round };
+            self.out.put(Output::Reserve { parts: topic.needs(), subject, room: Octets::ZERO });
+        } else {
+            self.send(requester, Message::LineUseAnswer { usable: false, job, round });
+        }
+    }
+
+    /// Answers a peer after the parts that it needs have been diagnosed, and reserved if all are
+    /// usable.
+    pub(super) fn on_reservation_diagnosed(
+        &mut self,
+        requester: ServerId,
+        topic: About,
+        job: JobId,
+        round: HandoverId,
+        findings: Findings,
+    ) {
+        let mut usable = findings.unusable.is_empty();
+        match topic {
+            About::LineUse => {
+                let is_reserved =
+                    self.find_reservation(requester, job).is_some_and(|it| it.round == round);
+                if usable && !is_reserved {
+                    self.out.put(Output::Free { asker: requester, job });
+                }
+                let usable = usable && is_reserved;
+                self.send(requester, Message::LineUseAnswer { usable, job, round });
+            }
+            About::Trouble(shortage) => {
+                let has_queue_slot = self.can_offer_queue_slot(requester, shortage, job);
+                if has_queue_slot && findings.unusable == Parts::of(&[Part::Line]) {
+                    // Offer a queue slot instead. Disk space is allocated when the document
+                    // arrives.
+                    let subject =
+                        DiagnosisReason::Peer { asker: requester, about: topic, job, round };
+                    let (parts, space) = (parts_for_queueing(), Octets::ZERO);
+                    return self.out.put(Output::Reserve { parts, subject, room: space });
+                }
+                let is_slot_offer = has_queue_slot && findings.free.lines == 0;
+                if usable && !is_slot_offer && !self.can_offer(requester, shortage, job) {
+                    self.out.put(Output::Free { asker: requester, job });
+                    usable = false;
+                }
+                if usable {
+                    let state = ReservationState::Offered;
+                    let reservation = Reservation { requester, job, round, state };
+                    match self.find_reservation(requester, job) {
+                        // A notice from a later round has overtaken this one, and its document
+                        // already uses the resources reserved for that round.
+                        Some(later) if later.round > round => {
+                            if later.state != ReservationState::Offered {
+                                self.out.put(Output::Free { asker: requester, job });
+                            }
+                            return;
+                        }
+                        Some(earlier) => *earlier = reservation,
+                        None => self.server.reservations.push(reservation),
+                    }
+                    let timer = Timer::Lease { asker: requester, job };
+                    self.out.put(Output::Arm { timer, span: self.settings.lease });
+                }
+                let free = self.advertised_resources(&findings, shortage);
+                self.send(
+                    requester,
+                    Message::Answer { trouble: shortage, usable, job, round, free },
+                );
+            }
+        }
+    }
+
+    pub(super) fn on_lease_expired(&mut self, requester: ServerId, job: JobId) {
+        let is_match = |reservation: &Reservation| {
+            reservation.requester == requester && reservation.job == job
+        };
+        self.server.reservations.retain(|reservation| !is_match(reservation));
+        self.out.put(Output::Free { asker: requester, job });
+    }
+
+    /// Handles the start of a transfer from a peer.
+    pub(super) fn on_incoming_transfer_started(
+        &mut self,
+        requester: ServerId,
+        job: JobId,
+        round: HandoverId,
+    ) {
+        if let Some(reservation) = self.find_reservation(requester, job)
+            && (reservation.round, reservation.state) == (round, ReservationState::Offered)
+        {
+            reservation.state = ReservationState::Arriving;
+            self.out.put(Output::Disarm(Timer::Lease { asker: requester, job }));
+        } else if self.find_reservation(requester, job).is_none()
+            && self.peer(requester).is_some_and(|peer| peer.last_copy_round < round)
+        {
+            self.server.reservations.push(Reservation {
+                requester,
+                job,
+                round,
+                state: ReservationState::CopyArriving,
+            });
+        }
+    }
+
+    /// Returns the peers that are sending a second copy of `job`.
+    pub(super) fn incoming_copy_senders(&self, job: JobId) -> Peers {
+        let is_copy = |reservation: &&Reservation| {
+            reservation.job == job && reservation.state == ReservationState::CopyArriving
+        };
+        self.server
+            .reservations
+            .iter()
+            .filter(is_copy)
+            .map(|reservation| reservation.requester)
+            .collect()
+    }
+
+    /// Releases the reservation of a transfer from `requester` that has completed or failed.
+    /// Returns whether such a transfer was in progress.
+    pub(super) fn end_incoming_transfer(
+        &mut self,
+        requester: ServerId,
+        job: JobId,
+        round: HandoverId,
+    ) -> bool {
+        let was_in_transit = self.find_reservation(requester, job).is_some_and(|reservation| {
+            reservation.round == round
+                && matches!(
+                    reservation.state,
+                    ReservationState::Arriving | ReservationState::CopyArriving
+                )
+        });
+        if was_in_transit {
+            self.release_reservation(requester, job);
+        }
+        was_in_transit
+    }
+
+    /// Returns whether the document of this handover is in transit. If its transfer has not
+    /// started, releases the reservation, so that the document is refused should it arrive later.
+    pub(super) fn check_in_transit(&mut self, id: JobId, link: HandoverLink) -> bool {
+        let Some(&mut reservation) = self.find_reservation(link.peer, id) else { return false };
+        if reservation.round != link.round || reservation.state == ReservationState::Received {
+            return false;
+        }
+        if reservation.state == ReservationState::Offered {
+            self.release_reservation(link.peer, id);
+        }
+        matches!(reservation.state, ReservationState::Arriving | ReservationState::CopyArriving)
+    }
+}

@@ -1,0 +1,170 @@
+//! Computes the delay of a job's retry timer. When that timer fires, the server repeats the request
+//! or attempt that the job is waiting for. The timer is updated after each step, so every wait has
+//! a timeout.
+
+use super::Settings;
+use super::job::{
+    CopyState, DocumentLocation, Handover, InboundState, Job, OutboundState, PageState,
+    ReceptionState, RetrievalState, SendPhase, Task,
+};
+use crate::ids::ServerId;
+use crate::protocol::interface::Way;
+use crate::protocol::options::Delivery;
+use crate::protocol::parts::Part;
+use crate::units::Span;
+
+/// The server state that a job's retry delay depends on.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+#[derive(Clone, Copy)]
+pub(super) struct RetryContext {
+    /// The server is draining, and the job has to move to a peer.
+    pub(super) should_evacuate: bool,
+    /// The peers are asked again while the job is queued for a line.
+    pub(super) asks_while_queued: bool,
+    /// The job needs a new mirror or a new owner.
+    pub(super) needs_repair: bool,
+    /// The job's mirror is polled periodically.
+    pub(super) polls_mirror: bool,
+}
+
+impl Job {
+    /// Returns the delay until the next retry, or `None` if the driver or another timer will end
+    /// the wait.
+    pub(super) fn retry_delay(
+        &self,
+        settings: &Settings,
+        RetryContext { should_evacuate, asks_while_queued, needs_repair, polls_mirror }: RetryContext,
+        is_dead: impl Fn(ServerId) -> bool,
+    ) -> Option<Span> {
+        if self.suspended {
+            let dead_mirror = self.copy_link().filter(|link| self.is_owner && is_dead(link.peer));
+            let awaits_dead_mirror =
+                dead_mirror.is_some() && settings.delivery == Delivery::AtMostOnce;
+            return Some(if awaits_dead_mirror {
+                settings.give_up_after
+            } else {
+                settings.confirm_after
+            });
+        }
+        if self.is_only_mirror() {
+            return Some(settings.check_after);
+        }
+        let copy_delay = match self.copy {
+            CopyState::Sending { .. } => Some(settings.confirm_after),
+            CopyState::Needed(_) => Some(settings.ask_again_after),
+            _ if needs_repair => Some(settings.confirm_after),
+            _ => polls_mirror.then_some(settings.check_after),
+        };
+        let task_delay = match &self.task {
+            Task::Send(_)
+                if should_evacuate
+                    && self.is_awaiting_send_time()
+                    && (asks_while_queued || !self.is_owner) =>
+            {
+                Some(settings.ask_again_after)
+            }
+            // The fax has been offered back. Delay the redial, because the fax cannot be withdrawn
+            // during a call.
+            Task::Send(OutboundState { phase: SendPhase::WaitingFor(Part::Unit), .. })
+                if should_evacuate && self.delegator.is_some() =>
+            {
+                Some(settings.confirm_after)
+            }
+            Task::Send(outbound) => {
+                outbound_retry_delay(outbound, settings, asks_while_queued, is_dead)
+            }
+            Task::Receive(inbound) => self.inbound_retry_delay(inbound, settings, should_evacuate),
+        };
+        let poll_delay = self.delegator.or(self.replica_of).map(|_| settings.check_after);
+        [copy_delay, task_delay].into_iter().flatten().min().or(poll_delay)
+    }
+
+    fn inbound_retry_delay(
+        &self,
+        inbound: &InboundState,
+        settings: &Settings,
+        should_evacuate: bool,
+    ) -> Option<Span> {
+        let can_evacuate = should_evacuate && !self.is_only_mirror() && self.is_parked_locally();
+        match (inbound.reception, inbound.location, inbound.retrieval) {
+            (ReceptionState::Dropped, ..) => Some(settings.keep_pages),
+            // A PSTN transfer needs no timeout, nor does an inbound call that is still delivering
+            // pages.
+            (
+                _,
+                DocumentLocation::HandingOver(Handover {
+                    transferred: false,
+                    medium: Way::Pstn,
+                    ..
+                }),
+                _,
+            )
+            | (
+                ReceptionState::InProgress | ReceptionState::LastPage,
+                DocumentLocation::HandingOver(_),
+                _,
+            ) => None,
+            (_, DocumentLocation::HandingOver(_), _) | (_, _, RetrievalState::Done) => {
+                Some(settings.confirm_after)
+            }
+            (_, DocumentLocation::Local, _)
+                if inbound.page == PageState::Pending && !self.is_asking_peers() =>
+            {
+                Some(settings.confirm_after)
+            }
+            (_, _, RetrievalState::WaitingForImaging) => Some(settings.ask_again_after),
+            (_, _, RetrievalState::NotRequested | RetrievalState::Unconfirmed) if can_evacuate => {
+                Some(settings.ask_again_after)
+            }
+            (ReceptionState::Complete, ..)
+                if self.is_owner && !inbound.notified && !self.is_asking_peers() =>
+            {
+                Some(settings.confirm_after)
+            }
+            // The terminal may have retrieved the image from a server that took the job over. Also,
+            // an image takes a long time on a congested LAN.
+            (ReceptionState::Complete, _, RetrievalState::NotRequested) if self.is_owner => {
+                Some(settings.check_after)
+            }
+            (_, DocumentLocation::AtHelper(_), _)
+            | (
+                _,
+                _,
+                RetrievalState::Requested | RetrievalState::Sent | RetrievalState::Unconfirmed,
+            ) => Some(settings.check_after),
+            _ => None,
+        }
+    }
+}
+
+fn outbound_retry_delay(
+    outbound: &OutboundState,
+    settings: &Settings,
+    asks_while_queued: bool,
+    is_dead: impl Fn(ServerId) -> bool,
+) -> Option<Span> {
+    match outbound.phase {
+        SendPhase::WaitingFor(Part::Unit) => Some(Span::ZERO),
+        // The driver reports each line that becomes idle.
+        SendPhase::WaitingFor(Part::Line) if !asks_while_queued => None,
+        SendPhase::WaitingFor(Part::Line) => {
+            Some(settings.ask_again_after * u64::from(1 + outbound.skipped_rounds))
+        }
+        SendPhase::HandingOver(Handover { transferred: false, medium: Way::Pstn, .. }) => None,
+        SendPhase::HandingOver(Handover { link, .. }) | SendPhase::AtHelper(link)
+            if is_dead(link.peer) && should_await_dead_helper(outbound, settings) =>
+        {
+            Some(settings.give_up_after)
+        }
+        SendPhase::HandingOver(_) | SendPhase::Ended(_) => Some(settings.confirm_after),
+        SendPhase::AtHelper(_) => Some(settings.check_after),
+        SendPhase::WaitingFor(_) => Some(settings.ask_again_after),
+        _ => None,
+    }
+}
+
+/// Returns whether to wait for a dead helper to restart and report, instead of sending the fax
+/// again.
+pub(super) fn should_await_dead_helper(outbound: &OutboundState, settings: &Settings) -> bool {
+    settings.delivery == Delivery::AtMostOnce || !outbound.stored
+}

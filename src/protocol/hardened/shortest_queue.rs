@@ -1,0 +1,120 @@
+//! Decides where a fax queues when no server has an idle line: at its own server, or at the server
+//! with the shortest queue.
+//!
+//! A peer that lacks only an idle line offers a slot in its queue. Such an offer reports zero lines
+//! and the number of free slots. A fax joins one queue and stays there, unless a line becomes idle
+//! elsewhere.
+
+use super::job::{HelpOffer, InquiryStage, Job, SendPhase};
+use super::{Server, StepContext};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::interface::{Findings, Outbox};
+use crate::protocol::message::Free;
+use crate::protocol::options::WaitsAt;
+use crate::protocol::parts::{Part, Parts};
+use crate::protocol::policy::Need;
+
+/// Returns the parts that a peer needs in order to queue a fax for a line.
+pub(super) fn parts_for_queueing() -> Parts {
+    Parts::of(&[Part::Storage, Part::Unit])
+}
+
+impl HelpOffer {
+    /// Returns whether this offers a queue slot rather than an idle line.
+    const fn is_queue_slot(&self) -> bool {
+        self.free.places > 0
+    }
+}
+
+impl Server {
+    /// Returns how many more faxes may queue for a line here.
+    fn free_queue_slots(&self) -> u32 {
+        let waiting = self.waiting_for_line.len() as u32;
+        self.setup.waiting_room.map_or(u32::MAX, |capacity| capacity.saturating_sub(waiting))
+    }
+}
+
+impl<O: Outbox> StepContext<'_, O> {
+    /// Returns whether faxes may join the queues of peers.
+    pub(super) fn is_shortest_queue_enabled(&self) -> bool {
+        self.settings.waits_at == WaitsAt::ShortestQueue
+    }
+
+    /// Returns whether the requester's job may join the local queue, if all it lacks is a line.
+    pub(super) fn can_offer_queue_slot(
+        &mut self,
+        requester: ServerId,
+        shortage: Part,
+        job: JobId,
+    ) -> bool {
+        shortage == Part::Line
+            && self.is_shortest_queue_enabled()
+            && self.server.free_queue_slots() > 0
+            && self.can_help_with(requester, shortage, job)
+    }
+
+    /// Returns the free resources to report in an answer. An offer of a queue slot includes the
+    /// queue length.
+    pub(super) fn advertised_resources(&self, findings: &Findings, shortage: Part) -> Free {
+        let waiting = self.server.waiting_for_line.len();
+        let free = self.settings.choose.told(findings.free, waiting);
+        if shortage == Part::Line && free.lines == 0 && self.is_shortest_queue_enabled() {
+            Free { places: self.server.free_queue_slots(), waiting: waiting as u32, ..free }
+        } else {
+            free
+        }
+    }
+
+    /// Records the local resources diagnosed before the inquiry. A peer's queue has to be better
+    /// than these.
+    pub(super) fn record_local_resources(&mut self, id: JobId, findings: &Findings) {
+        if self.is_shortest_queue_enabled()
+            && let Some(inquiry) = self.inquiry(id)
+            && inquiry.stage == InquiryStage::CollectingOffers
+        {
+            inquiry.local_free = findings.free;
+        }
+    }
+
+    /// Filters the job's offers, preferring idle lines to queue slots. If all offers are queue
+    /// slots, keeps the best one, provided that it beats the local queue and the fax has not joined
+    /// a queue yet.
+    pub(super) fn filter_queue_offers(&mut self, id: JobId) {
+        let Server { jobs, selection_state, setup, waiting_for_line, .. } = &mut *self.server;
+        let Some(job) = jobs.get_mut(id) else { return };
+        let has_joined = job.has_joined_queue();
+        let need = Need { trouble: Part::Line, size: job.size };
+        let Some(inquiry) = &mut job.inquiry else { return };
+        if !inquiry.offers.iter().any(HelpOffer::is_queue_slot) {
+            return;
+        }
+        if has_joined || !inquiry.offers.iter().all(HelpOffer::is_queue_slot) {
+            return inquiry.offers.retain(|offer| !offer.is_queue_slot());
+        }
+        let local_free = Free { waiting: waiting_for_line.len() as u32, ..inquiry.local_free };
+        let offer_key = |offer: &HelpOffer| (offer.confirmed_helper, offer.free);
+        let strategy = self.settings.choose;
+        selection_state.arrange_places(
+            strategy,
+            setup,
+            need,
+            &mut inquiry.offers,
+            offer_key,
+            local_free,
+            self.out,
+        );
+        inquiry.offers.truncate(1);
+    }
+}
+
+impl Job {
+    /// Returns whether the job is or was queued for a line, here or at a peer.
+    pub(super) fn has_joined_queue(&mut self) -> bool {
+        let is_delegated = self.delegator.is_some();
+        self.as_outbound().is_some_and(|outbound| {
+            is_delegated
+                || outbound.has_queued
+                || matches!(outbound.phase, SendPhase::WaitingFor(Part::Line))
+        })
+    }
+}

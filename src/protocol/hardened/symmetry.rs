@@ -1,0 +1,59 @@
+//! Renames server IDs throughout a server's state, for symmetry reduction in the exhaustive search.
+//! The protocol itself does not use this module.
+
+use std::sync::Arc;
+
+use super::Server;
+use super::job::{CopyState, DocumentLocation, InquiryStage, Job, SendPhase, Task};
+use crate::ids::ServerId;
+
+impl Server {
+    /// Applies `map_id` to every server ID in the state, and takes the setup from `other`.
+    pub(super) fn rename_servers(&mut self, other: &Self, map_id: &impl Fn(ServerId) -> ServerId) {
+        let rename = |id: &mut ServerId| *id = map_id(*id);
+        self.setup = Arc::clone(&other.setup);
+        self.jobs.iter_mut().for_each(|job| rename_in_job(job, &rename));
+        self.peers.iter_mut().for_each(|peer| rename(&mut peer.id));
+        self.peers.sort_unstable_by_key(|peer| peer.id);
+        self.reservations.iter_mut().for_each(|reservation| rename(&mut reservation.requester));
+        for notice in &mut self.takeover_notices {
+            rename(&mut notice.former_owner);
+            rename(&mut notice.term.server);
+        }
+    }
+}
+
+fn rename_in_job(job: &mut Job, rename: &impl Fn(&mut ServerId)) {
+    rename(&mut job.term.server);
+    job.claimed_from.iter_mut().for_each(rename);
+    let helper_link = match &mut job.task {
+        Task::Send(outbound) => match &mut outbound.phase {
+            SendPhase::HandingOver(handover) => Some(&mut handover.link),
+            SendPhase::AtHelper(link) => Some(link),
+            _ => None,
+        },
+        Task::Receive(inbound) => match &mut inbound.location {
+            DocumentLocation::HandingOver(handover) => Some(&mut handover.link),
+            DocumentLocation::AtHelper(link) => Some(link),
+            DocumentLocation::Local => None,
+        },
+    };
+    let copy_link = match &mut job.copy {
+        CopyState::Sending { link, .. } | CopyState::StoredAt(link) => Some(link),
+        CopyState::None | CopyState::Needed(_) => None,
+    };
+    let former_copy_link = job.former_copy.as_mut();
+    let links =
+        [job.delegator.as_mut(), job.replica_of.as_mut(), helper_link, copy_link, former_copy_link];
+    links.into_iter().flatten().for_each(|link| rename(&mut link.peer));
+    if let Some(inquiry) = &mut job.inquiry {
+        if let InquiryStage::RequestingLine(peer) = &mut inquiry.stage {
+            rename(peer);
+        }
+        for peers in [&mut inquiry.late, &mut inquiry.awaited] {
+            peers.iter_mut().for_each(rename);
+            peers.sort_unstable();
+        }
+        inquiry.offers.iter_mut().for_each(|offer| rename(&mut offer.confirmed_helper));
+    }
+}

@@ -1,0 +1,635 @@
+//! Feeds scripted inputs to one server and checks its outputs. Each test covers a case that the
+//! patent leaves unspecified.
+
+mod copies;
+mod peers;
+mod results;
+
+use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::protocol::*;
+use crate::units::{Octets, Span};
+
+const JOB: JobId = JobId(1);
+const TERMINAL: TerminalId = TerminalId(0);
+const TERMINAL_NODE: Node = Node::Terminal(TERMINAL);
+const FAX: FacsimileId = FacsimileId(0);
+const PEER_1: ServerId = ServerId(1);
+const HEADER: Header = Header { round: 1, ..Header::of_client(TERMINAL) };
+const ONE_IDLE_LINE: Free = Free {
+    memory: Octets::ZERO,
+    memory_in_all: Octets::ZERO,
+    lines: 1,
+    lines_in_all: 1,
+    places: 0,
+    waiting: 0,
+};
+const ALL_USABLE: Findings =
+    Findings { unusable: Parts::NONE, fits: true, free: ONE_IDLE_LINE, size: Octets::ZERO };
+
+struct TestServer {
+    server: Server,
+    rules: Rules,
+}
+
+impl TestServer {
+    /// Creates server 0, with servers 1 and 2 as peers.
+    fn new(settings: HardenedSettings) -> Self {
+        let rules = Rules::Hardened(settings);
+        let peers = vec![ServerId(1), ServerId(2)];
+        let (near, waiting_room) = (Vec::new(), None);
+        let (proxy, call_cost) = (None, Span::ZERO);
+        let setup = Setup {
+            id: ServerId(0),
+            peers,
+            near,
+            proxy,
+            call_cost,
+            waiting_room,
+            retries: Retries { dials: 2, tries: 2, ..Retries::default() },
+        };
+        let mut node = Self { server: Server::new(setup, &rules), rules };
+        node.step(Input::Restarted);
+        node
+    }
+
+    fn with_copies(copies: u32, delivery: Delivery) -> Self {
+        Self::new(HardenedSettings { copies, delivery, ..HardenedSettings::default() })
+    }
+
+    fn step(&mut self, input: Input) -> Vec<Output> {
+        let mut outputs = Vec::new();
+        self.server.step(&self.rules, input, &mut outputs);
+        outputs
+    }
+
+    fn receive(&mut self, from: u32, message: Message) -> Vec<Output> {
+        self.step(Input::Received { from: Node::Server(ServerId(from)), message })
+    }
+
+    fn submit(&mut self) -> Vec<Output> {
+        let header = Header::of_client(TERMINAL);
+        let message = Message::Image { job: JOB, request: Request::Send(FAX), header };
+        self.step(Input::Received { from: TERMINAL_NODE, message })
+    }
+
+    fn finish_diagnosis(&mut self, unusable: &[Part]) -> Vec<Output> {
+        let findings = Findings { unusable: Parts::of(unusable), ..ALL_USABLE };
+        self.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings })
+    }
+
+    /// Delivers both peers' answers to the notice of a line shortage. Returns the outputs of the
+    /// second answer.
+    fn receive_answers(&mut self, first_offers: bool, second_offers: bool) -> Vec<Output> {
+        let answer = |usable| Message::Answer {
+            trouble: Part::Line,
+            usable,
+            job: JOB,
+            round: 1,
+            free: ONE_IDLE_LINE,
+        };
+        self.receive(1, answer(first_offers));
+        self.receive(2, answer(second_offers))
+    }
+
+    /// Submits a job while no line is idle, and hands it over to server 1, which confirms it.
+    fn hand_over(&mut self) {
+        self.submit();
+        self.finish_diagnosis(&[Part::Line]);
+        self.receive_answers(true, true);
+        self.step(Input::Coded(JOB));
+        self.step(Input::TransferEnded {
+            peer: PEER_1,
+            job: JOB,
+            round: 1,
+            side: Side::Giver,
+            whole: true,
+        });
+        self.receive(1, Message::ReceptionComplete { job: JOB, round: 1 });
+    }
+
+    /// Makes the failure detector declare server 1 dead.
+    fn kill_peer_1(&mut self) -> Vec<Output> {
+        self.step(Input::Elapsed(Timer::Silence(PEER_1)));
+        self.step(Input::PeerCalled { peer: PEER_1, end: CallEnd::Broken })
+    }
+
+    /// Makes server 1 request help with its job, so that a line is reserved for it.
+    fn reserve_line(&mut self, round: HandoverId) -> Vec<Output> {
+        let (shortage, job, space) = (Part::Line, JOB, Octets::ZERO);
+        self.receive(1, Message::Notice { trouble: shortage, job, round, room: space });
+        let about = About::Trouble(shortage);
+        let subject = DiagnosisReason::Peer { asker: PEER_1, about, job, round };
+        self.step(Input::Diagnosed { subject, findings: ALL_USABLE })
+    }
+}
+
+/// Returns the letters of the sent messages, in order; see `docs/protocols.md`.
+fn sent_letters(outputs: &[Output]) -> String {
+    let letter = |output: &Output| match output {
+        Output::Send { message, .. } => Some(message.letter()),
+        _ => None,
+    };
+    outputs.iter().filter_map(letter).collect()
+}
+
+fn is_armed(outputs: &[Output], timer: Timer) -> bool {
+    outputs
+        .iter()
+        .any(|output| matches!(output, Output::Arm { timer: armed, .. } if *armed == timer))
+}
+
+/// Builds a takeover notice (**z**) that names `server` as the owner in term `number`.
+fn takeover_notice(server: u32, number: u32) -> Message {
+    Message::Adopted { job: JOB, term: Term { number, server: ServerId(server) } }
+}
+
+const ENCODED_FAX: Message = Message::CodedData { job: JOB, to: FAX, header: HEADER };
+
+#[test]
+fn document_is_accepted_once_and_only_with_reservation() {
+    let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+    assert_eq!(sent_letters(&node.receive(1, ENCODED_FAX)), "x", "no reservation exists");
+    assert_eq!(sent_letters(&node.reserve_line(1)), "j");
+    let outputs = node.receive(1, ENCODED_FAX);
+    assert_eq!(sent_letters(&outputs), "d");
+    assert!(outputs.contains(&Output::Dial { job: JOB, to: FAX }));
+    assert_eq!(node.receive(1, ENCODED_FAX).len(), 1, "a duplicate is only confirmed again");
+    node.step(Input::CallEnded { job: JOB, end: CallEnd::Complete });
+    node.receive(1, Message::Acknowledged { job: JOB, round: 1 });
+    assert_eq!(
+        sent_letters(&node.receive(1, ENCODED_FAX)),
+        "x",
+        "a duplicate after the job has ended is refused"
+    );
+    let (shortage, space) = (Part::Line, Octets::ZERO);
+    let late_outputs =
+        node.receive(1, Message::Notice { trouble: shortage, job: JOB, round: 1, room: space });
+    assert_eq!(late_outputs, [], "a stale notice is ignored");
+}
+
+#[test]
+fn reservation_is_released_when_lease_expires() {
+    let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+    let lease = Timer::Lease { asker: PEER_1, job: JOB };
+    assert!(is_armed(&node.reserve_line(1), lease));
+    assert_eq!(node.step(Input::Elapsed(lease)), [Output::Free { asker: PEER_1, job: JOB }]);
+    assert_eq!(sent_letters(&node.receive(1, ENCODED_FAX)), "x");
+    assert_eq!(node.server.view(), View::default());
+}
+
+/// Otherwise two servers that both reserve space for a third server's document run short of space,
+/// and pass the document back and forth.
+#[test]
+fn arriving_document_releases_other_reservations_for_its_job() {
+    let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+    node.reserve_line(1);
+    let (requester, shortage, job, round, space) = (ServerId(2), Part::Line, JOB, 1, Octets::ZERO);
+    node.receive(2, Message::Notice { trouble: shortage, job, round, room: space });
+    let subject =
+        DiagnosisReason::Peer { asker: requester, about: About::Trouble(shortage), job, round };
+    node.step(Input::Diagnosed { subject, findings: ALL_USABLE });
+    assert!(node.receive(1, ENCODED_FAX).contains(&Output::Free { asker: requester, job }));
+}
+
+#[test]
+fn refusal_tries_next_offer_then_starts_new_round() {
+    let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+    node.submit();
+    node.finish_diagnosis(&[Part::Line]);
+    node.receive_answers(true, true);
+    node.step(Input::Coded(JOB));
+    let void = Message::Void { job: JOB, round: 1, side: Side::Taker };
+    assert_eq!(sent_letters(&node.receive(1, void)), "k", "the fax goes to server 2");
+    let outputs = node.receive(2, void);
+    assert!(outputs.contains(&Output::Dial { job: JOB, to: FAX }), "the server dials locally");
+    let queued = node.step(Input::CallEnded { job: JOB, end: CallEnd::NotDialled });
+    assert!(is_armed(&queued, Timer::Retry(JOB)), "a queued job has a retry timer");
+    node.step(Input::Elapsed(Timer::Retry(JOB)));
+    assert_eq!(sent_letters(&node.finish_diagnosis(&[Part::Line])), "ii");
+}
+
+#[test]
+fn late_offer_is_used() {
+    let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+    node.submit();
+    node.finish_diagnosis(&[Part::Line]);
+    let outputs = node.step(Input::Elapsed(Timer::Answers(JOB)));
+    assert!(outputs.contains(&Output::Unhelped(JOB)));
+    node.step(Input::Coded(JOB));
+    node.step(Input::CallEnded { job: JOB, end: CallEnd::NotDialled });
+    assert_eq!(
+        sent_letters(&node.receive_answers(true, false)),
+        "",
+        "the first offer was already used"
+    );
+    assert_eq!(node.server.view().waiting_for_line, 0, "the job went to server 1");
+}
+
+#[test]
+fn at_least_once_resends_job_of_dead_helper() {
+    let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+    node.hand_over();
+    let outputs = node.kill_peer_1();
+    assert!(outputs.contains(&Output::InDoubt(JOB)));
+    assert!(outputs.iter().any(|output| matches!(output, Output::Diagnose { .. })));
+    // The helper restarts, and is told not to send the fax again.
+    let side = Side::Taker;
+    let outputs = node.receive(1, Message::StatusRequest { job: JOB, round: 1, side });
+    assert_eq!(sent_letters(&outputs), "x");
+}
+
+#[test]
+fn at_most_once_abandons_job_of_dead_helper() {
+    let mut node = TestServer::with_copies(1, Delivery::AtMostOnce);
+    node.hand_over();
+    let outputs = node.kill_peer_1();
+    assert!(outputs.contains(&Output::InDoubt(JOB)));
+    let outputs = node.step(Input::Elapsed(Timer::Retry(JOB)));
+    let message = Message::Result { job: JOB, round: 0, result: CallResult::Unknown };
+    assert!(outputs.contains(&Output::Send { to: TERMINAL_NODE, message, way: Way::Lan }));
+}
+
+#[test]
+fn restarted_helper_requests_status_before_resuming() {
+    let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+    node.reserve_line(1);
+    node.receive(1, ENCODED_FAX);
+    let outputs = node.step(Input::Restarted);
+    assert_eq!(sent_letters(&outputs), "ttr", "two heartbeats and a status request");
+    assert!(!outputs.iter().any(|output| matches!(output, Output::Dial { .. })));
+    let void = Message::Void { job: JOB, round: 1, side: Side::Giver };
+    let outputs = node.receive(1, void);
+    assert!(outputs.contains(&Output::Discard(JOB)), "the withdrawn job is discarded");
+}
+
+#[test]
+fn job_is_accepted_after_mirror_confirms() {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    let outputs = node.submit();
+    assert_eq!(sent_letters(&outputs), "a", "a copy goes to server 1");
+    assert!(!outputs.contains(&Output::Accept(JOB)));
+    let void = Message::Void { job: JOB, round: 1, side: Side::Taker };
+    assert_eq!(sent_letters(&node.receive(1, void)), "a", "a copy goes to server 2");
+    let outputs = node.receive(2, Message::ReceptionComplete { job: JOB, round: 2 });
+    assert!(outputs.contains(&Output::Accept(JOB)));
+}
+
+#[test]
+fn mirror_takes_over_and_notifies_restarted_owner() {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    let header = Header { purpose: Purpose::Mirror, ..HEADER };
+    let copy = Message::Image { job: JOB, request: Request::Send(FAX), header };
+    assert_eq!(sent_letters(&node.receive(1, copy)), "d");
+    let outputs = node.kill_peer_1();
+    assert!(outputs.contains(&Output::TakenOver(JOB)));
+    assert_eq!(sent_letters(&outputs), "au", "a new second copy and a claim");
+    let side = Side::Taker;
+    let outputs = node.receive(2, Message::Void { job: JOB, round: 2, side });
+    assert!(outputs.contains(&Output::InDoubt(JOB)));
+    let after_heartbeat = node.receive(1, Message::Heartbeat { open_from: 0 });
+    assert_eq!(sent_letters(&after_heartbeat), "", "no notice until a new second copy exists");
+    assert_eq!(
+        sent_letters(&node.receive(2, Message::ReceptionComplete { job: JOB, round: 1 })),
+        "z"
+    );
+    let status = Message::StatusRequest { job: JOB, round: 1, side: Side::Giver };
+    assert_eq!(sent_letters(&node.receive(1, status)), "z");
+}
+
+#[test]
+fn confirmed_pages_are_kept_for_redial() {
+    let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+    let ring = Input::Ringing { job: JOB, terminal: TERMINAL };
+    assert_eq!(node.step(ring), [Output::Answer(JOB)]);
+    node.step(Input::Page { job: JOB, last: false });
+    assert!(node.finish_diagnosis(&[]).contains(&Output::Store { job: JOB, confirm: true }));
+    let outputs = node.step(Input::CallEnded { job: JOB, end: CallEnd::Broken });
+    assert!(is_armed(&outputs, Timer::Retry(JOB)), "kept pages have a timeout");
+    assert!(!outputs.contains(&Output::Discard(JOB)));
+    assert!(node.step(ring).contains(&Output::Answer(JOB)));
+}
+
+#[test]
+fn draining_server_refuses_work_and_evacuates_jobs() {
+    let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+    node.submit();
+    let outputs = node.step(Input::Drain(true));
+    assert_eq!(sent_letters(&outputs), "nn");
+    assert_eq!(node.step(Input::Ringing { job: JobId(9), terminal: TERMINAL }).len(), 1);
+    let (shortage, job, space) = (Part::Line, JobId(8), Octets::ZERO);
+    let answer = node.receive(2, Message::Notice { trouble: shortage, job, round: 1, room: space });
+    assert_eq!(sent_letters(&answer), "i");
+}
+
+#[test]
+fn late_offer_from_previously_asked_peer_is_used() {
+    let choose = Choose::Threshold(2);
+    let mut node = TestServer::new(HardenedSettings { choose, ..HardenedSettings::default() });
+    node.submit();
+    assert_eq!(sent_letters(&node.finish_diagnosis(&[Part::Line])), "i");
+    assert_eq!(sent_letters(&node.step(Input::Elapsed(Timer::Answers(JOB)))), "i");
+    let answer = |usable| Message::Answer {
+        trouble: Part::Line,
+        usable,
+        job: JOB,
+        round: 1,
+        free: ONE_IDLE_LINE,
+    };
+    assert!(node.receive(1, answer(true)).is_empty(), "server 2 has not answered yet");
+    node.receive(2, answer(false));
+    assert!(
+        sent_letters(&node.step(Input::Coded(JOB))).contains('k'),
+        "the offer of server 1 is used"
+    );
+}
+
+/// Returns a server whose job has server 1 as its mirror and server 2 as its helper.
+fn server_with_mirror_and_helper() -> TestServer {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    let helper = ServerId(2);
+    node.submit();
+    node.receive(1, Message::ReceptionComplete { job: JOB, round: 1 });
+    node.finish_diagnosis(&[Part::Line]);
+    for (from, usable) in [(1, false), (2, true)] {
+        let (shortage, job, round, free) = (Part::Line, JOB, 2, ONE_IDLE_LINE);
+        node.receive(from, Message::Answer { trouble: shortage, usable, job, round, free });
+    }
+    assert_eq!(sent_letters(&node.step(Input::Coded(JOB))), "k");
+    let (side, is_complete) = (Side::Giver, true);
+    node.step(Input::TransferEnded { peer: helper, job: JOB, round: 2, side, whole: is_complete });
+    node.receive(2, Message::ReceptionComplete { job: JOB, round: 2 });
+    node
+}
+
+#[test]
+fn owner_consults_mirror_when_helper_has_dropped_job() {
+    let void = Message::Void { job: JOB, round: 2, side: Side::Taker };
+    let mut node = server_with_mirror_and_helper();
+    let after_void = node.receive(2, void);
+    assert_eq!(sent_letters(&after_void), "r");
+    assert!(!after_void.iter().any(|output| matches!(output, Output::Diagnose { .. })));
+    let after_notice = node.receive(1, takeover_notice(1, 2));
+    assert_eq!(
+        sent_letters(&after_notice),
+        "y",
+        "the mirror took over, and the helper sent the fax for it"
+    );
+    assert_eq!(node.server.view().jobs, 0);
+    let mut node = server_with_mirror_and_helper();
+    node.receive(2, void);
+    let outputs = node.receive(1, Message::ReceptionComplete { job: JOB, round: 1 });
+    assert!(
+        outputs.iter().any(|output| matches!(output, Output::Diagnose { .. })),
+        "the job resumes if the mirror did not take over"
+    );
+    let mut node = server_with_mirror_and_helper();
+    node.kill_peer_1();
+    assert!(
+        node.receive(2, void).contains(&Output::InDoubt(JOB)),
+        "the outcome is unknown if the mirror is dead"
+    );
+}
+
+/// Builds a second copy from server 1, using `round` as both the round and the term number.
+fn second_copy(request: Request, round: HandoverId) -> Message {
+    let term = Term { number: round, server: PEER_1 };
+    let header = Header { purpose: Purpose::Mirror, round, term, ..HEADER };
+    Message::Image { job: JOB, request, header }
+}
+
+#[test]
+fn withdrawn_copy_cancels_earlier_takeover_by_mirror() {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    node.receive(1, second_copy(Request::Keep(TERMINAL), 1));
+    node.kill_peer_1();
+    node.step(Input::Restarted);
+    let outputs = node.receive(2, second_copy(Request::Keep(TERMINAL), 5));
+    assert_eq!(sent_letters(&outputs), "xd", "server 2 has taken the job over");
+    node.receive(2, Message::Void { job: JOB, round: 5, side: Side::Giver });
+    assert_eq!(node.server.view().jobs, 0);
+    let status = Message::StatusRequest { job: JOB, round: 1, side: Side::Giver };
+    assert_eq!(sent_letters(&node.receive(1, status)), "x", "server 1 gets no takeover notice");
+}
+
+#[test]
+fn assigned_mirror_becomes_owner_after_client_failover() {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    node.receive(1, second_copy(Request::Send(FAX), 1));
+    assert_eq!(sent_letters(&node.submit()), "a");
+    let (purpose, copy) = (Purpose::Help, 1);
+    let after_assignment = node.receive(1, Message::Assigned { job: JOB, copy, round: 2, purpose });
+    assert_eq!(sent_letters(&after_assignment), "xa", "the second copy is sent again");
+    assert!(after_assignment.contains(&Output::Accept(JOB)));
+    let after_confirmation = node.receive(2, Message::ReceptionComplete { job: JOB, round: 2 });
+    assert!(sent_letters(&after_confirmation).starts_with('z'), "server 1 gets a takeover notice");
+}
+
+#[test]
+fn partial_fax_retrieved_elsewhere_is_discarded_without_acceptance() {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    node.step(Input::Ringing { job: JOB, terminal: TERMINAL });
+    node.step(Input::Page { job: JOB, last: false });
+    node.finish_diagnosis(&[]);
+    assert_eq!(node.step(Input::Shown(JOB)), [Output::Discard(JOB)]);
+}
+
+/// Another server may have taken the job over from the dead one, and can deliver the image or has
+/// already done so.
+#[test]
+fn request_for_image_at_dead_peer_goes_to_live_peers() {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    let (request, header) = (Request::Keep(TERMINAL), Header::of_client(TERMINAL));
+    let from_terminal = |message| Input::Received { from: TERMINAL_NODE, message };
+    node.step(from_terminal(Message::Image { job: JOB, request, header }));
+    node.receive(1, Message::ReceptionComplete { job: JOB, round: 1 });
+    assert_eq!(sent_letters(&node.step(Input::StorageFailed)), "v");
+    node.kill_peer_1();
+    assert_eq!(
+        sent_letters(&node.step(from_terminal(Message::ImageRequest(JOB)))),
+        "g",
+        "the request is forwarded to server 2"
+    );
+    assert_eq!(sent_letters(&node.step(Input::Elapsed(Timer::Retry(JOB)))), "ve");
+    node.step(Input::Shown(JOB));
+    assert_eq!(node.server.view(), View::default(), "the retrieval ends the job");
+}
+
+#[test]
+fn helper_notifies_delegator_of_takeover_until_acknowledged() {
+    let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+    node.reserve_line(1);
+    node.receive(1, ENCODED_FAX);
+    assert_eq!(sent_letters(&node.receive(2, takeover_notice(2, 2))), "zy");
+    assert_eq!(node.server.view().jobs, 0);
+    let status = Message::StatusRequest { job: JOB, round: 1, side: Side::Giver };
+    assert_eq!(sent_letters(&node.receive(1, status)), "z", "a lost notice is repeated");
+    node.receive(1, Message::Acknowledged { job: JOB, round: 0 });
+    assert_eq!(sent_letters(&node.receive(1, status)), "x");
+}
+
+#[test]
+fn latest_term_wins_ownership() {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    node.submit();
+    node.receive(1, Message::ReceptionComplete { job: JOB, round: 1 });
+    // Server 1 has taken the job over, and server 2 has taken it over from server 1.
+    let Message::Image { job, request, header } = second_copy(Request::Send(FAX), 1) else {
+        return;
+    };
+    let header = Header { term: Term { number: 3, server: ServerId(2) }, ..header };
+    let outputs = node.receive(2, Message::Image { job, request, header });
+    assert_eq!(sent_letters(&outputs), "x", "the copy is refused without a takeover notice");
+    assert_eq!(sent_letters(&node.receive(2, takeover_notice(2, 3))), "xy");
+    assert_eq!(node.server.view().jobs, 0);
+}
+
+#[test]
+fn former_owner_is_notified_of_latest_owner() {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    node.receive(1, second_copy(Request::Send(FAX), 1));
+    node.kill_peer_1();
+    node.receive(2, takeover_notice(2, 3));
+    assert_eq!(node.server.view().jobs, 0);
+    let after_heartbeat = node.receive(1, Message::Heartbeat { open_from: 0 });
+    let (to, message) = (Node::Server(PEER_1), takeover_notice(2, 3));
+    assert!(
+        after_heartbeat.contains(&Output::Send { to, message, way: Way::Lan }),
+        "the notice names server 2"
+    );
+}
+
+#[test]
+fn job_taken_over_by_helper_is_dropped() {
+    let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+    node.hand_over();
+    let after_notice = node.receive(1, takeover_notice(1, 0));
+    assert_eq!(sent_letters(&after_notice), "y", "a takeover by the helper counts with any term");
+    assert_eq!(node.server.view().jobs, 0);
+}
+
+/// Returns a mirror that has taken over a job of the dead server 1, and is waiting for server 2 to
+/// answer the claim.
+fn server_with_open_claim(request: Request) -> TestServer {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    node.receive(1, second_copy(request, 1));
+    assert_eq!(sent_letters(&node.kill_peer_1()), "au");
+    node
+}
+
+#[test]
+fn stale_copy_is_voided_only_after_replacement_is_confirmed() {
+    let mut node = server_with_open_claim(Request::Send(FAX));
+    let mirror = ServerId(2);
+    let (side, is_complete) = (Side::Giver, true);
+    node.step(Input::TransferEnded { peer: mirror, job: JOB, round: 1, side, whole: is_complete });
+    node.step(Input::Elapsed(Timer::Silence(mirror)));
+    node.step(Input::PeerCalled { peer: mirror, end: CallEnd::Broken });
+    node.receive(2, Message::Heartbeat { open_from: 0 });
+    // Server 2 has an untracked copy. This server has the only other one, so it must not void that
+    // copy yet.
+    let status = Message::StatusRequest { job: JOB, round: 1, side: Side::Taker };
+    let confirmed = |round| Message::ReceptionComplete { job: JOB, round };
+    assert_eq!(sent_letters(&node.receive(2, status)), "");
+    assert_eq!(sent_letters(&node.receive(2, confirmed(1))), "");
+    assert!(sent_letters(&node.step(Input::Elapsed(Timer::Retry(JOB)))).contains('a'));
+    node.receive(2, confirmed(3));
+    assert_eq!(sent_letters(&node.receive(2, status)), "x");
+}
+
+#[test]
+fn document_lost_during_claim_survives_if_helper_has_it() {
+    let void = Message::Void { job: JOB, round: 2, side: Side::Taker };
+    for (answer, jobs) in [(Message::ReceptionComplete { job: JOB, round: 2 }, 1), (void, 0)] {
+        let mut node = server_with_open_claim(Request::Keep(TERMINAL));
+        node.step(Input::StorageFailed);
+        node.receive(2, answer);
+        assert_eq!(node.server.view().jobs, jobs);
+    }
+}
+
+#[test]
+fn image_request_waits_while_lost_document_is_located() {
+    let mut node = server_with_open_claim(Request::Keep(TERMINAL));
+    node.step(Input::StorageFailed);
+    let after_request =
+        node.step(Input::Received { from: TERMINAL_NODE, message: Message::ImageRequest(JOB) });
+    assert!(!after_request.contains(&Output::Code(JOB)), "the document is not stored locally");
+    let after_confirmation = node.receive(2, Message::ReceptionComplete { job: JOB, round: 2 });
+    assert!(
+        sent_letters(&after_confirmation).starts_with('g'),
+        "the request is forwarded to server 2"
+    );
+}
+
+#[test]
+fn resubmitted_job_is_accepted_when_helper_confirms() {
+    let mut node = server_with_open_claim(Request::Keep(TERMINAL));
+    node.receive(2, Message::Void { job: JOB, round: 2, side: Side::Taker });
+    let header = Header::of_client(TERMINAL);
+    let resubmission = Message::Image { job: JOB, request: Request::Keep(TERMINAL), header };
+    let message = resubmission;
+    assert_eq!(
+        node.step(Input::Received { from: TERMINAL_NODE, message }),
+        [],
+        "no second copy yet"
+    );
+    node.step(Input::Received { from: TERMINAL_NODE, message: Message::ImageRequest(JOB) });
+    assert_eq!(sent_letters(&node.step(Input::CodingFailed(JOB))), "n");
+    let (shortage, job, round, free) = (Part::Imaging, JOB, 3, ONE_IDLE_LINE);
+    let offer = Message::Answer { trouble: shortage, usable: true, job, round, free };
+    assert_eq!(sent_letters(&node.receive(2, offer)), "a");
+    let outputs = node.receive(2, Message::ReceptionComplete { job, round });
+    assert!(outputs.contains(&Output::Accept(JOB)));
+}
+
+#[test]
+fn job_is_not_reclaimed_from_helper_without_live_mirror() {
+    let notice = Message::Notice { trouble: Part::Line, job: JOB, round: 1, room: Octets::ZERO };
+    assert_eq!(sent_letters(&server_with_mirror_and_helper().receive(2, notice)), "xi");
+    let mut node = server_with_mirror_and_helper();
+    node.kill_peer_1();
+    assert_eq!(sent_letters(&node.receive(2, notice)), "i");
+}
+
+#[test]
+fn copy_from_unconfirmed_helper_does_not_imply_takeover() {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    node.receive(1, second_copy(Request::Send(FAX), 4));
+    node.kill_peer_1();
+    node.receive(2, Message::Void { job: JOB, round: 2, side: Side::Taker });
+    node.finish_diagnosis(&[Part::Line]);
+    let (shortage, usable, job, round, free) = (Part::Line, true, JOB, 3, ONE_IDLE_LINE);
+    node.receive(2, Message::Answer { trouble: shortage, usable, job, round, free });
+    assert_eq!(sent_letters(&node.step(Input::Coded(JOB))), "k");
+    let (peer, side, is_complete) = (ServerId(2), Side::Giver, true);
+    node.step(Input::TransferEnded { peer, job, round, side, whole: is_complete });
+    // Server 2 refuses the handover because it has the job from the terminal. Its second copy
+    // overtakes the refusal.
+    let term = Term { number: 1, server: peer };
+    let header = Header { purpose: Purpose::Mirror, term, ..HEADER };
+    let peer_copy = Message::Image { job, request: Request::Send(FAX), header };
+    assert_eq!(sent_letters(&node.receive(2, peer_copy)), "x");
+    assert_eq!(node.server.view().mirrored, 0, "this server remains the owner");
+}
+
+#[test]
+fn failed_over_job_survives_withdrawal_of_assignment() {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    node.receive(1, second_copy(Request::Send(FAX), 1));
+    node.submit();
+    let (purpose, copy) = (Purpose::Help, 1);
+    node.receive(1, Message::Assigned { job: JOB, copy, round: 2, purpose });
+    let void = |round, side| Message::Void { job: JOB, round, side };
+    assert_eq!(
+        sent_letters(&node.receive(2, void(2, Side::Taker))),
+        "a",
+        "a copy goes to server 1"
+    );
+    // Server 1 becomes this server's mirror, and so withdraws its own request for help.
+    assert_eq!(node.receive(1, void(2, Side::Giver)), []);
+    let after_confirmation = node.receive(1, Message::ReceptionComplete { job: JOB, round: 3 });
+    assert!(
+        after_confirmation.iter().any(|output| matches!(output, Output::Diagnose { .. })),
+        "the job continues"
+    );
+}

@@ -1,0 +1,49 @@
+//! Tests for the failure detector.
+
+use super::*;
+
+/// The probe call to server 1.
+const PROBE: Output = Output::Send {
+    to: Node::Server(PEER_1),
+    message: Message::Heartbeat { open_from: 0 },
+    way: Way::Pstn,
+};
+
+#[test]
+fn peer_that_answers_probe_is_reached_over_pstn() {
+    let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+    let after_silence = node.step(Input::Elapsed(Timer::Silence(PEER_1)));
+    assert!(after_silence.contains(&PROBE));
+    node.step(Input::PeerCalled { peer: PEER_1, end: CallEnd::Complete });
+    node.submit();
+    let media: Vec<_> = node
+        .finish_diagnosis(&[Part::Line])
+        .iter()
+        .filter_map(|output| match output {
+            Output::Send { way, .. } => Some(*way),
+            _ => None,
+        })
+        .collect();
+    assert_eq!(media, [Way::Pstn, Way::Lan]);
+    let outputs = node.receive(1, Message::Heartbeat { open_from: 0 });
+    assert!(outputs.contains(&Output::Reach { peer: PEER_1, way: Some(Way::Lan) }));
+}
+
+/// Otherwise a peer with a fast clock could keep the line busy with its own calls, and block the
+/// probe forever.
+#[test]
+fn blocked_probe_is_retried_when_line_becomes_idle() {
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
+    let (silence_timeout, line_idle) =
+        (Input::Elapsed(Timer::Silence(PEER_1)), Input::Usable(Part::Line));
+    let probe_ended = |end| Input::PeerCalled { peer: PEER_1, end };
+    node.step(silence_timeout);
+    node.step(probe_ended(CallEnd::Complete));
+    assert_eq!(node.step(line_idle), []);
+    assert!(node.step(silence_timeout).contains(&PROBE));
+    node.step(probe_ended(CallEnd::NotDialled));
+    assert_eq!(node.step(line_idle), [PROBE]);
+    assert_eq!(node.step(line_idle), []);
+    let dead = Output::Reach { peer: PEER_1, way: None };
+    assert!(node.step(probe_ended(CallEnd::Broken)).contains(&dead));
+}
