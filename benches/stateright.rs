@@ -3,7 +3,7 @@
 
 use std::num::NonZeroUsize;
 
-use faxsim::protocol::{self, HardenedSettings, SeedSettings};
+use faxsim::protocol::{self, HardenedSettings, PatentSettings};
 use faxsim::systems::{Rules, SharedQueueSettings};
 use faxsim::verify::check::{Limits, Reductions, State, System, check, timeless};
 use faxsim::verify::invariants;
@@ -47,7 +47,7 @@ impl Model for Theirs {
 #[test]
 fn another_checker_counts_the_same() {
     let hardened = timeless(protocol::Rules::Hardened(HardenedSettings::default()).into());
-    let seed = Rules::from(protocol::Rules::Seed(SeedSettings::default()));
+    let seed = Rules::from(protocol::Rules::Seed(PatentSettings::default()));
     let shared_queue = timeless(Rules::SharedQueue(SharedQueueSettings::default()));
     let names_count = Reductions { exchange: false, ..Reductions::ALL };
     let idle_wait = Reductions { idle: false, ..names_count };

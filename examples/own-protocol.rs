@@ -1,16 +1,17 @@
-//! A complete custom protocol: a fax that finds no idle line overflows to the next server in a ring. Every faxsim
-//! command accepts it as a policy:
+//! A complete custom protocol: a fax that finds no idle line overflows to the next server in a
+//! ring. Every faxsim command accepts it as a policy:
 //!
 //!     cargo run --example own-protocol -- compare scenarios/office-1993.toml --policy ring,hardened
 //!
-//! `Faxes` implements the fax handling that all servers have in common. This file adds the load sharing between
-//! servers, and one deliberate bug, which `check --policy ring` finds.
+//! `FaxSpooler` implements the fax handling that all servers have in common. This file adds the
+//! load sharing between servers, and one deliberate bug, which `check --policy ring` finds.
 
 use std::process::ExitCode;
 
 use faxsim::ids::{JobId, ServerId};
 use faxsim::protocol::{
-    Faxes, Input, Layout, Message, Node, Outbox, Output, Protocol, Setup, Timer, View, Way,
+    ClusterLayout, FaxSpooler, Input, Medium, Message, Node, NodeView, Outbox, Output, Protocol,
+    ServerSetup, Timer,
 };
 use faxsim::systems::Entry;
 use faxsim::units::Span;
@@ -42,7 +43,7 @@ impl Default for Settings {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Server {
     next: Option<ServerId>,
-    faxes: Faxes,
+    faxes: FaxSpooler,
 }
 
 /// The protocol's own messages: "Can you take this fax?" and "Yes."
@@ -52,15 +53,15 @@ const YES: char = '!';
 impl Protocol for Server {
     type Settings = Settings;
 
-    fn nodes(_: &Settings, layout: &Layout<'_>) -> Vec<Self> {
-        let server = |Setup { id, peers, retries, .. }: &Setup| Self {
+    fn nodes(_: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
+        let server = |ServerSetup { id, peers, retries, .. }: &ServerSetup| Self {
             next: peers.iter().find(|&peer| peer > id).or(peers.first()).copied(),
-            faxes: Faxes::new(*retries),
+            faxes: FaxSpooler::new(*retries),
         };
         layout.servers.iter().map(server).collect()
     }
 
-    fn view(&self) -> View {
+    fn view(&self) -> NodeView {
         self.faxes.view()
     }
 
@@ -100,5 +101,5 @@ impl Server {
 }
 
 fn say(to: Node, letter: char, job: JobId) -> Output {
-    Output::Send { to, message: Message::Own { letter, job, value: 0 }, way: Way::Lan }
+    Output::Send { to, message: Message::Own { letter, job, value: 0 }, way: Medium::Lan }
 }

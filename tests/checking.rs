@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::num::NonZeroUsize;
 
 use faxsim::ids::{JobId, ServerId, TerminalId};
-use faxsim::protocol::{self, HardenedSettings, Mutant, SeedSettings};
+use faxsim::protocol::{self, HardenedSettings, Mutant, PatentSettings};
 use faxsim::systems::{Rules, SharedQueueSettings};
 use faxsim::verify::check::{
     Limits, Reductions, Report, State, Step, System, check, check_within_steps, timeless,
@@ -24,7 +24,7 @@ fn with(settings: HardenedSettings) -> Rules {
 }
 
 fn seed() -> Rules {
-    protocol::Rules::Seed(SeedSettings::default()).into()
+    protocol::Rules::Seed(PatentSettings::default()).into()
 }
 
 fn shared_queue() -> Rules {

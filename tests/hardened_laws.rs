@@ -12,7 +12,8 @@
 
 use faxsim::ids::TerminalId;
 use faxsim::protocol::{
-    Choose, Delivery, Handling, HardenedSettings, Mutant, Rules, SeedSettings, WhenCongested,
+    Delivery, HardenedSettings, JobOptions, Mutant, PatentSettings, Rules, SelectionStrategy,
+    WhenCongested,
 };
 use faxsim::units::Span;
 use faxsim::verify::walk::{self, Failure, Weather};
@@ -26,7 +27,7 @@ fn hardened(copies: u32, delivery: Delivery) -> Rules {
     Rules::Hardened(HardenedSettings {
         answer_time: span,
         when_congested: WhenCongested::Everything,
-        choose: Choose::MostFree,
+        choose: SelectionStrategy::MostFree,
         lease: span,
         ask_again_after: span,
         confirm_after: span,
@@ -45,10 +46,10 @@ fn hardened(copies: u32, delivery: Delivery) -> Rules {
 /// The rules by which not all peers are asked at once.
 fn chosen() -> impl Strategy<Value = Rules> {
     let ways = vec![
-        Choose::DPeers(1),
-        Choose::Threshold(2),
-        Choose::Gossip(Span::from_secs(30)),
-        Choose::RoundRobin,
+        SelectionStrategy::DPeers(1),
+        SelectionStrategy::Threshold(2),
+        SelectionStrategy::Gossip(Span::from_secs(30)),
+        SelectionStrategy::RoundRobin,
     ];
     (1..3_u32, delivery(), prop::sample::select(ways)).prop_map(|(copies, delivery, choose)| {
         let Rules::Hardened(settings) = hardened(copies, delivery) else { unreachable!() };
@@ -76,7 +77,7 @@ fn budget() -> impl Strategy<Value = Budget> {
 fn offered(servers: u32) -> impl Strategy<Value = Offered> {
     let kind = prop::sample::select(vec![0, 0, 0, 1, 1, 1, 2]);
     let handling = (0..3_u8, prop::bool::weighted(0.2), prop::bool::weighted(0.2))
-        .prop_map(|(priority, deferred, expires)| Handling { priority, deferred, expires });
+        .prop_map(|(priority, deferred, expires)| JobOptions { priority, deferred, expires });
     (0..servers, 1..4_u32, kind, handling).prop_map(|(terminal, pages, kind, handling)| {
         let terminal = TerminalId(terminal);
         match kind {
@@ -205,7 +206,7 @@ proptest! {
 /// The same walks find what is wrong with the rules of the text: the shortest log of a law's breach
 /// under them.
 fn found_under_seed(law: &str) -> Failure {
-    let inputs = (setting(Rules::Seed(SeedSettings::default()), 3), weather(), choices());
+    let inputs = (setting(Rules::Seed(PatentSettings::default()), 3), weather(), choices());
     let mut runner = TestRunner::deterministic();
     let failures = (0..2_000).filter_map(|_| {
         let (setting, weather, choices) = inputs.new_tree(&mut runner).expect("inputs").current();

@@ -8,7 +8,9 @@ use std::process::Command;
 
 use super::pages;
 use faxsim::ids::{JobId, ServerId, TerminalId};
-use faxsim::protocol::{self, Choose, Handling, HardenedSettings, Mutant, SeedSettings};
+use faxsim::protocol::{
+    self, HardenedSettings, JobOptions, Mutant, PatentSettings, SelectionStrategy,
+};
 use faxsim::scenario::ActionLog;
 use faxsim::systems::{Rules, SharedQueueSettings};
 use faxsim::units::Span;
@@ -32,11 +34,11 @@ fn replayed(text: &str) -> Outcome {
     replay(&start, &lines, None, &mut ())
 }
 
-fn seed(choose: Choose) -> Rules {
-    protocol::Rules::Seed(SeedSettings { choose, ..SeedSettings::default() }).into()
+fn seed(choose: SelectionStrategy) -> Rules {
+    protocol::Rules::Seed(PatentSettings { choose, ..PatentSettings::default() }).into()
 }
 
-fn hardened(choose: Choose, copies: u32) -> Rules {
+fn hardened(choose: SelectionStrategy, copies: u32) -> Rules {
     let settings = HardenedSettings { choose, copies, ..HardenedSettings::default() };
     timeless(protocol::Rules::Hardened(settings).into())
 }
@@ -66,10 +68,10 @@ fn what_a_search_finds_breaks_the_same_law_again() {
     for (rules, within_steps, faults, losses, states) in [
         (protocol::Rules::Conventional.into(), false, 1, 1, 200_000),
         (protocol::Rules::Conventional.into(), true, 1, 0, 200_000),
-        (seed(Choose::FirstOffer), false, 0, 1, 200_000),
-        (seed(Choose::FirstOffer), false, 1, 0, 200_000),
-        (seed(Choose::FirstOffer), true, 1, 0, 200_000),
-        (seed(Choose::Random), false, 1, 1, 30_000),
+        (seed(SelectionStrategy::FirstOffer), false, 0, 1, 200_000),
+        (seed(SelectionStrategy::FirstOffer), false, 1, 0, 200_000),
+        (seed(SelectionStrategy::FirstOffer), true, 1, 0, 200_000),
+        (seed(SelectionStrategy::Random), false, 1, 1, 30_000),
         (shared_queue(), false, 0, 1, 200_000),
     ] {
         let (servers, faxes, reductions) = (2, 1, Reductions::ALL);
@@ -196,10 +198,10 @@ fn a_copy_that_nobody_has_for_his_own_makes_nothing_good() {
 
 /// Three servers, and a job of each kind.
 fn setting(rules: Rules) -> Setting {
-    let handling = Handling { priority: 3, deferred: true, expires: true };
+    let handling = JobOptions { priority: 3, deferred: true, expires: true };
     let terminal = TerminalId;
     let jobs = vec![
-        Offered::Outgoing(terminal(0), 2, Handling::PLAIN),
+        Offered::Outgoing(terminal(0), 2, JobOptions::PLAIN),
         Offered::Incoming(terminal(0), 2),
         Offered::Internal(terminal(1), 1, handling),
         Offered::Nothing,
@@ -215,14 +217,14 @@ fn by_chance(start: &Start, seed: u64) -> Outcome {
 /// Every line of a walk by chance is read back as the same, and finds its action.
 #[test]
 fn walks_by_chance_happen_again() {
-    let gossip = Choose::Gossip(Span::from_secs(30));
+    let gossip = SelectionStrategy::Gossip(Span::from_secs(30));
     let (mut chosen, mut one_of_several, mut broken, mut lines) = (0, 0, 0, 0);
     for rules in [
-        seed(Choose::Random),
+        seed(SelectionStrategy::Random),
         seed(gossip),
-        hardened(Choose::MostFree, 1),
-        hardened(Choose::DPeers(1), 2),
-        hardened(Choose::Threshold(2), 2),
+        hardened(SelectionStrategy::MostFree, 1),
+        hardened(SelectionStrategy::DPeers(1), 2),
+        hardened(SelectionStrategy::Threshold(2), 2),
         protocol::Rules::StaticProxy.into(),
         shared_queue(),
     ] {
@@ -253,7 +255,8 @@ fn walks_by_chance_happen_again() {
 
 #[test]
 fn a_tail_follows_from_its_seed() {
-    let start = Start { setting: setting(hardened(Choose::DPeers(1), 1)), tidied: false };
+    let start =
+        Start { setting: setting(hardened(SelectionStrategy::DPeers(1), 1)), tidied: false };
     let first = by_chance(&start, 7);
     assert_eq!(by_chance(&start, 7).taken, first.taken);
     assert_ne!(by_chance(&start, 8).taken, first.taken);
@@ -262,7 +265,7 @@ fn a_tail_follows_from_its_seed() {
 #[test]
 fn a_walk_that_breaks_a_law_prints_a_log_that_does() {
     let choice = |walk: u32, step: u32| (walk * 1_000 + step).wrapping_mul(2_654_435_761);
-    let setting = setting(seed(Choose::FirstOffer));
+    let setting = setting(seed(SelectionStrategy::FirstOffer));
     let failure = (0..100).find_map(|walk| {
         let choices: Vec<u32> = (0..150).map(|step| choice(walk, step)).collect();
         walk::by_chance(&setting, &Weather::MIXED, &choices)
@@ -280,7 +283,7 @@ fn a_walk_that_breaks_a_law_prints_a_log_that_does() {
 
 #[test]
 fn what_can_no_longer_happen_is_skipped() {
-    let start = Start { setting: setting(seed(Choose::FirstOffer)), tidied: false };
+    let start = Start { setting: setting(seed(SelectionStrategy::FirstOffer)), tidied: false };
     let log = format!("{start}submit job 1 to s0\npage job 2\narrive job 2\narrive job 1\n");
     let outcome = replayed(&log);
     let skipped: Vec<_> = outcome

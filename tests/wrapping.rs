@@ -6,8 +6,8 @@ use std::sync::{Once, RwLock};
 
 use faxsim::ids::{JobId, ServerId};
 use faxsim::protocol::{
-    Assumptions, HandoverId, Input, Layout, Message, Outbox, Part, Protocol, Rules, Server, Term,
-    View,
+    Assumptions, ClusterLayout, HandoverId, Input, Message, NodeView, Outbox, Part, Protocol,
+    Rules, Server, Term,
 };
 use faxsim::record::Record;
 use faxsim::scenario::{self, Loaded, Overrides};
@@ -50,7 +50,7 @@ macro_rules! wrapper {
         impl Protocol for $name {
             type Settings = Settings;
 
-            fn nodes(settings: &Settings, layout: &Layout<'_>) -> Vec<Self> {
+            fn nodes(settings: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
                 Server::nodes(&settings.rules(), layout).into_iter().map(Self).collect()
             }
 
@@ -58,7 +58,7 @@ macro_rules! wrapper {
                 self.0.step(&settings.rules(), input, out);
             }
 
-            fn view(&self) -> View {
+            fn view(&self) -> NodeView {
                 self.0.view()
             }
 
@@ -87,7 +87,7 @@ wrapper!(Complete {
     fn step_for(&mut self, settings: &Settings, id: ServerId, input: Input, out: &mut impl Outbox) {
         self.0.step_for(&settings.rules(), id, input, out);
     }
-    fn view_of(&self, id: ServerId) -> View { self.0.view_of(id) }
+    fn view_of(&self, id: ServerId) -> NodeView { self.0.view_of(id) }
     fn foresee(&mut self, id: ServerId, part: Option<Part>, out: &mut impl Outbox) {
         self.0.foresee(id, part, out);
     }

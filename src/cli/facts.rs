@@ -7,7 +7,7 @@ use clap::Args;
 use super::exit::Failure;
 use super::words::Words;
 use super::{examples, screen};
-use crate::protocol::{FACTS, Fact};
+use crate::protocol::{POLICY_VARIABLES, PolicyVariable};
 use crate::report::lists;
 
 const EXAMPLES: &str = "  faxsim facts
@@ -29,9 +29,9 @@ pub(super) struct Facts {
 
 impl Facts {
     pub(super) fn run(&self) -> Result<(), Failure> {
-        let name = |fact: &Fact| fact.name.to_owned();
-        let facts = self.words.pick(FACTS, name, |fact| fact.meaning.to_owned())?;
-        let rows = facts.iter().map(|fact| [fact.name, fact.unit, fact.meaning]);
+        let name = |fact: &PolicyVariable| fact.name.to_owned();
+        let facts = self.words.pick(POLICY_VARIABLES, name, |fact| fact.description.to_owned())?;
+        let rows = facts.iter().map(|fact| [fact.name, fact.unit, fact.description]);
         if stdout().is_terminal() {
             return screen::print(&lists::facts(rows, screen::width()));
         }

@@ -1,6 +1,6 @@
 //! A word about policies that compare queues, where faxes may not join the queue of another server.
 
-use crate::protocol::Choose;
+use crate::protocol::SelectionStrategy;
 use crate::report::words;
 use crate::scenario::{Scenario, quoted_list};
 
@@ -14,7 +14,8 @@ pub(super) fn none_is_joined<'r>(
         let settings = rules.settings();
         let joins = settings.get("waits-at").is_none_or(|it| it != "home")
             || settings.get("waiting-threshold").is_some_and(|it| it != 0);
-        !joins && matches!(rules.choose(), Some(Choose::Policy(it)) if it.compares_queues())
+        !joins
+            && matches!(rules.choose(), Some(SelectionStrategy::Policy(it)) if it.compares_queues())
     };
     let those: Vec<_> = rules.into_iter().filter(in_vain).map(words::policy).collect();
     let those: Vec<&str> = those.iter().map(AsRef::as_ref).collect();

@@ -5,8 +5,8 @@ use smallvec::SmallVec;
 use crate::ids::FacsimileId;
 use crate::ids::JobId;
 use crate::ids::ServerId;
-use crate::protocol::About;
 use crate::protocol::Input;
+use crate::protocol::RequestTopic;
 use crate::station::DestinationQueues;
 use crate::station::Incoming;
 use crate::station::PageState;
@@ -61,7 +61,7 @@ impl<K> VolatileState<K> {
         &mut self,
         storage: &mut Storage,
         (asker, job): (ServerId, JobId),
-        about: About,
+        about: RequestTopic,
         (room, line): (Octets, bool),
     ) {
         self.reserve(storage, (asker, job), about, (room, line))

@@ -7,6 +7,31 @@
 
 mod methods;
 
+pub(crate) mod protocol {
+    pub use crate::protocol::ClusterLayout as Layout;
+    pub use crate::protocol::CustomPolicy as Policy;
+    pub use crate::protocol::DiagnosisResult as Findings;
+    pub use crate::protocol::DispatcherAction as Act;
+    pub use crate::protocol::FaxSpooler as Faxes;
+    pub use crate::protocol::FreeCapacity as Free;
+    pub use crate::protocol::HandoverPurpose as Purpose;
+    pub use crate::protocol::HandoverSide as Side;
+    pub use crate::protocol::JobOptions as Handling;
+    pub use crate::protocol::Medium as Way;
+    pub use crate::protocol::NodeView as View;
+    pub use crate::protocol::OfferRanking as Order;
+    pub use crate::protocol::PatentSettings as SeedSettings;
+    pub use crate::protocol::RequestTopic as About;
+    pub use crate::protocol::RetryPolicy as Retries;
+    pub use crate::protocol::SelectionStrategy as Choose;
+    pub use crate::protocol::ServerSetup as Setup;
+    pub use crate::protocol::StateReport as State;
+}
+
+pub(crate) mod report_story {
+    pub use crate::report::story::HandoverPurpose as Purpose;
+}
+
 pub(crate) mod station {
     pub use crate::station::DestinationQueues as Numbers;
     pub use crate::station::PageState as Page;
@@ -17,6 +42,10 @@ pub(crate) mod station {
     pub use crate::station::TransferKey as Tie;
     pub use crate::station::VolatileState as Memory;
     pub use crate::station::restart_inputs as told_after_start;
+}
+
+pub(crate) mod systems {
+    pub use crate::systems::DispatcherAction as Act;
 }
 
 pub(crate) mod verify_world {

@@ -18,7 +18,7 @@ use crate::ids::{JobId, Part, ServerId};
 use crate::image::{self, Page, write_tiff};
 use crate::network::facsimile::Coding;
 use crate::network::page::Resolution;
-use crate::protocol::{Act, Input, Message, Node, Output};
+use crate::protocol::{DispatcherAction, Input, Message, Node, Output};
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Outcome, Settlement, Step, TraceEvent, coding_between};
 use crate::units::Time;
@@ -410,9 +410,9 @@ fn unasked(report: &Report) -> Trouble {
 }
 
 /// The first thing that a process does otherwise than the simulated server.
-fn difference(acts: &[Act], outputs: &[Output]) -> Option<String> {
+fn difference(acts: &[DispatcherAction], outputs: &[Output]) -> Option<String> {
     let is_same = |place: &usize| match (acts.get(*place), outputs.get(*place)) {
-        (Some(Act::At(_, ours)), Some(theirs)) => ours == theirs,
+        (Some(DispatcherAction::At(_, ours)), Some(theirs)) => ours == theirs,
         _ => false,
     };
     let place = (0..acts.len().max(outputs.len())).find(|place| !is_same(place))?;

@@ -14,7 +14,7 @@ use super::{JOURNAL, Mistake};
 use crate::ids::{JobId, ServerId};
 use crate::image::{self, Page};
 use crate::ordering::CollectByInsertion as _;
-use crate::protocol::{Input, Message, Node, Outbox, Output, Purpose, Way};
+use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Outbox, Output};
 use crate::scenario::Scenario;
 use crate::simulation::{coding_between, logic};
 use crate::systems::Logic;
@@ -114,7 +114,7 @@ type Leaving = Vec<(usize, Vec<u8>)>;
 /// A document that goes to a peer while its pages still come.
 struct Passing {
     to: ServerId,
-    way: Way,
+    way: Medium,
 }
 
 struct Server<'s> {
@@ -129,7 +129,7 @@ struct Server<'s> {
     key: u64,
     exchange: u16,
     addresses: BTreeMap<ServerId, u16>,
-    connections: BTreeMap<(ServerId, Way), TcpStream>,
+    connections: BTreeMap<(ServerId, Medium), TcpStream>,
     mistake: Option<Mistake>,
 }
 
@@ -292,7 +292,7 @@ impl<'s> Server<'s> {
                     None => Pages::new(),
                 };
                 if let Some((header, job)) = document
-                    && header.purpose != Purpose::Mirror
+                    && header.purpose != HandoverPurpose::Mirror
                 {
                     self.passing.insert(job, Passing { to, way });
                 }
@@ -335,7 +335,7 @@ impl<'s> Server<'s> {
     }
 
     /// Sends a peer something. One that has stopped gets nothing, and the simulator knows.
-    fn send(&mut self, to: ServerId, way: Way, letter: &Letter, pages: &Pages) {
+    fn send(&mut self, to: ServerId, way: Medium, letter: &Letter, pages: &Pages) {
         if !self.connections.contains_key(&(to, way)) {
             let Ok(connection) = self.connect(to, way) else { return };
             self.connections.insert((to, way), connection);
@@ -346,14 +346,14 @@ impl<'s> Server<'s> {
         }
     }
 
-    fn connect(&self, to: ServerId, way: Way) -> io::Result<TcpStream> {
+    fn connect(&self, to: ServerId, way: Medium) -> io::Result<TcpStream> {
         let port = match way {
-            Way::Lan => self.addresses.get(&to).copied().ok_or(io::ErrorKind::NotFound)?,
-            Way::Pstn => self.exchange,
+            Medium::Lan => self.addresses.get(&to).copied().ok_or(io::ErrorKind::NotFound)?,
+            Medium::Pstn => self.exchange,
         };
         let mut connection = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
         connection.set_nodelay(true)?;
-        if way == Way::Pstn {
+        if way == Medium::Pstn {
             send(&mut connection, &Letter::Number(to), &Pages::new())?;
         }
         let greeting = Letter::Greeting { key: self.key, from: self.id };

@@ -1,4 +1,5 @@
-//! What makes a protocol: the one trait that all who run it know, and what it takes for granted.
+//! The [`Protocol`] trait, through which every driver runs a protocol, and the assumptions that a
+//! protocol can declare.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -7,57 +8,65 @@ use super::interface::{Input, Outbox};
 use super::message::{HandoverId, Message, Term};
 use super::options::WaitsAt;
 use super::parts::Part;
-use super::setup::Setup;
+use super::setup::ServerSetup;
 use crate::ids::{JobId, ServerId};
 use crate::units::Span;
 
-/// A protocol: what the nodes of a system do. A node is a value, and [`step`](Protocol::step) is total: any input
-/// in any state is legal, and one that no longer fits changes nothing. It knows no clock (it arms timers),
-/// no dice (it asks its driver) and no sizes of documents, so that the same node runs in the simulator, in the
+/// The state machine of a node in a fax server cluster.
+///
+/// [`step`](Protocol::step) is total: every input is legal in every state, and a stale input
+/// changes nothing. A node has no clock (it arms timers), no random number generator (it asks its
+/// driver) and no access to document sizes. The same code therefore runs in the simulator, in the
 /// exhaustive search, in a replay and over real sockets.
 ///
-/// Required is what makes the nodes, what they do, and what can be seen of them. The rest has defaults for nodes
-/// that decide for themselves.
+/// Only [`nodes`](Protocol::nodes), [`step`](Protocol::step) and [`view`](Protocol::view) are
+/// required. The other methods have defaults that suit decentralised protocols.
 pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
-    /// Its settings, which are the same for all nodes.
+    /// The protocol's settings, which are the same for all nodes.
     type Settings: Clone + Send + Sync + 'static;
 
-    /// The nodes without jobs: one for each server, in order, and the queue after them where
-    /// [there is one](Assumptions::has_queue). Each is first given [`Input::Restarted`], as after any stop.
-    fn nodes(settings: &Self::Settings, layout: &Layout<'_>) -> Vec<Self>;
+    /// Creates the nodes, without jobs: one per server, in order, followed by the [shared
+    /// queue](Assumptions::has_queue) if there is one. The driver first sends each node
+    /// [`Input::Restarted`], as after a crash.
+    fn nodes(settings: &Self::Settings, layout: &ClusterLayout<'_>) -> Vec<Self>;
 
-    /// Takes one input, and puts what the node does about it into `out`, in order. After each step the node is its own
-    /// journal: a restart finds it as it is then.
+    /// Handles one input and appends the resulting outputs to `out`, in order. The node's state
+    /// after each step is durable: a restart recovers exactly that state.
     fn step(&mut self, settings: &Self::Settings, input: Input, out: &mut impl Outbox);
 
-    /// Facts about the node's state, for measures and laws.
-    fn view(&self) -> View;
+    /// Returns the node's job counts, for metrics and invariants.
+    fn view(&self) -> NodeView;
 
-    /// What it assumes of its surroundings.
+    /// Returns the protocol's assumptions about its environment.
     fn assumptions(_: &Self::Settings) -> Assumptions {
         Assumptions::default()
     }
 
-    /// How many documents wait for one of the node's own lines; `None` if servers have no queues of their own. Called
-    /// after every step.
+    /// Returns the number of faxes waiting for one of this node's lines, or `None` if servers have
+    /// no queues of their own. Called after every step.
     fn waiting_for_line(&self) -> Option<usize> {
         Some(self.view().waiting_for_line)
     }
 
-    /// The next of these, with its priority, if it can be told. Where several servers share a trunk, the first of all of them gets
-    /// the next channel. Servers that don't say take turns, unless their protocol [dials by priority](Assumptions::dials_by_priority).
+    /// Returns the priority and ID of the job that is next in the queue for a line, if known.
+    ///
+    /// When several servers share a trunk, the next free channel goes to the first job across all
+    /// their queues. Servers that return `None` take turns, unless their protocol [dials by
+    /// priority](Assumptions::dials_by_priority).
     fn next_for_line(&self) -> Option<(u8, JobId)> {
         None
     }
 
-    /// The peer that has the second copy of a job, as far as this node knows.
+    /// Returns the replica holder: the peer that this node believes to hold the second copy of a
+    /// job.
+    #[doc(alias = "replica_holder")]
     fn counts_on(&self, _: JobId) -> Option<ServerId> {
         None
     }
 
-    // For a dispatcher that works all servers like one (`Assumptions::one_dispatcher`).
+    // Methods for a central dispatcher that controls all servers (`Assumptions::one_dispatcher`).
 
-    /// As [`Protocol::step`], for an input of this server.
+    /// Like [`Protocol::step`], for an input that occurred at the given server.
     fn step_for(
         &mut self,
         settings: &Self::Settings,
@@ -68,132 +77,165 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         self.step(settings, input, out);
     }
 
-    /// As [`Protocol::view`], of what is at this server.
-    fn view_of(&self, _: ServerId) -> View {
+    /// Like [`Protocol::view`], restricted to the jobs at the given server.
+    fn view_of(&self, _: ServerId) -> NodeView {
         self.view()
     }
 
-    /// A part of a server, or with `None` the whole server, is about to fail.
+    /// Warns the dispatcher that a part of a server is about to fail, or the whole server if the
+    /// part is `None`.
     fn foresee(&mut self, _: ServerId, _: Option<Part>, _: &mut impl Outbox) {}
 
-    // For a protocol with heartbeats (`Assumptions::heartbeat`). The defaults give the same outcomes, with more work.
+    // Methods for protocols with heartbeats (`Assumptions::heartbeat`). The defaults give the same
+    // outcomes, but more slowly.
 
-    /// The heartbeat that the node would send now. With `Some`, a run sends it to all peers on the node's behalf, without a
-    /// step, and a search has heartbeats arrive at once or never. Return `None` to get every heartbeat and its timer as an input.
+    /// Returns the heartbeat that the node would send now.
+    ///
+    /// With `Some`, the simulator sends the heartbeat to all peers on the node's behalf without
+    /// calling `step`, and the exhaustive search delivers heartbeats either immediately or never.
+    /// Return `None` to receive every heartbeat and heartbeat timer as an input.
     fn heartbeat(&self) -> Option<Message> {
         None
     }
 
-    /// Whether this [heartbeat](Protocol::heartbeat) would do more here than restart the sender's silence timer.
+    /// Whether the node needs to see this [heartbeat](Protocol::heartbeat), because handling it
+    /// would do more than restart the sender's silence timer.
+    #[doc(alias = "needs_heartbeat")]
     fn heeds(&self, _: ServerId, _: &Message) -> bool {
         true
     }
 
-    // Only the exhaustive search calls what follows, to recognise equal states. The defaults are right for any protocol
-    // with one copy.
+    // Only the exhaustive search calls the remaining methods, to recognise equivalent states. The
+    // defaults are correct for any protocol that keeps a single copy of each job.
 
-    /// The same settings with all spans equal: a search has no clock, and states need not differ in spans alone.
+    /// Normalises the settings so that all durations are equal. The search has no clock, so it need
+    /// not distinguish states that differ only in durations.
     fn timeless(settings: Self::Settings) -> Self::Settings {
         settings
     }
 
-    /// Whether the job's client deals with this node, as far as the node knows. With two [copies](Assumptions::copies), a search needs
-    /// this and [`Protocol::counts_on`] to tell when a lost copy has been replaced; without them it may assume so too early.
+    /// Whether this node believes that it owns the job, and so deals with its client.
+    ///
+    /// With two [copies](Assumptions::copies), the search needs this and [`Protocol::counts_on`] to
+    /// detect when a lost copy has been replaced. Without them it may assume so too early.
     fn owns(&self, _: JobId) -> bool {
         true
     }
 
-    /// Whether this message can be ignored for good, given that it changes nothing now. If it is a giver's **x** (void),
-    /// `is_named` says whether another message on its way here names the same hand-over.
+    /// Whether a message that has no effect now can never have one later, so that the search may
+    /// drop it.
+    ///
+    /// For a [`Message::Void`] from the sending side of a handover, the last argument says whether
+    /// another message in flight to this node refers to the same handover.
     fn stays_idle(
         &self,
         _: &Self::Settings,
         _from: ServerId,
         _: &Message,
-        _is_named: bool,
+        _is_referenced: bool,
     ) -> bool {
         false
     }
 
-    /// The node is gone for good. It may become as it was at first.
+    /// Reset hook, called when the node has failed permanently. The node may return to its initial
+    /// state.
+    #[doc(alias = "reset")]
     fn begin_anew(&mut self) {}
 
-    /// The node has stopped. It may clear now what [`Input::Restarted`] clears first.
+    /// Crash hook. The node may drop the volatile state that [`Input::Restarted`] would clear
+    /// anyway.
+    #[doc(alias = "clear_volatile_state")]
     fn forget(&mut self) {}
 
-    /// The last round of this peer that it knows, if that serves only to recognise stale notices; 0 if it knows none.
+    /// Returns the latest round seen from a peer, if the node keeps it only to detect stale
+    /// requests for help. Returns 0 if there is none.
+    #[doc(alias = "last_seen_round")]
     fn heard(&self, _peer: ServerId) -> HandoverId {
         0
     }
 
-    /// Forgets the peer's [last round](Protocol::heard). No notice of that round or an earlier one can still arrive.
+    /// Forgets the [latest round seen](Protocol::heard) from a peer. Called when no request from
+    /// that round or an earlier one can still arrive.
     fn forget_heard(&mut self, _peer: ServerId) {}
 
-    /// Whether the result of a test call to this peer changes nothing here.
+    /// Whether the result of a probe call to the peer would have no effect on this node.
     fn ignores_call_to(&self, _peer: ServerId) -> bool {
         false
     }
 
-    /// Whether a search may [renumber](Protocol::rounds_mut) rounds, in nodes and in messages.
+    /// Whether the search may [renumber](Protocol::rounds_mut) the rounds in nodes and messages.
     fn renumbers(&self) -> bool {
         false
     }
 
-    /// Visits every round number in this node, whose own id is `own`, with the node that issued it. A search renumbers
-    /// them, so a node may only compare round numbers and increment its own last one.
-    fn rounds_mut(&mut self, _own: ServerId, _each: &mut impl FnMut(ServerId, &mut HandoverId)) {}
-
-    /// As [`Protocol::rounds_mut`], read only.
-    fn rounds(&self, own: ServerId, each: &mut impl FnMut(ServerId, &HandoverId)) {
-        self.clone().rounds_mut(own, &mut |of, round| each(of, round));
+    /// Visits every round number stored in this node, together with the node that issued it.
+    /// `_own_id` is this node's ID.
+    ///
+    /// The search renumbers rounds, so a node may only compare round numbers and increment its own
+    /// latest one.
+    fn rounds_mut(
+        &mut self,
+        _own_id: ServerId,
+        _visit: &mut impl FnMut(ServerId, &mut HandoverId),
+    ) {
     }
 
-    /// The last round number that it issued, if [`Protocol::rounds`] leaves it out: it is kept only to make the next one.
+    /// Read-only version of [`Protocol::rounds_mut`].
+    fn rounds(&self, own_id: ServerId, visit: &mut impl FnMut(ServerId, &HandoverId)) {
+        self.clone().rounds_mut(own_id, &mut |issuer, round| visit(issuer, round));
+    }
+
+    /// Returns the last round number that this node issued, if [`Protocol::rounds`] omits it
+    /// because it is kept only to generate the next one.
     fn last_round(&self) -> Option<HandoverId> {
         None
     }
 
-    /// As [`Protocol::last_round`], to renumber it.
+    /// Mutable version of [`Protocol::last_round`], for renumbering.
     fn last_round_mut(&mut self) -> Option<&mut HandoverId> {
         None
     }
 
-    // Where servers' ids [don't matter](Assumptions::names_matter), a search may swap two servers.
+    // Symmetry reduction: unless `Assumptions::names_matter` is set, the search may swap two
+    // servers.
 
-    /// Becomes a copy of `other` in which `name` has renamed all servers. Implement it together with [`Protocol::terms`].
-    fn take_place_of(&mut self, _other: &Self, _name: &impl Fn(ServerId) -> ServerId) {}
+    /// Replaces this node with a copy of `_other` in which every server ID is mapped through
+    /// `_rename`. Implement it together with [`Protocol::terms`].
+    fn take_place_of(&mut self, _other: &Self, _rename: &impl Fn(ServerId) -> ServerId) {}
 
-    /// Visits the term of each job that this node knows. Of two terms with one number, that of the server with the higher
-    /// id counts.
-    fn terms(&self, _each: &mut impl FnMut(Term)) {}
+    /// Visits the term of each job that this node knows. Between terms with the same number, the
+    /// server with the higher ID wins.
+    fn terms(&self, _visit: &mut impl FnMut(Term)) {}
 }
 
-/// What can be seen of a server from outside, for invariants and measures.
+/// A node's externally visible job counts, for invariants and metrics.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct View {
-    /// Jobs in the table.
+pub struct NodeView {
+    /// The total number of jobs on the node.
     pub jobs: usize,
-    /// Of these, jobs that peers have handed over.
+    /// The number of jobs that peers have handed over to this node.
     pub helping: usize,
-    /// Of these, jobs that wait for a line.
+    /// The number of jobs waiting for a line.
     pub waiting_for_line: usize,
-    /// Of these, jobs about which the peers are being asked.
+    /// The number of jobs with an open request for help.
     pub asking: usize,
-    /// Of these, second copies of jobs of peers.
+    /// The number of jobs held as replicas for peers.
     pub mirrored: usize,
-    /// Of these, received documents that a peer has as well, or alone, and that nobody looks at here.
+    /// The number of received faxes that would stay available if this server stopped: they are
+    /// stored at a helper, or are replicated and not in use here.
     pub safe: usize,
-    /// Offers to peers that still hold what they offered.
+    /// The number of active reservations: offers to peers that still hold resources.
+    #[doc(alias = "reserved")]
     pub promised: usize,
 }
 
-/// What a protocol's nodes are made for.
+/// The servers and terminals for which a protocol creates its nodes.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
-pub struct Layout<'a> {
-    /// What each server is told, in order.
-    pub servers: &'a [Setup],
-    /// The server that each terminal deals with, by terminal; empty where nobody knows.
+pub struct ClusterLayout<'a> {
+    /// The configuration of each server, in order.
+    pub servers: &'a [ServerSetup],
+    /// The home server of each terminal, indexed by terminal. Empty if unknown.
     pub homes: &'a [ServerId],
     /// Always false.
     #[deprecated(note = "this setting applies only to the `hardened` policy")]
@@ -203,89 +245,102 @@ pub struct Layout<'a> {
     pub waits_at: WaitsAt,
 }
 
-impl<'a> Layout<'a> {
-    /// Of these servers and terminals.
-    #[expect(deprecated, reason = "fields that programs may know")]
-    pub const fn new(servers: &'a [Setup], homes: &'a [ServerId]) -> Self {
+impl<'a> ClusterLayout<'a> {
+    /// Creates a layout from the server configurations and each terminal's home server.
+    #[expect(deprecated, reason = "the fields are kept for downstream code")]
+    pub const fn new(servers: &'a [ServerSetup], homes: &'a [ServerId]) -> Self {
         Self { servers, homes, ask_in_turn: false, waits_at: WaitsAt::Home }
     }
 }
 
-/// What a protocol takes for granted of its surroundings, and what laws it promises to keep. By default: sessions and
-/// clients as they are today, and servers that decide for themselves.
-#[expect(clippy::struct_excessive_bools, reason = "each holds or not, whatever the others do")]
+/// A protocol's assumptions about its environment, and the invariants that it guarantees.
+///
+/// The defaults describe modern transport sessions and clients, and decentralised servers.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Assumptions {
-    /// A server hears what its sessions and calls know: that a transfer has ended or broken off, that a stopped peer
-    /// refuses it, that a call broke with the last page unconfirmed. A document counts as stored when it is whole, and
-    /// servers have journals.
+    /// Sessions and calls report their outcome: a server learns that a transfer completed or was
+    /// interrupted, that a stopped peer refused it, or that a call dropped with the last page
+    /// unconfirmed. A document counts as stored only when complete, and servers keep journals.
+    #[doc(alias = "session_feedback")]
     pub sessions_tell: bool,
-    /// Clients go by a job's identity: a terminal keeps a document until it is accepted ([`Output::Accept`]), and takes
-    /// the same document or result once.
+    /// Clients track jobs by ID: a terminal keeps a document until it is accepted
+    /// ([`Output::Accept`]), and ignores duplicate documents and results.
     ///
     /// [`Output::Accept`]: super::Output::Accept
     pub clients_know_jobs: bool,
-    /// Terminals with a list of servers turn to the first of it that takes jobs; otherwise always to the first.
+    /// Client failover: a terminal uses the first server in its list that accepts jobs. If `false`,
+    /// it always uses the first server in the list.
+    #[doc(alias = "client_failover")]
     pub clients_go_on: bool,
-    /// Clients look by themselves for what has come, and no server tells them.
+    /// Clients poll for received faxes, because servers do not notify them.
+    #[doc(alias = "client_polling")]
     pub clients_look: bool,
-    /// A document counts as accepted once it has come, whatever the server says.
+    /// A document counts as accepted as soon as it arrives, regardless of the server's reply.
     pub accepts_at_once: bool,
-    /// Servers know that they have peers.
+    /// Servers are aware of their peers.
     pub knows_peers: bool,
-    /// Servers that are peers are so in both directions.
+    /// The peer relation is symmetric.
     pub peers_are_mutual: bool,
-    /// Each server hears from all its peers again and again, which costs much where these are many.
+    /// Every server receives periodic messages from all its peers, which is expensive in large
+    /// clusters.
     pub watches_peers: bool,
-    /// A server sends all its peers the same [heartbeat](Message::Heartbeat) so often, and is taken to be silent when so many in a row
-    /// are missed.
+    /// The [heartbeat](Message::Heartbeat) interval, and the number of consecutive misses after
+    /// which a server is considered silent. A server sends the same heartbeat to all its peers.
     pub heartbeat: Option<(Span, u32)>,
-    /// Messages between servers may be lost, doubled or late, and a server may be gone for good: random runs have all
-    /// that.
+    /// The protocol tolerates lost, duplicated and delayed messages between servers, and permanent
+    /// server failures. The fuzzer then injects all of these.
     pub expects_losses: bool,
-    /// All servers work from one queue and store, a node of its own after the last server.
+    /// All servers work from a shared queue and document store, which is an extra node numbered
+    /// after the last server.
     pub has_queue: bool,
-    /// One node sees all servers without delay, and works them like one. It never fails.
+    /// A central dispatcher observes all servers without delay and controls them as one pool. It
+    /// never fails.
     pub one_dispatcher: bool,
-    /// Storages that hold a job before it is accepted.
+    /// The number of disks that must hold a job before it is accepted.
     pub copies: u32,
-    /// No facsimile gets a document twice, even where nobody can tell whether it has it.
+    /// No fax machine receives a document twice, even if the first delivery is in doubt.
     pub at_most_once: bool,
-    /// Whatever waits at a server has a timer, or something under way that ends its wait.
+    /// Every wait ends: each waiting job has a timer, or an operation in progress that will wake
+    /// it.
     pub waits_end: bool,
-    /// What servers do depends on their names, such as on the order of their peers. A search has less to look at where
-    /// only takeovers with one number do.
+    /// Behaviour depends on server IDs, for example through the order of peers. If IDs only break
+    /// ties between terms with the same number, set this to `false` so that the search can use
+    /// symmetry reduction.
     pub names_matter: bool,
-    /// An idle line goes to the most urgent waiting job, among equals to the oldest, and the first job that the node acts on
-    /// after [`Input::Usable`] is that one. Servers on a shared trunk then keep this order across all their queues, even without
-    /// [`Protocol::next_for_line`].
+    /// An idle line goes to the most urgent waiting job, oldest first among equals, and the node
+    /// acts on that job first after [`Input::Usable`]. Servers on a shared trunk then keep this
+    /// order across all their queues, even without [`Protocol::next_for_line`].
     pub dials_by_priority: bool,
-    /// The driver may hold a [dial](super::Output::Dial) back, until the fax's send window opens or its number is free. If the server
-    /// stops, is drained or can't call any more meanwhile, the driver returns the fax with `Elapsed(Timer::Redial)`, which then means
-    /// that no call was made. After a stop this comes before [`Input::Restarted`]. Otherwise such a fax ends like a broken call.
+    /// The driver may delay a [dial](super::Output::Dial) until the fax's send window opens or its
+    /// number is free.
+    ///
+    /// If the server stops, is drained or loses the ability to call in the meantime, the driver
+    /// returns the fax with `Elapsed(Timer::Redial)`, which then means that no call was made. After
+    /// a crash, this input precedes [`Input::Restarted`]. Without this flag, such a fax ends like a
+    /// dropped call.
     pub takes_back_dials: bool,
-    /// A server without disk space for a client's fax refers the client to a peer that has space. Heartbeats tell which peer has.
+    /// A server without disk space for a client's fax redirects the client to a peer that has
+    /// space, as advertised in heartbeats.
     pub refers_clients: bool,
-    /// A client that gets the result of a fax while it is submitting the fax again aborts that upload.
+    /// A client that receives the result of a fax while resubmitting it aborts the upload.
     pub result_ends_upload: bool,
-    /// A server without a living peer accepts faxes with fewer than [`copies`](Self::copies) copies.
+    /// A server without a live peer accepts faxes with fewer than [`copies`](Self::copies) copies.
     pub accepts_one_copy: bool,
-    /// The optional invariants that searches and random runs check.
+    /// The optional invariants that the exhaustive search and the fuzzer check.
     pub guarantees: Guarantees,
 }
 
 /// Invariants that are checked only for protocols that declare them.
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "each is declared or not, whatever the others are"
-)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Guarantees {
     /// No call is made before a fax's `send-at`, or outside its `hours`.
     pub send_times: bool,
-    /// A server calls at most `dials` times for a fax, however often it restarts. The count is reset when it receives the fax again.
+    /// A server calls at most `dials` times for a fax, however often it restarts. The count is
+    /// reset when it receives the fax again.
     pub dial_limit: bool,
     /// A drain ends while peers can take the work.
     pub drains_end: bool,
@@ -296,9 +351,9 @@ pub struct Guarantees {
 }
 
 impl Guarantees {
-    /// None of them.
+    /// No optional invariants.
     pub const NONE: Self = Self::uniform(false);
-    /// All of them.
+    /// All optional invariants.
     pub(crate) const ALL: Self = Self::uniform(true);
 
     const fn uniform(is_declared: bool) -> Self {

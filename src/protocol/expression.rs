@@ -1,42 +1,43 @@
-//! Expressions over whole numbers, such as `idle_lines * 1000 / lines`. They are read once, and worked out
-//! as often as there are values for their names. Every one has a result, whatever the values are, in as many
-//! steps as it has operators, names and numbers. It must never know what a name stands for.
+//! Parses and evaluates integer expressions such as `idle_lines * 1000 / lines`.
 //!
-//! (Why no library does this: `rhai`, cut down to expressions over integers, takes 40 s of processor time to
-//! build, and 30 s more for what it needs. Small ones reckon with floats.)
+//! An expression is compiled once to stack machine code. Evaluation never fails and takes one
+//! instruction per operator, variable or number. The caller defines the variables.
+//!
+//! No library fits: `rhai`, even reduced to integer expressions, takes 40 s of CPU time to build
+//! plus 30 s for its dependencies, and the small crates use floating point.
 
 use std::fmt;
 use std::ops::Range;
 
 use smallvec::SmallVec;
 
-/// An expression that has been read.
+/// A parsed expression.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Expression {
     text: String,
-    /// Each takes its operands from a stack, and leaves its result there.
-    steps: Vec<Step>,
+    /// The expression in postfix order. Each instruction pops its operands and pushes its result.
+    instructions: Vec<Instruction>,
 }
 
-/// What is wrong with an expression, and in which octets of it.
+/// A parse error, with its byte range in the source text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Mistake {
-    /// There is no such name.
-    Unknown(Range<usize>),
-    /// This can't be read.
-    Wrong(Range<usize>, String),
+pub(crate) enum ExpressionError {
+    UnknownVariable(Range<usize>),
+    /// A syntax error, with its message.
+    Syntax(Range<usize>, String),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Step {
+enum Instruction {
     Number(i64),
-    /// The value of the name with this number.
-    Name(usize),
+    /// Pushes the value of the variable with this index.
+    Variable(usize),
     Negate,
     Not,
-    Both(Operator),
-    /// The second or the third, as the first is true or not.
-    Choose,
+    Binary(Operator),
+    /// Pops a condition and two values, and pushes the first value if the condition is nonzero,
+    /// otherwise the second.
+    IfElse,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -44,11 +45,11 @@ enum Operator {
     Or,
     And,
     Equal,
-    Unequal,
+    NotEqual,
     Less,
-    AtMost,
-    More,
-    AtLeast,
+    LessOrEqual,
+    Greater,
+    GreaterOrEqual,
     Add,
     Subtract,
     Multiply,
@@ -58,32 +59,32 @@ enum Operator {
     Max,
 }
 
-/// Operators between two operands, and how strongly they bind.
-const BETWEEN: [(&str, Operator, u8); 13] = [
+/// The infix operators and their precedence. A higher value binds more tightly.
+const INFIX_OPERATORS: [(&str, Operator, u8); 13] = [
     ("or", Operator::Or, 1),
     ("and", Operator::And, 2),
-    ("==", Operator::Equal, COMPARISON),
-    ("!=", Operator::Unequal, COMPARISON),
-    ("<", Operator::Less, COMPARISON),
-    ("<=", Operator::AtMost, COMPARISON),
-    (">", Operator::More, COMPARISON),
-    (">=", Operator::AtLeast, COMPARISON),
+    ("==", Operator::Equal, COMPARISON_PRECEDENCE),
+    ("!=", Operator::NotEqual, COMPARISON_PRECEDENCE),
+    ("<", Operator::Less, COMPARISON_PRECEDENCE),
+    ("<=", Operator::LessOrEqual, COMPARISON_PRECEDENCE),
+    (">", Operator::Greater, COMPARISON_PRECEDENCE),
+    (">=", Operator::GreaterOrEqual, COMPARISON_PRECEDENCE),
     ("+", Operator::Add, 5),
     ("-", Operator::Subtract, 5),
     ("*", Operator::Multiply, 6),
     ("/", Operator::Divide, 6),
     ("%", Operator::Remainder, 6),
 ];
-/// `not` binds less than a comparison, and a sign before an operand more than all.
-const NOT: u8 = 3;
-const COMPARISON: u8 = 4;
-const SIGN: u8 = 7;
+/// `not` binds less tightly than a comparison, and unary minus binds most tightly.
+const NOT_PRECEDENCE: u8 = 3;
+const COMPARISON_PRECEDENCE: u8 = 4;
+const NEGATION_PRECEDENCE: u8 = 7;
 
-/// Functions of two operands or more.
+/// Functions that take two or more arguments.
 const FUNCTIONS: [(&str, Operator); 2] = [("min", Operator::Min), ("max", Operator::Max)];
 
-/// Signs of other languages, and what stands for them here.
-const FOREIGN: [(&str, &str); 9] = [
+/// Operators from other languages, each with the replacement to suggest.
+const UNSUPPORTED_OPERATORS: [(&str, &str); 9] = [
     ("=", "=="),
     ("<>", "!="),
     ("&&", "and"),
@@ -95,57 +96,57 @@ const FOREIGN: [(&str, &str); 9] = [
     (":", "if ... then ... else ..."),
 ];
 
-/// Signs of two characters.
-const PAIRS: [&str; 7] = ["==", "!=", "<=", ">=", "<>", "&&", "||"];
+const TWO_CHAR_TOKENS: [&str; 7] = ["==", "!=", "<=", ">=", "<>", "&&", "||"];
 
-/// An expression has so many steps at most.
-const MOST_STEPS: usize = 1_000;
+const MAX_INSTRUCTIONS: usize = 1_000;
 
-/// Expressions stand in one another so deep at most.
-const MOST_DEPTH: u32 = 50;
+const MAX_NESTING_DEPTH: u32 = 50;
 
 impl Expression {
-    /// Reads an expression; `number` is the number of a name, where it is one.
+    /// Parses `text`. `resolve` maps a variable name to its index, or to `None` if the name is
+    /// unknown.
     pub(crate) fn parse(
         text: &str,
-        number: &dyn Fn(&str) -> Option<usize>,
-    ) -> Result<Self, Mistake> {
+        resolve: &dyn Fn(&str) -> Option<usize>,
+    ) -> Result<Self, ExpressionError> {
         let token = token_after(text, 0);
-        let mut parser = Parser { text, number, token, depth: 0, steps: Vec::new() };
-        parser.expression(0)?;
-        match parser.word() {
+        let mut parser = Parser { text, resolve, token, depth: 0, instructions: Vec::new() };
+        parser.parse_expression(0)?;
+        match parser.token_text() {
             "" => {}
-            ")" => return Err(parser.wrong("this `)` has no matching `(`; remove it")),
+            ")" => return Err(parser.syntax_error("this `)` has no matching `(`; remove it")),
             word => {
                 let missing = || format!("an operator such as + is missing before `{word}`");
-                return Err(parser.foreign().unwrap_or_else(|| parser.wrong(missing())));
+                return Err(parser
+                    .unsupported_operator_error()
+                    .unwrap_or_else(|| parser.syntax_error(missing())));
             }
         }
-        Ok(Self { text: text.to_owned(), steps: parser.steps })
+        Ok(Self { text: text.to_owned(), instructions: parser.instructions })
     }
 
-    /// Whether the name with this number is in it.
-    pub(super) fn speaks_of(&self, name: usize) -> bool {
-        self.steps.contains(&Step::Name(name))
+    /// Whether the expression uses the variable with this index.
+    pub(super) fn uses_variable(&self, index: usize) -> bool {
+        self.instructions.contains(&Instruction::Variable(index))
     }
 
-    /// What it comes to where each name has this value, by its number.
-    pub(super) fn value(&self, of: impl Fn(usize) -> i64) -> i64 {
+    /// Evaluates the expression. `value_of` returns the value of a variable, given its index.
+    pub(super) fn evaluate(&self, value_of: impl Fn(usize) -> i64) -> i64 {
         let mut stack = SmallVec::<[i64; 8]>::new();
-        for step in &self.steps {
-            let mut take = || stack.pop().unwrap_or_default();
-            let result = match *step {
-                Step::Number(number) => number,
-                Step::Name(name) => of(name),
-                Step::Negate => take().saturating_neg(),
-                Step::Not => i64::from(take() == 0),
-                Step::Both(operator) => {
-                    let right = take();
-                    operator.of(take(), right)
+        for instruction in &self.instructions {
+            let mut pop = || stack.pop().unwrap_or_default();
+            let result = match *instruction {
+                Instruction::Number(number) => number,
+                Instruction::Variable(index) => value_of(index),
+                Instruction::Negate => pop().saturating_neg(),
+                Instruction::Not => i64::from(pop() == 0),
+                Instruction::Binary(operator) => {
+                    let right = pop();
+                    operator.apply(pop(), right)
                 }
-                Step::Choose => {
-                    let (otherwise, then) = (take(), take());
-                    if take() == 0 { otherwise } else { then }
+                Instruction::IfElse => {
+                    let (otherwise, then) = (pop(), pop());
+                    if pop() == 0 { otherwise } else { then }
                 }
             };
             stack.push(result);
@@ -161,17 +162,17 @@ impl fmt::Display for Expression {
 }
 
 impl Operator {
-    /// A result that is too large is the largest number there is, and likewise for small ones.
-    fn of(self, left: i64, right: i64) -> i64 {
+    /// Applies the operator. Results saturate on overflow.
+    fn apply(self, left: i64, right: i64) -> i64 {
         match self {
             Self::Or => i64::from(left != 0 || right != 0),
             Self::And => i64::from(left != 0 && right != 0),
             Self::Equal => i64::from(left == right),
-            Self::Unequal => i64::from(left != right),
+            Self::NotEqual => i64::from(left != right),
             Self::Less => i64::from(left < right),
-            Self::AtMost => i64::from(left <= right),
-            Self::More => i64::from(left > right),
-            Self::AtLeast => i64::from(left >= right),
+            Self::LessOrEqual => i64::from(left <= right),
+            Self::Greater => i64::from(left > right),
+            Self::GreaterOrEqual => i64::from(left >= right),
             Self::Add => left.saturating_add(right),
             Self::Subtract => left.saturating_sub(right),
             Self::Multiply => left.saturating_mul(right),
@@ -186,30 +187,30 @@ impl Operator {
 
 struct Parser<'t> {
     text: &'t str,
-    number: &'t dyn Fn(&str) -> Option<usize>,
-    /// What is looked at: a word, a number or a sign; nothing at the end.
+    resolve: &'t dyn Fn(&str) -> Option<usize>,
+    /// The byte range of the current token, which is empty at the end of the input.
     token: Range<usize>,
     depth: u32,
-    steps: Vec<Step>,
+    instructions: Vec<Instruction>,
 }
 
-/// Where the next token stands from an octet on.
+/// Returns the byte range of the first token at or after the offset `from`.
 fn token_after(text: &str, from: usize) -> Range<usize> {
-    let begin = text.len() - text[from..].trim_start().len();
-    let rest = &text[begin..];
-    let is_of_word = |c: char| c.is_alphanumeric() || c == '_';
+    let start = text.len() - text[from..].trim_start().len();
+    let rest = &text[start..];
+    let is_word_char = |c: char| c.is_alphanumeric() || c == '_';
     let length = match rest.chars().next() {
         None => 0,
-        Some('0'..='9') => rest.find(|c| !is_of_word(c) && c != '.').unwrap_or(rest.len()),
-        Some(first) if is_of_word(first) => rest.find(|c| !is_of_word(c)).unwrap_or(rest.len()),
-        Some(_) if PAIRS.iter().any(|pair| rest.starts_with(pair)) => 2,
+        Some('0'..='9') => rest.find(|c| !is_word_char(c) && c != '.').unwrap_or(rest.len()),
+        Some(first) if is_word_char(first) => rest.find(|c| !is_word_char(c)).unwrap_or(rest.len()),
+        Some(_) if TWO_CHAR_TOKENS.iter().any(|pair| rest.starts_with(pair)) => 2,
         Some(first) => first.len_utf8(),
     };
-    begin..begin + length
+    start..start + length
 }
 
 impl<'t> Parser<'t> {
-    fn word(&self) -> &'t str {
+    fn token_text(&self) -> &'t str {
         &self.text[self.token.clone()]
     }
 
@@ -217,136 +218,145 @@ impl<'t> Parser<'t> {
         self.token = token_after(self.text, self.token.end);
     }
 
-    fn wrong(&self, message: impl Into<String>) -> Mistake {
-        Mistake::Wrong(self.token.clone(), message.into())
+    fn syntax_error(&self, message: impl Into<String>) -> ExpressionError {
+        ExpressionError::Syntax(self.token.clone(), message.into())
     }
 
-    /// What is wrong with a sign of another language.
-    fn foreign(&self) -> Option<Mistake> {
-        let (sign, here) = FOREIGN.iter().find(|(sign, _)| *sign == self.word())?;
-        Some(self.wrong(format!("`{sign}` is not supported; use `{here}`")))
+    /// Returns an error with a suggestion if the current token is an operator from another
+    /// language.
+    fn unsupported_operator_error(&self) -> Option<ExpressionError> {
+        let (symbol, replacement) =
+            UNSUPPORTED_OPERATORS.iter().find(|(symbol, _)| *symbol == self.token_text())?;
+        Some(self.syntax_error(format!("`{symbol}` is not supported; use `{replacement}`")))
     }
 
-    fn put(&mut self, step: Step) -> Result<(), Mistake> {
-        if self.steps.len() >= MOST_STEPS {
-            return Err(self.wrong("the expression is too long; simplify it"));
+    fn emit(&mut self, instruction: Instruction) -> Result<(), ExpressionError> {
+        if self.instructions.len() >= MAX_INSTRUCTIONS {
+            return Err(self.syntax_error("the expression is too long; simplify it"));
         }
-        self.steps.push(step);
+        self.instructions.push(instruction);
         Ok(())
     }
 
-    /// Passes over this word, which has to stand here.
-    fn pass(&mut self, word: &str, example: &str) -> Result<(), Mistake> {
-        if self.word() != word {
-            return Err(self.foreign().unwrap_or_else(|| {
-                self.wrong(format!("`{word}` is missing here; write {example}"))
+    /// Consumes the token `word`, or fails with an error that shows `example`.
+    fn expect_token(&mut self, word: &str, example: &str) -> Result<(), ExpressionError> {
+        if self.token_text() != word {
+            return Err(self.unsupported_operator_error().unwrap_or_else(|| {
+                self.syntax_error(format!("`{word}` is missing here; write {example}"))
             }));
         }
         self.advance();
         Ok(())
     }
 
-    /// An operand, and what follows that binds at least so strongly.
-    fn expression(&mut self, least: u8) -> Result<(), Mistake> {
+    /// Parses an operand and all following operators with at least `min_precedence` (precedence
+    /// climbing).
+    fn parse_expression(&mut self, min_precedence: u8) -> Result<(), ExpressionError> {
         self.depth += 1;
-        if self.depth > MOST_DEPTH {
-            return Err(self.wrong("the expression is nested too deeply; remove some parentheses"));
+        if self.depth > MAX_NESTING_DEPTH {
+            return Err(
+                self.syntax_error("the expression is nested too deeply; remove some parentheses")
+            );
         }
-        self.operand()?;
-        let mut compared = false;
-        while let Some(&(_, operator, power)) = BETWEEN.iter().find(|it| it.0 == self.word())
-            && power >= least
+        self.parse_operand()?;
+        let mut after_comparison = false;
+        while let Some(&(_, operator, precedence)) =
+            INFIX_OPERATORS.iter().find(|it| it.0 == self.token_text())
+            && precedence >= min_precedence
         {
-            if compared && power == COMPARISON {
-                return Err(self.wrong("comparisons cannot be chained; join them with `and`"));
+            if after_comparison && precedence == COMPARISON_PRECEDENCE {
+                return Err(
+                    self.syntax_error("comparisons cannot be chained; join them with `and`")
+                );
             }
-            compared = power == COMPARISON;
+            after_comparison = precedence == COMPARISON_PRECEDENCE;
             self.advance();
-            self.expression(power + 1)?;
-            self.put(Step::Both(operator))?;
+            self.parse_expression(precedence + 1)?;
+            self.emit(Instruction::Binary(operator))?;
         }
         self.depth -= 1;
         Ok(())
     }
 
-    /// A function of two operands or more.
-    fn function(&mut self, example: &str, operator: Operator) -> Result<(), Mistake> {
+    /// Parses a call with two or more arguments, which are folded with `operator`.
+    fn parse_function(&mut self, example: &str, operator: Operator) -> Result<(), ExpressionError> {
         self.advance();
-        self.pass("(", example)?;
-        self.expression(0)?;
-        self.pass(",", example)?;
-        self.expression(0)?;
-        self.put(Step::Both(operator))?;
-        while self.word() == "," {
+        self.expect_token("(", example)?;
+        self.parse_expression(0)?;
+        self.expect_token(",", example)?;
+        self.parse_expression(0)?;
+        self.emit(Instruction::Binary(operator))?;
+        while self.token_text() == "," {
             self.advance();
-            self.expression(0)?;
-            self.put(Step::Both(operator))?;
+            self.parse_expression(0)?;
+            self.emit(Instruction::Binary(operator))?;
         }
-        self.pass(")", example)
+        self.expect_token(")", example)
     }
 
-    fn operand(&mut self) -> Result<(), Mistake> {
-        const CHOICE: &str = "if ... then ... else ...";
-        let word = self.word();
+    fn parse_operand(&mut self) -> Result<(), ExpressionError> {
+        const IF_SYNTAX: &str = "if ... then ... else ...";
+        let word = self.token_text();
         if let Some(&(name, operator)) = FUNCTIONS.iter().find(|(name, _)| *name == word) {
-            return self.function(&format!("{name}(a, b)"), operator);
+            return self.parse_function(&format!("{name}(a, b)"), operator);
         }
         match word {
             "-" => {
                 self.advance();
-                self.expression(SIGN)?;
-                self.put(Step::Negate)
+                self.parse_expression(NEGATION_PRECEDENCE)?;
+                self.emit(Instruction::Negate)
             }
             "not" => {
                 self.advance();
-                self.expression(NOT)?;
-                self.put(Step::Not)
+                self.parse_expression(NOT_PRECEDENCE)?;
+                self.emit(Instruction::Not)
             }
             "(" => {
                 self.advance();
-                self.expression(0)?;
-                self.pass(")", "one for each `(`")
+                self.parse_expression(0)?;
+                self.expect_token(")", "one for each `(`")
             }
             "if" => {
                 self.advance();
-                self.expression(0)?;
-                self.pass("then", CHOICE)?;
-                self.expression(0)?;
-                self.pass("else", CHOICE)?;
-                self.expression(0)?;
-                self.put(Step::Choose)
+                self.parse_expression(0)?;
+                self.expect_token("then", IF_SYNTAX)?;
+                self.parse_expression(0)?;
+                self.expect_token("else", IF_SYNTAX)?;
+                self.parse_expression(0)?;
+                self.emit(Instruction::IfElse)
             }
             _ if word.starts_with(|c: char| c.is_ascii_digit()) => {
                 let number = word.replace('_', "").parse().map_err(|_| {
-                    self.wrong(if word.bytes().all(|c| c.is_ascii_digit() || c == b'_') {
+                    self.syntax_error(if word.bytes().all(|c| c.is_ascii_digit() || c == b'_') {
                         format!("this number is too large; the maximum is {}", i64::MAX)
                     } else {
                         format!("`{word}` is not a whole number; use digits only, without a unit")
                     })
                 })?;
-                self.put(Step::Number(number))?;
+                self.emit(Instruction::Number(number))?;
                 self.advance();
                 Ok(())
             }
             _ if word.starts_with(|c: char| c.is_alphabetic() || c == '_')
                 && !is_reserved(word) =>
             {
-                let name = (self.number)(word).ok_or(Mistake::Unknown(self.token.clone()))?;
-                self.put(Step::Name(name))?;
+                let name = (self.resolve)(word)
+                    .ok_or(ExpressionError::UnknownVariable(self.token.clone()))?;
+                self.emit(Instruction::Variable(name))?;
                 self.advance();
                 Ok(())
             }
-            "" => Err(self.wrong("a name or a number is missing at the end")),
-            _ => Err(self.foreign().unwrap_or_else(|| {
-                self.wrong(format!("a name or a number is missing before `{word}`"))
+            "" => Err(self.syntax_error("a name or a number is missing at the end")),
+            _ => Err(self.unsupported_operator_error().unwrap_or_else(|| {
+                self.syntax_error(format!("a name or a number is missing before `{word}`"))
             })),
         }
     }
 }
 
-/// Whether a word is an operator, or a part of one.
+/// Whether `word` is a keyword or an infix operator, and so cannot be a variable.
 fn is_reserved(word: &str) -> bool {
-    ["then", "else"].contains(&word) || BETWEEN.iter().any(|it| it.0 == word)
+    ["then", "else"].contains(&word) || INFIX_OPERATORS.iter().any(|it| it.0 == word)
 }
 
 #[cfg(test)]

@@ -1,59 +1,67 @@
-//! The whole surface of a server's logic: what can happen to it ([`Input`]) and what it does
-//! ([`Output`]). Plain values; nothing here decides anything.
+//! The interface between a server's state machine and its driver: the events it handles ([`Input`])
+//! and the actions it requests ([`Output`]).
+//!
+//! Numbers such as "ref. 17" are the patent's reference numerals, and bold letters such as **m**
+//! identify [`Message`]s.
 
 use serde::{Deserialize, Serialize};
 
-use super::message::{CallResult, Free, HandoverId, Header, Message, Request, Side};
+use super::message::{
+    CallResult, FreeCapacity, HandoverId, HandoverSide, Header, Message, Request,
+};
 use super::parts::{Part, Parts};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::units::{Octets, Span};
 
-/// One end of a message.
+/// The sender or destination of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Node {
-    /// A FAX server (14, 15, 16, 58).
+    /// A fax server (refs. 14, 15, 16 and 58).
     Server(ServerId),
-    /// A PC or workstation (52 to 55).
+    /// A client PC or workstation (refs. 52 to 55).
     Terminal(TerminalId),
-    /// A facsimile on the public line (57).
+    /// A remote fax machine on the PSTN (ref. 57).
     Facsimile(FacsimileId),
 }
 
-/// How a message travels.
+/// The network that carries a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub enum Way {
-    /// Over the LANs and their bridge.
+pub enum Medium {
+    /// The LANs and the bridge between them.
     Lan,
-    /// Over the public telephone line, if one can be had on both sides; over the LAN otherwise.
+    /// The public telephone network. Falls back to the LAN unless both ends have a line available.
     Pstn,
 }
 
-/// Why a diagnosis is made; it comes back with the findings.
+/// The reason for a diagnosis (a check of the server's parts). The driver returns it with the
+/// result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum DiagnosisReason {
-    /// A job of the server's own.
+    /// One of the server's own jobs needs the parts.
     Job(JobId),
-    /// The way on which a job is to be handed over.
+    /// The server is choosing the medium over which to hand over this job.
+    #[doc(alias = "route")]
     WayOf(JobId),
-    /// A peer's notice (20 has started 17), or its wish to use the line.
+    /// A peer has asked for help, or wants to call this server over the PSTN.
     Peer {
-        /// The server that asks.
+        /// The requesting server.
+        #[doc(alias = "requester")]
         asker: ServerId,
-        /// What it asks about.
-        about: About,
-        /// Its job.
+        /// The topic of the request.
+        about: RequestTopic,
+        /// The requester's job.
         job: JobId,
-        /// Its round.
+        /// The requester's round number.
         round: HandoverId,
     },
-    /// How much work of a shared queue the server can do now, of whatever job.
+    /// The server is checking how many jobs it can take from the shared queue.
     Work,
-    /// The server's own state, for its peers to know beforehand.
+    /// The server is about to report its state to its peers.
     State,
 }
 
 impl DiagnosisReason {
-    /// The job that it is about, where it is about one.
+    /// Returns the job that the diagnosis concerns, if any.
     pub const fn job(&self) -> Option<JobId> {
         match *self {
             Self::Job(job) | Self::WayOf(job) | Self::Peer { job, .. } => Some(job),
@@ -61,7 +69,7 @@ impl DiagnosisReason {
         }
     }
 
-    /// The job of the server itself that it is about, where it is about one.
+    /// Returns the job that the diagnosis concerns, unless it belongs to a peer.
     pub(crate) const fn own_job(&self) -> Option<JobId> {
         match *self {
             Self::Job(job) | Self::WayOf(job) => Some(job),
@@ -70,19 +78,22 @@ impl DiagnosisReason {
     }
 }
 
-/// What a peer asks about.
+/// The topic of a peer's request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub enum About {
-    /// A part of its own that has dropped out: can yours take over?
+pub enum RequestTopic {
+    /// Shortage: this part is unusable on the peer, which asks this server to take over.
+    #[doc(alias = "shortage")]
     Trouble(Part),
-    /// The line to you (**n** of embodiment 4).
+    /// The peer wants to call this server over the PSTN (message **n** of embodiment 4).
     LineUse,
 }
 
-impl About {
-    /// What a server must be able to use to take over: with all three diagnoses (embodiment 5), **j**
-    /// and **p** say that unit and line are both usable.
-    pub(super) fn needs(self) -> Parts {
+impl RequestTopic {
+    /// Returns the parts that a server needs in order to grant the request.
+    ///
+    /// With all three diagnoses combined (embodiment 5), the positive answers **j** and **p** mean
+    /// that both the modem and a line are usable.
+    pub(super) fn required_parts(self) -> Parts {
         match self {
             Self::Trouble(Part::Storage) => Parts::of(&[Part::Storage]),
             Self::Trouble(Part::Line | Part::Unit) | Self::LineUse => {
@@ -93,43 +104,45 @@ impl About {
     }
 }
 
-/// What a diagnosis (17) found.
+/// The result of a diagnosis (ref. 17).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Findings {
-    /// Those of the parts asked for that can't be used: storage without room to spare, no idle
-    /// line, a failed unit or image processing.
+pub struct DiagnosisResult {
+    /// The checked parts that are unusable: a disk that is low on space, no idle line, a failed
+    /// modem or a failed image processor.
     pub unusable: Parts,
-    /// Whether the page that waits to be stored fits; true when none waits.
+    /// Whether the pending page fits on the disk; `true` if no page is pending.
     pub fits: bool,
-    /// What is free, as **c**, **j** and **p** report it.
-    pub free: Free,
-    /// The size of the job's document as far as it has come, with the page that waits to be
-    /// stored.
+    /// The free capacity, as reported in the positive answers **c**, **j** and **p**.
+    pub free: FreeCapacity,
+    /// The size of the job's document received so far, including the pending page.
     pub size: Octets,
 }
 
-/// How a call came to an end, as the FAX communication control (63) reports it.
+/// The way a call ended, as reported by the fax modem (ref. 63).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum CallEnd {
     /// Every page has been confirmed.
     Complete,
-    /// Outgoing: nothing was dialled, because no line was idle or the unit (63) had failed.
+    /// Outgoing only: no call was made, because no line was idle or the modem had failed.
     NotDialled,
-    /// The unit (63) has failed during the call.
+    /// The modem failed during the call.
     UnitFailed,
-    /// Outgoing: the other side was busy.
+    /// Outgoing only: the number was busy.
     Busy,
-    /// Outgoing: nobody answered, or no facsimile.
+    /// Outgoing only: there was no answer, or the number is not a fax machine.
     NoAnswer,
-    /// The connection broke, or the sender would not wait any longer.
+    /// The call was dropped, or the sender timed out.
+    #[doc(alias = "dropped")]
     Broken,
-    /// Outgoing, and not told under the literal rules: it broke after the last page was sent and
-    /// before it was confirmed, so that nobody knows whether the facsimile has the document.
+    /// Outgoing only: the call was dropped after the last page was sent but before it was
+    /// confirmed, so delivery is in doubt. Reported only to protocols that set
+    /// [`sessions_tell`](super::Assumptions::sessions_tell).
     Unconfirmed,
 }
 
 impl CallEnd {
-    /// What a call to a facsimile has come to; nothing where its server could not call, or not to the end.
+    /// Returns the result of an outgoing call, or `None` if the server itself could not place or
+    /// finish the call.
     pub(crate) const fn result(self) -> Option<CallResult> {
         match self {
             Self::Complete => Some(CallResult::Sent),
@@ -141,36 +154,38 @@ impl CallEnd {
     }
 }
 
-/// A timer of the server. The driver owns the clock; a disarmed timer never fires.
+/// A server's timer. The driver owns the clock, and a disarmed timer never fires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Timer {
-    /// The time for answers to this job's notice is over.
+    /// Timeout for the peers' answers to this job's request for help.
     Answers(JobId),
-    /// The time for the answer to this job's line use (**n**) is over.
+    /// Timeout for the answer to this job's [`Message::LineUse`].
     LineUse(JobId),
-    /// This job's facsimile is to be dialled, again or at last.
+    /// Time to dial this job's number, either for a retry or for a deferred first attempt.
     Redial(JobId),
-    /// What this job waits for has not happened: it is asked for, or tried again.
+    /// Timeout for the event that this job is waiting for. The server then asks for the status or
+    /// retries.
     Retry(JobId),
-    /// The time is over for which this document is of use.
+    /// The job's expiry time.
     Expiry(JobId),
-    /// The offer to this peer for its job does not hold any longer.
+    /// Expiry of an offer made to a peer.
     Lease {
-        /// Whom it was made to.
+        /// The requester, which received the offer.
+        #[doc(alias = "requester")]
         asker: ServerId,
-        /// For which job of its.
+        /// The requester's job.
         job: JobId,
     },
-    /// It is time for the next heartbeat.
+    /// Time to send the next heartbeat.
     Heartbeat,
-    /// It is time to tell the peers the server's own state.
+    /// Time to report the server's state to its peers.
     State,
-    /// Nothing has been heard from this peer for too long.
+    /// Failure detector timeout: this peer has been silent for too long.
     Silence(ServerId),
 }
 
 impl Timer {
-    /// The job that it is about, where it is about one.
+    /// Returns the job that the timer belongs to, if any.
     pub const fn job(self) -> Option<JobId> {
         match self {
             Self::Answers(job)
@@ -184,107 +199,122 @@ impl Timer {
     }
 }
 
-/// What can happen to a server.
+/// An event that a server handles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Input {
-    /// A message has come in whole, by either way.
+    /// A complete message has arrived, over either medium.
     Received {
-        /// Who sent it.
+        /// The sender.
         from: Node,
-        /// What it says.
+        /// The message.
         message: Message,
     },
-    /// A facsimile calls with a document for a terminal.
+    /// A fax machine is calling with a document for a terminal.
     Ringing {
-        /// The job that this call is.
+        /// The job assigned to the call.
         job: JobId,
-        /// Whom the document is for.
+        /// The recipient of the document.
         terminal: TerminalId,
     },
-    /// A page of a call has come and waits to be stored and confirmed.
+    /// A page of an incoming call has arrived and is pending: it still has to be stored and
+    /// confirmed.
     Page {
         /// The call's job.
         job: JobId,
-        /// It is the last of its document (EOP).
+        /// Whether this is the last page of the document (T.30 EOP).
         last: bool,
     },
-    /// A call, incoming or dialled, is over.
+    /// An incoming or outgoing call has ended.
     CallEnded {
-        /// Its job.
+        /// The call's job.
         job: JobId,
-        /// How it ended.
+        /// The way the call ended.
         end: CallEnd,
     },
-    /// A diagnosis is done.
+    /// A diagnosis has finished.
     Diagnosed {
-        /// Why it was made.
+        /// The reason given when the diagnosis was requested.
         subject: DiagnosisReason,
-        /// What it found.
-        findings: Findings,
+        /// The result.
+        findings: DiagnosisResult,
     },
-    /// Image processing (62) has coded or decoded this job's document.
+    /// The image processor (ref. 62) has encoded or decoded this job's document.
+    #[doc(alias = "encoded")]
     Coded(JobId),
-    /// Image processing has failed before it was done with this job.
+    /// The image processor failed before it finished this job.
     CodingFailed(JobId),
-    /// The image that was sent to a terminal has arrived there.
+    /// The image of this job has been delivered to its terminal.
+    #[doc(alias = "delivered")]
     Shown(JobId),
-    /// The terminal has taken the last message (**e** or **m**) about this job.
+    /// The terminal has acknowledged the latest notification about this job (message **e** or
+    /// **m**).
+    #[doc(alias = "notified")]
     Told(JobId),
-    /// The page that was [passed on](Output::Relay) is in the helper's storage.
+    /// The [relayed](Output::Relay) page has been stored by the helper.
     Relayed(JobId),
-    /// A document that a peer hands over begins to come: what was set aside for it is being used.
+    /// A peer has started to transfer a document, which now uses the resources reserved for it.
     Arriving {
-        /// Who sends it.
+        /// The sender.
         from: ServerId,
-        /// Whose document.
+        /// The document's job.
         job: JobId,
-        /// The hand-over, by the sender's number.
+        /// The handover ID, assigned by the sender.
         round: HandoverId,
     },
-    /// A document that was on its way to or from a peer is not any more. To its sender always;
-    /// to its receiver when it broke off (a whole one is received).
+    /// A document transfer to or from a peer has ended.
+    ///
+    /// The sender always gets this input. The receiver gets it only for an interrupted transfer; a
+    /// complete one arrives as [`Input::Received`].
     TransferEnded {
-        /// The other side.
+        /// The other end of the transfer.
         peer: ServerId,
-        /// Whose document.
+        /// The document's job.
         job: JobId,
-        /// The hand-over, by the sender's number.
+        /// The handover ID, assigned by the sender.
         round: HandoverId,
-        /// Which side this server is.
-        side: Side,
-        /// It has reached the receiver whole.
+        /// This server's side of the transfer.
+        side: HandoverSide,
+        /// Whether the complete document reached the receiver.
+        #[doc(alias = "complete")]
         whole: bool,
     },
-    /// The call by which a peer was to be found alive ([`Message::Heartbeat`] over the public line,
-    /// of which the peer itself is told nothing) is over: complete, or
-    /// not answered ([`CallEnd::Broken`]: the peer does not run), or not possible now.
+    /// A probe call to a peer has ended.
+    ///
+    /// A probe call is a [`Message::Heartbeat`] sent over the PSTN; the peer's state machine does
+    /// not see it. [`CallEnd::Complete`] means that the peer is up and [`CallEnd::Broken`] that it
+    /// is down. Any other value means that the call could not be made.
     PeerCalled {
-        /// Who was called.
+        /// The peer that was called.
         peer: ServerId,
-        /// How the call ended.
+        /// The way the call ended.
         end: CallEnd,
     },
-    /// A line has become idle, or a part has been repaired. Of free room a node hears while a page waits, or after it was short of
-    /// room for [work](DiagnosisReason::Work).
+    /// A line has become idle, or a part has been repaired.
+    ///
+    /// Freed disk space is reported only while a page is pending, or after a
+    /// [`DiagnosisReason::Work`] diagnosis found the disk short of space.
     Usable(Part),
-    /// The storage has failed and lost everything. A node hears of that if it had documents there, or a page waits.
+    /// The disk has failed and lost all data. Reported only if the node had documents on it or a
+    /// page is pending.
     StorageFailed,
-    /// The LAN interface (61) measures that its LAN is congested, or no longer.
+    /// The LAN interface (ref. 61) has detected that congestion started (`true`) or ended
+    /// (`false`).
     Congestion(bool),
-    /// A timer that was armed has run out.
+    /// An armed timer has fired.
     Elapsed(Timer),
-    /// The server is up, for the first time or again after a stop; its storage and its journal are
-    /// as they were, its memory is not: no call, transfer, diagnosis, promise or timer is left.
+    /// The server has started, for the first time or after a crash. The disk and journal are
+    /// intact, but all calls, transfers, diagnoses, reservations and timers are gone.
     Restarted,
-    /// The server stopped in the middle of the step that [accepted](Output::Accept) this job, so that its client may not have
-    /// heard of that, and have turned to another server. Comes before [`Input::Restarted`].
+    /// The server crashed during the step that [accepted](Output::Accept) this job. The client may
+    /// have missed the acceptance and failed over to another server. Precedes [`Input::Restarted`].
+    #[doc(alias = "accept_interrupted")]
     Unheard(JobId),
-    /// The administrator takes the server out of use, step by step, or puts it into use again.
+    /// The administrator starts draining the server (`true`) or returns it to service (`false`).
     Drain(bool),
 }
 
 impl Input {
-    /// The job that it is about, where it is about one.
+    /// Returns the job that the input concerns, if any.
     pub const fn job(&self) -> Option<JobId> {
         match self {
             Self::Received { message, .. } => message.job(),
@@ -311,153 +341,171 @@ impl Input {
     }
 }
 
-/// What a server does.
+/// An action that a server asks its driver to execute.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Output {
-    /// Send a message. An image (**a**) of a document that is still being received is sent as far
-    /// as it has come; the rest follows by [`Output::Relay`].
+    /// Send a message. For a document that is still being received, a [`Message::Image`] carries
+    /// the pages received so far, and the rest follow by [`Output::Relay`].
     Send {
-        /// To whom.
+        /// The destination.
         to: Node,
-        /// What.
+        /// The message.
         message: Message,
-        /// By which way.
-        way: Way,
+        /// The medium to send it over.
+        #[doc(alias = "medium")]
+        way: Medium,
     },
-    /// Have the parts looked at (17).
+    /// Check the state of the server's parts (ref. 17). The result arrives as [`Input::Diagnosed`].
     Diagnose {
-        /// Which.
+        /// The parts to check.
         parts: Parts,
-        /// Why.
+        /// The reason, which is returned with the result.
         subject: DiagnosisReason,
     },
-    /// As [`Output::Diagnose`] for a peer; and what is found usable is set aside for the peer's job
-    /// (`room` of storage, a line), until [`Output::Free`], a stop, or its use: room by the
-    /// document that comes, a line by the [`Output::Dial`] of the job or, for
-    /// [`About::LineUse`], by the peer's call.
+    /// Like [`Output::Diagnose`], but also reserve the usable resources (disk space, a line) for a
+    /// peer's job.
+    ///
+    /// The reservation lasts until [`Output::Free`], a crash, or its use. The incoming document
+    /// uses the space. The job's [`Output::Dial`] uses the line or, for [`RequestTopic::LineUse`],
+    /// the peer's call does.
     Reserve {
-        /// Which.
+        /// The parts to check and reserve.
         parts: Parts,
-        /// For whom: a [`DiagnosisReason::Peer`].
+        /// The peer's request, which must be a [`DiagnosisReason::Peer`].
         subject: DiagnosisReason,
-        /// How much storage, where that is among the parts.
+        /// The disk space to reserve, if `parts` includes [`Part::Storage`].
+        #[doc(alias = "space")]
         room: Octets,
     },
-    /// What was set aside for this peer's job, and is not used yet, is free again.
+    /// Release the unused part of the reservation for a peer's job.
+    #[doc(alias = "release")]
     Free {
-        /// The peer.
+        /// The requester, which holds the reservation.
+        #[doc(alias = "requester")]
         asker: ServerId,
-        /// Its job.
+        /// The requester's job.
         job: JobId,
     },
-    /// Start a timer, or set it anew.
+    /// Start or restart a timer.
     Arm {
-        /// Which.
+        /// The timer.
         timer: Timer,
-        /// How long it runs.
+        /// The delay until the timer fires.
         span: Span,
     },
-    /// Start a timer, or set it anew, to run out at the time that the document says: before which it is
-    /// not to be sent ([`Timer::Redial`]), or after which it is of no use ([`Timer::Expiry`]); at once
-    /// when that has passed, never when it says none.
+    /// Start or restart a timer that fires at a time specified by the job: its earliest send time
+    /// ([`Timer::Redial`]) or its expiry time ([`Timer::Expiry`]).
+    ///
+    /// The timer fires immediately if that time has passed, and never if the job specifies none.
     Await(Timer),
     /// Stop a timer.
     Disarm(Timer),
-    /// Have the document coded for its facsimile, or decoded for its terminal (62).
+    /// Encode the document for a fax machine, or decode it for a terminal (ref. 62).
+    #[doc(alias = "encode")]
     Code(JobId),
-    /// Call the facsimile and send the document (63).
+    /// Call a fax machine and send the document (ref. 63).
     Dial {
         /// The job whose document is sent.
         job: JobId,
-        /// Whom to call.
+        /// The fax machine to call.
         to: FacsimileId,
     },
-    /// Answer the call of this job (63).
+    /// Answer this job's call (ref. 63).
     Answer(JobId),
-    /// Break off the call of this job (63).
+    /// Hang up this job's call (ref. 63).
     HangUp(JobId),
-    /// Store the page that waits (64).
+    /// Store the pending page (ref. 64).
     Store {
-        /// Whose page.
+        /// The page's job.
         job: JobId,
-        /// Confirm it at once; else it waits for [`Output::Confirm`].
-        confirm: bool,
-    },
-    /// Pass the page that waits on to the helper (18).
-    Relay {
-        /// Whose page.
-        job: JobId,
-        /// Confirm it when it goes; else [`Input::Relayed`] follows, and it waits for
+        /// Whether to confirm the page immediately. Otherwise it stays pending until
         /// [`Output::Confirm`].
         confirm: bool,
     },
-    /// Confirm the page that waits to the facsimile (MCF).
-    Confirm(JobId),
-    /// Tell the terminal that its document has been accepted (the answer that ends its transfer).
-    Accept(JobId),
-    /// Tell the terminal that its document has not been accepted: it has it still, and submits it
-    /// anew.
-    Refuse(JobId),
-    /// Break off the transfer of this document to a peer.
-    Abort {
-        /// Whose document.
+    /// Forward the pending page to the helper (ref. 18).
+    Relay {
+        /// The page's job.
         job: JobId,
-        /// Which peer.
+        /// Whether to confirm the page as soon as it is sent. Otherwise [`Input::Relayed`] follows,
+        /// and the page stays pending until [`Output::Confirm`].
+        confirm: bool,
+    },
+    /// Confirm the pending page to the fax machine (T.30 MCF).
+    Confirm(JobId),
+    /// Notify the terminal that its document has been accepted. This reply ends the upload.
+    Accept(JobId),
+    /// Notify the terminal that its document has been rejected. The terminal keeps the document and
+    /// resubmits it.
+    Refuse(JobId),
+    /// Abort the transfer of a document to a peer.
+    Abort {
+        /// The document's job.
+        job: JobId,
+        /// The receiving peer.
         to: ServerId,
     },
-    /// Delete the document (64).
+    /// Delete the document (ref. 64).
     Discard(JobId),
-    /// The time of this document is over, and nobody is told: its client knows by itself.
+    /// Record that this job has expired. No message is sent, because the client tracks the expiry
+    /// time itself.
     Expired(JobId),
-    /// The document that is sent next goes to a peer without its having been asked.
+    /// Record that the next document sent is forwarded to a peer without a prior request for help.
+    #[doc(alias = "forward")]
     Gives {
-        /// Whose document.
+        /// The document's job.
         job: JobId,
-        /// What has dropped out; nothing, where it only costs less there.
+        /// The part that is unusable here, or `None` if the peer is merely cheaper.
         trouble: Option<Part>,
     },
-    /// The peers were asked, and nobody offered to help: the job waits for the server's own parts.
+    /// Record that no peer offered to help, so the job waits for the server's own parts.
     Unhelped(JobId),
-    /// Nobody can tell whether the facsimile has this job's document; what follows is as
-    /// [`super::Delivery`] says.
+    /// Record that it is unknown whether the fax machine received this job's document.
+    /// [`super::Delivery`] determines whether it is resent.
     InDoubt(JobId),
-    /// This job of a dead server's is the server's own now.
+    /// Record that this server has taken over the job from a dead server.
     TakenOver(JobId),
-    /// What the failure detector now believes of a peer.
+    /// Record the failure detector's new verdict on a peer.
     Reach {
         /// The peer.
         peer: ServerId,
-        /// By which way it can be reached; by none when it is dead.
-        way: Option<Way>,
+        /// The medium over which the peer is reachable, or `None` if it is presumed dead.
+        way: Option<Medium>,
     },
 }
 
 impl Output {
-    /// Tells a terminal something; all of them are on LANs.
-    pub(crate) const fn tell(terminal: TerminalId, message: Message) -> Self {
-        Self::Send { to: Node::Terminal(terminal), message, way: Way::Lan }
+    /// Sends `message` to a terminal. Terminals are always on a LAN.
+    pub(crate) const fn notify(terminal: TerminalId, message: Message) -> Self {
+        Self::Send { to: Node::Terminal(terminal), message, way: Medium::Lan }
     }
 
-    /// Tells a terminal what has become of its fax (**m**).
-    pub(crate) const fn tell_result(terminal: TerminalId, job: JobId, result: CallResult) -> Self {
-        Self::tell(terminal, Message::Result { job, round: 0, result })
+    /// Notifies a terminal of the result of its fax (message **m**).
+    pub(crate) const fn notify_result(
+        terminal: TerminalId,
+        job: JobId,
+        result: CallResult,
+    ) -> Self {
+        Self::notify(terminal, Message::Result { job, round: 0, result })
     }
 
-    /// Tells a terminal that an image has come for it (**e**).
-    pub(crate) const fn tell_of(terminal: TerminalId, job: JobId) -> Self {
-        Self::tell(terminal, Message::ImageReceived(job))
+    /// Notifies a terminal that a fax has been received for it (message **e**).
+    pub(crate) const fn notify_received(terminal: TerminalId, job: JobId) -> Self {
+        Self::notify(terminal, Message::ImageReceived(job))
     }
 
-    /// Shows a terminal its image, which is decoded.
-    pub(crate) const fn show(terminal: TerminalId, job: JobId) -> Self {
+    /// Delivers a decoded image to its terminal.
+    pub(crate) const fn deliver_image(terminal: TerminalId, job: JobId) -> Self {
         let (request, header) = (Request::Keep(terminal), Header::of_client(terminal));
-        Self::tell(terminal, Message::Image { job, request, header })
+        Self::notify(terminal, Message::Image { job, request, header })
     }
 
-    /// What of it is done though the server stops before it, since it is on disk as soon as the journal has the step: the page that
-    /// is to be stored is written before, what is to be deleted is deleted at the restart, and the rest only says what the
-    /// journal says, too.
-    pub(crate) const fn outlives_stop(self) -> Option<Self> {
+    /// Returns the part of this output that takes effect even if the server crashes before
+    /// executing it.
+    ///
+    /// These effects are durable as soon as the step is journalled: a page is written to disk
+    /// before the journal, deletions are completed on restart, and the other outputs listed only
+    /// record facts that the journal also contains.
+    pub(crate) const fn durable_effect(self) -> Option<Self> {
         match self {
             Self::Store { job, .. } => Some(Self::Store { job, confirm: false }),
             Self::Discard(_)
@@ -471,16 +519,17 @@ impl Output {
         }
     }
 
-    /// The job that it accepts.
-    pub(crate) const fn accepts(&self) -> Option<JobId> {
+    /// Returns the job if this output is an [`Output::Accept`].
+    pub(crate) const fn accepted_job(&self) -> Option<JobId> {
         match self {
             Self::Accept(job) => Some(*job),
             _ => None,
         }
     }
 
-    /// Whether it only says or watches that servers run. Where all is quiet, nobody plays that one by one.
-    pub(crate) const fn is_of_heartbeats(&self) -> bool {
+    /// Whether this output is a heartbeat or a failure-detector timer operation. The simulator
+    /// skips these during idle periods.
+    pub(crate) const fn is_heartbeat_related(&self) -> bool {
         match self {
             Self::Send { message, .. } => matches!(message, Message::Heartbeat { .. }),
             Self::Arm { timer, .. } | Self::Disarm(timer) => {
@@ -490,8 +539,9 @@ impl Output {
         }
     }
 
-    /// Whether a client, a caller or a peer notices it. The others begin something that a stop ends.
-    pub(crate) const fn is_noticed(&self) -> bool {
+    /// Whether a client, a caller or a peer can observe this output. Other outputs only start work
+    /// that a crash would cancel.
+    pub(crate) const fn is_externally_visible(&self) -> bool {
         matches!(
             self,
             Self::Send { .. }
@@ -503,7 +553,7 @@ impl Output {
         )
     }
 
-    /// The job that it is about, where it is about one.
+    /// Returns the job that the output concerns, if any.
     pub const fn job(&self) -> Option<JobId> {
         match self {
             Self::Send { message, .. } => message.job(),
@@ -531,40 +581,40 @@ impl Output {
     }
 }
 
-/// What a system does.
+/// An action that a central dispatcher requests at one of its servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Act {
-    /// A node, a server or the queue, does something.
+pub enum DispatcherAction {
+    /// Execute an output at this node.
     At(ServerId, Output),
-    /// What this server has stored of the job goes to the first other server that runs and has room
-    /// for it, at once and for nothing. [`Input::TransferEnded`] tells which that was, and whether
-    /// there was one.
+    /// Move the job's stored data, instantly and at no cost, to the first other server that is up
+    /// and has enough space. [`Input::TransferEnded`] reports which server that was, or that there
+    /// was none.
     Move {
-        /// Whose document.
+        /// The document's job.
         job: JobId,
-        /// Where it is.
+        /// The server that currently stores the document.
         from: ServerId,
     },
 }
 
-/// Where a step's outputs go, in order.
+/// Receives the outputs of a step, in order.
 pub trait Outbox {
-    /// Takes the next output.
+    /// Appends an output.
     fn put(&mut self, output: Output);
 
-    /// A choice by chance among `n` possibilities, numbered from 0. The driver draws it: a server
-    /// has no dice. Where the driver has none either it is always the first.
+    /// Returns a random number in `0..n`. The driver supplies it, because servers have no
+    /// randomness of their own. A driver without randomness always returns 0.
     fn choose(&mut self, n: u32) -> u32;
 
-    /// Takes what one dispatcher for all servers ([`super::Assumptions::one_dispatcher`]) does at any of them.
-    fn act(&mut self, act: Act) {
-        if let Act::At(_, output) = act {
+    /// Appends an action of a central dispatcher (see [`super::Assumptions::one_dispatcher`]).
+    fn act(&mut self, act: DispatcherAction) {
+        if let DispatcherAction::At(_, output) = act {
             self.put(output);
         }
     }
 }
 
-/// Any outbox behind one type, so that a protocol's steps are compiled once.
+/// A type-erased outbox, so that a protocol's step function is compiled only once.
 pub(crate) struct DynOutbox<'a>(pub(crate) &'a mut dyn Outbox);
 
 impl Outbox for DynOutbox<'_> {
@@ -576,7 +626,7 @@ impl Outbox for DynOutbox<'_> {
         self.0.choose(n)
     }
 
-    fn act(&mut self, act: Act) {
+    fn act(&mut self, act: DispatcherAction) {
         self.0.act(act);
     }
 }

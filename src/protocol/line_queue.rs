@@ -1,5 +1,4 @@
-//! The documents that wait for a line, in the order in which they get one. It must never know what
-//! else is to be done with them.
+//! The priority queue of jobs that are waiting for a line.
 
 use std::collections::BTreeSet;
 
@@ -7,47 +6,42 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::JobId;
 
-/// Documents that wait for a line: the lowest priority first, among equals the oldest.
+/// Jobs waiting for a line, ordered by priority value (lowest first) and then by age.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct LineQueue(BTreeSet<(u8, JobId)>);
 
 impl LineQueue {
-    /// Adds a document; one that waits already stays where it is.
+    /// Adds a job. A job that is already queued keeps its position.
     pub(super) fn insert(&mut self, priority: u8, job: JobId) {
         self.0.insert((priority, job));
     }
 
-    /// Takes a document out, if it waits.
     pub(super) fn remove(&mut self, priority: u8, job: JobId) {
         self.0.remove(&(priority, job));
     }
 
-    /// Takes out the one that gets the next line.
+    /// Removes and returns the first job.
     pub(super) fn pop(&mut self) -> Option<JobId> {
         self.0.pop_first().map(|(_, job)| job)
     }
 
-    /// The one that gets the next line.
     pub(super) fn first(&self) -> Option<JobId> {
         self.0.first().map(|&(_, job)| job)
     }
 
-    /// The same, with its priority.
-    pub(super) fn next(&self) -> Option<(u8, JobId)> {
+    /// Returns the first job together with its priority.
+    pub(super) fn peek(&self) -> Option<(u8, JobId)> {
         self.0.first().copied()
     }
 
-    /// How many wait.
     pub(super) fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether nobody waits.
     pub(super) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Nobody waits any more.
     pub(super) fn clear(&mut self) {
         self.0.clear();
     }

@@ -1,4 +1,7 @@
-//! The messages between servers, terminals and facsimiles, with the patent's letters.
+//! The messages exchanged by servers, terminals and fax machines.
+//!
+//! Each message type has a letter, shown in bold, that identifies it in traces. The letters come
+//! from the patent unless noted otherwise.
 
 use std::fmt;
 
@@ -8,377 +11,409 @@ use super::parts::{Part, Parts};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::units::{Octets, Span};
 
-/// Number of a round of asking the peers about one job, and of the hand-over that follows from it;
-/// the first is 1. A server never uses a number twice.
+/// Identifies a round of requests for help with one job, and the handover that results from it.
+/// Each server counts from 1 and never reuses a number.
 pub type HandoverId = u32;
 
 /// The former name of [`HandoverId`].
 pub type Round = HandoverId;
 
-/// Since which takeover a job is whose: each takes the next number after that by which it knew the
-/// job. Of several servers that take a job for their own the one with the latest term has it.
+/// The ownership epoch of a job. Each takeover increments the latest term that the new owner knew,
+/// and among several servers that claim a job, the one with the highest term owns it.
 ///
-/// There may be several when each was taken for dead by the next, or when the terminal has turned to two. The others
-/// leave the job to the last one when they hear of it, and tell so whom they had it from: so nobody is told to delete
-/// what it has since taken back. Who knows that the job has come to its end comes after all. A server leaves a job to its
-/// helper whatever term that names, since a helper may have missed takeovers while it worked on it.
+/// Competing owners arise when a live server is presumed dead, or when the terminal has submitted
+/// the job to two servers. A server that learns of a higher term yields the job and reports that
+/// term to the server it got the job from, so no server is asked to delete a job that it has since
+/// taken back. A server that knows the job has finished outranks all others. A server yields to its
+/// own helper regardless of the helper's term, because the helper may have missed takeovers while
+/// working on the job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Term {
-    /// How often it has been taken over; the first time from its client.
+    /// The number of takeovers. Accepting the job from the client counts as the first.
     pub number: u32,
-    /// By whom the last time.
+    /// The server that took the job over last.
     pub server: ServerId,
 }
 
 impl Term {
-    /// The client has it still.
+    /// The term of a job that no server has accepted yet.
     pub const NONE: Self = Self { number: 0, server: ServerId(0) };
 
-    /// `server` takes the job over.
+    /// Returns the next term, in which `server` owns the job.
     #[must_use]
     pub const fn after(self, server: ServerId) -> Self {
         Self { number: self.number.saturating_add(1), server }
     }
 
-    /// `server` knows that the job has come to its end: nobody takes it over any more.
+    /// Returns the final term, which no takeover can supersede. `server` uses it once it knows that
+    /// the job has finished.
     pub const fn over(server: ServerId) -> Self {
         Self { number: u32::MAX, server }
     }
 }
 
-/// Why a document goes from one server to another.
+/// The reason why a document is transferred from one server to another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub enum Purpose {
-    /// The receiver takes the work over; the sender stays the one that the client deals with.
+pub enum HandoverPurpose {
+    /// The receiver does the work, while the sender continues to deal with the client.
     Help,
-    /// The receiver keeps a second copy, for when the sender is gone for good.
+    /// The receiver keeps a replica in case the sender fails permanently.
     Mirror,
-    /// The receiver takes over the work and the client: the sender is being drained.
+    /// The receiver takes over both the work and the client, because the sender is being drained.
     Adopt,
 }
 
-/// Which side of a hand-over says something about it. Its number is the giver's.
+/// A server's role in a handover. The handover ID is always assigned by the sending side.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub enum Side {
-    /// The one that gives work, or a copy, away.
+pub enum HandoverSide {
+    /// The sender of the work or replica.
+    #[doc(alias = "sender")]
     Giver,
-    /// The one that has taken it, or is to.
+    /// The receiver, or intended receiver, of the work or replica.
+    #[doc(alias = "receiver")]
     Taker,
 }
 
-/// What a document's sender wants beside the request itself: of what the clients share (seed
-/// \[0007\]) all that a server has to know.
+/// The scheduling options of a job. These are the only client services (patent \[0007\]) that a
+/// server has to know about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Handling {
-    /// Which of the documents that wait for a line goes first: the one with the lowest, as in HylaFAX.
+pub struct JobOptions {
+    /// The priority in the queue for a line. Lower values go first, as in HylaFAX.
     pub priority: u8,
-    /// It is not to be sent before a certain time.
+    /// Whether the job has an earliest send time.
     pub deferred: bool,
-    /// After a certain time it is of no use any more.
+    /// Whether the job has an expiry time.
     pub expires: bool,
 }
 
-impl Handling {
-    /// To be sent at once, with the priority that HylaFAX gives by default; of use for ever.
+impl JobOptions {
+    /// The default options: HylaFAX's default priority, no deferral and no expiry.
     pub const PLAIN: Self = Self { priority: 127, deferred: false, expires: false };
 }
 
-/// What a document's header says besides its request.
+/// The metadata that accompanies a document, in addition to its [`Request`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Header {
-    /// The client that the result or the image is for in the end.
+    /// The client that ultimately receives the result or the image.
     pub terminal: TerminalId,
-    /// The hand-over that this is, by the sending server's number; 0 from a terminal.
+    /// The handover ID assigned by the sending server, or 0 if the sender is a terminal.
     pub round: HandoverId,
-    /// Why it comes.
-    pub purpose: Purpose,
-    /// What its sender wants.
-    pub handling: Handling,
-    /// Whose the job is.
+    /// The reason for the transfer.
+    pub purpose: HandoverPurpose,
+    /// The job's scheduling options.
+    pub handling: JobOptions,
+    /// The job's ownership term.
     pub term: Term,
 }
 
 impl Header {
-    /// A plain header of what goes between a client, or a facsimile, and a server.
+    /// Returns the default header for a transfer between a server and a client or fax machine.
     pub const fn of_client(terminal: TerminalId) -> Self {
-        let (purpose, handling, term) = (Purpose::Help, Handling::PLAIN, Term::NONE);
+        let (purpose, handling, term) = (HandoverPurpose::Help, JobOptions::PLAIN, Term::NONE);
         Self { terminal, round: 0, purpose, handling, term }
     }
 }
 
-/// What the header of a document asks for ("the request to process", which has no letter).
+/// The action requested for a document. The patent calls this "the request to process" and gives it
+/// no letter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Request {
-    /// Send it to this facsimile.
+    /// Send the document to this fax machine.
     Send(FacsimileId),
-    /// Keep it for this terminal.
+    /// Store the document for this terminal.
     Keep(TerminalId),
 }
 
-/// What a server tells of itself.
+/// The state that a server reports to its peers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct State {
-    /// Which of its parts can't be used: storage without room to spare, no idle line, a failed unit
-    /// or image processing.
+pub struct StateReport {
+    /// The unusable parts: a disk that is low on space, no idle line, a failed modem or a failed
+    /// image processor.
     pub unusable: Parts,
-    /// What it has free.
-    pub free: Free,
-    /// Documents that wait for a line there.
+    /// The server's free capacity.
+    pub free: FreeCapacity,
+    /// The number of faxes waiting for a line.
     pub waiting: u32,
-    /// What a call costs there, as the time that one would wait to save it.
+    /// The cost of a call from the server, expressed as the delay that a user would accept to avoid
+    /// it.
     pub call_cost: Span,
 }
 
-/// How much of a server's storage and lines is free: the part of its management information (claim 1)
-/// by which it is compared with others.
+/// The free disk space and lines of a server, by which peers are compared. Part of the patent's
+/// "management information" (claim 1).
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
-pub struct Free {
-    /// Memory left.
+pub struct FreeCapacity {
+    /// Free disk space.
+    #[doc(alias = "free_space")]
     pub memory: Octets,
-    /// Memory in all.
+    /// Total disk space.
+    #[doc(alias = "total_space")]
     pub memory_in_all: Octets,
-    /// Lines that are idle and promised to nobody.
+    /// The number of idle, unreserved lines.
     pub lines: u32,
-    /// Lines in all that work.
+    /// The total number of working lines.
+    #[doc(alias = "total_lines")]
     pub lines_in_all: u32,
-    /// How many more documents may wait for a line; 0 where that is not said.
+    /// The number of free slots in the queue for a line, or 0 if not reported.
+    #[doc(alias = "queue_slots")]
     pub places: u32,
-    /// How many do, where that is said.
+    /// The length of the queue for a line, if reported.
     pub waiting: u32,
 }
 
-/// How a job to send ended, as **m** reports it.
+/// The result of an outgoing job, as reported in [`Message::Result`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum CallResult {
-    /// The facsimile has confirmed every page.
+    /// The fax machine confirmed every page.
     Sent,
-    /// The facsimile was busy at the last of the dials.
+    /// The number was busy on the last attempt.
     Busy,
-    /// Nobody answered the last of the dials.
+    /// The last attempt was not answered.
     NoAnswer,
-    /// The last of the calls broke.
+    /// The call was dropped on the last attempt.
+    #[doc(alias = "dropped")]
     Broken,
-    /// Its time was over before it was sent.
+    /// The job expired before it was sent.
     TimedOut,
-    /// No line was idle, and no more documents may wait for one.
+    /// No line was idle, and the queue was full.
     NoLine,
-    /// The storage lost the document.
+    /// The document was lost in a disk failure.
     StorageFailed,
-    /// Nobody can tell whether the facsimile has it, and it is not sent again.
+    /// Delivery is in doubt, and the fax is not resent.
     Unknown,
 }
 
-/// A message. Each names its job; notices and answers name their round as well.
+/// A protocol message. Most carry a job ID, and those that belong to a handover also carry its
+/// round number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
-    /// **a**: image data, with its request in the header.
+    /// **a**: a document as unencoded image data.
     Image {
-        /// Whose document.
+        /// The document's job.
         job: JobId,
-        /// What is to be done with it.
+        /// The action requested for the document.
         request: Request,
-        /// What else the header says.
+        /// The document's metadata.
         header: Header,
     },
-    /// **k**: coded data for a facsimile, with the request in the header.
+    /// **k**: a document already encoded for a fax machine, with a request to send it.
     CodedData {
-        /// Whose document.
+        /// The document's job.
         job: JobId,
-        /// Where it is to be sent.
+        /// The destination fax machine.
         to: FacsimileId,
-        /// What else the header says.
+        /// The document's metadata.
         header: Header,
     },
-    /// **b**, **i** or **n** to all peers: a part of the sender's has dropped out.
+    /// **b**, **i** or **n**: a request for help, sent to peers when one of the sender's parts is
+    /// unusable.
     Notice {
-        /// Which part.
+        /// The unusable part.
+        #[doc(alias = "shortage")]
         trouble: Part,
-        /// The job that meets it.
+        /// The job that needs the part.
         job: JobId,
-        /// The round of asking.
+        /// The sender's round number.
         round: HandoverId,
-        /// The document's size, as far as it has come: the room that an offer holds. Not said
-        /// under the rules `seed`.
+        /// The size of the document so far, which is the disk space that an offer reserves. Zero
+        /// under the `patent` policy.
+        #[doc(alias = "space")]
         room: Octets,
     },
-    /// **c**, **j** or **p**, and **b**, **i** or **q**, to the asking server.
+    /// The answer to a [`Message::Notice`]: **c**, **j** or **p** if positive, and **b**, **i** or
+    /// **q** if negative.
     Answer {
-        /// The part that was asked about.
+        /// The part that the requester lacks.
         trouble: Part,
-        /// Whether the sender's can take over.
+        /// Whether the sender can take over.
         usable: bool,
-        /// The asking server's job.
+        /// The requester's job.
         job: JobId,
-        /// Its round.
+        /// The requester's round number.
         round: HandoverId,
-        /// What the sender has free: with **c** memory, with **j** and **p** lines.
-        free: Free,
+        /// The sender's free capacity: disk space for **c**, lines for **j** and **p**.
+        free: FreeCapacity,
     },
-    /// **n** of embodiment 4: the sender wants to use the line to the receiver.
+    /// **n** of embodiment 4: the sender wants to call the receiver over the PSTN.
     LineUse {
-        /// For this job's document.
+        /// The job whose document is to be transferred.
         job: JobId,
-        /// In this round.
+        /// The sender's round number.
         round: HandoverId,
     },
-    /// **j** or **i** in answer to [`Message::LineUse`].
+    /// **j** (positive) or **i** (negative): the answer to a [`Message::LineUse`].
     LineUseAnswer {
         /// Whether the line can be used.
         usable: bool,
-        /// The asking server's job.
+        /// The requester's job.
         job: JobId,
-        /// Its round.
+        /// The requester's round number.
         round: HandoverId,
     },
-    /// **d**: image data reception complete.
+    /// **d**: the sender has received the complete document.
     ReceptionComplete {
-        /// Whose image.
+        /// The document's job.
         job: JobId,
-        /// The hand-over by which it came.
+        /// The handover that transferred the document.
         round: HandoverId,
     },
-    /// **e**: image data received, to the terminal that it is for.
+    /// **e**: notifies a terminal that a fax has been received for it.
     ImageReceived(JobId),
     /// **f**: a terminal asks its server for an image.
     ImageRequest(JobId),
-    /// **g**: the server passes that on to the helper.
+    /// **g**: the server forwards a terminal's image request to the helper that stores the image.
     ForwardedRequest {
-        /// Which document.
+        /// The document's job.
         job: JobId,
-        /// Who wants it.
+        /// The requesting terminal.
         terminal: TerminalId,
     },
-    /// **h**: the helper has transferred the image.
+    /// **h**: the helper has delivered the image to the terminal.
     TransferComplete {
-        /// Whose image.
+        /// The image's job.
         job: JobId,
-        /// The hand-over by which the helper had got it.
+        /// The handover by which the helper received the image.
         round: HandoverId,
     },
-    /// **m**: the communication result.
+    /// **m**: the result of an outgoing job.
     Result {
-        /// Of this job.
+        /// The job.
         job: JobId,
-        /// The hand-over that it answers, by the receiver's number. 0 from the job's owner: to a terminal, a mirror or a helper.
+        /// The handover that this result answers, numbered by the receiver of this message. The
+        /// job's owner always sends 0, whether to a terminal, a mirror or a helper.
         round: HandoverId,
-        /// Good or bad, with the reason.
+        /// Success, or the reason for the failure.
         result: CallResult,
     },
-    /// **y**: **m** or **h** has been taken, and need not be kept any longer. This and what follows
-    /// is of the rules `hardened` alone; the letters are ours.
+    /// **y**: acknowledges a [`Message::Result`] or [`Message::TransferComplete`], so that its
+    /// sender can forget it.
+    ///
+    /// This message and those up to [`Message::Heartbeat`] were added for `hardened`. Their letters
+    /// are not from the patent.
     Acknowledged {
-        /// Of this job.
+        /// The job.
         job: JobId,
-        /// The hand-over.
+        /// The handover ID.
         round: HandoverId,
     },
-    /// **r**: how does this hand-over stand? Asked by either side of it, when something that was
-    /// expected has not come.
+    /// **r**: asks for the status of a handover. Either side sends it when an expected message is
+    /// overdue.
     StatusRequest {
         /// The job.
         job: JobId,
-        /// The hand-over.
+        /// The handover ID.
         round: HandoverId,
-        /// Which side says so.
-        side: Side,
+        /// The handover side that sends this message.
+        side: HandoverSide,
     },
-    /// **w**: the receiver's document of this hand-over is wanted, or on its way; go on.
+    /// **w**: the handover is still valid and should continue: its document is still needed, or is
+    /// in transit.
     Wanted {
         /// The job.
         job: JobId,
-        /// The hand-over.
+        /// The handover ID.
         round: HandoverId,
-        /// Which side says so.
-        side: Side,
+        /// The handover side that sends this message.
+        side: HandoverSide,
     },
-    /// **x**: this hand-over is void: a refused document, one that was withdrawn or is not known.
+    /// **x**: the handover is void, because its document was refused, was withdrawn or is unknown.
     Void {
         /// The job.
         job: JobId,
-        /// The hand-over.
+        /// The handover ID.
         round: HandoverId,
-        /// Which side says so.
-        side: Side,
+        /// The handover side that sends this message.
+        side: HandoverSide,
     },
-    /// **v**: the receiver's copy of the job gets another purpose: a mirror is to do the work, or a
-    /// helper to take the client over as well.
+    /// **v**: changes the purpose of the receiver's copy of a job. A mirror is asked to do the
+    /// work, or a helper to take over the client as well.
     Assigned {
         /// The job.
         job: JobId,
-        /// The hand-over by which the receiver had got the copy.
+        /// The earlier handover by which the receiver got its copy.
         copy: HandoverId,
-        /// The hand-over that this is.
+        /// The ID of the new handover.
         round: HandoverId,
-        /// What it is for from now on.
-        purpose: Purpose,
+        /// The new purpose of the copy.
+        purpose: HandoverPurpose,
     },
-    /// **u**: the sender has taken over this job of a dead server's: who works on it?
+    /// **u**: the sender has taken over a dead server's job, and asks which peer is working on it.
     Claim {
         /// The job.
         job: JobId,
-        /// Whose it was.
+        /// The previous owner.
+        #[doc(alias = "previous_owner")]
         of: ServerId,
-        /// The claim's number: whoever works on it does so by this hand-over from now on.
+        /// The handover ID that a peer working on the job must use from now on.
         round: HandoverId,
-        /// By which it is the sender's.
+        /// The term in which the sender owns the job.
         term: Term,
     },
-    /// **z**: to a server that is back: this job of yours has been taken over for good.
+    /// **z**: informs a recovered server that one of its jobs has been taken over permanently.
     Adopted {
         /// The job.
         job: JobId,
-        /// Whose it is now: the sender's, or that of whoever has taken it over from the sender.
+        /// The current term. Its owner is the sender, or a server that has since taken the job over
+        /// from the sender.
         term: Term,
     },
-    /// **t**: the sender runs.
+    /// **t**: the sender is up.
     Heartbeat {
-        /// Offers to it for earlier rounds than this are needed no longer.
+        /// The sender's earliest open round. Offers for earlier rounds can be released.
         open_from: HandoverId,
     },
-    /// **s**: the sender's state, told to all peers beforehand (claim 1 has a server send its
-    /// "management information" at any time); the letter is ours.
-    State(State),
-    /// **l**: the sender can take so many documents from the shared queue now. This and what follows
-    /// is of the system `shared-queue` alone; the letters are ours.
+    /// **s**: the sender's state, broadcast to its peers without a request. Claim 1 lets a server
+    /// send its "management information" at any time, but the letter is not from the patent.
+    State(StateReport),
+    /// **l**: the number of documents that the sender can currently take from the shared queue.
+    ///
+    /// This message and the next two are used only by `shared-queue`. Their letters are not from
+    /// the patent.
     WorkWanted {
-        /// Idle lines, less the documents that it has and has not dialled for yet.
+        /// The sender's idle lines, minus the documents it holds but has not yet dialled.
         lines: u32,
-        /// The last hand-over by the queue that it knew of when it said so.
+        /// The latest handover from the queue that the sender had seen.
         taken: HandoverId,
     },
-    /// **l**: as [`Message::WorkWanted`], with a number by which the receiver knows the last one, whichever comes last.
+    /// **l**: like [`Message::WorkWanted`], but with a sequence number so that the receiver can
+    /// discard reordered messages.
     CanTake {
-        /// Idle lines, less the documents that it has and has not dialled for yet.
+        /// The sender's idle lines, minus the documents it holds but has not yet dialled.
         lines: u32,
-        /// The last hand-over by the queue that it knew of when it said so.
+        /// The latest handover from the queue that the sender had seen.
         taken: HandoverId,
-        /// Each has a higher one than those before it.
+        /// A strictly increasing sequence number.
         number: HandoverId,
     },
-    /// **o**: the shared queue runs again: what can the receiver do?
+    /// **o**: the shared queue is up again, and asks the receiver to report its capacity.
     QueueRuns,
-    /// **S**: what has come for this terminal? From itself to its own server, which answers with an
-    /// **e** for each document that is whole and at rest, there or at a helper. "Searching" is a
-    /// service of the patent \[0007\]; the letter is ours.
+    /// **S**: a terminal asks its server which faxes have been received for it.
+    ///
+    /// The server answers with a [`Message::ImageReceived`] for each complete document that is not
+    /// in transit, whether stored locally or at a helper. Searching is a service of the patent
+    /// (\[0007\]), but the letter is not from the patent.
     Search(TerminalId),
-    /// **R**: from one terminal to another: a document that circulates has been read, or sent.
-    /// Capitals are for what the clients share (the patent \[0007\]) and has no letter.
+    /// **R**: one terminal notifies another that a circulated document has been read or sent.
+    ///
+    /// Capital letters denote client services that the patent describes (\[0007\]) but gives no
+    /// letter.
     Read(JobId),
-    /// Anything that a protocol of one's own has to say between servers.
+    /// A server-to-server message defined by a custom protocol.
+    #[doc(alias = "custom")]
     Own {
-        /// The letter by which traces and logs name it.
+        /// The letter that identifies the message in traces and logs.
         letter: char,
-        /// The job that it is about.
+        /// The job that the message concerns.
         job: JobId,
-        /// What else it says.
+        /// The payload.
         value: u64,
     },
 }
 
 impl Message {
-    /// The numbers that it names: those that its sender has given, and the one that its receiver has.
+    /// The handover IDs in this message: up to two assigned by the sender and one by the receiver.
     pub(crate) const fn rounds_mut(
         &mut self,
     ) -> ([Option<&mut HandoverId>; 2], Option<&mut HandoverId>) {
@@ -388,9 +423,9 @@ impl Message {
             | Self::Notice { round, .. }
             | Self::LineUse { round, .. }
             | Self::Acknowledged { round, .. }
-            | Self::StatusRequest { round, side: Side::Giver, .. }
-            | Self::Wanted { round, side: Side::Giver, .. }
-            | Self::Void { round, side: Side::Giver, .. }
+            | Self::StatusRequest { round, side: HandoverSide::Giver, .. }
+            | Self::Wanted { round, side: HandoverSide::Giver, .. }
+            | Self::Void { round, side: HandoverSide::Giver, .. }
             | Self::Claim { round, .. }
             | Self::Heartbeat { open_from: round } => ([Some(round), None], None),
             Self::Assigned { copy, round, .. } => ([Some(copy), Some(round)], None),
@@ -400,9 +435,9 @@ impl Message {
             | Self::ReceptionComplete { round, .. }
             | Self::TransferComplete { round, .. }
             | Self::Result { round, .. }
-            | Self::StatusRequest { round, side: Side::Taker, .. }
-            | Self::Wanted { round, side: Side::Taker, .. }
-            | Self::Void { round, side: Side::Taker, .. }
+            | Self::StatusRequest { round, side: HandoverSide::Taker, .. }
+            | Self::Wanted { round, side: HandoverSide::Taker, .. }
+            | Self::Void { round, side: HandoverSide::Taker, .. }
             | Self::WorkWanted { taken: round, .. } => ([None, None], Some(round)),
             Self::ImageReceived(_)
             | Self::ImageRequest(_)
@@ -416,7 +451,7 @@ impl Message {
         }
     }
 
-    /// The patent's letter for it.
+    /// Returns the letter that identifies this message in the patent and in traces.
     pub const fn letter(&self) -> char {
         match self {
             Self::Image { .. } => 'a',
@@ -460,7 +495,7 @@ impl Message {
         }
     }
 
-    /// The job that it is about, where it is about one.
+    /// Returns the job that the message concerns, if any.
     pub const fn job(&self) -> Option<JobId> {
         match *self {
             Self::Heartbeat { .. }
@@ -493,20 +528,22 @@ impl Message {
         }
     }
 
-    /// A document that goes from one server to another; only one to be sent may be coded.
+    /// Builds the message that transfers a document between servers. `is_encoded` applies only to
+    /// outgoing documents.
     pub(crate) const fn document(
         job: JobId,
         request: Request,
-        coded: bool,
+        is_encoded: bool,
         header: Header,
     ) -> Self {
         match request {
-            Request::Send(to) if coded => Self::CodedData { job, to, header },
+            Request::Send(to) if is_encoded => Self::CodedData { job, to, header },
             _ => Self::Image { job, request, header },
         }
     }
 
-    /// What a document is: whose, what is to be done with it, whether it is coded, and its header.
+    /// If the message is a document, returns its job, its request, whether it is encoded, and its
+    /// header.
     pub(super) const fn as_document(&self) -> Option<(JobId, Request, bool, Header)> {
         match *self {
             Self::Image { job, request, header } => Some((job, request, false, header)),
@@ -515,7 +552,7 @@ impl Message {
         }
     }
 
-    /// The header of a document.
+    /// Returns the header, if the message is a document.
     pub const fn header(&self) -> Option<Header> {
         match *self {
             Self::Image { header, .. } | Self::CodedData { header, .. } => Some(header),
@@ -523,7 +560,7 @@ impl Message {
         }
     }
 
-    /// Whose a job is, where it says so.
+    /// Returns the job's ownership term, if the message carries one.
     pub(crate) const fn term(&self) -> Option<Term> {
         match *self {
             Self::Image { header, .. } | Self::CodedData { header, .. } => Some(header.term),
@@ -532,7 +569,7 @@ impl Message {
         }
     }
 
-    /// The names of servers in it.
+    /// Returns the server IDs that the message contains.
     pub(crate) const fn servers_mut(&mut self) -> [Option<&mut ServerId>; 2] {
         match self {
             Self::Image { header, .. } | Self::CodedData { header, .. } => {
@@ -544,17 +581,19 @@ impl Message {
         }
     }
 
-    /// Whether it is a document: image data (**a**) or coded data (**k**).
+    /// Whether the message is a document: image data (**a**) or encoded data (**k**).
     pub const fn is_document(&self) -> bool {
         matches!(self, Self::Image { .. } | Self::CodedData { .. })
     }
 }
 
 impl fmt::Display for Message {
-    /// The message in the patent's words.
+    /// Formats the message type, using the patent's wording.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Image { header: Header { purpose: Purpose::Mirror, .. }, .. } => "second copy",
+            Self::Image { header: Header { purpose: HandoverPurpose::Mirror, .. }, .. } => {
+                "second copy"
+            }
             Self::Image { .. } => "image data",
             Self::CodedData { .. } => "coded data",
             Self::Notice { trouble, .. } => match trouble {

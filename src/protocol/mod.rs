@@ -1,161 +1,175 @@
-//! A FAX server's logic as a pure state machine: one total step function for every driver. What that takes
-//! is one trait, [`Protocol`].
+//! Fax server protocols, written as pure (sans-IO) state machines that implement the [`Protocol`]
+//! trait.
 //!
-//! A [`Server`] is a value. [`Server::step`] takes one [`Input`] and puts [`Output`]s into an
-//! [`Outbox`]; any input in any state is legal, an input that no longer fits changes nothing. The
-//! server knows no clock (it arms [`Timer`]s with a span), no dice, no sizes of documents and no
-//! way to look at its own parts other than a diagnosis.
+//! [`Server::step`] takes one [`Input`] and appends [`Output`]s to an [`Outbox`]. Every input is
+//! legal in every state; a stale input changes nothing. The *driver* (the simulator, the model
+//! checker or a live process) executes the outputs. A server has no clock (it arms [`Timer`]s with
+//! a duration) and no random number generator, and it learns the size of a document or the state of
+//! its own hardware only by requesting a diagnosis.
 //!
-//! Two sets of rules stand behind the one surface: `literal`, which takes the patent's text as it
-//! stands, and what is sold beside it, and `hardened`, which fills the holes that the text leaves.
-//! `desk` is what servers do with their own faxes, under `literal` and in protocols that stand on [`Faxes`].
+//! [`Server`] wraps two implementations. `patent` follows the patent's text literally and also
+//! models commercial products. `hardened` is the fault-tolerant version, which closes the gaps in
+//! the patent. The `spooler` module handles a server's own faxes, both for `patent` and for custom
+//! protocols built on [`FaxSpooler`].
 //!
 //! Two more protocols have a central node:
 //!
-//! - `shared_queue`: servers that all work from one queue and store, a node of its own;
-//! - `ideal_pool`: a dispatcher that sees all of them without delay, the bound of all others.
+//! - `shared_queue`: all servers work from one queue and document store, which is a separate node.
+//! - `ideal_pool`: a dispatcher observes all servers without delay. It is the idealised baseline
+//!   for the other protocols.
+//!
+//! Numbers such as "ref. 17" are the patent's reference numerals, and bold letters such as **m**
+//! identify [`Message`]s.
 
-mod choice;
 mod contract;
-mod desk;
+mod custom_policy;
 mod expression;
-mod faxes;
+mod fax_spooler;
 pub(crate) mod hardened;
 pub(crate) mod ideal_pool;
 mod interface;
+mod job_table;
 mod line_queue;
-pub(crate) mod literal;
 mod message;
 mod options;
 mod parts;
-mod policy;
+pub(crate) mod patent;
 mod retries;
 mod rules;
+mod selection;
 mod setup;
 pub(crate) mod shared_queue;
-mod table;
+mod spooler;
 
-pub use choice::Choose;
-pub use contract::{Assumptions, Guarantees, Layout, Protocol, View};
+pub use contract::{Assumptions, ClusterLayout, Guarantees, NodeView, Protocol};
 pub use expression::Expression;
-pub(crate) use expression::Mistake;
-pub use faxes::Faxes;
+pub(crate) use expression::ExpressionError;
+pub use fax_spooler::FaxSpooler;
 pub use hardened::{HardenedSettings, Mutant};
+pub use selection::SelectionStrategy;
+
+#[doc(hidden)]
+pub use crate::compat::protocol::*;
+
+pub use custom_policy::{CustomPolicy, OfferRanking};
+pub(crate) use custom_policy::{POLICY_VARIABLES, PolicyVariable, intern};
 /// The former name of [`DiagnosisReason`].
 pub use interface::DiagnosisReason as Subject;
 pub(crate) use interface::DynOutbox;
 pub use interface::{
-    About, Act, CallEnd, DiagnosisReason, Findings, Input, Node, Outbox, Output, Timer, Way,
+    CallEnd, DiagnosisReason, DiagnosisResult, DispatcherAction, Input, Medium, Node, Outbox,
+    Output, RequestTopic, Timer,
 };
 pub use message::{
-    CallResult, Free, Handling, HandoverId, Header, Message, Purpose, Request, Round, Side, State,
-    Term,
+    CallResult, FreeCapacity, HandoverId, HandoverPurpose, HandoverSide, Header, JobOptions,
+    Message, Request, Round, StateReport, Term,
 };
 pub use options::{Delivery, WaitsAt, WhenCongested};
 pub use parts::{Part, Parts};
-pub(crate) use policy::{FACTS, Fact, for_good};
-pub use policy::{Order, Policy};
-pub(crate) use retries::Failures;
-pub use retries::Retries;
-pub use rules::{RankedSettings, Rules, SeedSettings};
-pub use setup::Setup;
+pub(crate) use retries::FailedAttempts;
+pub use retries::RetryPolicy;
+pub use rules::{PatentSettings, RankedSettings, Rules};
+pub use setup::ServerSetup;
 
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{JobId, ServerId};
 
-/// A FAX server: diagnosis, notice, reception, main control and their jobs. Every step is written
-/// to its journal before its outputs leave, so that the value is what a restart finds.
+/// The state machine of one fax server and its jobs.
+///
+/// Each step is journalled before its outputs are executed, so this value is also the state that a
+/// restart recovers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Server(Logic);
+pub struct Server(ServerKind);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-enum Logic {
-    Literal(literal::Server),
+enum ServerKind {
+    #[serde(rename = "Literal")]
+    Patent(patent::PatentServer),
     Hardened(hardened::Server),
 }
 
-/// The same of whichever server it is.
+/// Evaluates an expression on the inner server, whichever variant it is.
 macro_rules! of {
     ($logic:expr, $server:ident => $what:expr) => {
         match $logic {
-            Logic::Literal($server) => $what,
-            Logic::Hardened($server) => $what,
+            ServerKind::Patent($server) => $what,
+            ServerKind::Hardened($server) => $what,
         }
     };
 }
 
 impl Server {
-    /// A server without jobs, which will follow `rules`. Its driver first gives it
-    /// [`Input::Restarted`], as after any stop.
-    pub fn new(setup: Setup, rules: &Rules) -> Self {
-        let mut servers = Self::nodes(rules, &Layout::new(&[setup], &[]));
-        servers.pop().expect("one for each that is set up")
+    /// Creates a server without jobs that follows `rules`. The driver must first send it
+    /// [`Input::Restarted`], as after a crash.
+    pub fn new(setup: ServerSetup, rules: &Rules) -> Self {
+        let mut servers = Self::nodes(rules, &ClusterLayout::new(&[setup], &[]));
+        servers.pop().expect("each setup yields one server")
     }
 
-    /// Takes one input and puts what the server does about it into `out`, in order.
+    /// Handles one input and appends the resulting outputs to `out`, in order.
     pub fn step(&mut self, rules: &Rules, input: Input, out: &mut impl Outbox) {
         self.step_dyn(rules, input, &mut DynOutbox(out));
     }
 
-    /// Not generic, so that a program that wraps a server does not compile the protocols again.
+    /// Not generic, so that downstream code that wraps a server does not recompile the protocols.
     fn step_dyn(&mut self, rules: &Rules, input: Input, out: &mut DynOutbox<'_>) {
-        match (&mut self.0, rules.all_hardened()) {
-            (Logic::Literal(server), _) => server.step(rules, input, out),
-            (Logic::Hardened(server), Some(settings)) => server.step(&settings, input, out),
-            // A server keeps to the kind of rules that it was made for.
-            (Logic::Hardened(_), None) => {}
+        match (&mut self.0, rules.full_hardened_settings()) {
+            (ServerKind::Patent(server), _) => server.step(rules, input, out),
+            (ServerKind::Hardened(server), Some(settings)) => server.step(&settings, input, out),
+            // A server cannot switch to a different protocol after its creation.
+            (ServerKind::Hardened(_), None) => {}
         }
     }
 
-    /// Facts about the server as it stands.
-    pub fn view(&self) -> View {
+    /// Returns the server's current job counts.
+    pub fn view(&self) -> NodeView {
         of!(&self.0, server => server.view())
     }
 
-    /// How many jobs wait for a line.
+    /// Returns the number of jobs that are waiting for a line.
     pub fn waiting_for_line(&self) -> usize {
         of!(&self.0, server => server.waiting_for_line()).unwrap_or_default()
     }
 
-    /// The peer that this server takes to have the second copy of a job.
+    /// Returns the peer that this server believes to hold the replica of `job`.
     pub fn counts_on(&self, job: JobId) -> Option<ServerId> {
         of!(&self.0, server => server.counts_on(job))
     }
 
     #[cfg(test)]
-    fn knows_its_rounds(&self) -> bool {
+    fn open_rounds_are_consistent(&self) -> bool {
         match &self.0 {
-            Logic::Literal(_) => true,
-            Logic::Hardened(server) => server.has_consistent_open_rounds(),
+            ServerKind::Patent(_) => true,
+            ServerKind::Hardened(server) => server.has_consistent_open_rounds(),
         }
     }
 
     #[cfg(test)]
-    fn knows(&self, id: JobId) -> bool {
-        of!(&self.0, server => server.knows(id))
+    fn has_job(&self, id: JobId) -> bool {
+        of!(&self.0, server => server.has_job(id))
     }
 }
 
-/// Forwards every method, so that a protocol that wraps a `Server` behaves like the shipped one.
+/// Forwards every method, so that a protocol that wraps a `Server` behaves like the built-in one.
 #[warn(clippy::missing_trait_methods)]
 impl Protocol for Server {
     type Settings = Rules;
 
-    fn nodes(rules: &Rules, layout: &Layout<'_>) -> Vec<Self> {
-        if let Some(settings) = rules.all_hardened() {
+    fn nodes(rules: &Rules, layout: &ClusterLayout<'_>) -> Vec<Self> {
+        if let Some(settings) = rules.full_hardened_settings() {
             let servers = hardened::Server::nodes(&settings, layout).into_iter();
-            return servers.map(Logic::Hardened).map(Self).collect();
+            return servers.map(ServerKind::Hardened).map(Self).collect();
         }
-        let servers = literal::Server::nodes(rules, layout).into_iter();
-        servers.map(Logic::Literal).map(Self).collect()
+        let servers = patent::PatentServer::nodes(rules, layout).into_iter();
+        servers.map(ServerKind::Patent).map(Self).collect()
     }
 
     fn step(&mut self, rules: &Rules, input: Input, out: &mut impl Outbox) {
         self.step(rules, input, out);
     }
 
-    fn view(&self) -> View {
+    fn view(&self) -> NodeView {
         self.view()
     }
 
@@ -179,7 +193,7 @@ impl Protocol for Server {
         self.step(rules, input, out);
     }
 
-    fn view_of(&self, id: ServerId) -> View {
+    fn view_of(&self, id: ServerId) -> NodeView {
         of!(&self.0, server => server.view_of(id))
     }
 
@@ -188,7 +202,9 @@ impl Protocol for Server {
     }
 
     fn timeless(rules: Rules) -> Rules {
-        rules.all_hardened().map_or(rules, |settings| settings.with_uniform_durations().into())
+        rules
+            .full_hardened_settings()
+            .map_or(rules, |settings| settings.with_uniform_durations().into())
     }
 
     fn heartbeat(&self) -> Option<Message> {
@@ -203,13 +219,21 @@ impl Protocol for Server {
         of!(&self.0, server => server.owns(job))
     }
 
-    fn stays_idle(&self, rules: &Rules, from: ServerId, message: &Message, is_named: bool) -> bool {
-        match (&self.0, rules.all_hardened()) {
-            (Logic::Literal(server), _) => server.stays_idle(rules, from, message, is_named),
-            (Logic::Hardened(server), Some(settings)) => {
-                server.stays_idle(&settings, from, message, is_named)
+    fn stays_idle(
+        &self,
+        rules: &Rules,
+        from: ServerId,
+        message: &Message,
+        is_referenced: bool,
+    ) -> bool {
+        match (&self.0, rules.full_hardened_settings()) {
+            (ServerKind::Patent(server), _) => {
+                server.stays_idle(rules, from, message, is_referenced)
             }
-            (Logic::Hardened(_), None) => false,
+            (ServerKind::Hardened(server), Some(settings)) => {
+                server.stays_idle(&settings, from, message, is_referenced)
+            }
+            (ServerKind::Hardened(_), None) => false,
         }
     }
 
@@ -237,12 +261,12 @@ impl Protocol for Server {
         of!(&self.0, server => server.renumbers())
     }
 
-    fn rounds_mut(&mut self, own: ServerId, each: &mut impl FnMut(ServerId, &mut HandoverId)) {
-        of!(&mut self.0, server => server.rounds_mut(own, each));
+    fn rounds_mut(&mut self, own_id: ServerId, visit: &mut impl FnMut(ServerId, &mut HandoverId)) {
+        of!(&mut self.0, server => server.rounds_mut(own_id, visit));
     }
 
-    fn rounds(&self, own: ServerId, each: &mut impl FnMut(ServerId, &HandoverId)) {
-        of!(&self.0, server => server.rounds(own, each));
+    fn rounds(&self, own_id: ServerId, visit: &mut impl FnMut(ServerId, &HandoverId)) {
+        of!(&self.0, server => server.rounds(own_id, visit));
     }
 
     fn last_round(&self) -> Option<HandoverId> {
@@ -253,17 +277,21 @@ impl Protocol for Server {
         of!(&mut self.0, server => server.last_round_mut())
     }
 
-    fn take_place_of(&mut self, other: &Self, name: &impl Fn(ServerId) -> ServerId) {
+    fn take_place_of(&mut self, other: &Self, rename: &impl Fn(ServerId) -> ServerId) {
         match (&mut self.0, &other.0) {
-            (Logic::Literal(server), Logic::Literal(other)) => server.take_place_of(other, name),
-            (Logic::Hardened(server), Logic::Hardened(other)) => server.take_place_of(other, name),
-            // All servers of a system follow the same rules.
+            (ServerKind::Patent(server), ServerKind::Patent(other)) => {
+                server.take_place_of(other, rename)
+            }
+            (ServerKind::Hardened(server), ServerKind::Hardened(other)) => {
+                server.take_place_of(other, rename)
+            }
+            // Unreachable in practice: all servers in a cluster run the same protocol.
             _ => {}
         }
     }
 
-    fn terms(&self, each: &mut impl FnMut(Term)) {
-        of!(&self.0, server => server.terms(each));
+    fn terms(&self, visit: &mut impl FnMut(Term)) {
+        of!(&self.0, server => server.terms(visit));
     }
 }
 

@@ -4,51 +4,52 @@ use serde::{Deserialize, Serialize};
 
 use crate::settings::Kind;
 
-/// Where a document waits that no server that was asked has an idle line for.
+/// The server at which a fax queues when none of the servers asked has an idle line.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum WaitsAt {
-    /// At its own server, as long as that has a place.
+    /// The fax's own server, as long as its queue is not full.
     #[default]
     Home,
-    /// Where the fewest wait, of all that were asked and its own server. (Under `hardened` a policy whose expression
-    /// speaks of `waiting` decides instead.)
+    /// The server with the shortest queue, among the fax's own server and the peers asked. Under
+    /// `hardened`, a custom policy whose expression uses `waiting` decides instead.
     ShortestQueue,
 }
 
 impl WaitsAt {
-    /// Its names in files.
+    /// Returns the setting's type, which lists the names accepted in scenario files.
     pub(super) fn kind() -> Kind {
         Kind::OneOf(vec!["home", "shortest-queue"])
     }
 }
 
-/// What goes over the public line while the LAN is congested.
+/// The traffic that is sent over the PSTN while the LAN is congested.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WhenCongested {
-    /// Image and coded data only (embodiment 4).
+    /// Only image data and encoded data (embodiment 4 of the patent).
     Image,
-    /// Diagnosis results and requests to process as well (claim 5).
+    /// Diagnosis results and processing requests as well (claim 5 of the patent).
     Everything,
 }
 
 impl WhenCongested {
-    /// Its names in files.
+    /// Returns the setting's type, which lists the names accepted in scenario files.
     pub(super) fn kind() -> Kind {
         Kind::OneOf(vec!["image", "everything"])
     }
 }
 
-/// What happens to a job of which nobody can tell whether the facsimile has it: the server that
-/// called it has died between the facsimile's confirmation and the result (**m**).
+/// The delivery guarantee for a job whose outcome is unknown, because the sending server died after
+/// the fax machine confirmed the document but before reporting the result (message **m**).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Delivery {
-    /// It is sent again: possibly twice.
+    /// Resend the fax, which may deliver it twice.
     AtLeastOnce,
-    /// It is not sent again, and the client is told that the result is not known: possibly never.
+    /// Do not resend the fax, which may leave it undelivered. The client is notified that the
+    /// result is unknown.
     AtMostOnce,
 }

@@ -1,17 +1,18 @@
-//! The parts of a server that can drop out, and sets of them.
+//! The components of a server that can fail or be exhausted, and sets of them.
 
 use serde::{Deserialize, Serialize};
 
-/// A part of a server that its diagnosis (17) looks at.
+/// A server component that a diagnosis checks. Numbers are the patent's reference numerals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Part {
-    /// Data storage (64).
+    /// The disk (ref. 64).
     Storage,
-    /// The lines to the public network.
+    /// The PSTN lines.
     Line,
-    /// FAX communication control (63).
+    /// The fax modem ("FAX communication control", ref. 63).
+    #[doc(alias = "modem")]
     Unit,
-    /// Image processing (62).
+    /// The image processor, which encodes and decodes pages (ref. 62).
     Imaging,
 }
 
@@ -20,36 +21,38 @@ pub enum Part {
 pub struct Parts(u8);
 
 impl Parts {
-    /// No part.
+    /// The empty set.
     pub const NONE: Self = Self(0);
 
-    /// The set of `parts`.
+    /// Returns the set that contains `parts`.
     pub fn of(parts: &[Part]) -> Self {
         parts.iter().fold(Self::NONE, |set, &part| set.with(part))
     }
 
-    /// This set and `part`.
+    /// Returns this set with `part` added.
     #[must_use]
     pub const fn with(self, part: Part) -> Self {
         Self(self.0 | 1 << part as u8)
     }
 
-    /// What both sets hold.
+    /// Returns the intersection of the two sets.
     #[must_use]
     pub const fn and(self, other: Self) -> Self {
         Self(self.0 & other.0)
     }
 
-    /// What sending a document takes.
-    pub(super) fn to_send(coded: bool) -> Self {
+    /// Returns the parts needed to send a document, depending on whether it is already encoded.
+    pub(super) fn needed_to_send(is_encoded: bool) -> Self {
         let parts = Self::of(&[Part::Line, Part::Unit]);
-        if coded { parts } else { parts.with(Part::Imaging) }
+        if is_encoded { parts } else { parts.with(Part::Imaging) }
     }
 
-    /// Which of these unusable parts the peers are told about by a server that has a document to
-    /// send: a failed unit makes its line useless, and a document that can't be coded needs a
-    /// helper that codes.
-    pub(super) fn first_trouble(self) -> Option<Part> {
+    /// Given the set of unusable parts, returns the one that a server with a fax to send reports to
+    /// its peers.
+    ///
+    /// The image processor comes first because the helper must then encode the document. The modem
+    /// comes before the line because a failed modem makes the line useless.
+    pub(super) fn primary_shortage(self) -> Option<Part> {
         [Part::Imaging, Part::Unit, Part::Line].into_iter().find(|&part| self.has(part))
     }
 
@@ -58,7 +61,7 @@ impl Parts {
         self.0 & 1 << part as u8 != 0
     }
 
-    /// Whether no part is.
+    /// Whether the set is empty.
     pub const fn is_empty(self) -> bool {
         self.0 == 0
     }
@@ -66,7 +69,7 @@ impl Parts {
 
 impl std::fmt::Debug for Parts {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let all = [Part::Storage, Part::Line, Part::Unit, Part::Imaging];
-        f.debug_set().entries(all.into_iter().filter(|&part| self.has(part))).finish()
+        let all_parts = [Part::Storage, Part::Line, Part::Unit, Part::Imaging];
+        f.debug_set().entries(all_parts.into_iter().filter(|&part| self.has(part))).finish()
     }
 }

@@ -1,29 +1,29 @@
-//! When a document that could not be sent is dialled again, and when it is given up: by cause, as an
-//! administrator expects it.
+//! The retry policy for failed calls: how long to wait after each kind of failure, and when to give
+//! up.
 
 use serde::{Deserialize, Serialize};
 
 use super::message::CallResult;
 use crate::units::Span;
 
-/// How often, and how long after a failed call, a document is dialled again.
+/// The delays and limits for retrying a failed outgoing call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Retries {
-    /// After a call that found the facsimile busy.
+pub struct RetryPolicy {
+    /// The delay after a busy signal.
     pub after_busy: Span,
-    /// After a call that nobody answered.
+    /// The delay after an unanswered call.
     pub after_no_answer: Span,
-    /// After a call that broke off.
+    /// The delay after a dropped call.
     pub after_broken: Span,
-    /// Dials before it is given up, answered or not; at least 1.
+    /// The maximum number of attempts, answered or not; at least 1.
     pub dials: u32,
-    /// Calls that were connected and broke before it is given up; at least 1.
+    /// The maximum number of attempts that connect and are then dropped; at least 1.
     pub tries: u32,
 }
 
-impl Default for Retries {
-    /// The defaults of HylaFAX: a job is queued again 180 s after a busy call, 300 s after one without
-    /// an answer, 60 s after an error of the protocol; 12 dials in all (`MaxDials`), 3 tries (`MaxTries`).
+impl Default for RetryPolicy {
+    /// HylaFAX's defaults: requeue after 180 s if busy, 300 s if unanswered and 60 s after a
+    /// protocol error, with at most 12 dials (`MaxDials`) and 3 tries (`MaxTries`).
     fn default() -> Self {
         Self {
             after_busy: Span::from_secs(180),
@@ -35,26 +35,27 @@ impl Default for Retries {
     }
 }
 
-/// The calls for one document that have failed so far.
+/// Counts the failed calls of one job.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(crate) struct Failures {
-    /// In all.
+pub(crate) struct FailedAttempts {
+    /// All failed attempts.
     dials: u32,
-    /// With a connection.
+    /// Failed attempts that had connected.
     tries: u32,
 }
 
-impl Failures {
-    /// One more call has failed: after how long the next is dialled, or none is.
-    pub(crate) fn add(&mut self, result: CallResult, retries: &Retries) -> Option<Span> {
-        let span = match result {
+impl FailedAttempts {
+    /// Records a failed call. Returns the delay until the next attempt, or `None` if a limit has
+    /// been reached.
+    pub(crate) fn record(&mut self, result: CallResult, retries: &RetryPolicy) -> Option<Span> {
+        let delay = match result {
             CallResult::Busy => retries.after_busy,
             CallResult::NoAnswer => retries.after_no_answer,
             _ => retries.after_broken,
         };
         self.dials += 1;
         self.tries += u32::from(!matches!(result, CallResult::Busy | CallResult::NoAnswer));
-        (self.dials < retries.dials && self.tries < retries.tries).then_some(span)
+        (self.dials < retries.dials && self.tries < retries.tries).then_some(delay)
     }
 }
 
@@ -62,19 +63,19 @@ impl Failures {
 mod tests {
     use super::*;
 
-    /// Seconds to the next dial, 0 for none.
-    fn waits(results: &[CallResult]) -> Vec<u64> {
-        let retries = Retries { dials: 3, tries: 2, ..Retries::default() };
-        let mut failures = Failures::default();
-        let mut add = |&result| failures.add(result, &retries).unwrap_or(Span::ZERO);
-        results.iter().map(|result| add(result).as_nanos() / 1_000_000_000).collect()
+    /// Returns the retry delay in seconds after each result, or 0 if there is no retry.
+    fn retry_delays(results: &[CallResult]) -> Vec<u64> {
+        let retries = RetryPolicy { dials: 3, tries: 2, ..RetryPolicy::default() };
+        let mut failures = FailedAttempts::default();
+        let mut record = |&result| failures.record(result, &retries).unwrap_or(Span::ZERO);
+        results.iter().map(|result| record(result).as_nanos() / 1_000_000_000).collect()
     }
 
     #[test]
-    fn dials_count_all_calls_and_tries_those_that_are_answered() {
+    fn dials_count_all_calls_and_tries_only_answered_calls() {
         use CallResult::{Broken, Busy, NoAnswer};
-        assert_eq!(waits(&[Busy, NoAnswer, Busy]), [180, 300, 0]);
-        assert_eq!(waits(&[Busy, Broken, NoAnswer]), [180, 60, 0]);
-        assert_eq!(waits(&[Broken, Broken]), [60, 0]);
+        assert_eq!(retry_delays(&[Busy, NoAnswer, Busy]), [180, 300, 0]);
+        assert_eq!(retry_delays(&[Busy, Broken, NoAnswer]), [180, 60, 0]);
+        assert_eq!(retry_delays(&[Broken, Broken]), [60, 0]);
     }
 }

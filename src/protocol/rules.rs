@@ -1,38 +1,40 @@
-//! The rules that a server plays by: which protocol, with which settings.
+//! The built-in decentralised policies and their settings.
 
 use std::collections::BTreeSet;
 use std::sync::Mutex;
 
-use super::choice::Choose;
 use super::contract::{Assumptions, Guarantees};
+use super::custom_policy::intern;
 use super::hardened::{self, HardenedSettings};
 use super::options::{Delivery, WaitsAt, WhenCongested};
-use super::policy::for_good;
+use super::selection::SelectionStrategy;
 use crate::settings::settings;
 use crate::units::Span;
 
-/// Which protocol the servers follow.
+/// The policy that the servers follow (the scenario key `rules`), with its settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Rules {
-    /// Figures 6 and 7: a server knows no peers.
+    /// Standalone servers without peers (figures 6 and 7 of the patent).
     Conventional,
-    /// The patent's text, taken literally: embodiments 1 to 5 and all five claims.
-    Seed(SeedSettings),
-    /// The patent with its holes filled: a takeover that can't lose a fax.
+    /// The `patent` policy: a literal implementation of embodiments 1 to 5 and all five claims.
+    #[doc(alias = "patent")]
+    Seed(PatentSettings),
+    /// The fault-tolerant version of the patent's protocol, in which a takeover cannot lose a fax.
     Hardened(HardenedSettings),
-    /// Documents that can't be sent go to one peer, always the same.
+    /// Faxes that a server cannot send are forwarded to one fixed peer.
     StaticProxy,
-    /// Documents that can't be sent go to the first of the list of peers that takes them.
+    /// Faxes that a server cannot send are forwarded to the first listed peer that accepts them.
     OrderedList,
-    /// Documents go where they cost least, by what the peers have told.
+    /// Faxes go to the server with the lowest estimated cost, based on the peers' state reports.
     Ranked(RankedSettings),
-    /// As [`Rules::Hardened`], with settings that [`HardenedSettings`] has no fields for.
+    /// Like [`Rules::Hardened`], with additional settings that [`HardenedSettings`] cannot
+    /// represent.
     HardenedWith(&'static hardened::AllSettings),
 }
 
 settings! {
     /// Settings of the `patent` policy.
-    pub struct SeedSettings {
+    pub struct PatentSettings {
         /// Timeout for peers to answer a request to take over a fax.
         answer_time: Span = Span::from_secs(30), Time("1 ms", "1 d");
         /// Traffic sent over the PSTN when the LAN is congested: image data only (`image`), or control messages too
@@ -47,7 +49,7 @@ settings! {
         waiting_threshold: u32 = 0, Whole(0, 1_000_000);
     } with {
         /// The selection strategy, which is part of the policy name.
-        choose: Choose = Choose::FirstOffer;
+        choose: SelectionStrategy = SelectionStrategy::FirstOffer;
     }
 }
 
@@ -63,17 +65,17 @@ settings! {
     }
 }
 
-/// All settings, where some are such that [`HardenedSettings`] has no fields for them.
+/// Uses [`Rules::HardenedWith`] only if [`HardenedSettings`] cannot represent the settings.
 impl From<hardened::Settings> for Rules {
-    fn from(all: hardened::Settings) -> Self {
-        static ALL: Mutex<BTreeSet<&hardened::AllSettings>> = Mutex::new(BTreeSet::new());
-        let known = all.public_subset();
-        if hardened::Settings::from(known) == all {
-            return Self::Hardened(known);
+    fn from(settings: hardened::Settings) -> Self {
+        static INTERNED: Mutex<BTreeSet<&hardened::AllSettings>> = Mutex::new(BTreeSet::new());
+        let public = settings.public_subset();
+        if hardened::Settings::from(public) == settings {
+            return Self::Hardened(public);
         }
-        Self::HardenedWith(for_good(
-            &ALL,
-            Box::new(hardened::AllSettings { public: known, complete: all }),
+        Self::HardenedWith(intern(
+            &INTERNED,
+            Box::new(hardened::AllSettings { public, complete: settings }),
         ))
     }
 }
@@ -85,58 +87,61 @@ impl From<hardened::Section> for Rules {
 }
 
 impl Rules {
-    /// The same with this way of picking a helper, where there is one.
-    pub(crate) fn choosing(self, choose: Choose) -> Self {
+    /// Returns this policy with the selection strategy `choose`. Policies without a strategy are
+    /// returned unchanged.
+    pub(crate) fn with_strategy(self, choose: SelectionStrategy) -> Self {
         match self {
-            Self::Seed(settings) => Self::Seed(SeedSettings { choose, ..settings }),
-            _ => match self.all_hardened() {
+            Self::Seed(settings) => Self::Seed(PatentSettings { choose, ..settings }),
+            _ => match self.full_hardened_settings() {
                 Some(settings) => hardened::Settings { choose, ..settings }.into(),
                 None => self,
             },
         }
     }
 
-    /// The settings of the rules `hardened`, if it is these, as far as that type has fields for them.
+    /// Returns the public subset of the settings, if the policy is `hardened`.
     pub(crate) const fn hardened(&self) -> Option<&HardenedSettings> {
         match self {
-            Self::Hardened(known)
-            | Self::HardenedWith(hardened::AllSettings { public: known, .. }) => Some(known),
+            Self::Hardened(public) | Self::HardenedWith(hardened::AllSettings { public, .. }) => {
+                Some(public)
+            }
             _ => None,
         }
     }
 
-    /// All of them.
-    pub(crate) fn all_hardened(&self) -> Option<hardened::Settings> {
+    /// Returns the complete settings, if the policy is `hardened`.
+    pub(crate) fn full_hardened_settings(&self) -> Option<hardened::Settings> {
         match self {
-            Self::Hardened(known) => Some((*known).into()),
+            Self::Hardened(public) => Some((*public).into()),
             Self::HardenedWith(settings) => Some(settings.complete),
             _ => None,
         }
     }
 
-    /// What they take for granted. The patent's text knows nothing of sessions that break, of terminals that keep
-    /// what was not accepted, or of jobs that come twice.
+    /// Returns the policy's assumptions. The patent does not consider interrupted sessions,
+    /// terminals that keep unaccepted documents, or duplicate jobs.
     pub const fn assumptions(&self) -> Assumptions {
-        let is_literal = matches!(self, Self::Conventional | Self::Seed(_));
+        let is_from_patent = matches!(self, Self::Conventional | Self::Seed(_));
         let (heartbeat, copies, at_most_once, names_matter) = match self {
-            Self::Hardened(it) | Self::HardenedWith(hardened::AllSettings { public: it, .. }) => {
-                let HardenedSettings { copies, delivery, choose, heartbeat, misses, .. } = it;
-                let has_order = *copies > 1 || !matches!(choose, Choose::MostFree);
+            Self::Hardened(settings)
+            | Self::HardenedWith(hardened::AllSettings { public: settings, .. }) => {
+                let HardenedSettings { copies, delivery, choose, heartbeat, misses, .. } = settings;
+                let depends_on_ids = *copies > 1 || !matches!(choose, SelectionStrategy::MostFree);
                 let at_most_once = matches!(delivery, Delivery::AtMostOnce);
-                (Some((*heartbeat, *misses)), *copies, at_most_once, has_order)
+                (Some((*heartbeat, *misses)), *copies, at_most_once, depends_on_ids)
             }
             _ => (None, 1, false, true),
         };
         let is_hardened = heartbeat.is_some();
         Assumptions {
-            sessions_tell: !is_literal,
-            clients_know_jobs: !is_literal,
+            sessions_tell: !is_from_patent,
+            clients_know_jobs: !is_from_patent,
             clients_go_on: is_hardened,
             clients_look: matches!(self, Self::Conventional),
             accepts_at_once: !is_hardened,
             knows_peers: !matches!(self, Self::Conventional),
             peers_are_mutual: true,
-            watches_peers: is_hardened || self.tells_state().is_some(),
+            watches_peers: is_hardened || self.state_report_interval().is_some(),
             heartbeat,
             expects_losses: is_hardened,
             copies,
@@ -147,29 +152,31 @@ impl Rules {
             takes_back_dials: is_hardened,
             refers_clients: is_hardened,
             result_ends_upload: is_hardened,
-            accepts_one_copy: matches!(self, Self::HardenedWith(it) if it.complete.accept_one_copy),
+            accepts_one_copy: matches!(self, Self::HardenedWith(settings) if settings.complete.accept_one_copy),
             guarantees: if is_hardened { Guarantees::ALL } else { Guarantees::NONE },
             ..Assumptions::DEFAULT
         }
     }
 
-    /// The settings for asking peers, where there are any to ask.
-    pub(super) const fn asking(&self) -> Option<&SeedSettings> {
+    /// Returns the settings if the policy is `patent`, the only one in that module that asks peers
+    /// for help.
+    pub(super) const fn patent_settings(&self) -> Option<&PatentSettings> {
         match self {
             Self::Seed(settings) => Some(settings),
             _ => None,
         }
     }
 
-    /// Whether they are those of a system that is sold, in which nobody is asked.
+    /// Whether the policy models a commercial product, which forwards faxes without asking the peer
+    /// first.
     pub const fn forward_without_asking(&self) -> bool {
         matches!(self, Self::StaticProxy | Self::OrderedList | Self::Ranked(_))
     }
 
-    /// How often servers tell their states to their peers, where they do.
-    pub(super) const fn tells_state(&self) -> Option<Span> {
+    /// Returns the interval between state reports to peers, if the policy sends them.
+    pub(super) const fn state_report_interval(&self) -> Option<Span> {
         match self {
-            Self::Seed(SeedSettings { choose: Choose::Gossip(span), .. })
+            Self::Seed(PatentSettings { choose: SelectionStrategy::Gossip(span), .. })
             | Self::Ranked(RankedSettings { tell_every: span, .. }) => Some(*span),
             _ => None,
         }

@@ -4,56 +4,57 @@ use std::hash::{Hash, Hasher};
 
 use serde::{Deserialize, Serialize};
 
-use super::retries::Retries;
+use super::retries::RetryPolicy;
 use crate::ids::ServerId;
 use crate::units::Span;
 
-/// What a server is told once, when it is set up.
+/// The fixed configuration of one server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Setup {
-    /// Its own identity.
+pub struct ServerSetup {
+    /// The server's own ID.
     pub id: ServerId,
-    /// Its peers, in the order in which they are told; 18 and 19 of all servers are connected to
-    /// each other beforehand (the patent \[0022\]).
+    /// The server's peers, in the order in which they are notified. The connections between servers
+    /// are established in advance (patent \[0022\]).
     pub peers: Vec<ServerId>,
-    /// Those of them that are on its own LAN.
+    /// The peers that are on the same LAN as this server.
     pub near: Vec<ServerId>,
-    /// Under `static-proxy`: the peer that gets what this server can't send.
+    /// Under `static-proxy`, the peer that receives the faxes this server cannot send.
     pub proxy: Option<ServerId>,
-    /// What a call costs here, as the time that one would wait to save it.
+    /// The cost of a call from this server, expressed as the delay that a user would accept to
+    /// avoid it.
     pub call_cost: Span,
-    /// How many documents may wait for a line at once; the client of one more is told so. Any number
-    /// for `None`.
+    /// The maximum number of faxes that may wait for a line, or `None` for no limit. A fax that
+    /// exceeds the limit is rejected, and its client is notified.
     pub waiting_room: Option<u32>,
-    /// When a document that could not be sent is dialled again.
-    pub retries: Retries,
+    /// The retry policy for failed calls.
+    pub retries: RetryPolicy,
 }
 
-impl Hash for Setup {
-    /// The identity is enough: the rest never changes.
+impl Hash for ServerSetup {
+    /// Hashes only the ID, because the other fields never change.
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.id.hash(state);
     }
 }
 
-/// A set-up that several values of a server share, in a journal.
+/// Serde adapter for an `Arc<ServerSetup>`, which the clones of a server share.
 pub(super) mod shared_setup {
     use std::sync::Arc;
 
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-    use super::Setup;
+    use super::ServerSetup;
 
     pub(in crate::protocol) fn serialize<S: Serializer>(
-        it: &Arc<Setup>,
-        to: S,
+        setup: &Arc<ServerSetup>,
+        serializer: S,
     ) -> Result<S::Ok, S::Error> {
-        Setup::serialize(it, to)
+        ServerSetup::serialize(setup, serializer)
     }
 
     pub(in crate::protocol) fn deserialize<'de, D: Deserializer<'de>>(
-        from: D,
-    ) -> Result<Arc<Setup>, D::Error> {
-        Setup::deserialize(from).map(Arc::new)
+        deserializer: D,
+    ) -> Result<Arc<ServerSetup>, D::Error> {
+        ServerSetup::deserialize(deserializer).map(Arc::new)
     }
 }

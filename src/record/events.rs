@@ -3,7 +3,7 @@
 use super::causes::Cause;
 use crate::ids::{FacsimileId, JobId, Part as Failing, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::Session;
-use crate::protocol::{CallEnd, Message, Node, Part, Parts, Timer, Way};
+use crate::protocol::{CallEnd, Medium, Message, Node, Part, Parts, Timer};
 use crate::units::{Span, Time};
 
 /// Which way a document goes.
@@ -267,7 +267,7 @@ pub enum TraceEvent {
         /// Its peer.
         peer: ServerId,
         /// By which way it can be reached; by none when it is dead.
-        way: Option<Way>,
+        way: Option<Medium>,
         /// A call could be made now, and the peer runs and would answer or be busy.
         answers: bool,
     },
@@ -310,7 +310,7 @@ pub enum TraceEvent {
         /// The receiver.
         to: ServerId,
         /// By which way.
-        way: Way,
+        way: Medium,
     },
     /// A part fails, or stops as planned.
     FaultBegins {
@@ -410,7 +410,7 @@ pub struct Departure {
     /// The receiver.
     pub to: Node,
     /// By which way it really goes.
-    pub way: Way,
+    pub way: Medium,
     /// What it says. A document between a server and a facsimile is [`Message::Image`] towards
     /// the server and [`Message::CodedData`] towards the facsimile.
     pub message: Message,
@@ -520,7 +520,7 @@ pub struct Takeover {
     /// The part of the asker's that had dropped out; none where the document only costs less there.
     pub cause: Option<Part>,
     /// The way of the document.
-    pub way: Way,
+    pub way: Medium,
 }
 
 /// A job that has come to its end, or is in flight at the end of the run.

@@ -19,7 +19,7 @@ use super::section::{Section, section};
 use super::settings::Settings;
 use super::shape::{boolean, list, parts, quantity, record, table, text, whole};
 use super::tree::{self, Node, Table, Value};
-use crate::protocol::{Choose, Order};
+use crate::protocol::{OfferRanking, SelectionStrategy};
 use crate::systems;
 use crate::units::Span;
 
@@ -78,7 +78,7 @@ section! {
         /// Settings of each policy, by policy name.
         settings: Settings = table::<Settings>(), default "{}";
         /// Custom selection strategies, by name.
-        policies: Vec<Named<Order>> = parts::<PolicyKeys>(), default "{}";
+        policies: Vec<Named<OfferRanking>> = parts::<PolicyKeys>(), default "{}";
         /// Number of servers. Each has one client with the same number.
         servers: u32 = whole(1, 100), required;
         /// Lines per server.
@@ -304,12 +304,14 @@ fn in_words(rules: &systems::Rules) -> (String, Vec<String>) {
         return (name.to_owned(), settings);
     };
     match choose {
-        Choose::DPeers(d) => settings.push(format!("settings.choose.d = {d}")),
-        Choose::Threshold(probes) => settings.push(format!("settings.choose.probes = {probes}")),
-        Choose::Gossip(every) => {
+        SelectionStrategy::DPeers(d) => settings.push(format!("settings.choose.d = {d}")),
+        SelectionStrategy::Threshold(probes) => {
+            settings.push(format!("settings.choose.probes = {probes}"))
+        }
+        SelectionStrategy::Gossip(every) => {
             settings.push(format!("settings.choose.gossip-every = \"{every}\""));
         }
-        Choose::Policy(policy) => settings.extend(policies::written(policy)),
+        SelectionStrategy::Policy(policy) => settings.extend(policies::written(policy)),
         _ => {}
     }
     (format!("{name}/{}", choice_name(choose)), settings)
@@ -319,7 +321,7 @@ fn in_words(rules: &systems::Rules) -> (String, Vec<String>) {
 mod tests {
     use super::*;
     use crate::protocol::{
-        Delivery, HardenedSettings, Mutant, RankedSettings, Rules, SeedSettings, WaitsAt,
+        Delivery, HardenedSettings, Mutant, PatentSettings, RankedSettings, Rules, WaitsAt,
         WhenCongested,
     };
     use crate::systems::SharedQueueSettings;
@@ -359,7 +361,7 @@ call job 1   # the first
     fn heads_read_back_as_the_same() {
         let parsed = head(LOG).unwrap();
         let settings = HardenedSettings {
-            choose: Choose::DPeers(1),
+            choose: SelectionStrategy::DPeers(1),
             misses: 1,
             ..HardenedSettings::default()
         };
@@ -368,7 +370,7 @@ call job 1   # the first
         let hardened = Rules::Hardened(HardenedSettings {
             answer_time: span,
             when_congested: WhenCongested::Image,
-            choose: Choose::Gossip(span),
+            choose: SelectionStrategy::Gossip(span),
             lease: span,
             ask_again_after: span,
             confirm_after: span,
@@ -381,7 +383,7 @@ call job 1   # the first
             keep_pages: span,
             mutant: Some(Mutant::LeaseIgnored),
         });
-        let seed = |choose| Rules::Seed(SeedSettings { choose, ..SeedSettings::default() });
+        let seed = |choose| Rules::Seed(PatentSettings { choose, ..PatentSettings::default() });
         let (tell_every, call_time) = (span, span);
         let ranked = RankedSettings { tell_every, call_time, hand_over_time: span };
         let budget = LogBudget { losses: 1, storages: 2, ..parsed.budget.clone() };
@@ -389,13 +391,13 @@ call job 1   # the first
         let servers = [
             hardened,
             Rules::Hardened(HardenedSettings::default()),
-            seed(Choose::FirstOffer),
-            seed(Choose::Threshold(5)),
-            seed(Choose::Nearest),
-            Rules::Seed(SeedSettings {
+            seed(SelectionStrategy::FirstOffer),
+            seed(SelectionStrategy::Threshold(5)),
+            seed(SelectionStrategy::Nearest),
+            Rules::Seed(PatentSettings {
                 waits_at: WaitsAt::ShortestQueue,
                 waiting_threshold: 1,
-                ..SeedSettings::default()
+                ..PatentSettings::default()
             }),
             Rules::Ranked(ranked),
             Rules::Conventional,
@@ -424,7 +426,7 @@ call job 1   # the first
     #[test]
     fn only_what_is_not_usual_is_written() {
         let head = LogHead {
-            rules: Rules::Seed(SeedSettings::default()).into(),
+            rules: Rules::Seed(PatentSettings::default()).into(),
             jobs: vec!["1 page from t0".to_owned()],
             ..head(LOG).unwrap()
         };

@@ -13,7 +13,9 @@ use super::set::Overrides;
 use super::shape::{Shape, choice};
 use super::tree::{Node, Table, Value, quoted};
 use super::words::{hint, quoted_list};
-use crate::protocol::{Choose, Expression, FACTS, Mistake, Order, Policy};
+use crate::protocol::{
+    CustomPolicy, Expression, ExpressionError, OfferRanking, POLICY_VARIABLES, SelectionStrategy,
+};
 use crate::units::Span;
 
 /// What decides between equally good offers, by name: whether that is chance.
@@ -21,7 +23,7 @@ const TIES: [(&str, bool); 2] = [("chance", true), ("first", false)];
 
 section! {
     /// A custom selection strategy, used as in `hardened/NAME`.
-    pub(super) struct PolicyKeys => Order, resolve {
+    pub(super) struct PolicyKeys => OfferRanking, resolve {
         /// Custom load balancing: of the peers that offer to take a fax, selects the one for which
         /// this expression is highest. `faxsim facts` lists its variables.
         highest: Option<Expression> = ExpressionText, optional;
@@ -32,10 +34,14 @@ section! {
     }
 }
 
-fn resolve(keys: PolicyKeys, table: &Table, reader: &Reader) -> Result<Order, Problem> {
+fn resolve(keys: PolicyKeys, table: &Table, reader: &Reader) -> Result<OfferRanking, Problem> {
     match keys {
-        PolicyKeys { highest: Some(it), lowest: None, ties } => Ok(Order::new(it, true, ties)),
-        PolicyKeys { highest: None, lowest: Some(it), ties } => Ok(Order::new(it, false, ties)),
+        PolicyKeys { highest: Some(it), lowest: None, ties } => {
+            Ok(OfferRanking::new(it, true, ties))
+        }
+        PolicyKeys { highest: None, lowest: Some(it), ties } => {
+            Ok(OfferRanking::new(it, false, ties))
+        }
         PolicyKeys { highest: Some(_), .. } => {
             let message = "`highest` and `lowest` are both set; keep only one";
             Err(reader.problem_of_keys(table, &["lowest"], message))
@@ -51,7 +57,7 @@ fn resolve(keys: PolicyKeys, table: &Table, reader: &Reader) -> Result<Order, Pr
 }
 
 /// The keys of a policy, for the head of a log.
-pub(super) fn written(policy: Policy) -> Vec<String> {
+pub(super) fn written(policy: CustomPolicy) -> Vec<String> {
     let (name, order) = (policy.name(), policy.order());
     let best = if order.is_highest { "highest" } else { "lowest" };
     let expression = quoted(&order.expression.to_string());
@@ -64,15 +70,15 @@ pub(super) fn written(policy: Policy) -> Vec<String> {
 
 /// The way of picking a helper that one of these policies is, where a call costs so much at each server.
 pub(super) fn choose(
-    policies: &[Named<Order>],
+    policies: &[Named<OfferRanking>],
     name: &str,
     call_costs: impl IntoIterator<Item = Span>,
-) -> Option<Choose> {
+) -> Option<SelectionStrategy> {
     let order = &policies.iter().find(|policy| policy.name == name)?.spec;
     let mut call_costs: Vec<_> = call_costs.into_iter().collect();
     // Who is not in the list has none, so that one that says nothing is empty.
     call_costs.truncate(call_costs.iter().rposition(|&it| it > Span::ZERO).map_or(0, |it| it + 1));
-    Some(Choose::Policy(Policy::new(name, order, call_costs)))
+    Some(SelectionStrategy::Policy(CustomPolicy::new(name, order, call_costs)))
 }
 
 /// Adds a table for each policy that only options define. One with nearly the name of a policy in the file is
@@ -114,11 +120,11 @@ impl Shape for ExpressionText {
         let Value::Text(text) = &node.value else {
             return Err(reader.wrong_kind(node, &self.wanted()));
         };
-        let number = |name: &str| FACTS.iter().position(|fact| fact.name == name);
+        let number = |name: &str| POLICY_VARIABLES.iter().position(|fact| fact.name == name);
         Expression::parse(text, &number).map_err(|mistake| {
             let (octets, message) = match mistake {
-                Mistake::Wrong(octets, message) => (octets, message),
-                Mistake::Unknown(octets) => {
+                ExpressionError::Syntax(octets, message) => (octets, message),
+                ExpressionError::UnknownVariable(octets) => {
                     // Keys have hyphens, and in an expression these are minus signs.
                     let rest = &text[octets.start..];
                     let end = rest.find(|c: char| !c.is_alphanumeric() && !"_-".contains(c));
@@ -128,7 +134,7 @@ impl Shape for ExpressionText {
                     } else {
                         &text[octets.clone()]
                     };
-                    let known = FACTS.map(|fact| fact.name);
+                    let known = POLICY_VARIABLES.map(|fact| fact.name);
                     let all = || format!("`faxsim facts` lists {}", quoted_list(&known));
                     let hint = hint(&name.replace('-', "_"), &known, all);
                     let message = format!("unknown fact `{name}`; {hint}");
@@ -142,7 +148,7 @@ impl Shape for ExpressionText {
 
 impl Scenario {
     /// The way of picking a helper that a policy of this name is.
-    pub(super) fn policy(&self, name: &str) -> Option<Choose> {
+    pub(super) fn policy(&self, name: &str) -> Option<SelectionStrategy> {
         choose(&self.policies, name, self.servers.iter().map(|server| server.call_cost))
     }
 }

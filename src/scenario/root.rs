@@ -19,7 +19,7 @@ use super::shape::{boolean, clock, factor, parts, quantity, table, tables, text,
 use super::study::Study;
 use super::traffic::{Arrivals, Traffic, TrafficKeys};
 use super::trunks::TrunkSpec;
-use crate::protocol::Order;
+use crate::protocol::OfferRanking;
 use crate::units::{Date, Span, Time};
 
 section! {
@@ -64,7 +64,7 @@ section! {
         /// Settings of each policy, by policy name. Settings of unused policies have no effect.
         settings: Settings = table::<Settings>(), default "{}";
         /// Custom selection strategies, by name.
-        policies: Vec<Named<Order>> = parts::<PolicyKeys>(), default "{}";
+        policies: Vec<Named<OfferRanking>> = parts::<PolicyKeys>(), default "{}";
         /// LANs, by name. If no server names one, a LAN called `lan` is created.
         lans: Vec<Named<LanSpec>> = parts::<LanSpec>(), default "{}";
         /// Bridges, by name.

@@ -17,7 +17,7 @@ use super::section::section;
 use super::shape::{Shape, quantity, whole};
 use super::tree::{Node, Table, Value};
 use super::words::{hint, quoted_list};
-use crate::protocol::{self, Choose};
+use crate::protocol::{self, SelectionStrategy};
 use crate::systems::{self, Entry};
 use crate::units::Span;
 
@@ -86,7 +86,7 @@ fn names_with<'p>(policies: impl IntoIterator<Item = &'p str>) -> Vec<&'static s
     static ALL: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
     let named = |policy| ["seed", "hardened"].map(|system| format!("{system}/{policy}"));
     let own = policies.into_iter().flat_map(named);
-    let own = own.map(|name| protocol::for_good(&ALL, name.into_boxed_str()));
+    let own = own.map(|name| protocol::intern(&ALL, name.into_boxed_str()));
     rule_names().into_iter().chain(own).collect()
 }
 
@@ -99,33 +99,33 @@ impl Scenario {
 
 impl ChooseSection {
     /// The way of picking a helper of this name, with these settings.
-    pub(super) fn choose(&self, name: &str) -> Option<Choose> {
+    pub(super) fn choose(&self, name: &str) -> Option<SelectionStrategy> {
         Some(match name {
-            "first-offer" => Choose::FirstOffer,
-            "nearest" => Choose::Nearest,
-            "most-free" => Choose::MostFree,
-            "least-loaded" => Choose::LeastLoaded,
-            "round-robin" => Choose::RoundRobin,
-            "random" => Choose::Random,
-            "listed-order" => Choose::ListedOrder,
-            "d-peers" => Choose::DPeers(self.d),
-            "threshold" => Choose::Threshold(self.probes),
-            "gossip" => Choose::Gossip(self.gossip_every),
+            "first-offer" => SelectionStrategy::FirstOffer,
+            "nearest" => SelectionStrategy::Nearest,
+            "most-free" => SelectionStrategy::MostFree,
+            "least-loaded" => SelectionStrategy::LeastLoaded,
+            "round-robin" => SelectionStrategy::RoundRobin,
+            "random" => SelectionStrategy::Random,
+            "listed-order" => SelectionStrategy::ListedOrder,
+            "d-peers" => SelectionStrategy::DPeers(self.d),
+            "threshold" => SelectionStrategy::Threshold(self.probes),
+            "gossip" => SelectionStrategy::Gossip(self.gossip_every),
             _ => return None,
         })
     }
 }
 
 /// The name of a way of picking a helper.
-pub(super) fn choice_name(choose: Choose) -> &'static str {
-    if let Choose::Policy(policy) = choose {
+pub(super) fn choice_name(choose: SelectionStrategy) -> &'static str {
+    if let SelectionStrategy::Policy(policy) = choose {
         return policy.name();
     }
     let mut settings = ChooseSection { d: 1, probes: 1, gossip_every: Span::from_secs(1) };
     match choose {
-        Choose::DPeers(d) => settings.d = d,
-        Choose::Threshold(probes) => settings.probes = probes,
-        Choose::Gossip(every) => settings.gossip_every = every,
+        SelectionStrategy::DPeers(d) => settings.d = d,
+        SelectionStrategy::Threshold(probes) => settings.probes = probes,
+        SelectionStrategy::Gossip(every) => settings.gossip_every = every,
         _ => {}
     }
     let is_it = |name: &&str| settings.choose(name) == Some(choose);

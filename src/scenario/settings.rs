@@ -11,9 +11,9 @@ use super::rules::{ChooseSection, PATENT};
 use super::section::{Description, Section, section};
 use super::shape::table;
 use super::tree::Table;
-pub use crate::protocol::SeedSettings as SeedSection;
+pub use crate::protocol::PatentSettings as SeedSection;
 pub use crate::protocol::hardened::Section as HardenedSection;
-use crate::protocol::{self, Choose, RankedSettings, hardened};
+use crate::protocol::{self, RankedSettings, SelectionStrategy, hardened};
 use crate::systems::Rules;
 pub use crate::systems::SharedQueueSettings as SharedQueueSection;
 
@@ -135,7 +135,7 @@ impl Settings {
     pub(super) fn rules_of(
         &self,
         name: &str,
-        policy: impl FnOnce(&str) -> Option<Choose>,
+        policy: impl FnOnce(&str) -> Option<SelectionStrategy>,
     ) -> Option<Rules> {
         let (system, choose) = match name.split_once('/') {
             Some((system @ ("seed" | PATENT | "hardened"), choose)) => {

@@ -14,7 +14,7 @@ use crate::protocol::{CallEnd, Input, Part};
 use crate::record::findings::PartState;
 use crate::scenario::{self, Scenario, When};
 use crate::station;
-use crate::systems::Act;
+use crate::systems::DispatcherAction;
 use crate::units::{Span, Time};
 
 /// What is done to the parts in a run, and how they stand.
@@ -101,7 +101,7 @@ struct Cuts {
 
 impl Cuts {
     /// The server is to do this in a step. Says how much of it it will, and which fault then stops it.
-    fn cut(&mut self, acts: &[Act]) -> Option<(usize, u32)> {
+    fn cut(&mut self, acts: &[DispatcherAction]) -> Option<(usize, u32)> {
         for (place, _) in acts.iter().enumerate().filter(|(_, act)| has_number(act)) {
             let next = self.before.first().copied();
             if let Some((_, fault)) = next.filter(|(number, _)| u64::from(*number) <= self.done + 1)
@@ -275,7 +275,12 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Carries out the outputs of a server's step, unless it stops before one of them. Then the step is in its journal, by
     /// which it does in its own storage what is left to do there as soon as it runs again. Nobody hears of the rest.
-    pub(super) fn carry_out(&mut self, server: ServerId, input: &Input, acts: &mut Vec<Act>) {
+    pub(super) fn carry_out(
+        &mut self,
+        server: ServerId,
+        input: &Input,
+        acts: &mut Vec<DispatcherAction>,
+    ) {
         let cuts = self.faults.cuts.get_mut(&server);
         let cut = cuts.and_then(|cuts| cuts.cut(acts));
         if let Some(drawn) = self.steps.drawn() {
@@ -286,21 +291,23 @@ impl<O: Observer> Simulation<'_, O> {
         // It may be that nothing but the journal names a job when the rest is not done.
         self.keep_journal(server);
         let accepted = acts.iter().filter_map(|act| match act {
-            Act::At(_, output) => output.accepts(),
-            Act::Move { .. } => None,
+            DispatcherAction::At(_, output) => output.accepted_job(),
+            DispatcherAction::Move { .. } => None,
         });
         for job in accepted {
             self.befalls(server, station::Event::AcceptInterrupted(job));
         }
         for (number, act) in acts.drain(..).enumerate() {
             match act {
-                Act::At(server, output) if number < done => self.perform(server, output),
-                Act::At(server, output) => {
-                    if let Some(output) = output.outlives_stop() {
+                DispatcherAction::At(server, output) if number < done => {
+                    self.perform(server, output)
+                }
+                DispatcherAction::At(server, output) => {
+                    if let Some(output) = output.durable_effect() {
                         self.perform(server, output);
                     }
                 }
-                Act::Move { .. } => {}
+                DispatcherAction::Move { .. } => {}
             }
         }
         self.faults.stopped_within_steps += 1;
@@ -312,7 +319,7 @@ impl<O: Observer> Simulation<'_, O> {
         server: ServerId,
         input: &Input,
         drawn: &[u32],
-        acts: &[Act],
+        acts: &[DispatcherAction],
         done: usize,
     ) {
         let job =

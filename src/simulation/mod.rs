@@ -50,7 +50,7 @@ use crate::engine::{Digest, Grain, Queue, Streams};
 use crate::ids::{FacsimileId, JobId, LanId, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Coding, negotiate};
 use crate::network::lan::LanEvent;
-use crate::protocol::{Assumptions, Input, Layout, Setup, Timer};
+use crate::protocol::{Assumptions, ClusterLayout, Input, ServerSetup, Timer};
 use crate::scenario::{Peers, Scenario};
 use crate::station::{self, DiagnosisRequest};
 use crate::systems::{Logic, Rules};
@@ -524,7 +524,7 @@ pub(crate) fn coding_between(
 }
 
 /// The logic of a scenario's servers, and of its queue where the rules have one.
-fn nodes(scenario: &Scenario, rules: &Rules, setups: &[Setup]) -> Vec<Logic> {
+fn nodes(scenario: &Scenario, rules: &Rules, setups: &[ServerSetup]) -> Vec<Logic> {
     let homes: Vec<_> = scenario.terminals.iter().map(|terminal| terminal.servers[0]).collect();
-    rules.nodes(&Layout::new(setups, &homes))
+    rules.nodes(&ClusterLayout::new(setups, &homes))
 }

@@ -4,7 +4,7 @@
 use crate::engine::Digest;
 use crate::ids::ServerId;
 use crate::network::facsimile::Coding;
-use crate::protocol::{Act, Input, Way};
+use crate::protocol::{DispatcherAction, Input, Medium};
 use crate::record::causes::Reckoning;
 use crate::record::events::Annotation;
 pub use crate::record::events::{
@@ -23,7 +23,7 @@ pub struct Step<'a> {
     /// What it has drawn by chance, in order.
     pub drawn: &'a [u32],
     /// What it does about it, in order.
-    pub acts: &'a [Act],
+    pub acts: &'a [DispatcherAction],
     /// How many of these it carries out: all, unless it stops before one of them.
     pub done: usize,
     /// Of the document that the input is about: its kind, and that of each page, by their places in the scenario. Without pages it is
@@ -43,8 +43,8 @@ impl Step<'_> {
 }
 
 /// Whether an act has a number. Heartbeats have none: where all is quiet, a run passes them over.
-pub(super) fn has_number(act: &Act) -> bool {
-    !matches!(act, Act::At(_, output) if output.is_of_heartbeats())
+pub(super) fn has_number(act: &DispatcherAction) -> bool {
+    !matches!(act, DispatcherAction::At(_, output) if output.is_heartbeat_related())
 }
 
 /// Watches a run.
@@ -56,7 +56,7 @@ pub trait Observer {
     /// [`TraceEvent::Heartbeat`].
     fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
         for &to in peers {
-            self.see(now, &TraceEvent::Heartbeat { from, to, way: Way::Lan });
+            self.see(now, &TraceEvent::Heartbeat { from, to, way: Medium::Lan });
         }
     }
 

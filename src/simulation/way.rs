@@ -14,7 +14,7 @@ use super::{Event, Simulation};
 use crate::ids::{self, FacsimileId, JobId, ServerId};
 use crate::network::facsimile::negotiate;
 use crate::network::facsimile::t30::CallTimes;
-use crate::protocol::{CallEnd, CallResult, Header, Input, Message, Node, Output, Request, Way};
+use crate::protocol::{CallEnd, CallResult, Header, Input, Medium, Message, Node, Output, Request};
 use crate::record::causes::{Cause, End};
 use crate::record::events::Detail;
 use crate::station;
@@ -314,7 +314,7 @@ impl<O: Observer> Simulation<'_, O> {
         } else {
             (server, Node::Facsimile(remote), Message::CodedData { job, to: remote, header })
         };
-        Departure { from, to, way: Way::Pstn, message, header_only: false }
+        Departure { from, to, way: Medium::Pstn, message, header_only: false }
     }
 
     /// The next page begins after `pause`, if it has come this far itself.

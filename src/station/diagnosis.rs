@@ -6,7 +6,9 @@ use super::{
     StationEffect,
 };
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{About, DiagnosisReason, Findings, Free, Input, Part, Parts};
+use crate::protocol::{
+    DiagnosisReason, DiagnosisResult, FreeCapacity, Input, Part, Parts, RequestTopic,
+};
 use crate::units::Octets;
 
 /// A snapshot of a server's parts, taken for a diagnosis.
@@ -41,9 +43,9 @@ pub struct ResourceStatus {
 impl ResourceStatus {
     /// Returns the findings for `parts`. Lines that the server keeps for its own clients are not
     /// available to a peer with a shortage.
-    pub fn findings(&self, parts: Parts, subject: &DiagnosisReason) -> Findings {
+    pub fn findings(&self, parts: Parts, subject: &DiagnosisReason) -> DiagnosisResult {
         let lines = match subject {
-            DiagnosisReason::Peer { about: About::Trouble(_), .. } => {
+            DiagnosisReason::Peer { about: RequestTopic::Trouble(_), .. } => {
                 self.idle_lines.saturating_sub(self.own_lines)
             }
             _ => self.idle_lines,
@@ -56,10 +58,10 @@ impl ResourceStatus {
         ];
         let unusable = checks.iter().filter(|(_, is_unusable)| *is_unusable);
         let unusable = unusable.fold(Parts::NONE, |parts, &(part, _)| parts.with(part));
-        Findings {
+        DiagnosisResult {
             unusable: unusable.and(parts),
             fits: self.fits,
-            free: Free {
+            free: FreeCapacity {
                 memory: self.memory,
                 memory_in_all: self.memory_in_all,
                 lines,
@@ -103,7 +105,11 @@ impl<W: Environment> EventContext<'_, W> {
         self.notify_node(Input::Diagnosed { subject, findings });
     }
 
-    fn inspect(&mut self, diagnosis: DiagnosisRequest, readings: ResourceReadings) -> Findings {
+    fn inspect(
+        &mut self,
+        diagnosis: DiagnosisRequest,
+        readings: ResourceReadings,
+    ) -> DiagnosisResult {
         let DiagnosisRequest { parts, subject, reserve } = diagnosis;
         let page = match subject {
             DiagnosisReason::Job(job) => self.unstored_page_size(job),
@@ -170,8 +176,8 @@ mod tests {
         let peer = |topic| DiagnosisReason::Peer { asker: requester, about: topic, job, round };
         let parts = Parts::of(&[Part::Line, Part::Imaging]);
         let unusable = |subject| status.findings(parts, &subject).unusable;
-        assert_eq!(unusable(peer(About::Trouble(Part::Unit))), parts);
-        assert_eq!(unusable(peer(About::LineUse)), Parts::of(&[Part::Imaging]));
+        assert_eq!(unusable(peer(RequestTopic::Trouble(Part::Unit))), parts);
+        assert_eq!(unusable(peer(RequestTopic::LineUse)), Parts::of(&[Part::Imaging]));
         assert_eq!(unusable(DiagnosisReason::Job(job)), Parts::of(&[Part::Imaging]));
     }
 }

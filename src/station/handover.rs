@@ -1,7 +1,7 @@
 //! Identifies a document transfer between two servers, and builds the inputs that notify both ends.
 
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{HandoverId, Input, Purpose, Side};
+use crate::protocol::{HandoverId, HandoverPurpose, HandoverSide, Input};
 
 /// Identifies the transfer of a document between two servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -15,7 +15,7 @@ pub struct TransferKey {
     /// The ID that the sender assigned to the handover.
     pub round: HandoverId,
     /// The reason for the transfer.
-    pub purpose: Purpose,
+    pub purpose: HandoverPurpose,
 }
 
 impl TransferKey {
@@ -35,8 +35,8 @@ impl TransferKey {
     ) -> impl Iterator<Item = (ServerId, Input)> + use<> {
         let Self { from, to, job, round, .. } = *self;
         let ended = |peer, side| Input::TransferEnded { peer, job, round, side, whole: complete };
-        let receiver = (started && !complete).then(|| (to, ended(from, Side::Taker)));
-        [(from, ended(to, Side::Giver))].into_iter().chain(receiver)
+        let receiver = (started && !complete).then(|| (to, ended(from, HandoverSide::Taker)));
+        [(from, ended(to, HandoverSide::Giver))].into_iter().chain(receiver)
     }
 }
 
@@ -47,7 +47,8 @@ mod tests {
     #[test]
     fn receiver_is_notified_only_of_a_partial_transfer() {
         let (from, to) = (ServerId(1), ServerId(2));
-        let transfer = TransferKey { from, to, job: JobId(3), round: 4, purpose: Purpose::Help };
+        let transfer =
+            TransferKey { from, to, job: JobId(3), round: 4, purpose: HandoverPurpose::Help };
         let notified = |started, complete| {
             transfer.end_inputs(started, complete).map(|(server, _)| server).collect::<Vec<_>>()
         };

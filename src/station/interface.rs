@@ -4,7 +4,8 @@
 use super::Incoming;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{
-    Act, CallEnd, DiagnosisReason, Input, Message, Node, Output, Part, Parts, Timer, Way,
+    CallEnd, DiagnosisReason, DispatcherAction, Input, Medium, Message, Node, Output, Part, Parts,
+    Timer,
 };
 use crate::units::{Octets, Span};
 
@@ -117,7 +118,7 @@ pub(crate) enum StationEffect<K = ()> {
     Send {
         to: Node,
         message: Message,
-        medium: Way,
+        medium: Medium,
     },
     Abort {
         job: JobId,
@@ -253,7 +254,7 @@ pub(crate) trait Environment {
     fn push_effect(&mut self, effect: StationEffect<Self::TimerKey>);
     /// Queues an output of the node, to be passed back as an [`Event::Output`]. The server may
     /// crash before that happens.
-    fn queue_output(&mut self, act: Act);
+    fn queue_output(&mut self, act: DispatcherAction);
     /// Chooses one of `n` alternatives on behalf of the node.
     fn choose(&mut self, n: u32) -> u32;
 

@@ -54,7 +54,7 @@ pub use volatile::VolatileState;
 
 use crate::ids::{JobId, ServerId};
 use crate::ordering::CollectByInsertion as _;
-use crate::protocol::{Act, CallEnd, Input, Mutant, Outbox, Output, Timer};
+use crate::protocol::{CallEnd, DispatcherAction, Input, Mutant, Outbox, Output, Timer};
 use crate::systems::Logic;
 
 #[doc(hidden)]
@@ -338,14 +338,14 @@ struct NodeOutbox<'a, W>(&'a mut W);
 
 impl<W: Environment> Outbox for NodeOutbox<'_, W> {
     fn put(&mut self, output: Output) {
-        self.0.queue_output(Act::At(self.0.server(), output));
+        self.0.queue_output(DispatcherAction::At(self.0.server(), output));
     }
 
     fn choose(&mut self, n: u32) -> u32 {
         self.0.choose(n)
     }
 
-    fn act(&mut self, act: Act) {
+    fn act(&mut self, act: DispatcherAction) {
         self.0.queue_output(act);
     }
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use super::Storage;
 use crate::ids::{JobId, ServerId};
 use crate::ordering::CollectByInsertion as _;
-use crate::protocol::About;
+use crate::protocol::RequestTopic;
 use crate::units::Octets;
 
 /// The resources reserved for one job of a peer.
@@ -32,25 +32,27 @@ impl Reservation {
     /// Removes and returns the part of the reservation that concerns `topic`. When the peer repeats
     /// a request, the new answer may reuse these resources.
     #[must_use]
-    pub fn renew(&mut self, topic: About) -> Self {
+    pub fn renew(&mut self, topic: RequestTopic) -> Self {
         let remaining = match topic {
-            About::LineUse => Self { to_be_called: false, ..*self },
-            About::Trouble(_) => Self { to_be_called: self.to_be_called, ..Self::default() },
+            RequestTopic::LineUse => Self { to_be_called: false, ..*self },
+            RequestTopic::Trouble(_) => Self { to_be_called: self.to_be_called, ..Self::default() },
         };
         let previous = std::mem::replace(self, remaining);
         match topic {
-            About::LineUse => Self { to_be_called: previous.to_be_called, ..Self::default() },
-            About::Trouble(_) => Self { to_be_called: false, ..previous },
+            RequestTopic::LineUse => {
+                Self { to_be_called: previous.to_be_called, ..Self::default() }
+            }
+            RequestTopic::Trouble(_) => Self { to_be_called: false, ..previous },
         }
     }
 
     /// Adds `space` to the reservation and, if `line` is true, the kind of line that `topic` calls
     /// for.
-    pub fn add(&mut self, topic: About, space: Octets, line: bool) {
+    pub fn add(&mut self, topic: RequestTopic, space: Octets, line: bool) {
         self.room += space;
         match topic {
-            About::LineUse => self.to_be_called |= line,
-            About::Trouble(_) => self.to_dial |= line,
+            RequestTopic::LineUse => self.to_be_called |= line,
+            RequestTopic::Trouble(_) => self.to_dial |= line,
         }
     }
 }
@@ -181,7 +183,7 @@ mod tests {
 
     const REQUESTER: ServerId = ServerId(3);
     const JOB: JobId = JobId(7);
-    const SHORTAGE: About = About::Trouble(Part::Line);
+    const SHORTAGE: RequestTopic = RequestTopic::Trouble(Part::Line);
 
     #[test]
     fn renew_releases_only_the_resources_of_the_same_topic() {
@@ -189,11 +191,11 @@ mod tests {
         let space = Octets::new(40);
         reservations.change(REQUESTER, JOB, |reservation| reservation.add(SHORTAGE, space, true));
         reservations.change(REQUESTER, JOB, |reservation| {
-            reservation.add(About::LineUse, Octets::ZERO, true)
+            reservation.add(RequestTopic::LineUse, Octets::ZERO, true)
         });
         assert_eq!((reservations.lines(), reservations.reserved_space()), (2, space));
-        let call =
-            reservations.change(REQUESTER, JOB, |reservation| reservation.renew(About::LineUse));
+        let call = reservations
+            .change(REQUESTER, JOB, |reservation| reservation.renew(RequestTopic::LineUse));
         assert_eq!((call.lines(), call.room), (1, Octets::ZERO));
         let previous =
             reservations.change(REQUESTER, JOB, |reservation| reservation.renew(SHORTAGE));
@@ -216,7 +218,7 @@ mod tests {
     fn outbound_line_is_reserved_for_one_job() {
         let mut reservations = Reservations::default();
         reservations.change(REQUESTER, JOB, |reservation| {
-            reservation.add(About::LineUse, Octets::ZERO, true)
+            reservation.add(RequestTopic::LineUse, Octets::ZERO, true)
         });
         assert_eq!(reservations.line_to_dial(JOB), None, "only an inbound line is reserved");
         reservations

@@ -3,8 +3,8 @@
 use super::*;
 use crate::ids::{FacsimileId, TerminalId};
 use crate::protocol::{
-    self, About, CallResult, DiagnosisReason, Header, Layout, Message, Node, Part, Parts, Request,
-    Retries, Setup, Way,
+    self, CallResult, ClusterLayout, DiagnosisReason, Header, Medium, Message, Node, Part, Parts,
+    Request, RequestTopic, RetryPolicy, ServerSetup,
 };
 use crate::systems::Rules;
 use crate::units::{Octets, Span};
@@ -45,7 +45,7 @@ impl Environment for TestEnvironment {
         }
     }
 
-    fn queue_output(&mut self, act: Act) {
+    fn queue_output(&mut self, act: DispatcherAction) {
         self.outputs.act(act);
     }
 
@@ -100,17 +100,17 @@ struct Fixture {
 
 impl Fixture {
     fn new() -> Self {
-        let setup = Setup {
+        let setup = ServerSetup {
             id: LOCAL,
             peers: Vec::new(),
             near: Vec::new(),
             proxy: None,
             call_cost: Span::ZERO,
             waiting_room: None,
-            retries: Retries::default(),
+            retries: RetryPolicy::default(),
         };
         let rules = Rules::from(protocol::Rules::Conventional);
-        let node = rules.nodes(&Layout::new(&[setup], &[LOCAL])).pop();
+        let node = rules.nodes(&ClusterLayout::new(&[setup], &[LOCAL])).pop();
         let station = Station::new(node, Storage::new(Octets::new(100), Octets::ZERO), None);
         Self { station, env: TestEnvironment::default() }
     }
@@ -135,7 +135,8 @@ impl Fixture {
     /// Requests a line and space for one page on behalf of the peer. Returns whether they were
     /// reserved.
     fn reserve(&mut self, job: JobId) -> bool {
-        let (parts, topic) = (Parts::of(&[Part::Line, Part::Storage]), About::Trouble(Part::Line));
+        let (parts, topic) =
+            (Parts::of(&[Part::Line, Part::Storage]), RequestTopic::Trouble(Part::Line));
         let subject = DiagnosisReason::Peer { asker: PEER, about: topic, job, round: 1 };
         let diagnosis = DiagnosisRequest { parts, subject, reserve: Some(PAGE_SIZE) };
         let effects = self.handle(Event::Diagnosed(diagnosis, READINGS));
@@ -167,7 +168,7 @@ fn fax_is_stored_encoded_dialled_reported_and_deleted() {
         fixture.handle(Event::Input(&Input::CallEnded { job: JOB, end: CallEnd::Complete }));
     let message = Message::Result { job: JOB, round: 0, result: CallResult::Sent };
     assert!(
-        effects.contains(&StationEffect::Send { to: from, message, medium: Way::Lan }),
+        effects.contains(&StationEffect::Send { to: from, message, medium: Medium::Lan }),
         "{effects:?}"
     );
     fixture.handle(Event::Input(&Input::Told(JOB)));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{Incoming, Reservation, Reservations, Storage};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{About, Mutant, Timer};
+use crate::protocol::{Mutant, RequestTopic, Timer};
 use crate::units::Octets;
 
 /// The state that a server keeps in memory rather than on disk, and loses in a crash. `K` is the
@@ -57,7 +57,7 @@ impl<K> VolatileState<K> {
         &mut self,
         storage: &mut Storage,
         (requester, job): (ServerId, JobId),
-        topic: About,
+        topic: RequestTopic,
     ) -> Reservation {
         let previous = self.promises.change(requester, job, |reservation| reservation.renew(topic));
         if previous.room > Octets::ZERO {
@@ -71,7 +71,7 @@ impl<K> VolatileState<K> {
         &mut self,
         storage: &mut Storage,
         (requester, job): (ServerId, JobId),
-        topic: About,
+        topic: RequestTopic,
         (space, line): (Octets, bool),
     ) {
         if space > Octets::ZERO {

@@ -11,7 +11,7 @@ mod node;
 mod registered;
 mod registry;
 
-pub use crate::protocol::Act;
+pub use crate::protocol::DispatcherAction;
 pub use crate::protocol::shared_queue::SharedQueueSettings;
 pub use node::Logic;
 pub use registered::Registered;
@@ -22,6 +22,9 @@ use crate::ids::ServerId;
 use crate::protocol::{
     self, Assumptions, HardenedSettings, Mutant, hardened, ideal_pool, shared_queue,
 };
+
+#[doc(hidden)]
+pub use crate::compat::systems::*;
 
 /// A system by name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,7 +102,7 @@ impl Rules {
     /// All of them, if it is these.
     pub(crate) fn all_hardened(&self) -> Option<hardened::Settings> {
         match self {
-            Self::Servers(rules) => rules.all_hardened(),
+            Self::Servers(rules) => rules.full_hardened_settings(),
             _ => None,
         }
     }
@@ -148,7 +151,7 @@ impl Rules {
 #[deprecated = "nodes put their outputs into a `protocol::Outbox`"]
 pub trait Outbox {
     /// Takes the next act.
-    fn put(&mut self, act: Act);
+    fn put(&mut self, act: DispatcherAction);
 
     /// Draws one of `n` possibilities for this node. They are numbered from 0.
     fn choose(&mut self, node: ServerId, n: u32) -> u32;

@@ -8,7 +8,7 @@ use std::ops::{Deref, DerefMut};
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{
-    DynOutbox, HandoverId, Input, Layout, Message, Outbox, Part, Protocol, Term, View,
+    ClusterLayout, DynOutbox, HandoverId, Input, Message, NodeView, Outbox, Part, Protocol, Term,
 };
 
 /// The logic of a node: a FAX server's, the queue's or a dispatcher's.
@@ -18,7 +18,7 @@ impl Logic {
     /// All nodes of a system, without jobs.
     pub(super) fn all<P: Protocol>(
         settings: &'static P::Settings,
-        layout: &Layout<'_>,
+        layout: &ClusterLayout<'_>,
     ) -> Vec<Self> {
         let nodes = P::nodes(settings, layout).into_iter();
         nodes.map(|node| Self::new(node, settings)).collect()
@@ -40,8 +40,8 @@ pub trait AnyNode: Any + Send + Sync {
     fn step(&mut self, input: Input, out: &mut dyn Outbox);
     fn step_for(&mut self, server: ServerId, input: Input, out: &mut dyn Outbox);
     fn foresee(&mut self, server: ServerId, part: Option<Part>, out: &mut dyn Outbox);
-    fn view(&self) -> View;
-    fn view_of(&self, server: ServerId) -> View;
+    fn view(&self) -> NodeView;
+    fn view_of(&self, server: ServerId) -> NodeView;
     fn waiting_for_line(&self) -> Option<usize>;
     fn next_for_line(&self) -> Option<(u8, JobId)>;
     fn counts_on(&self, job: JobId) -> Option<ServerId>;
@@ -86,11 +86,11 @@ impl<P: Protocol> AnyNode for Following<P> {
         self.node.foresee(server, part, &mut DynOutbox(out));
     }
 
-    fn view(&self) -> View {
+    fn view(&self) -> NodeView {
         self.node.view()
     }
 
-    fn view_of(&self, server: ServerId) -> View {
+    fn view_of(&self, server: ServerId) -> NodeView {
         self.node.view_of(server)
     }
 

@@ -11,7 +11,7 @@ use serde::Serialize;
 use serde_json::Value as Json;
 
 use super::node::Logic;
-use crate::protocol::{Assumptions, Layout, Protocol};
+use crate::protocol::{Assumptions, ClusterLayout, Protocol};
 
 /// A protocol of the [registry](super::Entry) with its settings. Equal ones are interned for the life of the program.
 #[derive(Clone, Copy)]
@@ -77,7 +77,7 @@ impl Registered {
     }
 
     /// Its nodes, without jobs.
-    pub(super) fn nodes(self, layout: &Layout<'_>) -> Vec<Logic> {
+    pub(super) fn nodes(self, layout: &ClusterLayout<'_>) -> Vec<Logic> {
         self.0.protocol.nodes(layout)
     }
 }
@@ -117,7 +117,7 @@ impl Hash for Registered {
 
 /// A protocol with its settings, whichever it is.
 trait AnyProtocol: Send + Sync {
-    fn nodes(&'static self, layout: &Layout<'_>) -> Vec<Logic>;
+    fn nodes(&'static self, layout: &ClusterLayout<'_>) -> Vec<Logic>;
     fn timeless(&self) -> Registered;
     fn usual(&self) -> Registered;
 }
@@ -131,7 +131,7 @@ impl<P: Protocol> AnyProtocol for Of<P>
 where
     P::Settings: Default + Serialize,
 {
-    fn nodes(&'static self, layout: &Layout<'_>) -> Vec<Logic> {
+    fn nodes(&'static self, layout: &ClusterLayout<'_>) -> Vec<Logic> {
         let nodes = Logic::all::<P>(&self.settings, layout);
         let Assumptions { has_queue, one_dispatcher, .. } = P::assumptions(&self.settings);
         let wanted = if one_dispatcher { 1 } else { layout.servers.len() + usize::from(has_queue) };

@@ -11,8 +11,8 @@ use super::node::Logic;
 use super::registered::Registered;
 use super::{ALL, Rules, SharedQueueSettings, System};
 use crate::protocol::{
-    Choose, Layout, Protocol, RankedSettings, Rules as Servers, SeedSettings, for_good, hardened,
-    ideal_pool, literal, shared_queue,
+    ClusterLayout, PatentSettings, Protocol, RankedSettings, Rules as Servers, SelectionStrategy,
+    hardened, ideal_pool, intern, patent, shared_queue,
 };
 
 /// A protocol in the registry: what it is called, what it is, and how it is made of its settings.
@@ -26,7 +26,7 @@ pub struct Entry {
 /// What is shipped. A new protocol is a line more, `Entry::new::<its nodes>(name, what it is)`, like one of a program.
 static SHIPPED: &[Entry] = &[
     Entry::shipped(ALL[0], |_, it| no_settings(it, Servers::Conventional)),
-    Entry::shipped(ALL[1], |_, it| Ok(Servers::Seed(read::<SeedSettings>(it)?).into())),
+    Entry::shipped(ALL[1], |_, it| Ok(Servers::Seed(read::<PatentSettings>(it)?).into())),
     Entry::shipped(ALL[2], |_, it| Ok(Servers::from(read::<hardened::Settings>(it)?).into())),
     Entry::shipped(ALL[3], |_, it| no_settings(it, Servers::StaticProxy)),
     Entry::shipped(ALL[4], |_, it| no_settings(it, Servers::OrderedList)),
@@ -141,16 +141,16 @@ pub fn register(entries: &[Entry]) {
 impl Rules {
     /// All nodes of the system, without jobs: the servers in order, then the queue where there is one; or the one
     /// dispatcher.
-    pub(crate) fn nodes(&self, layout: &Layout<'_>) -> Vec<Logic> {
+    pub(crate) fn nodes(&self, layout: &ClusterLayout<'_>) -> Vec<Logic> {
         static ALL: Mutex<BTreeSet<&Rules>> = Mutex::new(BTreeSet::new());
         static HARDENED: Mutex<BTreeSet<&hardened::Settings>> = Mutex::new(BTreeSet::new());
         if let Some(settings) = self.all_hardened() {
-            let settings = for_good(&HARDENED, Box::new(settings));
+            let settings = intern(&HARDENED, Box::new(settings));
             return Logic::all::<hardened::Server>(settings, layout);
         }
-        match for_good(&ALL, Box::new(*self)) {
-            Self::Servers(rules) => Logic::all::<literal::Server>(rules, layout),
-            Self::SharedQueue(it) => Logic::all::<shared_queue::Node>(it, layout),
+        match intern(&ALL, Box::new(*self)) {
+            Self::Servers(rules) => Logic::all::<patent::PatentServer>(rules, layout),
+            Self::SharedQueue(it) => Logic::all::<shared_queue::SharedQueueNode>(it, layout),
             Self::IdealPool => Logic::all::<ideal_pool::Dispatcher>(&(), layout),
             Self::Registered(protocol) => protocol.nodes(layout),
         }
@@ -164,7 +164,7 @@ impl Rules {
         }
         match self {
             Self::SharedQueue(settings) => {
-                Self::SharedQueue(shared_queue::Node::timeless(settings))
+                Self::SharedQueue(shared_queue::SharedQueueNode::timeless(settings))
             }
             Self::Registered(protocol) => Self::Registered(protocol.timeless()),
             Self::Servers(_) | Self::IdealPool => self,
@@ -188,7 +188,7 @@ impl Rules {
     }
 
     /// How a helper is picked, where peers are asked.
-    pub const fn choose(&self) -> Option<Choose> {
+    pub const fn choose(&self) -> Option<SelectionStrategy> {
         match self {
             Self::Servers(Servers::Seed(settings)) => Some(settings.choose),
             Self::Servers(rules) => match rules.hardened() {
@@ -222,7 +222,7 @@ impl Rules {
         let entry = entries().find(|entry| entry.name() == self.name());
         let rules = entry.map_or(Ok(*self), |entry| entry.rules(&all))?;
         Ok(match (rules, self.choose()) {
-            (Self::Servers(rules), Some(choose)) => Self::Servers(rules.choosing(choose)),
+            (Self::Servers(rules), Some(choose)) => Self::Servers(rules.with_strategy(choose)),
             (rules, _) => rules,
         })
     }

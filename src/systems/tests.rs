@@ -6,11 +6,12 @@ use proptest::prelude::*;
 use serde_json::json;
 
 use super::registered::Registered;
-use super::{ALL, Act, Logic, Rules, SharedQueueSettings, entries};
+use super::{ALL, DispatcherAction, Logic, Rules, SharedQueueSettings, entries};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
-    CallEnd, CallResult, DiagnosisReason, Findings, Free, Header, Input, Layout, Message, Node,
-    Outbox, Output, Part, Parts, Request, Retries, Setup, Side, Timer, shared_queue,
+    CallEnd, CallResult, ClusterLayout, DiagnosisReason, DiagnosisResult, FreeCapacity,
+    HandoverSide, Header, Input, Message, Node, Outbox, Output, Part, Parts, Request, RetryPolicy,
+    ServerSetup, Timer, shared_queue,
 };
 use crate::units::{Octets, Span};
 
@@ -19,12 +20,12 @@ const TERMINAL: TerminalId = TerminalId(0);
 
 /// What a dispatcher has done.
 #[derive(Default)]
-struct Acts(Vec<Act>);
+struct Acts(Vec<DispatcherAction>);
 
 impl Outbox for Acts {
     fn put(&mut self, _: Output) {}
 
-    fn act(&mut self, act: Act) {
+    fn act(&mut self, act: DispatcherAction) {
         self.0.push(act);
     }
 
@@ -34,17 +35,17 @@ impl Outbox for Acts {
 }
 
 fn nodes(rules: &Rules) -> Vec<Logic> {
-    let setup = |id: u32| Setup {
+    let setup = |id: u32| ServerSetup {
         id: ServerId(id),
         peers: (0..SERVERS).filter(|&peer| peer != id).map(ServerId).collect(),
         near: Vec::new(),
         waiting_room: None,
         proxy: None,
         call_cost: Span::ZERO,
-        retries: Retries { dials: 2, tries: 2, ..Retries::default() },
+        retries: RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() },
     };
-    let setups: Vec<Setup> = (0..SERVERS).map(setup).collect();
-    rules.nodes(&Layout::new(&setups, &[ServerId(0)]))
+    let setups: Vec<ServerSetup> = (0..SERVERS).map(setup).collect();
+    rules.nodes(&ClusterLayout::new(&setups, &[ServerId(0)]))
 }
 
 fn job() -> impl Strategy<Value = JobId> {
@@ -59,7 +60,7 @@ fn message() -> impl Strategy<Value = Message> {
     let result = prop::sample::select(vec![CallResult::Sent, CallResult::Busy, CallResult::Broken]);
     let request =
         prop::sample::select(vec![Request::Send(FacsimileId(0)), Request::Keep(TERMINAL)]);
-    let side = prop::sample::select(vec![Side::Giver, Side::Taker]);
+    let side = prop::sample::select(vec![HandoverSide::Giver, HandoverSide::Taker]);
     prop_oneof![
         4 => (job(), request, 0..4_u32).prop_map(|(job, request, round)| Message::Image {
             job,
@@ -108,7 +109,7 @@ fn timer() -> impl Strategy<Value = Timer> {
 
 fn input() -> impl Strategy<Value = Input> {
     let from = prop_oneof![Just(Node::Terminal(TERMINAL)), node().prop_map(Node::Server)];
-    let which = prop::sample::select(vec![Side::Giver, Side::Taker]);
+    let which = prop::sample::select(vec![HandoverSide::Giver, HandoverSide::Taker]);
     let subject = prop_oneof![Just(DiagnosisReason::Work), job().prop_map(DiagnosisReason::Job)];
     prop_oneof![
         8 => (from, message()).prop_map(|(from, message)| Input::Received { from, message }),
@@ -116,8 +117,8 @@ fn input() -> impl Strategy<Value = Input> {
         2 => (job(), any::<bool>()).prop_map(|(job, last)| Input::Page { job, last }),
         3 => (job(), end()).prop_map(|(job, end)| Input::CallEnded { job, end }),
         3 => (subject, any::<bool>(), 0..3_u32).prop_map(|(subject, fits, idle_lines)| {
-            let free = Free { lines: idle_lines, ..Free::default() };
-            let findings = Findings { unusable: Parts::NONE, fits, free, size: Octets::ZERO };
+            let free = FreeCapacity { lines: idle_lines, ..FreeCapacity::default() };
+            let findings = DiagnosisResult { unusable: Parts::NONE, fits, free, size: Octets::ZERO };
             Input::Diagnosed { subject, findings }
         }),
         3 => job().prop_map(Input::Coded),
@@ -162,7 +163,7 @@ fn every_shipped_system_is_in_the_registry() {
 fn protocols_of_programs_are_told_apart_by_their_settings() {
     let queue = |misses| {
         let settings = SharedQueueSettings { misses, ..SharedQueueSettings::default() };
-        Registered::new::<shared_queue::Node>("queue", settings)
+        Registered::new::<shared_queue::SharedQueueNode>("queue", settings)
     };
     assert_eq!(queue(3), queue(3));
     assert_ne!(queue(3), queue(4));
@@ -184,7 +185,7 @@ proptest! {
                     Err(part) => nodes[of(node.0)].foresee(node, part, &mut acts),
                 }
                 for act in acts.0 {
-                    let (Act::At(at, _) | Act::Move { from: at, .. }) = act;
+                    let (DispatcherAction::At(at, _) | DispatcherAction::Move { from: at, .. }) = act;
                     prop_assert!(at.0 < sites, "{:?}", act);
                 }
                 (0..sites).for_each(|node| assert!(nodes[of(node)].view_of(ServerId(node)).jobs <= 3));

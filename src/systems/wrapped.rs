@@ -2,7 +2,7 @@
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{
-    Assumptions, HandoverId, Input, Layout, Message, Outbox, Part, Protocol, Term, View,
+    Assumptions, ClusterLayout, HandoverId, Input, Message, NodeView, Outbox, Part, Protocol, Term,
     ideal_pool, shared_queue,
 };
 
@@ -15,7 +15,9 @@ struct Wrapped<P>(P);
 /// A system in which one queue or dispatcher serves all, written by a program.
 pub(crate) fn wrapped(rules: Rules) -> Rules {
     Rules::Registered(match rules {
-        Rules::SharedQueue(it) => Registered::new::<Wrapped<shared_queue::Node>>("queue", it),
+        Rules::SharedQueue(it) => {
+            Registered::new::<Wrapped<shared_queue::SharedQueueNode>>("queue", it)
+        }
         _ => Registered::new::<Wrapped<ideal_pool::Dispatcher>>("pool", ()),
     })
 }
@@ -23,7 +25,7 @@ pub(crate) fn wrapped(rules: Rules) -> Rules {
 impl<P: Protocol> Protocol for Wrapped<P> {
     type Settings = P::Settings;
 
-    fn nodes(settings: &P::Settings, layout: &Layout<'_>) -> Vec<Self> {
+    fn nodes(settings: &P::Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
         P::nodes(settings, layout).into_iter().map(Self).collect()
     }
 
@@ -31,7 +33,7 @@ impl<P: Protocol> Protocol for Wrapped<P> {
         self.0.step(settings, input, out);
     }
 
-    fn view(&self) -> View {
+    fn view(&self) -> NodeView {
         self.0.view()
     }
 
@@ -55,7 +57,7 @@ impl<P: Protocol> Protocol for Wrapped<P> {
         self.0.step_for(settings, of, it, out);
     }
 
-    fn view_of(&self, server: ServerId) -> View {
+    fn view_of(&self, server: ServerId) -> NodeView {
         self.0.view_of(server)
     }
 

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::cast::Cast;
 use super::rows::{Change, Fate, Mark, Row};
 use crate::ordering::StableSort as _;
-use crate::protocol::Way;
+use crate::protocol::Medium;
 use crate::report::sequence_svg::{self, Arrow, Bar, End, State};
 use crate::report::words::{self, At};
 use crate::simulation::Departure;
@@ -166,7 +166,7 @@ fn arrow(cast: &Cast<'_>, at: At, departure: &Departure, fate: Fate) -> Arrow {
         to: cast.column(to),
         letter: message.letter(),
         words: message.to_string(),
-        pstn: way == Way::Pstn,
+        pstn: way == Medium::Pstn,
         end: if fate == Fate::Usual { End::Level } else { End::Open },
     }
 }

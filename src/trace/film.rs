@@ -8,7 +8,7 @@ use super::story::Teller;
 use super::{Run, TraceError};
 use crate::ids::{JobId, ServerId};
 use crate::ordering::StableSort as _;
-use crate::protocol::{CallResult, Message, Node, Part, Purpose, Way};
+use crate::protocol::{CallResult, HandoverPurpose, Medium, Message, Node, Part};
 use crate::report::film::{self, Film, Kind, Level, Line, Move, Network, Server};
 use crate::report::page;
 use crate::report::story::{End, JobNews, NetworkNews, Sentence, What};
@@ -173,7 +173,7 @@ impl<'s> Camera<'s> {
         if self.job.is_some() && message.job() != self.job {
             return;
         }
-        let (number, by_phone) = (self.film.moves.len(), way == Way::Pstn);
+        let (number, by_phone) = (self.film.moves.len(), way == Medium::Pstn);
         let is_document = message.is_document() && !header_only;
         let said = (!is_document).then(|| words(&message));
         self.film.moves.push(Move {
@@ -344,7 +344,7 @@ impl<'s> Listener<'s> for &RefCell<Camera<'s>> {
 fn kind(said: &Sentence<'_>) -> Kind {
     match said {
         Sentence::Message(message, _) => match message.what {
-            What::HandOver(of) if of != Purpose::Mirror => Kind::Takeover,
+            What::HandOver(of) if of != HandoverPurpose::Mirror => Kind::Takeover,
             _ => Kind::Plain,
         },
         Sentence::Job(_, news) => match news {
@@ -389,7 +389,7 @@ fn words(message: &Message) -> Cow<'static, str> {
         Message::TransferComplete { .. } => "displayed",
         Message::Result { result: CallResult::Sent, .. } => "sent",
         Message::Result { .. } => "not sent",
-        Message::Assigned { purpose: Purpose::Mirror, .. } => "keep a copy",
+        Message::Assigned { purpose: HandoverPurpose::Mirror, .. } => "keep a copy",
         _ => return message.to_string().into(),
     };
     words.into()

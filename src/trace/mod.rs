@@ -21,7 +21,7 @@ use std::cell::RefCell;
 use std::io;
 
 use crate::ids::JobId;
-use crate::protocol::Way;
+use crate::protocol::Medium;
 use crate::report::story::Sentence;
 use crate::report::words::At;
 use crate::scenario::Scenario;
@@ -111,8 +111,8 @@ fn is_seen(cast: &Cast<'_>, job: Option<JobId>, row: &Row) -> bool {
 /// Sender, receiver and way in words.
 fn ends<'s>(scenario: &'s Scenario, departure: &Departure) -> (&'s str, &'s str, &'static str) {
     let way = match departure.way {
-        Way::Lan => "lan",
-        Way::Pstn => "pstn",
+        Medium::Lan => "lan",
+        Medium::Pstn => "pstn",
     };
     (name(scenario, departure.from), name(scenario, departure.to), way)
 }

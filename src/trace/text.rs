@@ -9,7 +9,7 @@ use super::cast::{Cast, longest_name, name};
 use super::rows::{Fate, Mark, Row};
 use super::{Play, TraceError, WriteErrorSlot, ends, is_seen, join};
 use crate::ids::JobId;
-use crate::protocol::{Message, Way};
+use crate::protocol::{Medium, Message};
 use crate::report::sequence::{self, Arrow};
 use crate::report::words::At;
 use crate::simulation::Departure;
@@ -208,7 +208,7 @@ fn write_messages<P: Play>(
 }
 
 fn arrow<'n>(at: At, departure: &Departure, fate: Fate, note: &'n str) -> Arrow<'n> {
-    let double = departure.way == Way::Pstn;
+    let double = departure.way == Medium::Pstn;
     let lost = matches!(fate, Fate::Lost(_));
     Arrow { at, letter: departure.message.letter(), double, lost, note }
 }

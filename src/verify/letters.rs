@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use crate::protocol::Way;
+use crate::protocol::Medium;
 use crate::scenario::Scenario;
 use crate::simulation::Departure;
 
@@ -37,7 +37,7 @@ impl fmt::Display for Letter {
 pub fn line(scenario: &Scenario, departure: &Departure) -> String {
     let Departure { from, to, way, message, .. } = departure;
     let [from, to] = [from, to].map(|node| scenario.name_of(*node));
-    let way = if *way == Way::Pstn { "pstn" } else { "lan" };
+    let way = if *way == Medium::Pstn { "pstn" } else { "lan" };
     format!("{from} {to} {} {way}", message.letter())
 }
 

@@ -1,4 +1,4 @@
-//! Expressions have the values that people expect, and mistakes in them are found where they stand.
+//! Tests of expression evaluation, and of the messages and positions of parse errors.
 
 use proptest::prelude::*;
 
@@ -6,16 +6,16 @@ use super::*;
 
 const NAMES: [&str; 3] = ["a", "b", "c"];
 
-fn read(text: &str) -> Result<Expression, Mistake> {
+fn parse(text: &str) -> Result<Expression, ExpressionError> {
     Expression::parse(text, &|name| NAMES.iter().position(|known| *known == name))
 }
 
-fn value(text: &str, values: [i64; 3]) -> i64 {
-    read(text).unwrap_or_else(|mistake| panic!("{text}: {mistake:?}")).value(|name| values[name])
+fn evaluate(text: &str, values: [i64; 3]) -> i64 {
+    parse(text).unwrap_or_else(|error| panic!("{text}: {error:?}")).evaluate(|name| values[name])
 }
 
 #[test]
-fn operators_bind_as_people_expect() {
+fn operators_have_conventional_precedence() {
     let cases = [
         ("1 + 2 * 3", 7),
         ("(1 + 2) * 3", 9),
@@ -34,31 +34,31 @@ fn operators_bind_as_people_expect() {
         ("a - -a", 10),
     ];
     for (text, expected) in cases {
-        assert_eq!(value(text, [5, 6, 7]), expected, "{text}");
+        assert_eq!(evaluate(text, [5, 6, 7]), expected, "{text}");
     }
 }
 
 #[test]
-fn what_has_no_result_elsewhere_has_one() {
-    let (most, least) = (i64::MAX, i64::MIN);
+fn overflow_and_division_by_zero_have_defined_results() {
+    let (max, min) = (i64::MAX, i64::MIN);
     let cases = [
-        ("a / 0", [3, 0, 0], most),
-        ("a / 0", [-3, 0, 0], -most),
+        ("a / 0", [3, 0, 0], max),
+        ("a / 0", [-3, 0, 0], -max),
         ("a / 0", [0, 0, 0], 0),
         ("a % 0", [3, 0, 0], 0),
-        ("a * b", [most, 2, 0], most),
-        ("a - b", [least, 1, 0], least),
-        ("a / b", [least, -1, 0], most),
-        ("a % b", [least, -1, 0], 0),
-        ("-a", [least, 0, 0], most),
+        ("a * b", [max, 2, 0], max),
+        ("a - b", [min, 1, 0], min),
+        ("a / b", [min, -1, 0], max),
+        ("a % b", [min, -1, 0], 0),
+        ("-a", [min, 0, 0], max),
     ];
     for (text, values, expected) in cases {
-        assert_eq!(value(text, values), expected, "{text} with {values:?}");
+        assert_eq!(evaluate(text, values), expected, "{text} with {values:?}");
     }
 }
 
 #[test]
-fn what_is_wrong_is_said_where_it_stands() {
+fn errors_report_message_and_position() {
     let cases = [
         ("", 0..0, "a name or a number is missing at the end"),
         ("a + ", 4..4, "a name or a number is missing at the end"),
@@ -81,17 +81,17 @@ fn what_is_wrong_is_said_where_it_stands() {
         ),
         ("a €", 2..5, "an operator such as + is missing before `€`"),
     ];
-    for (text, octets, message) in cases {
-        assert_eq!(read(text), Err(Mistake::Wrong(octets, message.to_owned())), "{text}");
+    for (text, range, message) in cases {
+        assert_eq!(parse(text), Err(ExpressionError::Syntax(range, message.to_owned())), "{text}");
     }
-    assert_eq!(read("a + é"), Err(Mistake::Unknown(4..6)));
+    assert_eq!(parse("a + é"), Err(ExpressionError::UnknownVariable(4..6)));
     let deep = format!("{}a{}", "(".repeat(100_000), ")".repeat(100_000));
-    assert!(matches!(read(&deep), Err(Mistake::Wrong(..))));
-    assert!(matches!(read(&("a + ".repeat(100_000) + "a")), Err(Mistake::Wrong(..))));
+    assert!(matches!(parse(&deep), Err(ExpressionError::Syntax(..))));
+    assert!(matches!(parse(&("a + ".repeat(100_000) + "a")), Err(ExpressionError::Syntax(..))));
 }
 
-/// An expression, and what it comes to by another way of reckoning.
-fn with_result() -> impl Strategy<Value = (String, i64)> {
+/// Generates an expression together with its independently computed value.
+fn expression_with_value() -> impl Strategy<Value = (String, i64)> {
     let leaf = any::<i64>().prop_map(|number| match number {
         i64::MIN => ("(-9223372036854775807 - 1)".to_owned(), number),
         0.. => (number.to_string(), number),
@@ -99,25 +99,25 @@ fn with_result() -> impl Strategy<Value = (String, i64)> {
     });
     let small = (-3..4_i64).prop_map(|number| (format!("({number})"), number));
     prop_oneof![leaf, small].prop_recursive(6, 60, 3, |inner| {
-        let exact = |number: i128| number.clamp(i64::MIN.into(), i64::MAX.into()) as i64;
-        let two = (inner.clone(), inner.clone(), 0..8_u32);
-        let three = (inner.clone(), inner.clone(), inner);
+        let saturate = |number: i128| number.clamp(i64::MIN.into(), i64::MAX.into()) as i64;
+        let binary = (inner.clone(), inner.clone(), 0..8_u32);
+        let conditional = (inner.clone(), inner.clone(), inner);
         prop_oneof![
-            two.prop_map(move |((one, a), (other, b), operator)| {
+            binary.prop_map(move |((left, a), (right, b), operator)| {
                 let (x, y) = (i128::from(a), i128::from(b));
-                let (sign, result) = match operator {
-                    0 => ("+", exact(x + y)),
-                    1 => ("-", exact(x - y)),
-                    2 => ("*", exact(x * y)),
-                    3 if y != 0 => ("/", exact(x / y)),
-                    4 if y != 0 => ("%", exact(x % y)),
+                let (symbol, result) = match operator {
+                    0 => ("+", saturate(x + y)),
+                    1 => ("-", saturate(x - y)),
+                    2 => ("*", saturate(x * y)),
+                    3 if y != 0 => ("/", saturate(x / y)),
+                    4 if y != 0 => ("%", saturate(x % y)),
                     5 => ("<=", i64::from(a <= b)),
                     6 => ("and", i64::from(a != 0 && b != 0)),
                     _ => ("==", i64::from(a == b)),
                 };
-                (format!("({one} {sign} {other})"), result)
+                (format!("({left} {symbol} {right})"), result)
             }),
-            three.prop_map(|((condition, c), (then, a), (otherwise, b))| {
+            conditional.prop_map(|((condition, c), (then, a), (otherwise, b))| {
                 let text = format!("(if {condition} then {then} else {otherwise})");
                 (text, if c == 0 { b } else { a })
             }),
@@ -127,21 +127,21 @@ fn with_result() -> impl Strategy<Value = (String, i64)> {
 
 proptest! {
     #[test]
-    fn results_are_right((text, expected) in with_result()) {
-        prop_assert_eq!(value(&text, [0; 3]), expected, "{}", text);
+    fn evaluation_matches_reference((text, expected) in expression_with_value()) {
+        prop_assert_eq!(evaluate(&text, [0; 3]), expected, "{}", text);
     }
 
     #[test]
-    fn any_text_is_an_expression_or_a_mistake_in_it(
+    fn any_text_evaluates_or_fails_with_a_valid_range(
         text in r"([abc0-9() +*/%<>=!,.é-]|and|or|not |if | then | else |min\(){0,30}",
         values: [i64; 3],
     ) {
-        match read(&text) {
+        match parse(&text) {
             Ok(expression) => {
-                expression.value(|name| values[name]);
+                expression.evaluate(|name| values[name]);
             }
-            Err(Mistake::Unknown(octets) | Mistake::Wrong(octets, _)) => {
-                prop_assert!(text.get(octets).is_some());
+            Err(ExpressionError::UnknownVariable(range) | ExpressionError::Syntax(range, _)) => {
+                prop_assert!(text.get(range).is_some());
             }
         }
     }

@@ -4,11 +4,11 @@
 use super::job::{HandoverLink, InquiryStage, Job, PeerInquiry, SendPhase, Task};
 use super::{Mutant, StepContext};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::choice::Peers;
 use crate::protocol::interface::{Outbox, Output, Timer};
-use crate::protocol::message::{CallResult, Message, Side, Term};
+use crate::protocol::message::{CallResult, HandoverSide, Message, Term};
 use crate::protocol::options::Delivery;
 use crate::protocol::parts::Part;
+use crate::protocol::selection::Peers;
 
 impl<O: Outbox> StepContext<'_, O> {
     /// Asks the live peers which of them is processing a job of `former_owner`.
@@ -128,7 +128,7 @@ impl<O: Outbox> StepContext<'_, O> {
             // This server's mirror or helper took the job over before dying, so the claimant is the
             // owner.
             self.relinquish(id, term);
-            return self.send_void(id, link, Side::Taker);
+            return self.send_void(id, link, HandoverSide::Taker);
         }
         if is_self_claim && self.unreported_result(id).is_some() {
             // The client has failed over to this server, and must get the result from this server
@@ -142,7 +142,7 @@ impl<O: Outbox> StepContext<'_, O> {
             // If this server remains the owner, the claimant is told so once the claimant's copy is
             // no longer needed.
             if !(is_owned && self.try_defend_ownership(id, link, term)) {
-                self.send_void(id, link, Side::Taker);
+                self.send_void(id, link, HandoverSide::Taker);
             }
             return;
         }

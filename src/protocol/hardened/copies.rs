@@ -7,8 +7,8 @@ use super::job::{
 use super::peers::{PeerState, Reachability};
 use super::{Mutant, StepContext};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::interface::{Outbox, Output, Way};
-use crate::protocol::message::{Purpose, Side};
+use crate::protocol::interface::{Medium, Outbox, Output};
+use crate::protocol::message::{HandoverPurpose, HandoverSide};
 use crate::protocol::options::Delivery;
 
 impl<O: Outbox> StepContext<'_, O> {
@@ -101,7 +101,7 @@ impl<O: Outbox> StepContext<'_, O> {
             transferred: false,
             timeouts: 0,
         };
-        let message = job.document_message(round, Purpose::Mirror);
+        let message = job.document_message(round, HandoverPurpose::Mirror);
         self.send(peer, message);
     }
 
@@ -118,7 +118,7 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             Some(CopyState::Sending { link, .. }) => {
                 let link = *link;
-                self.send_void(id, link, Side::Giver);
+                self.send_void(id, link, HandoverSide::Giver);
                 self.on_copy_failed(id);
             }
             _ => {}
@@ -255,14 +255,14 @@ impl<O: Outbox> StepContext<'_, O> {
             if is_in_transit {
                 self.out.put(Output::Abort { job: id, to: link.peer });
             }
-            self.send_void(id, link, Side::Giver);
+            self.send_void(id, link, HandoverSide::Giver);
         }
     }
 
     /// Makes the mirror at `link` the job's helper, reusing its copy, because the local document is
     /// lost.
     pub(super) fn assign_to_mirror(&mut self, id: JobId, link: HandoverLink) {
-        let purpose = Purpose::Help;
+        let purpose = HandoverPurpose::Help;
         // Without mirroring, the copy is the document that was handed to a helper later declared
         // dead.
         let reused_copy = self.is_mirroring().then_some(link.round);
@@ -271,7 +271,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let handover = Handover {
             link,
             purpose,
-            medium: Way::Lan,
+            medium: Medium::Lan,
             transferred: true,
             status_queries: 0,
             reused_copy,

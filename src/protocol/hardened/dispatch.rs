@@ -5,7 +5,7 @@ use super::job::HandoverLink;
 use super::{Mutant, StepContext};
 use crate::ids::{ServerId, TerminalId};
 use crate::protocol::interface::{Node, Outbox};
-use crate::protocol::message::{Message, Purpose, Side};
+use crate::protocol::message::{HandoverPurpose, HandoverSide, Message};
 
 impl<O: Outbox> StepContext<'_, O> {
     /// Dispatches a completely received message.
@@ -37,13 +37,13 @@ impl<O: Outbox> StepContext<'_, O> {
             Message::Answer { usable, job, round, free, .. } => {
                 self.on_answer(peer, usable, job, round, free);
             }
-            Message::State(state) => self.server.selection_state.heard(peer, state),
+            Message::State(state) => self.server.selection_state.record_state(peer, state),
             Message::LineUse { job, round } => self.on_line_request(peer, job, round),
             Message::LineUseAnswer { usable, job, round } => {
                 self.on_line_answer(peer, usable, job, round);
             }
             Message::Image { job, header, .. } | Message::CodedData { job, header, .. }
-                if header.purpose == Purpose::Mirror =>
+                if header.purpose == HandoverPurpose::Mirror =>
             {
                 self.on_copy_received(job, link(header.round), message);
             }
@@ -60,17 +60,17 @@ impl<O: Outbox> StepContext<'_, O> {
             Message::Acknowledged { .. } if self.has_mutant(Mutant::AcknowledgementIgnored) => {}
             Message::Acknowledged { job, round } => self.on_acknowledged(job, link(round)),
             Message::StatusRequest { job, round, side } => match side {
-                Side::Giver if self.has_mutant(Mutant::HelperDoesNotAnswer) => {}
-                Side::Giver => self.answer_sender(job, link(round)),
-                Side::Taker if self.has_mutant(Mutant::AskerDoesNotAnswer) => {}
-                Side::Taker => self.answer_receiver(job, link(round)),
+                HandoverSide::Giver if self.has_mutant(Mutant::HelperDoesNotAnswer) => {}
+                HandoverSide::Giver => self.answer_sender(job, link(round)),
+                HandoverSide::Taker if self.has_mutant(Mutant::AskerDoesNotAnswer) => {}
+                HandoverSide::Taker => self.answer_receiver(job, link(round)),
             },
-            Message::Wanted { job, round, side: Side::Giver } => self.on_still_wanted(job, link(round)),
+            Message::Wanted { job, round, side: HandoverSide::Giver } => self.on_still_wanted(job, link(round)),
             Message::Void { job, round, side } => match side {
-                Side::Giver if self.has_mutant(Mutant::VoidIgnored) => {}
-                Side::Giver => self.on_withdrawn(job, link(round)),
-                Side::Taker if self.has_mutant(Mutant::RefusalIgnored) => {}
-                Side::Taker => self.on_void_from_receiver(job, link(round)),
+                HandoverSide::Giver if self.has_mutant(Mutant::VoidIgnored) => {}
+                HandoverSide::Giver => self.on_withdrawn(job, link(round)),
+                HandoverSide::Taker if self.has_mutant(Mutant::RefusalIgnored) => {}
+                HandoverSide::Taker => self.on_void_from_receiver(job, link(round)),
             },
             Message::Assigned { job, copy, round, purpose } => {
                 self.on_assigned(job, link(copy), link(round), purpose);
@@ -82,7 +82,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.release_offers_before(peer, open_from);
             }
             // The document is still in transit, so keep waiting.
-            Message::Wanted { side: Side::Taker, .. }
+            Message::Wanted { side: HandoverSide::Taker, .. }
             | Message::ImageReceived(_)
             | Message::ImageRequest(_)
             | Message::Search(_)

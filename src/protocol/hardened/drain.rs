@@ -6,7 +6,7 @@ use super::job::{HandoverLink, Job, SendPhase, Task};
 use super::{Mutant, StepContext};
 use crate::ids::JobId;
 use crate::protocol::interface::{Outbox, Output, Timer};
-use crate::protocol::message::{Message, Purpose};
+use crate::protocol::message::{HandoverPurpose, Message};
 use crate::protocol::parts::Part;
 
 impl<O: Outbox> StepContext<'_, O> {
@@ -83,7 +83,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Asks the helper at `link` to become the job's owner (**v**).
     pub(super) fn request_adoption(&mut self, id: JobId, link: HandoverLink) {
-        let (copy, round, purpose) = (link.round, link.round, Purpose::Adopt);
+        let (copy, round, purpose) = (link.round, link.round, HandoverPurpose::Adopt);
         self.send(link.peer, Message::Assigned { job: id, copy, round, purpose });
     }
 }

@@ -8,17 +8,17 @@ use super::job::{
 use super::retry_delays::should_await_dead_helper;
 use super::{Mutant, StepContext};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::interface::{Node, Outbox, Output, Way};
-use crate::protocol::message::{CallResult, Message, Purpose, Side, Term};
+use crate::protocol::interface::{Medium, Node, Outbox, Output};
+use crate::protocol::message::{CallResult, HandoverPurpose, HandoverSide, Message, Term};
 use crate::protocol::options::Delivery;
 
 impl<O: Outbox> StepContext<'_, O> {
     /// Sends the document and its processing request to `helper`.
-    pub(super) fn hand_over(&mut self, id: JobId, helper: ServerId, medium: Way) {
+    pub(super) fn hand_over(&mut self, id: JobId, helper: ServerId, medium: Medium) {
         // With mirroring, a helper adopts a job only after it has started processing it, so that
         // the handover never waits for a mirror.
         let should_adopt = self.should_evacuate_by_id(id) && !self.is_mirroring();
-        self.server.selection_state.helps(self.settings.choose, helper);
+        self.server.selection_state.record_helper(self.settings.choose, helper);
         // A helper that made an offer already knows of any takeover of this job from it.
         self.clear_takeover_notice(id, helper);
         let Some(job) = self.job(id) else { return };
@@ -26,7 +26,11 @@ impl<O: Outbox> StepContext<'_, O> {
         inquiry.offers.retain(|offer| offer.confirmed_helper != helper);
         inquiry.stage = super::job::InquiryStage::HandingOver;
         let link = HandoverLink { peer: helper, round: inquiry.round };
-        let purpose = if should_adopt && job.is_owner { Purpose::Adopt } else { Purpose::Help };
+        let purpose = if should_adopt && job.is_owner {
+            HandoverPurpose::Adopt
+        } else {
+            HandoverPurpose::Help
+        };
         let handover = Handover {
             link,
             purpose,
@@ -53,7 +57,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if is_in_transit {
             self.out.put(Output::Abort { job: id, to: link.peer });
         }
-        self.send_void(id, link, Side::Giver);
+        self.send_void(id, link, HandoverSide::Giver);
     }
 
     /// Handles the completion or failure of a transfer to `peer`.
@@ -76,7 +80,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if !is_complete {
             // The helper may still hold its reservation, so tell it that the document will not
             // come.
-            self.send_void(id, link, Side::Giver);
+            self.send_void(id, link, HandoverSide::Giver);
             return self.on_handover_failed(id);
         }
         if drops_early {
@@ -90,7 +94,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles a failed handover by trying the next offer or starting another round.
     pub(super) fn on_handover_failed(&mut self, id: JobId) {
         let pending = self.job(id).and_then(|job| job.pending_handover());
-        if pending.is_some_and(|handover| handover.purpose == Purpose::Adopt) {
+        if pending.is_some_and(|handover| handover.purpose == HandoverPurpose::Adopt) {
             // The helper may have delivered the image to the terminal.
             self.mark_retrieval_unconfirmed(id);
         }
@@ -151,7 +155,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.is_dead(copy.peer) {
             self.on_mirror_dead(id, copy.peer);
         } else {
-            self.request_status(id, copy, Side::Giver);
+            self.request_status(id, copy, HandoverSide::Giver);
         }
         true
     }

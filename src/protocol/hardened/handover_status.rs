@@ -8,10 +8,10 @@ use super::job::{
 use super::{Mutant, StepContext};
 use crate::ids::JobId;
 use crate::protocol::interface::{Outbox, Output};
-use crate::protocol::message::{Message, Purpose, Side};
+use crate::protocol::message::{HandoverPurpose, HandoverSide, Message};
 
 impl<O: Outbox> StepContext<'_, O> {
-    pub(super) fn request_status(&mut self, id: JobId, link: HandoverLink, side: Side) {
+    pub(super) fn request_status(&mut self, id: JobId, link: HandoverLink, side: HandoverSide) {
         self.send(link.peer, Message::StatusRequest { job: id, round: link.round, side });
     }
 
@@ -26,23 +26,23 @@ impl<O: Outbox> StepContext<'_, O> {
             let round = link.round;
             self.send(link.peer, Message::Assigned { job: id, copy, round, purpose });
         } else if let Some(handover) = job.pending_handover() {
-            self.request_status(id, handover.link, Side::Giver);
+            self.request_status(id, handover.link, HandoverSide::Giver);
         } else if let Some(link) = job.confirmed_helper() {
             if needs_adoption {
                 self.request_adoption(id, link);
             } else {
-                self.request_status(id, link, Side::Giver);
+                self.request_status(id, link, HandoverSide::Giver);
             }
         }
     }
 
-    pub(super) fn send_void(&mut self, id: JobId, link: HandoverLink, side: Side) {
+    pub(super) fn send_void(&mut self, id: JobId, link: HandoverLink, side: HandoverSide) {
         self.send(link.peer, Message::Void { job: id, round: link.round, side });
     }
 
     /// Answers a status request from the receiver of a handover.
     pub(super) fn answer_receiver(&mut self, id: JobId, link: HandoverLink) {
-        let (round, side) = (link.round, Side::Giver);
+        let (round, side) = (link.round, HandoverSide::Giver);
         if let Some(result) = self.unreported_result(id) {
             // If this server dies before the client has the result, the peer reports it.
             self.send(link.peer, Message::Result { job: id, round: 0, result });
@@ -58,7 +58,7 @@ impl<O: Outbox> StepContext<'_, O> {
     fn release_peer_copy(&mut self, id: JobId, link: HandoverLink) {
         let is_owned = |job: &mut Job| job.is_owner && job.accepted && !job.is_ended();
         if !self.job(id).is_some_and(is_owned) || self.has_enough_copies(id) {
-            self.send_void(id, link, Side::Giver);
+            self.send_void(id, link, HandoverSide::Giver);
         }
     }
 
@@ -107,7 +107,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 return;
             }
             self.stop_helping(id);
-            self.send_void(id, link, Side::Taker);
+            self.send_void(id, link, HandoverSide::Taker);
         } else if job.replica_of.is_some_and(matches_link) {
             job.replica_of = None;
             if !job.is_owner && job.delegator.is_none() {
@@ -190,7 +190,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles a peer's confirmation that it has the whole document (**d**), sent after the
     /// transfer or in reply to a query.
     pub(super) fn on_reception_complete(&mut self, id: JobId, link: HandoverLink) {
-        let Some(job) = self.job(id) else { return self.send_void(id, link, Side::Giver) };
+        let Some(job) = self.job(id) else { return self.send_void(id, link, HandoverSide::Giver) };
         if job.copy_link() == Some(link) {
             return self.on_copy_confirmed(id, link);
         }
@@ -261,7 +261,7 @@ impl<O: Outbox> StepContext<'_, O> {
         id: JobId,
         copy: HandoverLink,
         link: HandoverLink,
-        purpose: Purpose,
+        purpose: HandoverPurpose,
     ) {
         let Some(job) = self.job(id) else { return self.answer_sender(id, link) };
         if job.delegator.is_none() && job.replica_of == Some(copy) {
@@ -273,7 +273,7 @@ impl<O: Outbox> StepContext<'_, O> {
             job.replica_of = None;
             job.delegator = Some(link);
             // If the terminal has failed over to this server, this server remains the owner.
-            job.is_owner |= purpose == Purpose::Adopt;
+            job.is_owner |= purpose == HandoverPurpose::Adopt;
             job.accepted = false;
             job.suspended = false;
             let is_adopting = job.is_owner;
@@ -284,10 +284,13 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let has_older_handover =
             job.delegator.is_some_and(|it| it.peer == link.peer && it.round < link.round);
-        if purpose == Purpose::Help && has_older_handover && matches!(job.task, Task::Receive(_)) {
+        if purpose == HandoverPurpose::Help
+            && has_older_handover
+            && matches!(job.task, Task::Receive(_))
+        {
             // The document was handed over in an earlier round, so only the link changes.
             job.delegator = Some(link);
-        } else if purpose == Purpose::Adopt
+        } else if purpose == HandoverPurpose::Adopt
             && job.delegator == Some(link)
             && job.accepted
             && !job.is_ended()

@@ -8,10 +8,10 @@ use super::job::{
 };
 use super::{Mutant, StepContext};
 use crate::ids::{JobId, TerminalId};
-use crate::protocol::choice::Peers;
-use crate::protocol::interface::{CallEnd, Findings, Outbox, Output};
-use crate::protocol::message::{Handling, Message, Side};
+use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output};
+use crate::protocol::message::{HandoverSide, JobOptions, Message};
 use crate::protocol::parts::Part;
+use crate::protocol::selection::Peers;
 
 impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn inbound(&mut self, id: JobId) -> Option<&mut InboundState> {
@@ -32,7 +32,7 @@ impl<O: Outbox> StepContext<'_, O> {
             Some(_) => return self.out.put(Output::HangUp(id)),
             None => {
                 let mut job =
-                    Job::inbound(id, terminal, Handling::PLAIN, ReceptionState::InProgress);
+                    Job::inbound(id, terminal, JobOptions::PLAIN, ReceptionState::InProgress);
                 job.is_owner = true;
                 job.term = job.term.after(self.server.setup.id);
                 job.accepted = false;
@@ -113,7 +113,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Handles the disk diagnosis for a pending page or for a document from a peer.
-    pub(super) fn on_inbound_diagnosed(&mut self, id: JobId, findings: Findings) {
+    pub(super) fn on_inbound_diagnosed(&mut self, id: JobId, findings: DiagnosisResult) {
         let is_space_low = findings.unusable.has(Part::Storage);
         let Some(job) = self.job(id) else { return };
         // Late offers from the last round may still arrive.
@@ -265,7 +265,7 @@ impl<O: Outbox> StepContext<'_, O> {
             RetrievalState::NotRequested | RetrievalState::Requested | RetrievalState::Unconfirmed
         );
         if is_ready && (!inbound.notified || is_undelivered) {
-            self.out.put(Output::tell_of(terminal, id));
+            self.out.put(Output::notify_received(terminal, id));
         }
     }
 
@@ -281,7 +281,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let available_ids: Vec<_> =
             self.server.jobs.iter().filter(is_available).map(|job| job.id).collect();
         for id in available_ids {
-            self.out.put(Output::tell_of(terminal, id));
+            self.out.put(Output::notify_received(terminal, id));
         }
     }
 
@@ -381,7 +381,7 @@ impl<O: Outbox> StepContext<'_, O> {
             // The document has moved, so the helper delivers the image.
             return;
         }
-        self.out.put(Output::show(terminal, id));
+        self.out.put(Output::deliver_image(terminal, id));
     }
 
     /// Handles a failure of image processing during decoding. A peer may take over the work (patent
@@ -458,7 +458,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let delegator = job.delegator;
         self.withdraw_handover(id);
         if let Some(link) = delegator {
-            self.send_void(id, link, Side::Taker);
+            self.send_void(id, link, HandoverSide::Taker);
         }
         self.drop_copy(id);
         self.discard_job(id);

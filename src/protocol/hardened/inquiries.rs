@@ -10,11 +10,11 @@ use super::job::{
 };
 use super::{Server, StepContext};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::choice::Peers;
-use crate::protocol::interface::{DiagnosisReason, Outbox, Output, Timer, Way};
-use crate::protocol::message::{Free, HandoverId, Message};
+use crate::protocol::custom_policy::HelpRequest;
+use crate::protocol::interface::{DiagnosisReason, Medium, Outbox, Output, Timer};
+use crate::protocol::message::{FreeCapacity, HandoverId, Message};
 use crate::protocol::parts::Part;
-use crate::protocol::policy::Need;
+use crate::protocol::selection::Peers;
 
 impl<O: Outbox> StepContext<'_, O> {
     /// Asks the live peers for help with a job that lacks the part `shortage`.
@@ -22,7 +22,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let peers = self.live_peers().collect();
         let Server { selection_state, .. } = &*self.server;
         let (asked, unasked) =
-            selection_state.whom_to_ask(self.settings.choose, shortage, peers, self.out);
+            selection_state.peers_to_ask(self.settings.choose, shortage, peers, self.out);
         self.cancel_inquiry(id);
         if asked.is_empty() {
             return self.on_no_helper(id, shortage);
@@ -116,7 +116,7 @@ impl<O: Outbox> StepContext<'_, O> {
         is_usable: bool,
         id: JobId,
         round: HandoverId,
-        free: Free,
+        free: FreeCapacity,
     ) {
         let Some(job) = self.job(id) else { return };
         let is_delegator = job.delegator.is_some_and(|link| link.peer == helper);
@@ -185,8 +185,8 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = jobs.get_mut(id) else { return };
         let Some(inquiry) = &mut job.inquiry else { return };
         let offer_key = |offer: &HelpOffer| (offer.confirmed_helper, offer.free);
-        let need = Need { trouble: shortage, size: job.size };
-        selection_state.arrange(
+        let need = HelpRequest { shortage, size: job.size };
+        selection_state.rank_offers(
             self.settings.choose,
             setup,
             need,
@@ -225,13 +225,16 @@ impl<O: Outbox> StepContext<'_, O> {
             && offers
                 .iter()
                 .filter(is_usable)
-                .any(|offer| self.image_medium(offer.confirmed_helper) == Way::Pstn);
+                .any(|offer| self.image_medium(offer.confirmed_helper) == Medium::Pstn);
         let has_pstn_route = |offer: &&HelpOffer| prefers_pstn && !offer.no_line;
         let pstn_offer = offers.iter().filter(is_usable).find(has_pstn_route);
         let chosen = pstn_offer.or_else(|| offers.iter().find(is_usable)).copied();
         let Some(offer) = chosen else { return self.on_no_helper(id, shortage) };
-        if !prefers_pstn || offer.no_line || self.image_medium(offer.confirmed_helper) == Way::Lan {
-            return self.hand_over(id, offer.confirmed_helper, Way::Lan);
+        if !prefers_pstn
+            || offer.no_line
+            || self.image_medium(offer.confirmed_helper) == Medium::Lan
+        {
+            return self.hand_over(id, offer.confirmed_helper, Medium::Lan);
         }
         if let Some(inquiry) = self.inquiry(id) {
             inquiry.stage = InquiryStage::DiagnosingLine;
@@ -240,8 +243,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::WayOf(id) });
     }
 
-    fn image_medium(&self, peer: ServerId) -> Way {
-        if self.server.congested || !self.has_lan_to(peer) { Way::Pstn } else { Way::Lan }
+    fn image_medium(&self, peer: ServerId) -> Medium {
+        if self.server.congested || !self.has_lan_to(peer) { Medium::Pstn } else { Medium::Lan }
     }
 
     /// Handles the diagnosis of the local line for a call to the helper.
@@ -275,7 +278,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         self.out.put(Output::Disarm(Timer::LineUse(id)));
         if is_usable {
-            self.hand_over(id, helper, Way::Pstn)
+            self.hand_over(id, helper, Medium::Pstn)
         } else {
             self.on_helper_line_unavailable(id, helper)
         }

@@ -5,14 +5,15 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
-use crate::protocol::choice::Peers;
-use crate::protocol::interface::Way;
+use crate::protocol::interface::Medium;
+use crate::protocol::job_table::{JobEntry, first_violation};
 use crate::protocol::message::{
-    CallResult, Free, Handling, HandoverId, Header, Message, Purpose, Request, Side, Term,
+    CallResult, FreeCapacity, HandoverId, HandoverPurpose, HandoverSide, Header, JobOptions,
+    Message, Request, Term,
 };
 use crate::protocol::parts::Part;
-use crate::protocol::retries::Failures;
-use crate::protocol::table::{Entry, first_broken};
+use crate::protocol::retries::FailedAttempts;
+use crate::protocol::selection::Peers;
 use crate::units::{Octets, Span};
 
 /// Identifies one handover between this server and a peer. `round` was issued by the sending side.
@@ -52,7 +53,7 @@ pub(super) struct Job {
     pub(super) id: JobId,
     /// The client that the job belongs to, whichever server processes it.
     pub(super) terminal: TerminalId,
-    pub(super) handling: Handling,
+    pub(super) handling: JobOptions,
     /// The job expired during an operation that has to finish first.
     #[serde(rename = "overdue")]
     pub(super) expired: bool,
@@ -110,7 +111,7 @@ pub(super) struct OutboundState {
     #[serde(rename = "here")]
     pub(super) stored: bool,
     /// Failed calls so far.
-    pub(super) failures: Failures,
+    pub(super) failures: FailedAttempts,
     /// Calls that this server has started. Incremented before dialling, so that a crash cannot hide
     /// a call.
     #[serde(default)]
@@ -251,9 +252,9 @@ pub(super) enum RetrievalState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct Handover {
     pub(super) link: HandoverLink,
-    pub(super) purpose: Purpose,
+    pub(super) purpose: HandoverPurpose,
     #[serde(rename = "way")]
-    pub(super) medium: Way,
+    pub(super) medium: Medium,
     /// The whole document has been transferred.
     #[serde(rename = "gone")]
     pub(super) transferred: bool,
@@ -287,7 +288,7 @@ pub(super) struct PeerInquiry {
     /// setting.
     #[serde(default)]
     #[serde(rename = "home")]
-    pub(super) local_free: Free,
+    pub(super) local_free: FreeCapacity,
 }
 
 /// A peer's offer to help.
@@ -295,7 +296,7 @@ pub(super) struct PeerInquiry {
 pub(super) struct HelpOffer {
     #[serde(rename = "helper")]
     pub(super) confirmed_helper: ServerId,
-    pub(super) free: Free,
+    pub(super) free: FreeCapacity,
     /// No line is available for a PSTN transfer to this helper.
     pub(super) no_line: bool,
 }
@@ -355,19 +356,19 @@ impl PeerInquiry {
     /// Creates an inquiry that collects offers from the `awaited` peers.
     pub(super) fn new(round: HandoverId, shortage: Part, awaited: SmallVec<[ServerId; 4]>) -> Self {
         let (unasked, late, offers) = (Peers::new(), Peers::new(), SmallVec::new());
-        let (stage, local_free) = (InquiryStage::CollectingOffers, Free::default());
+        let (stage, local_free) = (InquiryStage::CollectingOffers, FreeCapacity::default());
         Self { round, shortage, stage, unasked, late, awaited, offers, local_free }
     }
 }
 
-impl Entry for Job {
+impl JobEntry for Job {
     fn id(&self) -> JobId {
         self.id
     }
 }
 
 impl Job {
-    fn new(id: JobId, terminal: TerminalId, handling: Handling, task: Task) -> Self {
+    fn new(id: JobId, terminal: TerminalId, handling: JobOptions, task: Task) -> Self {
         Self {
             id,
             terminal,
@@ -394,11 +395,11 @@ impl Job {
     pub(super) fn outbound(
         id: JobId,
         terminal: TerminalId,
-        handling: Handling,
+        handling: JobOptions,
         (to, encoded): (FacsimileId, bool),
         phase: SendPhase,
     ) -> Self {
-        let failures = Failures::default();
+        let failures = FailedAttempts::default();
         let (calls, skipped_rounds, has_queued) = (0, 0, false);
         let outbound = OutboundState {
             to,
@@ -416,7 +417,7 @@ impl Job {
     pub(super) fn inbound(
         id: JobId,
         terminal: TerminalId,
-        handling: Handling,
+        handling: JobOptions,
         reception: ReceptionState,
     ) -> Self {
         let inbound = InboundState {
@@ -561,7 +562,11 @@ impl Job {
     }
 
     /// Builds the message that carries the document to a peer.
-    pub(super) const fn document_message(&self, round: HandoverId, purpose: Purpose) -> Message {
+    pub(super) const fn document_message(
+        &self,
+        round: HandoverId,
+        purpose: HandoverPurpose,
+    ) -> Message {
         let Self { id, terminal, handling, term, .. } = *self;
         let header = Header { terminal, round, purpose, handling, term };
         match &self.task {
@@ -579,11 +584,11 @@ impl Job {
 
     /// Returns the link to the peer that may have made a decision about the job while this server
     /// was down, and this server's side of that link.
-    pub(super) fn recovery_link(&self) -> Option<(HandoverLink, Side)> {
+    pub(super) fn recovery_link(&self) -> Option<(HandoverLink, HandoverSide)> {
         if self.is_owner {
-            self.copy_link().map(|link| (link, Side::Giver))
+            self.copy_link().map(|link| (link, HandoverSide::Giver))
         } else {
-            self.delegator.or(self.replica_of).map(|link| (link, Side::Taker))
+            self.delegator.or(self.replica_of).map(|link| (link, HandoverSide::Taker))
         }
     }
 
@@ -685,7 +690,7 @@ impl Job {
         let is_claiming = stage == Some(InquiryStage::Claiming);
         let has_role = self.is_owner || self.delegator.is_some() || self.replica_of.is_some();
         let needs_copy = matches!(self.copy, CopyState::Needed(_));
-        let common_violation = first_broken(&[
+        let common_violation = first_violation(&[
             (has_role, "nobody wants it"),
             (self.is_owner || has_no_owner_state, "it is accepted, copied or claimed for another"),
             (!is_claimed || is_claiming || self.suspended, "a claim is forgotten"),
@@ -720,7 +725,7 @@ impl Job {
             }
             Some(_) => !matches!(phase, AtHelper(_)),
         };
-        first_broken(&[
+        first_violation(&[
             (
                 !self.is_only_mirror() || matches!(phase, Standby | Ended(_)),
                 "a second copy is sent",
@@ -749,7 +754,7 @@ impl Job {
         let is_requested =
             !matches!(retrieval, RetrievalState::NotRequested | RetrievalState::Unconfirmed);
         let is_in_transit = matches!(location, DocumentLocation::HandingOver(_));
-        first_broken(&[
+        first_violation(&[
             (!self.is_only_mirror() || is_complete && is_parked, "a second copy is worked on"),
             (
                 is_complete || is_owned && !self.suspended,

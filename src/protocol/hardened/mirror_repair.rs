@@ -8,7 +8,7 @@ use super::job::{CopyState, HandoverLink, Job, SendPhase, Task};
 use super::peers::PeerState;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::Outbox;
-use crate::protocol::message::Side;
+use crate::protocol::message::HandoverSide;
 
 /// After this many aborted transfers of a second copy, the next transfer has no time limit.
 const MAX_ABORTED_COPIES: u8 = 16;
@@ -145,7 +145,7 @@ impl<O: Outbox> StepContext<'_, O> {
             .filter(|_| !suspended)
             .map(|peer| peer.id);
         if !can_resend || replacement.is_none() && !(transferred && is_long_overdue) {
-            return self.request_status(id, link, Side::Giver);
+            return self.request_status(id, link, HandoverSide::Giver);
         }
         if let Some(job) = self.job(id) {
             job.has_former_mirror |= transferred;

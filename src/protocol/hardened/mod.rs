@@ -71,14 +71,14 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::Setup;
-use super::choice::{self, Choose, Memory};
-use super::interface::{DiagnosisReason, Node, Outbox, Output, Timer, Way};
+use super::ServerSetup;
+use super::interface::{DiagnosisReason, Medium, Node, Outbox, Output, Timer};
+use super::job_table::JobTable;
 use super::line_queue::LineQueue;
 use super::message::{HandoverId, Message, Term};
 use super::options::WaitsAt;
 use super::parts::Parts;
-use super::table::Table;
+use super::selection::{self, HelperSelector, SelectionStrategy};
 use crate::ids::{JobId, ServerId};
 use job::{Job, Task};
 
@@ -90,8 +90,8 @@ pub use settings::{HardenedSettings, Section};
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) struct Server {
     #[serde(with = "super::setup::shared_setup")]
-    setup: Arc<Setup>,
-    jobs: Table<Job>,
+    setup: Arc<ServerSetup>,
+    jobs: JobTable<Job>,
     waiting_for_line: LineQueue,
     /// Whether the LAN interface (61) last measured congestion.
     congested: bool,
@@ -107,7 +107,7 @@ pub(crate) struct Server {
     reservations: Vec<reservations::Reservation>,
     /// State of the strategy that selects helpers.
     #[serde(rename = "memory")]
-    selection_state: Memory,
+    selection_state: HelperSelector,
     #[serde(rename = "adopted")]
     takeover_notices: Vec<TakeoverNotice>,
 }
@@ -124,11 +124,11 @@ struct TakeoverNotice {
 
 impl Server {
     /// Creates a server without jobs.
-    pub(super) fn new(setup: Setup) -> Self {
+    pub(super) fn new(setup: ServerSetup) -> Self {
         let peers = setup.peers.iter().map(|&id| peers::PeerState::new(id)).collect();
         Self {
             setup: Arc::new(setup),
-            jobs: Table::default(),
+            jobs: JobTable::default(),
             waiting_for_line: LineQueue::default(),
             congested: false,
             last_round: 0,
@@ -136,7 +136,7 @@ impl Server {
             draining: false,
             peers,
             reservations: Vec::new(),
-            selection_state: Memory::default(),
+            selection_state: HelperSelector::default(),
             takeover_notices: Vec::new(),
         }
     }
@@ -190,9 +190,11 @@ impl<O: Outbox> StepContext<'_, O> {
         let medium = self.medium_for(peer, &message);
         let to = Node::Server(peer);
         self.out.put(Output::Send { to, message, way: medium });
-        if self.pstn_fallback_peer == Some(peer) && medium == Way::Lan && message.header().is_none()
+        if self.pstn_fallback_peer == Some(peer)
+            && medium == Medium::Lan
+            && message.header().is_none()
         {
-            self.out.put(Output::Send { to, message, way: Way::Pstn });
+            self.out.put(Output::Send { to, message, way: Medium::Pstn });
         }
     }
 
@@ -200,7 +202,7 @@ impl<O: Outbox> StepContext<'_, O> {
     fn diagnose(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let parts = match &job.task {
-            Task::Send(outbound) => Parts::to_send(outbound.encoded),
+            Task::Send(outbound) => Parts::needed_to_send(outbound.encoded),
             Task::Receive(_) => Parts::of(&[super::Part::Storage]),
         };
         self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Job(id) });
@@ -235,8 +237,8 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     fn gossip_state(&mut self) {
-        if let Choose::Gossip(interval) = self.settings.choose {
-            choice::look_at_state(interval, &self.server.setup, self.out);
+        if let SelectionStrategy::Gossip(interval) = self.settings.choose {
+            selection::start_state_report(interval, &self.server.setup, self.out);
         }
     }
 

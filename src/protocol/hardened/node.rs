@@ -4,16 +4,16 @@ use super::job::CopyState;
 use super::peers::{self, Reachability};
 use super::{Mutant, Server, Settings, StepContext};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::choice;
-use crate::protocol::contract::{Assumptions, Layout, Protocol};
+use crate::protocol::contract::{Assumptions, ClusterLayout, Protocol};
 use crate::protocol::interface::{DiagnosisReason, Input, Outbox};
-use crate::protocol::message::{HandoverId, Message, Side, Term};
-use crate::protocol::{Rules, Setup, View};
+use crate::protocol::message::{HandoverId, HandoverSide, Message, Term};
+use crate::protocol::selection;
+use crate::protocol::{NodeView, Rules, ServerSetup};
 
 impl Protocol for Server {
     type Settings = Settings;
 
-    fn nodes(_: &Settings, layout: &Layout<'_>) -> Vec<Self> {
+    fn nodes(_: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
         layout.servers.iter().cloned().map(Self::new).collect()
     }
 
@@ -35,7 +35,7 @@ impl Protocol for Server {
                 }
                 DiagnosisReason::State => {
                     let Server { setup, waiting_for_line, .. } = &*step.server;
-                    choice::tell_state(setup, waiting_for_line.len(), &findings, step.out);
+                    selection::broadcast_state(setup, waiting_for_line.len(), &findings, step.out);
                 }
                 DiagnosisReason::Work => {}
             },
@@ -48,8 +48,10 @@ impl Protocol for Server {
                 step.on_incoming_transfer_started(from, job, round)
             }
             Input::TransferEnded { peer, job, round, side, whole: is_complete } => match side {
-                Side::Giver => step.on_outgoing_transfer_ended(peer, job, round, is_complete),
-                Side::Taker => {
+                HandoverSide::Giver => {
+                    step.on_outgoing_transfer_ended(peer, job, round, is_complete)
+                }
+                HandoverSide::Taker => {
                     step.end_incoming_transfer(peer, job, round);
                 }
             },
@@ -68,11 +70,11 @@ impl Protocol for Server {
         }
     }
 
-    fn view(&self) -> View {
-        let mut view = View {
+    fn view(&self) -> NodeView {
+        let mut view = NodeView {
             waiting_for_line: self.waiting_for_line.len(),
             promised: self.reservations.len(),
-            ..View::default()
+            ..NodeView::default()
         };
         for job in self.jobs.iter() {
             view.jobs += 1;
@@ -94,7 +96,7 @@ impl Protocol for Server {
     }
 
     fn next_for_line(&self) -> Option<(u8, JobId)> {
-        self.waiting_for_line.next()
+        self.waiting_for_line.peek()
     }
 
     fn counts_on(&self, id: JobId) -> Option<ServerId> {
@@ -134,7 +136,7 @@ impl Protocol for Server {
     }
 
     fn begin_anew(&mut self) {
-        *self = Self::new(Setup::clone(&self.setup));
+        *self = Self::new(ServerSetup::clone(&self.setup));
     }
 
     fn forget(&mut self) {

@@ -6,8 +6,8 @@ use super::job::{
 };
 use super::{Mutant, Server, StepContext};
 use crate::ids::JobId;
-use crate::protocol::interface::{CallEnd, Findings, Outbox, Output, Timer};
-use crate::protocol::message::{CallResult, Message, Side, Term};
+use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output, Timer};
+use crate::protocol::message::{CallResult, HandoverSide, Message, Term};
 use crate::protocol::options::Delivery;
 use crate::protocol::parts::Part;
 
@@ -117,7 +117,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    pub(super) fn on_job_diagnosed(&mut self, id: JobId, findings: Findings) {
+    pub(super) fn on_job_diagnosed(&mut self, id: JobId, findings: DiagnosisResult) {
         let Some(job) = self.job(id).filter(|job| !job.suspended) else { return };
         job.size = findings.size;
         let inquiry_failed = job.has_failed_inquiry();
@@ -127,7 +127,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if outbound.phase != SendPhase::Diagnosing {
             return;
         }
-        match findings.unusable.first_trouble() {
+        match findings.unusable.primary_shortage() {
             None => self.send_locally(id),
             Some(_) if inquiry_failed => self.send_locally(id),
             Some(shortage) => {
@@ -264,7 +264,8 @@ impl<O: Outbox> StepContext<'_, O> {
             return self.end_outbound(id, CallResult::TimedOut);
         }
         let Some(outbound) = self.outbound(id) else { return };
-        match outbound.failures.add(result, &retries).filter(|_| outbound.calls < retries.dials) {
+        match outbound.failures.record(result, &retries).filter(|_| outbound.calls < retries.dials)
+        {
             Some(span) => {
                 outbound.phase = SendPhase::AwaitingDial;
                 self.out.put(Output::Arm { timer: Timer::Redial(id), span });
@@ -425,7 +426,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.stop_helping(id);
             }
         } else {
-            self.out.put(Output::tell_result(terminal, id, result));
+            self.out.put(Output::notify_result(terminal, id, result));
         }
     }
 
@@ -483,7 +484,7 @@ impl<O: Outbox> StepContext<'_, O> {
         match (job.copy_link(), job.delegator) {
             (Some(link), _) => self.assign_to_mirror(id, link),
             (_, Some(link)) => {
-                self.send_void(id, link, Side::Taker);
+                self.send_void(id, link, HandoverSide::Taker);
                 self.discard_job(id);
             }
             _ if self.try_assign_to_former_mirror(id) => {}

@@ -7,7 +7,7 @@ use super::job::{
 };
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Outbox, Output};
-use crate::protocol::message::{Message, Purpose, Side, Term};
+use crate::protocol::message::{HandoverPurpose, HandoverSide, Message, Term};
 
 /// The decision on a second copy sent by a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,7 +42,7 @@ impl Job {
         // had the document from the terminal. The copy then stems from that submission and does not
         // imply a takeover.
         let implies_takeover =
-            |it: Handover| it.purpose == Purpose::Adopt || it.reused_copy.is_some();
+            |it: Handover| it.purpose == HandoverPurpose::Adopt || it.reused_copy.is_some();
         let peer_took_over = is_later || self.pending_handover().is_none_or(implies_takeover);
         self.is_owner && (self.is_transferred_to(peer) && peer_took_over || is_later && may_yield)
     }
@@ -127,7 +127,7 @@ impl<O: Outbox> StepContext<'_, O> {
             self.job(id).and_then(|job| job.replica_of).filter(|it| it.peer != link.peer)
         {
             // The displaced owner must stop relying on this mirror.
-            self.send_void(id, displaced, Side::Taker);
+            self.send_void(id, displaced, HandoverSide::Taker);
         }
         if verdict == CopyVerdict::SwapRoles {
             let has_other_mirror = |job: &mut Job| !matches!(job.copy, CopyState::StoredAt(mirror) if mirror.peer == link.peer);
@@ -171,7 +171,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.job(id).is_none() {
             self.out.put(Output::Discard(id));
         }
-        self.send_void(id, link, Side::Taker);
+        self.send_void(id, link, HandoverSide::Taker);
     }
 
     /// Handles a document that a peer hands over. Accepts it only once, against the reservation
@@ -204,7 +204,8 @@ impl<O: Outbox> StepContext<'_, O> {
             (job.replica_of, job.armed_retry) = existing;
         }
         job.delegator = Some(link);
-        job.is_owner = message.header().is_some_and(|header| header.purpose == Purpose::Adopt);
+        job.is_owner =
+            message.header().is_some_and(|header| header.purpose == HandoverPurpose::Adopt);
         let is_adopting = job.is_owner;
         job.accepted = false;
         self.server.jobs.insert(job);
@@ -248,7 +249,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Answers a status request from the sender of a handover. If this server does not know the
     /// handover, it becomes void, and the document is refused should it arrive later.
     pub(super) fn answer_sender(&mut self, id: JobId, link: HandoverLink) {
-        let (round, side) = (link.round, Side::Taker);
+        let (round, side) = (link.round, HandoverSide::Taker);
         let wanted = Message::Wanted { job: id, round, side };
         let has_enough_copies = self.has_enough_copies(id);
         if let Some(term) = self.pending_takeover_term(id, link.peer) {
@@ -256,7 +257,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 // The former owner still has the document, and continues with the job.
                 self.cancel_takeover(id);
                 self.discard_job(id);
-                return self.send_void(id, link, Side::Taker);
+                return self.send_void(id, link, HandoverSide::Taker);
             }
             let adopted = Message::Adopted { job: id, term };
             return self.send(link.peer, if has_enough_copies { adopted } else { wanted });
@@ -284,7 +285,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Replies **w** if the document is in transit to this server, and **x** otherwise.
     fn reply_wanted_or_void(&mut self, id: JobId, link: HandoverLink) {
-        let (round, side) = (link.round, Side::Taker);
+        let (round, side) = (link.round, HandoverSide::Taker);
         let wanted = Message::Wanted { job: id, round, side };
         let void = Message::Void { job: id, round, side };
         let is_in_transit = self.check_in_transit(id, link);

@@ -10,8 +10,8 @@ use super::job::HandoverLink;
 use super::{Mutant, StepContext};
 use crate::ids::ServerId;
 use crate::protocol::contract::Protocol;
-use crate::protocol::interface::{CallEnd, Node, Outbox, Output, Timer, Way};
-use crate::protocol::message::{HandoverId, Message, Side};
+use crate::protocol::interface::{CallEnd, Medium, Node, Outbox, Output, Timer};
+use crate::protocol::message::{HandoverId, HandoverSide, Message};
 use crate::protocol::options::WhenCongested;
 
 /// This server's view of one peer.
@@ -105,7 +105,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Chooses the medium for `message`. Uses the PSTN if the LAN path to `peer` is down, or if the
     /// LAN is congested and the message is one of those listed in embodiment 4 and claim 5.
-    pub(super) fn medium_for(&self, peer: ServerId, message: &Message) -> Way {
+    pub(super) fn medium_for(&self, peer: ServerId, message: &Message) -> Medium {
         let avoids_congestion = match message {
             Message::Image { .. } | Message::CodedData { .. } => true,
             Message::Notice { .. }
@@ -118,7 +118,7 @@ impl<O: Outbox> StepContext<'_, O> {
             _ => false,
         };
         let is_diverted = self.server.congested && avoids_congestion;
-        if is_diverted || !self.has_lan_to(peer) { Way::Pstn } else { Way::Lan }
+        if is_diverted || !self.has_lan_to(peer) { Medium::Pstn } else { Medium::Lan }
     }
 
     /// Arms each peer's silence timer and sends the first heartbeats.
@@ -137,7 +137,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(message) = self.server.heartbeat() else { return };
         for peer in &self.server.peers {
             let to = Node::Server(peer.id);
-            self.out.put(Output::Send { to, message, way: Way::Lan });
+            self.out.put(Output::Send { to, message, way: Medium::Lan });
         }
         self.out.put(Output::Arm { timer: Timer::Heartbeat, span: self.settings.heartbeat });
     }
@@ -150,7 +150,7 @@ impl<O: Outbox> StepContext<'_, O> {
         peer.is_slow &= previous == Reachability::Lan;
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
         if matches!(previous, Reachability::Pstn | Reachability::Dead) {
-            self.out.put(Output::Reach { peer: id, way: Some(Way::Lan) });
+            self.out.put(Output::Reach { peer: id, way: Some(Medium::Lan) });
         }
         if previous == Reachability::Dead {
             self.on_peer_recovered(id);
@@ -195,7 +195,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let to = Node::Server(id);
         let message = Message::Heartbeat { open_from: 0 };
-        self.out.put(Output::Send { to, message, way: Way::Pstn });
+        self.out.put(Output::Send { to, message, way: Medium::Pstn });
     }
 
     pub(super) fn on_probe_ended(&mut self, id: ServerId, end: CallEnd) {
@@ -232,7 +232,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         self.out.put(Output::Arm { timer: Timer::Silence(id), span: check_after });
         if current != previous {
-            let medium = (!is_dead).then_some(Way::Pstn);
+            let medium = (!is_dead).then_some(Medium::Pstn);
             self.out.put(Output::Reach { peer: id, way: medium });
         }
         match current {
@@ -251,7 +251,7 @@ impl<O: Outbox> StepContext<'_, O> {
             let Some(job) = self.job(id) else { continue };
             if let Some(handover) = job.pending_handover()
                 && handover.link.peer == peer
-                && handover.medium == Way::Lan
+                && handover.medium == Medium::Lan
                 && !handover.transferred
             {
                 // This voids the helper's reservation for the round, so the peers are asked again.
@@ -283,7 +283,7 @@ impl<O: Outbox> StepContext<'_, O> {
             let copy_link = job.copy_link();
             let is_helper = job.helper_link().as_ref().is_some_and(is_to_peer);
             for link in incoming_links {
-                self.request_status(id, link, Side::Taker);
+                self.request_status(id, link, HandoverSide::Taker);
             }
             if is_helper {
                 self.query_helper(id);

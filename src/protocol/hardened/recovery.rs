@@ -7,10 +7,10 @@ use super::peers::Reachability;
 use super::retry_delays::should_await_dead_helper;
 use super::{Mutant, Server, StepContext};
 use crate::ids::JobId;
-use crate::protocol::choice::Memory;
 use crate::protocol::interface::{Outbox, Output, Timer};
-use crate::protocol::message::{CallResult, Side};
+use crate::protocol::message::{CallResult, HandoverSide};
 use crate::protocol::options::Delivery;
+use crate::protocol::selection::HelperSelector;
 
 impl Server {
     /// Clears the state that a crash loses: reservations, the line queue and information about
@@ -19,7 +19,7 @@ impl Server {
         self.congested = false;
         self.waiting_for_line.clear();
         self.reservations.clear();
-        self.selection_state = Memory::default();
+        self.selection_state = HelperSelector::default();
         for peer in &mut self.peers {
             (peer.reachability, peer.probe_pending, peer.is_slow) =
                 (Reachability::Lan, false, false);
@@ -191,7 +191,7 @@ impl<O: Outbox> StepContext<'_, O> {
             CopyState::Needed(_) => self.send_copy(id),
             CopyState::None | CopyState::StoredAt(_) => {
                 match self.server.jobs.get(id).and_then(|job| self.mirror_to_poll(job)) {
-                    Some(link) => self.request_status(id, link, Side::Giver),
+                    Some(link) => self.request_status(id, link, HandoverSide::Giver),
                     None => self.replace_dead_mirror(id),
                 }
             }
@@ -223,7 +223,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(link) = sender_link.filter(|_| !self.job(id).is_some_and(is_finished)) else {
             return;
         };
-        self.request_status(id, link, Side::Taker);
+        self.request_status(id, link, HandoverSide::Taker);
     }
 
     /// With at-most-once delivery: abandons an outbound fax whose outcome cannot be determined. Any
@@ -284,7 +284,7 @@ impl<O: Outbox> StepContext<'_, O> {
             return;
         }
         if let Some(link) = job.replica_of.take() {
-            self.send_void(id, link, Side::Taker);
+            self.send_void(id, link, HandoverSide::Taker);
         }
         let Some(job) = self.job(id) else { return };
         if !job.is_owner && job.delegator.is_none() {

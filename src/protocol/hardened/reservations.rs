@@ -7,10 +7,12 @@ use super::StepContext;
 use super::job::{HandoverLink, OutboundState, Task};
 use super::shortest_queue::parts_for_queueing;
 use crate::ids::{JobId, ServerId};
-use crate::protocol::choice::Peers;
-use crate::protocol::interface::{About, DiagnosisReason, Findings, Outbox, Output, Timer};
-use crate::protocol::message::{Free, HandoverId, Message, Side};
+use crate::protocol::interface::{
+    DiagnosisReason, DiagnosisResult, Outbox, Output, RequestTopic, Timer,
+};
+use crate::protocol::message::{FreeCapacity, HandoverId, HandoverSide, Message};
 use crate::protocol::parts::{Part, Parts};
+use crate::protocol::selection::Peers;
 use crate::units::Octets;
 
 /// Resources reserved for one job of a peer.
@@ -132,15 +134,15 @@ impl<O: Outbox> StepContext<'_, O> {
         peer.last_notice_round = round;
         self.release_reservation(requester, job);
         self.reclaim_from_helper(requester, shortage, job);
-        let topic = About::Trouble(shortage);
+        let topic = RequestTopic::Trouble(shortage);
         let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round };
         if self.can_offer(requester, shortage, job) {
-            let parts = topic.needs().with(Part::Storage);
+            let parts = topic.required_parts().with(Part::Storage);
             self.out.put(Output::Reserve { parts, subject, room: space });
         } else if self.can_offer_queue_slot(requester, shortage, job) {
             self.out.put(Output::Reserve { parts: parts_for_queueing(), subject, room: space });
         } else {
-            let free = Free::default();
+            let free = FreeCapacity::default();
             self.send(
                 requester,
                 Message::Answer { trouble: shortage, usable: false, job, round, free },
@@ -164,7 +166,7 @@ impl<O: Outbox> StepContext<'_, O> {
         };
         let must_move = shortage == Part::Unit;
         if *stored && !lacks_copy || must_move && !job.is_owner {
-            self.send_void(id, link, Side::Giver);
+            self.send_void(id, link, HandoverSide::Giver);
         } else if must_move && job.is_movable() {
             self.request_adoption(id, link);
         }
@@ -199,9 +201,13 @@ impl<O: Outbox> StepContext<'_, O> {
             .find_reservation(requester, job)
             .is_some_and(|reservation| reservation.round == round);
         if is_reserved {
-            let topic = About::LineUse;
+            let topic = RequestTopic::LineUse;
             let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round };
-            self.out.put(Output::Reserve { parts: topic.needs(), subject, room: Octets::ZERO });
+            self.out.put(Output::Reserve {
+                parts: topic.required_parts(),
+                subject,
+                room: Octets::ZERO,
+            });
         } else {
             self.send(requester, Message::LineUseAnswer { usable: false, job, round });
         }
@@ -212,14 +218,14 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn on_reservation_diagnosed(
         &mut self,
         requester: ServerId,
-        topic: About,
+        topic: RequestTopic,
         job: JobId,
         round: HandoverId,
-        findings: Findings,
+        findings: DiagnosisResult,
     ) {
         let mut usable = findings.unusable.is_empty();
         match topic {
-            About::LineUse => {
+            RequestTopic::LineUse => {
                 let is_reserved =
                     self.find_reservation(requester, job).is_some_and(|it| it.round == round);
                 if usable && !is_reserved {
@@ -228,7 +234,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 let usable = usable && is_reserved;
                 self.send(requester, Message::LineUseAnswer { usable, job, round });
             }
-            About::Trouble(shortage) => {
+            RequestTopic::Trouble(shortage) => {
                 let has_queue_slot = self.can_offer_queue_slot(requester, shortage, job);
                 if has_queue_slot && findings.unusable == Parts::of(&[Part::Line]) {
                     // Offer a queue slot instead. Disk space is allocated when the document

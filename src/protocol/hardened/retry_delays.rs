@@ -8,7 +8,7 @@ use super::job::{
     ReceptionState, RetrievalState, SendPhase, Task,
 };
 use crate::ids::ServerId;
-use crate::protocol::interface::Way;
+use crate::protocol::interface::Medium;
 use crate::protocol::options::Delivery;
 use crate::protocol::parts::Part;
 use crate::units::Span;
@@ -94,7 +94,7 @@ impl Job {
                 _,
                 DocumentLocation::HandingOver(Handover {
                     transferred: false,
-                    medium: Way::Pstn,
+                    medium: Medium::Pstn,
                     ..
                 }),
                 _,
@@ -150,7 +150,7 @@ fn outbound_retry_delay(
         SendPhase::WaitingFor(Part::Line) => {
             Some(settings.ask_again_after * u64::from(1 + outbound.skipped_rounds))
         }
-        SendPhase::HandingOver(Handover { transferred: false, medium: Way::Pstn, .. }) => None,
+        SendPhase::HandingOver(Handover { transferred: false, medium: Medium::Pstn, .. }) => None,
         SendPhase::HandingOver(Handover { link, .. }) | SendPhase::AtHelper(link)
             if is_dead(link.peer) && should_await_dead_helper(outbound, settings) =>
         {

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::Mutant;
-use crate::protocol::{Choose, Delivery, WaitsAt, WhenCongested};
+use crate::protocol::{Delivery, SelectionStrategy, WaitsAt, WhenCongested};
 use crate::settings::settings;
 use crate::units::Span;
 
@@ -58,7 +58,7 @@ macro_rules! hardened_settings {
                 mutant: Option<Mutant> = None, OneOf(Mutant::ALL.iter().map(|it| it.name()).collect());
             } with {
                 /// The selection strategy, which is part of the policy name.
-                choose: Choose = Choose::MostFree;
+                choose: SelectionStrategy = SelectionStrategy::MostFree;
             }
         }
     };
@@ -113,7 +113,7 @@ pub struct HardenedSettings {
     pub when_congested: WhenCongested,
     /// The strategy that selects a helper. It is part of the policy name.
     #[serde(skip)]
-    pub choose: Choose,
+    pub choose: SelectionStrategy,
     /// How long an offer reserves its resources if the transfer of the document does not start.
     pub lease: Span,
     /// Retry interval after a round in which no peer offered help.

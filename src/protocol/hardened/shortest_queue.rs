@@ -8,11 +8,11 @@
 use super::job::{HelpOffer, InquiryStage, Job, SendPhase};
 use super::{Server, StepContext};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::interface::{Findings, Outbox};
-use crate::protocol::message::Free;
+use crate::protocol::custom_policy::HelpRequest;
+use crate::protocol::interface::{DiagnosisResult, Outbox};
+use crate::protocol::message::FreeCapacity;
 use crate::protocol::options::WaitsAt;
 use crate::protocol::parts::{Part, Parts};
-use crate::protocol::policy::Need;
 
 /// Returns the parts that a peer needs in order to queue a fax for a line.
 pub(super) fn parts_for_queueing() -> Parts {
@@ -55,11 +55,15 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Returns the free resources to report in an answer. An offer of a queue slot includes the
     /// queue length.
-    pub(super) fn advertised_resources(&self, findings: &Findings, shortage: Part) -> Free {
+    pub(super) fn advertised_resources(
+        &self,
+        findings: &DiagnosisResult,
+        shortage: Part,
+    ) -> FreeCapacity {
         let waiting = self.server.waiting_for_line.len();
-        let free = self.settings.choose.told(findings.free, waiting);
+        let free = self.settings.choose.advertised_capacity(findings.free, waiting);
         if shortage == Part::Line && free.lines == 0 && self.is_shortest_queue_enabled() {
-            Free { places: self.server.free_queue_slots(), waiting: waiting as u32, ..free }
+            FreeCapacity { places: self.server.free_queue_slots(), waiting: waiting as u32, ..free }
         } else {
             free
         }
@@ -67,7 +71,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Records the local resources diagnosed before the inquiry. A peer's queue has to be better
     /// than these.
-    pub(super) fn record_local_resources(&mut self, id: JobId, findings: &Findings) {
+    pub(super) fn record_local_resources(&mut self, id: JobId, findings: &DiagnosisResult) {
         if self.is_shortest_queue_enabled()
             && let Some(inquiry) = self.inquiry(id)
             && inquiry.stage == InquiryStage::CollectingOffers
@@ -83,7 +87,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let Server { jobs, selection_state, setup, waiting_for_line, .. } = &mut *self.server;
         let Some(job) = jobs.get_mut(id) else { return };
         let has_joined = job.has_joined_queue();
-        let need = Need { trouble: Part::Line, size: job.size };
+        let need = HelpRequest { shortage: Part::Line, size: job.size };
         let Some(inquiry) = &mut job.inquiry else { return };
         if !inquiry.offers.iter().any(HelpOffer::is_queue_slot) {
             return;
@@ -91,10 +95,11 @@ impl<O: Outbox> StepContext<'_, O> {
         if has_joined || !inquiry.offers.iter().all(HelpOffer::is_queue_slot) {
             return inquiry.offers.retain(|offer| !offer.is_queue_slot());
         }
-        let local_free = Free { waiting: waiting_for_line.len() as u32, ..inquiry.local_free };
+        let local_free =
+            FreeCapacity { waiting: waiting_for_line.len() as u32, ..inquiry.local_free };
         let offer_key = |offer: &HelpOffer| (offer.confirmed_helper, offer.free);
         let strategy = self.settings.choose;
-        selection_state.arrange_places(
+        selection_state.rank_queue_offers(
             strategy,
             setup,
             need,

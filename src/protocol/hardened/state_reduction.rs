@@ -16,7 +16,7 @@ use super::{Server, Settings};
 use crate::ids::ServerId;
 use crate::protocol::Protocol;
 use crate::protocol::interface::{DynOutbox, Input, Node, Output};
-use crate::protocol::message::{Message, Side};
+use crate::protocol::message::{HandoverSide, Message};
 
 impl Server {
     /// Returns whether a peer's `message` will never have an effect, given that it has none now.
@@ -33,11 +33,12 @@ impl Server {
             Message::Notice { .. }
             | Message::Answer { .. }
             | Message::LineUseAnswer { .. }
-            | Message::Wanted { side: Side::Taker, .. }
-            | Message::Void { side: Side::Taker, .. } => true,
-            Message::Void { job, round, side: Side::Giver } => {
-                let status_request = Message::StatusRequest { job, round, side: Side::Giver };
-                let void_reply = Message::Void { job, round, side: Side::Taker };
+            | Message::Wanted { side: HandoverSide::Taker, .. }
+            | Message::Void { side: HandoverSide::Taker, .. } => true,
+            Message::Void { job, round, side: HandoverSide::Giver } => {
+                let status_request =
+                    Message::StatusRequest { job, round, side: HandoverSide::Giver };
+                let void_reply = Message::Void { job, round, side: HandoverSide::Taker };
                 let mut outputs = Vec::new();
                 !is_referenced && {
                     let input =

@@ -8,7 +8,7 @@ use super::job::{
 use super::{Mutant, StepContext, TakeoverNotice};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Outbox, Output, Timer};
-use crate::protocol::message::{Message, Side, Term};
+use crate::protocol::message::{HandoverSide, Message, Term};
 use crate::protocol::options::Delivery;
 
 impl<O: Outbox> StepContext<'_, O> {
@@ -255,7 +255,7 @@ impl<O: Outbox> StepContext<'_, O> {
             job.replica_of = None;
             job.delegator = None;
             if let Some(link) = copy {
-                self.send_void(id, link, Side::Giver);
+                self.send_void(id, link, HandoverSide::Giver);
             }
             self.stop_local_work(id);
             self.discard_job(id);

@@ -1,117 +1,130 @@
-//! Documents received for terminals: stored wherever there is room, decoded by any processor.
+//! Incoming faxes in the pool, which are stored on any disk with space and decoded by any
+//! processor.
 
-use super::job::{Coming, Inbound, Job, Showing, Task};
-use super::{Outbox, Step};
+use super::job::{ImageDelivery, InboundFax, InboundPhase, JobTask, PoolJob};
+use super::{DispatcherStep, Outbox};
 use crate::ids::{JobId, ServerId, TerminalId};
-use crate::protocol::{CallEnd, Handling, Output};
+use crate::protocol::{CallEnd, JobOptions, Output};
 
-impl<O: Outbox> Step<'_, O> {
-    pub(super) fn inbound(&mut self, id: JobId) -> Option<&mut Inbound> {
+impl<O: Outbox> DispatcherStep<'_, O> {
+    pub(super) fn inbound(&mut self, id: JobId) -> Option<&mut InboundFax> {
         match self.pool.jobs.get_mut(&id) {
-            Some(Job { task: Task::Receive(inbound), .. }) => Some(inbound),
+            Some(PoolJob { task: JobTask::Receive(inbound), .. }) => Some(inbound),
             _ => None,
         }
     }
 
-    pub(super) fn rings(&mut self, at: ServerId, id: JobId, terminal: TerminalId) {
-        let phase = Coming::Receiving(at);
-        let task = Task::Receive(Inbound { phase, showing: Showing::NotAsked });
-        let handling = Handling::PLAIN;
-        self.pool.jobs.insert(id, Job { id, terminal, handling, clock: None, at, task });
-        self.pool.receiving.insert(id, at);
-        self.put(at, Output::Answer(id));
+    pub(super) fn on_ringing(&mut self, server_id: ServerId, id: JobId, terminal: TerminalId) {
+        let phase = InboundPhase::Receiving(server_id);
+        let task = JobTask::Receive(InboundFax { phase, delivery: ImageDelivery::NotRequested });
+        let handling = JobOptions::PLAIN;
+        self.pool.jobs.insert(
+            id,
+            PoolJob {
+                id,
+                terminal,
+                options: handling,
+                timer_server: None,
+                stored_at: server_id,
+                task,
+            },
+        );
+        self.pool.receiving.insert(id, server_id);
+        self.put(server_id, Output::Answer(id));
     }
 
-    /// A page goes into the storage that has the others, or into one with room for all.
-    pub(super) fn page_has_come(&mut self, at: ServerId, id: JobId) {
+    /// Stores a page on the disk that has the earlier pages, or on one with space for all of them.
+    pub(super) fn on_page(&mut self, server_id: ServerId, id: JobId) {
         if self.inbound(id).is_some() {
-            self.put(at, Output::Store { job: id, confirm: true });
+            self.put(server_id, Output::Store { job: id, confirm: true });
         }
     }
 
-    /// Room is free: a page that waits for it is stored.
-    pub(super) fn pages_try_again(&mut self) {
-        for (id, by) in self.pool.receiving.clone() {
-            self.put(by, Output::Store { job: id, confirm: true });
+    /// Retries storing the pending pages after disk space has been freed.
+    pub(super) fn retry_pending_pages(&mut self) {
+        for (id, server) in self.pool.receiving.clone() {
+            self.put(server, Output::Store { job: id, confirm: true });
         }
     }
 
-    pub(super) fn call_ended(&mut self, at: ServerId, id: JobId, end: CallEnd) {
+    pub(super) fn on_call_ended(&mut self, server_id: ServerId, id: JobId, end: CallEnd) {
         match self.inbound(id).map(|inbound| inbound.phase) {
-            Some(Coming::Receiving(by)) if by == at => {
+            Some(InboundPhase::Receiving(receiver)) if receiver == server_id => {
                 if end == CallEnd::Complete {
-                    self.tell_of(id);
+                    self.notify_received(id);
                 } else {
-                    // The sender knows that its document did not get through.
-                    self.forget(id);
+                    // The caller knows that the fax failed, so the partial document can be deleted.
+                    self.discard(id);
                 }
             }
             Some(_) => {}
-            None => self.sending_call_ended(at, id, end),
+            None => self.on_outgoing_call_ended(server_id, id, end),
         }
     }
 
-    /// The terminal is told that its document has come (**e**), by whichever server.
-    pub(super) fn tell_of(&mut self, id: JobId) {
+    /// Notifies the terminal of a received fax (message **e**), through any server that is up.
+    pub(super) fn notify_received(&mut self, id: JobId) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let (speaker, terminal) = (self.pool.speaker(job.terminal), job.terminal);
+        let (contact, terminal) = (self.pool.contact_server(job.terminal), job.terminal);
         if let Some(inbound) = self.inbound(id) {
-            inbound.phase = Coming::Telling(speaker);
+            inbound.phase = InboundPhase::Notifying(contact);
             self.pool.receiving.remove(&id);
         }
-        if let Some(server) = speaker {
-            self.put(server, Output::tell_of(terminal, id));
+        if let Some(server) = contact {
+            self.put(server, Output::notify_received(terminal, id));
         }
     }
 
-    /// The terminal asks this server what has come for it (**S**), wherever it is stored.
-    pub(super) fn searched(&mut self, at: ServerId, terminal: TerminalId) {
-        let has_come = |job: &Job| match &job.task {
-            Task::Receive(inbound) => !matches!(inbound.phase, Coming::Receiving(_)),
-            Task::Send(_) => false,
+    /// Handles a terminal's search (message **S**) by sending a notification for each of its
+    /// received faxes, wherever they are stored.
+    pub(super) fn on_search(&mut self, server_id: ServerId, terminal: TerminalId) {
+        let is_received = |job: &PoolJob| match &job.task {
+            JobTask::Receive(inbound) => !matches!(inbound.phase, InboundPhase::Receiving(_)),
+            JobTask::Send(_) => false,
         };
-        let its = self.pool.jobs.values().filter(|job| job.terminal == terminal && has_come(job));
-        for id in its.map(|job| job.id).collect::<Vec<_>>() {
-            self.put(at, Output::tell_of(terminal, id));
+        let received =
+            self.pool.jobs.values().filter(|job| job.terminal == terminal && is_received(job));
+        for id in received.map(|job| job.id).collect::<Vec<_>>() {
+            self.put(server_id, Output::notify_received(terminal, id));
         }
     }
 
-    /// The terminal knows the result, or that its document has come.
-    pub(super) fn told(&mut self, id: JobId) {
+    /// Handles the terminal's acknowledgement of a result or of a received fax.
+    pub(super) fn on_notification_acknowledged(&mut self, id: JobId) {
         match self.inbound(id) {
-            Some(inbound) => inbound.phase = Coming::Told,
-            None => self.forget(id),
+            Some(inbound) => inbound.phase = InboundPhase::Notified,
+            None => self.discard(id),
         }
     }
 
-    pub(super) fn image_requested(&mut self, at: ServerId, id: JobId) {
+    pub(super) fn on_image_request(&mut self, server_id: ServerId, id: JobId) {
         if let Some(inbound) = self.inbound(id)
-            && !matches!(inbound.phase, Coming::Receiving(_))
-            && inbound.showing == Showing::NotAsked
+            && !matches!(inbound.phase, InboundPhase::Receiving(_))
+            && inbound.delivery == ImageDelivery::NotRequested
         {
-            inbound.showing = Showing::Decoding(at);
-            self.needs_coding(id);
+            inbound.delivery = ImageDelivery::Decoding(server_id);
+            self.enqueue_conversion(id);
         }
     }
 
-    pub(super) fn decoded(&mut self, id: JobId) {
-        if let Some(Inbound { showing: Showing::Decoding(by), .. }) = self.inbound(id) {
-            let by = *by;
-            self.show(id, by);
+    pub(super) fn on_decoded(&mut self, id: JobId) {
+        if let Some(InboundFax { delivery: ImageDelivery::Decoding(server), .. }) = self.inbound(id)
+        {
+            let server = *server;
+            self.deliver_image(id, server);
         }
     }
 
-    pub(super) fn show(&mut self, id: JobId, by: ServerId) {
+    pub(super) fn deliver_image(&mut self, id: JobId, server: ServerId) {
         let Some(inbound) = self.inbound(id) else { return };
-        inbound.showing = Showing::Sent(by);
+        inbound.delivery = ImageDelivery::Transferring(server);
         let terminal = self.pool.jobs[&id].terminal;
-        self.put(by, Output::show(terminal, id));
+        self.put(server, Output::deliver_image(terminal, id));
     }
 
-    /// The terminal has its image.
-    pub(super) fn shown(&mut self, id: JobId) {
+    pub(super) fn on_delivered(&mut self, id: JobId) {
         if self.inbound(id).is_some() {
-            self.forget(id);
+            self.discard(id);
         }
     }
 }

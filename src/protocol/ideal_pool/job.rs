@@ -1,83 +1,85 @@
-//! Documents of the pool: where each is and what it waits for. Values only.
+//! The state of a job in the pool: where its document is stored and what it is waiting for.
 
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
-use crate::protocol::{CallResult, Failures, Handling};
+use crate::protocol::{CallResult, FailedAttempts, JobOptions};
 
-/// One document on its way.
+/// One fax in the pool.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Job {
+pub(super) struct PoolJob {
     pub(super) id: JobId,
     pub(super) terminal: TerminalId,
-    pub(super) handling: Handling,
-    /// The server whose clock tells when it is due, and when its time is over; none runs for `None`.
-    pub(super) clock: Option<ServerId>,
-    /// The server that stores it, or is to.
-    pub(super) at: ServerId,
-    pub(super) task: Task,
+    pub(super) options: JobOptions,
+    /// The server that runs the job's send-time and expiry timers, or `None` if no server is up.
+    pub(super) timer_server: Option<ServerId>,
+    /// The server that stores the document, or will store it.
+    pub(super) stored_at: ServerId,
+    pub(super) task: JobTask,
 }
 
-impl Job {
-    /// Its place among those that wait for the same.
-    pub(super) const fn turn(&self) -> (u8, JobId) {
-        (self.handling.priority, self.id)
+impl PoolJob {
+    /// Returns the job's sort key in the dispatcher's queues.
+    pub(super) const fn queue_key(&self) -> (u8, JobId) {
+        (self.options.priority, self.id)
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Task {
-    Send(Sending),
-    Receive(Inbound),
+pub(super) enum JobTask {
+    Send(OutboundFax),
+    Receive(InboundFax),
 }
 
-/// A document to be sent.
+/// The state of an outgoing fax.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Sending {
+pub(super) struct OutboundFax {
     pub(super) to: FacsimileId,
-    /// Calls that the pool has not broken itself, and that got it nowhere.
-    pub(super) failures: Failures,
-    /// Its time was over while it was being called for.
+    /// The failed calls, excluding those that the pool itself caused.
+    pub(super) failures: FailedAttempts,
+    /// Whether the fax expired during a call.
     pub(super) overdue: bool,
-    pub(super) phase: Phase,
+    pub(super) phase: OutboundPhase,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Phase {
-    /// It is not to be sent yet.
+pub(super) enum OutboundPhase {
+    /// Waiting for the earliest send time.
     Deferred,
-    /// It is being coded, or waits for that.
-    Coding,
-    /// It waits for a line, or for its storage to be there again.
+    /// Being encoded, or queued for encoding.
+    Encoding,
+    /// Waiting for a line, or for the server that stores the document to restart.
     Ready,
-    /// This server calls.
+    /// The given server is making the call.
     Calling(ServerId),
-    /// This server's clock tells when it is dialled again.
-    Redialling(ServerId),
-    /// This server tells the terminal the result; none runs for `None`.
-    Telling(Option<ServerId>, CallResult),
+    /// Waiting for the retry timer, which runs on the given server.
+    WaitingToRedial(ServerId),
+    /// The given server is notifying the terminal of the result. `None` if no server is up.
+    Notifying(Option<ServerId>, CallResult),
 }
 
-/// A document for a terminal.
+/// The state of an incoming fax.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Inbound {
-    pub(super) phase: Coming,
-    pub(super) showing: Showing,
+pub(super) struct InboundFax {
+    pub(super) phase: InboundPhase,
+    pub(super) delivery: ImageDelivery,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Coming {
-    /// A facsimile sends it to this server.
+pub(super) enum InboundPhase {
+    /// The given server is receiving the call.
     Receiving(ServerId),
-    /// It is whole, and this server tells the terminal so; none runs for `None`.
-    Telling(Option<ServerId>),
-    /// The terminal knows of it.
-    Told,
+    /// The fax is complete, and the given server is notifying the terminal. `None` if no server is
+    /// up.
+    Notifying(Option<ServerId>),
+    /// The terminal has acknowledged the notification.
+    Notified,
 }
 
+/// The progress of delivering an image to its terminal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Showing {
-    NotAsked,
-    /// It is being decoded, or waits for that; this server has been asked for it.
+pub(super) enum ImageDelivery {
+    NotRequested,
+    /// Being decoded, or queued for decoding. The given server received the request.
     Decoding(ServerId),
-    /// This server sends it to the terminal.
-    Sent(ServerId),
+    /// The given server is transferring the image to the terminal.
+    Transferring(ServerId),
 }

@@ -1,15 +1,14 @@
-//! The system `ideal-pool`: one dispatcher that sees all servers, without delay, and works them like
-//! one. No real system can be better, so it is the bound of all others.
+//! The `ideal-pool` policy: a central dispatcher observes all servers without delay and runs them
+//! as one pool. It is the idealised baseline for the other policies.
 //!
-//! Any idle line serves any waiting document, and any idle image processing codes it, by priority, among
-//! equals oldest first.
-//! Documents move between storages at once and for nothing, before a fault as well: the dispatcher
-//! foresees each by an instant. It never stops itself. What remains is what lines, processors and
-//! rooms for documents all together can't do, and calls that break.
+//! Any idle line or image processor serves any waiting document, by priority and then by age.
+//! Documents move between disks instantly and at no cost, even just before a fault, because the
+//! dispatcher is warned an instant in advance. The dispatcher itself never fails. Only the pool's
+//! total capacity of lines, processors and disk space limits it, along with dropped calls.
 //!
-//! - `job`: what a document waits for;
-//! - `sending`, `inbound`: documents for facsimiles and for terminals;
-//! - `outages`: what is done before and after servers and storages fail.
+//! - `job`: the state of each document.
+//! - `sending` and `inbound`: outgoing and incoming faxes.
+//! - `outages`: the handling of server and disk failures.
 
 mod inbound;
 mod job;
@@ -20,74 +19,78 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{
-    Act, Assumptions, Input, Layout, Message, Node, Outbox, Output, Part, Protocol, Retries, Setup,
-    Timer, View,
+    Assumptions, ClusterLayout, DispatcherAction, Input, Message, Node, NodeView, Outbox, Output,
+    Part, Protocol, RetryPolicy, ServerSetup, Timer,
 };
-use job::{Job, Phase, Task};
+use job::{JobTask, OutboundPhase, PoolJob};
 
-/// What the dispatcher knows of all servers and documents.
+/// The state of all servers and jobs in the pool.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Dispatcher {
-    servers: Vec<Server>,
-    /// The server that each terminal deals with, where it runs.
+    servers: Vec<PoolServer>,
+    /// The home server of each terminal, which it uses while that server is up.
     homes: Vec<ServerId>,
-    jobs: BTreeMap<JobId, Job>,
-    /// The documents that facsimiles are sending, each with the server that is called.
+    jobs: BTreeMap<JobId, PoolJob>,
+    /// The faxes currently being received, each with the server that answered the call.
     receiving: BTreeMap<JobId, ServerId>,
-    /// Documents that wait for image processing, by priority.
-    to_code: BTreeSet<(u8, JobId)>,
-    /// Documents that wait for a line, by priority: all lines are busy then.
-    to_call: BTreeSet<(u8, JobId)>,
+    /// Jobs waiting for an image processor, by priority.
+    conversion_queue: BTreeSet<(u8, JobId)>,
+    /// Jobs waiting for a line, by priority. Non-empty only while all lines are busy.
+    line_queue: BTreeSet<(u8, JobId)>,
 }
 
-/// What it knows of a server.
+/// The dispatcher's record of one server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Server {
-    /// When a document of its clients is dialled again.
-    retries: Retries,
+struct PoolServer {
+    /// The retry policy for the faxes of this server's clients.
+    retries: RetryPolicy,
     is_up: bool,
     is_drained: bool,
-    /// It may have an idle line, as far as nobody has tried.
-    may_call: bool,
-    processor: Processor,
-    /// What its image processing works on.
-    codes: Option<JobId>,
+    /// Whether the server may have an idle line. Stays set until a dial attempt shows otherwise.
+    may_have_line: bool,
+    processor: ProcessorHealth,
+    /// The job that the image processor is working on.
+    converting: Option<JobId>,
 }
 
-/// The state of a server's image processing.
+/// The health of a server's image processor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Processor {
-    Sound,
-    /// It goes slow, or has failed and not been tried since.
-    Doubtful,
+enum ProcessorHealth {
+    Healthy,
+    /// The processor is slow, or has failed but has not been used since.
+    Suspect,
     Failed,
 }
 
-/// One step under way.
-struct Step<'a, O> {
+/// The context for handling one input.
+struct DispatcherStep<'a, O> {
     pool: &'a mut Dispatcher,
     out: &'a mut O,
 }
 
-/// What it takes for granted.
+/// The policy's assumptions about its environment.
 pub(crate) const ASSUMPTIONS: Assumptions =
     Assumptions { peers_are_mutual: true, one_dispatcher: true, ..Assumptions::DEFAULT };
 
 impl Protocol for Dispatcher {
     type Settings = ();
 
-    fn nodes((): &(), layout: &Layout<'_>) -> Vec<Self> {
+    fn nodes((): &(), layout: &ClusterLayout<'_>) -> Vec<Self> {
         vec![Self::new(layout.servers, layout.homes.to_vec())]
     }
 
-    /// An input of no particular server is one of the first.
+    /// Attributes an input without a server ID to the first server.
     fn step(&mut self, (): &(), input: Input, out: &mut impl Outbox) {
-        self.step(ServerId(0), input, out);
+        self.handle_input(ServerId(0), input, out);
     }
 
-    /// All documents that are stored.
-    fn view(&self) -> View {
-        View { jobs: self.jobs.len(), waiting_for_line: self.to_call.len(), ..View::default() }
+    /// Counts the jobs on all servers.
+    fn view(&self) -> NodeView {
+        NodeView {
+            jobs: self.jobs.len(),
+            waiting_for_line: self.line_queue.len(),
+            ..NodeView::default()
+        }
     }
 
     fn assumptions((): &()) -> Assumptions {
@@ -98,73 +101,75 @@ impl Protocol for Dispatcher {
         None
     }
 
-    fn step_for(&mut self, (): &(), at: ServerId, input: Input, out: &mut impl Outbox) {
-        self.step(at, input, out);
+    fn step_for(&mut self, (): &(), server_id: ServerId, input: Input, out: &mut impl Outbox) {
+        self.handle_input(server_id, input, out);
     }
 
-    fn view_of(&self, server: ServerId) -> View {
-        self.view(server)
+    fn view_of(&self, server: ServerId) -> NodeView {
+        self.server_view(server)
     }
 
-    fn foresee(&mut self, at: ServerId, part: Option<Part>, out: &mut impl Outbox) {
-        self.foresee(at, part, out);
+    fn foresee(&mut self, server_id: ServerId, part: Option<Part>, out: &mut impl Outbox) {
+        self.prepare_for_failure(server_id, part, out);
     }
 }
 
 impl Dispatcher {
-    /// A dispatcher without jobs.
-    fn new(setups: &[Setup], homes: Vec<ServerId>) -> Self {
-        let server = |setup: &Setup| Server {
+    fn new(setups: &[ServerSetup], homes: Vec<ServerId>) -> Self {
+        let server = |setup: &ServerSetup| PoolServer {
             retries: setup.retries,
             is_up: true,
             is_drained: false,
-            may_call: true,
-            processor: Processor::Sound,
-            codes: None,
+            may_have_line: true,
+            processor: ProcessorHealth::Healthy,
+            converting: None,
         };
         Self {
             servers: setups.iter().map(server).collect(),
             homes,
             jobs: BTreeMap::new(),
             receiving: BTreeMap::new(),
-            to_code: BTreeSet::new(),
-            to_call: BTreeSet::new(),
+            conversion_queue: BTreeSet::new(),
+            line_queue: BTreeSet::new(),
         }
     }
 
-    /// Facts about a server: its jobs are the documents that it stores.
-    fn view(&self, server: ServerId) -> View {
-        let mut view = View::default();
-        for job in self.jobs.values().filter(|job| job.at == server) {
+    /// Counts the jobs whose documents are stored on `server`.
+    fn server_view(&self, server: ServerId) -> NodeView {
+        let mut view = NodeView::default();
+        for job in self.jobs.values().filter(|job| job.stored_at == server) {
             view.jobs += 1;
-            view.waiting_for_line += usize::from(self.to_call.contains(&job.turn()));
+            view.waiting_for_line += usize::from(self.line_queue.contains(&job.queue_key()));
         }
         view
     }
 
-    /// Takes one input of a server, and puts what servers do about it into `out`, in order.
-    fn step(&mut self, at: ServerId, input: Input, out: &mut impl Outbox) {
-        if at.index() >= self.servers.len() {
+    /// Handles one input that occurred at `server_id`, and appends the resulting actions to `out`,
+    /// in order.
+    fn handle_input(&mut self, server_id: ServerId, input: Input, out: &mut impl Outbox) {
+        if server_id.index() >= self.servers.len() {
             return;
         }
-        let mut step = Step { pool: self, out };
+        let mut step = DispatcherStep { pool: self, out };
         match input {
-            Input::Received { from: Node::Terminal(_), message } => step.asked(at, message),
-            Input::Ringing { job, terminal } => step.rings(at, job, terminal),
-            Input::Page { job, .. } => step.page_has_come(at, job),
-            Input::CallEnded { job, end } => step.call_ended(at, job, end),
-            Input::Coded(job) => step.coded(at, job),
-            Input::CodingFailed(job) => step.not_coded(at, job),
-            Input::Shown(job) => step.shown(job),
-            Input::Told(job) => step.told(job),
-            Input::TransferEnded { peer, job, whole, .. } => step.has_moved(job, peer, whole),
-            Input::Usable(part) => step.usable(at, part),
-            Input::StorageFailed => step.storage_failed(at),
-            Input::Elapsed(Timer::Redial(job)) => step.redial(job),
-            Input::Elapsed(Timer::Expiry(job)) => step.expires(job),
-            Input::Restarted => step.restarted(at),
-            Input::Drain(is_drained) => step.drain(at, is_drained),
-            // Nothing goes from server to server, and nobody has to look.
+            Input::Received { from: Node::Terminal(_), message } => {
+                step.on_terminal_message(server_id, message)
+            }
+            Input::Ringing { job, terminal } => step.on_ringing(server_id, job, terminal),
+            Input::Page { job, .. } => step.on_page(server_id, job),
+            Input::CallEnded { job, end } => step.on_call_ended(server_id, job, end),
+            Input::Coded(job) => step.on_converted(server_id, job),
+            Input::CodingFailed(job) => step.on_conversion_failed(server_id, job),
+            Input::Shown(job) => step.on_delivered(job),
+            Input::Told(job) => step.on_notification_acknowledged(job),
+            Input::TransferEnded { peer, job, whole, .. } => step.on_move_ended(job, peer, whole),
+            Input::Usable(part) => step.on_part_usable(server_id, part),
+            Input::StorageFailed => step.on_storage_failed(server_id),
+            Input::Elapsed(Timer::Redial(job)) => step.on_redial_timer(job),
+            Input::Elapsed(Timer::Expiry(job)) => step.on_expired(job),
+            Input::Restarted => step.on_restarted(server_id),
+            Input::Drain(is_drained) => step.set_drained(server_id, is_drained),
+            // The pool uses no messages between servers and no diagnoses.
             Input::Received { .. }
             | Input::Diagnosed { .. }
             | Input::Arriving { .. }
@@ -176,110 +181,126 @@ impl Dispatcher {
         }
     }
 
-    /// A part of a server is about to fail, or go slow, or the whole server for `None`.
-    fn foresee(&mut self, at: ServerId, part: Option<Part>, out: &mut impl Outbox) {
-        let mut step = Step { pool: self, out };
+    /// Prepares for the imminent failure or slowdown of `part`, or of the whole server if `part` is
+    /// `None`.
+    fn prepare_for_failure(
+        &mut self,
+        server_id: ServerId,
+        part: Option<Part>,
+        out: &mut impl Outbox,
+    ) {
+        let mut step = DispatcherStep { pool: self, out };
         match part {
-            None => step.will_stop(at),
-            Some(Part::Storage) => step.storage_will_fail(at),
+            None => step.before_crash(server_id),
+            Some(Part::Storage) => step.before_storage_failure(server_id),
             Some(Part::Imaging) => {
-                step.pool.servers[at.index()].processor = Processor::Doubtful;
+                step.pool.servers[server_id.index()].processor = ProcessorHealth::Suspect;
             }
             Some(Part::Line | Part::Unit) => {}
         }
     }
 
-    /// The server that speaks to a terminal: its own, or else the first that runs.
-    fn speaker(&self, terminal: TerminalId) -> Option<ServerId> {
+    /// Returns the server that communicates with `terminal`: its home server if that is up,
+    /// otherwise the first server that is.
+    fn contact_server(&self, terminal: TerminalId) -> Option<ServerId> {
         let home = self.homes.get(terminal.index()).copied();
-        let all = (0..self.servers.len()).map(ServerId::from);
-        home.into_iter().chain(all).find(|&server| self.servers[server.index()].is_up)
+        let all_servers = (0..self.servers.len()).map(ServerId::from);
+        home.into_iter().chain(all_servers).find(|&server| self.servers[server.index()].is_up)
     }
 
-    /// Whether the storage that has a document is there.
-    fn is_accessible(&self, job: &Job) -> bool {
-        self.servers[job.at.index()].is_up
+    /// Whether the server that stores the job's document is up.
+    fn is_accessible(&self, job: &PoolJob) -> bool {
+        self.servers[job.stored_at.index()].is_up
     }
 }
 
-impl<O: Outbox> Step<'_, O> {
+impl<O: Outbox> DispatcherStep<'_, O> {
     fn put(&mut self, server: ServerId, output: Output) {
-        self.out.act(Act::At(server, output));
+        self.out.act(DispatcherAction::At(server, output));
     }
 
-    fn asked(&mut self, at: ServerId, message: Message) {
+    fn on_terminal_message(&mut self, server_id: ServerId, message: Message) {
         match message {
-            Message::Image { job, request, header } => self.submitted(at, job, request, header),
-            Message::ImageRequest(job) => self.image_requested(at, job),
-            Message::Search(terminal) => self.searched(at, terminal),
+            Message::Image { job, request, header } => {
+                self.on_submitted(server_id, job, request, header)
+            }
+            Message::ImageRequest(job) => self.on_image_request(server_id, job),
+            Message::Search(terminal) => self.on_search(server_id, terminal),
             _ => {}
         }
     }
 
-    fn forget(&mut self, id: JobId) {
-        self.leaves_queues(id);
+    fn discard(&mut self, id: JobId) {
+        self.dequeue(id);
         self.pool.receiving.remove(&id);
         if let Some(job) = self.pool.jobs.remove(&id) {
-            if let Some(clock) = job.clock.filter(|_| job.handling.expires) {
-                self.put(clock, Output::Disarm(Timer::Expiry(id)));
+            if let Some(timer_server) = job.timer_server.filter(|_| job.options.expires) {
+                self.put(timer_server, Output::Disarm(Timer::Expiry(id)));
             }
-            self.put(job.at, Output::Discard(id));
+            self.put(job.stored_at, Output::Discard(id));
         }
     }
 
-    fn leaves_queues(&mut self, id: JobId) {
-        if let Some(turn) = self.pool.jobs.get(&id).map(Job::turn) {
-            self.pool.to_code.remove(&turn);
-            self.pool.to_call.remove(&turn);
+    fn dequeue(&mut self, id: JobId) {
+        if let Some(key) = self.pool.jobs.get(&id).map(PoolJob::queue_key) {
+            self.pool.conversion_queue.remove(&key);
+            self.pool.line_queue.remove(&key);
         }
     }
 
     // Image processing.
 
-    /// The document needs image processing, whosever.
-    fn needs_coding(&mut self, id: JobId) {
+    /// Queues a job for encoding or decoding on any server.
+    fn enqueue_conversion(&mut self, id: JobId) {
         let job = self.pool.jobs.get(&id).filter(|job| self.pool.is_accessible(job));
-        if let Some(turn) = job.map(Job::turn) {
-            self.pool.to_code.insert(turn);
+        if let Some(key) = job.map(PoolJob::queue_key) {
+            self.pool.conversion_queue.insert(key);
         }
-        self.use_processors();
+        self.assign_processors();
     }
 
-    /// Every idle processor gets the document that is next.
-    fn use_processors(&mut self) {
-        while let Some(&(_, id)) = self.pool.to_code.first()
+    /// Assigns queued jobs to idle image processors.
+    fn assign_processors(&mut self) {
+        while let Some(&(_, id)) = self.pool.conversion_queue.first()
             && let Some(server) = self.idle_processor()
         {
-            self.pool.to_code.pop_first();
-            self.pool.servers[server.index()].codes = Some(id);
+            self.pool.conversion_queue.pop_first();
+            self.pool.servers[server.index()].converting = Some(id);
             self.put(server, Output::Code(id));
         }
     }
 
-    /// The first that is sound; one that may be slow only where there is no sound one at all.
+    /// Returns the first idle, healthy processor. Suspect processors are used only if no server
+    /// that is up has a healthy one.
     fn idle_processor(&self) -> Option<ServerId> {
         let servers = &self.pool.servers;
-        let are = |of| servers.iter().any(|server| server.is_up && server.processor == of);
-        let of = [Processor::Sound, Processor::Doubtful].into_iter().find(|&of| are(of))?;
-        let idle =
-            |server: &Server| server.is_up && server.processor == of && server.codes.is_none();
+        let any_with =
+            |health| servers.iter().any(|server| server.is_up && server.processor == health);
+        let health = [ProcessorHealth::Healthy, ProcessorHealth::Suspect]
+            .into_iter()
+            .find(|&health| any_with(health))?;
+        let idle = |server: &PoolServer| {
+            server.is_up && server.processor == health && server.converting.is_none()
+        };
         servers.iter().position(idle).map(ServerId::from)
     }
 
-    fn coded(&mut self, at: ServerId, id: JobId) {
-        self.pool.servers[at.index()].codes = None;
+    fn on_converted(&mut self, server_id: ServerId, id: JobId) {
+        self.pool.servers[server_id.index()].converting = None;
         match self.pool.jobs.get(&id).map(|job| &job.task) {
-            Some(Task::Send(sending)) if sending.phase == Phase::Coding => self.is_ready(id),
-            Some(Task::Receive(_)) => self.decoded(id),
-            // It was given up meanwhile.
-            Some(Task::Send(_)) | None => {}
+            Some(JobTask::Send(sending)) if sending.phase == OutboundPhase::Encoding => {
+                self.enqueue_for_line(id)
+            }
+            Some(JobTask::Receive(_)) => self.on_decoded(id),
+            // The job was abandoned in the meantime.
+            Some(JobTask::Send(_)) | None => {}
         }
-        self.use_processors();
+        self.assign_processors();
     }
 
-    fn not_coded(&mut self, at: ServerId, id: JobId) {
-        let server = &mut self.pool.servers[at.index()];
-        (server.processor, server.codes) = (Processor::Failed, None);
-        self.wakes(id);
+    fn on_conversion_failed(&mut self, server_id: ServerId, id: JobId) {
+        let server = &mut self.pool.servers[server_id.index()];
+        (server.processor, server.converting) = (ProcessorHealth::Failed, None);
+        self.resume(id);
     }
 }

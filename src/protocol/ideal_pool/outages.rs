@@ -1,108 +1,119 @@
-//! Before and after servers and storages fail: documents move to where there is room, and servers
-//! that run do what the one that stops was doing.
+//! Server and disk failures in the pool: documents move to disks with space, and the remaining
+//! servers take over the failed server's work.
 
-use super::job::{Coming, Inbound, Job, Phase, Sending, Showing, Task};
-use super::{Act, Outbox, Processor, Step};
+use super::job::{
+    ImageDelivery, InboundFax, InboundPhase, JobTask, OutboundFax, OutboundPhase, PoolJob,
+};
+use super::{DispatcherAction, DispatcherStep, Outbox, ProcessorHealth};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallResult, Output, Part, Timer};
 
-impl<O: Outbox> Step<'_, O> {
-    fn job_ids(&self, such: impl Fn(&Job) -> bool) -> Vec<JobId> {
-        self.pool.jobs.values().filter(|job| such(job)).map(|job| job.id).collect()
+impl<O: Outbox> DispatcherStep<'_, O> {
+    fn job_ids(&self, predicate: impl Fn(&PoolJob) -> bool) -> Vec<JobId> {
+        self.pool.jobs.values().filter(|job| predicate(job)).map(|job| job.id).collect()
     }
 
-    /// What this server stores goes elsewhere, as far as there is room.
-    pub(super) fn move_all_from(&mut self, from: ServerId) {
-        for job in self.job_ids(|job| job.at == from) {
-            self.out.act(Act::Move { job, from });
+    /// Moves all documents off the server `from`, as far as other disks have space.
+    pub(super) fn evacuate(&mut self, from: ServerId) {
+        for job in self.job_ids(|job| job.stored_at == from) {
+            self.out.act(DispatcherAction::Move { job, from });
         }
     }
 
-    /// A storage is about to fail. Images that are on their way from it break off: their terminals will
-    /// ask again.
-    pub(super) fn storage_will_fail(&mut self, at: ServerId) {
-        self.move_all_from(at);
-        let is_sent = |job: &Job| match &job.task {
-            Task::Receive(inbound) => matches!(inbound.showing, Showing::Sent(by) if by == at),
-            Task::Send(_) => false,
+    /// Prepares for an imminent disk failure. Image deliveries from that server are interrupted,
+    /// and their terminals will request them again.
+    pub(super) fn before_storage_failure(&mut self, server_id: ServerId) {
+        self.evacuate(server_id);
+        let is_being_delivered = |job: &PoolJob| match &job.task {
+            JobTask::Receive(inbound) => {
+                matches!(inbound.delivery, ImageDelivery::Transferring(worker) if worker == server_id)
+            }
+            JobTask::Send(_) => false,
         };
-        for id in self.job_ids(is_sent) {
-            self.set_showing(id, Showing::NotAsked);
+        for id in self.job_ids(is_being_delivered) {
+            self.set_delivery(id, ImageDelivery::NotRequested);
         }
     }
 
-    /// A document is where it is now; without any other room it has stayed, and waits where its
-    /// server has stopped.
-    pub(super) fn has_moved(&mut self, id: JobId, to: ServerId, moved: bool) {
+    /// Handles the outcome of a move. If no other disk had space, the document stays in place, and
+    /// is unavailable while its server is down.
+    pub(super) fn on_move_ended(&mut self, id: JobId, to: ServerId, moved: bool) {
         let Some(job) = self.pool.jobs.get_mut(&id) else { return };
         if moved {
-            job.at = to;
+            job.stored_at = to;
         }
         if self.pool.is_accessible(&self.pool.jobs[&id]) {
-            self.wakes(id);
+            self.resume(id);
         } else {
-            self.leaves_queues(id);
+            self.dequeue(id);
         }
     }
 
-    /// A document can be had again, or is elsewhere: it goes on where it was.
-    pub(super) fn wakes(&mut self, id: JobId) {
-        let is_being_coded = self.pool.servers.iter().any(|server| server.codes == Some(id));
+    /// Resumes a job whose document has moved or become accessible again.
+    pub(super) fn resume(&mut self, id: JobId) {
+        let is_converting = self.pool.servers.iter().any(|server| server.converting == Some(id));
         match self.pool.jobs.get(&id).map(|job| &job.task) {
-            Some(Task::Send(sending)) => match sending.phase {
-                Phase::Coding if !is_being_coded => self.needs_coding(id),
-                Phase::Ready => self.is_ready(id),
+            Some(JobTask::Send(sending)) => match sending.phase {
+                OutboundPhase::Encoding if !is_converting => self.enqueue_conversion(id),
+                OutboundPhase::Ready => self.enqueue_for_line(id),
                 _ => {}
             },
-            Some(Task::Receive(inbound))
-                if matches!(inbound.showing, Showing::Decoding(_)) && !is_being_coded =>
+            Some(JobTask::Receive(inbound))
+                if matches!(inbound.delivery, ImageDelivery::Decoding(_)) && !is_converting =>
             {
-                self.needs_coding(id);
+                self.enqueue_conversion(id);
             }
             _ => {}
         }
     }
 
-    /// A server is about to stop.
-    pub(super) fn will_stop(&mut self, at: ServerId) {
-        self.move_all_from(at);
-        let server = &mut self.pool.servers[at.index()];
-        (server.is_up, server.may_call) = (false, false);
-        if let Some(id) = server.codes.take() {
-            self.needs_coding(id);
+    /// Prepares for the imminent crash of the server `server_id`.
+    pub(super) fn before_crash(&mut self, server_id: ServerId) {
+        self.evacuate(server_id);
+        let server = &mut self.pool.servers[server_id.index()];
+        (server.is_up, server.may_have_line) = (false, false);
+        if let Some(id) = server.converting.take() {
+            self.enqueue_conversion(id);
         }
         for id in self.job_ids(|_| true) {
-            self.goes_on_without(at, id);
+            self.fail_over(server_id, id);
         }
-        self.use_processors();
+        self.assign_processors();
     }
 
-    /// What this server was doing about a job, another does. A call of its breaks, and says so.
-    fn goes_on_without(&mut self, at: ServerId, id: JobId) {
+    /// Reassigns the work that the server `server_id` was doing for a job. Calls need no handling
+    /// here, because they drop and report that themselves.
+    fn fail_over(&mut self, server_id: ServerId, id: JobId) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        if job.clock == Some(at) {
-            self.sets_clock(id);
+        if job.timer_server == Some(server_id) {
+            self.arm_timers(id);
         }
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let speaker = self.pool.speaker(job.terminal);
+        let contact = self.pool.contact_server(job.terminal);
         match &job.task {
-            Task::Send(sending) => match sending.phase {
-                Phase::Redialling(by) if by == at => self.is_ready(id),
-                Phase::Telling(by, result) if by == Some(at) => self.tell_result(id, result),
+            JobTask::Send(sending) => match sending.phase {
+                OutboundPhase::WaitingToRedial(worker) if worker == server_id => {
+                    self.enqueue_for_line(id)
+                }
+                OutboundPhase::Notifying(worker, result) if worker == Some(server_id) => {
+                    self.notify_result(id, result)
+                }
                 _ => {}
             },
-            Task::Receive(inbound) => {
-                let (phase, showing) = (inbound.phase, inbound.showing);
-                if phase == Coming::Telling(Some(at)) {
-                    self.tell_of(id);
+            JobTask::Receive(inbound) => {
+                let (phase, delivery) = (inbound.phase, inbound.delivery);
+                if phase == InboundPhase::Notifying(Some(server_id)) {
+                    self.notify_received(id);
                 }
-                match (showing, speaker) {
-                    (Showing::Decoding(by), Some(other)) if by == at => {
-                        self.set_showing(id, Showing::Decoding(other));
+                match (delivery, contact) {
+                    (ImageDelivery::Decoding(worker), Some(other)) if worker == server_id => {
+                        self.set_delivery(id, ImageDelivery::Decoding(other));
                     }
-                    (Showing::Sent(by), Some(other)) if by == at => self.show(id, other),
-                    (Showing::Sent(by), None) if by == at => {
-                        self.set_showing(id, Showing::NotAsked);
+                    (ImageDelivery::Transferring(worker), Some(other)) if worker == server_id => {
+                        self.deliver_image(id, other)
+                    }
+                    (ImageDelivery::Transferring(worker), None) if worker == server_id => {
+                        self.set_delivery(id, ImageDelivery::NotRequested);
                     }
                     _ => {}
                 }
@@ -110,91 +121,96 @@ impl<O: Outbox> Step<'_, O> {
         }
     }
 
-    fn set_showing(&mut self, id: JobId, showing: Showing) {
+    fn set_delivery(&mut self, id: JobId, delivery: ImageDelivery) {
         if let Some(inbound) = self.inbound(id) {
-            inbound.showing = showing;
+            inbound.delivery = delivery;
         }
     }
 
-    /// A server runs again, with what its storage has kept.
-    pub(super) fn restarted(&mut self, at: ServerId) {
-        self.pool.servers[at.index()].is_up = true;
+    /// Handles the restart of a server, whose stored documents become accessible again.
+    pub(super) fn on_restarted(&mut self, server_id: ServerId) {
+        self.pool.servers[server_id.index()].is_up = true;
         for id in self.job_ids(|_| true) {
-            if self.pool.jobs[&id].clock.is_none() {
-                self.sets_clock(id);
+            if self.pool.jobs[&id].timer_server.is_none() {
+                self.arm_timers(id);
             }
             let job = &self.pool.jobs[&id];
-            let is_here = job.at == at;
+            let is_stored_here = job.stored_at == server_id;
             match &job.task {
-                Task::Send(Sending { phase: Phase::Telling(None, result), .. }) => {
+                JobTask::Send(OutboundFax {
+                    phase: OutboundPhase::Notifying(None, result),
+                    ..
+                }) => {
                     let result = *result;
-                    self.tell_result(id, result);
+                    self.notify_result(id, result);
                 }
-                Task::Receive(Inbound { phase: Coming::Telling(None), .. }) => self.tell_of(id),
+                JobTask::Receive(InboundFax { phase: InboundPhase::Notifying(None), .. }) => {
+                    self.notify_received(id)
+                }
                 _ => {}
             }
-            if is_here {
-                self.wakes(id);
+            if is_stored_here {
+                self.resume(id);
             }
         }
-        self.use_processors();
+        self.assign_processors();
     }
 
-    /// A part works again, a line is idle, or room is free.
-    pub(super) fn usable(&mut self, at: ServerId, part: Part) {
+    /// Handles a repaired part, an idle line or freed disk space.
+    pub(super) fn on_part_usable(&mut self, server_id: ServerId, part: Part) {
         match part {
-            Part::Line => self.line_is_idle(at),
+            Part::Line => self.on_line_idle(server_id),
             Part::Unit => {}
             Part::Imaging => {
-                self.pool.servers[at.index()].processor = Processor::Sound;
-                self.use_processors();
+                self.pool.servers[server_id.index()].processor = ProcessorHealth::Healthy;
+                self.assign_processors();
             }
             Part::Storage => {
-                self.pages_try_again();
-                let drained = |(index, server): (usize, &super::Server)| {
+                self.retry_pending_pages();
+                let drained = |(index, server): (usize, &super::PoolServer)| {
                     (server.is_up && server.is_drained).then(|| ServerId::from(index))
                 };
                 let servers = self.pool.servers.iter().enumerate();
                 for from in servers.filter_map(drained).collect::<Vec<_>>() {
-                    self.move_all_from(from);
+                    self.evacuate(from);
                 }
             }
         }
     }
 
-    /// A server is to have nothing left to do, or takes part again.
-    pub(super) fn drain(&mut self, at: ServerId, is_drained: bool) {
-        self.pool.servers[at.index()].is_drained = is_drained;
+    /// Starts draining a server, or returns it to service.
+    pub(super) fn set_drained(&mut self, server_id: ServerId, is_drained: bool) {
+        self.pool.servers[server_id.index()].is_drained = is_drained;
         if is_drained {
-            self.move_all_from(at);
+            self.evacuate(server_id);
         }
     }
 
-    /// A storage has failed: what there was no other room for is lost.
-    pub(super) fn storage_failed(&mut self, at: ServerId) {
-        for id in self.job_ids(|job| job.at == at) {
+    /// Handles a disk failure. The documents that could not be moved in time are lost.
+    pub(super) fn on_storage_failed(&mut self, server_id: ServerId) {
+        for id in self.job_ids(|job| job.stored_at == server_id) {
             match &self.pool.jobs[&id].task {
-                Task::Send(sending) => {
+                JobTask::Send(sending) => {
                     match sending.phase {
-                        Phase::Telling(..) => continue,
-                        Phase::Calling(by) => self.put(by, Output::HangUp(id)),
-                        Phase::Redialling(by) => {
-                            self.put(by, Output::Disarm(Timer::Redial(id)));
+                        OutboundPhase::Notifying(..) => continue,
+                        OutboundPhase::Calling(worker) => self.put(worker, Output::HangUp(id)),
+                        OutboundPhase::WaitingToRedial(worker) => {
+                            self.put(worker, Output::Disarm(Timer::Redial(id)));
                         }
-                        Phase::Deferred => {
-                            if let Some(by) = self.pool.jobs[&id].clock {
-                                self.put(by, Output::Disarm(Timer::Redial(id)));
+                        OutboundPhase::Deferred => {
+                            if let Some(worker) = self.pool.jobs[&id].timer_server {
+                                self.put(worker, Output::Disarm(Timer::Redial(id)));
                             }
                         }
-                        Phase::Coding | Phase::Ready => {}
+                        OutboundPhase::Encoding | OutboundPhase::Ready => {}
                     }
-                    self.is_over(id, CallResult::StorageFailed);
+                    self.finish(id, CallResult::StorageFailed);
                 }
-                Task::Receive(inbound) => {
-                    if let Coming::Receiving(by) = inbound.phase {
-                        self.put(by, Output::HangUp(id));
+                JobTask::Receive(inbound) => {
+                    if let InboundPhase::Receiving(worker) = inbound.phase {
+                        self.put(worker, Output::HangUp(id));
                     }
-                    self.forget(id);
+                    self.discard(id);
                 }
             }
         }

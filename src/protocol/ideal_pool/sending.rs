@@ -1,205 +1,235 @@
-//! Documents to be sent: coded by any processor, sent by any line; and how documents come from terminals.
+//! Submission of documents by terminals, and outgoing faxes in the pool, which are encoded by any
+//! processor and sent on any line.
 
-use super::job::{Coming, Inbound, Job, Phase, Sending, Showing, Task};
-use super::{Outbox, Step};
+use super::job::{
+    ImageDelivery, InboundFax, InboundPhase, JobTask, OutboundFax, OutboundPhase, PoolJob,
+};
+use super::{DispatcherStep, Outbox};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{CallEnd, CallResult, Failures, Header, Output, Request, Timer};
+use crate::protocol::{CallEnd, CallResult, FailedAttempts, Header, Output, Request, Timer};
 
-impl<O: Outbox> Step<'_, O> {
-    pub(super) fn sending(&mut self, id: JobId) -> Option<&mut Sending> {
+impl<O: Outbox> DispatcherStep<'_, O> {
+    pub(super) fn sending(&mut self, id: JobId) -> Option<&mut OutboundFax> {
         match self.pool.jobs.get_mut(&id) {
-            Some(Job { task: Task::Send(sending), .. }) => Some(sending),
+            Some(PoolJob { task: JobTask::Send(sending), .. }) => Some(sending),
             _ => None,
         }
     }
 
-    /// A terminal submits a document, for a facsimile or for a terminal.
-    pub(super) fn submitted(
+    /// Handles a document that a terminal submits for a fax machine or for another terminal.
+    pub(super) fn on_submitted(
         &mut self,
-        at: ServerId,
+        server_id: ServerId,
         id: JobId,
         request: Request,
         Header { terminal, handling, .. }: Header,
     ) {
         let task = match request {
             Request::Send(to) => {
-                let phase = if handling.deferred { Phase::Deferred } else { Phase::Coding };
-                Task::Send(Sending { to, failures: Failures::default(), overdue: false, phase })
+                let phase = if handling.deferred {
+                    OutboundPhase::Deferred
+                } else {
+                    OutboundPhase::Encoding
+                };
+                JobTask::Send(OutboundFax {
+                    to,
+                    failures: FailedAttempts::default(),
+                    overdue: false,
+                    phase,
+                })
             }
-            Request::Keep(_) => {
-                Task::Receive(Inbound { phase: Coming::Telling(None), showing: Showing::NotAsked })
-            }
+            Request::Keep(_) => JobTask::Receive(InboundFax {
+                phase: InboundPhase::Notifying(None),
+                delivery: ImageDelivery::NotRequested,
+            }),
         };
-        self.pool.jobs.insert(id, Job { id, terminal, handling, clock: None, at, task });
-        self.put(at, Output::Accept(id));
-        self.sets_clock(id);
+        self.pool.jobs.insert(
+            id,
+            PoolJob {
+                id,
+                terminal,
+                options: handling,
+                timer_server: None,
+                stored_at: server_id,
+                task,
+            },
+        );
+        self.put(server_id, Output::Accept(id));
+        self.arm_timers(id);
         match request {
             Request::Send(_) if handling.deferred => {}
-            Request::Send(_) => self.needs_coding(id),
-            Request::Keep(_) => self.tell_of(id),
+            Request::Send(_) => self.enqueue_conversion(id),
+            Request::Keep(_) => self.notify_received(id),
         }
     }
 
-    /// A server that runs tells when the document is due, and when its time is over.
-    pub(super) fn sets_clock(&mut self, id: JobId) {
+    /// Arms the job's send-time and expiry timers on a server that is up.
+    pub(super) fn arm_timers(&mut self, id: JobId) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let (clock, expires) = (self.pool.speaker(job.terminal), job.handling.expires);
-        let is_deferred = matches!(&job.task, Task::Send(it) if it.phase == Phase::Deferred);
+        let (timer_server, on_expired) =
+            (self.pool.contact_server(job.terminal), job.options.expires);
+        let is_deferred =
+            matches!(&job.task, JobTask::Send(it) if it.phase == OutboundPhase::Deferred);
         if let Some(job) = self.pool.jobs.get_mut(&id) {
-            job.clock = clock;
+            job.timer_server = timer_server;
         }
-        if let (Some(server), true) = (clock, expires) {
+        if let (Some(server), true) = (timer_server, on_expired) {
             self.put(server, Output::Await(Timer::Expiry(id)));
         }
-        if let (Some(server), true) = (clock, is_deferred) {
+        if let (Some(server), true) = (timer_server, is_deferred) {
             self.put(server, Output::Await(Timer::Redial(id)));
         }
     }
 
-    /// The time of a document is over. One that is in a call is looked at again when that has come to
-    /// nothing; one that is being looked at stays until it has been.
-    pub(super) fn expires(&mut self, id: JobId) {
+    /// Handles the expiry of a job. A fax in a call expires only if that call fails, and an image
+    /// that the terminal has requested is kept until it is delivered.
+    pub(super) fn on_expired(&mut self, id: JobId) {
         let Some(job) = self.pool.jobs.get_mut(&id) else { return };
-        let (at, clock) = (job.at, job.clock);
+        let (stored_at, timer_server) = (job.stored_at, job.timer_server);
         match &mut job.task {
-            Task::Send(sending) => {
+            JobTask::Send(sending) => {
                 match sending.phase {
-                    Phase::Calling(_) => return sending.overdue = true,
-                    Phase::Telling(..) => return,
-                    Phase::Redialling(by) => self.put(by, Output::Disarm(Timer::Redial(id))),
-                    Phase::Deferred => {
-                        if let Some(by) = clock {
-                            self.put(by, Output::Disarm(Timer::Redial(id)));
+                    OutboundPhase::Calling(_) => return sending.overdue = true,
+                    OutboundPhase::Notifying(..) => return,
+                    OutboundPhase::WaitingToRedial(server) => {
+                        self.put(server, Output::Disarm(Timer::Redial(id)))
+                    }
+                    OutboundPhase::Deferred => {
+                        if let Some(server) = timer_server {
+                            self.put(server, Output::Disarm(Timer::Redial(id)));
                         }
                     }
-                    Phase::Coding | Phase::Ready => {}
+                    OutboundPhase::Encoding | OutboundPhase::Ready => {}
                 }
-                self.is_over(id, CallResult::TimedOut);
+                self.finish(id, CallResult::TimedOut);
             }
-            Task::Receive(inbound) if inbound.showing == Showing::NotAsked => {
-                self.put(at, Output::Expired(id));
-                self.forget(id);
+            JobTask::Receive(inbound) if inbound.delivery == ImageDelivery::NotRequested => {
+                self.put(stored_at, Output::Expired(id));
+                self.discard(id);
             }
-            Task::Receive(_) => {}
+            JobTask::Receive(_) => {}
         }
     }
 
-    /// The document is coded, or is to be dialled again: it waits for the next line.
-    pub(super) fn is_ready(&mut self, id: JobId) {
+    /// Queues an encoded fax for the next line, for its first attempt or a retry.
+    pub(super) fn enqueue_for_line(&mut self, id: JobId) {
         let Some(sending) = self.sending(id) else { return };
-        sending.phase = Phase::Ready;
+        sending.phase = OutboundPhase::Ready;
         let job = &self.pool.jobs[&id];
         if self.pool.is_accessible(job) {
-            self.pool.to_call.insert(job.turn());
+            self.pool.line_queue.insert(job.queue_key());
         }
-        self.use_lines();
+        self.assign_lines();
     }
 
-    /// As many documents are dialled for as there may be idle lines.
-    pub(super) fn use_lines(&mut self) {
-        while let Some(&(_, id)) = self.pool.to_call.first()
-            && let Some(server) = self.server_to_call(id)
+    /// Dials queued faxes for as long as some server may have an idle line.
+    pub(super) fn assign_lines(&mut self) {
+        while let Some(&(_, id)) = self.pool.line_queue.first()
+            && let Some(server) = self.select_dialling_server(id)
         {
             self.dial(server, id);
         }
     }
 
-    /// A server that may have an idle line: the terminal's own, or else the first.
-    fn server_to_call(&self, id: JobId) -> Option<ServerId> {
+    /// Returns a server that may have an idle line, preferring the terminal's home server.
+    fn select_dialling_server(&self, id: JobId) -> Option<ServerId> {
         let pool = &self.pool;
         let home = pool.homes.get(pool.jobs[&id].terminal.index()).copied();
-        let all = (0..pool.servers.len()).map(ServerId::from);
-        home.into_iter().chain(all).find(|&server| self.may_call(server))
+        let all_servers = (0..pool.servers.len()).map(ServerId::from);
+        home.into_iter().chain(all_servers).find(|&server| self.can_dial(server))
     }
 
-    fn may_call(&self, server: ServerId) -> bool {
+    fn can_dial(&self, server: ServerId) -> bool {
         let server = &self.pool.servers[server.index()];
-        server.is_up && !server.is_drained && server.may_call
+        server.is_up && !server.is_drained && server.may_have_line
     }
 
     fn dial(&mut self, server: ServerId, id: JobId) {
-        self.leaves_queues(id);
+        self.dequeue(id);
         let Some(sending) = self.sending(id) else { return };
-        sending.phase = Phase::Calling(server);
+        sending.phase = OutboundPhase::Calling(server);
         let to = sending.to;
         self.put(server, Output::Dial { job: id, to });
     }
 
-    /// A line is idle: the document that is next gets it.
-    pub(super) fn line_is_idle(&mut self, server: ServerId) {
-        let first = self.pool.to_call.first().map(|&(_, id)| id);
-        let of = &mut self.pool.servers[server.index()];
-        of.may_call = first.is_none();
+    /// Gives a newly idle line to the first queued fax.
+    pub(super) fn on_line_idle(&mut self, server: ServerId) {
+        let first = self.pool.line_queue.first().map(|&(_, id)| id);
+        let state = &mut self.pool.servers[server.index()];
+        state.may_have_line = first.is_none();
         if let Some(id) = first
-            && of.is_up
-            && !of.is_drained
+            && state.is_up
+            && !state.is_drained
         {
             self.dial(server, id);
         }
     }
 
-    /// A call that a server made for this document is over. What breaks it is a part of the pool's
-    /// own, so that it costs no attempt; and where the last page was out, the facsimile has it.
-    pub(super) fn sending_call_ended(&mut self, at: ServerId, id: JobId, end: CallEnd) {
+    /// Handles the end of an outgoing call. A dropped call is attributed to the pool's own parts,
+    /// so it does not count as an attempt. If the last page had been sent, the fax counts as
+    /// delivered.
+    pub(super) fn on_outgoing_call_ended(&mut self, server_id: ServerId, id: JobId, end: CallEnd) {
         if end == CallEnd::NotDialled {
-            self.pool.servers[at.index()].may_call = false;
+            self.pool.servers[server_id.index()].may_have_line = false;
         }
-        let Some(sending) = self.sending(id).filter(|it| it.phase == Phase::Calling(at)) else {
+        let Some(sending) =
+            self.sending(id).filter(|it| it.phase == OutboundPhase::Calling(server_id))
+        else {
             return;
         };
         let overdue = sending.overdue;
         match end {
-            CallEnd::Complete | CallEnd::Unconfirmed => self.is_over(id, CallResult::Sent),
-            _ if overdue => self.is_over(id, CallResult::TimedOut),
+            CallEnd::Complete | CallEnd::Unconfirmed => self.finish(id, CallResult::Sent),
+            _ if overdue => self.finish(id, CallResult::TimedOut),
             CallEnd::NotDialled | CallEnd::UnitFailed | CallEnd::Broken => {
-                self.is_ready(id);
-                self.sets_clock(id);
+                self.enqueue_for_line(id);
+                self.arm_timers(id);
             }
-            CallEnd::Busy => self.redial_or_give_up(at, id, CallResult::Busy),
-            CallEnd::NoAnswer => self.redial_or_give_up(at, id, CallResult::NoAnswer),
+            CallEnd::Busy => self.redial_or_give_up(server_id, id, CallResult::Busy),
+            CallEnd::NoAnswer => self.redial_or_give_up(server_id, id, CallResult::NoAnswer),
         }
     }
 
-    fn redial_or_give_up(&mut self, at: ServerId, id: JobId, result: CallResult) {
+    fn redial_or_give_up(&mut self, server_id: ServerId, id: JobId, result: CallResult) {
         let terminal = self.pool.jobs[&id].terminal;
-        let home = self.pool.homes.get(terminal.index()).copied().unwrap_or(at);
+        let home = self.pool.homes.get(terminal.index()).copied().unwrap_or(server_id);
         let retries = self.pool.servers[home.index()].retries;
         let Some(sending) = self.sending(id) else { return };
-        let Some(span) = sending.failures.add(result, &retries) else {
-            return self.is_over(id, result);
+        let Some(span) = sending.failures.record(result, &retries) else {
+            return self.finish(id, result);
         };
-        sending.phase = Phase::Redialling(at);
-        self.put(at, Output::Arm { timer: Timer::Redial(id), span });
-        self.sets_clock(id);
+        sending.phase = OutboundPhase::WaitingToRedial(server_id);
+        self.put(server_id, Output::Arm { timer: Timer::Redial(id), span });
+        self.arm_timers(id);
     }
 
-    /// It is time to dial.
-    pub(super) fn redial(&mut self, id: JobId) {
+    pub(super) fn on_redial_timer(&mut self, id: JobId) {
         match self.sending(id).map(|sending| &mut sending.phase) {
-            Some(Phase::Redialling(_)) => self.is_ready(id),
-            Some(phase) if *phase == Phase::Deferred => {
-                *phase = Phase::Coding;
-                self.needs_coding(id);
+            Some(OutboundPhase::WaitingToRedial(_)) => self.enqueue_for_line(id),
+            Some(phase) if *phase == OutboundPhase::Deferred => {
+                *phase = OutboundPhase::Encoding;
+                self.enqueue_conversion(id);
             }
             _ => {}
         }
     }
 
-    /// The result is known: the terminal is told (**m**), and the document kept until it knows.
-    pub(super) fn is_over(&mut self, id: JobId, result: CallResult) {
-        self.leaves_queues(id);
-        self.tell_result(id, result);
+    /// Ends a job and reports `result` to the terminal (message **m**). The document is kept until
+    /// the terminal acknowledges.
+    pub(super) fn finish(&mut self, id: JobId, result: CallResult) {
+        self.dequeue(id);
+        self.notify_result(id, result);
     }
 
-    /// Tells the result, by whichever server.
-    pub(super) fn tell_result(&mut self, id: JobId, result: CallResult) {
+    /// Notifies the terminal of the result, through any server that is up.
+    pub(super) fn notify_result(&mut self, id: JobId, result: CallResult) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let (speaker, terminal) = (self.pool.speaker(job.terminal), job.terminal);
+        let (contact, terminal) = (self.pool.contact_server(job.terminal), job.terminal);
         if let Some(sending) = self.sending(id) {
-            sending.phase = Phase::Telling(speaker, result);
+            sending.phase = OutboundPhase::Notifying(contact, result);
         }
-        if let Some(server) = speaker {
-            self.put(server, Output::tell_result(terminal, id, result));
+        if let Some(server) = contact {
+            self.put(server, Output::notify_result(terminal, id, result));
         }
     }
 }

@@ -1,26 +1,28 @@
-//! The system `shared-queue`, as products with a shared services server work: one node holds the
-//! queue and the store of all documents, and the FAX servers with their lines work from it.
+//! The `shared-queue` policy, which models products with a shared services server: one node holds
+//! the queue and the document store, and the fax servers work from it.
 //!
-//! - `server`: passes on to the queue what terminals submit and what its own calls bring, and
-//!   fetches from it as many documents as it has idle lines;
-//! - `queue`: gives waiting documents out, oldest first, tells terminals of results and of what has
-//!   come, and sends them their images.
+//! - `server` uploads submitted and received faxes to the queue, and fetches as many outgoing faxes
+//!   as it has idle lines.
+//! - `queue` assigns waiting faxes to servers, by priority and then by age. It also notifies
+//!   terminals of results and received faxes, and delivers their images.
 //!
-//! The queue follows its servers by their heartbeats: what a silent one was working on it gives to
-//! another. Nobody stands in for the queue: what it holds waits until it runs again. It is numbered
-//! after the servers.
+//! The queue monitors the servers' heartbeats and reassigns the work of a silent server. The queue
+//! itself has no standby, so its jobs wait while it is down. Its node ID follows those of the
+//! servers.
 
 mod queue;
 mod server;
 
 use crate::ids::ServerId;
-use crate::protocol::{Assumptions, HandoverId, Input, Layout, Message, Outbox, Protocol, View};
+use crate::protocol::{
+    Assumptions, ClusterLayout, HandoverId, Input, Message, NodeView, Outbox, Protocol,
+};
 use crate::settings::settings;
 use crate::units::Span;
-use queue::Queue;
-use server::Server;
+use queue::QueueNode;
+use server::WorkerNode;
 
-/// The heartbeat of a server to the queue.
+/// The heartbeat that a server sends to the queue.
 const HEARTBEAT: Message = Message::Heartbeat { open_from: 0 };
 
 settings! {
@@ -38,13 +40,13 @@ settings! {
 }
 
 impl SharedQueueSettings {
-    /// How long a server may be silent.
-    fn silence(&self) -> Span {
+    /// Returns the time without a heartbeat after which a server is presumed dead.
+    fn silence_timeout(&self) -> Span {
         Span::from_nanos(self.heartbeat.as_nanos().saturating_mul(u64::from(self.misses)))
     }
 }
 
-/// What it assumes of its surroundings.
+/// The policy's assumptions about its environment.
 pub(crate) const ASSUMPTIONS: Assumptions = Assumptions {
     clients_go_on: false,
     peers_are_mutual: true,
@@ -53,20 +55,20 @@ pub(crate) const ASSUMPTIONS: Assumptions = Assumptions {
     ..Assumptions::DEFAULT
 };
 
-/// A node: a server, or the queue.
+/// A fax server or the queue.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Node {
-    Server(Server),
-    Queue(Queue),
+pub(crate) enum SharedQueueNode {
+    Server(WorkerNode),
+    Queue(QueueNode),
 }
 
-impl Protocol for Node {
+impl Protocol for SharedQueueNode {
     type Settings = SharedQueueSettings;
 
-    fn nodes(_: &SharedQueueSettings, layout: &Layout<'_>) -> Vec<Self> {
+    fn nodes(_: &SharedQueueSettings, layout: &ClusterLayout<'_>) -> Vec<Self> {
         let queue = ServerId::from(layout.servers.len());
-        let servers = layout.servers.iter().map(|_| Self::Server(Server::new(queue)));
-        servers.chain([Self::Queue(Queue::new(layout.servers))]).collect()
+        let servers = layout.servers.iter().map(|_| Self::Server(WorkerNode::new(queue)));
+        servers.chain([Self::Queue(QueueNode::new(layout.servers))]).collect()
     }
 
     fn step(&mut self, settings: &SharedQueueSettings, input: Input, out: &mut impl Outbox) {
@@ -76,7 +78,7 @@ impl Protocol for Node {
         }
     }
 
-    fn view(&self) -> View {
+    fn view(&self) -> NodeView {
         match self {
             Self::Server(server) => server.view(),
             Self::Queue(queue) => queue.view(),
@@ -103,14 +105,14 @@ impl Protocol for Node {
     fn heeds(&self, peer: ServerId, _: &Message) -> bool {
         match self {
             Self::Server(_) => false,
-            Self::Queue(queue) => queue.heeds(peer),
+            Self::Queue(queue) => queue.needs_heartbeat(peer),
         }
     }
 
-    /// The queue is never gone for good.
+    /// Resets only servers, because the queue never fails permanently.
     fn begin_anew(&mut self) {
         if let Self::Server(server) = self {
-            server.begin_anew();
+            server.reset();
         }
     }
 
@@ -118,10 +120,10 @@ impl Protocol for Node {
         true
     }
 
-    fn rounds_mut(&mut self, own: ServerId, each: &mut impl FnMut(ServerId, &mut HandoverId)) {
+    fn rounds_mut(&mut self, own_id: ServerId, visit: &mut impl FnMut(ServerId, &mut HandoverId)) {
         match self {
-            Self::Server(server) => server.rounds_mut(own, each),
-            Self::Queue(queue) => queue.rounds_mut(own, each),
+            Self::Server(server) => server.rounds_mut(own_id, visit),
+            Self::Queue(queue) => queue.rounds_mut(own_id, visit),
         }
     }
 }

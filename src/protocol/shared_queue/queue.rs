@@ -1,5 +1,7 @@
-//! The node with the queue and the store. It keeps a document until it knows the result, or its terminal has it; its
-//! journal has all that it knows, so that a stop loses nothing. It must never know how a server sends.
+//! The node that holds the shared queue and the document store.
+//!
+//! It keeps each document until the terminal has acknowledged the result or fetched the image. All
+//! its state is journalled, so a crash loses nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
@@ -10,140 +12,162 @@ use smallvec::SmallVec;
 use super::SharedQueueSettings;
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
-    CallResult, Failures, Handling, HandoverId, Header, Input, Message, Node, Outbox, Output,
-    Request, Retries, Setup, Side, Timer, View, Way,
+    CallResult, FailedAttempts, HandoverId, HandoverSide, Header, Input, JobOptions, Medium,
+    Message, Node, NodeView, Outbox, Output, Request, RetryPolicy, ServerSetup, Timer,
 };
 use crate::units::Span;
 
-/// The queue, what it knows of its servers, and its documents.
+/// The state of the queue node: its jobs and its view of the servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(crate) struct Queue {
-    servers: Vec<Server>,
-    jobs: BTreeMap<JobId, Job>,
-    /// Documents that wait to be sent, by priority.
+pub(crate) struct QueueNode {
+    servers: Vec<ServerRecord>,
+    jobs: BTreeMap<JobId, QueuedJob>,
+    /// Jobs waiting to be assigned to a server, by priority.
     waiting: BTreeSet<(u8, JobId)>,
-    /// The last round number that it issued, one for each document given to a server.
-    round: HandoverId,
-    /// It has been started before.
+    /// The last round number issued. Each assignment of a job to a server gets a new one.
+    #[serde(rename = "round")]
+    last_round: HandoverId,
+    /// Whether the node has been started before.
     has_run: bool,
 }
 
-/// What the queue knows of a server.
+/// The queue's record of one server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct Server {
-    /// When a document of its clients is dialled again.
-    retries: Retries,
-    /// How many documents it can take.
-    lines: u32,
-    /// The number of the message that said so last.
-    said: HandoverId,
-    hearing: Hearing,
+struct ServerRecord {
+    /// The retry policy for the faxes of this server's clients.
+    retries: RetryPolicy,
+    /// The number of additional faxes that the server can take.
+    #[serde(rename = "lines")]
+    free_lines: u32,
+    /// The sequence number of the server's latest capacity report.
+    #[serde(rename = "said")]
+    last_report: HandoverId,
+    #[serde(rename = "hearing")]
+    liveness: Liveness,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-enum Hearing {
-    /// It has not been heard yet.
-    Never,
-    Lives,
+enum Liveness {
+    /// No message has been received from the server yet.
+    #[serde(rename = "Never")]
+    Unknown,
+    #[serde(rename = "Lives")]
+    Alive,
     Silent,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-enum Job {
-    Send(Sending),
-    Receive(Inbound),
+enum QueuedJob {
+    Send(OutboundJob),
+    Receive(InboundJob),
 }
 
-/// A document to be sent.
+/// The state of an outgoing fax.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct Sending {
+struct OutboundJob {
     terminal: TerminalId,
-    handling: Handling,
+    #[serde(rename = "handling")]
+    options: JobOptions,
     to: FacsimileId,
-    /// The server that passed it on: its client's own.
+    /// The client's home server, which uploaded the fax.
     home: ServerId,
-    /// Its failed calls.
-    failures: Failures,
-    /// The store has the document.
-    here: bool,
-    /// Servers that could not send it. They get it again only after a while.
-    tried: SmallVec<[ServerId; 4]>,
-    phase: Phase,
+    failures: FailedAttempts,
+    /// Whether the store still has the document. Cleared by a disk failure.
+    #[serde(rename = "here")]
+    is_stored: bool,
+    /// The servers that could not send the fax. They are not assigned it again until the retry
+    /// timer fires.
+    #[serde(rename = "tried")]
+    failed_servers: SmallVec<[ServerId; 4]>,
+    phase: SendPhase,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-enum Phase {
+enum SendPhase {
     Waiting,
-    /// A server has it, or is getting it.
-    Given {
+    /// The fax has been, or is being, transferred to a server.
+    #[serde(rename = "Given")]
+    Assigned {
         to: ServerId,
         round: HandoverId,
-        whole: bool,
+        #[serde(rename = "whole")]
+        transferred: bool,
     },
-    /// It waits for its time, or for the next dial after this span.
-    Redialling(Span),
-    /// Its terminal is being told the result.
-    Over(CallResult),
+    /// Waiting for the earliest send time, or for a retry after the given delay.
+    #[serde(rename = "Redialling")]
+    WaitingToDial(Span),
+    /// The terminal is being notified of the result.
+    #[serde(rename = "Over")]
+    Finished(CallResult),
 }
 
-/// A document for a terminal.
+/// The state of an incoming fax.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct Inbound {
+struct InboundJob {
     terminal: TerminalId,
     expires: bool,
-    /// The terminal knows of it.
-    told: bool,
-    /// The server that passed the terminal's request on, while the image is on its way.
-    shown_for: Option<ServerId>,
+    /// Whether the terminal has acknowledged the notification.
+    #[serde(rename = "told")]
+    notified: bool,
+    /// The server that forwarded the terminal's request, while the image is being delivered.
+    #[serde(rename = "shown_for")]
+    requested_via: Option<ServerId>,
 }
 
-/// One step under way.
-struct Step<'a, O> {
-    queue: &'a mut Queue,
+/// The context for handling one input.
+struct QueueStep<'a, O> {
+    queue: &'a mut QueueNode,
     settings: &'a SharedQueueSettings,
     out: &'a mut O,
 }
 
-impl Queue {
-    pub(super) fn new(setups: &[Setup]) -> Self {
-        let server = |setup: &Setup| Server {
+impl QueueNode {
+    pub(super) fn new(setups: &[ServerSetup]) -> Self {
+        let server = |setup: &ServerSetup| ServerRecord {
             retries: setup.retries,
-            lines: 0,
-            said: 0,
-            hearing: Hearing::Never,
+            free_lines: 0,
+            last_report: 0,
+            liveness: Liveness::Unknown,
         };
         Self {
             servers: setups.iter().map(server).collect(),
             jobs: BTreeMap::new(),
             waiting: BTreeSet::new(),
-            round: 0,
+            last_round: 0,
             has_run: false,
         }
     }
 
-    pub(super) fn view(&self) -> View {
-        View { jobs: self.jobs.len(), waiting_for_line: self.waiting.len(), ..View::default() }
+    pub(super) fn view(&self) -> NodeView {
+        NodeView {
+            jobs: self.jobs.len(),
+            waiting_for_line: self.waiting.len(),
+            ..NodeView::default()
+        }
     }
 
-    /// Whether a heartbeat of this server would do more than restart its silence timer.
-    pub(super) fn heeds(&self, server: ServerId) -> bool {
-        self.servers[server.index()].hearing != Hearing::Lives
+    /// Whether a heartbeat from `server` would do more than restart its silence timer.
+    pub(super) fn needs_heartbeat(&self, server: ServerId) -> bool {
+        self.servers[server.index()].liveness != Liveness::Alive
     }
 
-    /// Hands over every number of a round that stands in the queue, whose number is `own`, with the
-    /// node that has given it.
+    /// Visits every stored round number, together with the node that issued it. `own_id` is the
+    /// queue's ID.
     pub(super) fn rounds_mut(
         &mut self,
-        own: ServerId,
-        each: &mut impl FnMut(ServerId, &mut HandoverId),
+        own_id: ServerId,
+        visit: &mut impl FnMut(ServerId, &mut HandoverId),
     ) {
-        each(own, &mut self.round);
+        visit(own_id, &mut self.last_round);
         for (index, server) in self.servers.iter_mut().enumerate() {
-            each(index.into(), &mut server.said);
+            visit(index.into(), &mut server.last_report);
         }
         for job in self.jobs.values_mut() {
-            if let Job::Send(Sending { phase: Phase::Given { round, .. }, .. }) = job {
-                each(own, round);
+            if let QueuedJob::Send(OutboundJob {
+                phase: SendPhase::Assigned { round, .. }, ..
+            }) = job
+            {
+                visit(own_id, round);
             }
         }
     }
@@ -154,88 +178,98 @@ impl Queue {
         input: Input,
         out: &mut impl Outbox,
     ) {
-        let mut step = Step { queue: self, settings, out };
+        let mut step = QueueStep { queue: self, settings, out };
         match input {
             Input::Received { from: Node::Server(from), message }
                 if from.index() < step.queue.servers.len() =>
             {
-                step.receive(from, message);
+                step.on_message(from, message);
             }
-            Input::TransferEnded { peer, job, round, side: Side::Giver, whole } => {
-                step.transfer_ended(peer, job, round, whole);
+            Input::TransferEnded { peer, job, round, side: HandoverSide::Giver, whole } => {
+                step.on_transfer_ended(peer, job, round, whole);
             }
-            Input::Coded(job) => step.decoded(job),
-            Input::Shown(job) => step.shown(job),
-            Input::Told(job) => step.told(job),
-            Input::StorageFailed => step.storage_failed(),
-            Input::Elapsed(Timer::Redial(job) | Timer::Retry(job)) => step.waits(job),
-            Input::Elapsed(Timer::Expiry(job)) => step.expires(job),
-            Input::Elapsed(Timer::Silence(server)) => step.is_silent(server),
-            Input::Restarted => step.restarted(),
-            // It has no lines, and its parts are looked at by nobody.
+            Input::Coded(job) => step.on_decoded(job),
+            Input::Shown(job) => step.on_delivered(job),
+            Input::Told(job) => step.on_notification_acknowledged(job),
+            Input::StorageFailed => step.on_storage_failed(),
+            Input::Elapsed(Timer::Redial(job) | Timer::Retry(job)) => step.enqueue(job),
+            Input::Elapsed(Timer::Expiry(job)) => step.on_expired(job),
+            Input::Elapsed(Timer::Silence(server)) => step.on_silence_timeout(server),
+            Input::Restarted => step.on_restarted(),
+            // The queue has no lines and runs no diagnoses.
             _ => {}
         }
     }
 }
 
-impl<O: Outbox> Step<'_, O> {
+impl<O: Outbox> QueueStep<'_, O> {
     fn send(&mut self, to: ServerId, message: Message) {
-        self.out.put(Output::Send { to: Node::Server(to), message, way: Way::Lan });
+        self.out.put(Output::Send { to: Node::Server(to), message, way: Medium::Lan });
     }
 
-    fn receive(&mut self, from: ServerId, message: Message) {
+    fn on_message(&mut self, from: ServerId, message: Message) {
         match message {
             Message::Image { job, request, header } => self.store(from, job, request, header),
-            Message::ForwardedRequest { job, .. } => self.image_requested(from, job),
-            Message::Search(terminal) => self.searched(terminal),
-            Message::Result { job, round, result } => self.reported(from, job, round, result),
-            Message::Void { job, round, side: Side::Taker } => self.given_back(from, job, round),
-            Message::CanTake { lines, taken, number } => self.can_work(from, lines, taken, number),
-            Message::Heartbeat { .. } => self.is_heard(from),
+            Message::ForwardedRequest { job, .. } => self.on_image_request(from, job),
+            Message::Search(terminal) => self.on_search(terminal),
+            Message::Result { job, round, result } => self.on_result(from, job, round, result),
+            Message::Void { job, round, side: HandoverSide::Taker } => {
+                self.on_job_returned(from, job, round)
+            }
+            Message::CanTake { lines, taken, number } => {
+                self.on_capacity_report(from, lines, taken, number)
+            }
+            Message::Heartbeat { .. } => self.mark_alive(from),
             _ => {}
         }
     }
 
-    // Documents come and go.
+    // Adding and removing jobs.
 
-    /// A server passes a document on. One that is here already is not taken twice.
+    /// Stores and acknowledges a document that a server has uploaded. A duplicate is only
+    /// acknowledged.
     fn store(&mut self, from: ServerId, id: JobId, request: Request, header: Header) {
         let Header { terminal, handling, .. } = header;
-        let confirmed = Message::ReceptionComplete { job: id, round: header.round };
-        self.send(from, confirmed);
+        let confirmation = Message::ReceptionComplete { job: id, round: header.round };
+        self.send(from, confirmation);
         if self.queue.jobs.contains_key(&id) {
             return;
         }
         let job = match request {
-            Request::Send(to) => Job::Send(Sending {
+            Request::Send(to) => QueuedJob::Send(OutboundJob {
                 terminal,
-                handling,
+                options: handling,
                 to,
                 home: from,
-                failures: Failures::default(),
-                here: true,
-                tried: SmallVec::new(),
-                phase: Phase::Waiting,
+                failures: FailedAttempts::default(),
+                is_stored: true,
+                failed_servers: SmallVec::new(),
+                phase: SendPhase::Waiting,
             }),
             Request::Keep(_) => {
                 let expires = handling.expires;
-                Job::Receive(Inbound { terminal, expires, told: false, shown_for: None })
+                QueuedJob::Receive(InboundJob {
+                    terminal,
+                    expires,
+                    notified: false,
+                    requested_via: None,
+                })
             }
         };
         self.queue.jobs.insert(id, job);
-        self.await_expiry(id);
+        self.arm_expiry_timer(id);
         match request {
-            Request::Send(_) if handling.deferred => self.defers(id),
-            Request::Send(_) => self.waits(id),
-            Request::Keep(_) => self.out.put(Output::tell_of(terminal, id)),
+            Request::Send(_) if handling.deferred => self.defer(id),
+            Request::Send(_) => self.enqueue(id),
+            Request::Keep(_) => self.out.put(Output::notify_received(terminal, id)),
         }
     }
 
-    fn forget(&mut self, id: JobId) {
-        self.leaves_queue(id);
+    fn discard(&mut self, id: JobId) {
+        self.dequeue(id);
         let expires = match self.queue.jobs.remove(&id) {
-            Some(Job::Send(sending)) => sending.handling.expires,
-            Some(Job::Receive(inbound)) => inbound.expires,
+            Some(QueuedJob::Send(sending)) => sending.options.expires,
+            Some(QueuedJob::Receive(inbound)) => inbound.expires,
             None => false,
         };
         if expires {
@@ -244,17 +278,17 @@ impl<O: Outbox> Step<'_, O> {
         self.out.put(Output::Discard(id));
     }
 
-    fn leaves_queue(&mut self, id: JobId) {
-        if let Some(priority) = self.sending(id).map(|sending| sending.handling.priority) {
+    fn dequeue(&mut self, id: JobId) {
+        if let Some(priority) = self.sending(id).map(|sending| sending.options.priority) {
             self.queue.waiting.remove(&(priority, id));
         }
     }
 
-    /// Sets the timer of a document that expires.
-    fn await_expiry(&mut self, id: JobId) {
+    /// Arms the expiry timer, if the job has an expiry time.
+    fn arm_expiry_timer(&mut self, id: JobId) {
         let expires = match self.queue.jobs.get(&id) {
-            Some(Job::Send(sending)) => sending.handling.expires,
-            Some(Job::Receive(inbound)) => inbound.expires,
+            Some(QueuedJob::Send(sending)) => sending.options.expires,
+            Some(QueuedJob::Receive(inbound)) => inbound.expires,
             None => false,
         };
         if expires {
@@ -262,348 +296,383 @@ impl<O: Outbox> Step<'_, O> {
         }
     }
 
-    /// The document is not to be sent yet.
-    fn defers(&mut self, id: JobId) {
+    /// Holds a job until its earliest send time.
+    fn defer(&mut self, id: JobId) {
         if let Some(sending) = self.sending(id) {
-            sending.phase = Phase::Redialling(Span::ZERO);
+            sending.phase = SendPhase::WaitingToDial(Span::ZERO);
             self.out.put(Output::Await(Timer::Redial(id)));
         }
     }
 
-    /// A document expires. If a server has it whole, the call goes on, and the timer is set again when the document comes
-    /// back. An image that is being shown is kept until then.
-    fn expires(&mut self, id: JobId) {
+    /// Handles the expiry of a job. If a server has the complete document, its call continues, and
+    /// the timer is rearmed if the job is returned. An image is kept while it is being delivered.
+    fn on_expired(&mut self, id: JobId) {
         match self.queue.jobs.get(&id) {
-            Some(Job::Send(Sending { phase: Phase::Waiting | Phase::Redialling(_), .. })) => {
-                self.is_over(id, CallResult::TimedOut);
-            }
-            Some(&Job::Send(Sending {
-                phase: Phase::Given { to, round, whole: false }, ..
+            Some(QueuedJob::Send(OutboundJob {
+                phase: SendPhase::Waiting | SendPhase::WaitingToDial(_),
+                ..
             })) => {
-                let void = Message::Void { job: id, round, side: Side::Giver };
+                self.finish(id, CallResult::TimedOut);
+            }
+            Some(&QueuedJob::Send(OutboundJob {
+                phase: SendPhase::Assigned { to, round, transferred: false },
+                ..
+            })) => {
+                let void = Message::Void { job: id, round, side: HandoverSide::Giver };
                 self.out.put(Output::Abort { job: id, to });
                 self.send(to, void);
-                self.is_over(id, CallResult::TimedOut);
+                self.finish(id, CallResult::TimedOut);
             }
-            Some(Job::Receive(Inbound { shown_for: None, .. })) => {
+            Some(QueuedJob::Receive(InboundJob { requested_via: None, .. })) => {
                 self.out.put(Output::Expired(id));
-                self.forget(id);
+                self.discard(id);
             }
             _ => {}
         }
     }
 
-    fn sending(&mut self, id: JobId) -> Option<&mut Sending> {
+    fn sending(&mut self, id: JobId) -> Option<&mut OutboundJob> {
         match self.queue.jobs.get_mut(&id) {
-            Some(Job::Send(sending)) => Some(sending),
+            Some(QueuedJob::Send(sending)) => Some(sending),
             _ => None,
         }
     }
 
-    // Work is given out.
+    // Assigning jobs to servers.
 
-    /// The document waits to be sent, by whichever server.
-    fn waits(&mut self, id: JobId) {
+    /// Queues a job for any server, including those that have failed to send it.
+    fn enqueue(&mut self, id: JobId) {
         let Some(sending) = self.sending(id) else { return };
-        if matches!(sending.phase, Phase::Waiting | Phase::Redialling(_)) {
-            sending.phase = Phase::Waiting;
-            sending.handling.deferred = false;
-            sending.tried.clear();
-            let turn = (sending.handling.priority, id);
-            self.queue.waiting.insert(turn);
-            self.give_out();
+        if matches!(sending.phase, SendPhase::Waiting | SendPhase::WaitingToDial(_)) {
+            sending.phase = SendPhase::Waiting;
+            sending.options.deferred = false;
+            sending.failed_servers.clear();
+            let key = (sending.options.priority, id);
+            self.queue.waiting.insert(key);
+            self.assign_waiting_jobs();
         }
     }
 
-    /// Gives documents to servers that can take one, by priority, among equals oldest first; the server
-    /// that can take most gets the next.
-    fn give_out(&mut self) {
+    /// Assigns waiting jobs, by priority and then by age. Each goes to the server with the most
+    /// free lines.
+    fn assign_waiting_jobs(&mut self) {
         let mut last = Bound::Unbounded;
-        while let Some(&turn) = self.queue.waiting.range((last, Bound::Unbounded)).next() {
-            last = Bound::Excluded(turn);
-            let (_, id) = turn;
-            if self.queue.servers.iter().all(|server| server.lines == 0) {
+        while let Some(&key) = self.queue.waiting.range((last, Bound::Unbounded)).next() {
+            last = Bound::Excluded(key);
+            let (_, id) = key;
+            if self.queue.servers.iter().all(|server| server.free_lines == 0) {
                 return;
             }
-            if let Some(to) = self.server_for(id) {
-                self.give(id, to);
+            if let Some(to) = self.select_server(id) {
+                self.assign(id, to);
             }
         }
     }
 
-    fn server_for(&mut self, id: JobId) -> Option<ServerId> {
-        let tried = self.sending(id)?.tried.clone();
+    fn select_server(&mut self, id: JobId) -> Option<ServerId> {
+        let failed_servers = self.sending(id)?.failed_servers.clone();
         let servers = self.queue.servers.iter().enumerate();
-        let able = servers
-            .filter(|(index, server)| server.lines > 0 && !tried.contains(&ServerId::from(*index)));
-        let (index, _) = able.rev().max_by_key(|(_, server)| server.lines)?;
+        let candidates = servers.filter(|(index, server)| {
+            server.free_lines > 0 && !failed_servers.contains(&ServerId::from(*index))
+        });
+        let (index, _) = candidates.rev().max_by_key(|(_, server)| server.free_lines)?;
         Some(index.into())
     }
 
-    fn give(&mut self, id: JobId, to: ServerId) {
-        self.leaves_queue(id);
-        self.queue.servers[to.index()].lines -= 1;
-        self.queue.round += 1;
-        let round = self.queue.round;
+    fn assign(&mut self, id: JobId, to: ServerId) {
+        self.dequeue(id);
+        self.queue.servers[to.index()].free_lines -= 1;
+        self.queue.last_round += 1;
+        let round = self.queue.last_round;
         let Some(sending) = self.sending(id) else { return };
-        sending.phase = Phase::Given { to, round, whole: false };
-        let Sending { terminal, handling, .. } = *sending;
+        sending.phase = SendPhase::Assigned { to, round, transferred: false };
+        let OutboundJob { terminal, options: handling, .. } = *sending;
         let header = Header { round, handling, ..Header::of_client(terminal) };
         let message = Message::Image { job: id, request: Request::Send(sending.to), header };
         self.out.put(Output::Disarm(Timer::Retry(id)));
         self.send(to, message);
     }
 
-    /// A server says how many documents it can take; it does not know yet of those that are on
-    /// their way to it. What it has said before may come later, and is stale.
-    fn can_work(&mut self, from: ServerId, lines: u32, taken: HandoverId, number: HandoverId) {
-        if self.queue.servers[from.index()].hearing != Hearing::Lives {
-            self.is_heard(from);
+    /// Handles a server's capacity report. The report does not account for assignments after
+    /// `taken`, which are still in transit. A report with an old sequence `number` is ignored.
+    fn on_capacity_report(
+        &mut self,
+        from: ServerId,
+        lines: u32,
+        taken: HandoverId,
+        number: HandoverId,
+    ) {
+        if self.queue.servers[from.index()].liveness != Liveness::Alive {
+            self.mark_alive(from);
         }
         let server = &mut self.queue.servers[from.index()];
-        if number <= server.said {
+        if number <= server.last_report {
             return;
         }
-        server.said = number;
-        let on_its_way = |job: &&Job| match job {
-            Job::Send(Sending { phase: Phase::Given { to, round, .. }, .. }) => {
-                *to == from && *round > taken
-            }
+        server.last_report = number;
+        let is_in_transit = |job: &&QueuedJob| match job {
+            QueuedJob::Send(OutboundJob {
+                phase: SendPhase::Assigned { to, round, .. }, ..
+            }) => *to == from && *round > taken,
             _ => false,
         };
-        let coming = self.queue.jobs.values().filter(on_its_way).count() as u32;
-        self.queue.servers[from.index()].lines = lines.saturating_sub(coming);
-        self.give_out();
+        let in_transit = self.queue.jobs.values().filter(is_in_transit).count() as u32;
+        self.queue.servers[from.index()].free_lines = lines.saturating_sub(in_transit);
+        self.assign_waiting_jobs();
     }
 
-    fn transfer_ended(&mut self, to: ServerId, id: JobId, of: HandoverId, is_whole: bool) {
-        if !is_whole && self.queue.servers[to.index()].hearing == Hearing::Lives {
-            // The line that it was to use is idle still, as far as is known here.
-            self.queue.servers[to.index()].lines = 0;
+    fn on_transfer_ended(&mut self, to: ServerId, id: JobId, round: HandoverId, is_complete: bool) {
+        if !is_complete && self.queue.servers[to.index()].liveness == Liveness::Alive {
+            // The line meant for this fax is probably still idle, so ask the server for a new
+            // capacity report.
+            self.queue.servers[to.index()].free_lines = 0;
             self.send(to, Message::QueueRuns);
         }
-        if !self.is_given_to(id, to, of) {
+        if !self.is_assigned_to(id, to, round) {
             return;
         }
-        if !is_whole {
-            self.comes_back(id, to);
-        } else if let Some(Sending { phase: Phase::Given { whole, .. }, .. }) = self.sending(id) {
-            *whole = true;
+        if !is_complete {
+            self.requeue(id, to);
+        } else if let Some(OutboundJob { phase: SendPhase::Assigned { transferred, .. }, .. }) =
+            self.sending(id)
+        {
+            *transferred = true;
         }
     }
 
-    /// A server could not send it. Others may try at once, this one only after a while.
-    fn comes_back(&mut self, id: JobId, from: ServerId) {
+    /// Requeues a job that the server `from` could not send. Other servers may try immediately, but
+    /// `from` only after the retry interval.
+    fn requeue(&mut self, id: JobId, from: ServerId) {
         let span = self.settings.retry_after;
         let Some(sending) = self.sending(id) else { return };
-        if !sending.here {
-            return self.is_over(id, CallResult::StorageFailed);
+        if !sending.is_stored {
+            return self.finish(id, CallResult::StorageFailed);
         }
-        sending.phase = Phase::Waiting;
-        sending.tried.push(from);
-        let turn = (sending.handling.priority, id);
-        self.queue.waiting.insert(turn);
+        sending.phase = SendPhase::Waiting;
+        sending.failed_servers.push(from);
+        let key = (sending.options.priority, id);
+        self.queue.waiting.insert(key);
         self.out.put(Output::Arm { timer: Timer::Retry(id), span });
-        self.await_expiry(id);
-        self.give_out();
+        self.arm_expiry_timer(id);
+        self.assign_waiting_jobs();
     }
 
-    fn is_given_to(&mut self, id: JobId, from: ServerId, of: HandoverId) -> bool {
+    fn is_assigned_to(&mut self, id: JobId, from: ServerId, expected_round: HandoverId) -> bool {
         let phase = self.sending(id).map(|sending| sending.phase);
-        matches!(phase, Some(Phase::Given { to, round, .. }) if (to, round) == (from, of))
+        matches!(phase, Some(SendPhase::Assigned { to, round, .. }) if (to, round) == (from, expected_round))
     }
 
-    fn given_back(&mut self, from: ServerId, id: JobId, round: HandoverId) {
+    fn on_job_returned(&mut self, from: ServerId, id: JobId, round: HandoverId) {
         self.send(from, Message::Acknowledged { job: id, round });
-        if self.is_given_to(id, from, round) {
-            self.comes_back(id, from);
+        if self.is_assigned_to(id, from, round) {
+            self.requeue(id, from);
         }
     }
 
     // Results.
 
-    /// A server reports a call's result. "Sent" counts even from a server that the document was taken from.
-    fn reported(&mut self, from: ServerId, id: JobId, round: HandoverId, result: CallResult) {
+    /// Handles the result of a call. Success counts even if the job has since been reassigned to
+    /// another server.
+    fn on_result(&mut self, from: ServerId, id: JobId, round: HandoverId, result: CallResult) {
         self.send(from, Message::Acknowledged { job: id, round });
-        let is_its = self.is_given_to(id, from, round);
+        let is_assignee = self.is_assigned_to(id, from, round);
         let Some(sending) = self.sending(id) else { return };
         let (phase, home) = (sending.phase, sending.home.index());
-        if matches!(phase, Phase::Over(_)) || !is_its && result != CallResult::Sent {
+        if matches!(phase, SendPhase::Finished(_)) || !is_assignee && result != CallResult::Sent {
             return;
         }
-        if let (false, Phase::Given { to, round, .. }) = (is_its, phase) {
-            let void = Message::Void { job: id, round, side: Side::Giver };
+        if let (false, SendPhase::Assigned { to, round, .. }) = (is_assignee, phase) {
+            let void = Message::Void { job: id, round, side: HandoverSide::Giver };
             self.out.put(Output::Abort { job: id, to });
             self.send(to, void);
         }
         if result == CallResult::Sent {
-            return self.is_over(id, result);
+            return self.finish(id, result);
         }
         let retries = self.queue.servers[home].retries;
         let Some(sending) = self.sending(id) else { return };
-        match sending.failures.add(result, &retries) {
-            None => self.is_over(id, result),
-            Some(span) if sending.here => {
-                sending.phase = Phase::Redialling(span);
+        match sending.failures.record(result, &retries) {
+            None => self.finish(id, result),
+            Some(span) if sending.is_stored => {
+                sending.phase = SendPhase::WaitingToDial(span);
                 self.out.put(Output::Arm { timer: Timer::Redial(id), span });
-                self.await_expiry(id);
+                self.arm_expiry_timer(id);
             }
-            Some(_) => self.is_over(id, CallResult::StorageFailed),
+            Some(_) => self.finish(id, CallResult::StorageFailed),
         }
     }
 
-    /// The terminal is told the result (**m**), and the document kept until it knows.
-    fn is_over(&mut self, id: JobId, result: CallResult) {
-        self.leaves_queue(id);
+    /// Ends a job and reports `result` to the terminal (message **m**). The document is kept until
+    /// the terminal acknowledges.
+    fn finish(&mut self, id: JobId, result: CallResult) {
+        self.dequeue(id);
         let Some(sending) = self.sending(id) else { return };
-        sending.phase = Phase::Over(result);
+        sending.phase = SendPhase::Finished(result);
         for timer in [Timer::Redial(id), Timer::Retry(id)] {
             self.out.put(Output::Disarm(timer));
         }
-        self.tell(id);
+        self.notify_terminal(id);
     }
 
-    fn tell(&mut self, id: JobId) {
+    fn notify_terminal(&mut self, id: JobId) {
         match self.queue.jobs.get(&id) {
-            Some(&Job::Send(Sending { terminal, phase: Phase::Over(result), .. })) => {
-                self.out.put(Output::tell_result(terminal, id, result));
+            Some(&QueuedJob::Send(OutboundJob {
+                terminal,
+                phase: SendPhase::Finished(result),
+                ..
+            })) => {
+                self.out.put(Output::notify_result(terminal, id, result));
             }
-            Some(&Job::Receive(Inbound { terminal, told: false, .. })) => {
-                self.out.put(Output::tell_of(terminal, id));
+            Some(&QueuedJob::Receive(InboundJob { terminal, notified: false, .. })) => {
+                self.out.put(Output::notify_received(terminal, id));
             }
             _ => {}
         }
     }
 
-    /// The terminal knows the result, or that its document has come.
-    fn told(&mut self, id: JobId) {
+    /// Handles the terminal's acknowledgement of a result or of a received fax.
+    fn on_notification_acknowledged(&mut self, id: JobId) {
         match self.queue.jobs.get_mut(&id) {
-            Some(Job::Send(Sending { phase: Phase::Over(_), .. })) => self.forget(id),
-            Some(Job::Receive(inbound)) => inbound.told = true,
+            Some(QueuedJob::Send(OutboundJob { phase: SendPhase::Finished(_), .. })) => {
+                self.discard(id)
+            }
+            Some(QueuedJob::Receive(inbound)) => inbound.notified = true,
             _ => {}
         }
     }
 
-    // Images for terminals.
+    // Delivering images to terminals.
 
-    /// A server passes on that the terminal asks what has come for it (**S**).
-    fn searched(&mut self, terminal: TerminalId) {
-        let is_its = |job: &Job| matches!(job, Job::Receive(it) if it.terminal == terminal);
-        let its = self.queue.jobs.iter().filter(|(_, job)| is_its(job)).map(|(&id, _)| id);
-        for id in its.collect::<Vec<_>>() {
-            self.out.put(Output::tell_of(terminal, id));
+    /// Handles a terminal's search for received faxes (message **S**), forwarded by a server.
+    fn on_search(&mut self, terminal: TerminalId) {
+        let is_for_terminal =
+            |job: &QueuedJob| matches!(job, QueuedJob::Receive(it) if it.terminal == terminal);
+        let received =
+            self.queue.jobs.iter().filter(|(_, job)| is_for_terminal(job)).map(|(&id, _)| id);
+        for id in received.collect::<Vec<_>>() {
+            self.out.put(Output::notify_received(terminal, id));
         }
     }
 
-    /// A server passes on that the terminal wants its image (**g**).
-    fn image_requested(&mut self, from: ServerId, id: JobId) {
-        if let Some(Job::Receive(inbound)) = self.queue.jobs.get_mut(&id)
-            && inbound.shown_for.is_none()
+    /// Handles a terminal's image request, forwarded by a server (message **g**).
+    fn on_image_request(&mut self, from: ServerId, id: JobId) {
+        if let Some(QueuedJob::Receive(inbound)) = self.queue.jobs.get_mut(&id)
+            && inbound.requested_via.is_none()
         {
-            inbound.shown_for = Some(from);
+            inbound.requested_via = Some(from);
             self.out.put(Output::Code(id));
         }
     }
 
-    fn decoded(&mut self, id: JobId) {
-        if let Some(&Job::Receive(Inbound { terminal, shown_for: Some(_), .. })) =
+    fn on_decoded(&mut self, id: JobId) {
+        if let Some(&QueuedJob::Receive(InboundJob { terminal, requested_via: Some(_), .. })) =
             self.queue.jobs.get(&id)
         {
-            self.out.put(Output::show(terminal, id));
+            self.out.put(Output::deliver_image(terminal, id));
         }
     }
 
-    /// The terminal has its image: the server that asked for it is told so (**h**).
-    fn shown(&mut self, id: JobId) {
-        if let Some(&Job::Receive(Inbound { shown_for, .. })) = self.queue.jobs.get(&id) {
-            if let Some(server) = shown_for {
+    /// Deletes a delivered image, and notifies the server that forwarded the request (message
+    /// **h**).
+    fn on_delivered(&mut self, id: JobId) {
+        if let Some(&QueuedJob::Receive(InboundJob { requested_via, .. })) =
+            self.queue.jobs.get(&id)
+        {
+            if let Some(server) = requested_via {
                 let message = Message::TransferComplete { job: id, round: 0 };
                 self.send(server, message);
             }
-            self.forget(id);
+            self.discard(id);
         }
     }
 
-    // Servers that are silent, and failures of its own.
+    // Failures of servers and of the queue itself.
 
-    fn is_heard(&mut self, from: ServerId) {
-        let span = self.settings.silence();
+    fn mark_alive(&mut self, from: ServerId) {
+        let span = self.settings.silence_timeout();
         self.out.put(Output::Arm { timer: Timer::Silence(from), span });
         let server = &mut self.queue.servers[from.index()];
-        if std::mem::replace(&mut server.hearing, Hearing::Lives) == Hearing::Silent {
-            self.out.put(Output::Reach { peer: from, way: Some(Way::Lan) });
+        if std::mem::replace(&mut server.liveness, Liveness::Alive) == Liveness::Silent {
+            self.out.put(Output::Reach { peer: from, way: Some(Medium::Lan) });
             self.send(from, Message::QueueRuns);
         }
     }
 
-    /// A server's heartbeats are missing. Others get its documents, although it may have sent some of them.
-    fn is_silent(&mut self, id: ServerId) {
+    /// Handles missed heartbeats by reassigning the server's jobs, although it may already have
+    /// sent some of them.
+    fn on_silence_timeout(&mut self, id: ServerId) {
         let Some(server) = self.queue.servers.get_mut(id.index()) else { return };
-        server.hearing = Hearing::Silent;
-        server.lines = 0;
+        server.liveness = Liveness::Silent;
+        server.free_lines = 0;
         self.out.put(Output::Reach { peer: id, way: None });
-        let given = |(&job, of): (&JobId, &Job)| match of {
-            Job::Send(Sending { phase: Phase::Given { to, .. }, .. }) if *to == id => Some(job),
+        let assigned = |(&job, state): (&JobId, &QueuedJob)| match state {
+            QueuedJob::Send(OutboundJob { phase: SendPhase::Assigned { to, .. }, .. })
+                if *to == id =>
+            {
+                Some(job)
+            }
             _ => None,
         };
-        for job in self.queue.jobs.iter().filter_map(given).collect::<Vec<_>>() {
+        for job in self.queue.jobs.iter().filter_map(assigned).collect::<Vec<_>>() {
             self.out.put(Output::Abort { job, to: id });
             self.out.put(Output::InDoubt(job));
-            self.comes_back(job, id);
+            self.requeue(job, id);
         }
     }
 
-    /// The store has lost its documents. Those that a server is sending may get through all the
-    /// same.
-    fn storage_failed(&mut self) {
+    /// Handles the loss of all stored documents. Faxes that a server already has in full may still
+    /// be sent.
+    fn on_storage_failed(&mut self) {
         for id in self.queue.jobs.keys().copied().collect::<Vec<_>>() {
             match self.queue.jobs.get_mut(&id) {
-                Some(Job::Send(sending)) => match sending.phase {
-                    Phase::Given { whole: true, .. } => sending.here = false,
-                    Phase::Over(_) => {}
-                    _ => self.is_over(id, CallResult::StorageFailed),
+                Some(QueuedJob::Send(sending)) => match sending.phase {
+                    SendPhase::Assigned { transferred: true, .. } => sending.is_stored = false,
+                    SendPhase::Finished(_) => {}
+                    _ => self.finish(id, CallResult::StorageFailed),
                 },
-                _ => self.forget(id),
+                _ => self.discard(id),
             }
         }
     }
 
-    /// The queue runs again: it goes on with what its journal tells.
-    fn restarted(&mut self) {
+    /// Resumes the journalled jobs after a restart.
+    fn on_restarted(&mut self) {
         for id in self.queue.jobs.keys().copied().collect::<Vec<_>>() {
-            self.await_expiry(id);
+            self.arm_expiry_timer(id);
             match self.queue.jobs.get_mut(&id) {
-                Some(Job::Send(sending)) => match sending.phase {
-                    Phase::Given { whole: true, .. } => {}
-                    Phase::Given { .. } | Phase::Waiting => {
-                        sending.phase = Phase::Waiting;
-                        sending.tried.clear();
-                        self.queue.waiting.insert((sending.handling.priority, id));
+                Some(QueuedJob::Send(sending)) => match sending.phase {
+                    SendPhase::Assigned { transferred: true, .. } => {}
+                    SendPhase::Assigned { .. } | SendPhase::Waiting => {
+                        sending.phase = SendPhase::Waiting;
+                        sending.failed_servers.clear();
+                        self.queue.waiting.insert((sending.options.priority, id));
                     }
-                    Phase::Redialling(_) if sending.handling.deferred => self.defers(id),
-                    Phase::Redialling(span) => {
+                    SendPhase::WaitingToDial(_) if sending.options.deferred => self.defer(id),
+                    SendPhase::WaitingToDial(span) => {
                         self.out.put(Output::Arm { timer: Timer::Redial(id), span });
                     }
-                    Phase::Over(_) => self.tell(id),
+                    SendPhase::Finished(_) => self.notify_terminal(id),
                 },
-                Some(Job::Receive(inbound)) => {
-                    // The terminal may have the image that was on its way, and says so when it is told again.
-                    inbound.told &= inbound.shown_for.take().is_none();
-                    self.tell(id);
+                Some(QueuedJob::Receive(inbound)) => {
+                    // The terminal may have received the image that was in transit. If so, it
+                    // reports that when it is notified again.
+                    inbound.notified &= inbound.requested_via.take().is_none();
+                    self.notify_terminal(id);
                 }
                 None => {}
             }
         }
         if std::mem::replace(&mut self.queue.has_run, true) {
-            self.asks_servers();
+            self.poll_servers();
         }
     }
 
-    /// What the queue knows of its servers is stale: they are asked. Those that are down don't answer.
-    fn asks_servers(&mut self) {
-        let span = self.settings.silence();
+    /// Discards the stale capacities and asks every server for a new report. Servers that are down
+    /// do not answer.
+    fn poll_servers(&mut self) {
+        let span = self.settings.silence_timeout();
         for index in 0..self.queue.servers.len() {
-            self.queue.servers[index].lines = 0;
+            self.queue.servers[index].free_lines = 0;
             let id = ServerId::from(index);
             self.out.put(Output::Arm { timer: Timer::Silence(id), span });
             self.send(id, Message::QueueRuns);

@@ -1,6 +1,6 @@
-//! A FAX server that works from the shared queue. What it takes in, from terminals and from its
-//! calls, it passes on to the queue's store; what it sends, it fetches from there. It must never
-//! know of another server.
+//! A fax server that works from the shared queue. It uploads submitted and received faxes to the
+//! queue's store, and fetches outgoing faxes from there. It never communicates with other fax
+//! servers.
 
 use std::collections::BTreeMap;
 
@@ -9,123 +9,146 @@ use serde::{Deserialize, Serialize};
 use super::{HEARTBEAT, SharedQueueSettings};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
-    CallEnd, CallResult, DiagnosisReason, Findings, Handling, HandoverId, Header, Input, Message,
-    Node, Outbox, Output, Part, Parts, Purpose, Request, Side, Timer, View, Way,
+    CallEnd, CallResult, DiagnosisReason, DiagnosisResult, HandoverId, HandoverPurpose,
+    HandoverSide, Header, Input, JobOptions, Medium, Message, Node, NodeView, Outbox, Output, Part,
+    Parts, Request, Timer,
 };
 
-/// A server, its jobs and what it has told the queue. Every step is written to its journal before
-/// its outputs leave.
+/// The state of one fax server. Each step is journalled before its outputs are executed.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(crate) struct Server {
+pub(crate) struct WorkerNode {
     queue: ServerId,
-    jobs: BTreeMap<JobId, Job>,
-    /// The last number of a document that it passed on, or of a message that says how many it can take.
-    round: HandoverId,
-    /// The last document that the queue has given it, by the queue's number.
-    taken: HandoverId,
+    jobs: BTreeMap<JobId, WorkerJob>,
+    /// The last number issued for an upload or a capacity report.
+    #[serde(rename = "round")]
+    last_round: HandoverId,
+    /// The handover ID of the latest job received from the queue.
+    #[serde(rename = "taken")]
+    last_assignment: HandoverId,
     is_drained: bool,
-    /// A diagnosis of its parts is under way, to tell the queue what it can do.
-    looks: bool,
-    /// How many documents it can take, as it last told the queue.
-    said: Option<u32>,
+    /// Whether a diagnosis for a capacity report is in progress.
+    #[serde(rename = "looks")]
+    is_diagnosing: bool,
+    /// The capacity that was last reported to the queue, as a number of faxes.
+    #[serde(rename = "said")]
+    reported_lines: Option<u32>,
 }
 
-/// What a server has to do with a document.
+/// The state of a job on this server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-enum Job {
-    /// A facsimile sends it.
-    Receiving { terminal: TerminalId, is_last: bool, page_waits: bool },
-    /// It is to go to the store.
-    Passing { document: Document, passage: Passage },
-    /// It comes from the store.
-    Arriving,
-    /// Image processing codes it.
-    Coding { to: FacsimileId, round: HandoverId },
-    /// The facsimile is being called.
+enum WorkerJob {
+    /// Being received from a fax machine.
+    Receiving {
+        terminal: TerminalId,
+        #[serde(rename = "is_last")]
+        has_last_page: bool,
+        #[serde(rename = "page_waits")]
+        page_pending: bool,
+    },
+    /// Being uploaded to the queue's store.
+    #[serde(rename = "Passing")]
+    Uploading {
+        document: UploadInfo,
+        #[serde(rename = "passage")]
+        progress: UploadProgress,
+    },
+    /// Being downloaded from the queue's store.
+    #[serde(rename = "Arriving")]
+    Downloading,
+    /// Being encoded by the image processor.
+    #[serde(rename = "Coding")]
+    Encoding { to: FacsimileId, round: HandoverId },
+    /// Being sent to the fax machine.
     Calling { round: HandoverId },
-    /// The queue is to be told what became of it, until it says that it knows.
-    Telling { round: HandoverId, result: Option<CallResult> },
+    /// Resend the call result until the queue acknowledges it. A `result` of `None` returns the job
+    /// to the queue.
+    #[serde(rename = "Telling")]
+    Reporting { round: HandoverId, result: Option<CallResult> },
 }
 
-/// A document's progress to the store.
+/// The progress of an upload to the queue's store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-enum Passage {
-    Moving,
-    /// It has arrived whole, and the confirmation (**d**) is missing.
-    Across,
-    /// It waits for the next try.
+enum UploadProgress {
+    #[serde(rename = "Moving")]
+    InTransit,
+    /// The transfer is complete, but the queue's confirmation (message **d**) is outstanding.
+    #[serde(rename = "Across")]
+    Unconfirmed,
+    /// The transfer failed and will be retried.
     Failed,
 }
 
-/// A document that is passed on.
+/// The metadata of a document that is being uploaded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct Document {
+struct UploadInfo {
     terminal: TerminalId,
-    handling: Handling,
+    #[serde(rename = "handling")]
+    options: JobOptions,
     request: Request,
-    /// A terminal has it, and submits it again when it is not accepted.
+    /// Whether a terminal submitted the document, and so will resubmit it unless it is accepted.
     is_submitted: bool,
 }
 
-impl Document {
-    /// One that a facsimile has sent.
+impl UploadInfo {
+    /// Describes a fax received from a fax machine.
     fn received(terminal: TerminalId) -> Self {
-        let (handling, request) = (Handling::PLAIN, Request::Keep(terminal));
-        Self { terminal, handling, request, is_submitted: false }
+        let (handling, request) = (JobOptions::PLAIN, Request::Keep(terminal));
+        Self { terminal, options: handling, request, is_submitted: false }
     }
 }
 
-impl Job {
-    /// A line will be needed for it.
-    const fn waits_for_call(&self) -> bool {
-        matches!(self, Self::Arriving | Self::Coding { .. })
+impl WorkerJob {
+    /// Whether the job will need a line but does not have one yet.
+    const fn needs_line(&self) -> bool {
+        matches!(self, Self::Downloading | Self::Encoding { .. })
     }
 }
 
-/// One step under way.
-struct Step<'a, O> {
-    server: &'a mut Server,
+/// The context for handling one input.
+struct WorkerStep<'a, O> {
+    server: &'a mut WorkerNode,
     settings: &'a SharedQueueSettings,
     out: &'a mut O,
 }
 
-impl Server {
+impl WorkerNode {
     pub(super) const fn new(queue: ServerId) -> Self {
         Self {
             queue,
             jobs: BTreeMap::new(),
-            round: 0,
-            taken: 0,
+            last_round: 0,
+            last_assignment: 0,
             is_drained: false,
-            looks: false,
-            said: None,
+            is_diagnosing: false,
+            reported_lines: None,
         }
     }
 
-    /// As when it was made.
-    pub(super) fn begin_anew(&mut self) {
+    pub(super) fn reset(&mut self) {
         *self = Self::new(self.queue);
     }
 
-    pub(super) fn view(&self) -> View {
-        let asking = self.jobs.values().filter(|job| matches!(job, Job::Passing { .. })).count();
-        View { jobs: self.jobs.len(), asking, ..View::default() }
+    pub(super) fn view(&self) -> NodeView {
+        let uploading =
+            self.jobs.values().filter(|job| matches!(job, WorkerJob::Uploading { .. })).count();
+        NodeView { jobs: self.jobs.len(), asking: uploading, ..NodeView::default() }
     }
 
-    /// Hands over every number of a round that stands in this server, whose number is `own`, with the
-    /// node that has given it.
+    /// Visits every stored round number, together with the node that issued it. `own_id` is this
+    /// server's ID.
     pub(super) fn rounds_mut(
         &mut self,
-        own: ServerId,
-        each: &mut impl FnMut(ServerId, &mut HandoverId),
+        own_id: ServerId,
+        visit: &mut impl FnMut(ServerId, &mut HandoverId),
     ) {
-        each(own, &mut self.round);
-        each(self.queue, &mut self.taken);
+        visit(own_id, &mut self.last_round);
+        visit(self.queue, &mut self.last_assignment);
         for job in self.jobs.values_mut() {
-            if let Job::Coding { round, .. } | Job::Calling { round } | Job::Telling { round, .. } =
-                job
+            if let WorkerJob::Encoding { round, .. }
+            | WorkerJob::Calling { round }
+            | WorkerJob::Reporting { round, .. } = job
             {
-                each(self.queue, round);
+                visit(self.queue, round);
             }
         }
     }
@@ -137,30 +160,36 @@ impl Server {
         out: &mut impl Outbox,
     ) {
         let queue = self.queue;
-        let mut step = Step { server: self, settings, out };
+        let mut step = WorkerStep { server: self, settings, out };
         match input {
-            Input::Received { from: Node::Terminal(from), message } => step.asked(from, message),
-            Input::Received { message, .. } => step.told(message),
-            Input::Ringing { job, terminal } => step.rings(job, terminal),
-            Input::Page { job, last } => step.page_has_come(job, last),
-            Input::CallEnded { job, end } => step.call_ended(job, end),
-            Input::Diagnosed { subject: DiagnosisReason::Work, findings } => {
-                step.has_looked(&findings);
+            Input::Received { from: Node::Terminal(from), message } => {
+                step.on_terminal_message(from, message)
             }
-            Input::Diagnosed { subject, findings } => step.page_diagnosed(subject, &findings),
-            Input::Coded(job) => step.coded(job),
-            Input::CodingFailed(job) => step.not_coded(job),
-            Input::Arriving { job, round, .. } => step.arriving(job, round),
-            Input::TransferEnded { job, side, whole, .. } => step.transfer_ended(job, side, whole),
-            Input::Usable(part) => step.usable(part),
-            Input::StorageFailed => step.storage_failed(),
-            Input::Elapsed(Timer::Retry(job)) => step.tries_again(job),
-            Input::Elapsed(Timer::Expiry(job)) => step.expires(job),
-            Input::Elapsed(Timer::Heartbeat) => step.heartbeat(queue),
-            Input::Restarted => step.restarted(),
+            Input::Received { message, .. } => step.on_queue_message(message),
+            Input::Ringing { job, terminal } => step.on_ringing(job, terminal),
+            Input::Page { job, last } => step.on_page(job, last),
+            Input::CallEnded { job, end } => step.on_call_ended(job, end),
+            Input::Diagnosed { subject: DiagnosisReason::Work, findings: diagnosis } => {
+                step.on_capacity_diagnosed(&diagnosis);
+            }
+            Input::Diagnosed { subject: reason, findings: diagnosis } => {
+                step.on_page_diagnosed(reason, &diagnosis)
+            }
+            Input::Coded(job) => step.on_encoded(job),
+            Input::CodingFailed(job) => step.on_encoding_failed(job),
+            Input::Arriving { job, round, .. } => step.on_download_started(job, round),
+            Input::TransferEnded { job, side, whole, .. } => {
+                step.on_transfer_ended(job, side, whole)
+            }
+            Input::Usable(part) => step.on_part_usable(part),
+            Input::StorageFailed => step.on_storage_failed(),
+            Input::Elapsed(Timer::Retry(job)) => step.retry(job),
+            Input::Elapsed(Timer::Expiry(job)) => step.on_expired(job),
+            Input::Elapsed(Timer::Heartbeat) => step.send_heartbeat(queue),
+            Input::Restarted => step.on_restarted(),
             Input::Drain(is_drained) => {
                 step.server.is_drained = is_drained;
-                step.look();
+                step.check_capacity();
             }
             Input::Shown(_)
             | Input::Told(_)
@@ -173,76 +202,77 @@ impl Server {
     }
 }
 
-impl<O: Outbox> Step<'_, O> {
+impl<O: Outbox> WorkerStep<'_, O> {
     fn send(&mut self, message: Message) {
         let to = Node::Server(self.server.queue);
-        self.out.put(Output::Send { to, message, way: Way::Lan });
+        self.out.put(Output::Send { to, message, way: Medium::Lan });
     }
 
-    fn forget(&mut self, id: JobId) {
+    fn discard(&mut self, id: JobId) {
         self.server.jobs.remove(&id);
         self.out.put(Output::Discard(id));
     }
 
-    fn heartbeat(&mut self, queue: ServerId) {
+    fn send_heartbeat(&mut self, queue: ServerId) {
         let (to, message) = (Node::Server(queue), HEARTBEAT);
-        self.out.put(Output::Send { to, message, way: Way::Lan });
+        self.out.put(Output::Send { to, message, way: Medium::Lan });
         self.out.put(Output::Arm { timer: Timer::Heartbeat, span: self.settings.heartbeat });
     }
 
-    // What it can do for the queue.
+    // Capacity reports to the queue.
 
-    /// Starts a diagnosis of its parts, unless one is under way.
-    fn look(&mut self) {
-        if !std::mem::replace(&mut self.server.looks, true) {
+    /// Starts a diagnosis for a capacity report, unless one is in progress.
+    fn check_capacity(&mut self) {
+        if !std::mem::replace(&mut self.server.is_diagnosing, true) {
             let parts = Parts::of(&[Part::Storage, Part::Line, Part::Unit, Part::Imaging]);
             self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Work });
         }
     }
 
-    /// Tells the queue how many documents it can take, if that has changed.
-    fn has_looked(&mut self, findings: &Findings) {
-        self.server.looks = false;
-        let waiting = self.server.jobs.values().filter(|job| job.waits_for_call()).count() as u32;
-        let can_work = findings.unusable.is_empty() && !self.server.is_drained;
-        let lines = if can_work { findings.free.lines.saturating_sub(waiting) } else { 0 };
-        if self.server.said.replace(lines) != Some(lines) {
-            self.server.round += 1;
-            let (taken, number) = (self.server.taken, self.server.round);
+    /// Reports to the queue how many faxes this server can take, if that has changed.
+    fn on_capacity_diagnosed(&mut self, diagnosis: &DiagnosisResult) {
+        self.server.is_diagnosing = false;
+        let waiting = self.server.jobs.values().filter(|job| job.needs_line()).count() as u32;
+        let can_work = diagnosis.unusable.is_empty() && !self.server.is_drained;
+        let lines = if can_work { diagnosis.free.lines.saturating_sub(waiting) } else { 0 };
+        if self.server.reported_lines.replace(lines) != Some(lines) {
+            self.server.last_round += 1;
+            let (taken, number) = (self.server.last_assignment, self.server.last_round);
             self.send(Message::CanTake { lines, taken, number });
         }
     }
 
-    fn usable(&mut self, part: Part) {
-        let waiting = |(&id, job): (&JobId, &Job)| {
-            matches!(job, Job::Receiving { page_waits: true, .. }).then_some(id)
+    fn on_part_usable(&mut self, part: Part) {
+        let with_pending_page = |(&id, job): (&JobId, &WorkerJob)| {
+            matches!(job, WorkerJob::Receiving { page_pending: true, .. }).then_some(id)
         };
         if part == Part::Storage {
-            for id in self.server.jobs.iter().filter_map(waiting).collect::<Vec<_>>() {
+            for id in self.server.jobs.iter().filter_map(with_pending_page).collect::<Vec<_>>() {
                 self.diagnose_storage(id);
             }
         }
-        self.look();
+        self.check_capacity();
     }
 
-    // What comes in, from terminals and in calls.
+    // Faxes from terminals and incoming calls.
 
-    /// A terminal submits a document, asks for one, or asks what has come.
-    fn asked(&mut self, terminal: TerminalId, message: Message) {
+    /// Handles a terminal's submission, image request or search.
+    fn on_terminal_message(&mut self, terminal: TerminalId, message: Message) {
         match message {
             Message::Image { job, request, header } => match self.server.jobs.get(&job) {
-                Some(Job::Passing { .. }) | None => {
+                Some(WorkerJob::Uploading { .. }) | None => {
                     let Header { terminal, handling, .. } = header;
-                    let document = Document { terminal, handling, request, is_submitted: true };
+                    let document =
+                        UploadInfo { terminal, options: handling, request, is_submitted: true };
                     if handling.expires {
                         self.out.put(Output::Await(Timer::Expiry(job)));
                     }
-                    self.pass_on(job, document);
+                    self.upload(job, document);
                 }
-                // The queue has it already.
-                Some(&known) => {
+                // The queue already has this job.
+                Some(&existing) => {
                     self.out.put(Output::Accept(job));
-                    if matches!(known, Job::Telling { .. }) {
+                    if matches!(existing, WorkerJob::Reporting { .. }) {
                         self.out.put(Output::Discard(job));
                     }
                 }
@@ -253,16 +283,18 @@ impl<O: Outbox> Step<'_, O> {
         }
     }
 
-    fn rings(&mut self, id: JobId, terminal: TerminalId) {
-        let job = Job::Receiving { terminal, is_last: false, page_waits: false };
+    fn on_ringing(&mut self, id: JobId, terminal: TerminalId) {
+        let job = WorkerJob::Receiving { terminal, has_last_page: false, page_pending: false };
         self.server.jobs.insert(id, job);
         self.out.put(Output::Answer(id));
-        self.look();
+        self.check_capacity();
     }
 
-    fn page_has_come(&mut self, id: JobId, last: bool) {
-        if let Some(Job::Receiving { is_last, page_waits, .. }) = self.server.jobs.get_mut(&id) {
-            (*is_last, *page_waits) = (last, true);
+    fn on_page(&mut self, id: JobId, last: bool) {
+        if let Some(WorkerJob::Receiving { has_last_page, page_pending, .. }) =
+            self.server.jobs.get_mut(&id)
+        {
+            (*has_last_page, *page_pending) = (last, true);
             self.diagnose_storage(id);
         }
     }
@@ -272,275 +304,299 @@ impl<O: Outbox> Step<'_, O> {
         self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Job(id) });
     }
 
-    /// A page that fits is stored; another waits, and holds the sender.
-    fn page_diagnosed(&mut self, subject: DiagnosisReason, findings: &Findings) {
-        let DiagnosisReason::Job(id) = subject else { return };
-        if let Some(Job::Receiving { page_waits, .. }) = self.server.jobs.get_mut(&id)
-            && findings.fits
-            && std::mem::take(page_waits)
+    /// Stores the pending page if it fits. Otherwise the page stays pending, which stalls the
+    /// caller.
+    fn on_page_diagnosed(&mut self, reason: DiagnosisReason, diagnosis: &DiagnosisResult) {
+        let DiagnosisReason::Job(id) = reason else { return };
+        if let Some(WorkerJob::Receiving { page_pending, .. }) = self.server.jobs.get_mut(&id)
+            && diagnosis.fits
+            && std::mem::take(page_pending)
         {
             self.out.put(Output::Store { job: id, confirm: true });
         }
     }
 
-    /// A document is whole: it goes to the store.
-    fn pass_on(&mut self, id: JobId, document: Document) {
-        self.server.jobs.insert(id, Job::Passing { document, passage: Passage::Moving });
+    /// Uploads a complete document to the queue's store.
+    fn upload(&mut self, id: JobId, document: UploadInfo) {
+        self.server
+            .jobs
+            .insert(id, WorkerJob::Uploading { document, progress: UploadProgress::InTransit });
         self.out.put(Output::Disarm(Timer::Retry(id)));
-        self.server.round += 1;
-        let Document { terminal, handling, request, .. } = document;
-        let (round, purpose) = (self.server.round, Purpose::Help);
+        self.server.last_round += 1;
+        let UploadInfo { terminal, options: handling, request, .. } = document;
+        let (round, purpose) = (self.server.last_round, HandoverPurpose::Help);
         let header = Header { round, purpose, handling, ..Header::of_client(terminal) };
         self.send(Message::Image { job: id, request, header });
     }
 
-    fn transfer_ended(&mut self, id: JobId, side: Side, whole: bool) {
+    fn on_transfer_ended(&mut self, id: JobId, side: HandoverSide, is_complete: bool) {
         match (side, self.server.jobs.get_mut(&id)) {
-            // The queue confirms a whole document. If it stops before, it says when it runs again.
-            (Side::Giver, Some(Job::Passing { passage, .. })) => {
-                *passage = if whole { Passage::Across } else { Passage::Failed };
-                if !whole {
-                    self.retry(id);
+            // The queue confirms a complete upload. If it crashes first, it announces its restart,
+            // which triggers a retry.
+            (HandoverSide::Giver, Some(WorkerJob::Uploading { progress, .. })) => {
+                *progress =
+                    if is_complete { UploadProgress::Unconfirmed } else { UploadProgress::Failed };
+                if !is_complete {
+                    self.arm_retry_timer(id);
                 }
             }
-            (Side::Taker, Some(Job::Arriving)) if !whole => {
-                self.forget(id);
-                self.look();
+            (HandoverSide::Taker, Some(WorkerJob::Downloading)) if !is_complete => {
+                self.discard(id);
+                self.check_capacity();
             }
             _ => {}
         }
     }
 
-    fn retry(&mut self, id: JobId) {
+    fn arm_retry_timer(&mut self, id: JobId) {
         let span = self.settings.retry_after;
         self.out.put(Output::Arm { timer: Timer::Retry(id), span });
     }
 
-    /// A document expires before the store has it. (The queue watches the time of those in the store.)
-    fn expires(&mut self, id: JobId) {
-        let Some(Job::Passing { document, .. }) = self.server.jobs.get(&id) else { return };
+    /// Handles the expiry of a document that is still being uploaded. The queue handles the expiry
+    /// of stored documents.
+    fn on_expired(&mut self, id: JobId) {
+        let Some(WorkerJob::Uploading { document, .. }) = self.server.jobs.get(&id) else { return };
         let (to, terminal) = (self.server.queue, document.terminal);
         self.out.put(Output::Abort { job: id, to });
         self.out.put(Output::Disarm(Timer::Retry(id)));
         if matches!(document.request, Request::Send(_)) {
-            self.out.put(Output::tell_result(terminal, id, CallResult::TimedOut));
+            self.out.put(Output::notify_result(terminal, id, CallResult::TimedOut));
         } else {
             self.out.put(Output::Expired(id));
         }
-        self.forget(id);
+        self.discard(id);
     }
 
-    fn tries_again(&mut self, id: JobId) {
+    fn retry(&mut self, id: JobId) {
         match self.server.jobs.get(&id) {
-            Some(&Job::Passing { document, .. }) => self.pass_on(id, document),
-            Some(&Job::Telling { round, result }) => self.tell(id, round, result),
+            Some(&WorkerJob::Uploading { document, .. }) => self.upload(id, document),
+            Some(&WorkerJob::Reporting { round, result }) => self.report_result(id, round, result),
             _ => {}
         }
     }
 
-    /// The store has the document (**d**), so the terminal that submitted it is told. If **d** was late, a second copy
-    /// may be on its way: it is not needed.
-    fn is_stored(&mut self, id: JobId) {
-        if let Some(&Job::Passing { document, passage }) = self.server.jobs.get(&id) {
+    /// Completes an upload that the queue has stored, and notifies the submitting terminal. If the
+    /// confirmation was late, aborts the retry that is already in transit.
+    fn complete_upload(&mut self, id: JobId) {
+        if let Some(&WorkerJob::Uploading { document, progress }) = self.server.jobs.get(&id) {
             if document.is_submitted {
                 self.out.put(Output::Accept(id));
             }
-            if passage == Passage::Moving {
+            if progress == UploadProgress::InTransit {
                 self.out.put(Output::Abort { job: id, to: self.server.queue });
             }
             for timer in [Timer::Retry(id), Timer::Expiry(id)] {
                 self.out.put(Output::Disarm(timer));
             }
-            self.forget(id);
+            self.discard(id);
         }
     }
 
-    // What the queue says and gives.
+    // Messages and jobs from the queue.
 
-    fn told(&mut self, message: Message) {
+    fn on_queue_message(&mut self, message: Message) {
         match message {
-            Message::ReceptionComplete { job, .. } => self.is_stored(job),
+            Message::ReceptionComplete { job, .. } => self.complete_upload(job),
             Message::Image { job, request: Request::Send(to), header } => {
-                self.has_come(job, to, header.round);
+                self.on_downloaded(job, to, header.round);
             }
             Message::Acknowledged { job, round } => {
-                if matches!(self.server.jobs.get(&job), Some(Job::Telling { round: of, .. }) if *of == round)
+                if matches!(self.server.jobs.get(&job), Some(WorkerJob::Reporting { round: current, .. }) if *current == round)
                 {
                     self.out.put(Output::Disarm(Timer::Retry(job)));
                     self.server.jobs.remove(&job);
                 }
             }
-            Message::Void { job, round, side: Side::Giver } => self.taken_back(job, round),
-            Message::QueueRuns => self.queue_runs(),
+            Message::Void { job, round, side: HandoverSide::Giver } => {
+                self.on_job_withdrawn(job, round)
+            }
+            Message::QueueRuns => self.on_queue_restarted(),
             _ => {}
         }
     }
 
-    /// A document from the store begins to come.
-    fn arriving(&mut self, id: JobId, round: HandoverId) {
-        self.is_stored(id);
-        self.server.taken = round;
-        // The queue counts it, too.
-        self.server.said = self.server.said.map(|lines| lines.saturating_sub(1));
-        if !self.works_on(id) {
-            self.server.jobs.insert(id, Job::Arriving);
+    /// Handles the start of a download from the queue's store.
+    fn on_download_started(&mut self, id: JobId, round: HandoverId) {
+        self.complete_upload(id);
+        self.server.last_assignment = round;
+        // The queue has already deducted this job from the reported capacity.
+        self.server.reported_lines =
+            self.server.reported_lines.map(|lines| lines.saturating_sub(1));
+        if !self.is_working_on(id) {
+            self.server.jobs.insert(id, WorkerJob::Downloading);
         }
     }
 
-    /// Whether it works on the document already. The queue gives one twice if it missed the server's heartbeats.
-    fn works_on(&self, id: JobId) -> bool {
+    /// Whether the server is already working on the job. The queue assigns a job twice if it missed
+    /// the server's heartbeats.
+    fn is_working_on(&self, id: JobId) -> bool {
         matches!(
             self.server.jobs.get(&id),
-            Some(Job::Coding { .. } | Job::Calling { .. } | Job::Telling { result: Some(_), .. })
+            Some(
+                WorkerJob::Encoding { .. }
+                    | WorkerJob::Calling { .. }
+                    | WorkerJob::Reporting { result: Some(_), .. }
+            )
         )
     }
 
-    /// A document from the store has arrived. If the server works on it already, it goes on under the new round.
-    fn has_come(&mut self, id: JobId, to: FacsimileId, round: HandoverId) {
+    /// Handles a completed download. If the server is already working on the job, the work
+    /// continues under the new round.
+    fn on_downloaded(&mut self, id: JobId, to: FacsimileId, round: HandoverId) {
         match self.server.jobs.get(&id) {
-            Some(Job::Calling { .. }) => {
-                self.server.jobs.insert(id, Job::Calling { round });
+            Some(WorkerJob::Calling { .. }) => {
+                self.server.jobs.insert(id, WorkerJob::Calling { round });
             }
-            Some(&Job::Telling { result: Some(result), .. }) => self.ends(id, round, Some(result)),
-            Some(Job::Coding { .. }) => {
-                self.server.jobs.insert(id, Job::Coding { to, round });
+            Some(&WorkerJob::Reporting { result: Some(result), .. }) => {
+                self.finish(id, round, Some(result))
+            }
+            Some(WorkerJob::Encoding { .. }) => {
+                self.server.jobs.insert(id, WorkerJob::Encoding { to, round });
             }
             _ => {
-                self.server.jobs.insert(id, Job::Coding { to, round });
+                self.server.jobs.insert(id, WorkerJob::Encoding { to, round });
                 self.out.put(Output::Code(id));
             }
         }
     }
 
-    /// The queue runs again. It missed what was sent while it was down, so that is sent again.
-    fn queue_runs(&mut self) {
-        self.server.said = None;
-        self.look();
+    /// Handles the queue's restart by resending the messages that it may have missed while it was
+    /// down.
+    fn on_queue_restarted(&mut self) {
+        self.server.reported_lines = None;
+        self.check_capacity();
         for id in self.server.jobs.keys().copied().collect::<Vec<_>>() {
             match self.server.jobs[&id] {
-                Job::Telling { .. } | Job::Passing { passage: Passage::Failed, .. } => {
-                    self.tries_again(id);
+                WorkerJob::Reporting { .. }
+                | WorkerJob::Uploading { progress: UploadProgress::Failed, .. } => {
+                    self.retry(id);
                 }
-                // The confirmation may be on its way.
-                Job::Passing { passage: Passage::Across, .. } => self.retry(id),
+                // The confirmation may still be in transit.
+                WorkerJob::Uploading { progress: UploadProgress::Unconfirmed, .. } => {
+                    self.arm_retry_timer(id)
+                }
                 _ => {}
             }
         }
     }
 
-    /// Somebody else has sent the document.
-    fn taken_back(&mut self, id: JobId, of: HandoverId) {
+    /// Cancels a job that the queue has withdrawn, for example because another server has sent it.
+    fn on_job_withdrawn(&mut self, id: JobId, withdrawn_round: HandoverId) {
         match self.server.jobs.get(&id) {
-            Some(Job::Coding { round, .. }) if *round == of => self.forget(id),
-            Some(Job::Calling { round }) if *round == of => {
+            Some(WorkerJob::Encoding { round, .. }) if *round == withdrawn_round => {
+                self.discard(id)
+            }
+            Some(WorkerJob::Calling { round }) if *round == withdrawn_round => {
                 self.out.put(Output::HangUp(id));
-                self.forget(id);
+                self.discard(id);
             }
             _ => return,
         }
-        self.look();
+        self.check_capacity();
     }
 
-    // What it does for the queue.
+    // Sending the queue's jobs.
 
-    fn coded(&mut self, id: JobId) {
-        if let Some(&Job::Coding { to, round }) = self.server.jobs.get(&id) {
-            self.server.jobs.insert(id, Job::Calling { round });
+    fn on_encoded(&mut self, id: JobId) {
+        if let Some(&WorkerJob::Encoding { to, round }) = self.server.jobs.get(&id) {
+            self.server.jobs.insert(id, WorkerJob::Calling { round });
             self.out.put(Output::Dial { job: id, to });
         }
     }
 
-    fn not_coded(&mut self, id: JobId) {
-        if let Some(&Job::Coding { round, .. }) = self.server.jobs.get(&id) {
-            self.ends(id, round, None);
+    fn on_encoding_failed(&mut self, id: JobId) {
+        if let Some(&WorkerJob::Encoding { round, .. }) = self.server.jobs.get(&id) {
+            self.finish(id, round, None);
         }
     }
 
-    fn call_ended(&mut self, id: JobId, end: CallEnd) {
+    fn on_call_ended(&mut self, id: JobId, end: CallEnd) {
         match self.server.jobs.get(&id) {
-            Some(&Job::Receiving { terminal, .. }) if end == CallEnd::Complete => {
-                self.pass_on(id, Document::received(terminal));
+            Some(&WorkerJob::Receiving { terminal, .. }) if end == CallEnd::Complete => {
+                self.upload(id, UploadInfo::received(terminal));
             }
-            // The sender knows that its document did not get through.
-            Some(Job::Receiving { .. }) => self.forget(id),
-            Some(&Job::Calling { round }) => {
+            // The caller knows that the fax failed, so the partial document can be deleted.
+            Some(WorkerJob::Receiving { .. }) => self.discard(id),
+            Some(&WorkerJob::Calling { round }) => {
                 if end == CallEnd::Unconfirmed {
                     self.out.put(Output::InDoubt(id));
                 }
-                // A server that could not call gives the job back.
-                self.ends(id, round, end.result());
+                // A server that could not make the call returns the job to the queue.
+                self.finish(id, round, end.result());
             }
             _ => {}
         }
-        self.look();
+        self.check_capacity();
     }
 
-    /// The server has called, or can't. The queue is told the result, or gets the document back.
-    fn ends(&mut self, id: JobId, round: HandoverId, result: Option<CallResult>) {
+    /// Deletes the local document and reports `result` to the queue. A `result` of `None` returns
+    /// the job unsent.
+    fn finish(&mut self, id: JobId, round: HandoverId, result: Option<CallResult>) {
         self.out.put(Output::Discard(id));
-        self.tell(id, round, result);
-        self.look();
+        self.report_result(id, round, result);
+        self.check_capacity();
     }
 
-    fn tell(&mut self, id: JobId, round: HandoverId, result: Option<CallResult>) {
-        self.server.jobs.insert(id, Job::Telling { round, result });
+    fn report_result(&mut self, id: JobId, round: HandoverId, result: Option<CallResult>) {
+        self.server.jobs.insert(id, WorkerJob::Reporting { round, result });
         self.send(match result {
             Some(result) => Message::Result { job: id, round, result },
-            None => Message::Void { job: id, round, side: Side::Taker },
+            None => Message::Void { job: id, round, side: HandoverSide::Taker },
         });
-        self.retry(id);
+        self.arm_retry_timer(id);
     }
 
     // Failures.
 
-    /// The storage has lost its documents: terminals submit theirs again, the queue has the others,
-    /// and what came from facsimiles is gone.
-    fn storage_failed(&mut self) {
+    /// Handles the loss of all local documents. Terminals resubmit theirs and the queue still has
+    /// the outgoing jobs, but faxes received from fax machines are lost.
+    fn on_storage_failed(&mut self) {
         for (id, job) in self.server.jobs.clone() {
             match job {
-                Job::Receiving { .. } => {
+                WorkerJob::Receiving { .. } => {
                     self.out.put(Output::HangUp(id));
-                    self.forget(id);
+                    self.discard(id);
                 }
-                Job::Passing { .. } => {
+                WorkerJob::Uploading { .. } => {
                     self.out.put(Output::Disarm(Timer::Retry(id)));
-                    self.forget(id);
+                    self.discard(id);
                 }
-                Job::Coding { round, .. } => self.ends(id, round, None),
-                Job::Calling { round } => {
+                WorkerJob::Encoding { round, .. } => self.finish(id, round, None),
+                WorkerJob::Calling { round } => {
                     self.out.put(Output::InDoubt(id));
                     self.out.put(Output::HangUp(id));
-                    self.ends(id, round, None);
+                    self.finish(id, round, None);
                 }
-                Job::Arriving | Job::Telling { .. } => {}
+                WorkerJob::Downloading | WorkerJob::Reporting { .. } => {}
             }
         }
     }
 
-    /// The server is up again. Terminals submit again what was not accepted. What it was sending goes back to the queue,
-    /// although the facsimile may have it.
-    fn restarted(&mut self) {
-        self.server.looks = false;
-        self.server.said = None;
+    /// Recovers after a restart. Terminals resubmit the documents that were not accepted. Outgoing
+    /// jobs are returned to the queue, even if the fax machine may have received them.
+    fn on_restarted(&mut self) {
+        self.server.is_diagnosing = false;
+        self.server.reported_lines = None;
         for (id, job) in self.server.jobs.clone() {
             match job {
-                Job::Receiving { terminal, is_last: true, page_waits: false } => {
-                    self.pass_on(id, Document::received(terminal));
+                WorkerJob::Receiving { terminal, has_last_page: true, page_pending: false } => {
+                    self.upload(id, UploadInfo::received(terminal));
                 }
-                Job::Receiving { .. } => self.forget(id),
-                Job::Passing { document, .. } if document.is_submitted => self.forget(id),
-                Job::Arriving => {
+                WorkerJob::Receiving { .. } => self.discard(id),
+                WorkerJob::Uploading { document, .. } if document.is_submitted => self.discard(id),
+                WorkerJob::Downloading => {
                     self.server.jobs.remove(&id);
                 }
-                Job::Calling { round } => {
+                WorkerJob::Calling { round } => {
                     self.out.put(Output::InDoubt(id));
-                    self.ends(id, round, None);
+                    self.finish(id, round, None);
                 }
-                Job::Coding { round, .. } => self.ends(id, round, None),
-                Job::Passing { .. } | Job::Telling { .. } => self.tries_again(id),
+                WorkerJob::Encoding { round, .. } => self.finish(id, round, None),
+                WorkerJob::Uploading { .. } | WorkerJob::Reporting { .. } => self.retry(id),
             }
         }
-        self.heartbeat(self.server.queue);
-        self.look();
+        self.send_heartbeat(self.server.queue);
+        self.check_capacity();
     }
 }

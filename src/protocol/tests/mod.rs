@@ -1,6 +1,6 @@
-//! The step function from outside, under every set of rules: what it does with any input whatever.
+//! Black-box tests of the step function, with arbitrary inputs under each decentralised policy.
 
-mod answers;
-mod any;
-mod faxes;
+mod arbitrary;
+mod fax_spooler;
+mod responses;
 mod totality;

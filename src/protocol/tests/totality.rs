@@ -1,4 +1,4 @@
-//! Any input in any state is legal, and leaves the server in order.
+//! Property tests: every input is legal in every state, and leaves the server consistent.
 
 use std::collections::BTreeSet;
 
@@ -6,28 +6,32 @@ use proptest::prelude::*;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::any::input;
+use super::arbitrary::input;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::*;
 use crate::units::Span;
 
-/// A policy that speaks of all there is, with numbers that are too large.
-fn policy() -> Policy {
-    let text = FACTS.iter().map(|fact| fact.name).collect::<Vec<_>>().join(" * 10_000_000_000 / ");
-    let number = |name: &str| FACTS.iter().position(|fact| fact.name == name);
-    let expression = Expression::parse(&text, &number).expect("an expression");
-    Policy::new("all", &Order::new(expression, true, true), Vec::new())
+/// Returns a custom policy that uses every variable and overflows.
+fn overflowing_policy() -> CustomPolicy {
+    let text = POLICY_VARIABLES
+        .iter()
+        .map(|variable| variable.name)
+        .collect::<Vec<_>>()
+        .join(" * 10_000_000_000 / ");
+    let resolve = |name: &str| POLICY_VARIABLES.iter().position(|variable| variable.name == name);
+    let expression = Expression::parse(&text, &resolve).expect("the expression is valid");
+    CustomPolicy::new("all", &OfferRanking::new(expression, true, true), Vec::new())
 }
 
-fn choose() -> impl Strategy<Value = Choose> {
+fn selection_strategy() -> impl Strategy<Value = SelectionStrategy> {
     prop::sample::select(vec![
-        Choose::FirstOffer,
-        Choose::MostFree,
-        Choose::RoundRobin,
-        Choose::DPeers(1),
-        Choose::Threshold(2),
-        Choose::Gossip(Span::from_secs(30)),
-        Choose::Policy(policy()),
+        SelectionStrategy::FirstOffer,
+        SelectionStrategy::MostFree,
+        SelectionStrategy::RoundRobin,
+        SelectionStrategy::DPeers(1),
+        SelectionStrategy::Threshold(2),
+        SelectionStrategy::Gossip(Span::from_secs(30)),
+        SelectionStrategy::Policy(overflowing_policy()),
     ])
 }
 
@@ -41,34 +45,34 @@ fn rules() -> impl Strategy<Value = Rules> {
             call_time: Span::from_secs(60),
             hand_over_time: Span::ZERO,
         })),
-        6 => (1..3_u32, prop::sample::select(vec![Delivery::AtLeastOnce, Delivery::AtMostOnce]), choose())
+        6 => (1..3_u32, prop::sample::select(vec![Delivery::AtLeastOnce, Delivery::AtMostOnce]), selection_strategy())
             .prop_map(|(copies, delivery, choose)| {
                 Rules::Hardened(HardenedSettings {
                     choose, copies, delivery, ..HardenedSettings::default()
                 })
             }),
-        4 => (prop::sample::select(vec![WhenCongested::Image, WhenCongested::Everything]), choose())
+        4 => (prop::sample::select(vec![WhenCongested::Image, WhenCongested::Everything]), selection_strategy())
             .prop_map(|(when_congested, choose)| {
-                Rules::Seed(SeedSettings { when_congested, choose, ..SeedSettings::default() })
+                Rules::Seed(PatentSettings { when_congested, choose, ..PatentSettings::default() })
             }),
     ]
 }
 
-fn a_server(rules: &Rules) -> Server {
-    let setup = Setup {
+fn new_server(rules: &Rules) -> Server {
+    let setup = ServerSetup {
         id: ServerId(0),
         peers: vec![ServerId(1), ServerId(2)],
         near: vec![ServerId(2)],
         waiting_room: Some(2),
         proxy: Some(ServerId(2)),
         call_cost: Span::ZERO,
-        retries: Retries { dials: 2, tries: 2, ..Retries::default() },
+        retries: RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() },
     };
     Server::new(setup, rules)
 }
 
-fn written_and_read<T: Serialize + DeserializeOwned>(it: &T) -> T {
-    serde_json::from_str(&serde_json::to_string(it).unwrap()).unwrap()
+fn json_round_trip<T: Serialize + DeserializeOwned>(value: &T) -> T {
+    serde_json::from_str(&serde_json::to_string(value).unwrap()).unwrap()
 }
 
 proptest! {
@@ -79,14 +83,14 @@ proptest! {
         rules in rules(),
         inputs in prop::collection::vec(input(), 1..60),
     ) {
-        let mut server = a_server(&rules);
+        let mut server = new_server(&rules);
         let mut armed = BTreeSet::new();
         let mut outputs = Vec::new();
         for input in inputs {
             match input {
-                // The driver never lets a timer fire that is not armed.
+                // The driver never fires a timer that is not armed.
                 Input::Elapsed(timer) if !armed.remove(&timer) => continue,
-                // A stop ends every timer.
+                // A crash cancels every timer.
                 Input::Restarted => armed.clear(),
                 _ => {}
             }
@@ -101,71 +105,72 @@ proptest! {
             }
             let view = server.view();
             for &timer in &armed {
-                let is_for_something = match timer {
+                let is_needed = match timer {
                     Timer::Lease { .. } => view.promised > 0,
-                    _ => timer.job().is_none_or(|id| server.knows(id)),
+                    _ => timer.job().is_none_or(|id| server.has_job(id)),
                 };
-                prop_assert!(is_for_something, "{timer:?} is armed for nothing");
+                prop_assert!(is_needed, "{timer:?} is armed without a job or reservation");
             }
-            prop_assert!(view.waiting_for_line <= view.jobs, "a job that waits exists");
-            prop_assert!(server.knows_its_rounds(), "heartbeats name the earliest round that is open");
-            let asks_nobody = rules == Rules::Conventional;
-            prop_assert!(view.asking == 0 || !asks_nobody, "a conventional server asks");
+            prop_assert!(view.waiting_for_line <= view.jobs, "every queued job exists");
+            prop_assert!(server.open_rounds_are_consistent(), "heartbeats carry the earliest open round");
+            let is_standalone = rules == Rules::Conventional;
+            prop_assert!(view.asking == 0 || !is_standalone, "a conventional server must not ask peers");
         }
     }
 
-    /// Another server that is given the same begins anew from its journal now and then.
+    /// Feeds the same inputs to a second server, which is periodically restored from its serialized
+    /// state.
     #[test]
     fn a_step_is_a_function_of_state_and_input(
         rules in rules(),
         inputs in prop::collection::vec(input(), 1..40),
     ) {
-        let (mut one, mut other) = (a_server(&rules), a_server(&rules));
+        let (mut original, mut restored) = (new_server(&rules), new_server(&rules));
         let (mut first, mut second) = (Vec::new(), Vec::new());
         for (number, input) in inputs.iter().enumerate() {
-            one.step(&rules, *input, &mut first);
+            original.step(&rules, *input, &mut first);
             if number % 16 == 15 {
-                other = written_and_read(&other);
+                restored = json_round_trip(&restored);
             }
-            other.step(&rules, *input, &mut second);
-            prop_assert_eq!(&one, &other);
+            restored.step(&rules, *input, &mut second);
+            prop_assert_eq!(&original, &restored);
         }
-        prop_assert_eq!(&inputs, &written_and_read(&inputs));
-        prop_assert_eq!(&first, &written_and_read(&second));
+        prop_assert_eq!(&inputs, &json_round_trip(&inputs));
+        prop_assert_eq!(&first, &json_round_trip(&second));
     }
 
     #[test]
-    fn the_faxes_of_other_protocols_take_any_input(inputs in prop::collection::vec(input(), 1..60)) {
-        let mut faxes = Faxes::new(Retries { dials: 2, tries: 2, ..Retries::default() });
+    fn fax_spooler_accepts_any_input(inputs in prop::collection::vec(input(), 1..60)) {
+        let mut spooler = FaxSpooler::new(RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() });
         for input in inputs {
             let mut outputs = Vec::new();
-            let without_line = faxes.step(input, &mut outputs);
-            prop_assert!(without_line.is_none_or(|job| faxes.waits_for_line(job)));
+            let without_line = spooler.step(input, &mut outputs);
+            prop_assert!(without_line.is_none_or(|job| spooler.waits_for_line(job)));
             for job in (1..5).map(JobId) {
-                faxes.hand_over(job, ServerId(1), &mut outputs);
-                prop_assert!(!faxes.waits_for_line(job));
+                spooler.hand_over(job, ServerId(1), &mut outputs);
+                prop_assert!(!spooler.waits_for_line(job));
             }
-            prop_assert_eq!(faxes.view().waiting_for_line, 0);
+            prop_assert_eq!(spooler.view().waiting_for_line, 0);
         }
-        prop_assert_eq!(&faxes, &written_and_read(&faxes));
+        prop_assert_eq!(&spooler, &json_round_trip(&spooler));
     }
 }
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
 
-    /// What is known of a job goes together after each step: debug builds look at that.
+    /// Relies on the debug assertions that check each job's invariants after every step.
     #[test]
-    fn any_answer_to_what_it_does_is_legal(
+    fn every_response_to_an_output_is_legal(
         rules in rules(),
         inputs in prop::collection::vec((input(), any::<u16>()), 30..120),
     ) {
-        let mut server = a_server(&rules);
-        let (mut answers, mut outputs) = (Vec::new(), Vec::new());
+        let mut server = new_server(&rules);
+        let (mut responses, mut outputs) = (Vec::new(), Vec::new());
         for (input, choice) in inputs {
-            let latest = answers.iter().rev().take(40).nth(usize::from(choice % 50));
+            let latest = responses.iter().rev().take(40).nth(usize::from(choice % 50));
             server.step(&rules, latest.copied().unwrap_or(input), &mut outputs);
-            outputs.drain(..).for_each(|output| super::answers::to(&output, &mut answers));
+            outputs.drain(..).for_each(|output| super::responses::push_responses(&output, &mut responses));
         }
     }
 }

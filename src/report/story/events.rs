@@ -7,7 +7,7 @@ use super::{
     message as words,
 };
 use crate::ids::ServerId;
-use crate::protocol::{CallEnd, Message, Node, Part, Parts, Request, Side, Timer, Way};
+use crate::protocol::{CallEnd, HandoverSide, Medium, Message, Node, Part, Parts, Request, Timer};
 use crate::record::events::{Departure, Outcome, Settlement, TraceEvent};
 use crate::scenario::{self, Scenario};
 use crate::units::Time;
@@ -37,7 +37,7 @@ pub(crate) fn sentence<'s>(
         TraceEvent::Reach { server: id, peer, way, .. } => {
             return network(NetworkNews::Reach(server(id), server(peer), reach(way)));
         }
-        TraceEvent::Heartbeat { from, to, way: Way::Pstn } => {
+        TraceEvent::Heartbeat { from, to, way: Medium::Pstn } => {
             return network(NetworkNews::Calls(server(from), server(to)));
         }
         TraceEvent::WarmUpOver => return network(NetworkNews::WarmUpOver),
@@ -104,7 +104,7 @@ pub(crate) fn sentence<'s>(
         | TraceEvent::CallComplete { .. }
         | TraceEvent::Mirrored { .. }
         | TraceEvent::GivenUp(_)
-        | TraceEvent::Heartbeat { way: Way::Lan, .. } => return None,
+        | TraceEvent::Heartbeat { way: Medium::Lan, .. } => return None,
     };
     Some(Sentence::Job(job.0, news))
 }
@@ -158,10 +158,10 @@ fn set_aside(parts: Parts) -> Vec<Part> {
     [Part::Storage, Part::Line].into_iter().filter(|&part| parts.has(part)).collect()
 }
 
-const fn reach(way: Option<Way>) -> Reach {
+const fn reach(way: Option<Medium>) -> Reach {
     match way {
-        Some(Way::Lan) => Reach::Lan,
-        Some(Way::Pstn) => Reach::PublicLine,
+        Some(Medium::Lan) => Reach::Lan,
+        Some(Medium::Pstn) => Reach::PublicLine,
         None => Reach::Dead,
     }
 }
@@ -203,7 +203,7 @@ fn message<'s>(scene: &Scene<'s>, departure: &Departure) -> Option<Sentence<'s>>
         letter: message.letter(),
         round: round(message),
         header_only: *header_only,
-        public_line: *way == Way::Pstn,
+        public_line: *way == Medium::Pstn,
     };
     Some(Sentence::Message(message, vec![receiver]))
 }
@@ -241,7 +241,7 @@ fn what<'s>(scene: &Scene<'s>, from: Node, to: Node, message: &Message) -> Optio
         Message::LineUseAnswer { usable: true, .. } => What::LineGranted,
         Message::LineUseAnswer { usable: false, .. } => What::LineRefused,
         Message::ReceptionComplete { job, round } => {
-            What::Stored(scene.stored(tie(from, to, Side::Taker, job, round)))
+            What::Stored(scene.stored(tie(from, to, HandoverSide::Taker, job, round)))
         }
         Message::ImageReceived(_) => What::HasCome,
         Message::ImageRequest(_) => What::Request,

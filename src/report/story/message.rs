@@ -1,7 +1,7 @@
 //! Messages in sentences: who says what to whom, with its letter. Knows no part of a server but by
 //! name.
 
-pub use crate::protocol::{CallResult as Outcome, Part, Purpose};
+pub use crate::protocol::{CallResult as Outcome, HandoverPurpose, Part};
 use crate::report::words;
 use crate::units::{DotsPerInch, Octets};
 
@@ -43,7 +43,7 @@ pub enum What<'a> {
     /// A terminal gives a server a document for this facsimile or terminal.
     Submission(&'a str),
     /// A server gives another one a document.
-    HandOver(Purpose),
+    HandOver(HandoverPurpose),
     /// A server passes a document on to the queue's store.
     IntoQueue,
     /// The queue gives a server a document to send.
@@ -70,7 +70,7 @@ pub enum What<'a> {
     /// It can't.
     LineRefused,
     /// A document that was handed over for this is whole in its new place.
-    Stored(Purpose),
+    Stored(HandoverPurpose),
     /// A document has come, as its terminal is told.
     HasCome,
     /// A terminal asks for its image.
@@ -90,7 +90,7 @@ pub enum What<'a> {
     /// It is void.
     Void(Void),
     /// The receiver's copy is for something else from now on.
-    Assignment(Purpose),
+    Assignment(HandoverPurpose),
     /// A job of this dead server's is the sender's now: who works on it?
     Claim(&'a str),
     /// A job of the receiver's is the sender's for good.
@@ -157,9 +157,13 @@ impl Message<'_> {
             What::HandOver(purpose) => {
                 let way = if self.public_line { "the public line" } else { "the LAN" };
                 match purpose {
-                    Purpose::Help => format!("hands job {job} over to {to} by {way}"),
-                    Purpose::Mirror => format!("gives {to} a second copy of job {job} by {way}"),
-                    Purpose::Adopt => format!("leaves job {job} to {to} for good, by {way}"),
+                    HandoverPurpose::Help => format!("hands job {job} over to {to} by {way}"),
+                    HandoverPurpose::Mirror => {
+                        format!("gives {to} a second copy of job {job} by {way}")
+                    }
+                    HandoverPurpose::Adopt => {
+                        format!("leaves job {job} to {to} for good, by {way}")
+                    }
                 }
             }
             What::IntoQueue => format!("passes job {job} on to {to}"),
@@ -183,7 +187,7 @@ impl Message<'_> {
             What::LineWanted => format!("asks {to} for its line, to hand job {job} over by it"),
             What::LineGranted => format!("lets {to} use its line for job {job}"),
             What::LineRefused => format!("can't let {to} use its line for job {job}"),
-            What::Stored(Purpose::Mirror) => {
+            What::Stored(HandoverPurpose::Mirror) => {
                 format!("confirms to {to} that it has the second copy of job {job} on disk")
             }
             What::Stored(_) => format!("confirms to {to} that it has job {job} on disk"),
@@ -198,11 +202,13 @@ impl Message<'_> {
             What::StatusRequest => format!("asks {to} how job {job} stands"),
             What::Wanted(why) => why.predicate(to, job),
             What::Void(why) => why.predicate(to, job),
-            What::Assignment(Purpose::Help) => format!("has {to} do the work of job {job}"),
-            What::Assignment(Purpose::Mirror) => {
+            What::Assignment(HandoverPurpose::Help) => format!("has {to} do the work of job {job}"),
+            What::Assignment(HandoverPurpose::Mirror) => {
                 format!("has {to} keep job {job} as a second copy only")
             }
-            What::Assignment(Purpose::Adopt) => format!("leaves job {job} to {to} for good"),
+            What::Assignment(HandoverPurpose::Adopt) => {
+                format!("leaves job {job} to {to} for good")
+            }
             What::Claim(dead) => {
                 format!("asks {to} who works on job {job}, which was {dead}'s")
             }
@@ -324,7 +330,7 @@ mod tests {
         let by_public_line =
             |what| Message { public_line: true, ..message(what) }.sentence("server15");
         let sentences = [
-            by_public_line(What::HandOver(Purpose::Mirror)),
+            by_public_line(What::HandOver(HandoverPurpose::Mirror)),
             by_public_line(What::Sending),
             by_public_line(What::Report(Outcome::Unknown)),
         ];
@@ -340,8 +346,8 @@ mod tests {
     #[test]
     fn every_message_between_servers_reads_well() {
         let sentences = [
-            What::HandOver(Purpose::Help),
-            What::HandOver(Purpose::Adopt),
+            What::HandOver(HandoverPurpose::Help),
+            What::HandOver(HandoverPurpose::Adopt),
             What::IntoQueue,
             What::FromQueue,
             What::Void(Void::GivenBack),
@@ -350,14 +356,14 @@ mod tests {
             What::StatusRequest,
             What::Leaving,
             What::Refusal,
-            What::Stored(Purpose::Help),
-            What::Stored(Purpose::Mirror),
+            What::Stored(HandoverPurpose::Help),
+            What::Stored(HandoverPurpose::Mirror),
             What::Wanted(Wanted::Work),
             What::Wanted(Wanted::Copy),
             What::Wanted(Wanted::OnItsWay),
-            What::Assignment(Purpose::Help),
-            What::Assignment(Purpose::Mirror),
-            What::Assignment(Purpose::Adopt),
+            What::Assignment(HandoverPurpose::Help),
+            What::Assignment(HandoverPurpose::Mirror),
+            What::Assignment(HandoverPurpose::Adopt),
             What::Claim("server58"),
             What::Adopted,
         ]

@@ -14,13 +14,16 @@ mod scene;
 use std::fmt;
 
 pub(crate) use events::{sentence, timer};
-pub use message::{Message, Outcome, Part, Purpose, Void, Wanted, What};
+pub use message::{HandoverPurpose, Message, Outcome, Part, Void, Wanted, What};
 pub use news::{CallTrouble, End, JobNews, Mishap, NetworkNews, Reach, Thing, Turned};
 
 pub(crate) use scene::Scene;
 
 use super::words::{self, At};
 use crate::units::{Span, Time};
+
+#[doc(hidden)]
+pub use crate::compat::report_story::*;
 
 /// Columns of an instant below some eleven days, in seconds.
 const INSTANT: usize = 12;

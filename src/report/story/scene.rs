@@ -3,9 +3,9 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::{Purpose, Void, Wanted};
+use super::{HandoverPurpose, Void, Wanted};
 use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::protocol::{HandoverId, Message, Node, Side};
+use crate::protocol::{HandoverId, HandoverSide, Message, Node};
 use crate::record::events::{Caller, Departure, Direction, Settlement, TraceEvent};
 use crate::scenario::Scenario;
 
@@ -29,7 +29,7 @@ pub(super) type Tie = (Node, Node, JobId, HandoverId);
 /// What a hand-over is.
 #[derive(Clone, Copy)]
 enum What {
-    Document(Purpose),
+    Document(HandoverPurpose),
     Claim,
 }
 
@@ -103,7 +103,7 @@ impl<'s> Scene<'s> {
             Message::Claim { job, round, .. } => {
                 self.ties.insert((from, to, job, round), What::Claim);
             }
-            Message::StatusRequest { job, round, side: Side::Giver } => {
+            Message::StatusRequest { job, round, side: HandoverSide::Giver } => {
                 self.asked.insert((from, to, job, round));
             }
             _ => {}
@@ -128,40 +128,48 @@ impl<'s> Scene<'s> {
     }
 
     /// What the hand-over is for that has brought its taker a document.
-    pub(super) fn stored(&self, tie: Tie) -> Purpose {
+    pub(super) fn stored(&self, tie: Tie) -> HandoverPurpose {
         match self.ties.get(&tie) {
             Some(What::Document(purpose)) => *purpose,
-            _ => Purpose::Help,
+            _ => HandoverPurpose::Help,
         }
     }
 
     /// Why this side of a hand-over tells the other one to go on.
-    pub(super) fn wanted(&self, tie: Tie, side: Side) -> Wanted {
+    pub(super) fn wanted(&self, tie: Tie, side: HandoverSide) -> Wanted {
         match (side, self.ties.get(&tie)) {
-            (Side::Giver, Some(What::Document(Purpose::Mirror))) => Wanted::Copy,
-            (Side::Giver, _) => Wanted::Work,
-            (Side::Taker, _) => Wanted::OnItsWay,
+            (HandoverSide::Giver, Some(What::Document(HandoverPurpose::Mirror))) => Wanted::Copy,
+            (HandoverSide::Giver, _) => Wanted::Work,
+            (HandoverSide::Taker, _) => Wanted::OnItsWay,
         }
     }
 
     /// Why this side of a hand-over tells the other one that there is nothing to it.
-    pub(super) fn void(&self, tie: Tie, side: Side) -> Void {
+    pub(super) fn void(&self, tie: Tie, side: HandoverSide) -> Void {
         match (side, self.ties.get(&tie)) {
-            (Side::Giver, Some(What::Document(Purpose::Mirror))) => Void::CopyNotNeeded,
-            (Side::Giver, Some(What::Document(_))) => Void::TakenBack,
-            (Side::Giver, _) => Void::NotNeeded,
-            (Side::Taker, Some(What::Claim)) => Void::NotAtWork,
-            (Side::Taker, Some(What::Document(Purpose::Mirror))) => Void::NoCopy,
-            (Side::Taker, Some(_)) if !self.asked.contains(&tie) => Void::Refused,
-            (Side::Taker, _) => Void::NotHere,
+            (HandoverSide::Giver, Some(What::Document(HandoverPurpose::Mirror))) => {
+                Void::CopyNotNeeded
+            }
+            (HandoverSide::Giver, Some(What::Document(_))) => Void::TakenBack,
+            (HandoverSide::Giver, _) => Void::NotNeeded,
+            (HandoverSide::Taker, Some(What::Claim)) => Void::NotAtWork,
+            (HandoverSide::Taker, Some(What::Document(HandoverPurpose::Mirror))) => Void::NoCopy,
+            (HandoverSide::Taker, Some(_)) if !self.asked.contains(&tie) => Void::Refused,
+            (HandoverSide::Taker, _) => Void::NotHere,
         }
     }
 }
 
 /// The hand-over of this number of which one side says something to the other.
-pub(super) const fn tie(from: Node, to: Node, side: Side, job: JobId, round: HandoverId) -> Tie {
+pub(super) const fn tie(
+    from: Node,
+    to: Node,
+    side: HandoverSide,
+    job: JobId,
+    round: HandoverId,
+) -> Tie {
     match side {
-        Side::Giver => (from, to, job, round),
-        Side::Taker => (to, from, job, round),
+        HandoverSide::Giver => (from, to, job, round),
+        HandoverSide::Taker => (to, from, job, round),
     }
 }

@@ -12,7 +12,9 @@ use crate::engine::Distribution;
 use crate::ids::{BridgeId, FacsimileId, LanId, ServerId, TerminalId};
 use crate::network::facsimile::{Coding, Modem};
 use crate::network::page::{Resolution, charts};
-use crate::protocol::{Choose, Delivery, HardenedSettings, Node, Rules, WaitsAt, WhenCongested};
+use crate::protocol::{
+    Delivery, HardenedSettings, Node, Rules, SelectionStrategy, WaitsAt, WhenCongested,
+};
 use crate::systems;
 use crate::units::{BitRate, EventRate, Octets, Span, Time};
 
@@ -46,7 +48,7 @@ fn a_full_scenario_is_read() {
     let hardened = HardenedSettings {
         answer_time: Span::from_secs(10),
         when_congested: WhenCongested::Image,
-        choose: Choose::MostFree,
+        choose: SelectionStrategy::MostFree,
         lease: Span::from_secs(180),
         ask_again_after: Span::from_secs(120),
         confirm_after: Span::from_secs(20),
@@ -62,7 +64,8 @@ fn a_full_scenario_is_read() {
     let rules = scenario.rules_of("hardened").unwrap();
     assert_eq!(rules.hardened(), Some(&hardened));
     assert!(rules.all_hardened().unwrap().ask_in_turn);
-    let gossip = HardenedSettings { choose: Choose::Gossip(Span::from_secs(60)), ..hardened };
+    let gossip =
+        HardenedSettings { choose: SelectionStrategy::Gossip(Span::from_secs(60)), ..hardened };
     assert_eq!(scenario.rules_of("hardened/gossip").unwrap().hardened(), Some(&gossip));
     for none in ["none", "seed/none", "conventional/random", "seed/"] {
         assert_eq!(scenario.rules_of(none), None, "{none}");

@@ -3,7 +3,7 @@
 
 use super::jobs::Direction;
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{CallResult, Message, Part, Purpose};
+use crate::protocol::{CallResult, HandoverPurpose, Message, Part};
 use crate::record::causes::{Cause, End};
 use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
@@ -67,7 +67,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// A document waits until this server lets it in, or is on its way there: that counts unless it is a second copy, or
     /// its call goes on meanwhile.
     pub(crate) fn moves_on(&mut self, id: JobId, message: &Message, cause: Cause) {
-        let is_copy = message.header().is_some_and(|it| it.purpose == Purpose::Mirror);
+        let is_copy = message.header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror);
         if !is_copy && self.faxes.get(id).call.is_none() {
             self.goes_to(id, cause);
         }

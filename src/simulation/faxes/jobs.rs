@@ -16,7 +16,7 @@ use crate::engine::Key;
 use crate::ids::{self, FacsimileId, JobId, ServerId, TerminalId};
 use crate::network::facsimile::Coding;
 use crate::network::page::PageSizes;
-use crate::protocol::{CallResult, Handling, Header, Message, Part, Purpose};
+use crate::protocol::{CallResult, HandoverPurpose, Header, JobOptions, Message, Part};
 use crate::record::causes::{Account, Cause, End, Spent};
 pub use crate::record::events::{Direction, Outcome};
 use crate::scenario::{DocumentSpec, Named, Scenario};
@@ -36,7 +36,7 @@ pub(crate) struct Job {
     pub(crate) sender: TerminalId,
     /// The terminal whose servers it is submitted to.
     pub(crate) submitted_for: TerminalId,
-    pub(crate) handling: Handling,
+    pub(crate) handling: JobOptions,
     /// It must not be sent earlier.
     pub(crate) due: Time,
     /// It expires then.
@@ -204,7 +204,7 @@ pub(crate) struct NewJob {
     pub(crate) terminal: TerminalId,
     pub(crate) facsimile: FacsimileId,
     pub(crate) sender: TerminalId,
-    pub(crate) handling: Handling,
+    pub(crate) handling: JobOptions,
     pub(crate) due: Time,
     pub(crate) expires: Option<Time>,
     pub(crate) home: ServerId,
@@ -246,7 +246,8 @@ impl Job {
 
     /// The way on which the pages go that this server passes on.
     pub(crate) fn passed_on_by(&self, server: ServerId) -> Option<HandOver> {
-        let for_help = |it: &&HandOver| it.from == server && it.header().purpose != Purpose::Mirror;
+        let for_help =
+            |it: &&HandOver| it.from == server && it.header().purpose != HandoverPurpose::Mirror;
         self.hand_overs.iter().find(for_help).copied()
     }
 
@@ -559,7 +560,7 @@ mod tests {
             terminal,
             facsimile,
             sender: terminal,
-            handling: Handling::PLAIN,
+            handling: JobOptions::PLAIN,
             due: Time::ZERO,
             expires: None,
             home: ONE,

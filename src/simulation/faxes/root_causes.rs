@@ -7,7 +7,7 @@
 use super::attribution::Attribution;
 use super::jobs::{Direction, Job, Outcome, Reading};
 use crate::ids::{JobId, LanId, Part, ServerId};
-use crate::protocol::Purpose;
+use crate::protocol::HandoverPurpose;
 use crate::record::causes::{Cause, End};
 use crate::record::findings::PartState;
 use crate::simulation::Simulation;
@@ -159,7 +159,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     fn failure_to_hand_over(&self, job: &Job) -> Option<Part> {
-        let is_awaited = |purpose| purpose != Purpose::Mirror || !job.accepted;
+        let is_awaited = |purpose| purpose != HandoverPurpose::Mirror || !job.accepted;
         let awaited = job.hand_overs().iter().filter(|it| is_awaited(it.header().purpose));
         awaited.filter(|it| it.call.is_none()).find_map(|it| self.failure_to_reach(it.from, it.to))
     }

@@ -3,7 +3,7 @@
 use super::jobs::{Direction, NewJob};
 use crate::engine::{Distribution, Stream, by_weight};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
-use crate::protocol::{Handling, Output};
+use crate::protocol::{JobOptions, Output};
 use crate::scenario::{self, Arrivals, Endpoint, LogRow, Mix, Route, Service, Stage, Traffic};
 use crate::simulation::observer::Observer;
 use crate::simulation::{Event, Simulation};
@@ -264,7 +264,7 @@ impl<O: Observer> Simulation<'_, O> {
         let spec = &self.scenario.traffic[flow as usize];
         let due = if direction == Direction::Outgoing { self.due(flow) } else { self.now };
         let (due, expires) = self.times_from(flow, direction, due);
-        let handling = Handling {
+        let handling = JobOptions {
             priority: spec.priority,
             deferred: due > self.now,
             expires: expires.is_some(),

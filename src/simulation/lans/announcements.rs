@@ -7,7 +7,7 @@ use slab::Slab;
 use super::messages::CONTROL;
 use super::sink::LanSink;
 use crate::ids::ServerId;
-use crate::protocol::{DiagnosisReason, Message, Node, Timer, Way};
+use crate::protocol::{DiagnosisReason, Medium, Message, Node, Timer};
 use crate::simulation::observer::Observer;
 use crate::simulation::{Event, Simulation};
 use crate::units::Time;
@@ -58,7 +58,7 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(at) = arrival {
             let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.todo };
             self.lans.model.pass_alike(now, lans, CONTROL, 1, &mut sink);
-            self.depart(sender, receiver, Way::Lan, message);
+            self.depart(sender, receiver, Medium::Lan, message);
             let arriving = &mut self.lans.announcements.arriving;
             if let Some(&(_, event)) = latest.arrivals.iter().find(|arrival| arrival.0 == at) {
                 arriving[event].peers.push(to);

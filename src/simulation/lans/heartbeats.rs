@@ -5,7 +5,7 @@
 use super::messages::CONTROL;
 use super::sessions::Load;
 use crate::ids::ServerId;
-use crate::protocol::{CallEnd, Input, Message, Node, Way};
+use crate::protocol::{CallEnd, Input, Medium, Message, Node};
 use crate::simulation::Simulation;
 use crate::simulation::observer::{Observer, TraceEvent};
 use crate::simulation::telephony::calls::{Far, Kind};
@@ -16,22 +16,22 @@ impl<O: Observer> Simulation<'_, O> {
         from: ServerId,
         to: ServerId,
         message: Message,
-        way: Way,
+        way: Medium,
     ) {
         match way {
-            Way::Lan => {
+            Medium::Lan => {
                 // They don't pile up where nothing gets through.
                 let (from, to) = (Node::Server(from), Node::Server(to));
                 if !self.lans.sessions.is_in_use(from, to, &message) {
                     self.submit(from, to, CONTROL, Load::Control(message));
                 }
             }
-            Way::Pstn => self.heartbeat_call(from, to),
+            Medium::Pstn => self.heartbeat_call(from, to),
         }
     }
 
     /// A heartbeat leaves.
-    pub(crate) fn heartbeat_departs(&mut self, from: Node, to: Node, way: Way) {
+    pub(crate) fn heartbeat_departs(&mut self, from: Node, to: Node, way: Medium) {
         if let (Node::Server(from), Node::Server(to)) = (from, to) {
             self.observer.see(self.now, &TraceEvent::Heartbeat { from, to, way });
         }
@@ -54,7 +54,7 @@ impl<O: Observer> Simulation<'_, O> {
         let capabilities = self.between_servers(from, to);
         let far = Far::Server(to, far_line);
         self.new_call(Kind::Heartbeat, None, capabilities, (from, line), far);
-        self.heartbeat_departs(Node::Server(from), Node::Server(to), Way::Pstn);
+        self.heartbeat_departs(Node::Server(from), Node::Server(to), Medium::Pstn);
     }
 
     /// Whether a call to this peer can be made now, and would be answered or find its lines busy.

@@ -5,7 +5,7 @@
 use super::sessions::{Load, Transfer, server as peer};
 use crate::ids::{JobId, LanId, ServerId};
 use crate::network::transport::Direction;
-use crate::protocol::{Input, Message, Node, Purpose, Request, Way};
+use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Request};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::Submission;
 use crate::simulation::observer::{Departure, Observer, TraceEvent};
@@ -143,7 +143,7 @@ impl<O: Observer> Simulation<'_, O> {
             || self.comes_again(token) && outside.has_submission_before(all);
         // A second copy that fits does not wait for a larger one: that may never fit.
         let is_copy =
-            || transfer.message().header().is_some_and(|it| it.purpose == Purpose::Mirror);
+            || transfer.message().header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror);
         waits && !self.faxes.get(transfer.load.job()).is_referred && !is_copy()
     }
 
@@ -189,7 +189,7 @@ impl<O: Observer> Simulation<'_, O> {
             self.departs(Departure {
                 from,
                 to,
-                way: Way::Lan,
+                way: Medium::Lan,
                 message: load.message(),
                 header_only,
             });
@@ -240,7 +240,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// A message leaves.
-    pub(crate) fn depart(&mut self, from: Node, to: Node, way: Way, message: Message) {
+    pub(crate) fn depart(&mut self, from: Node, to: Node, way: Medium, message: Message) {
         self.departs(Departure { from, to, way, message, header_only: false });
     }
 

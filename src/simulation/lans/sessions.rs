@@ -9,7 +9,7 @@ use crate::engine::{Key, Lookup};
 use crate::ids::{JobId, ServerId};
 use crate::network::transport::{Direction, Transport};
 use crate::ordering::StableSort as _;
-use crate::protocol::{Handling, Message, Node};
+use crate::protocol::{JobOptions, Message, Node};
 use crate::simulation::connections::{Connections, Connects};
 use crate::simulation::faxes::references::Reference;
 use crate::units::Octets;
@@ -65,7 +65,7 @@ impl Transfer {
     /// documents.
     pub(crate) fn priority(&self) -> u8 {
         let header = self.message().header().filter(|_| self.is_submission());
-        header.map_or(Handling::PLAIN.priority, |header| header.handling.priority)
+        header.map_or(JobOptions::PLAIN.priority, |header| header.handling.priority)
     }
 
     /// It is in its session.

@@ -3,7 +3,7 @@
 
 use crate::engine::Digest;
 use crate::ids::{JobId, LanId, ServerId};
-use crate::protocol::{CallResult, Message, Node, Timer, View};
+use crate::protocol::{CallResult, Message, Node, NodeView, Timer};
 use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs;
 use crate::simulation::faxes::jobs::{Outcome, PassingOn, Submission};
@@ -62,7 +62,7 @@ impl JobFacts<'_> {
 #[derive(Clone, Copy, Debug)]
 pub struct ServerFacts {
     /// What its logic has to do.
-    pub view: View,
+    pub view: NodeView,
     /// What its storage holds.
     pub stored: Octets,
     /// It has set something aside for a peer.

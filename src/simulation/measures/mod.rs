@@ -21,7 +21,7 @@ use super::observer::{Observer, Settlement, TraceEvent};
 use super::{Finished, Simulation};
 use crate::engine::{Digest, Grain};
 use crate::ids::{self, ServerId};
-use crate::protocol::{Message, Part, Way};
+use crate::protocol::{Medium, Message, Part};
 use crate::record::causes::{Cause, Causes, End, Reckoning};
 use crate::record::course::Distribution;
 use crate::record::events::{Annotation, Detail};
@@ -35,7 +35,7 @@ use harm::HarmCounts;
 use in_time::Counts;
 
 /// Who asked, who helped, why, which way.
-type TakeoverKey = (ServerId, ServerId, Option<Part>, Way);
+type TakeoverKey = (ServerId, ServerId, Option<Part>, Medium);
 
 /// Watches a run for its [`Record`].
 #[derive(Debug)]
@@ -470,10 +470,10 @@ const fn cause(part: Option<Part>) -> &'static str {
     }
 }
 
-const fn way(way: Way) -> &'static str {
+const fn way(way: Medium) -> &'static str {
     match way {
-        Way::Lan => "lan",
-        Way::Pstn => "pstn",
+        Medium::Lan => "lan",
+        Medium::Pstn => "pstn",
     }
 }
 
@@ -614,8 +614,8 @@ impl Measures {
                 .collect(),
             asked: self.asked,
             questions: self.questions,
-            messages_lan: self.messages[Way::Lan as usize],
-            messages_pstn: self.messages[Way::Pstn as usize],
+            messages_lan: self.messages[Medium::Lan as usize],
+            messages_pstn: self.messages[Medium::Pstn as usize],
             heartbeats: self.heartbeats,
             mirrored: self.mirrored,
             in_doubt: self.in_doubt,

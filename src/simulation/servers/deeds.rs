@@ -1,7 +1,7 @@
 //! Carries out what a station does: each [`StationEffect`] moves one of the models.
 
 use crate::ids::{self, JobId, ServerId};
-use crate::protocol::{Input, Message, Node, Output, Part, Request, Way};
+use crate::protocol::{Input, Medium, Message, Node, Output, Part, Request};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::Submission;
 use crate::simulation::lans::sessions::Load;
@@ -111,7 +111,7 @@ impl<O: Observer> Simulation<'_, O> {
             Output::Reach { peer, way } => {
                 let unheard = &mut self.sites[server.index()].unheard_peers;
                 unheard.retain(|&other| other != peer);
-                unheard.extend((way != Some(Way::Lan)).then_some(peer));
+                unheard.extend((way != Some(Medium::Lan)).then_some(peer));
                 let answers = self.would_answer(server, peer);
                 self.observer.see(self.now, &TraceEvent::Reach { server, peer, way, answers });
             }
@@ -161,11 +161,11 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Sends a message. An image goes with its document, everything else as a short message.
-    fn send(&mut self, from: ServerId, to: Node, message: Message, way: Way) {
+    fn send(&mut self, from: ServerId, to: Node, message: Message, way: Medium) {
         match (to, message) {
             // A document that could not be coded can't go over the public line.
             (Node::Server(helper), Message::Image { job, request: Request::Send(_), .. }) => {
-                self.hand_over(from, helper, job, message, Way::Lan);
+                self.hand_over(from, helper, job, message, Medium::Lan);
             }
             (Node::Server(helper), Message::Image { job, .. } | Message::CodedData { job, .. }) => {
                 self.hand_over(from, helper, job, message, way);
@@ -180,12 +180,12 @@ impl<O: Observer> Simulation<'_, O> {
                 }
             }
             (_, Message::Heartbeat { .. })
-                if way == Way::Lan && self.goes_with_others(from, message) => {}
+                if way == Medium::Lan && self.goes_with_others(from, message) => {}
             (Node::Server(peer), Message::Heartbeat { .. }) => {
                 self.send_heartbeat(from, peer, message, way);
             }
             (Node::Server(peer), Message::State(_))
-                if way == Way::Lan && self.announces(from, peer, message) => {}
+                if way == Medium::Lan && self.announces(from, peer, message) => {}
             (_, Message::Notice { trouble, job, .. }) => {
                 self.notice(from, job, trouble);
                 self.send_control(from, to, message, way);
@@ -194,9 +194,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    fn send_control(&mut self, from: ServerId, to: Node, message: Message, way: Way) {
+    fn send_control(&mut self, from: ServerId, to: Node, message: Message, way: Medium) {
         let over_pstn = match (way, to) {
-            (Way::Pstn, Node::Server(to)) => self.control_call(from, to, message),
+            (Medium::Pstn, Node::Server(to)) => self.control_call(from, to, message),
             _ => false,
         };
         // A retry is dropped if the same message still waits in a session in which nothing gets through.

@@ -5,7 +5,7 @@ use crate::engine::{Key, Stream, Streams};
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::imaging::Imaging;
 use crate::network::pstn::TrunkGroup;
-use crate::protocol::{Act, Assumptions, DiagnosisReason, Input, Output, Part, Timer};
+use crate::protocol::{Assumptions, DiagnosisReason, DispatcherAction, Input, Output, Part, Timer};
 use crate::scenario::Scenario;
 use crate::simulation::Simulation;
 use crate::simulation::faxes::Faxes;
@@ -26,7 +26,7 @@ pub(crate) struct Steps {
     /// What the last step has drawn, if somebody follows the steps.
     drawn: Option<Vec<u32>>,
     /// The outputs of the last step.
-    acts: Vec<Act>,
+    acts: Vec<DispatcherAction>,
     /// A stack: a deed may lead to another event, whose deeds are done before the next.
     pub(super) deeds: Vec<StationEffect<Key>>,
     /// The station that has the dispatcher, if there is one.
@@ -131,11 +131,11 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Does what a node has decided, in order.
-    pub(crate) fn perform_all(&mut self, acts: &mut Vec<Act>) {
+    pub(crate) fn perform_all(&mut self, acts: &mut Vec<DispatcherAction>) {
         for act in &*acts {
             match *act {
-                Act::At(server, output) => self.perform(server, output),
-                Act::Move { job, from } => self.move_document(job, from),
+                DispatcherAction::At(server, output) => self.perform(server, output),
+                DispatcherAction::Move { job, from } => self.move_document(job, from),
             }
         }
         acts.clear();
@@ -187,7 +187,7 @@ impl Environment for Around<'_> {
     }
 
     #[inline]
-    fn queue_output(&mut self, act: Act) {
+    fn queue_output(&mut self, act: DispatcherAction) {
         self.steps.acts.push(act);
     }
 

@@ -3,7 +3,7 @@
 //! must never know why a server sends one.
 
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{Input, Message, Node, Output, Purpose, Request, Way};
+use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Output, Request};
 use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs::{Direction, HandOver};
 use crate::simulation::lans::messages::CONTROL;
@@ -21,13 +21,13 @@ impl<O: Observer> Simulation<'_, O> {
         to: ServerId,
         id: JobId,
         message: Message,
-        way: Way,
+        way: Medium,
     ) {
         let tells = self.sessions_tell();
         self.break_hand_overs(id, |other| !tells || other.from == from && other.to == to);
         let there = !tells || self.can_hand_over(from, to, id);
         let call = match way {
-            Way::Pstn if there => self.hand_over_call(from, to, id, message),
+            Medium::Pstn if there => self.hand_over_call(from, to, id, message),
             _ => None,
         };
         if let Some(part) = call.and_then(|_| self.failed_link(from, to)) {
@@ -61,8 +61,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.faxes.begins_to_move(id, hand_over);
         let job = self.faxes.get(id);
         let HandOver { from: asker, to: helper, call, .. } = hand_over;
-        let way = if call.is_some() { Way::Pstn } else { Way::Lan };
-        if hand_over.header().purpose != Purpose::Mirror
+        let way = if call.is_some() { Medium::Pstn } else { Medium::Lan };
+        if hand_over.header().purpose != HandoverPurpose::Mirror
             && let (counted, flow, Some((_, cause))) = (job.counted, job.flow, job.asked)
         {
             let takeover = Takeover { job: id, flow, asker, helper, cause, way };
@@ -137,20 +137,20 @@ impl<O: Observer> Simulation<'_, O> {
         let Some(at) = at else { return };
         let hand_over = self.faxes.moves_no_longer(id, at);
         let header = hand_over.header();
-        if header.purpose != Purpose::Mirror
+        if header.purpose != HandoverPurpose::Mirror
             && let Some((by, _)) = &mut self.faxes.get_mut(id).sent
             && *by == from
         {
             // The helper gets the pages that are left.
             *by = to;
         }
-        if header.purpose != Purpose::Mirror {
+        if header.purpose != HandoverPurpose::Mirror {
             self.faxes.get_mut(id).attribution.server = to;
         }
         if self.is_queue(to) && self.faxes.get(id).due <= self.now {
             self.is_ready(to, id);
         }
-        if header.purpose == Purpose::Mirror {
+        if header.purpose == HandoverPurpose::Mirror {
             self.tell(counted, TraceEvent::Mirrored { from, to, job: id });
         } else if let Some((asked, _)) = asked {
             self.tell(counted, TraceEvent::TakenOver(self.now.since(asked)));
@@ -180,7 +180,7 @@ impl<O: Observer> Simulation<'_, O> {
             self.close_call(call);
         }
         self.drop_incoming(to, id, Some(from));
-        if hand_over.header().purpose != Purpose::Mirror {
+        if hand_over.header().purpose != HandoverPurpose::Mirror {
             self.hand_over_failed(id, from, to);
         }
         if self.is_queue(from) {

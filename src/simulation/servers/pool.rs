@@ -5,7 +5,7 @@
 use std::cell::Cell;
 
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{Input, Node, Output, Part, Side};
+use crate::protocol::{HandoverSide, Input, Node, Output, Part};
 use crate::scenario;
 use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs::Direction;
@@ -135,7 +135,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     fn tell_place(&mut self, id: JobId, from: ServerId, to: Option<ServerId>) {
         let (peer, whole) = (to.unwrap_or(from), to.is_some());
-        let side = Side::Giver;
+        let side = HandoverSide::Giver;
         self.give(from, Input::TransferEnded { peer, job: id, round: 0, side, whole });
     }
 

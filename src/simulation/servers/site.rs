@@ -13,7 +13,7 @@ use crate::network::lan::{BridgeConfig, LanConfig};
 use crate::network::measure::TimeWeighted;
 use crate::network::pstn::TrunkGroup;
 use crate::network::storage::Occupancy;
-use crate::protocol::{Mutant, Retries, Setup};
+use crate::protocol::{Mutant, RetryPolicy, ServerSetup};
 use crate::scenario::{BridgeSpec, FacsimileSpec, LanSpec, Name, Peers, Scenario, ServerSpec};
 use crate::simulation::faxes::backlog::Backlog;
 use crate::simulation::faxes::jobs::Journal;
@@ -170,12 +170,12 @@ impl Site {
 }
 
 /// What a server's logic is told when it is set up.
-pub(crate) fn setup(id: ServerId, peers: Vec<ServerId>, scenario: &Scenario) -> Setup {
+pub(crate) fn setup(id: ServerId, peers: Vec<ServerId>, scenario: &Scenario) -> ServerSetup {
     let spec = &scenario.servers[id.index()];
     let is_near = |peer: &ServerId| scenario.servers[peer.index()].lan.id() == spec.lan.id();
     let near = peers.iter().copied().filter(is_near).collect();
     let &ServerSpec { call_cost, waiting_room, dials, tries, .. } = &spec.spec;
-    let retries = Retries {
+    let retries = RetryPolicy {
         after_busy: spec.redial_after_busy,
         after_no_answer: spec.redial_after_no_answer,
         after_broken: spec.redial_after_broken,
@@ -184,11 +184,11 @@ pub(crate) fn setup(id: ServerId, peers: Vec<ServerId>, scenario: &Scenario) -> 
     };
     let next = || peers.iter().copied().find(|&peer| peer > id).or(peers.first().copied());
     let proxy = spec.proxy.as_ref().map(Name::id).or_else(next);
-    Setup { id, peers, near, proxy, call_cost, waiting_room, retries }
+    ServerSetup { id, peers, near, proxy, call_cost, waiting_room, retries }
 }
 
 /// What each server's logic is told when it is set up.
-pub(crate) fn setups(scenario: &Scenario, rules: &Rules, peers: &Peers<'_>) -> Vec<Setup> {
+pub(crate) fn setups(scenario: &Scenario, rules: &Rules, peers: &Peers<'_>) -> Vec<ServerSetup> {
     let know_peers = rules.assumptions().knows_peers;
     let ids = (0..scenario.servers.len()).map(ServerId::from);
     let peers = |id| if know_peers { peers.of(id) } else { Vec::new() };

@@ -2,7 +2,7 @@
 
 use super::calls::{Call, Far, Kind, Stage};
 use crate::ids::{JobId, Part, ServerId};
-use crate::protocol::{CallEnd, Purpose};
+use crate::protocol::{CallEnd, HandoverPurpose};
 use crate::record::causes::{Cause, End};
 use crate::record::events::{Detail, Obstacle, UnansweredCall};
 use crate::simulation::Simulation;
@@ -48,7 +48,8 @@ impl<O: Observer> Simulation<'_, O> {
             return;
         };
         let (server, job) = (call.server, self.faxes.get(call.job()));
-        let is_mirrored = job.hand_overs().iter().any(|it| it.header().purpose == Purpose::Mirror);
+        let is_mirrored =
+            job.hand_overs().iter().any(|it| it.header().purpose == HandoverPurpose::Mirror);
         let lacks_copy = is_mirrored || job.account.cause() == Cause::SecondCopy;
         let failed = self.failed(Part::Storage(server)).or(job.account.blocked_by());
         let failed = failed.or_else(|| {

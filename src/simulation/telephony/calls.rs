@@ -11,7 +11,7 @@ use crate::ids::{FacsimileId, JobId, Part, ServerId};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, Session, negotiate};
 use crate::network::pstn::Line;
-use crate::protocol::{CallEnd, Input, Message, Purpose};
+use crate::protocol::{CallEnd, HandoverPurpose, Input, Message};
 use crate::record::causes::Cause;
 use crate::record::events::{Detail, Obstacle};
 use crate::scenario::FacsimileSpec;
@@ -268,7 +268,7 @@ impl<O: Observer> Simulation<'_, O> {
         let is_aside = |job| match kind {
             Kind::HandOver(message) => {
                 self.faxes.get(job).accepted
-                    && message.header().is_some_and(|it| it.purpose == Purpose::Mirror)
+                    && message.header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror)
             }
             _ => matches!(kind, Kind::Control(_)),
         };

@@ -4,7 +4,7 @@
 use super::calls::{Far, Kind};
 use crate::ids::{JobId, ServerId};
 use crate::network::facsimile::{Capabilities, negotiate};
-use crate::protocol::{Message, Node, Way};
+use crate::protocol::{Medium, Message, Node};
 use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
 use crate::station::Event;
@@ -49,7 +49,7 @@ impl<O: Observer> Simulation<'_, O> {
         let Some((near, far)) = self.seize_both(from, to, None) else { return false };
         let capabilities = self.between_servers(from, to);
         self.new_call(Kind::Control(message), message.job(), capabilities, near, far);
-        self.depart(Node::Server(from), Node::Server(to), Way::Pstn, message);
+        self.depart(Node::Server(from), Node::Server(to), Medium::Pstn, message);
         true
     }
 
@@ -64,7 +64,7 @@ impl<O: Observer> Simulation<'_, O> {
         let (near, far) = self.seize_both(from, to, Some(job))?;
         let capabilities = self.between_servers(from, to);
         let call = self.new_call(Kind::HandOver(message), Some(job), capabilities, near, far);
-        self.depart(Node::Server(from), Node::Server(to), Way::Pstn, message);
+        self.depart(Node::Server(from), Node::Server(to), Medium::Pstn, message);
         Some(call)
     }
 }

@@ -67,7 +67,7 @@ fn a_document_that_is_not_accepted_is_not_lost_with_its_server() {
 
 fn result(result: CallResult) -> Output {
     let message = Message::Result { job: SENT, round: 0, result };
-    Output::Send { to: Node::Terminal(PC), message, way: Way::Lan }
+    Output::Send { to: Node::Terminal(PC), message, way: Medium::Lan }
 }
 
 fn doubled(script: &Script) -> usize {
@@ -118,7 +118,7 @@ fn a_server_is_told_that_the_terminal_knows_of_its_document() {
     script.told.clear();
     let to = Node::Terminal(PC);
     let message = Message::ImageReceived(RECEIVED);
-    script.does(S15, Output::Send { to, message, way: Way::Lan });
+    script.does(S15, Output::Send { to, message, way: Medium::Lan });
     script.until(310);
     assert_eq!(script.told(), [(S15, Input::Told(RECEIVED))]);
 }

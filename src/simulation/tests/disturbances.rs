@@ -11,7 +11,7 @@ fn disturbed(disturbance: &str) -> Scenario {
 /// What is told by server 14 to this one at 35 s.
 fn says(script: &mut Script, to: ServerId, round: HandoverId) {
     let message = Message::ReceptionComplete { job: SENT, round };
-    script.does(S14, Output::Send { to: Node::Server(to), message, way: Way::Lan });
+    script.does(S14, Output::Send { to: Node::Server(to), message, way: Medium::Lan });
 }
 
 fn hears(to: ServerId, round: HandoverId) -> (ServerId, Input) {
@@ -33,7 +33,7 @@ fn a_message_is_lost_by_one_way_only() {
     says(&mut script, S15, 1);
     says(&mut script, S16, 1);
     let message = Message::ReceptionComplete { job: SENT, round: 2 };
-    script.does(S15, Output::Send { to: Node::Server(S14), message, way: Way::Lan });
+    script.does(S15, Output::Send { to: Node::Server(S14), message, way: Medium::Lan });
     script.until(60);
     let back = (S14, Input::Received { from: Node::Server(S15), message });
     let mut told = script.told();
@@ -92,7 +92,7 @@ fn a_document_that_is_lost_breaks_its_session() {
     script.receives(0);
     script.until(300);
     script.told();
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Help), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
     script.until(600);
     let told = script.told();
     assert!(told.contains(&(S14, ended(S15, RECEIVED, 1, false))), "{told:?}");
@@ -106,7 +106,7 @@ fn a_heartbeat_that_is_lost_is_not_in_the_way_of_the_next() {
     let scenario = disturbed("to = \"server15\"");
     let mut script = at(&scenario, 35);
     let message = Message::Heartbeat { open_from: 0 };
-    let beat = || Output::Send { to: Node::Server(S15), message, way: Way::Lan };
+    let beat = || Output::Send { to: Node::Server(S15), message, way: Medium::Lan };
     script.does(S14, beat());
     script.until(55);
     assert_eq!(script.told(), []);
@@ -122,7 +122,7 @@ fn a_slow_storage_takes_a_document_in_later() {
     let mut script = Script::new(&scenario);
     script.receives(0);
     script.until(300);
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Help), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
     let octets = script.held(S14, RECEIVED);
     script.until(300 + octets / 125);
     assert_eq!(script.whole_at(RECEIVED), [S14], "{octets} octets by 125 a second");
@@ -136,10 +136,10 @@ fn a_document_that_is_being_taken_in_can_break_off() {
     let mut script = Script::new(&scenario);
     script.receives(0);
     script.until(300);
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Help), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
     script.until(310);
     script.does(S14, Output::Abort { job: RECEIVED, to: S15 });
-    script.sends(S14, S15, RECEIVED, (2, Purpose::Help), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
     script.until(20_000);
     let told = script.told();
     assert!(told.contains(&(S14, ended(S15, RECEIVED, 1, false))), "{told:?}");

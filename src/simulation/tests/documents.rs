@@ -15,8 +15,8 @@ fn with_document(scenario: &Scenario) -> Script<'_> {
 fn a_second_copy_and_a_hand_over_are_under_way_at_once() {
     let scenario = network(&["lan11.rate=100 kbit/s"]);
     let mut script = with_document(&scenario);
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Mirror), Way::Lan);
-    script.sends(S14, S16, RECEIVED, (2, Purpose::Help), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Mirror), Medium::Lan);
+    script.sends(S14, S16, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(script.run.faxes.get(RECEIVED).hand_overs().len(), 2);
     assert_eq!(
         script.told(),
@@ -35,8 +35,8 @@ fn a_second_copy_and_a_hand_over_are_under_way_at_once() {
 fn one_way_is_broken_off_without_the_other() {
     let scenario = network(&["lan11.rate=10 kbit/s"]);
     let mut script = with_document(&scenario);
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Mirror), Way::Lan);
-    script.sends(S14, S16, RECEIVED, (2, Purpose::Help), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Mirror), Medium::Lan);
+    script.sends(S14, S16, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
     script.told.clear();
     script.does(S14, Output::Abort { job: RECEIVED, to: S16 });
     assert_eq!(
@@ -52,15 +52,15 @@ fn one_way_is_broken_off_without_the_other() {
 fn a_copy_survives_a_newer_one_that_breaks_off() {
     let scenario = network(&["lan11.rate=10 kbit/s"]);
     let mut script = with_document(&scenario);
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Mirror), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Mirror), Medium::Lan);
     script.until(900);
     let octets = script.held(S15, RECEIVED);
-    script.sends(S14, S15, RECEIVED, (2, Purpose::Help), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(script.run.sites[1].station.storage.used().get(), 2 * octets, "room for both");
     script.does(S14, Output::Abort { job: RECEIVED, to: S15 });
     assert_eq!(script.run.sites[1].station.storage.used().get(), octets);
     assert_eq!(script.whole_at(RECEIVED), [S14, S15]);
-    script.sends(S14, S15, RECEIVED, (3, Purpose::Help), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (3, HandoverPurpose::Help), Medium::Lan);
     script.until(1_800);
     assert_eq!(
         script.run.sites[1].station.storage.used().get(),
@@ -74,7 +74,7 @@ fn a_stopped_server_refuses_what_comes_at_once() {
     let scenario = network(&[]);
     let mut script = with_document(&scenario);
     script.fails(scenario::Part::Server(S15));
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Help), Way::Pstn);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Pstn);
     assert_eq!(script.told(), [(S14, ended(S15, RECEIVED, 1, false))]);
     assert!(script.run.faxes.get(RECEIVED).hand_overs().is_empty());
 }
@@ -83,8 +83,8 @@ fn a_stopped_server_refuses_what_comes_at_once() {
 fn a_stop_breaks_what_was_under_way_and_tells_who_is_up() {
     let scenario = network(&["lan11.rate=10 kbit/s"]);
     let mut script = with_document(&scenario);
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Help), Way::Lan);
-    script.sends(S14, S16, RECEIVED, (2, Purpose::Mirror), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
+    script.sends(S14, S16, RECEIVED, (2, HandoverPurpose::Mirror), Medium::Lan);
     script.told.clear();
     script.fails(scenario::Part::Server(S15));
     assert_eq!(script.told(), [(S14, ended(S15, RECEIVED, 1, false))]);
@@ -99,7 +99,7 @@ fn a_document_that_the_storage_has_lost_is_not_sent() {
     let _reference = script.run.faxes.refer(RECEIVED);
     script.fails(scenario::Part::Storage(S14));
     script.told.clear();
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Help), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(script.told(), [(S14, ended(S15, RECEIVED, 1, false))]);
 }
 
@@ -112,11 +112,11 @@ fn a_document_larger_than_the_storage_is_refused_and_one_that_finds_no_room_wait
         "server16.low-water=1 KiB",
     ]);
     let mut script = with_document(&scenario);
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Help), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(script.told(), [(S14, ended(S15, RECEIVED, 1, false))]);
-    script.reserves(S16, S15, SENT, About::Trouble(Part::Storage), 1 << 14);
+    script.reserves(S16, S15, SENT, RequestTopic::Trouble(Part::Storage), 1 << 14);
     script.told.clear();
-    script.sends(S14, S16, RECEIVED, (2, Purpose::Help), Way::Lan);
+    script.sends(S14, S16, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
     script.until(400);
     assert_eq!(script.told(), [], "it waits outside");
     script.does(S16, Output::Free { asker: S15, job: SENT });
@@ -128,7 +128,7 @@ fn a_document_larger_than_the_storage_is_refused_and_one_that_finds_no_room_wait
 fn a_job_is_lost_with_its_last_copy() {
     let scenario = network(&[]);
     let mut script = with_document(&scenario);
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Mirror), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Mirror), Medium::Lan);
     script.until(400);
     script.fails(scenario::Part::Storage(S14));
     assert!(!script.run.faxes.get(RECEIVED).is_gone(), "the second copy is whole");
@@ -144,7 +144,7 @@ fn a_job_is_lost_with_its_last_copy() {
 fn a_call_that_hands_over_breaks_with_the_helper() {
     let scenario = network(&[]);
     let mut script = with_document(&scenario);
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Help), Way::Pstn);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Pstn);
     script.until(330);
     assert_eq!(script.told(), [(S15, arriving(S14, RECEIVED, 1))]);
     assert!(script.run.sites[1].lines.busy() == 1);
@@ -166,11 +166,11 @@ fn a_peers_document_is_let_in_before_a_terminals() {
     let storage = format!("server16.storage={room} KiB");
     let scenario = with(&[&storage, "server16.low-water=1 KiB"], terminal);
     let mut script = with_document(&scenario);
-    script.reserves(S16, S15, SENT, About::Trouble(Part::Storage), 1 << 14);
+    script.reserves(S16, S15, SENT, RequestTopic::Trouble(Part::Storage), 1 << 14);
     script.until(410);
     assert_eq!(script.held(S16, JobId(3)), 0, "it finds no room");
-    script.reserves(S16, S14, SENT, About::Trouble(Part::Storage), (room - 40) << 10);
-    script.sends(S14, S16, RECEIVED, (1, Purpose::Help), Way::Lan);
+    script.reserves(S16, S14, SENT, RequestTopic::Trouble(Part::Storage), (room - 40) << 10);
+    script.sends(S14, S16, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(script.held(S16, RECEIVED), 0, "neither does this");
     script.does(S16, Output::Free { asker: S15, job: SENT });
     script.does(S16, Output::Free { asker: S14, job: SENT });

@@ -3,7 +3,7 @@
 use super::*;
 use crate::protocol::CallEnd;
 
-fn beat(to: ServerId, way: Way) -> Output {
+fn beat(to: ServerId, way: Medium) -> Output {
     Output::Send { to: Node::Server(to), message: Message::Heartbeat { open_from: 0 }, way }
 }
 
@@ -30,7 +30,7 @@ fn a_heartbeat_is_no_departure() {
     script.until(20);
     let (before, digest) =
         (heartbeats(&script), script.run.digest.get(crate::engine::Grain::Messages));
-    script.does(S14, beat(S15, Way::Lan));
+    script.does(S14, beat(S15, Medium::Lan));
     script.until(21);
     assert_eq!(script.told(), [received()]);
     assert_eq!(heartbeats(&script), before + 1);
@@ -46,13 +46,13 @@ fn heartbeats_do_not_pile_up_where_the_lan_is_down() {
     script.until(20);
     script.fails(scenario::Part::Lan(crate::ids::LanId(0)));
     for _ in 0..10 {
-        script.does(S14, beat(S15, Way::Lan));
+        script.does(S14, beat(S15, Medium::Lan));
     }
     assert_eq!(script.run.lans.sessions().iter().count(), 1);
     script.works(scenario::Part::Lan(crate::ids::LanId(0)));
     script.until(30);
     assert_eq!(script.told(), [received()]);
-    script.does(S14, beat(S15, Way::Lan));
+    script.does(S14, beat(S15, Medium::Lan));
     script.until(40);
     assert_eq!(script.told(), [received()]);
 }
@@ -65,18 +65,18 @@ fn a_late_heartbeat_holds_none_up_and_lets_none_pile_up() {
     let mut script = Script::new(&scenario);
     script.until(35);
     script.told.clear();
-    script.does(S14, beat(S15, Way::Lan));
+    script.does(S14, beat(S15, Medium::Lan));
     script.until(36);
     assert_eq!(script.told(), []);
-    script.does(S14, beat(S15, Way::Lan));
+    script.does(S14, beat(S15, Medium::Lan));
     script.until(37);
     assert_eq!(script.told(), [received()]);
     // The late one comes while another waits for the LAN to work.
     script.fails(scenario::Part::Lan(crate::ids::LanId(0)));
-    script.does(S14, beat(S15, Way::Lan));
+    script.does(S14, beat(S15, Medium::Lan));
     script.until(50);
     assert_eq!(script.told(), [received()]);
-    script.does(S14, beat(S15, Way::Lan));
+    script.does(S14, beat(S15, Medium::Lan));
     assert_eq!(script.run.lans.sessions().iter().count(), 1);
 }
 
@@ -86,12 +86,12 @@ fn a_stop_takes_a_heartbeat_along() {
     let mut script = Script::new(&scenario);
     script.until(20);
     script.fails(scenario::Part::Lan(crate::ids::LanId(0)));
-    script.does(S14, beat(S15, Way::Lan));
+    script.does(S14, beat(S15, Medium::Lan));
     script.fails(scenario::Part::Server(S14));
     script.works(scenario::Part::Server(S14));
     script.works(scenario::Part::Lan(crate::ids::LanId(0)));
     script.told.clear();
-    script.does(S14, beat(S15, Way::Lan));
+    script.does(S14, beat(S15, Medium::Lan));
     script.until(30);
     assert_eq!(script.told(), [received()]);
 }
@@ -103,7 +103,7 @@ fn a_heartbeat_that_waits_for_the_lan_reaches_who_runs_by_then() {
         let mut script = Script::new(&scenario);
         script.until(20);
         script.fails(scenario::Part::Lan(crate::ids::LanId(0)));
-        script.does(S14, beat(S15, Way::Lan));
+        script.does(S14, beat(S15, Medium::Lan));
         script.fails(scenario::Part::Server(S15));
         if is_repaired {
             script.works(scenario::Part::Server(S15));
@@ -120,7 +120,7 @@ fn a_heartbeat_that_waits_for_the_lan_reaches_who_runs_by_then() {
 fn call(script: &mut Script) -> (CallEnd, u64) {
     let begun = script.run.now;
     script.told.clear();
-    script.does(S14, beat(S15, Way::Pstn));
+    script.does(S14, beat(S15, Medium::Pstn));
     for second in 20..60 {
         let end = script.told.iter().find_map(|(to, input)| match *input {
             Input::PeerCalled { peer: S15, end } if *to == S14 => Some(end),
@@ -178,7 +178,7 @@ fn a_peer_that_stops_during_the_call_is_dead() {
     let scenario = quiet(&[]);
     let mut script = Script::new(&scenario);
     script.until(20);
-    script.does(S14, beat(S15, Way::Pstn));
+    script.does(S14, beat(S15, Medium::Pstn));
     script.until(30);
     script.told.clear();
     script.fails(scenario::Part::Server(S15));

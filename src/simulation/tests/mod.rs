@@ -17,8 +17,8 @@ use super::observer::{Observer, TraceEvent};
 use super::{Simulation, Todo};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
-    About, DiagnosisReason, HandoverId, HardenedSettings, Header, Input, Message, Node, Output,
-    Part, Parts, Purpose, Request, Rules, Side, Timer, Way,
+    DiagnosisReason, HandoverId, HandoverPurpose, HandoverSide, HardenedSettings, Header, Input,
+    Medium, Message, Node, Output, Part, Parts, Request, RequestTopic, Rules, Timer,
 };
 use crate::scenario::{self, Overrides, Scenario};
 use crate::units::{Octets, Span, Time};
@@ -219,8 +219,8 @@ impl<'s> Script<'s> {
         from: ServerId,
         to: ServerId,
         job: JobId,
-        header: (HandoverId, Purpose),
-        way: Way,
+        header: (HandoverId, HandoverPurpose),
+        way: Medium,
     ) {
         let (round, purpose) = header;
         let header = Header { round, purpose, ..Header::of_client(PC) };
@@ -229,10 +229,17 @@ impl<'s> Script<'s> {
         self.does(from, Output::Send { to: Node::Server(to), message, way });
     }
 
-    fn reserves(&mut self, server: ServerId, asker: ServerId, job: JobId, about: About, room: u64) {
+    fn reserves(
+        &mut self,
+        server: ServerId,
+        asker: ServerId,
+        job: JobId,
+        about: RequestTopic,
+        room: u64,
+    ) {
         let parts = match about {
-            About::LineUse => Parts::of(&[Part::Line, Part::Unit]),
-            About::Trouble(_) => Parts::of(&[Part::Storage, Part::Line]),
+            RequestTopic::LineUse => Parts::of(&[Part::Line, Part::Unit]),
+            RequestTopic::Trouble(_) => Parts::of(&[Part::Storage, Part::Line]),
         };
         let subject = DiagnosisReason::Peer { asker, about, job, round: 1 };
         self.does(server, Output::Reserve { parts, subject, room: Octets::new(room) });
@@ -247,6 +254,6 @@ fn arriving(from: ServerId, job: JobId, round: HandoverId) -> Input {
 
 /// (It is server 14 that hands over.)
 fn ended(peer: ServerId, job: JobId, round: HandoverId, whole: bool) -> Input {
-    let side = if peer == S14 { Side::Taker } else { Side::Giver };
+    let side = if peer == S14 { HandoverSide::Taker } else { HandoverSide::Giver };
     Input::TransferEnded { peer, job, round, side, whole }
 }

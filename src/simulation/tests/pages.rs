@@ -70,7 +70,7 @@ fn a_page_that_is_passed_on_over_the_lan_is_confirmed_when_the_server_says_so() 
     script.receives(1);
     script.page_comes();
     let here = script.held(S14, RECEIVED);
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Help), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
     script.told.clear();
     script.does(S14, Output::Relay { job: RECEIVED, confirm: false });
     let at = script.run.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
@@ -91,7 +91,7 @@ fn pages_are_passed_on_in_a_call() {
     let scenario = network(&[]);
     let mut script = Script::new(&scenario);
     script.receives(2);
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Help), Way::Pstn);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Pstn);
     for last in [false, true] {
         assert_eq!(script.page_comes(), last);
         script.told.clear();
@@ -110,7 +110,7 @@ fn a_page_waits_on_when_the_way_that_it_was_to_go_breaks_off() {
     let mut script = Script::new(&scenario);
     script.receives(1);
     script.page_comes();
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Help), Way::Lan);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
     script.does(S14, Output::Relay { job: RECEIVED, confirm: false });
     script.fails(scenario::Part::Server(S15));
     assert!(script.told().contains(&(S14, ended(S15, RECEIVED, 1, false))));

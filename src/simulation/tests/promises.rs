@@ -1,9 +1,9 @@
 //! What is set aside for a peer's job: for it alone, until it is used or given back.
 
 use super::*;
-use crate::protocol::{CallEnd, Findings};
+use crate::protocol::{CallEnd, DiagnosisResult};
 
-fn findings(script: &mut Script) -> Findings {
+fn findings(script: &mut Script) -> DiagnosisResult {
     let found = script.told().into_iter().find_map(|(_, input)| match input {
         Input::Diagnosed { findings, .. } => Some(findings),
         _ => None,
@@ -11,7 +11,7 @@ fn findings(script: &mut Script) -> Findings {
     found.expect("a diagnosis")
 }
 
-const LINE: About = About::Trouble(Part::Line);
+const LINE: RequestTopic = RequestTopic::Trouble(Part::Line);
 
 #[test]
 fn what_one_job_has_another_has_not() {
@@ -76,7 +76,7 @@ fn a_stop_ends_every_promise() {
     let scenario = network(&[]);
     let mut script = Script::new(&scenario);
     script.reserves(S15, S14, SENT, LINE, 700_000);
-    script.reserves(S15, S14, SENT, About::LineUse, 0);
+    script.reserves(S15, S14, SENT, RequestTopic::LineUse, 0);
     assert_eq!(script.run.sites[1].lines.spare(), 0);
     script.fails(scenario::Part::Server(S15));
     assert_eq!(script.run.sites[1].lines.spare(), 2);
@@ -115,9 +115,9 @@ fn the_line_for_the_call_that_hands_over_is_for_that_call() {
     let mut script = Script::new(&scenario);
     script.receives(0);
     script.until(300);
-    script.reserves(S15, S14, RECEIVED, About::LineUse, 0);
+    script.reserves(S15, S14, RECEIVED, RequestTopic::LineUse, 0);
     assert!(script.run.sites[1].lines.spare() == 0);
-    script.sends(S14, S15, RECEIVED, (1, Purpose::Help), Way::Pstn);
+    script.sends(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Pstn);
     assert_eq!(script.run.sites[1].lines.busy(), 1);
     script.told.clear();
     script.until(600);
@@ -137,8 +137,8 @@ fn a_document_uses_the_room_that_is_set_aside_for_it() {
     let octets = script.held(S14, RECEIVED);
     script.reserves(S15, S14, RECEIVED, LINE, octets);
     script.reserves(S15, S14, SENT, LINE, 600 * 1024 - octets - 2_000);
-    script.sends(S14, S16, RECEIVED, (1, Purpose::Help), Way::Lan);
-    script.sends(S14, S15, RECEIVED, (2, Purpose::Help), Way::Lan);
+    script.sends(S14, S16, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
+    script.sends(S14, S15, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
     script.until(320);
     assert_eq!(script.whole_at(RECEIVED), [S14, S15, S16]);
     assert_eq!(script.run.sites[1].station.storage.free().get(), 2_000);

@@ -8,7 +8,8 @@ use super::played::{Entry, What};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{
-    CallEnd, Header, Input, Message, Node, Output, Part, Parts, Request, Side, Timer, Way,
+    CallEnd, HandoverSide, Header, Input, Medium, Message, Node, Output, Part, Parts, Request,
+    Timer,
 };
 use crate::report::story::{JobNews, NetworkNews, Sentence, timer};
 use crate::scenario::{self, Scenario};
@@ -115,7 +116,7 @@ impl<'s> Entries<'s> {
         self.add(What::News(to, Sentence::Network(news)));
     }
 
-    fn leaves(&mut self, from: Node, to: Node, way: Way, message: Message) {
+    fn leaves(&mut self, from: Node, to: Node, way: Medium, message: Message) {
         let departure = Departure { from, to, way, message, header_only: false };
         self.fates.leaves(departure);
         self.add(What::Message(departure, Fate::Open));
@@ -139,7 +140,7 @@ impl<'s> Entries<'s> {
             Action::GiveUp(job) => self.job_news(FACSIMILE, job, JobNews::GivenUpCalling),
             Action::Read(job, from) => {
                 let terminal = Node::Terminal(world.job(job).terminal);
-                self.leaves(terminal, server(from), Way::Lan, Message::ImageRequest(job));
+                self.leaves(terminal, server(from), Medium::Lan, Message::ImageRequest(job));
             }
             Action::Deliver(mail) => self.fates.arrives(&mail),
             Action::Lose(mail) => {
@@ -210,7 +211,7 @@ impl<'s> Entries<'s> {
             Journey::Incoming { .. } => Request::Keep(job.terminal),
         };
         let message = Message::Image { job: id, request, header: Header::of_client(job.terminal) };
-        self.leaves(Node::Terminal(job.terminal), Node::Server(to), Way::Lan, message);
+        self.leaves(Node::Terminal(job.terminal), Node::Server(to), Medium::Lan, message);
     }
 
     fn tell_of_mail(
@@ -258,7 +259,7 @@ impl<'s> Entries<'s> {
                 let departure = Departure {
                     from: FACSIMILE,
                     to: from,
-                    way: Way::Pstn,
+                    way: Medium::Pstn,
                     message,
                     header_only: false,
                 };
@@ -332,7 +333,7 @@ impl<'s> Entries<'s> {
             if world.sites()[server.index()].calls.contains_key(&job) {
                 let (to, header) = (FacsimileId(0), Header::of_client(world.job(job).terminal));
                 let message = Message::CodedData { job, to, header };
-                self.leaves(Node::Server(server), FACSIMILE, Way::Pstn, message);
+                self.leaves(Node::Server(server), FACSIMILE, Medium::Pstn, message);
             }
         }
     }
@@ -347,7 +348,7 @@ impl<'s> Entries<'s> {
                     && (departure.from, departure.to, departure.message)
                         == (from, to, transfer.message)
                 {
-                    departure.way = if transfer.in_call { Way::Pstn } else { Way::Lan };
+                    departure.way = if transfer.in_call { Medium::Pstn } else { Medium::Lan };
                 }
             }
         }
@@ -369,7 +370,7 @@ impl Watch for Entries<'_> {
                 self.fates.document_ends(Node::Server(server), FACSIMILE, job, false);
                 self.happens(server, TraceEvent::CallBroken { server, job, end });
             }
-            Input::TransferEnded { peer, job, side: Side::Giver, whole, .. } => {
+            Input::TransferEnded { peer, job, side: HandoverSide::Giver, whole, .. } => {
                 let (from, to) = (Node::Server(server), Node::Server(peer));
                 self.fates.document_ends(from, to, job, whole);
                 if !whole {

@@ -12,7 +12,7 @@ use smallvec::SmallVec;
 
 use super::fingerprint::Fingerprint;
 use crate::ids::{JobId, ServerId, TerminalId};
-use crate::protocol::{CallEnd, Handling, Input, Node, Output, Timer};
+use crate::protocol::{CallEnd, Input, JobOptions, Node, Output, Timer};
 use crate::systems::Rules;
 use crate::verify::invariants;
 use crate::verify::log::{Line, Taken};
@@ -219,12 +219,12 @@ impl System {
     }
 
     fn setting(&self, mix: &[(u32, Fax)], lines: u32) -> Setting {
-        let urgent = Handling { priority: 0, deferred: true, expires: true };
+        let urgent = JobOptions { priority: 0, deferred: true, expires: true };
         let offered = |&(home, fax): &(u32, Fax)| {
             let terminal = TerminalId(home);
             match fax {
-                Fax::Sent => Offered::Outgoing(terminal, 1, Handling::PLAIN),
-                Fax::Again => Offered::Again(terminal, 1, Handling::PLAIN),
+                Fax::Sent => Offered::Outgoing(terminal, 1, JobOptions::PLAIN),
+                Fax::Again => Offered::Again(terminal, 1, JobOptions::PLAIN),
                 Fax::Received => Offered::Incoming(terminal, 1),
                 Fax::Deferred => Offered::Outgoing(terminal, 1, urgent),
                 Fax::Internal => Offered::Internal(terminal, 1, urgent),
@@ -444,7 +444,7 @@ fn places_to_stop(world: &World, action: Action, then: Option<Action>) -> Vec<Ac
             };
             for output in outputs {
                 *number += 1;
-                if output.is_noticed() {
+                if output.is_externally_visible() {
                     may_stop_before(*number);
                 }
             }

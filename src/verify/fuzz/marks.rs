@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{Message, Node, Timer, Way};
+use crate::protocol::{Medium, Message, Node, Timer};
 use crate::scenario::{Effect, Part};
 use crate::simulation::{Departure, Direction, Outcome, Settlement, Takeover, TraceEvent};
 use crate::units::{Span, Time};
@@ -182,7 +182,7 @@ impl Marker {
             TraceEvent::Elapsed { timer: Timer::Lease { .. }, .. } => Mark::LeaseOver,
             TraceEvent::Mirrored { .. } => Mark::Mirrored,
             TraceEvent::Reach { way: None, .. } => Mark::PeerDead,
-            TraceEvent::Reach { way: Some(Way::Pstn), .. } => Mark::PeerByPstn,
+            TraceEvent::Reach { way: Some(Medium::Pstn), .. } => Mark::PeerByPstn,
             TraceEvent::Adopted { .. } => Mark::Adopted,
             TraceEvent::InDoubt { .. } => Mark::InDoubt,
             TraceEvent::GivenUp(_) => Mark::ResultUnknown,
@@ -205,7 +205,7 @@ impl Marker {
             self.marks.reach(Mark::HeaderOnly);
         }
         let (Node::Server(from), Node::Server(to)) = (from, to) else { return };
-        if way == Way::Pstn && !message.is_document() {
+        if way == Medium::Pstn && !message.is_document() {
             self.marks.reach(Mark::MessageByPstn);
         }
         match message {
@@ -228,8 +228,8 @@ impl Marker {
 
     fn takeover(&mut self, takeover: &Takeover) {
         self.marks.reach(match takeover.way {
-            Way::Lan => Mark::TakeoverByLan,
-            Way::Pstn => Mark::TakeoverByPstn,
+            Medium::Lan => Mark::TakeoverByLan,
+            Medium::Pstn => Mark::TakeoverByPstn,
         });
         let cause = takeover.cause.map(|part| match part {
             crate::protocol::Part::Storage => Mark::TakeoverForStorage,

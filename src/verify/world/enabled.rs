@@ -5,7 +5,7 @@ use super::{
     Transfer, TransferKey, World, size,
 };
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{About, CallEnd, DiagnosisReason, Message, Node, Part};
+use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, RequestTopic};
 use crate::station::Incoming;
 use crate::units::Octets;
 
@@ -231,8 +231,10 @@ impl World {
 
     /// Whether a server has idle lines that a peer in trouble asks for.
     fn can_keep_lines(&self, id: ServerId, diagnosis: &Diagnosis) -> bool {
-        let is_for_peer =
-            matches!(diagnosis.subject, DiagnosisReason::Peer { about: About::Trouble(_), .. });
+        let is_for_peer = matches!(
+            diagnosis.subject,
+            DiagnosisReason::Peer { about: RequestTopic::Trouble(_), .. }
+        );
         let site = self.site(id);
         is_for_peer
             && diagnosis.parts.has(Part::Line)

@@ -6,7 +6,7 @@ use smallvec::SmallVec;
 
 use super::{Job, Journey, NUMBER, Transfer, World};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{Act, Output, Purpose};
+use crate::protocol::{DispatcherAction, HandoverPurpose, Output};
 use crate::station::{DocumentInfo, Environment, Event, StationEffect};
 use crate::systems::Rules;
 use crate::units::Octets;
@@ -85,8 +85,8 @@ impl Environment for Around<'_> {
         self.deeds.push(deed);
     }
 
-    fn queue_output(&mut self, act: Act) {
-        if let Act::At(_, output) = act {
+    fn queue_output(&mut self, act: DispatcherAction) {
+        if let DispatcherAction::At(_, output) = act {
             self.outputs.push(output);
         }
     }
@@ -119,7 +119,9 @@ impl Environment for Around<'_> {
 
     fn is_handing_over(&self, job: JobId) -> bool {
         let mut ties = self.transfers.iter().map(|transfer| transfer.tie);
-        ties.any(|tie| (tie.from, tie.job) == (self.server, job) && tie.purpose != Purpose::Mirror)
+        ties.any(|tie| {
+            (tie.from, tie.job) == (self.server, job) && tie.purpose != HandoverPurpose::Mirror
+        })
     }
 
     fn shared_store_space(&self) -> Option<Octets> {

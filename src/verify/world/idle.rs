@@ -17,7 +17,7 @@ use smallvec::SmallVec;
 
 use super::{Mail, Parcel, World};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{HandoverId, Input, Message, Node, Output, Side};
+use crate::protocol::{HandoverId, HandoverSide, Input, Message, Node, Output};
 use crate::systems::Logic;
 
 impl World {
@@ -35,7 +35,7 @@ impl World {
     pub fn is_idle(&self, it: &Mail) -> bool {
         let Some((from, to, message)) = between_servers(it) else { return false };
         let is_named = match message {
-            Message::Void { job, round, side: Side::Giver } => {
+            Message::Void { job, round, side: HandoverSide::Giver } => {
                 self.is_named_to(to, from, job, round)
             }
             _ => false,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::Offered;
 use crate::ids::{JobId, ServerId, TerminalId};
-use crate::protocol::{CallResult, Handling};
+use crate::protocol::{CallResult, JobOptions};
 
 /// One document on its journey.
 #[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
@@ -18,7 +18,7 @@ pub struct Job {
     /// The first job with the same image: as a rule itself.
     pub image: JobId,
     /// What its sender wants.
-    pub handling: Handling,
+    pub handling: JobOptions,
     /// Which way it goes, and how far it is.
     pub journey: Journey,
     /// The servers have taken the responsibility for it.
@@ -128,9 +128,11 @@ impl Job {
                 (terminal, pages, handling, Journey::incoming(Some(Client::Waits), true))
             }
             Offered::Incoming(terminal, pages) => {
-                (terminal, pages, Handling::PLAIN, Journey::incoming(None, false))
+                (terminal, pages, JobOptions::PLAIN, Journey::incoming(None, false))
             }
-            Offered::Nothing => (TerminalId(0), 1, Handling::PLAIN, Journey::incoming(None, true)),
+            Offered::Nothing => {
+                (TerminalId(0), 1, JobOptions::PLAIN, Journey::incoming(None, true))
+            }
         };
         Self {
             terminal,

@@ -49,7 +49,7 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::protocol::{Input, Layout, Message, Output, Side};
+use crate::protocol::{ClusterLayout, HandoverSide, Input, Message, Output};
 use crate::station::Event;
 use crate::systems::Rules;
 use crate::units::Octets;
@@ -114,7 +114,7 @@ impl World {
         let setups = (0..servers).map(|id| site::setup(id.into(), servers, setting.attempts));
         let setups: Vec<_> = setups.collect();
         assert!(!setting.rules.are_ideal(), "each node decides for itself");
-        let nodes = setting.rules.nodes(&Layout::new(&setups, &[]));
+        let nodes = setting.rules.nodes(&ClusterLayout::new(&setups, &[]));
         let mutant = setting.rules.mutant();
         let site = |node| Arc::new(Site::new(node, mutant, size(setting.room)));
         let mut jobs: SmallVec<[Arc<Job>; 4]> = SmallVec::new();
@@ -344,7 +344,7 @@ impl World {
                 matches!(mail.parcel, Parcel::Message(
                     Message::ReceptionComplete { job, .. }
                     | Message::Adopted { job, .. }
-                    | Message::Void { job, side: Side::Giver, .. },
+                    | Message::Void { job, side: HandoverSide::Giver, .. },
                 ) if job == id)
             };
             // A server that is down may drop its copy when it is back.

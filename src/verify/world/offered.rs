@@ -4,18 +4,18 @@ use std::fmt;
 use std::str::FromStr;
 
 use crate::ids::TerminalId;
-use crate::protocol::Handling;
+use crate::protocol::JobOptions;
 
 /// A job that there will be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Offered {
     /// A document of this many pages from a terminal to a facsimile, to be handled so.
-    Outgoing(TerminalId, u32, Handling),
+    Outgoing(TerminalId, u32, JobOptions),
     /// The document of the job before once more, for another receiver. If that job is none of the same terminal and length, a
     /// document like any other.
-    Again(TerminalId, u32, Handling),
+    Again(TerminalId, u32, JobOptions),
     /// A document of this many pages from a terminal to this terminal, to be handled so.
-    Internal(TerminalId, u32, Handling),
+    Internal(TerminalId, u32, JobOptions),
     /// A document of this many pages from a facsimile to a terminal.
     Incoming(TerminalId, u32),
     /// No job. It keeps the numbers of the others where a case is made smaller.
@@ -39,12 +39,12 @@ impl Offered {
 const SAME: &str = ", the same document";
 
 /// What a sender wants, as it is written.
-struct Handled(Handling);
+struct Handled(JobOptions);
 
 impl fmt::Display for Handled {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Handling { priority, deferred, expires } = self.0;
-        if priority != Handling::PLAIN.priority {
+        let JobOptions { priority, deferred, expires } = self.0;
+        if priority != JobOptions::PLAIN.priority {
             write!(f, ", priority {priority}")?;
         }
         if deferred {
@@ -61,7 +61,7 @@ impl fmt::Display for Offered {
                 (pages, "from", from, handling)
             }
             Self::Internal(to, pages, handling) => (pages, "to", to, handling),
-            Self::Incoming(to, pages) => (pages, "for", to, Handling::PLAIN),
+            Self::Incoming(to, pages) => (pages, "for", to, JobOptions::PLAIN),
             Self::Nothing => return f.write_str("none"),
         };
         let noun = if pages == 1 { "page" } else { "pages" };
@@ -93,7 +93,7 @@ impl FromStr for Offered {
         let pages = pages.parse().ok().filter(|&pages| pages > 0).ok_or(WANTED)?;
         let terminal = terminal.strip_prefix('t').and_then(|number| number.parse().ok());
         let terminal = TerminalId(terminal.ok_or(WANTED)?);
-        let mut handling = Handling::PLAIN;
+        let mut handling = JobOptions::PLAIN;
         for part in parts {
             match part.split_once(' ') {
                 Some(("priority", priority)) => {
@@ -109,7 +109,7 @@ impl FromStr for Offered {
             "from" => Ok(Self::Outgoing(terminal, pages, handling)),
             _ if is_same => Err(HANDLING),
             "to" => Ok(Self::Internal(terminal, pages, handling)),
-            "for" if handling == Handling::PLAIN => Ok(Self::Incoming(terminal, pages)),
+            "for" if handling == JobOptions::PLAIN => Ok(Self::Incoming(terminal, pages)),
             "for" => Err(HANDLING),
             _ => Err(WANTED),
         }
@@ -122,10 +122,10 @@ mod tests {
 
     #[test]
     fn jobs_read_back_as_the_same() {
-        let handling = Handling { priority: 3, deferred: true, expires: true };
-        let deferred = Handling { deferred: true, ..Handling::PLAIN };
+        let handling = JobOptions { priority: 3, deferred: true, expires: true };
+        let deferred = JobOptions { deferred: true, ..JobOptions::PLAIN };
         for (offered, text) in [
-            (Offered::Outgoing(TerminalId(0), 1, Handling::PLAIN), "1 page from t0"),
+            (Offered::Outgoing(TerminalId(0), 1, JobOptions::PLAIN), "1 page from t0"),
             (
                 Offered::Outgoing(TerminalId(12), 2, handling),
                 "2 pages from t12, priority 3, deferred, expires",

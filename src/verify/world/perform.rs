@@ -8,12 +8,12 @@ use smallvec::SmallVec;
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{
-    CallEnd, HandoverId, Input, Message, Node, Output, Purpose, Request, Timer, Way,
+    CallEnd, HandoverId, HandoverPurpose, Input, Medium, Message, Node, Output, Request, Timer,
 };
 use crate::station::{self, Event, StationEffect};
 
 /// The hand-over that a document's header names.
-const fn hand_over(message: &Message) -> Option<(JobId, HandoverId, Purpose)> {
+const fn hand_over(message: &Message) -> Option<(JobId, HandoverId, HandoverPurpose)> {
     match message {
         Message::Image { job, header, .. } | Message::CodedData { job, header, .. } => {
             Some((*job, header.round, header.purpose))
@@ -145,12 +145,12 @@ impl World {
         }
     }
 
-    fn send_to_server(&mut self, from: ServerId, to: ServerId, message: Message, way: Way) {
+    fn send_to_server(&mut self, from: ServerId, to: ServerId, message: Message, way: Medium) {
         if let Some((job, round, purpose)) = hand_over(&message) {
             if !self.site(from).station.storage.has(job) && self.job(job).call_at(from).is_none() {
                 self.flaw = Some("a server hands over a fax that it does not have");
             }
-            let in_call = way == Way::Pstn && self.seize_both(from, to, job);
+            let in_call = way == Medium::Pstn && self.seize_both(from, to, job);
             let broken = !self.site(to).is_up();
             let tie = TransferKey { from, to, job, round, purpose };
             if self.transfer(tie).is_some() {
@@ -165,7 +165,7 @@ impl World {
                 self.end_transfer(tie, false);
             }
             self.transfers.push(Transfer { tie, message, in_call, begun: false, broken, pages: 0 });
-        } else if matches!((message, way), (Message::Heartbeat { .. }, Way::Pstn)) {
+        } else if matches!((message, way), (Message::Heartbeat { .. }, Medium::Pstn)) {
             self.site_mut(from).probes.insert(to);
         } else {
             let parcel = Parcel::Message(message);
@@ -287,6 +287,6 @@ impl Transfer {
     /// Whether relayed pages go this way.
     pub(super) fn carries_relayed_pages(&self) -> bool {
         let keeps = matches!(self.message, Message::Image { request: Request::Keep(_), .. });
-        keeps && self.tie.purpose != Purpose::Mirror
+        keeps && self.tie.purpose != HandoverPurpose::Mirror
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{DiagnosisReason, Mutant, Parts, Retries, Setup};
+use crate::protocol::{DiagnosisReason, Mutant, Parts, RetryPolicy, ServerSetup};
 use crate::station::{Station, Storage};
 use crate::systems::Logic;
 use crate::units::{Octets, Span};
@@ -59,18 +59,18 @@ pub(super) fn size(pages: u32) -> Octets {
 }
 
 /// What a server knows at the start: there are so many servers, and it dials so often for a job.
-pub(super) fn setup(id: ServerId, servers: usize, dials: u32) -> Setup {
+pub(super) fn setup(id: ServerId, servers: usize, dials: u32) -> ServerSetup {
     let peers: Vec<_> = (0..servers).map(ServerId::from).filter(|&peer| peer != id).collect();
     let near = peers.clone();
     let next = ServerId::from((id.index() + 1) % servers);
-    Setup {
+    ServerSetup {
         id,
         peers,
         near,
         proxy: Some(next).filter(|&next| next != id),
         call_cost: Span::ZERO,
         waiting_room: None,
-        retries: Retries { dials, tries: dials, ..Retries::default() },
+        retries: RetryPolicy { dials, tries: dials, ..RetryPolicy::default() },
     }
 }
 

@@ -1,5 +1,5 @@
-//! Servers that stop within a step. The journal has the input, some of the outputs are carried out, and the rest never
-//! happens, but for what [is on disk](Output::outlives_stop) by then.
+//! Servers that stop within a step. The journal has the input, some of the outputs are carried out,
+//! and the rest never happens, but for what [is on disk](Output::durable_effect) by then.
 
 use smallvec::SmallVec;
 
@@ -58,7 +58,8 @@ impl World {
         if *stops != server {
             return false;
         }
-        let accepted: SmallVec<[JobId; 2]> = outputs.iter().filter_map(Output::accepts).collect();
+        let accepted: SmallVec<[JobId; 2]> =
+            outputs.iter().filter_map(Output::accepted_job).collect();
         // Whether the last step was carried out is known only when the journal has the next.
         if outputs.len() + usize::from(!accepted.is_empty()) <= done {
             *number -= outputs.len() as u32;
@@ -70,7 +71,7 @@ impl World {
         let others: SmallVec<[Output; 8]> = outputs.drain(done..).collect();
         for output in others {
             self.is_decided(&output);
-            outputs.extend(output.outlives_stop());
+            outputs.extend(output.durable_effect());
         }
         true
     }

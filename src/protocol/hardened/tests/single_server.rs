@@ -15,7 +15,7 @@ const TERMINAL_NODE: Node = Node::Terminal(TERMINAL);
 const FAX: FacsimileId = FacsimileId(0);
 const PEER_1: ServerId = ServerId(1);
 const HEADER: Header = Header { round: 1, ..Header::of_client(TERMINAL) };
-const ONE_IDLE_LINE: Free = Free {
+const ONE_IDLE_LINE: FreeCapacity = FreeCapacity {
     memory: Octets::ZERO,
     memory_in_all: Octets::ZERO,
     lines: 1,
@@ -23,8 +23,8 @@ const ONE_IDLE_LINE: Free = Free {
     places: 0,
     waiting: 0,
 };
-const ALL_USABLE: Findings =
-    Findings { unusable: Parts::NONE, fits: true, free: ONE_IDLE_LINE, size: Octets::ZERO };
+const ALL_USABLE: DiagnosisResult =
+    DiagnosisResult { unusable: Parts::NONE, fits: true, free: ONE_IDLE_LINE, size: Octets::ZERO };
 
 struct TestServer {
     server: Server,
@@ -38,14 +38,14 @@ impl TestServer {
         let peers = vec![ServerId(1), ServerId(2)];
         let (near, waiting_room) = (Vec::new(), None);
         let (proxy, call_cost) = (None, Span::ZERO);
-        let setup = Setup {
+        let setup = ServerSetup {
             id: ServerId(0),
             peers,
             near,
             proxy,
             call_cost,
             waiting_room,
-            retries: Retries { dials: 2, tries: 2, ..Retries::default() },
+            retries: RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() },
         };
         let mut node = Self { server: Server::new(setup, &rules), rules };
         node.step(Input::Restarted);
@@ -73,7 +73,7 @@ impl TestServer {
     }
 
     fn finish_diagnosis(&mut self, unusable: &[Part]) -> Vec<Output> {
-        let findings = Findings { unusable: Parts::of(unusable), ..ALL_USABLE };
+        let findings = DiagnosisResult { unusable: Parts::of(unusable), ..ALL_USABLE };
         self.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings })
     }
 
@@ -101,7 +101,7 @@ impl TestServer {
             peer: PEER_1,
             job: JOB,
             round: 1,
-            side: Side::Giver,
+            side: HandoverSide::Giver,
             whole: true,
         });
         self.receive(1, Message::ReceptionComplete { job: JOB, round: 1 });
@@ -117,7 +117,7 @@ impl TestServer {
     fn reserve_line(&mut self, round: HandoverId) -> Vec<Output> {
         let (shortage, job, space) = (Part::Line, JOB, Octets::ZERO);
         self.receive(1, Message::Notice { trouble: shortage, job, round, room: space });
-        let about = About::Trouble(shortage);
+        let about = RequestTopic::Trouble(shortage);
         let subject = DiagnosisReason::Peer { asker: PEER_1, about, job, round };
         self.step(Input::Diagnosed { subject, findings: ALL_USABLE })
     }
@@ -174,7 +174,7 @@ fn reservation_is_released_when_lease_expires() {
     assert!(is_armed(&node.reserve_line(1), lease));
     assert_eq!(node.step(Input::Elapsed(lease)), [Output::Free { asker: PEER_1, job: JOB }]);
     assert_eq!(sent_letters(&node.receive(1, ENCODED_FAX)), "x");
-    assert_eq!(node.server.view(), View::default());
+    assert_eq!(node.server.view(), NodeView::default());
 }
 
 /// Otherwise two servers that both reserve space for a third server's document run short of space,
@@ -185,8 +185,12 @@ fn arriving_document_releases_other_reservations_for_its_job() {
     node.reserve_line(1);
     let (requester, shortage, job, round, space) = (ServerId(2), Part::Line, JOB, 1, Octets::ZERO);
     node.receive(2, Message::Notice { trouble: shortage, job, round, room: space });
-    let subject =
-        DiagnosisReason::Peer { asker: requester, about: About::Trouble(shortage), job, round };
+    let subject = DiagnosisReason::Peer {
+        asker: requester,
+        about: RequestTopic::Trouble(shortage),
+        job,
+        round,
+    };
     node.step(Input::Diagnosed { subject, findings: ALL_USABLE });
     assert!(node.receive(1, ENCODED_FAX).contains(&Output::Free { asker: requester, job }));
 }
@@ -198,7 +202,7 @@ fn refusal_tries_next_offer_then_starts_new_round() {
     node.finish_diagnosis(&[Part::Line]);
     node.receive_answers(true, true);
     node.step(Input::Coded(JOB));
-    let void = Message::Void { job: JOB, round: 1, side: Side::Taker };
+    let void = Message::Void { job: JOB, round: 1, side: HandoverSide::Taker };
     assert_eq!(sent_letters(&node.receive(1, void)), "k", "the fax goes to server 2");
     let outputs = node.receive(2, void);
     assert!(outputs.contains(&Output::Dial { job: JOB, to: FAX }), "the server dials locally");
@@ -233,7 +237,7 @@ fn at_least_once_resends_job_of_dead_helper() {
     assert!(outputs.contains(&Output::InDoubt(JOB)));
     assert!(outputs.iter().any(|output| matches!(output, Output::Diagnose { .. })));
     // The helper restarts, and is told not to send the fax again.
-    let side = Side::Taker;
+    let side = HandoverSide::Taker;
     let outputs = node.receive(1, Message::StatusRequest { job: JOB, round: 1, side });
     assert_eq!(sent_letters(&outputs), "x");
 }
@@ -246,7 +250,7 @@ fn at_most_once_abandons_job_of_dead_helper() {
     assert!(outputs.contains(&Output::InDoubt(JOB)));
     let outputs = node.step(Input::Elapsed(Timer::Retry(JOB)));
     let message = Message::Result { job: JOB, round: 0, result: CallResult::Unknown };
-    assert!(outputs.contains(&Output::Send { to: TERMINAL_NODE, message, way: Way::Lan }));
+    assert!(outputs.contains(&Output::Send { to: TERMINAL_NODE, message, way: Medium::Lan }));
 }
 
 #[test]
@@ -257,7 +261,7 @@ fn restarted_helper_requests_status_before_resuming() {
     let outputs = node.step(Input::Restarted);
     assert_eq!(sent_letters(&outputs), "ttr", "two heartbeats and a status request");
     assert!(!outputs.iter().any(|output| matches!(output, Output::Dial { .. })));
-    let void = Message::Void { job: JOB, round: 1, side: Side::Giver };
+    let void = Message::Void { job: JOB, round: 1, side: HandoverSide::Giver };
     let outputs = node.receive(1, void);
     assert!(outputs.contains(&Output::Discard(JOB)), "the withdrawn job is discarded");
 }
@@ -268,7 +272,7 @@ fn job_is_accepted_after_mirror_confirms() {
     let outputs = node.submit();
     assert_eq!(sent_letters(&outputs), "a", "a copy goes to server 1");
     assert!(!outputs.contains(&Output::Accept(JOB)));
-    let void = Message::Void { job: JOB, round: 1, side: Side::Taker };
+    let void = Message::Void { job: JOB, round: 1, side: HandoverSide::Taker };
     assert_eq!(sent_letters(&node.receive(1, void)), "a", "a copy goes to server 2");
     let outputs = node.receive(2, Message::ReceptionComplete { job: JOB, round: 2 });
     assert!(outputs.contains(&Output::Accept(JOB)));
@@ -277,13 +281,13 @@ fn job_is_accepted_after_mirror_confirms() {
 #[test]
 fn mirror_takes_over_and_notifies_restarted_owner() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    let header = Header { purpose: Purpose::Mirror, ..HEADER };
+    let header = Header { purpose: HandoverPurpose::Mirror, ..HEADER };
     let copy = Message::Image { job: JOB, request: Request::Send(FAX), header };
     assert_eq!(sent_letters(&node.receive(1, copy)), "d");
     let outputs = node.kill_peer_1();
     assert!(outputs.contains(&Output::TakenOver(JOB)));
     assert_eq!(sent_letters(&outputs), "au", "a new second copy and a claim");
-    let side = Side::Taker;
+    let side = HandoverSide::Taker;
     let outputs = node.receive(2, Message::Void { job: JOB, round: 2, side });
     assert!(outputs.contains(&Output::InDoubt(JOB)));
     let after_heartbeat = node.receive(1, Message::Heartbeat { open_from: 0 });
@@ -292,7 +296,7 @@ fn mirror_takes_over_and_notifies_restarted_owner() {
         sent_letters(&node.receive(2, Message::ReceptionComplete { job: JOB, round: 1 })),
         "z"
     );
-    let status = Message::StatusRequest { job: JOB, round: 1, side: Side::Giver };
+    let status = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
     assert_eq!(sent_letters(&node.receive(1, status)), "z");
 }
 
@@ -323,7 +327,7 @@ fn draining_server_refuses_work_and_evacuates_jobs() {
 
 #[test]
 fn late_offer_from_previously_asked_peer_is_used() {
-    let choose = Choose::Threshold(2);
+    let choose = SelectionStrategy::Threshold(2);
     let mut node = TestServer::new(HardenedSettings { choose, ..HardenedSettings::default() });
     node.submit();
     assert_eq!(sent_letters(&node.finish_diagnosis(&[Part::Line])), "i");
@@ -355,7 +359,7 @@ fn server_with_mirror_and_helper() -> TestServer {
         node.receive(from, Message::Answer { trouble: shortage, usable, job, round, free });
     }
     assert_eq!(sent_letters(&node.step(Input::Coded(JOB))), "k");
-    let (side, is_complete) = (Side::Giver, true);
+    let (side, is_complete) = (HandoverSide::Giver, true);
     node.step(Input::TransferEnded { peer: helper, job: JOB, round: 2, side, whole: is_complete });
     node.receive(2, Message::ReceptionComplete { job: JOB, round: 2 });
     node
@@ -363,7 +367,7 @@ fn server_with_mirror_and_helper() -> TestServer {
 
 #[test]
 fn owner_consults_mirror_when_helper_has_dropped_job() {
-    let void = Message::Void { job: JOB, round: 2, side: Side::Taker };
+    let void = Message::Void { job: JOB, round: 2, side: HandoverSide::Taker };
     let mut node = server_with_mirror_and_helper();
     let after_void = node.receive(2, void);
     assert_eq!(sent_letters(&after_void), "r");
@@ -393,7 +397,7 @@ fn owner_consults_mirror_when_helper_has_dropped_job() {
 /// Builds a second copy from server 1, using `round` as both the round and the term number.
 fn second_copy(request: Request, round: HandoverId) -> Message {
     let term = Term { number: round, server: PEER_1 };
-    let header = Header { purpose: Purpose::Mirror, round, term, ..HEADER };
+    let header = Header { purpose: HandoverPurpose::Mirror, round, term, ..HEADER };
     Message::Image { job: JOB, request, header }
 }
 
@@ -405,9 +409,9 @@ fn withdrawn_copy_cancels_earlier_takeover_by_mirror() {
     node.step(Input::Restarted);
     let outputs = node.receive(2, second_copy(Request::Keep(TERMINAL), 5));
     assert_eq!(sent_letters(&outputs), "xd", "server 2 has taken the job over");
-    node.receive(2, Message::Void { job: JOB, round: 5, side: Side::Giver });
+    node.receive(2, Message::Void { job: JOB, round: 5, side: HandoverSide::Giver });
     assert_eq!(node.server.view().jobs, 0);
-    let status = Message::StatusRequest { job: JOB, round: 1, side: Side::Giver };
+    let status = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
     assert_eq!(sent_letters(&node.receive(1, status)), "x", "server 1 gets no takeover notice");
 }
 
@@ -416,7 +420,7 @@ fn assigned_mirror_becomes_owner_after_client_failover() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
     node.receive(1, second_copy(Request::Send(FAX), 1));
     assert_eq!(sent_letters(&node.submit()), "a");
-    let (purpose, copy) = (Purpose::Help, 1);
+    let (purpose, copy) = (HandoverPurpose::Help, 1);
     let after_assignment = node.receive(1, Message::Assigned { job: JOB, copy, round: 2, purpose });
     assert_eq!(sent_letters(&after_assignment), "xa", "the second copy is sent again");
     assert!(after_assignment.contains(&Output::Accept(JOB)));
@@ -451,7 +455,7 @@ fn request_for_image_at_dead_peer_goes_to_live_peers() {
     );
     assert_eq!(sent_letters(&node.step(Input::Elapsed(Timer::Retry(JOB)))), "ve");
     node.step(Input::Shown(JOB));
-    assert_eq!(node.server.view(), View::default(), "the retrieval ends the job");
+    assert_eq!(node.server.view(), NodeView::default(), "the retrieval ends the job");
 }
 
 #[test]
@@ -461,7 +465,7 @@ fn helper_notifies_delegator_of_takeover_until_acknowledged() {
     node.receive(1, ENCODED_FAX);
     assert_eq!(sent_letters(&node.receive(2, takeover_notice(2, 2))), "zy");
     assert_eq!(node.server.view().jobs, 0);
-    let status = Message::StatusRequest { job: JOB, round: 1, side: Side::Giver };
+    let status = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
     assert_eq!(sent_letters(&node.receive(1, status)), "z", "a lost notice is repeated");
     node.receive(1, Message::Acknowledged { job: JOB, round: 0 });
     assert_eq!(sent_letters(&node.receive(1, status)), "x");
@@ -493,7 +497,7 @@ fn former_owner_is_notified_of_latest_owner() {
     let after_heartbeat = node.receive(1, Message::Heartbeat { open_from: 0 });
     let (to, message) = (Node::Server(PEER_1), takeover_notice(2, 3));
     assert!(
-        after_heartbeat.contains(&Output::Send { to, message, way: Way::Lan }),
+        after_heartbeat.contains(&Output::Send { to, message, way: Medium::Lan }),
         "the notice names server 2"
     );
 }
@@ -520,14 +524,14 @@ fn server_with_open_claim(request: Request) -> TestServer {
 fn stale_copy_is_voided_only_after_replacement_is_confirmed() {
     let mut node = server_with_open_claim(Request::Send(FAX));
     let mirror = ServerId(2);
-    let (side, is_complete) = (Side::Giver, true);
+    let (side, is_complete) = (HandoverSide::Giver, true);
     node.step(Input::TransferEnded { peer: mirror, job: JOB, round: 1, side, whole: is_complete });
     node.step(Input::Elapsed(Timer::Silence(mirror)));
     node.step(Input::PeerCalled { peer: mirror, end: CallEnd::Broken });
     node.receive(2, Message::Heartbeat { open_from: 0 });
     // Server 2 has an untracked copy. This server has the only other one, so it must not void that
     // copy yet.
-    let status = Message::StatusRequest { job: JOB, round: 1, side: Side::Taker };
+    let status = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Taker };
     let confirmed = |round| Message::ReceptionComplete { job: JOB, round };
     assert_eq!(sent_letters(&node.receive(2, status)), "");
     assert_eq!(sent_letters(&node.receive(2, confirmed(1))), "");
@@ -538,7 +542,7 @@ fn stale_copy_is_voided_only_after_replacement_is_confirmed() {
 
 #[test]
 fn document_lost_during_claim_survives_if_helper_has_it() {
-    let void = Message::Void { job: JOB, round: 2, side: Side::Taker };
+    let void = Message::Void { job: JOB, round: 2, side: HandoverSide::Taker };
     for (answer, jobs) in [(Message::ReceptionComplete { job: JOB, round: 2 }, 1), (void, 0)] {
         let mut node = server_with_open_claim(Request::Keep(TERMINAL));
         node.step(Input::StorageFailed);
@@ -564,7 +568,7 @@ fn image_request_waits_while_lost_document_is_located() {
 #[test]
 fn resubmitted_job_is_accepted_when_helper_confirms() {
     let mut node = server_with_open_claim(Request::Keep(TERMINAL));
-    node.receive(2, Message::Void { job: JOB, round: 2, side: Side::Taker });
+    node.receive(2, Message::Void { job: JOB, round: 2, side: HandoverSide::Taker });
     let header = Header::of_client(TERMINAL);
     let resubmission = Message::Image { job: JOB, request: Request::Keep(TERMINAL), header };
     let message = resubmission;
@@ -596,17 +600,17 @@ fn copy_from_unconfirmed_helper_does_not_imply_takeover() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
     node.receive(1, second_copy(Request::Send(FAX), 4));
     node.kill_peer_1();
-    node.receive(2, Message::Void { job: JOB, round: 2, side: Side::Taker });
+    node.receive(2, Message::Void { job: JOB, round: 2, side: HandoverSide::Taker });
     node.finish_diagnosis(&[Part::Line]);
     let (shortage, usable, job, round, free) = (Part::Line, true, JOB, 3, ONE_IDLE_LINE);
     node.receive(2, Message::Answer { trouble: shortage, usable, job, round, free });
     assert_eq!(sent_letters(&node.step(Input::Coded(JOB))), "k");
-    let (peer, side, is_complete) = (ServerId(2), Side::Giver, true);
+    let (peer, side, is_complete) = (ServerId(2), HandoverSide::Giver, true);
     node.step(Input::TransferEnded { peer, job, round, side, whole: is_complete });
     // Server 2 refuses the handover because it has the job from the terminal. Its second copy
     // overtakes the refusal.
     let term = Term { number: 1, server: peer };
-    let header = Header { purpose: Purpose::Mirror, term, ..HEADER };
+    let header = Header { purpose: HandoverPurpose::Mirror, term, ..HEADER };
     let peer_copy = Message::Image { job, request: Request::Send(FAX), header };
     assert_eq!(sent_letters(&node.receive(2, peer_copy)), "x");
     assert_eq!(node.server.view().mirrored, 0, "this server remains the owner");
@@ -617,16 +621,16 @@ fn failed_over_job_survives_withdrawal_of_assignment() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
     node.receive(1, second_copy(Request::Send(FAX), 1));
     node.submit();
-    let (purpose, copy) = (Purpose::Help, 1);
+    let (purpose, copy) = (HandoverPurpose::Help, 1);
     node.receive(1, Message::Assigned { job: JOB, copy, round: 2, purpose });
     let void = |round, side| Message::Void { job: JOB, round, side };
     assert_eq!(
-        sent_letters(&node.receive(2, void(2, Side::Taker))),
+        sent_letters(&node.receive(2, void(2, HandoverSide::Taker))),
         "a",
         "a copy goes to server 1"
     );
     // Server 1 becomes this server's mirror, and so withdraws its own request for help.
-    assert_eq!(node.receive(1, void(2, Side::Giver)), []);
+    assert_eq!(node.receive(1, void(2, HandoverSide::Giver)), []);
     let after_confirmation = node.receive(1, Message::ReceptionComplete { job: JOB, round: 3 });
     assert!(
         after_confirmation.iter().any(|output| matches!(output, Output::Diagnose { .. })),

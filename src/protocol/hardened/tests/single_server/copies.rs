@@ -6,23 +6,23 @@ const OTHER_JOB: JobId = JobId(2);
 
 /// Builds a second copy of `job` from server 1.
 fn second_copy(job: JobId, round: HandoverId) -> Message {
-    let header = Header { round, purpose: Purpose::Mirror, ..HEADER };
+    let header = Header { round, purpose: HandoverPurpose::Mirror, ..HEADER };
     Message::Image { job, request: Request::Send(FAX), header }
 }
 
 fn request_status(node: &mut TestServer, job: JobId, round: HandoverId) -> Vec<Output> {
-    node.receive(1, Message::StatusRequest { job, round, side: Side::Giver })
+    node.receive(1, Message::StatusRequest { job, round, side: HandoverSide::Giver })
 }
 
 fn reply(message: Message) -> Output {
-    Output::Send { to: Node::Server(PEER_1), message, way: Way::Lan }
+    Output::Send { to: Node::Server(PEER_1), message, way: Medium::Lan }
 }
 
 #[test]
 fn copy_in_transit_is_accepted_despite_later_void_round() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
     node.step(Input::Arriving { from: PEER_1, job: JOB, round: 5 });
-    let void = reply(Message::Void { job: OTHER_JOB, round: 6, side: Side::Taker });
+    let void = reply(Message::Void { job: OTHER_JOB, round: 6, side: HandoverSide::Taker });
     assert_eq!(request_status(&mut node, OTHER_JOB, 6), [void]);
     let confirmation = reply(Message::ReceptionComplete { job: JOB, round: 5 });
     assert!(node.receive(1, second_copy(JOB, 5)).contains(&confirmation));
@@ -31,7 +31,7 @@ fn copy_in_transit_is_accepted_despite_later_void_round() {
 #[test]
 fn copy_is_refused_after_its_round_was_voided() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    let void = reply(Message::Void { job: JOB, round: 5, side: Side::Taker });
+    let void = reply(Message::Void { job: JOB, round: 5, side: HandoverSide::Taker });
     assert_eq!(request_status(&mut node, JOB, 5), [void]);
     node.step(Input::Arriving { from: PEER_1, job: JOB, round: 5 });
     assert_eq!(request_status(&mut node, JOB, 5), [void]);

@@ -6,7 +6,7 @@ use super::*;
 const PROBE: Output = Output::Send {
     to: Node::Server(PEER_1),
     message: Message::Heartbeat { open_from: 0 },
-    way: Way::Pstn,
+    way: Medium::Pstn,
 };
 
 #[test]
@@ -24,9 +24,9 @@ fn peer_that_answers_probe_is_reached_over_pstn() {
             _ => None,
         })
         .collect();
-    assert_eq!(media, [Way::Pstn, Way::Lan]);
+    assert_eq!(media, [Medium::Pstn, Medium::Lan]);
     let outputs = node.receive(1, Message::Heartbeat { open_from: 0 });
-    assert!(outputs.contains(&Output::Reach { peer: PEER_1, way: Some(Way::Lan) }));
+    assert!(outputs.contains(&Output::Reach { peer: PEER_1, way: Some(Medium::Lan) }));
 }
 
 /// Otherwise a peer with a fast clock could keep the line busy with its own calls, and block the

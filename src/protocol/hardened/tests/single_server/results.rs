@@ -11,7 +11,7 @@ fn result_is_kept_until_acknowledged() {
     assert_eq!(sent_letters(&outputs), "m");
     assert_eq!(sent_letters(&node.step(Input::Elapsed(Timer::Retry(JOB)))), "m");
     node.step(Input::Restarted);
-    let status = Message::StatusRequest { job: JOB, round: 1, side: Side::Giver };
+    let status = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
     assert_eq!(sent_letters(&node.receive(1, status)), "m");
     node.receive(1, Message::Acknowledged { job: JOB, round: 1 });
     assert_eq!(node.server.view().jobs, 0);
@@ -34,9 +34,9 @@ fn helper_reports_result_to_mirror_of_dead_owner() {
     let term = Term { number: 1, server: ServerId(2) };
     let claim = Message::Claim { job: JOB, of: PEER_1, round: 7, term };
     let result = Message::Result { job: JOB, round: 7, result: CallResult::Sent };
-    let (to, medium) = (Node::Server(ServerId(2)), Way::Lan);
+    let (to, medium) = (Node::Server(ServerId(2)), Medium::Lan);
     assert_eq!(node.receive(2, claim), [Output::Send { to, message: result, way: medium }]);
-    let header = Header { round: 8, purpose: Purpose::Mirror, ..HEADER };
+    let header = Header { round: 8, purpose: HandoverPurpose::Mirror, ..HEADER };
     let after_copy = node.receive(2, Message::CodedData { job: JOB, to: FAX, header });
     assert_eq!(sent_letters(&after_copy), "m", "a second copy is also answered with the result");
 }
@@ -45,7 +45,7 @@ fn helper_reports_result_to_mirror_of_dead_owner() {
 #[test]
 fn mirror_accepts_result_in_reply_to_second_copy() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    let header = Header { purpose: Purpose::Mirror, ..HEADER };
+    let header = Header { purpose: HandoverPurpose::Mirror, ..HEADER };
     node.receive(1, Message::CodedData { job: JOB, to: FAX, header });
     let outputs = node.kill_peer_1();
     let copy_round = outputs.iter().find_map(|output| match output {
@@ -57,7 +57,7 @@ fn mirror_accepts_result_in_reply_to_second_copy() {
     let outputs = node.receive(2, Message::Result { job: JOB, round, result: CallResult::Busy });
     let message = Message::Result { job: JOB, round: 0, result: CallResult::Busy };
     assert!(
-        outputs.contains(&Output::Send { to: TERMINAL_NODE, message, way: Way::Lan }),
+        outputs.contains(&Output::Send { to: TERMINAL_NODE, message, way: Medium::Lan }),
         "{outputs:?}"
     );
 }
@@ -66,7 +66,7 @@ fn mirror_accepts_result_in_reply_to_second_copy() {
 fn ended_job_does_not_wait_for_aborted_resubmission() {
     for fault in [Input::StorageFailed, Input::Restarted] {
         let mut node = server_with_open_claim(Request::Send(FAX));
-        node.receive(2, Message::Void { job: JOB, round: 2, side: Side::Taker });
+        node.receive(2, Message::Void { job: JOB, round: 2, side: HandoverSide::Taker });
         node.finish_diagnosis(&[]);
         node.step(Input::Coded(JOB));
         let after_call = node.step(Input::CallEnded { job: JOB, end: CallEnd::Complete });

@@ -1,4 +1,4 @@
-//! Any input whatever, about a few jobs and peers.
+//! Proptest strategies for arbitrary inputs that refer to a small set of jobs and peers.
 
 use proptest::prelude::*;
 
@@ -10,7 +10,8 @@ pub(super) fn job() -> impl Strategy<Value = JobId> {
     (1..5_u32).prop_map(JobId)
 }
 
-/// A peer: a server never sends to itself.
+/// Generates a peer's ID. Excludes 0, the server under test, because a server never sends to
+/// itself.
 fn server() -> impl Strategy<Value = ServerId> {
     (1..3_u32).prop_map(ServerId)
 }
@@ -27,8 +28,8 @@ fn node() -> impl Strategy<Value = Node> {
     ]
 }
 
-fn side() -> impl Strategy<Value = Side> {
-    prop::sample::select(vec![Side::Giver, Side::Taker])
+fn side() -> impl Strategy<Value = HandoverSide> {
+    prop::sample::select(vec![HandoverSide::Giver, HandoverSide::Taker])
 }
 
 fn request() -> impl Strategy<Value = Request> {
@@ -39,18 +40,22 @@ fn term() -> impl Strategy<Value = Term> {
     (0..3_u32, 0..3_u32).prop_map(|(number, server)| Term { number, server: ServerId(server) })
 }
 
-fn free() -> Free {
+fn free() -> FreeCapacity {
     let (memory, memory_in_all) = (Octets::new(7), Octets::new(9));
-    Free { memory, memory_in_all, lines: 0, lines_in_all: 1, places: 0, waiting: 0 }
+    FreeCapacity { memory, memory_in_all, lines: 0, lines_in_all: 1, places: 0, waiting: 0 }
 }
 
 fn message() -> impl Strategy<Value = Message> {
     let (free, room) = (free(), Octets::ZERO);
     let to = FacsimileId(0);
     let terminal = TerminalId(0);
-    let purpose = prop::sample::select(vec![Purpose::Help, Purpose::Mirror, Purpose::Adopt]);
+    let purpose = prop::sample::select(vec![
+        HandoverPurpose::Help,
+        HandoverPurpose::Mirror,
+        HandoverPurpose::Adopt,
+    ]);
     let handling = (0..3_u8, any::<bool>(), any::<bool>())
-        .prop_map(|(priority, deferred, expires)| Handling { priority, deferred, expires });
+        .prop_map(|(priority, deferred, expires)| JobOptions { priority, deferred, expires });
     let header =
         (0..3_u32, purpose.clone(), handling).prop_map(move |(round, purpose, handling)| {
             let term = Term { number: round, server: ServerId(1) };
@@ -91,7 +96,7 @@ fn message() -> impl Strategy<Value = Message> {
         1 => (0..3_u32).prop_map(|open_from| Message::Heartbeat { open_from }),
         1 => parts().prop_map(move |unusable| {
             let (waiting, call_cost) = (1, crate::units::Span::ZERO);
-            Message::State(State { unusable, free, waiting, call_cost })
+            Message::State(StateReport { unusable, free, waiting, call_cost })
         }),
         1 => (0..3_u32).prop_map(|taken| Message::WorkWanted { lines: 1, taken }),
         1 => Just(Message::QueueRuns),
@@ -103,15 +108,15 @@ fn parts() -> impl Strategy<Value = Parts> {
     prop::collection::vec(part(), 0..4).prop_map(|parts| Parts::of(&parts))
 }
 
-fn subject() -> impl Strategy<Value = DiagnosisReason> {
+fn diagnosis_reason() -> impl Strategy<Value = DiagnosisReason> {
     prop_oneof![
         4 => job().prop_map(DiagnosisReason::Job),
         2 => job().prop_map(DiagnosisReason::WayOf),
         2 => (server(), part(), job(), 0..3_u32).prop_map(|(asker, part, job, round)| {
-            DiagnosisReason::Peer { asker, about: About::Trouble(part), job, round }
+            DiagnosisReason::Peer { asker, about: RequestTopic::Trouble(part), job, round }
         }),
         1 => (server(), job(), 0..3_u32).prop_map(|(asker, job, round)| DiagnosisReason::Peer {
-            asker, about: About::LineUse, job, round
+            asker, about: RequestTopic::LineUse, job, round
         }),
         1 => Just(DiagnosisReason::Work),
         1 => Just(DiagnosisReason::State),
@@ -133,9 +138,9 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
         2 => job().prop_map(|job| Input::Ringing { job, terminal: TerminalId(0) }),
         3 => (job(), any::<bool>()).prop_map(|(job, last)| Input::Page { job, last }),
         3 => (job(), end).prop_map(|(job, end)| Input::CallEnded { job, end }),
-        6 => (subject(), parts(), any::<bool>()).prop_map(move |(subject, unusable, fits)| {
+        6 => (diagnosis_reason(), parts(), any::<bool>()).prop_map(move |(subject, unusable, fits)| {
             let (free, size) = (free(), Octets::new(7));
-            let findings = Findings { unusable, fits, free, size };
+            let findings = DiagnosisResult { unusable, fits, free, size };
             Input::Diagnosed { subject, findings }
         }),
         3 => job().prop_map(Input::Coded),

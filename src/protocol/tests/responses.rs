@@ -1,11 +1,11 @@
-//! What can come back for what a server does: true or not, as if others had lost their minds. So a test gets further
-//! into an exchange than by any input whatever.
+//! Generates possible responses to a server's outputs, including ones that no correct peer would
+//! send. They take a test deeper into an exchange than arbitrary inputs do.
 
 use crate::ids::{FacsimileId, TerminalId};
 use crate::protocol::*;
 use crate::units::Octets;
 
-const FREE: Free = Free {
+const FREE: FreeCapacity = FreeCapacity {
     memory: Octets::ZERO,
     memory_in_all: Octets::ZERO,
     lines: 1,
@@ -14,14 +14,14 @@ const FREE: Free = Free {
     waiting: 0,
 };
 
-/// Puts what could follow on this into `inputs`.
-pub(super) fn to(output: &Output, inputs: &mut Vec<Input>) {
+/// Appends to `inputs` the inputs that could follow `output`.
+pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
     match *output {
         Output::Send { to: from @ Node::Server(peer), message, .. } => {
-            let says = |message| Input::Received { from, message };
-            inputs.extend(of_peer(message, peer).into_iter().map(says));
+            let received = |message| Input::Received { from, message };
+            inputs.extend(peer_replies(message, peer).into_iter().map(received));
             if let (Some(job), Some(Header { round, .. })) = (message.job(), message.header()) {
-                let side = Side::Giver;
+                let side = HandoverSide::Giver;
                 let ended = |whole| Input::TransferEnded { peer, job, round, side, whole };
                 inputs.extend([true, true, false].map(ended));
             }
@@ -29,15 +29,15 @@ pub(super) fn to(output: &Output, inputs: &mut Vec<Input>) {
         Output::Send { to: from @ Node::Terminal(_), message, .. } => {
             if let Some(job) = message.job() {
                 let message = Message::ImageRequest(job);
-                let asks = Input::Received { from, message };
-                inputs.extend([Input::Told(job), Input::Shown(job), asks]);
+                let request = Input::Received { from, message };
+                inputs.extend([Input::Told(job), Input::Shown(job), request]);
             }
         }
         Output::Diagnose { parts, subject } | Output::Reserve { parts, subject, .. } => {
             let (line, storage) = (Parts::of(&[Part::Line]), Parts::of(&[Part::Storage]));
             inputs.extend([Parts::NONE, line, storage, parts].map(|unusable| {
                 let fits = unusable != parts;
-                let findings = Findings { unusable, fits, free: FREE, size: Octets::ZERO };
+                let findings = DiagnosisResult { unusable, fits, free: FREE, size: Octets::ZERO };
                 Input::Diagnosed { subject, findings }
             }));
         }
@@ -58,8 +58,8 @@ pub(super) fn to(output: &Output, inputs: &mut Vec<Input>) {
     }
 }
 
-/// What a peer could say to this.
-fn of_peer(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
+/// Returns the messages that `peer` could send in reply to `message`.
+fn peer_replies(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
     let term = Term { number: 3, server: peer };
     match message {
         Message::Notice { trouble, job, round, .. } => {
@@ -69,7 +69,7 @@ fn of_peer(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
         Message::LineUse { job, round } => {
             [true, false].map(|usable| Message::LineUseAnswer { usable, job, round }).to_vec()
         }
-        // What was offered is made use of.
+        // The peer accepts the offer and sends a document.
         Message::Answer { job, round, usable: true, .. } => {
             let header =
                 |purpose| Header { round, purpose, term, ..Header::of_client(TerminalId(0)) };
@@ -79,7 +79,10 @@ fn of_peer(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
                 let keep = Message::Image { job, request: Request::Keep(terminal), header };
                 [Message::CodedData { job, to, header }, keep]
             };
-            [Purpose::Help, Purpose::Adopt].into_iter().flat_map(documents).collect()
+            [HandoverPurpose::Help, HandoverPurpose::Adopt]
+                .into_iter()
+                .flat_map(documents)
+                .collect()
         }
         Message::Image { job, header: Header { round, .. }, .. }
         | Message::CodedData { job, header: Header { round, .. }, .. }
@@ -87,9 +90,9 @@ fn of_peer(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
         | Message::Assigned { job, round, .. }
         | Message::Claim { job, round, .. }
         | Message::ReceptionComplete { job, round } => {
-            let (next, purpose) = (round + 1, Purpose::Help);
+            let (next, purpose) = (round + 1, HandoverPurpose::Help);
             let (trouble, room, result) = (Part::Line, Octets::ZERO, CallResult::Sent);
-            let about = |side| {
+            let status_messages = |side| {
                 let void = Message::Void { job, round, side };
                 [
                     void,
@@ -107,7 +110,11 @@ fn of_peer(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
                 Message::Claim { job, of: peer, round: next, term },
                 Message::Notice { trouble, job, round: next, room },
             ];
-            [Side::Giver, Side::Taker].into_iter().flat_map(about).chain(others).collect()
+            [HandoverSide::Giver, HandoverSide::Taker]
+                .into_iter()
+                .flat_map(status_messages)
+                .chain(others)
+                .collect()
         }
         _ => Vec::new(),
     }

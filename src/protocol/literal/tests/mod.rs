@@ -1,3 +1,0 @@
-//! Small walks through the rules of the text.
-
-mod walks;

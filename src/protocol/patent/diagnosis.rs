@@ -1,0 +1,64 @@
+//! Internal state diagnosis (patent ref. 17): selects the parts to check and handles the result.
+//! The driver performs the actual check.
+
+use super::PatentStep;
+use crate::ids::JobId;
+use crate::protocol::interface::{DiagnosisReason, DiagnosisResult, Input, Outbox, Output};
+use crate::protocol::parts::{Part, Parts};
+use crate::protocol::selection::{self, SelectionStrategy};
+use crate::protocol::spooler::FaxPhase;
+
+impl<O: Outbox> PatentStep<'_, O> {
+    /// Starts a diagnosis of the parts that `reason` requires.
+    pub(super) fn diagnose(&mut self, reason: DiagnosisReason) {
+        let parts = match reason {
+            DiagnosisReason::WayOf(_) => Parts::of(&[Part::Line, Part::Unit]),
+            DiagnosisReason::Peer { about: topic, .. } => topic.required_parts(),
+            DiagnosisReason::Job(_) | DiagnosisReason::Work | DiagnosisReason::State => return,
+        };
+        self.out.put(Output::Diagnose { parts, subject: reason });
+    }
+
+    /// Dispatches the result of a diagnosis according to its `reason`.
+    pub(super) fn on_diagnosed(&mut self, reason: DiagnosisReason, diagnosis: DiagnosisResult) {
+        match reason {
+            DiagnosisReason::WayOf(job) => {
+                self.on_own_line_diagnosed(job, diagnosis.unusable.is_empty())
+            }
+            DiagnosisReason::Peer { asker: requester, about: topic, job, round } => {
+                self.send_answer(requester, topic, job, round, diagnosis);
+            }
+            DiagnosisReason::State => {
+                let super::PatentServer { setup, spooler, .. } = &*self.server;
+                selection::broadcast_state(
+                    setup,
+                    spooler.waiting_for_line.len(),
+                    &diagnosis,
+                    self.out,
+                );
+            }
+            DiagnosisReason::Job(_) | DiagnosisReason::Work => {}
+        }
+    }
+
+    /// Passes the result of a diagnosis for a fax to the spooler, unless the fax is forwarded to a
+    /// cheaper peer.
+    pub(super) fn on_job_diagnosed(&mut self, id: JobId, diagnosis: DiagnosisResult) {
+        let needs_size = self
+            .rules
+            .patent_settings()
+            .is_some_and(|it| matches!(it.choose, SelectionStrategy::Policy(_)));
+        let Some(fax) = self.fax(id) else { return };
+        if needs_size {
+            fax.sharing.size = diagnosis.size;
+        }
+        let can_send =
+            fax.phase == FaxPhase::Diagnosing && diagnosis.unusable.primary_shortage().is_none();
+        if !(can_send && self.try_forward_to_cheaper_peer(id)) {
+            self.run_spooler(Input::Diagnosed {
+                subject: DiagnosisReason::Job(id),
+                findings: diagnosis,
+            });
+        }
+    }
+}

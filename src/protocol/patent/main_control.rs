@@ -1,0 +1,152 @@
+//! Main control (patent ref. 59): passes inputs to the spooler, asks peers for help when the
+//! spooler lacks a part, and tracks the faxes that helpers hold.
+
+use super::PatentStep;
+use super::sharing::InquiryStage;
+use crate::ids::{JobId, ServerId};
+use crate::protocol::interface::{Input, Node, Outbox, Output, Timer};
+use crate::protocol::message::{CallResult, Message};
+use crate::protocol::parts::Part;
+use crate::protocol::selection::HelperSelector;
+use crate::protocol::spooler::{FaxLocation, FaxPhase, PrecheckPolicy};
+
+impl<O: Outbox> PatentStep<'_, O> {
+    /// Passes `input` to the spooler, and handles any shortage that it reports.
+    pub(super) fn run_spooler(&mut self, input: Input) {
+        let Some((id, shortage)) = self.spooler().handle_input(input) else { return };
+        let has_precheck = self.config.precheck != PrecheckPolicy::Never;
+        let Some(fax) = self.fax(id) else { return };
+        match shortage {
+            // The line was idle at the diagnosis but has since been taken. Start over, unless the
+            // peers have already been asked or have refused the fax; in that case queue it locally.
+            Part::Line if fax.phase == FaxPhase::Calling => {
+                if has_precheck && fax.requester.is_none() && fax.sharing.round == 0 {
+                    self.spooler().start_sending(id);
+                } else {
+                    self.queue_for_line(id);
+                }
+            }
+            Part::Storage if fax.is_receiving() && fax.sharing.inquiry.is_some() => {}
+            _ => self.on_shortage(id, shortage),
+        }
+    }
+
+    /// Queues the fax for a local line, or fails it if the queue is full.
+    pub(super) fn queue_for_line(&mut self, id: JobId) {
+        let waiting = self.server.spooler.waiting_for_line.len();
+        if self.server.setup.waiting_room.is_some_and(|capacity| waiting >= capacity as usize) {
+            self.spooler().finish(id, CallResult::NoLine);
+        } else {
+            self.spooler().enter_phase(id, FaxPhase::WaitingForLine);
+        }
+    }
+
+    /// Continues without a helper: the fax waits for the local part `shortage`.
+    pub(super) fn continue_locally(&mut self, id: JobId, shortage: Part) {
+        let Some(fax) = self.fax(id) else { return };
+        if shortage == Part::Imaging {
+            fax.phase = FaxPhase::WaitingForImaging;
+        } else if fax.to.is_some() {
+            // Encoding can proceed while the lines are busy, and a line may have become idle while
+            // the peers were being asked. So the fax is queued only if dialling fails.
+            self.spooler().send_locally(id);
+        } else {
+            self.spooler().notify_received(id);
+        }
+    }
+
+    /// Handles the end of encoding or decoding, whether for local use or for a handover.
+    pub(super) fn on_converted(&mut self, id: JobId) {
+        match self.fax(id) {
+            Some(fax)
+                if fax
+                    .sharing
+                    .inquiry
+                    .as_ref()
+                    .is_some_and(|it| it.stage == InquiryStage::Encoding) =>
+            {
+                fax.encoded = true;
+                self.choose_medium(id);
+            }
+            _ => self.run_spooler(Input::Coded(id)),
+        }
+    }
+
+    /// Handles the repair of the image processor. Faxes that are still collecting offers because of
+    /// its failure cancel their requests and stay local.
+    pub(super) fn on_imaging_repaired(&mut self) {
+        for fax in self.server.spooler.faxes.iter_mut() {
+            let inquiry = fax.sharing.inquiry.as_ref();
+            if inquiry.is_some_and(|it| {
+                it.shortage == Part::Imaging && it.stage == InquiryStage::Collecting
+            }) {
+                fax.sharing.inquiry = None;
+                fax.phase = FaxPhase::WaitingForImaging;
+                self.out.put(Output::Disarm(Timer::Answers(fax.id)));
+            }
+        }
+        self.run_spooler(Input::Usable(Part::Imaging));
+    }
+
+    /// Recovers after a restart. The disk and the results in communication management (patent
+    /// ref. 60) survive, but open requests for help do not.
+    pub(super) fn on_restarted(&mut self) {
+        self.server.congested = false;
+        self.server.selector = HelperSelector::default();
+        self.start_state_report();
+        for fax in self.server.spooler.faxes.iter_mut() {
+            fax.sharing.inquiry = None;
+        }
+        self.run_spooler(Input::Restarted);
+    }
+
+    /// Handles the helper's confirmation that it has the complete document (message **d**), and
+    /// deletes the local copy.
+    pub(super) fn on_reception_complete(&mut self, id: JobId, helper: ServerId) {
+        let Some(fax) = self.fax(id).filter(|fax| fax.location == FaxLocation::MovingTo(helper))
+        else {
+            return;
+        };
+        fax.location = FaxLocation::At(helper);
+        let is_requested = fax.phase == FaxPhase::Converting;
+        self.out.put(Output::Discard(id));
+        if is_requested { self.on_image_request(id) } else { self.spooler().notify_received(id) }
+    }
+
+    /// Handles an image request, sent by the terminal (message **f**) or forwarded by its server
+    /// (message **g**). If a helper has the image, forwards the request to it.
+    pub(super) fn on_image_request(&mut self, id: JobId) {
+        let medium = self.control_medium();
+        match self.fax(id) {
+            Some(fax) if let FaxLocation::At(helper) = fax.location => {
+                if fax.to.is_none() && !fax.is_receiving() {
+                    let message = Message::ForwardedRequest { job: id, terminal: fax.terminal };
+                    self.out.put(Output::Send { to: Node::Server(helper), message, way: medium });
+                }
+            }
+            _ => self.spooler().on_image_request(id),
+        }
+    }
+
+    /// Removes a fax whose image the helper has delivered to the terminal (message **h**).
+    pub(super) fn on_transfer_complete(&mut self, id: JobId) {
+        if self
+            .fax(id)
+            .is_some_and(|fax| fax.to.is_none() && matches!(fax.location, FaxLocation::At(_)))
+        {
+            self.spooler().remove(id);
+        }
+    }
+
+    /// Forwards a helper's result (message **m**) to the terminal.
+    ///
+    /// This happens even if the server forgot the handover in a crash and restarted the job. Any
+    /// call it has placed since then continues, so the fax machine receives the document twice.
+    pub(super) fn on_helper_result(&mut self, id: JobId, helper: ServerId, result: CallResult) {
+        if self.forwards_without_asking() && result == CallResult::NoLine {
+            self.on_forward_failed(id, helper);
+        } else if self.fax(id).is_some_and(|fax| fax.to.is_some()) {
+            self.spooler().finish(id, result);
+        }
+    }
+}

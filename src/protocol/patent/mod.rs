@@ -1,0 +1,212 @@
+//! A literal implementation of the patent, including its gaps: the policies `conventional` (figures
+//! 6 and 7) and `patent` (embodiments 1 to 5, claims 1 to 5). `forwarding` adds the commercial
+//! products that forward faxes without asking.
+//!
+//! The [spooler](super::spooler) handles a server's own faxes. The submodules implement cooperation
+//! between servers and follow the patent's components, listed with their reference numerals:
+//! `diagnosis` (17), `notice` (18), `reception` (19), `diagnosis_start` (20), `main_control` (59)
+//! and `lan_interface` (61).
+
+mod diagnosis;
+mod diagnosis_start;
+mod forwarding;
+mod lan_interface;
+mod main_control;
+mod notice;
+mod reception;
+mod sharing;
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::contract::{Assumptions, ClusterLayout, Protocol};
+use super::interface::{DiagnosisReason, Input, Outbox, Timer};
+use super::message::HandoverId;
+use super::parts::Part;
+use super::rules::Rules;
+use super::selection::HelperSelector;
+use super::spooler::{self, ExpiryPolicy, NotifyPolicy, PrecheckPolicy, Spooler, SpoolerConfig};
+use super::{NodeView, ServerSetup};
+use crate::ids::{JobId, ServerId};
+use sharing::{Fax, FaxSharing, Inquiry};
+
+/// The state machine of one fax server under any policy of this module.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(crate) struct PatentServer {
+    #[serde(with = "super::setup::shared_setup")]
+    setup: Arc<ServerSetup>,
+    #[serde(rename = "desk")]
+    spooler: Spooler<FaxSharing>,
+    /// The latest congestion state reported by the LAN interface.
+    congested: bool,
+    /// The last round number issued. Numbers are never reused.
+    #[serde(rename = "round")]
+    last_round: HandoverId,
+    #[serde(rename = "memory")]
+    selector: HelperSelector,
+}
+
+impl PatentServer {
+    pub(super) fn new(setup: ServerSetup) -> Self {
+        Self {
+            setup: Arc::new(setup),
+            spooler: Spooler::default(),
+            congested: false,
+            last_round: 0,
+            selector: HelperSelector::default(),
+        }
+    }
+
+    #[cfg(test)]
+    pub(super) fn has_job(&self, id: JobId) -> bool {
+        self.spooler.faxes.get(id).is_some()
+    }
+}
+
+impl Protocol for PatentServer {
+    type Settings = Rules;
+
+    fn nodes(_: &Rules, layout: &ClusterLayout<'_>) -> Vec<Self> {
+        layout.servers.iter().cloned().map(Self::new).collect()
+    }
+
+    fn step(&mut self, rules: &Rules, input: Input, out: &mut impl Outbox) {
+        let config = spooler_config(rules, !self.setup.peers.is_empty());
+        let mut step = PatentStep { server: self, rules, config, out };
+        match input {
+            Input::Received { from, message } => step.on_message(from, message),
+            Input::Diagnosed { subject: DiagnosisReason::Job(job), findings: diagnosis } => {
+                step.on_job_diagnosed(job, diagnosis);
+            }
+            Input::Diagnosed { subject, findings: diagnosis } => {
+                step.on_diagnosed(subject, diagnosis)
+            }
+            Input::Coded(job) => step.on_converted(job),
+            Input::Congestion(congested) => step.server.congested = congested,
+            Input::Elapsed(Timer::Answers(job)) => step.on_answer_timeout(job),
+            Input::Elapsed(Timer::LineUse(job)) => step.on_line_request_timeout(job),
+            Input::Elapsed(Timer::State) => step.start_state_report(),
+            Input::Usable(Part::Imaging) => step.on_imaging_repaired(),
+            Input::Restarted => step.on_restarted(),
+            Input::TransferEnded { peer, job, whole: false, .. } => {
+                step.on_forward_failed(job, peer)
+            }
+            // The patent defines no acknowledgement for client notifications.
+            Input::Told(_) => {}
+            _ => step.run_spooler(input),
+        }
+        let fax = || self.spooler.faxes.get(input.job()?);
+        debug_assert_eq!(fax().and_then(Fax::invariant_violation), None, "{:?}", fax());
+    }
+
+    fn view(&self) -> NodeView {
+        let waiting_for_line = self.spooler.waiting_for_line.len();
+        let mut view = NodeView { waiting_for_line, ..NodeView::default() };
+        for fax in self.spooler.faxes.iter() {
+            view.jobs += 1;
+            view.helping += usize::from(fax.requester.is_some());
+            view.asking += usize::from(fax.sharing.inquiry.is_some());
+        }
+        view
+    }
+
+    fn assumptions(rules: &Rules) -> Assumptions {
+        rules.assumptions()
+    }
+
+    fn waiting_for_line(&self) -> Option<usize> {
+        Some(self.spooler.waiting_for_line.len())
+    }
+
+    fn next_for_line(&self) -> Option<(u8, JobId)> {
+        self.spooler.waiting_for_line.peek()
+    }
+
+    fn begin_anew(&mut self) {
+        *self = Self::new(ServerSetup::clone(&self.setup));
+    }
+
+    fn ignores_call_to(&self, _: ServerId) -> bool {
+        true
+    }
+
+    fn renumbers(&self) -> bool {
+        true
+    }
+
+    fn rounds_mut(&mut self, own_id: ServerId, visit: &mut impl FnMut(ServerId, &mut HandoverId)) {
+        self.spooler.faxes.iter_mut().for_each(|fax| visit(own_id, &mut fax.sharing.round));
+    }
+
+    fn rounds(&self, own_id: ServerId, visit: &mut impl FnMut(ServerId, &HandoverId)) {
+        self.spooler.faxes.iter().for_each(|fax| visit(own_id, &fax.sharing.round));
+    }
+
+    fn last_round(&self) -> Option<HandoverId> {
+        Some(self.last_round)
+    }
+
+    fn last_round_mut(&mut self) -> Option<&mut HandoverId> {
+        Some(&mut self.last_round)
+    }
+}
+
+/// Returns the spooler configuration for a policy. A `patent` server without peers skips the
+/// precheck, because it has nobody to ask.
+const fn spooler_config(rules: &Rules, has_peers: bool) -> &'static SpoolerConfig {
+    const CONVENTIONAL: SpoolerConfig = SpoolerConfig {
+        sends_accept: false,
+        precheck: PrecheckPolicy::Never,
+        notify: NotifyPolicy::ResultsOnly,
+        expiry: ExpiryPolicy::ArmOnce,
+        tolerates_lost_replies: false,
+    };
+    const PATENT_WITHOUT_PEERS: SpoolerConfig =
+        SpoolerConfig { notify: NotifyPolicy::Once, ..CONVENTIONAL };
+    const PATENT: SpoolerConfig =
+        SpoolerConfig { precheck: PrecheckPolicy::Always, ..PATENT_WITHOUT_PEERS };
+    const COMMERCIAL: SpoolerConfig = SpoolerConfig {
+        sends_accept: true,
+        precheck: PrecheckPolicy::BeforeSending,
+        ..PATENT_WITHOUT_PEERS
+    };
+    match rules {
+        Rules::Conventional => &CONVENTIONAL,
+        Rules::Seed(_) if has_peers => &PATENT,
+        Rules::Seed(_) => &PATENT_WITHOUT_PEERS,
+        _ => &COMMERCIAL,
+    }
+}
+
+/// The context for handling one input.
+struct PatentStep<'a, O> {
+    server: &'a mut PatentServer,
+    rules: &'a Rules,
+    config: &'static SpoolerConfig,
+    out: &'a mut O,
+}
+
+impl<O> PatentStep<'_, O> {
+    fn spooler(&mut self) -> spooler::SpoolerStep<'_, FaxSharing, O> {
+        let PatentServer { setup, spooler, .. } = &mut *self.server;
+        spooler::SpoolerStep {
+            spooler,
+            retries: &setup.retries,
+            config: self.config,
+            out: self.out,
+        }
+    }
+
+    fn fax(&mut self, id: JobId) -> Option<&mut Fax> {
+        self.server.spooler.faxes.get_mut(id)
+    }
+
+    /// Returns the open request for help with a fax, if any.
+    fn inquiry(&mut self, id: JobId) -> Option<&mut Inquiry> {
+        self.fax(id)?.sharing.inquiry.as_deref_mut()
+    }
+}
+
+#[cfg(test)]
+mod tests;

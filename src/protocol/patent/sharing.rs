@@ -1,0 +1,112 @@
+//! The load-sharing state of one fax: which peers are being asked for help, and which have offered
+//! it.
+
+use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
+
+use crate::ids::{JobId, ServerId};
+use crate::protocol::interface::Timer;
+use crate::protocol::job_table::first_violation;
+use crate::protocol::message::{FreeCapacity, HandoverId};
+use crate::protocol::parts::Part;
+use crate::protocol::selection::Peers;
+use crate::protocol::spooler::{self, FaxLocation, FaxPhase};
+use crate::units::Octets;
+
+/// A spooled fax together with its load-sharing state.
+pub(super) type Fax = spooler::SpooledFax<FaxSharing>;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(super) struct FaxSharing {
+    /// The number of the latest round of requests, or 0 before the first.
+    pub(super) round: HandoverId,
+    /// The round in progress, if any.
+    pub(super) inquiry: Option<Box<Inquiry>>,
+    /// The part that was unusable when the fax was last forwarded without asking.
+    #[serde(rename = "given_for")]
+    pub(super) forwarded_for: Option<Part>,
+    /// The document's size at the last diagnosis. Recorded only for custom policies, whose
+    /// expressions may use it.
+    pub(super) size: Octets,
+}
+
+/// One round of asking the peers for help.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(super) struct Inquiry {
+    #[serde(rename = "trouble")]
+    pub(super) shortage: Part,
+    pub(super) stage: InquiryStage,
+    /// The peers still to be asked, one at a time, until one can take over.
+    pub(super) unasked: Peers,
+    /// The peers that have no idle line but have a free queue slot, with their reported capacity.
+    #[serde(rename = "places")]
+    pub(super) queue_offers: SmallVec<[(ServerId, FreeCapacity); 4]>,
+    /// The peers whose answers are outstanding.
+    #[serde(rename = "waiting")]
+    pub(super) awaited: Peers,
+    /// The peers that have answered, used to ignore duplicate answers.
+    pub(super) answered: SmallVec<[ServerId; 4]>,
+    /// The peers that can take over, with their reported capacity. In arrival order until all
+    /// answers are in, and then in order of preference.
+    pub(super) offers: SmallVec<[(ServerId, FreeCapacity); 4]>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(super) enum InquiryStage {
+    /// Waiting for the peers' answers.
+    Collecting,
+    /// A helper has been found, and the document is being encoded before the handover (embodiment
+    /// 2).
+    #[serde(rename = "Coding")]
+    Encoding,
+    /// The LAN is congested, so the server is checking its own line and modem for a PSTN transfer.
+    #[serde(rename = "DiagnosingWay")]
+    CheckingOwnLine,
+    /// The peer at index `offer` in `offers` has been asked for a line (message **n** of embodiment
+    /// 4).
+    #[serde(rename = "AskingLine")]
+    RequestingLine { offer: usize },
+}
+
+impl spooler::SharingState for FaxSharing {
+    fn has_open_request(&self) -> bool {
+        self.inquiry.is_some()
+    }
+
+    fn timer(&self, id: JobId) -> Option<Timer> {
+        match self.inquiry.as_ref()?.stage {
+            InquiryStage::Collecting => Some(Timer::Answers(id)),
+            InquiryStage::RequestingLine { .. } => Some(Timer::LineUse(id)),
+            InquiryStage::Encoding | InquiryStage::CheckingOwnLine => None,
+        }
+    }
+}
+
+impl Fax {
+    /// Returns the first violated invariant, if any. These must hold after each step:
+    ///
+    /// - A fax received from a peer stays here, and no help is requested for it.
+    /// - The document is stored locally unless a helper has it.
+    /// - No request is open for an outgoing fax that a helper has.
+    /// - A fax is encoded before it is dialled or queued for a line.
+    /// - A fax is delegated only while a request is open or a helper has it.
+    /// - A page is pending only while the fax is local; otherwise it is relayed.
+    pub(super) fn invariant_violation(&self) -> Option<&'static str> {
+        let has_inquiry = self.sharing.inquiry.is_some();
+        let is_handed_over = self.location != FaxLocation::Local;
+        let involves_peer = is_handed_over || has_inquiry;
+        let must_be_encoded = matches!(self.phase, FaxPhase::Calling | FaxPhase::WaitingForLine);
+        let page_pending = matches!(self.phase, FaxPhase::Receiving { page_pending: true, .. });
+        first_violation(&[
+            (self.requester.is_none() || !involves_peer, "a peer's fax moves on"),
+            (self.stored || is_handed_over, "it is nowhere"),
+            (
+                self.to.is_none() || !(is_handed_over && has_inquiry),
+                "others are asked than its helper",
+            ),
+            (self.encoded || !must_be_encoded, "it is called for uncoded"),
+            (involves_peer || self.phase != FaxPhase::Delegated, "nobody is asked"),
+            (!(is_handed_over && page_pending), "a page waits that could go on"),
+        ])
+    }
+}

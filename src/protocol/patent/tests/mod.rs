@@ -1,0 +1,3 @@
+//! Unit tests of the patent's protocol.
+
+mod single_server;

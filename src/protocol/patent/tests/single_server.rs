@@ -1,0 +1,243 @@
+//! Tests that feed short input sequences to one server and check its outputs.
+
+use super::super::PatentServer;
+use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::protocol::*;
+use crate::units::{Octets, Span};
+
+const PATENT: Rules = Rules::Seed(PatentSettings {
+    answer_time: Span::from_secs(30),
+    when_congested: WhenCongested::Everything,
+    choose: SelectionStrategy::FirstOffer,
+    waits_at: WaitsAt::Home,
+    waiting_threshold: 0,
+});
+const JOB: JobId = JobId(1);
+const PC: Node = Node::Terminal(TerminalId(0));
+const FAX: FacsimileId = FacsimileId(0);
+const FREE: FreeCapacity = FreeCapacity {
+    memory: Octets::ZERO,
+    memory_in_all: Octets::ZERO,
+    lines: 1,
+    lines_in_all: 1,
+    places: 0,
+    waiting: 0,
+};
+const ALL_USABLE: DiagnosisResult =
+    DiagnosisResult { unusable: Parts::NONE, fits: true, free: FREE, size: Octets::ZERO };
+const HEADER: Header = Header::of_client(TerminalId(0));
+const HANDOVER_HEADER: Header = Header { round: 1, ..HEADER };
+
+fn peer(id: u32) -> Node {
+    Node::Server(ServerId(id))
+}
+
+struct Harness {
+    server: PatentServer,
+    rules: Rules,
+}
+
+impl Harness {
+    fn new(rules: Rules) -> Self {
+        let peers = vec![ServerId(1), ServerId(2)];
+        let (near, waiting_room) = (Vec::new(), None);
+        let (proxy, call_cost) = (None, Span::ZERO);
+        let setup = ServerSetup {
+            id: ServerId(0),
+            peers,
+            near,
+            proxy,
+            call_cost,
+            waiting_room,
+            retries: RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() },
+        };
+        Self { server: PatentServer::new(setup), rules }
+    }
+
+    fn step(&mut self, input: Input) -> Vec<Output> {
+        let mut outputs = Vec::new();
+        self.server.step(&self.rules, input, &mut outputs);
+        outputs
+    }
+
+    fn receive(&mut self, from: Node, message: Message) -> Vec<Output> {
+        self.step(Input::Received { from, message })
+    }
+
+    /// Submits a fax from a terminal while no line is idle.
+    fn submit_with_lines_busy(&mut self) -> Vec<Output> {
+        self.receive(PC, Message::Image { job: JOB, request: Request::Send(FAX), header: HEADER });
+        let findings = DiagnosisResult { unusable: Parts::of(&[Part::Line]), ..ALL_USABLE };
+        self.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings })
+    }
+
+    fn answer(&mut self, from: u32, usable: bool, round: HandoverId) -> Vec<Output> {
+        let trouble = Part::Line;
+        let message = Message::Answer { trouble, usable, job: JOB, round, free: FREE };
+        self.receive(peer(from), message)
+    }
+}
+
+/// Returns the letters of the messages sent in `outputs` (see [`Message::letter`]).
+fn sent_letters(outputs: &[Output]) -> String {
+    let letter = |output: &Output| match output {
+        Output::Send { message, .. } => Some(message.letter()),
+        _ => None,
+    };
+    outputs.iter().filter_map(letter).collect()
+}
+
+#[test]
+fn busy_line_sends_request_to_all_peers_and_arms_timer() {
+    let mut harness = Harness::new(PATENT);
+    let outputs = harness.submit_with_lines_busy();
+    assert_eq!(sent_letters(&outputs), "ii");
+    let span = Span::from_secs(30);
+    assert!(outputs.contains(&Output::Arm { timer: Timer::Answers(JOB), span }));
+}
+
+#[test]
+fn conventional_server_asks_no_peers() {
+    let mut harness = Harness::new(Rules::Conventional);
+    let outputs = harness
+        .receive(PC, Message::Image { job: JOB, request: Request::Send(FAX), header: HEADER });
+    assert_eq!(outputs, [Output::Code(JOB)]);
+    assert_eq!(harness.step(Input::Coded(JOB)), [Output::Dial { job: JOB, to: FAX }]);
+    assert_eq!(harness.step(Input::CallEnded { job: JOB, end: CallEnd::NotDialled }), []);
+    assert_eq!(harness.step(Input::Usable(Part::Line)), [Output::Dial { job: JOB, to: FAX }]);
+}
+
+#[test]
+fn first_positive_answer_to_arrive_wins() {
+    let mut harness = Harness::new(PATENT);
+    harness.submit_with_lines_busy();
+    harness.answer(2, true, 1);
+    harness.answer(1, true, 1);
+    let outputs = harness.step(Input::Coded(JOB));
+    let message = Message::CodedData { job: JOB, to: FAX, header: HANDOVER_HEADER };
+    assert_eq!(outputs, [Output::Send { to: peer(2), message, way: Medium::Lan }]);
+}
+
+#[test]
+fn requester_waits_for_all_answers() {
+    let mut harness = Harness::new(PATENT);
+    harness.submit_with_lines_busy();
+    assert_eq!(harness.answer(1, true, 1), []);
+    let outputs = harness.answer(2, false, 1);
+    assert_eq!(outputs, [Output::Disarm(Timer::Answers(JOB)), Output::Code(JOB)]);
+}
+
+#[test]
+fn timeout_concludes_round_with_answers_received() {
+    let mut harness = Harness::new(PATENT);
+    harness.submit_with_lines_busy();
+    harness.answer(1, true, 1);
+    assert_eq!(harness.step(Input::Elapsed(Timer::Answers(JOB))), [Output::Code(JOB)]);
+    assert_eq!(harness.answer(2, true, 1), [], "a late answer is ignored");
+}
+
+#[test]
+fn answer_for_another_round_is_ignored() {
+    let mut harness = Harness::new(PATENT);
+    harness.submit_with_lines_busy();
+    harness.answer(1, true, 2);
+    harness.answer(2, true, 0);
+    let outputs = harness.step(Input::Elapsed(Timer::Answers(JOB)));
+    assert_eq!(outputs, [Output::Unhelped(JOB), Output::Code(JOB)]);
+}
+
+#[test]
+fn request_starts_diagnosis_but_answer_does_not() {
+    let mut harness = Harness::new(PATENT);
+    let (trouble, job, round) = (Part::Unit, JobId(9), 1);
+    let outputs =
+        harness.receive(peer(1), Message::Notice { trouble, job, round, room: Octets::ZERO });
+    let subject = DiagnosisReason::Peer {
+        asker: ServerId(1),
+        about: RequestTopic::Trouble(trouble),
+        job,
+        round,
+    };
+    let parts = Parts::of(&[Part::Line, Part::Unit]);
+    assert_eq!(outputs, [Output::Diagnose { parts, subject }]);
+    let answer = harness.step(Input::Diagnosed { subject, findings: ALL_USABLE });
+    assert_eq!(sent_letters(&answer), "p");
+    assert_eq!(harness.answer(1, false, 1), []);
+}
+
+#[test]
+fn client_is_notified_after_last_attempt() {
+    let mut harness = Harness::new(PATENT);
+    harness.receive(PC, Message::Image { job: JOB, request: Request::Send(FAX), header: HEADER });
+    harness.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings: ALL_USABLE });
+    harness.step(Input::Coded(JOB));
+    let busy = Input::CallEnded { job: JOB, end: CallEnd::Busy };
+    let span = Span::from_secs(180);
+    assert_eq!(harness.step(busy), [Output::Arm { timer: Timer::Redial(JOB), span }]);
+    harness.step(Input::Elapsed(Timer::Redial(JOB)));
+    harness.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings: ALL_USABLE });
+    let message = Message::Result { job: JOB, round: 0, result: CallResult::Busy };
+    let notification = Output::Send { to: PC, message, way: Medium::Lan };
+    assert_eq!(harness.step(busy), [notification, Output::Discard(JOB)]);
+    assert_eq!(harness.server.view(), NodeView::default());
+}
+
+#[test]
+fn refused_line_request_tries_next_helper_then_lan() {
+    let mut harness = Harness::new(PATENT);
+    harness.step(Input::Congestion(true));
+    harness.submit_with_lines_busy();
+    harness.answer(1, true, 1);
+    harness.answer(2, true, 1);
+    let outputs = harness.step(Input::Coded(JOB));
+    let subject = DiagnosisReason::WayOf(JOB);
+    let parts = Parts::of(&[Part::Line, Part::Unit]);
+    assert_eq!(outputs, [Output::Diagnose { parts, subject }]);
+    let request = harness.step(Input::Diagnosed { subject, findings: ALL_USABLE });
+    assert_eq!(sent_letters(&request), "n");
+    let refused = Message::LineUseAnswer { usable: false, job: JOB, round: 1 };
+    assert_eq!(sent_letters(&harness.receive(peer(1), refused)), "n", "the next helper is asked");
+    let outputs = harness.receive(peer(2), refused);
+    let message = Message::CodedData { job: JOB, to: FAX, header: HANDOVER_HEADER };
+    let to_first = Output::Send { to: peer(1), message, way: Medium::Lan };
+    assert_eq!(outputs, [Output::Disarm(Timer::LineUse(JOB)), to_first]);
+}
+
+#[test]
+fn pending_page_is_retried_when_space_is_freed() {
+    let mut harness = Harness::new(Rules::Conventional);
+    harness.step(Input::Ringing { job: JOB, terminal: TerminalId(0) });
+    harness.step(Input::Page { job: JOB, last: true });
+    let full = DiagnosisResult { unusable: Parts::of(&[Part::Storage]), fits: false, ..ALL_USABLE };
+    let subject = DiagnosisReason::Job(JOB);
+    assert_eq!(harness.step(Input::Diagnosed { subject, findings: full }), []);
+    let parts = Parts::of(&[Part::Storage]);
+    assert_eq!(harness.step(Input::Usable(Part::Storage)), [Output::Diagnose { parts, subject }]);
+    let outputs = harness.step(Input::Diagnosed { subject, findings: ALL_USABLE });
+    assert_eq!(outputs, [Output::Store { job: JOB, confirm: true }]);
+}
+
+#[test]
+fn outgoing_fax_starts_over_after_restart() {
+    let mut harness = Harness::new(PATENT);
+    harness.submit_with_lines_busy();
+    harness.answer(1, true, 1);
+    harness.answer(2, true, 1);
+    harness.step(Input::Coded(JOB));
+    let outputs = harness.step(Input::Restarted);
+    let parts = Parts::of(&[Part::Line, Part::Unit]);
+    assert_eq!(outputs, [Output::Diagnose { parts, subject: DiagnosisReason::Job(JOB) }]);
+}
+
+#[test]
+fn late_answer_does_not_end_wait_for_next_peer() {
+    let mut harness = Harness::new(Rules::Seed(PatentSettings {
+        choose: SelectionStrategy::Threshold(2),
+        ..PatentSettings::default()
+    }));
+    assert_eq!(sent_letters(&harness.submit_with_lines_busy()), "i");
+    let second = harness.step(Input::Elapsed(Timer::Answers(JOB)));
+    assert_eq!(sent_letters(&second), "i", "the second peer is asked after the first times out");
+    assert!(harness.answer(1, false, 1).is_empty(), "the second peer is still awaited");
+    assert!(harness.answer(2, true, 1).contains(&Output::Code(JOB)));
+}

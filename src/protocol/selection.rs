@@ -1,0 +1,407 @@
+//! Helper selection: which peers a server asks for help, and whose offer it accepts.
+//!
+//! The patent leaves this open. A scenario names the strategy after the policy, as in
+//! `hardened/most-free`. Shared by `patent` and `hardened`.
+
+use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
+
+use super::custom_policy::{Candidate, CustomPolicy, HelpRequest};
+use super::interface::{DiagnosisReason, DiagnosisResult, Medium, Node, Outbox, Output, Timer};
+use super::message::{FreeCapacity, Message, StateReport};
+use super::parts::{Part, Parts};
+use super::setup::ServerSetup;
+use crate::ids::ServerId;
+use crate::ordering::StableSort as _;
+use crate::units::Span;
+
+/// A strategy for selecting a helper. Strategies that compare free capacity break ties at random;
+/// the others take the first offer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum SelectionStrategy {
+    /// Ask all peers and take the first offer.
+    FirstOffer,
+    /// Like [`SelectionStrategy::FirstOffer`], but prefer peers on the server's own LAN.
+    Nearest,
+    /// Ask all peers and take the one with the most free disk space or idle lines.
+    MostFree,
+    /// Ask all peers and take the one with the lowest disk or line utilisation.
+    LeastLoaded,
+    /// Ask all peers and take the next one in the peer list after the previous helper.
+    RoundRobin,
+    /// Ask all peers and take a random offer.
+    Random,
+    /// Ask all peers and take the offer that comes first in the server's peer list.
+    ListedOrder,
+    /// Ask this number of random peers and take the one with the most free capacity ("power of d
+    /// choices": Mitzenmacher, IEEE TPDS 12(10), 2001).
+    DPeers(u32),
+    /// Ask up to this number of random peers, one at a time, until one can help (Eager, Lazowska
+    /// and Zahorjan, IEEE TSE 12(5), 1986).
+    Threshold(u32),
+    /// Every server broadcasts its state at this interval. Peers whose last report suggests that
+    /// they can help are asked one at a time, in order of decreasing free capacity.
+    Gossip(Span),
+    /// Ask all peers and rank their offers by an expression defined in the scenario.
+    Policy(CustomPolicy),
+}
+
+impl SelectionStrategy {
+    fn breaks_ties_randomly(self) -> bool {
+        match self {
+            Self::MostFree | Self::LeastLoaded | Self::Random | Self::DPeers(_) => true,
+            Self::Policy(policy) => policy.order().by_chance,
+            _ => false,
+        }
+    }
+
+    /// Returns the capacity to advertise in an offer. The queue length is included only if a custom
+    /// policy may use it.
+    pub(super) const fn advertised_capacity(
+        self,
+        free: FreeCapacity,
+        waiting: usize,
+    ) -> FreeCapacity {
+        match self {
+            Self::Policy(_) => FreeCapacity { waiting: waiting as u32, ..free },
+            _ => free,
+        }
+    }
+}
+
+impl FreeCapacity {
+    /// Returns the free amount of `part`: bytes of disk space, or idle lines.
+    pub(super) fn available(&self, part: Part) -> u64 {
+        match part {
+            Part::Storage => self.memory.get(),
+            Part::Line | Part::Unit | Part::Imaging => u64::from(self.lines),
+        }
+    }
+
+    /// Returns the utilisation of `part` in thousandths, or 1000 if its total capacity is zero.
+    pub(super) fn load(&self, part: Part) -> u64 {
+        let total = match part {
+            Part::Storage => self.memory_in_all.get(),
+            Part::Line | Part::Unit | Part::Imaging => u64::from(self.lines_in_all),
+        };
+        let in_use = total.saturating_sub(self.available(part));
+        (u128::from(in_use) * 1_000).checked_div(u128::from(total)).unwrap_or(1_000) as u64
+    }
+}
+
+/// An ordered list of peers.
+pub(super) type Peers = SmallVec<[ServerId; 4]>;
+
+/// Selects helpers, using volatile state that is lost in a crash.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(super) struct HelperSelector {
+    /// The previous helper, for round-robin selection.
+    #[serde(rename = "last")]
+    last_helper: Option<ServerId>,
+    /// The latest state report from each peer, sorted by peer ID.
+    states: Vec<(ServerId, StateReport)>,
+}
+
+impl HelperSelector {
+    /// Records that a document is being handed over to `helper`.
+    pub(super) fn record_helper(&mut self, strategy: SelectionStrategy, helper: ServerId) {
+        if matches!(strategy, SelectionStrategy::RoundRobin | SelectionStrategy::Policy(_)) {
+            self.last_helper = Some(helper);
+        }
+    }
+
+    pub(super) fn record_state(&mut self, peer: ServerId, state: StateReport) {
+        match self.position(peer) {
+            Ok(at) => self.states[at].1 = state,
+            Err(at) => self.states.insert(at, (peer, state)),
+        }
+    }
+
+    /// Discards the state report of `peer`.
+    pub(super) fn clear_state(&mut self, peer: ServerId) {
+        self.states.retain(|(other, _)| *other != peer);
+    }
+
+    /// Returns the latest state report of `peer`.
+    pub(super) fn state(&self, peer: ServerId) -> Option<&StateReport> {
+        self.position(peer).ok().map(|at| &self.states[at].1)
+    }
+
+    /// Returns the index of `peer` in `states`, or its insertion point.
+    fn position(&self, peer: ServerId) -> Result<usize, usize> {
+        match self.states.last() {
+            // Fast path: after startup, peers report their states in ID order.
+            Some(&(last, _)) if last < peer => Err(self.states.len()),
+            _ => self.states.binary_search_by_key(&peer, |&(peer, _)| peer),
+        }
+    }
+
+    /// Returns the free capacity of `peer`, if all `required_parts` were usable in its latest
+    /// report.
+    fn usable_capacity(&self, peer: ServerId, required_parts: Parts) -> Option<FreeCapacity> {
+        let state = self.state(peer)?;
+        state.unusable.and(required_parts).is_empty().then_some(state.free)
+    }
+
+    /// Splits `peers` into those to ask immediately and those to ask afterwards, one at a time,
+    /// until one offers to help.
+    pub(super) fn peers_to_ask(
+        &self,
+        strategy: SelectionStrategy,
+        shortage: Part,
+        mut peers: Peers,
+        out: &mut impl Outbox,
+    ) -> (Peers, Peers) {
+        match strategy {
+            SelectionStrategy::DPeers(d) => {
+                sample(d, &mut peers, out);
+            }
+            SelectionStrategy::Threshold(max_peers) => {
+                sample(max_peers, &mut peers, out);
+                return split_off_first(peers);
+            }
+            SelectionStrategy::Gossip(_) => {
+                let required_parts = super::RequestTopic::Trouble(shortage).required_parts();
+                peers.retain(|peer| self.usable_capacity(*peer, required_parts).is_some());
+                shuffle(&mut peers, out);
+                let available = |peer| {
+                    self.usable_capacity(peer, required_parts).map(|free| free.available(shortage))
+                };
+                peers.stable_sort_by_key(|&peer| std::cmp::Reverse(available(peer)));
+                return split_off_first(peers);
+            }
+            _ => {}
+        }
+        (peers, Peers::new())
+    }
+
+    /// Sorts `offers` from arrival order into order of preference. `details` returns an offer's
+    /// helper and its free capacity.
+    pub(super) fn rank_offers<T>(
+        &self,
+        strategy: SelectionStrategy,
+        setup: &ServerSetup,
+        need: HelpRequest,
+        offers: &mut SmallVec<[T; 4]>,
+        details: impl Fn(&T) -> (ServerId, FreeCapacity),
+        out: &mut impl Outbox,
+    ) {
+        if strategy.breaks_ties_randomly() {
+            shuffle(offers, out);
+        }
+        offers.stable_sort_by_key(|offer| {
+            let (id, free) = details(offer);
+            let peer = Candidate { setup, request: need, last_helper: self.last_helper, id, free };
+            match strategy {
+                SelectionStrategy::FirstOffer
+                | SelectionStrategy::Random
+                | SelectionStrategy::Threshold(_)
+                | SelectionStrategy::Gossip(_) => 0,
+                SelectionStrategy::Nearest => i64::from(!peer.is_near()),
+                SelectionStrategy::MostFree | SelectionStrategy::DPeers(_) => -peer.available(),
+                SelectionStrategy::LeastLoaded => peer.load(),
+                SelectionStrategy::RoundRobin => peer.round_robin_position(),
+                SelectionStrategy::ListedOrder => peer.position(),
+                SelectionStrategy::Policy(policy) => policy.rank(&peer),
+            }
+        });
+    }
+
+    /// Like [`HelperSelector::rank_offers`], for offers of a queue slot. Ranks them by queue
+    /// length, or by the custom policy if it uses `waiting`, and drops those that are no better
+    /// than the local capacity, `home`.
+    #[expect(
+        clippy::too_many_arguments,
+        reason = "the arguments of `rank_offers`, plus the local capacity"
+    )]
+    pub(super) fn rank_queue_offers<T>(
+        &self,
+        strategy: SelectionStrategy,
+        setup: &ServerSetup,
+        need: HelpRequest,
+        offers: &mut SmallVec<[T; 4]>,
+        details: impl Fn(&T) -> (ServerId, FreeCapacity),
+        home: FreeCapacity,
+        out: &mut impl Outbox,
+    ) {
+        self.rank_offers(strategy, setup, need, offers, &details, out);
+        let rank = |(id, free): (ServerId, FreeCapacity)| match strategy {
+            SelectionStrategy::Policy(policy) if policy.compares_queues() => policy
+                .rank(&Candidate { setup, request: need, last_helper: self.last_helper, id, free }),
+            _ => free.waiting.into(),
+        };
+        let local_rank = rank((setup.id, home));
+        offers.retain(|offer| rank(details(offer)) < local_rank);
+        offers.stable_sort_by_key(|offer| rank(details(offer)));
+    }
+}
+
+/// Splits `peers` into the first, which is asked immediately, and the rest.
+fn split_off_first(mut peers: Peers) -> (Peers, Peers) {
+    let others = peers.drain(1.min(peers.len())..).collect();
+    (peers, others)
+}
+
+/// Keeps a random sample of at most `max_peers` peers.
+fn sample(max_peers: u32, peers: &mut Peers, out: &mut impl Outbox) {
+    partial_shuffle(max_peers as usize, peers, out);
+    peers.truncate(max_peers as usize);
+}
+
+/// Shuffles `items`. The order is unchanged if the driver always returns 0.
+fn shuffle<T>(items: &mut SmallVec<[T; 4]>, out: &mut impl Outbox) {
+    partial_shuffle(items.len(), items, out);
+}
+
+/// Partial shuffle that randomises only the first `count` positions.
+fn partial_shuffle<T>(count: usize, items: &mut SmallVec<[T; 4]>, out: &mut impl Outbox) {
+    for at in 0..count.min(items.len().saturating_sub(1)) {
+        let chosen = at + out.choose((items.len() - at) as u32) as usize;
+        items[at..=chosen].rotate_right(1);
+    }
+}
+
+/// Starts the diagnosis for a state report, and schedules the next report after `interval`.
+pub(super) fn start_state_report(interval: Span, setup: &ServerSetup, out: &mut impl Outbox) {
+    if !setup.peers.is_empty() {
+        let parts = Parts::of(&[Part::Storage, Part::Line, Part::Unit, Part::Imaging]);
+        out.put(Output::Diagnose { parts, subject: DiagnosisReason::State });
+        out.put(Output::Arm { timer: Timer::State, span: interval });
+    }
+}
+
+/// Sends the diagnosed state and the queue length `waiting` to all peers.
+pub(super) fn broadcast_state(
+    setup: &ServerSetup,
+    waiting: usize,
+    diagnosis: &DiagnosisResult,
+    out: &mut impl Outbox,
+) {
+    let &DiagnosisResult { unusable, free, .. } = diagnosis;
+    let state = StateReport { unusable, free, waiting: waiting as u32, call_cost: setup.call_cost };
+    let message = Message::State(state);
+    for &peer in &setup.peers {
+        out.put(Output::Send { to: Node::Server(peer), message, way: Medium::Lan });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::units::Octets;
+
+    /// An outbox whose random choices follow a script.
+    struct ScriptedOutbox(Vec<u32>);
+
+    impl Outbox for ScriptedOutbox {
+        fn put(&mut self, _: Output) {}
+
+        fn choose(&mut self, n: u32) -> u32 {
+            let value = self.0.remove(0);
+            assert!(value < n);
+            value
+        }
+    }
+
+    const fn free(memory: u64, lines: u32, lines_in_all: u32) -> FreeCapacity {
+        let (memory, memory_in_all) = (Octets::new(memory), Octets::new(100));
+        FreeCapacity { memory, memory_in_all, lines, lines_in_all, places: 0, waiting: 0 }
+    }
+
+    const fn state(unusable: Parts, free: FreeCapacity) -> StateReport {
+        StateReport { unusable, free, waiting: 0, call_cost: Span::ZERO }
+    }
+
+    fn ranked_helpers(
+        strategy: SelectionStrategy,
+        shortage: Part,
+        last: Option<u32>,
+        draws: &[u32],
+    ) -> Vec<u32> {
+        let setup = ServerSetup {
+            id: ServerId(0),
+            peers: [3, 1, 2].map(ServerId).to_vec(),
+            near: vec![ServerId(2)],
+            waiting_room: None,
+            proxy: None,
+            call_cost: Span::ZERO,
+            retries: crate::protocol::RetryPolicy::default(),
+        };
+        let selector = HelperSelector { last_helper: last.map(ServerId), states: Vec::new() };
+        // In order of arrival.
+        let mut offers: SmallVec<[(ServerId, FreeCapacity); 4]> = SmallVec::from_slice(&[
+            (ServerId(1), free(30, 2, 8)),
+            (ServerId(2), free(10, 1, 2)),
+            (ServerId(3), free(20, 2, 4)),
+        ]);
+        let mut outbox = ScriptedOutbox(draws.to_vec());
+        let need = HelpRequest { shortage, size: Octets::ZERO };
+        selector.rank_offers(strategy, &setup, need, &mut offers, |&offer| offer, &mut outbox);
+        assert!(outbox.0.is_empty(), "{strategy:?} must consume all scripted draws");
+        offers.iter().map(|(helper, _)| helper.0).collect()
+    }
+
+    #[test]
+    fn each_strategy_ranks_offers_in_its_own_order() {
+        let line = Part::Line;
+        assert_eq!(ranked_helpers(SelectionStrategy::FirstOffer, line, None, &[]), [1, 2, 3]);
+        assert_eq!(ranked_helpers(SelectionStrategy::Nearest, line, None, &[]), [2, 1, 3]);
+        assert_eq!(ranked_helpers(SelectionStrategy::ListedOrder, line, None, &[]), [3, 1, 2]);
+        assert_eq!(ranked_helpers(SelectionStrategy::RoundRobin, line, None, &[]), [3, 1, 2]);
+        assert_eq!(ranked_helpers(SelectionStrategy::RoundRobin, line, Some(3), &[]), [1, 2, 3]);
+        assert_eq!(ranked_helpers(SelectionStrategy::RoundRobin, line, Some(2), &[]), [3, 1, 2]);
+        assert_eq!(ranked_helpers(SelectionStrategy::Random, line, None, &[2, 1]), [3, 2, 1]);
+        // Servers 1 and 3 each have two idle lines, so the tie is broken at random.
+        assert_eq!(ranked_helpers(SelectionStrategy::MostFree, line, None, &[0, 0]), [1, 3, 2]);
+        assert_eq!(ranked_helpers(SelectionStrategy::MostFree, line, None, &[2, 0]), [3, 1, 2]);
+        assert_eq!(
+            ranked_helpers(SelectionStrategy::MostFree, Part::Storage, None, &[2, 1]),
+            [1, 3, 2]
+        );
+        // Server 1 has three quarters of its lines in use, the others half.
+        assert_eq!(ranked_helpers(SelectionStrategy::LeastLoaded, line, None, &[0, 0]), [2, 3, 1]);
+        assert_eq!(
+            ranked_helpers(SelectionStrategy::LeastLoaded, Part::Storage, None, &[0, 0]),
+            [1, 3, 2]
+        );
+    }
+
+    fn asked_peers(
+        strategy: SelectionStrategy,
+        selector: &HelperSelector,
+        draws: &[u32],
+    ) -> (Vec<u32>, Vec<u32>) {
+        let peers = Peers::from_slice(&[1, 2, 3, 4].map(ServerId));
+        let mut outbox = ScriptedOutbox(draws.to_vec());
+        let (now, later) = selector.peers_to_ask(strategy, Part::Line, peers, &mut outbox);
+        let ids = |peers: Peers| peers.iter().map(|peer| peer.0).collect();
+        (ids(now), ids(later))
+    }
+
+    #[test]
+    fn peers_are_asked_at_once_or_one_by_one() {
+        let empty = HelperSelector::default();
+        assert_eq!(
+            asked_peers(SelectionStrategy::MostFree, &empty, &[]),
+            (vec![1, 2, 3, 4], vec![])
+        );
+        assert_eq!(
+            asked_peers(SelectionStrategy::DPeers(2), &empty, &[3, 0]),
+            (vec![4, 1], vec![])
+        );
+        assert_eq!(
+            asked_peers(SelectionStrategy::Threshold(3), &empty, &[1, 1, 0]),
+            (vec![2], vec![3, 1])
+        );
+        let gossip = SelectionStrategy::Gossip(Span::from_secs(1));
+        assert_eq!(asked_peers(gossip, &empty, &[]), (vec![], vec![]));
+        let mut selector = HelperSelector::default();
+        selector.record_state(ServerId(3), state(Parts::NONE, free(0, 1, 1)));
+        selector.record_state(ServerId(2), state(Parts::of(&[Part::Line]), free(0, 0, 1)));
+        selector.record_state(ServerId(1), state(Parts::of(&[Part::Storage]), free(0, 4, 9)));
+        selector.record_state(ServerId(4), state(Parts::NONE, free(0, 9, 9)));
+        assert_eq!(asked_peers(gossip, &selector, &[0, 0]), (vec![4], vec![1, 3]));
+        selector.record_state(ServerId(4), state(Parts::of(&[Part::Unit]), free(0, 9, 9)));
+        assert_eq!(asked_peers(gossip, &selector, &[0]), (vec![1], vec![3]));
+    }
+}

@@ -1,0 +1,151 @@
+//! Incoming faxes: stores them page by page, notifies the terminal, and delivers the image on
+//! request.
+
+use super::{FaxLocation, FaxPhase, NotifyPolicy, SharingState, SpooledFax, SpoolerStep};
+use crate::ids::{JobId, TerminalId};
+use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output};
+use crate::protocol::message::{Header, Message};
+use crate::protocol::parts::Part;
+
+impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
+    /// Handles an incoming call. The patent's servers answer every call.
+    pub(super) fn on_ringing(&mut self, id: JobId, terminal: TerminalId) {
+        let phase = FaxPhase::Receiving { has_last_page: false, page_pending: false };
+        if self.insert(SpooledFax::new(id, None, Header::of_client(terminal), phase)) {
+            self.out.put(Output::Answer(id));
+        }
+    }
+
+    /// Handles a received page: checks for disk space, or relays the page to the helper that has
+    /// the earlier pages.
+    pub(super) fn on_page(&mut self, id: JobId, is_last: bool) {
+        if self.fax(id).is_some_and(|fax| fax.is_receiving()) {
+            self.enter_phase(
+                id,
+                FaxPhase::Receiving { has_last_page: is_last, page_pending: true },
+            );
+        }
+    }
+
+    /// Relays the pending page, if any, to the helper.
+    pub(in crate::protocol) fn relay_page(&mut self, id: JobId) {
+        let Some(fax) = self.fax(id) else { return };
+        if let FaxPhase::Receiving { page_pending, .. } = &mut fax.phase
+            && std::mem::take(page_pending)
+        {
+            fax.stored = false;
+            self.out.put(Output::Relay { job: id, confirm: true });
+        }
+    }
+
+    /// Handles the result of a diagnosis for a fax. A pending page is stored if it fits; otherwise
+    /// it stays pending, which stalls the caller. Returns the fax and the part that it lacks, if
+    /// any.
+    pub(super) fn on_diagnosed(
+        &mut self,
+        id: JobId,
+        diagnosis: DiagnosisResult,
+    ) -> Option<(JobId, Part)> {
+        let resends_notifications = self.config.notify == NotifyPolicy::UntilAcknowledged;
+        let has_space = !diagnosis.unusable.has(Part::Storage);
+        let fax = self.fax(id)?;
+        if fax.phase == FaxPhase::Diagnosing {
+            return self.on_outgoing_diagnosed(id, diagnosis);
+        }
+        if let FaxPhase::Receiving { page_pending, .. } = &mut fax.phase {
+            if !*page_pending || fax.location != FaxLocation::Local {
+                return None;
+            }
+            if diagnosis.fits {
+                *page_pending = false;
+                self.out.put(Output::Store { job: id, confirm: true });
+            }
+        } else if fax.to.is_some() || resends_notifications {
+            return None;
+        } else if has_space {
+            self.notify_received(id);
+        }
+        (!has_space).then_some((id, Part::Storage))
+    }
+
+    pub(super) fn on_call_ended(&mut self, id: JobId, end: CallEnd) -> Option<(JobId, Part)> {
+        let keeps_complete_fax = self.config.tolerates_lost_replies;
+        let fax = self.fax(id)?;
+        match fax.phase {
+            FaxPhase::Calling => return self.on_outgoing_call_ended(id, end),
+            FaxPhase::Receiving { .. }
+                if end == CallEnd::Complete || keeps_complete_fax && fax.is_complete() =>
+            {
+                self.enter_phase(id, FaxPhase::Received);
+            }
+            // The caller knows that the fax failed, so the partial document can be deleted.
+            FaxPhase::Receiving { .. } => self.discard_incoming(id),
+            _ => {}
+        }
+        None
+    }
+
+    /// Notifies the terminal of a received fax (message **e**), provided that the fax is complete
+    /// and no handover is in progress.
+    pub(in crate::protocol) fn notify_received(&mut self, id: JobId) {
+        if self.config.notify != NotifyPolicy::ResultsOnly
+            && let Some(fax) = self.fax(id).filter(|fax| fax.is_ready_for_pickup())
+        {
+            let client = fax.client();
+            self.notify_client(client, Message::ImageReceived(id));
+        }
+    }
+
+    /// Handles a terminal's search (message **S**) by sending a notification for each of its
+    /// received faxes.
+    pub(in crate::protocol) fn on_search(&mut self, terminal: TerminalId) {
+        self.for_each_fax(|step, id| {
+            if step.fax(id).is_some_and(|fax| fax.terminal == terminal && fax.is_ready_for_pickup())
+            {
+                step.out.put(Output::notify_received(terminal, id));
+            }
+        });
+    }
+
+    /// Handles a terminal's request for an image by starting to decode it.
+    pub(in crate::protocol) fn on_image_request(&mut self, id: JobId) {
+        let may_redeliver = self.config.tolerates_lost_replies;
+        let Some(fax) = self.fax(id).filter(|fax| fax.location == FaxLocation::Local) else {
+            return;
+        };
+        match fax.phase {
+            FaxPhase::Received | FaxPhase::Notified => self.enter_phase(id, FaxPhase::Converting),
+            FaxPhase::Delivering if may_redeliver => self.enter_phase(id, FaxPhase::Converting),
+            _ => {}
+        }
+    }
+
+    /// Handles the end of encoding or decoding: dials the fax machine, or delivers the image to the
+    /// terminal.
+    pub(super) fn on_converted(&mut self, id: JobId) {
+        let Some(fax) = self.fax(id).filter(|fax| fax.phase == FaxPhase::Converting) else {
+            return;
+        };
+        if fax.to.is_some() {
+            fax.encoded = true;
+            self.send_locally(id);
+        } else {
+            self.enter_phase(id, FaxPhase::Delivering);
+        }
+    }
+
+    /// Handles the delivery of an image to its terminal: notifies the requesting peer, if any
+    /// (message **h**), and deletes the fax.
+    pub(super) fn on_delivered(&mut self, id: JobId) {
+        let accepts_late_confirmation = self.config.tolerates_lost_replies;
+        let Some(fax) = self.fax(id).filter(|fax| fax.to.is_none()) else { return };
+        if fax.phase == FaxPhase::Delivering || accepts_late_confirmation && !fax.is_receiving() {
+            let (client, requester) = (fax.client(), fax.requester);
+            self.remove(id);
+            if requester.is_some() {
+                self.send(client, Message::TransferComplete { job: id, round: 0 });
+            }
+            self.out.put(Output::Discard(id));
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! Outgoing faxes: encodes, dials, retries and reports the result (patent refs. 62, 63 and 60).
+
+use super::{FaxPhase, NotifyPolicy, PrecheckPolicy, SharingState, SpoolerStep};
+use crate::ids::JobId;
+use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output, Timer};
+use crate::protocol::message::{CallResult, Message};
+use crate::protocol::parts::Part;
+
+impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
+    /// Starts an attempt to send a fax. A deferred fax waits for its send time; any other is
+    /// dialled, after a diagnosis if the precheck policy requires one.
+    pub(in crate::protocol) fn start_sending(&mut self, id: JobId) {
+        let has_precheck = self.config.precheck != PrecheckPolicy::Never;
+        let Some(fax) = self.fax(id) else { return };
+        if fax.overdue {
+            self.finish(id, CallResult::TimedOut);
+        } else if fax.options.deferred {
+            self.enter_phase(id, FaxPhase::WaitingToDial);
+            self.out.put(Output::Await(Timer::Redial(id)));
+        } else if has_precheck && fax.requester.is_none() {
+            self.enter_phase(id, FaxPhase::Diagnosing);
+        } else {
+            self.send_locally(id);
+        }
+    }
+
+    /// Sends the fax from this server, encoding it first if necessary.
+    pub(in crate::protocol) fn send_locally(&mut self, id: JobId) {
+        let is_encoded = self.fax(id).is_some_and(|fax| fax.encoded);
+        self.enter_phase(id, if is_encoded { FaxPhase::Calling } else { FaxPhase::Converting });
+    }
+
+    pub(super) fn on_outgoing_diagnosed(
+        &mut self,
+        id: JobId,
+        diagnosis: DiagnosisResult,
+    ) -> Option<(JobId, Part)> {
+        let shortage = diagnosis.unusable.primary_shortage();
+        if shortage.is_none() {
+            self.send_locally(id);
+        }
+        shortage.map(|part| (id, part))
+    }
+
+    /// Handles the end of an outgoing call. If the call failed for lack of a line or a working
+    /// modem, returns the fax and that part.
+    pub(super) fn on_outgoing_call_ended(
+        &mut self,
+        id: JobId,
+        end: CallEnd,
+    ) -> Option<(JobId, Part)> {
+        let (retries, reports_in_doubt) = (self.retries, self.config.tolerates_lost_replies);
+        let fax = self.fax(id)?;
+        let Some(result) = end.result() else {
+            if fax.overdue {
+                self.finish(id, CallResult::TimedOut);
+                return None;
+            }
+            return Some((id, if end == CallEnd::UnitFailed { Part::Unit } else { Part::Line }));
+        };
+        if result == CallResult::Sent {
+            self.finish(id, result);
+        } else if fax.overdue {
+            self.finish(id, CallResult::TimedOut);
+        } else {
+            let retry_delay = fax.failures.record(result, retries);
+            if reports_in_doubt && end == CallEnd::Unconfirmed {
+                self.out.put(Output::InDoubt(id));
+            }
+            match retry_delay {
+                Some(span) => {
+                    self.out.put(Output::Arm { timer: Timer::Redial(id), span });
+                    self.enter_phase(id, FaxPhase::WaitingToDial);
+                }
+                None => self.finish(id, result),
+            }
+        }
+        None
+    }
+
+    pub(super) fn on_redial_timer(&mut self, id: JobId) {
+        if let Some(fax) = self.fax(id).filter(|fax| fax.phase == FaxPhase::WaitingToDial) {
+            fax.options.deferred = false;
+            self.start_sending(id);
+        }
+    }
+
+    /// Reports `result` to the client (message **m**) and deletes the fax, after the
+    /// acknowledgement if the notify policy requires one.
+    pub(in crate::protocol) fn finish(&mut self, id: JobId, result: CallResult) {
+        if self.config.notify == NotifyPolicy::UntilAcknowledged {
+            return self.enter_phase(id, FaxPhase::Ended(result));
+        }
+        let Some(client) = self.fax(id).map(|fax| fax.client()) else { return };
+        self.remove(id);
+        self.send(client, Message::Result { job: id, round: 0, result });
+        self.out.put(Output::Discard(id));
+    }
+}

@@ -1,0 +1,26 @@
+//! Tests of `FaxSpooler`, the building block for custom protocols.
+
+use crate::ids::{FacsimileId, JobId, TerminalId};
+use crate::protocol::*;
+
+const JOB: JobId = JobId(1);
+
+fn step(spooler: &mut FaxSpooler, input: Input) -> Vec<Output> {
+    let mut outputs = Vec::new();
+    assert_eq!(spooler.step(input, &mut outputs), None);
+    outputs
+}
+
+/// `Usable(Imaging)` follows a mere slowdown as well as a repair, so it must not always restart
+/// encoding.
+#[test]
+fn fax_is_encoded_again_only_after_a_failure() {
+    let mut spooler = FaxSpooler::new(RetryPolicy::default());
+    let (request, header) = (Request::Send(FacsimileId(0)), Header::of_client(TerminalId(0)));
+    let message = Message::Image { job: JOB, request, header };
+    let submitted = Input::Received { from: Node::Terminal(TerminalId(0)), message };
+    assert_eq!(step(&mut spooler, submitted), [Output::Accept(JOB), Output::Code(JOB)]);
+    assert_eq!(step(&mut spooler, Input::Usable(Part::Imaging)), []);
+    assert_eq!(step(&mut spooler, Input::CodingFailed(JOB)), []);
+    assert_eq!(step(&mut spooler, Input::Usable(Part::Imaging)), [Output::Code(JOB)]);
+}
