@@ -9,7 +9,7 @@ use super::running::Trouble;
 use crate::record::causes::{Cause, Reckoning};
 use crate::report::csv::{Job, JobCauses, Jobs};
 use crate::scenario::Scenario;
-use crate::simulation::{Observer, Outcome, Settlement, TraceEvent, harm_of};
+use crate::simulation::{Observer, Outcome, Settlement, TraceEvent, classify_harm};
 use crate::units::Time;
 
 const NAME: &str = "jobs.csv";
@@ -47,7 +47,7 @@ impl<'r> JobFile<'r> {
         reckoning: &Reckoning,
     ) -> ::csv::Result<()> {
         let path = |part| self.scenario.component(part).path();
-        let harm = harm_of(settlement, reckoning, self.scenario.late_after);
+        let harm = classify_harm(settlement, reckoning, self.scenario.late_after);
         let causes = JobCauses {
             due_s: reckoning.due.as_secs_f64(),
             stored_s: settlement.stored.map(Time::as_secs_f64),

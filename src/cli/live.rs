@@ -237,9 +237,9 @@ impl Live {
         let jobs: Vec<JobId> = run.jobs().map(|job| job.id).collect();
         let all = servers.flat_map(|server| jobs.iter().map(move |&job| (server, job)));
         let holds: BTreeSet<_> =
-            all.filter(|&(server, job)| run.holds(server, job)).collect_by_insertion();
+            all.filter(|&(server, job)| run.stores_any_of(server, job)).collect_by_insertion();
         // As at the end of any run, faxes on servers that stay down are lost.
-        run.last_verdicts();
+        run.settle_lost_jobs();
         drop(run);
         company.compare_storages(end, &holds);
         Ok(behind)

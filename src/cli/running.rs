@@ -43,7 +43,7 @@ pub(super) fn run_with_course(
     trouble: &Trouble,
 ) -> Result<(Results, Course), Failure> {
     let finished = drive(scenario, &|| trouble.borrow().is_none(), |progress| {
-        simulation::results_with_course(scenario, observer, progress)
+        simulation::results_with_time_series(scenario, observer, progress)
     })?;
     match trouble.take() {
         Some(failure) => Err(failure),

@@ -7,6 +7,8 @@ use crate::ids::JobId;
 use crate::ids::ServerId;
 use crate::protocol::Input;
 use crate::protocol::RequestTopic;
+use crate::simulation::Observer;
+use crate::simulation::Simulation;
 use crate::station::DestinationQueues;
 use crate::station::Incoming;
 use crate::station::PageState;
@@ -17,6 +19,14 @@ use crate::station::Storage;
 use crate::station::TransferKey;
 use crate::station::VolatileState;
 use crate::units::Octets;
+
+#[doc(hidden)]
+impl<O: Observer> Simulation<'_, O> {
+    #[deprecated = "renamed to `is_result_in_transit`"]
+    pub fn is_being_told(&self, id: JobId) -> bool {
+        self.is_result_in_transit(id)
+    }
+}
 
 #[doc(hidden)]
 impl<J> PendingEncodings<J> {

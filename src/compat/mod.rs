@@ -32,6 +32,13 @@ pub(crate) mod report_story {
     pub use crate::report::story::HandoverPurpose as Purpose;
 }
 
+pub(crate) mod simulation {
+    pub use crate::simulation::FinishedRun as Finished;
+    pub use crate::simulation::MetricsCollector as Measures;
+    pub use crate::simulation::ServerLoad as Levels;
+    pub use crate::simulation::run_with_time_series as run_with_course;
+}
+
 pub(crate) mod station {
     pub use crate::station::DestinationQueues as Numbers;
     pub use crate::station::PageState as Page;

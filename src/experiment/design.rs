@@ -191,7 +191,7 @@ impl Design {
             };
             let probes: Vec<_> = metrics.iter().map(probe).collect();
             let measure =
-                |it| simulation::measure(&it, &probes, *outage, &mut (), &mut |_| go_on());
+                |it| simulation::measure_probes(&it, &probes, *outage, &mut (), &mut |_| go_on());
             return scenarios.map(measure).collect();
         }
         let under_all: Vec<_> =

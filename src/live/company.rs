@@ -20,7 +20,7 @@ use crate::network::facsimile::Coding;
 use crate::network::page::Resolution;
 use crate::protocol::{DispatcherAction, Input, Message, Node, Output};
 use crate::scenario::Scenario;
-use crate::simulation::{Observer, Outcome, Settlement, Step, TraceEvent, coding_between};
+use crate::simulation::{Observer, Outcome, Settlement, Step, TraceEvent, negotiated_encoding};
 use crate::units::Time;
 
 /// How a process is started for this server and this folder.
@@ -369,7 +369,7 @@ impl<'a> Company<'a> {
         for (output, files) in documents {
             let (job, coding) = match outputs.get(output) {
                 Some(Output::Dial { job, to }) => {
-                    (*job, Some(coding_between(self.scenario, server, *to)))
+                    (*job, Some(negotiated_encoding(self.scenario, server, *to)))
                 }
                 Some(Output::Send { message: Message::Image { job, .. }, .. }) => (*job, None),
                 other => return Err(format!("it sends pages with {other:?}")),

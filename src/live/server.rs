@@ -16,7 +16,7 @@ use crate::image::{self, Page};
 use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Outbox, Output};
 use crate::scenario::Scenario;
-use crate::simulation::{coding_between, logic};
+use crate::simulation::{build_node, negotiated_encoding};
 use crate::systems::Logic;
 
 /// Runs one server of a scenario, with what it has in this folder, until nobody orders anything any more.
@@ -147,7 +147,7 @@ impl<'s> Server<'s> {
         let keeps_torn = mistake == Some(Mistake::KeepTorn);
         let store = Store::open(folder)?;
         let (journal, steps) = Journal::open(&folder.join(JOURNAL), again, keeps_torn)?;
-        let (mut logic, mut noted) = (logic(scenario, id), Noted::default());
+        let (mut logic, mut noted) = (build_node(scenario, id), Noted::default());
         for taken in &steps {
             noted.takes(taken);
             for output in step(&mut logic, taken) {
@@ -302,7 +302,7 @@ impl<'s> Server<'s> {
                 return message.job().map_or(Ok(Pages::new()), |job| self.document(job));
             }
             Output::Dial { job, to } => {
-                let coding = coding_between(self.scenario, self.id, to);
+                let coding = negotiated_encoding(self.scenario, self.id, to);
                 let coded = |file: Vec<u8>| {
                     let pages = image::read(&file).map_err(io::Error::other)?;
                     Ok(pages.iter().flat_map(|page| page.coded(coding)).collect())

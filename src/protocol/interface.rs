@@ -136,7 +136,7 @@ pub enum CallEnd {
     Broken,
     /// Outgoing only: the call was dropped after the last page was sent but before it was
     /// confirmed, so delivery is in doubt. Reported only to protocols that set
-    /// [`sessions_tell`](super::Assumptions::sessions_tell).
+    /// [`has_session_feedback`](super::Assumptions::sessions_tell).
     Unconfirmed,
 }
 

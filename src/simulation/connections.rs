@@ -1,5 +1,5 @@
-//! What connects two ends, such as a call or a transfer, numbered and found by either end that is a server.
-//! It must never know what is connected, or why.
+//! A slab of two-ended connections, such as calls or transfers, that can be looked up by ID or by
+//! the server at either end.
 
 use std::ops::{Index, IndexMut};
 
@@ -7,125 +7,127 @@ use slab::Slab;
 
 use crate::ids::ServerId;
 
-/// Something with two ends, which stay what they are.
-pub(super) trait Connects {
-    /// Those of its ends that are servers.
-    fn ends(&self) -> [Option<ServerId>; 2];
+/// A connection whose two ends never change.
+pub(super) trait Connection {
+    /// Returns the server at each end, or `None` for an end that is not a server.
+    fn server_ends(&self) -> [Option<ServerId>; 2];
 }
 
-/// Things that connect. A number is free for another thing when the one that had it is gone.
+/// Connections indexed by ID and by server. The ID of a removed connection is reused.
 #[derive(Debug)]
-pub(super) struct Connections<T> {
-    things: Slab<T>,
-    /// The first hook of each server's list.
-    first: Vec<u32>,
-    /// Two hooks for each number, one for each end: by these a thing hangs in the lists of its servers.
-    hooks: Vec<Hook>,
+pub(super) struct ConnectionTable<T> {
+    slab: Slab<T>,
+    /// The head of each server's doubly linked list, as an index into `links`.
+    heads: Vec<u32>,
+    /// List entries, one for each end of a connection: connection `id` owns `2 * id` and
+    /// `2 * id + 1`.
+    links: Vec<ListLink>,
 }
 
-/// The hooks beside one in its list.
+/// An entry in a server's doubly linked list.
 #[derive(Clone, Copy, Debug)]
-struct Hook {
+struct ListLink {
     previous: u32,
     next: u32,
 }
 
-/// No hook.
+/// Marks the end of a list.
 const NONE: u32 = u32::MAX;
 
-impl<T: Connects> Connections<T> {
-    /// None yet, between so many servers.
-    pub(super) fn new(servers: usize) -> Self {
-        Self { things: Slab::new(), first: vec![NONE; servers], hooks: Vec::new() }
+impl<T: Connection> ConnectionTable<T> {
+    pub(super) fn new(server_count: usize) -> Self {
+        Self { slab: Slab::new(), heads: vec![NONE; server_count], links: Vec::new() }
     }
 
-    /// The number that the next thing gets.
-    pub(super) fn next_number(&self) -> u32 {
-        self.things.vacant_key() as u32
+    /// Returns the ID that the next added connection will get.
+    pub(super) fn next_id(&self) -> u32 {
+        self.slab.vacant_key() as u32
     }
 
-    /// Adds a thing; says its number.
-    pub(super) fn add(&mut self, thing: T) -> u32 {
-        let ends = thing.ends();
-        let number = self.things.insert(thing) as u32;
-        let hooks = 2 * (number as usize + 1);
-        if self.hooks.len() < hooks {
-            self.hooks.resize(hooks, Hook { previous: NONE, next: NONE });
+    /// Adds `connection` and returns its ID.
+    pub(super) fn add(&mut self, connection: T) -> u32 {
+        let server_ends = connection.server_ends();
+        let id = self.slab.insert(connection) as u32;
+        let link_count = 2 * (id as usize + 1);
+        if self.links.len() < link_count {
+            self.links.resize(link_count, ListLink { previous: NONE, next: NONE });
         }
-        for (hook, server) in (2 * number..).zip(ends) {
+        for (link, server) in (2 * id..).zip(server_ends) {
             let Some(server) = server else { continue };
-            let next = std::mem::replace(&mut self.first[server.index()], hook);
-            self.hooks[hook as usize] = Hook { previous: NONE, next };
+            let next = std::mem::replace(&mut self.heads[server.index()], link);
+            self.links[link as usize] = ListLink { previous: NONE, next };
             if next != NONE {
-                self.hooks[next as usize].previous = hook;
+                self.links[next as usize].previous = link;
             }
         }
-        number
+        id
     }
 
-    /// Takes out a thing, which must be there.
-    pub(super) fn remove(&mut self, number: u32) -> T {
-        let thing = self.things.remove(number as usize);
-        for (hook, server) in (2 * number..).zip(thing.ends()) {
+    /// Removes the connection `id`. Panics if it does not exist.
+    pub(super) fn remove(&mut self, id: u32) -> T {
+        let connection = self.slab.remove(id as usize);
+        for (link, server) in (2 * id..).zip(connection.server_ends()) {
             let Some(server) = server else { continue };
-            let Hook { previous, next } = self.hooks[hook as usize];
+            let ListLink { previous, next } = self.links[link as usize];
             match previous {
-                NONE => self.first[server.index()] = next,
-                _ => self.hooks[previous as usize].next = next,
+                NONE => self.heads[server.index()] = next,
+                _ => self.links[previous as usize].next = next,
             }
             if next != NONE {
-                self.hooks[next as usize].previous = previous;
+                self.links[next as usize].previous = previous;
             }
         }
-        thing
+        connection
     }
 
-    /// The thing with this number, if there is one.
-    pub(super) fn get(&self, number: u32) -> Option<&T> {
-        self.things.get(number as usize)
+    pub(super) fn get(&self, id: u32) -> Option<&T> {
+        self.slab.get(id as usize)
     }
 
-    /// The numbers of those that are such, in order.
-    pub(super) fn numbers(&self, which: impl Fn(&T) -> bool) -> Vec<u32> {
-        let those = self.things.iter().filter(|(_, thing)| which(thing));
-        those.map(|(number, _)| number as u32).collect()
+    /// Returns the IDs of the connections that match `predicate`, in ascending order.
+    pub(super) fn ids_where(&self, predicate: impl Fn(&T) -> bool) -> Vec<u32> {
+        let matching = self.slab.iter().filter(|(_, connection)| predicate(connection));
+        matching.map(|(id, _)| id as u32).collect()
     }
 
-    /// All of them.
     pub(super) fn iter(&self) -> impl Iterator<Item = &T> {
-        self.things.iter().map(|(_, thing)| thing)
+        self.slab.iter().map(|(_, connection)| connection)
     }
 
-    /// Those of which this server is an end, in no order.
-    pub(super) fn of(&self, server: ServerId) -> impl Iterator<Item = (u32, &T)> {
-        let hook = |hook: u32| (hook != NONE).then_some(hook);
-        let hooks = std::iter::successors(hook(self.first[server.index()]), move |&last| {
-            hook(self.hooks[last as usize].next)
+    /// Iterates over the connections of `server`, in unspecified order.
+    pub(super) fn of_server(&self, server: ServerId) -> impl Iterator<Item = (u32, &T)> {
+        let link = |link: u32| (link != NONE).then_some(link);
+        let links = std::iter::successors(link(self.heads[server.index()]), move |&last| {
+            link(self.links[last as usize].next)
         });
-        hooks.map(|hook| (hook / 2, &self.things[hook as usize / 2]))
+        links.map(|link| (link / 2, &self.slab[link as usize / 2]))
     }
 
-    /// The numbers of those of which this server is an end, and which are such, in order.
-    pub(super) fn select(&self, server: ServerId, which: impl Fn(&T) -> bool) -> Vec<u32> {
-        let those = self.of(server).filter(|(_, thing)| which(thing));
-        let mut numbers: Vec<u32> = those.map(|(number, _)| number).collect();
-        numbers.sort_unstable();
-        numbers.dedup();
-        numbers
+    /// Returns the IDs of the connections of `server` that match `predicate`, in ascending order.
+    pub(super) fn server_ids_where(
+        &self,
+        server: ServerId,
+        predicate: impl Fn(&T) -> bool,
+    ) -> Vec<u32> {
+        let matching = self.of_server(server).filter(|(_, connection)| predicate(connection));
+        let mut ids: Vec<u32> = matching.map(|(id, _)| id).collect();
+        ids.sort_unstable();
+        ids.dedup();
+        ids
     }
 }
 
-impl<T> Index<u32> for Connections<T> {
+impl<T> Index<u32> for ConnectionTable<T> {
     type Output = T;
 
-    fn index(&self, number: u32) -> &T {
-        &self.things[number as usize]
+    fn index(&self, id: u32) -> &T {
+        &self.slab[id as usize]
     }
 }
 
-impl<T> IndexMut<u32> for Connections<T> {
-    fn index_mut(&mut self, number: u32) -> &mut T {
-        &mut self.things[number as usize]
+impl<T> IndexMut<u32> for ConnectionTable<T> {
+    fn index_mut(&mut self, id: u32) -> &mut T {
+        &mut self.slab[id as usize]
     }
 }
 
@@ -135,35 +137,35 @@ mod tests {
 
     use super::*;
 
-    type Line = [Option<ServerId>; 2];
+    type Ends = [Option<ServerId>; 2];
 
-    impl Connects for Line {
-        fn ends(&self) -> Line {
+    impl Connection for Ends {
+        fn server_ends(&self) -> Ends {
             *self
         }
     }
 
     proptest! {
         #[test]
-        fn a_server_finds_its_own(steps in prop::collection::vec((0..6_u32, 0..6_u32, 0..3_usize), 1..80)) {
-            let mut lines: Connections<Line> = Connections::new(5);
-            let mut expected: Vec<(u32, Line)> = Vec::new();
+        fn lookup_by_server_returns_exactly_its_connections(steps in prop::collection::vec((0..6_u32, 0..6_u32, 0..3_usize), 1..80)) {
+            let mut table: ConnectionTable<Ends> = ConnectionTable::new(5);
+            let mut expected: Vec<(u32, Ends)> = Vec::new();
             for (from, to, kind) in steps {
                 if kind == 0 && !expected.is_empty() {
-                    let (number, line) = expected.swap_remove((from * to) as usize % expected.len());
-                    prop_assert_eq!(lines.remove(number), line);
+                    let (id, ends) = expected.swap_remove((from * to) as usize % expected.len());
+                    prop_assert_eq!(table.remove(id), ends);
                 } else {
-                    // The last number stands for an end that is no server.
-                    let line = [from, to].map(|end| Some(ServerId(end)).filter(|end| end.0 < 5));
-                    let number = lines.next_number();
-                    prop_assert_eq!(lines.add(line), number);
-                    expected.push((number, line));
+                    // The value 5 stands for an end that is not a server.
+                    let ends = [from, to].map(|end| Some(ServerId(end)).filter(|end| end.0 < 5));
+                    let id = table.next_id();
+                    prop_assert_eq!(table.add(ends), id);
+                    expected.push((id, ends));
                 }
                 for server in (0..5).map(ServerId) {
-                    let its = expected.iter().filter(|(_, line)| line.contains(&Some(server)));
-                    let mut its: Vec<u32> = its.map(|&(number, _)| number).collect();
-                    its.sort_unstable();
-                    prop_assert_eq!(lines.select(server, |_| true), its);
+                    let expected_ids = expected.iter().filter(|(_, ends)| ends.contains(&Some(server)));
+                    let mut expected_ids: Vec<u32> = expected_ids.map(|&(id, _)| id).collect();
+                    expected_ids.sort_unstable();
+                    prop_assert_eq!(table.server_ids_where(server, |_| true), expected_ids);
                 }
             }
         }

@@ -1,11 +1,10 @@
-//! Failures and repairs of parts, and other traffic on the LANs: what the scenario does to the
-//! network from outside.
+//! Fault injection: failures and repairs of parts, and background traffic on the LANs.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use super::observer::{Observer, Step, TraceEvent, has_number};
-use super::running::Running;
-use super::{Event, Simulation, Todo};
+use super::availability::Availability;
+use super::observer::{Observer, Step, TraceEvent, is_crash_point};
+use super::{FollowUp, SimEvent, Simulation};
 use crate::engine::{Distribution, Stream, Streams};
 use crate::ids::{JobId, LanId, ServerId};
 use crate::network::facsimile::Coding;
@@ -17,116 +16,115 @@ use crate::station;
 use crate::systems::DispatcherAction;
 use crate::units::{Span, Time};
 
-/// What is done to the parts in a run, and how they stand.
+/// The state of all faults, failed parts and repairs in a run.
 pub(super) struct Faults {
-    /// The faults of the scenario.
-    all: Vec<Fault>,
-    /// How often each part has failed and not been repaired.
-    failures: BTreeMap<scenario::Part, u32>,
-    /// Of each drain, whether its server has been stopped.
-    drained: Vec<bool>,
-    /// Of each server that stops in the middle of what it does.
-    cuts: BTreeMap<ServerId, Cuts>,
-    /// How often a server has stopped so.
-    stopped_within_steps: u32,
-    crews: Crews,
-    /// Servers that run.
-    running: Running,
+    /// One entry for each fault of the scenario.
+    states: Vec<FaultState>,
+    /// The number of unrepaired failures of each part.
+    open_failures: BTreeMap<scenario::Part, u32>,
+    /// For each drain, whether it has stopped its server.
+    stopped_by_drain: Vec<bool>,
+    /// The pending mid-step crashes of each server.
+    crash_points: BTreeMap<ServerId, CrashPoints>,
+    /// The number of mid-step crashes so far.
+    mid_step_crashes: u32,
+    crews: RepairCrews,
+    availability: Availability,
 }
 
 impl Faults {
     pub(super) fn new(scenario: &Scenario, streams: &Streams) -> Self {
         let stream = |name: &str| streams.stream(&format!("fault {name}"));
-        let all = scenario
+        let states = scenario
             .faults
             .iter()
-            .map(|fault| Fault { stream: stream(&fault.name), lines: VecDeque::new() });
+            .map(|fault| FaultState { stream: stream(&fault.name), failed_lines: VecDeque::new() });
         Self {
-            all: all.collect(),
-            failures: BTreeMap::new(),
-            drained: vec![false; scenario.drains.len()],
-            cuts: BTreeMap::new(),
-            stopped_within_steps: 0,
-            crews: Crews::default(),
-            running: Running::new(scenario.servers.len()),
+            states: states.collect(),
+            open_failures: BTreeMap::new(),
+            stopped_by_drain: vec![false; scenario.drains.len()],
+            crash_points: BTreeMap::new(),
+            mid_step_crashes: 0,
+            crews: RepairCrews::default(),
+            availability: Availability::new(scenario.servers.len()),
         }
     }
 
-    /// What each fault has drawn by chance.
+    /// Returns the random stream of each fault.
     pub(super) fn streams(&self) -> impl Iterator<Item = &Stream> {
-        self.all.iter().map(|fault| &fault.stream)
+        self.states.iter().map(|fault| &fault.stream)
     }
 
-    /// Whether this drain has stopped its server.
-    pub(super) fn drained(&mut self, drain: u32) -> &mut bool {
-        &mut self.drained[drain as usize]
+    /// Returns the flag that records whether `drain` has stopped its server.
+    pub(super) fn stopped_by_drain_mut(&mut self, drain: u32) -> &mut bool {
+        &mut self.stopped_by_drain[drain as usize]
     }
 
-    /// How often a server has stopped in the middle of what it does.
-    pub(super) const fn stopped_within_steps(&self) -> u32 {
-        self.stopped_within_steps
+    pub(super) const fn mid_step_crashes(&self) -> u32 {
+        self.mid_step_crashes
     }
 
-    /// How many servers run, over time.
-    pub(super) const fn running(&self) -> &Running {
-        &self.running
+    pub(super) const fn availability(&self) -> &Availability {
+        &self.availability
     }
 
-    /// Parts under repair, integrated over time.
-    pub(super) fn under_repair(&self, now: Time) -> u128 {
+    /// Returns the number of parts under repair, integrated over time.
+    pub(super) fn under_repair_integral(&self, now: Time) -> u128 {
         self.crews.under_repair.integral(now)
     }
 
-    pub(super) fn reset_measures(&mut self, now: Time) {
+    pub(super) fn reset_metrics(&mut self, now: Time) {
         self.crews.under_repair.reset(now);
-        self.running.reset(now);
+        self.availability.reset(now);
     }
 }
 
-/// A fault of the scenario in a run.
-struct Fault {
+/// The run-time state of one of the scenario's faults.
+struct FaultState {
     stream: Stream,
-    /// The lines that each failure took, in the order in which they will be repaired.
-    lines: VecDeque<Vec<u32>>,
+    /// The lines taken out by each occurrence of the fault, in repair order.
+    failed_lines: VecDeque<Vec<u32>>,
 }
 
-/// A server that stops before it carries out some of its outputs.
+/// The outputs before which a server is scheduled to crash.
 #[derive(Default)]
-struct Cuts {
-    /// Outputs that it has carried out.
-    done: u64,
-    /// Before which ones it stops, and by which fault.
-    before: BTreeSet<(u32, u32)>,
+struct CrashPoints {
+    /// The number of outputs that the server has executed, excluding heartbeat actions.
+    outputs_done: u64,
+    /// Pairs of a one-based output number and the index of the fault that crashes the server before
+    /// that output.
+    pending: BTreeSet<(u32, u32)>,
 }
 
-impl Cuts {
-    /// The server is to do this in a step. Says how much of it it will, and which fault then stops it.
-    fn cut(&mut self, acts: &[DispatcherAction]) -> Option<(usize, u32)> {
-        for (place, _) in acts.iter().enumerate().filter(|(_, act)| has_number(act)) {
-            let next = self.before.first().copied();
-            if let Some((_, fault)) = next.filter(|(number, _)| u64::from(*number) <= self.done + 1)
+impl CrashPoints {
+    /// Counts the `acts` of a step. If a crash point falls among them, returns the number of
+    /// actions executed before the crash and the index of the fault.
+    fn find_crash(&mut self, acts: &[DispatcherAction]) -> Option<(usize, u32)> {
+        for (position, _) in acts.iter().enumerate().filter(|(_, act)| is_crash_point(act)) {
+            let next = self.pending.first().copied();
+            if let Some((_, fault)) =
+                next.filter(|(number, _)| u64::from(*number) <= self.outputs_done + 1)
             {
-                self.before.pop_first();
-                return Some((place, fault));
+                self.pending.pop_first();
+                return Some((position, fault));
             }
-            self.done += 1;
+            self.outputs_done += 1;
         }
         None
     }
 }
 
-/// Who repairs parts.
 #[derive(Debug, Default)]
-struct Crews {
-    /// Parts under repair: one for each crew that is at work.
+struct RepairCrews {
+    /// The number of parts under repair, which equals the number of busy crews.
     under_repair: TimeWeighted,
-    /// Faults whose repair waits for a crew, with how long it will take.
+    /// Faults waiting for a crew, each with its repair time.
     waiting: VecDeque<(u32, Span)>,
 }
 
-fn exponential(mean: Span, stream: &mut Stream) -> Span {
-    let law = Distribution::Exponential { mean: mean.as_secs_f64() };
-    Span::from_secs_f64(law.sample(stream))
+fn sample_exponential(mean: Span, stream: &mut Stream) -> Span {
+    let distribution = Distribution::Exponential { mean: mean.as_secs_f64() };
+    Span::from_secs_f64(distribution.sample(stream))
 }
 
 impl<O: Observer> Simulation<'_, O> {
@@ -139,29 +137,30 @@ impl<O: Observer> Simulation<'_, O> {
             match &fault.when {
                 When::At { instants, .. } => {
                     for &at in instants {
-                        self.queue.push(at, Event::Fault { fault: index });
+                        self.queue.push(at, SimEvent::Fault { fault: index });
                     }
                 }
                 When::Between { earliest, latest, .. } => {
-                    let share = self.faults.all[index as usize].stream.unit_open();
-                    let after = latest.since(*earliest).as_secs_f64() * share;
-                    let at = *earliest + Span::from_secs_f64(after);
-                    self.queue.push(at, Event::Fault { fault: index });
+                    let fraction = self.faults.states[index as usize].stream.unit_open();
+                    let delay = latest.since(*earliest).as_secs_f64() * fraction;
+                    let at = *earliest + Span::from_secs_f64(delay);
+                    self.queue.push(at, SimEvent::Fault { fault: index });
                 }
                 When::Random { .. } => self.schedule_next_failure(index),
                 When::Outputs { numbers, .. } => {
                     if let (scenario::Part::Server(server), false) =
-                        (fault.part, self.assumes.one_dispatcher)
+                        (fault.part, self.assumptions.one_dispatcher)
                     {
-                        let cuts = self.faults.cuts.entry(server).or_default();
-                        cuts.before.extend(numbers.iter().map(|&number| (number, index)));
+                        let crash_points = self.faults.crash_points.entry(server).or_default();
+                        crash_points.pending.extend(numbers.iter().map(|&number| (number, index)));
                     }
                 }
             }
         }
     }
 
-    /// Whether the part is there: the queue only where the rules have one.
+    /// Whether `part` exists in this run. The shared queue exists only under protocols that use
+    /// one.
     fn has_part(&self, part: scenario::Part) -> bool {
         match part {
             scenario::Part::Server(server) | scenario::Part::Storage(server) => {
@@ -171,308 +170,316 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// A part fails, and its repair is planned.
-    pub(super) fn fault(&mut self, index: u32) {
+    /// Fails the part of fault `index` and schedules its repair.
+    pub(super) fn on_fault(&mut self, index: u32) {
         let fault = &self.scenario.faults[index as usize];
         if let scenario::Part::Hook(server) = fault.part {
             return self.sites[server.index()].pending_stuck_lines.push_back(index);
         }
-        let repair_after = self.repair_after(index);
-        // A dispatcher can't be frozen: to it, a paused server is a stopped one.
+        let repair_after = self.sample_repair_time(index);
+        // The ideal pool's dispatcher cannot be paused, so there a pause is treated as a stop.
         if let (Some(server), Some(span), false) =
-            (fault.pauses(), repair_after, self.assumes.one_dispatcher)
+            (fault.pauses(), repair_after, self.assumptions.one_dispatcher)
         {
-            self.queue.push(self.now + span, Event::PauseEnds { fault: index });
-            return self.pause(server, self.now + span);
+            self.queue.push(self.now + span, SimEvent::PauseEnd { fault: index });
+            return self.pause_server(server, self.now + span);
         }
         match (fault.part, fault.slows_to) {
             (scenario::Part::Line(server), _) => {
-                let lines = self.lines_fail(server, fault.lines, fault.hangs);
+                let lines = self.fail_lines(server, fault.lines, fault.hangs);
                 if lines.is_empty() {
-                    // No line is left to fail; a fault by chance comes again.
+                    // No line is left to fail. A random fault will recur later.
                     return self.schedule_next_failure(index);
                 }
-                self.faults.all[index as usize].lines.push_back(lines);
+                self.faults.states[index as usize].failed_lines.push_back(lines);
             }
             (scenario::Part::Imaging(server), Some(_)) => {
-                self.foresee(fault.part);
+                self.anticipate_fault(fault.part);
                 if self.sites[server.index()].slowed_by.is_empty() {
                     self.observer.see(self.now, &TraceEvent::GoesSlow(server));
                 }
                 self.sites[server.index()].slowed_by.push(index);
                 self.outages.begin(self.now, fault.part, PartState::Slow);
-                self.imaging_changes_pace(server);
+                self.update_imaging_speed(server);
             }
-            (part, _) => self.part_fails_once_more(part),
+            (part, _) => self.fail_part(part),
         }
         match (repair_after, fault.part) {
-            (Some(span), _) => self.repair_is_due(index, span),
+            (Some(span), _) => self.request_repair(index, span),
             (None, scenario::Part::Server(server)) => {
-                self.sites[server.index()].gone_for_good = true;
-                self.let_go_of_journal(server);
+                self.sites[server.index()].is_permanently_down = true;
+                self.unpin_journal_jobs(server);
             }
             (None, _) => {}
         }
     }
 
-    /// A pause ends by itself, without a repair crew.
-    pub(super) fn pause_ends(&mut self, index: u32) {
+    /// Ends the pause caused by fault `index`. A pause needs no repair crew.
+    pub(super) fn on_pause_end(&mut self, index: u32) {
         if let Some(server) = self.scenario.faults[index as usize].pauses() {
-            self.resume(server);
+            self.resume_server(server);
         }
         self.schedule_next_failure(index);
     }
 
-    /// How long a failure that begins now lasts, if not for ever.
-    fn repair_after(&mut self, index: u32) -> Option<Span> {
+    /// Returns the repair time for a new occurrence of fault `index`, or `None` if the failure is
+    /// permanent.
+    fn sample_repair_time(&mut self, index: u32) -> Option<Span> {
         match self.scenario.faults[index as usize].when {
             When::At { repair_after, .. }
             | When::Between { repair_after, .. }
             | When::Outputs { repair_after, .. } => repair_after,
-            When::Random { mean_time_to_repair, .. } => {
-                Some(exponential(mean_time_to_repair, &mut self.faults.all[index as usize].stream))
-            }
+            When::Random { mean_time_to_repair, .. } => Some(sample_exponential(
+                mean_time_to_repair,
+                &mut self.faults.states[index as usize].stream,
+            )),
         }
     }
 
-    /// A crew repairs a part, which takes so long, as soon as there is one.
-    fn repair_is_due(&mut self, index: u32, span: Span) {
-        let at_work = self.faults.crews.under_repair.level();
-        if self.scenario.repair_crews.is_some_and(|crews| at_work >= u64::from(crews)) {
-            return self.faults.crews.waiting.push_back((index, span));
+    /// Starts a repair, or queues it if all crews are busy.
+    fn request_repair(&mut self, index: u32, repair_time: Span) {
+        let busy_crews = self.faults.crews.under_repair.level();
+        if self.scenario.repair_crews.is_some_and(|crews| busy_crews >= u64::from(crews)) {
+            return self.faults.crews.waiting.push_back((index, repair_time));
         }
-        self.faults.crews.under_repair.set(self.now, at_work + 1);
-        self.queue.push(self.now + span, Event::Repair { fault: index });
+        self.faults.crews.under_repair.set(self.now, busy_crews + 1);
+        self.queue.push(self.now + repair_time, SimEvent::Repair { fault: index });
     }
 
-    /// A part is repaired.
-    pub(super) fn repair(&mut self, index: u32) {
+    /// Completes the repair of fault `index` and gives the crew the next queued repair.
+    pub(super) fn on_repair_done(&mut self, index: u32) {
         self.faults.crews.under_repair.set(self.now, self.faults.crews.under_repair.level() - 1);
         if let Some((next, span)) = self.faults.crews.waiting.pop_front() {
-            self.repair_is_due(next, span);
+            self.request_repair(next, span);
         }
         let fault = &self.scenario.faults[index as usize];
         match (fault.part, fault.slows_to) {
             (scenario::Part::Line(server) | scenario::Part::Hook(server), _) => {
-                self.lines_are_repaired(server, index);
+                self.repair_lines(server, index);
             }
             (scenario::Part::Imaging(server), Some(_)) => {
                 let slowed_by = &mut self.sites[server.index()].slowed_by;
-                if let Some(place) = slowed_by.iter().position(|&fault| fault == index) {
-                    slowed_by.remove(place);
+                if let Some(position) = slowed_by.iter().position(|&fault| fault == index) {
+                    slowed_by.remove(position);
                 }
                 if slowed_by.is_empty() {
                     self.observer.see(self.now, &TraceEvent::SlowNoMore(server));
                 }
                 self.outages.end(self.now, fault.part, PartState::Slow);
-                self.imaging_changes_pace(server);
-                self.imaging_is_usable(server);
+                self.update_imaging_speed(server);
+                self.notify_if_imaging_healthy(server);
             }
-            (part, _) => self.part_is_repaired_once(part),
+            (part, _) => self.repair_part(part),
         }
         self.schedule_next_failure(index);
     }
 
-    /// Carries out the outputs of a server's step, unless it stops before one of them. Then the step is in its journal, by
-    /// which it does in its own storage what is left to do there as soon as it runs again. Nobody hears of the rest.
-    pub(super) fn carry_out(
+    /// Executes the actions of a step, up to a crash point if there is one.
+    ///
+    /// A step interrupted by a crash is already in the server's journal, so the server completes
+    /// its remaining storage operations on restart. All other remaining actions are lost.
+    pub(super) fn execute_step(
         &mut self,
         server: ServerId,
         input: &Input,
         acts: &mut Vec<DispatcherAction>,
     ) {
-        let cuts = self.faults.cuts.get_mut(&server);
-        let cut = cuts.and_then(|cuts| cuts.cut(acts));
-        if let Some(drawn) = self.steps.drawn() {
-            let done = cut.map_or(acts.len(), |(done, _)| done);
-            self.show_step(server, input, &drawn, acts, done);
+        let crash_points = self.faults.crash_points.get_mut(&server);
+        let crash = crash_points.and_then(|crash_points| crash_points.find_crash(acts));
+        if let Some(choices) = self.step_state.take_choices() {
+            let executed = crash.map_or(acts.len(), |(executed, _)| executed);
+            self.emit_step(server, input, &choices, acts, executed);
         }
-        let Some((done, fault)) = cut else { return self.perform_all(acts) };
-        // It may be that nothing but the journal names a job when the rest is not done.
-        self.keep_journal(server);
+        let Some((executed, fault)) = crash else { return self.execute_actions(acts) };
+        // Once the remaining actions are dropped, the journal may hold the only reference to a job.
+        self.pin_journal_jobs(server);
         let accepted = acts.iter().filter_map(|act| match act {
             DispatcherAction::At(_, output) => output.accepted_job(),
             DispatcherAction::Move { .. } => None,
         });
         for job in accepted {
-            self.befalls(server, station::Event::AcceptInterrupted(job));
+            self.dispatch_event(server, station::Event::AcceptInterrupted(job));
         }
-        for (number, act) in acts.drain(..).enumerate() {
+        for (position, act) in acts.drain(..).enumerate() {
             match act {
-                DispatcherAction::At(server, output) if number < done => {
-                    self.perform(server, output)
+                DispatcherAction::At(server, output) if position < executed => {
+                    self.execute_output(server, output)
                 }
                 DispatcherAction::At(server, output) => {
                     if let Some(output) = output.durable_effect() {
-                        self.perform(server, output);
+                        self.execute_output(server, output);
                     }
                 }
                 DispatcherAction::Move { .. } => {}
             }
         }
-        self.faults.stopped_within_steps += 1;
-        self.todo.push_front(Todo::Stops(fault));
+        self.faults.mid_step_crashes += 1;
+        self.follow_ups.push_front(FollowUp::Crash(fault));
     }
 
-    fn show_step(
+    fn emit_step(
         &mut self,
         server: ServerId,
         input: &Input,
-        drawn: &[u32],
+        choices: &[u32],
         acts: &[DispatcherAction],
-        done: usize,
+        executed: usize,
     ) {
         let job =
             input.job().filter(|&job| self.faxes.is_alive(job)).map(|job| self.faxes.get(job));
         let kinds = job.map_or((0, &[][..]), |job| (job.document, &job.pages[..]));
         let call = job.and_then(|job| job.call).map(|call| &self.telephony[call]);
-        let (page, coding) = call.map_or((0, Coding::Mh), |call| (call.confirmed, call.coding));
-        let step = Step { server, input, drawn, acts, done, kinds, page, coding };
+        let (page, coding) =
+            call.map_or((0, Coding::Mh), |call| (call.pages_confirmed, call.encoding));
+        let step =
+            Step { server, input, drawn: choices, acts, done: executed, kinds, page, coding };
         self.observer.step(self.now, &step);
     }
 
-    fn see_fault(&mut self, part: scenario::Part, line: Option<u32>) {
+    fn emit_fault(&mut self, part: scenario::Part, line: Option<u32>) {
         self.observer.see(self.now, &TraceEvent::FaultBegins { part, line });
     }
 
-    fn see_repair(&mut self, part: scenario::Part, line: Option<u32>) {
+    fn emit_repair(&mut self, part: scenario::Part, line: Option<u32>) {
         self.observer.see(self.now, &TraceEvent::Repaired { part, line });
     }
 
     fn schedule_next_failure(&mut self, index: u32) {
         let fault = &self.scenario.faults[index as usize];
         if let When::Random { mean_time_to_failure, .. } = fault.when {
-            let stream = &mut self.faults.all[index as usize].stream;
-            let after = exponential(mean_time_to_failure, stream);
-            self.queue.push(self.now + after, Event::Fault { fault: index });
+            let stream = &mut self.faults.states[index as usize].stream;
+            let delay = sample_exponential(mean_time_to_failure, stream);
+            self.queue.push(self.now + delay, SimEvent::Fault { fault: index });
         }
     }
 
-    /// A part that failed twice needs two repairs.
-    pub(super) fn part_fails_once_more(&mut self, part: scenario::Part) {
-        if self.faults.failures.get(&part).is_none_or(|&failures| failures == 0) {
-            self.foresee(part);
+    /// Fails `part` and records the outage. Failures nest: a part that failed twice needs two
+    /// repairs.
+    pub(super) fn fail_part(&mut self, part: scenario::Part) {
+        if self.faults.open_failures.get(&part).is_none_or(|&count| count == 0) {
+            self.anticipate_fault(part);
         }
-        self.outage_begins(part, PartState::Down, &mut |it| it.switch_off(part));
+        self.start_outage(part, PartState::Down, &mut |sim| sim.switch_off(part));
     }
 
-    pub(super) fn part_is_repaired_once(&mut self, part: scenario::Part) {
+    /// Undoes one call of [`Self::fail_part`].
+    pub(super) fn repair_part(&mut self, part: scenario::Part) {
         self.switch_on(part);
-        self.outage_ends(part, PartState::Down);
+        self.end_outage(part, PartState::Down);
     }
 
-    /// A part stops working: by a fault, or as planned.
+    /// Takes `part` out of service, because of a fault or as planned. Calls nest.
     pub(super) fn switch_off(&mut self, part: scenario::Part) {
         if let scenario::Part::Server(server) = part {
-            self.stops_in_pause(server);
+            self.convert_pause_to_crash(server);
         }
-        let failures = self.faults.failures.entry(part).or_default();
-        *failures += 1;
-        if *failures == 1 {
-            self.see_fault(part, None);
-            self.part_fails(part);
+        let count = self.faults.open_failures.entry(part).or_default();
+        *count += 1;
+        if *count == 1 {
+            self.emit_fault(part, None);
+            self.on_part_down(part);
         }
     }
 
-    /// The opposite of [`Self::switch_off`].
+    /// Undoes one call of [`Self::switch_off`].
     pub(super) fn switch_on(&mut self, part: scenario::Part) {
-        let failures = self.faults.failures.entry(part).or_default();
-        *failures -= 1;
-        if *failures == 0 {
-            self.see_repair(part, None);
-            self.part_works(part);
+        let count = self.faults.open_failures.entry(part).or_default();
+        *count -= 1;
+        if *count == 0 {
+            self.emit_repair(part, None);
+            self.on_part_up(part);
         }
     }
 
-    /// So many lines of a server fail, or those that are left; says which.
-    fn lines_fail(&mut self, server: ServerId, count: u32, hang: bool) -> Vec<u32> {
+    /// Fails up to `count` working lines of `server` and returns their numbers.
+    fn fail_lines(&mut self, server: ServerId, count: u32, hangs: bool) -> Vec<u32> {
         let mut failed = Vec::new();
         while failed.len() < count as usize
             && let Some(line) = self.sites[server.index()].lines.lowest_in_service()
         {
             let part = scenario::Part::Line(server);
-            self.see_fault(part, Some(line));
-            self.outage_begins(part, PartState::Down, &mut |it| it.line_fails(server, line, hang));
+            self.emit_fault(part, Some(line));
+            self.start_outage(part, PartState::Down, &mut |sim| sim.fail_line(server, line, hangs));
             failed.push(line);
         }
         failed
     }
 
-    /// The lines that this fault took first are idle again.
-    fn lines_are_repaired(&mut self, server: ServerId, index: u32) {
-        let lines = self.faults.all[index as usize].lines.pop_front().unwrap_or_default();
+    /// Repairs the lines taken out by the oldest unrepaired occurrence of fault `index`.
+    fn repair_lines(&mut self, server: ServerId, index: u32) {
+        let lines = self.faults.states[index as usize].failed_lines.pop_front().unwrap_or_default();
         let part = self.scenario.faults[index as usize].part;
         for line in lines {
-            self.see_repair(part, Some(line));
+            self.emit_repair(part, Some(line));
             let site = &mut self.sites[server.index()];
             site.lines.repair_line(line);
             site.lines.unstick(line);
-            self.line_is_idle(server);
-            self.outage_ends(part, PartState::Down);
+            self.offer_idle_line(server);
+            self.end_outage(part, PartState::Down);
         }
     }
 
-    /// A call on this line ends: says whether the line stays busy, because the far end does not
-    /// clear.
-    pub(super) fn line_sticks(&mut self, server: ServerId, line: u32, call: u32) -> bool {
+    /// Applies a pending stuck-line fault when a call on `line` ends. Returns whether the line
+    /// stays busy because the far end does not clear.
+    pub(super) fn try_stick_line(&mut self, server: ServerId, line: u32, call: u32) -> bool {
         let site = &mut self.sites[server.index()];
         let Some(index) = site.pending_stuck_lines.pop_front() else { return false };
         site.lines.stick(self.now, line, call);
-        self.see_fault(scenario::Part::Hook(server), Some(line));
-        self.outage_begins(scenario::Part::Hook(server), PartState::Down, &mut |_| {});
-        self.faults.all[index as usize].lines.push_back(vec![line]);
-        if let Some(span) = self.repair_after(index) {
-            self.repair_is_due(index, span);
+        self.emit_fault(scenario::Part::Hook(server), Some(line));
+        self.start_outage(scenario::Part::Hook(server), PartState::Down, &mut |_| {});
+        self.faults.states[index as usize].failed_lines.push_back(vec![line]);
+        if let Some(span) = self.sample_repair_time(index) {
+            self.request_repair(index, span);
         }
         true
     }
 
-    /// Image processing goes on at the least share of its rate to which a fault slows it.
-    fn imaging_changes_pace(&mut self, server: ServerId) {
+    /// Sets the speed of image processing to the smallest factor among the active slowdown faults.
+    fn update_imaging_speed(&mut self, server: ServerId) {
         let site = &mut self.sites[server.index()];
         let faults = &self.scenario.faults;
-        let shares = site.slowed_by.iter().filter_map(|&fault| faults[fault as usize].slows_to);
-        if let Some(end) = site.imaging.slow_to(self.now, shares.fold(1.0, f64::min)) {
-            let event = self.queue.push_cancellable(end, Event::Imaging { server });
-            if let Some(former) = site.imaging_event.replace(event) {
-                self.queue.cancel(former);
+        let factors = site.slowed_by.iter().filter_map(|&fault| faults[fault as usize].slows_to);
+        if let Some(end) = site.imaging.slow_to(self.now, factors.fold(1.0, f64::min)) {
+            let event = self.queue.push_cancellable(end, SimEvent::ImagingDone { server });
+            if let Some(previous) = site.imaging_event.replace(event) {
+                self.queue.cancel(previous);
             }
         }
     }
 
-    /// The logic learns that image processing is sound again, if it is.
-    fn imaging_is_usable(&mut self, server: ServerId) {
+    /// Notifies the node if image processing is working at full speed again.
+    fn notify_if_imaging_healthy(&mut self, server: ServerId) {
         if self.sites[server.index()].imaging.is_sound() {
-            self.give(server, Input::Usable(Part::Imaging));
+            self.enqueue_input(server, Input::Usable(Part::Imaging));
         }
     }
 
-    fn line_fails(&mut self, server: ServerId, line: u32, hangs: bool) {
+    fn fail_line(&mut self, server: ServerId, line: u32, hangs: bool) {
         let lines = &mut self.sites[server.index()].lines;
-        let broken = lines.fail_line(self.now, line);
+        let dropped_call = lines.fail_line(self.now, line);
         if hangs {
             lines.hang_line(line);
         }
-        if let Some(call) = broken {
-            self.break_call(call, CallEnd::Broken);
+        if let Some(call) = dropped_call {
+            self.drop_call(call, CallEnd::Broken);
         }
     }
 
-    fn part_fails(&mut self, part: scenario::Part) {
+    fn on_part_down(&mut self, part: scenario::Part) {
         match part {
             scenario::Part::Line(_) | scenario::Part::Hook(_) => {
                 unreachable!("lines fail one by one")
             }
-            scenario::Part::Unit(server) => self.befalls(server, station::Event::UnitFailed),
+            scenario::Part::Unit(server) => self.dispatch_event(server, station::Event::UnitFailed),
             scenario::Part::Storage(server) => {
-                self.documents_stop_moving(server);
-                self.befalls(server, station::Event::StorageFailed);
+                self.abort_document_transfers(server);
+                self.dispatch_event(server, station::Event::StorageFailed);
             }
             scenario::Part::Imaging(server) => {
-                let jobs = self.imaging_stops(server);
-                self.befalls(server, station::Event::ImagingFailed(&jobs));
+                let jobs = self.stop_imaging(server);
+                self.dispatch_event(server, station::Event::ImagingFailed(&jobs));
             }
-            scenario::Part::Server(server) => self.server_stops(server),
+            scenario::Part::Server(server) => self.stop_server(server),
             scenario::Part::Lan(lan) => {
                 self.with_lans(|lans, now, sink| lans.set_lan_up(now, lan, false, sink));
             }
@@ -484,22 +491,25 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    fn part_works(&mut self, part: scenario::Part) {
+    fn on_part_up(&mut self, part: scenario::Part) {
         match part {
             scenario::Part::Line(_) | scenario::Part::Hook(_) => {
                 unreachable!("lines are repaired one by one")
             }
-            scenario::Part::Unit(server) => self.befalls(server, station::Event::UnitRepaired),
+            scenario::Part::Unit(server) => {
+                self.dispatch_event(server, station::Event::UnitRepaired)
+            }
             scenario::Part::Storage(server) => {
-                self.befalls(server, station::Event::StorageRepaired)
+                self.dispatch_event(server, station::Event::StorageRepaired)
             }
             scenario::Part::Imaging(server) => {
-                // Nothing has been queued since the failure: the logic is told so at once.
+                // Nothing has been queued since the failure, because the node is notified of it
+                // immediately.
                 let next = self.sites[server.index()].imaging.repair(self.now);
-                assert!(next.is_none(), "a failed processor takes no documents");
-                self.imaging_is_usable(server);
+                assert!(next.is_none(), "a failed image processor accepts no documents");
+                self.notify_if_imaging_healthy(server);
             }
-            scenario::Part::Server(server) => self.server_starts(server),
+            scenario::Part::Server(server) => self.start_server(server),
             scenario::Part::Lan(lan) => {
                 self.with_lans(|lans, now, sink| lans.set_lan_up(now, lan, true, sink));
             }
@@ -511,94 +521,96 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Image processing stops. Returns the documents that it had.
-    fn imaging_stops(&mut self, server: ServerId) -> Vec<JobId> {
+    /// Stops image processing and returns the jobs that were queued or in progress.
+    fn stop_imaging(&mut self, server: ServerId) -> Vec<JobId> {
         let site = &mut self.sites[server.index()];
         if let Some(key) = site.imaging_event.take() {
             self.queue.cancel(key);
         }
         let lost = site.imaging.fail(self.now).into_iter();
-        lost.map(|token| site.in_imaging.remove(token as usize).id()).collect()
+        lost.map(|token| site.imaging_jobs.remove(token as usize).id()).collect()
     }
 
-    /// The node learns that its storage has failed. It may still report on these jobs: they are let go after its step.
-    pub(super) fn tell_of_lost_documents(&mut self, server: ServerId) {
+    /// Notifies the node that its disk has failed. The lost jobs are released only after that step,
+    /// because the node may still report on them.
+    pub(super) fn notify_storage_failure(&mut self, server: ServerId) {
         let documents = std::mem::take(&mut self.sites[server.index()].lost_documents);
-        self.step(server, Input::StorageFailed);
+        self.step_node(server, Input::StorageFailed);
         for job in documents {
-            self.submission_failed(server, job.id());
-            self.copy_leaves(server, job.id());
+            self.fail_submission(server, job.id());
+            self.on_copy_removed(server, job.id());
         }
     }
 
-    fn server_stops(&mut self, server: ServerId) {
-        self.keep_journal(server);
-        self.set_running(server, false);
+    fn stop_server(&mut self, server: ServerId) {
+        self.pin_journal_jobs(server);
+        self.record_availability(server, false);
         let site = &mut self.sites[server.index()];
         site.stopped_at = Some(self.now);
-        site.missed_by.clear();
-        site.unheard_peers.clear();
+        site.detected_by.clear();
+        site.unreachable_peers.clear();
         site.incarnation += 1;
-        site.waiting_pages.clear();
+        site.calls_awaiting_space.clear();
         let imaging_had_failed = site.imaging.is_failed();
-        self.imaging_stops(server);
+        self.stop_imaging(server);
         if !imaging_had_failed {
-            // Image processing itself is sound; only its queue is gone.
+            // Image processing has not failed; only its queue is lost.
             self.sites[server.index()].imaging.repair(self.now);
         }
-        self.befalls(server, station::Event::Stopped);
-        self.sessions_break(server);
-        self.submissions_fail(server);
-        self.submissions_move_on();
+        self.dispatch_event(server, station::Event::Stopped);
+        self.break_sessions(server);
+        self.fail_unaccepted_submissions(server);
+        self.redirect_queued_submissions();
     }
 
-    /// Records that a server stops or begins to run.
-    pub(super) fn set_running(&mut self, server: ServerId, runs: bool) {
-        self.sites[server.index()].running.set(self.now, runs.into());
-        self.faults.running.change(self.now, server, if runs { 1 } else { -1 });
+    /// Records in the availability metrics that `server` went up or down.
+    pub(super) fn record_availability(&mut self, server: ServerId, is_up: bool) {
+        self.sites[server.index()].uptime.set(self.now, is_up.into());
+        self.faults.availability.record_change(self.now, server, if is_up { 1 } else { -1 });
     }
 
-    /// Keeps the jobs in a stopped server's journal until the server has read it.
-    pub(super) fn keep_journal(&mut self, server: ServerId) {
-        if self.sessions_tell() && self.sites[server.index()].journal.is_none() {
-            self.sites[server.index()].journal = Some(self.faxes.keep_journal());
+    /// Keeps alive all jobs that the journal of `server` may mention, until the server has replayed
+    /// it.
+    pub(super) fn pin_journal_jobs(&mut self, server: ServerId) {
+        if self.has_session_feedback() && self.sites[server.index()].journal.is_none() {
+            self.sites[server.index()].journal = Some(self.faxes.pin_for_journal());
         }
     }
 
-    pub(super) fn let_go_of_journal(&mut self, server: ServerId) {
+    pub(super) fn unpin_journal_jobs(&mut self, server: ServerId) {
         let Some(journal) = self.sites[server.index()].journal.take() else { return };
-        for job in self.faxes.let_go_of_journal(journal) {
-            self.job_leaves(job);
+        for job in self.faxes.release_journal_pin(journal) {
+            self.remove_job(job);
         }
     }
 
-    fn server_starts(&mut self, server: ServerId) {
-        // Its sessions are connected anew: what peers sent to the stopped server is lost.
-        self.sessions_break(server);
-        self.set_running(server, true);
+    fn start_server(&mut self, server: ServerId) {
+        // Sessions reconnect, so anything that peers sent while the server was down is lost.
+        self.break_sessions(server);
+        self.record_availability(server, true);
         if let Some(at) = self.sites[server.index()].stopped_at.take() {
             self.observer
                 .see(self.now, &TraceEvent::RunsAgain { server, after: self.now.since(at) });
         }
         let site = &mut self.sites[server.index()];
-        let draining = site.drains > 0;
+        let draining = site.active_drains > 0;
         let congested = self.lans.model().is_congested(site.lan);
-        self.befalls(server, station::Event::Restarted { congested, draining });
-        self.lines_seen(server);
-        self.frees_room(server);
-        self.submissions_move_on();
+        self.dispatch_event(server, station::Event::Restarted { congested, draining });
+        self.offer_lines_to_dispatcher(server);
+        self.notify_space_freed(server);
+        self.redirect_queued_submissions();
     }
 
-    pub(super) fn schedule_other_traffic(&mut self) {
+    pub(super) fn schedule_background_traffic(&mut self) {
         for (index, lan) in self.scenario.lans.iter().enumerate() {
-            for (stage, other) in lan.other_traffic.iter().enumerate() {
-                let event = Event::OtherTraffic { lan: index.into(), stage: stage as u32 };
-                self.queue.push(other.at, event);
+            for (stage, background) in lan.other_traffic.iter().enumerate() {
+                let event = SimEvent::BackgroundTraffic { lan: index.into(), stage: stage as u32 };
+                self.queue.push(background.at, event);
             }
         }
     }
 
-    pub(super) fn other_traffic(&mut self, lan: LanId, stage: u32) {
+    pub(super) fn on_background_traffic(&mut self, lan: LanId, stage: u32) {
         let load = self.scenario.lans[lan.index()].other_traffic[stage as usize].load;
         self.with_lans(|lans, now, sink| lans.set_other_traffic(now, lan, load, sink));
     }

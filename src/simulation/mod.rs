@@ -1,29 +1,30 @@
-//! One run: joins the servers' logic, the models of the network and the engine.
+//! One simulation run: connects the protocol nodes, the network models and the event engine.
 //!
-//! A [`Simulation`] has four parts that own their state: the `telephony` network with its calls, the `lans` with what is on its way
-//! over them, the `faxes` with their fate, and the `faults`. Between them stand the `servers`: each is a [`station`], whose deeds
-//! move the parts. What is asked of a part on the path of an event costs the same however much there is elsewhere.
+//! A [`Simulation`] has four subsystems that own their state: `telephony` (the PSTN and its calls),
+//! `lans` (LAN transfers), `faxes` (jobs and their outcomes) and `faults`. The `servers` connect
+//! them: each server is a [`station`], whose effects update the subsystems. The cost of handling an
+//! event does not depend on the size of the rest of the network.
 //!
-//! The simulation itself has the clock's queue and its one event type, and knows no files and no screens. What follows from an event at
-//! the same instant is done in order from a list of `Todo`s, so that no step runs inside another.
+//! The simulation owns the event queue and does no I/O. Work that an event triggers at the same
+//! instant is queued as `FollowUp`s and run in order, so that node steps never nest.
 //!
-//! To know how a fax goes, read `way`. What happens when something breaks stands beside it.
+//! Start with `send_path`, which follows an outgoing fax from submission to result.
 
+mod availability;
 mod connections;
 mod drain;
 mod faults;
 mod faxes;
 mod lans;
-mod measures;
+mod metrics;
 mod observer;
 mod outages;
 mod pauses;
-mod running;
+mod send_path;
 mod servers;
 mod telephony;
 #[cfg(test)]
 mod tests;
-mod way;
 
 use std::collections::VecDeque;
 
@@ -31,16 +32,20 @@ use slab::Slab;
 
 pub use faxes::jobs::{Direction, Outcome};
 pub use faxes::ledger::Ledger;
-pub use measures::Measures;
-pub(crate) use measures::batches::results_in_batches;
-pub use measures::batches::run_in_batches;
-pub(crate) use measures::course::results_with_course;
-pub use measures::course::run_with_course;
-pub(crate) use measures::diary::Diary;
-pub use measures::facts::{JobFacts, Levels, ServerFacts};
-pub(crate) use measures::harm::harm_of;
-pub(crate) use measures::windows::measure;
-/// The former name of [`TraceEvent`].
+pub use metrics::MetricsCollector;
+pub(crate) use metrics::batches::results_in_batches;
+pub use metrics::batches::run_in_batches;
+pub(crate) use metrics::harm::classify_harm;
+pub use metrics::inspection::{JobFacts, ServerFacts, ServerLoad};
+pub(crate) use metrics::time_series::results_with_time_series;
+pub use metrics::time_series::run_with_time_series;
+pub(crate) use metrics::timeline::TimelineRecorder;
+pub(crate) use metrics::windows::measure_probes;
+
+#[doc(hidden)]
+pub use crate::compat::simulation::*;
+
+/// An alias of [`TraceEvent`], kept for compatibility.
 pub use observer::TraceEvent as Happening;
 pub use observer::{
     CallOver, Caller, Departure, Dial, Finds, Observer, Settlement, Step, Takeover, TraceEvent,
@@ -57,181 +62,185 @@ use crate::systems::{Logic, Rules};
 use crate::units::{Span, Time};
 use faults::Faults;
 use faxes::Faxes;
-use faxes::references::Reference;
+use faxes::references::JobRef;
 use lans::Lans;
-use lans::audiences::Heartbeats;
+use lans::failure_detector::HeartbeatScheduler;
 use outages::Outages;
-use servers::events::Steps;
+use servers::events::StepState;
 use servers::site::Site;
 use telephony::Telephony;
 
-/// What the queue holds: ids only.
+/// An entry in the event queue. Holds only IDs.
 #[derive(Clone, Copy, Debug)]
-enum Event {
-    /// A flow of traffic brings its next job.
+enum SimEvent {
+    /// The next job of a traffic flow arrives.
     Arrival { flow: u32 },
-    /// A model of the LAN wants to be woken.
+    /// A wake-up requested by the LAN model.
     Lan(LanEvent),
-    /// Other traffic on a LAN changes to its next stage.
-    OtherTraffic { lan: LanId, stage: u32 },
-    /// A call takes its next step.
-    Call { call: u32 },
-    /// The sender of a call won't wait for its page's confirmation any longer.
-    HoldLimit { call: u32 },
-    /// A processor is done with its document.
-    Imaging { server: ServerId },
-    /// A diagnosis is done.
-    Diagnosis { server: ServerId, diagnosis: u32 },
-    /// A server's timer runs out.
+    /// The background traffic on a LAN enters its next stage.
+    BackgroundTraffic { lan: LanId, stage: u32 },
+    /// The current stage of a call ends.
+    CallStep { call: u32 },
+    /// The sender of a page times out waiting for its confirmation.
+    ConfirmationTimeout { call: u32 },
+    /// Image processing finishes a document.
+    ImagingDone { server: ServerId },
+    /// A diagnosis finishes.
+    DiagnosisDone { server: ServerId, diagnosis: u32 },
+    /// A server's timer expires.
     Timer { server: ServerId, timer: Timer },
-    /// A terminal asks for its image.
+    /// A terminal requests the image of a received fax.
     Read { job: JobId },
-    /// A terminal asks what has come for it.
-    Search { terminal: TerminalId },
-    /// A facsimile dials again.
+    /// A terminal polls for received faxes.
+    Poll { terminal: TerminalId },
+    /// A facsimile redials.
     Redial { job: JobId },
-    /// Hours begin in which documents may be sent that have waited for them.
-    HoursBegin,
-    /// A facsimile is switched on or off, as every day.
-    FacsimileSwitches { facsimile: FacsimileId },
-    /// Another call comes to a trunk, such as voice.
-    OtherCall { trunk: TrunkId },
-    /// Such a call is over.
-    OtherCallEnds { trunk: TrunkId },
-    /// The time of a document is over.
+    /// The send window of postponed faxes opens.
+    SendWindowOpens,
+    /// A facsimile is switched on or off on its daily schedule.
+    FacsimileToggle { facsimile: FacsimileId },
+    /// A background call, such as a voice call, arrives at a trunk.
+    BackgroundCall { trunk: TrunkId },
+    /// A background call ends.
+    BackgroundCallEnd { trunk: TrunkId },
+    /// A job passes its expiry time.
     Overdue { job: JobId },
-    /// Some servers' next heartbeats are due.
-    Heartbeats,
-    /// A heartbeat reaches an audience, of which some heed it.
-    HeartbeatHeard { audience: u32 },
-    /// Those of an audience have not heard a heartbeat for too long.
+    /// The next heartbeats of one or more servers are due.
+    HeartbeatsDue,
+    /// A heartbeat reaches a heartbeat group in which some nodes need it as an input.
+    HeartbeatReceived { group: u32 },
+    /// The members of a heartbeat group time out waiting for a heartbeat.
     HeartbeatMissed,
-    /// Some servers hear the state of a peer.
-    StatesHeard { announcement: u32 },
-    /// A document has been taken in by the storage of its receiver.
-    Written { transfer: u32 },
-    /// A message arrives that is outside its session.
-    Stray { stray: u32 },
+    /// A server's state announcement reaches some of its peers.
+    AnnouncementReceived { announcement: u32 },
+    /// The receiver of a transfer finishes writing the document to disk.
+    TransferWritten { transfer: u32 },
+    /// A delayed or duplicated message arrives outside its session.
+    DelayedMessage { message: u32 },
     /// A part fails.
     Fault { fault: u32 },
     /// A part is repaired.
     Repair { fault: u32 },
-    /// The pause that this fault has begun is over.
-    PauseEnds { fault: u32 },
-    /// A server refers clients whose faxes don't fit to its peers.
-    Refer { server: ServerId },
-    /// A server is taken out of use, or into use again.
-    Drain { drain: u32, stage: drain::Stage },
-    /// The warm-up is over.
+    /// The pause caused by `fault` ends.
+    PauseEnd { fault: u32 },
+    /// A server refers clients to its peers because their faxes do not fit on its disk.
+    ReferClients { server: ServerId },
+    /// A drain reaches `stage`.
+    Drain { drain: u32, stage: drain::DrainStage },
+    /// The warm-up period ends.
     WarmUpOver,
 }
 
-/// What follows at the same instant.
+/// Deferred work that runs at the same instant as the event that caused it.
 #[derive(Clone, Copy, Debug)]
-enum Todo {
-    /// A server takes a step.
+enum FollowUp {
+    /// A server's node handles an input.
     Step(ServerId, Input),
-    /// A transfer, or a heartbeat, has reached its receiver.
+    /// The transfer or heartbeat with this token has reached its receiver.
     Arrived(u32),
-    /// The interfaces on a LAN find it congested, or clear.
+    /// A LAN has become congested (`true`) or clear (`false`).
     Congestion(LanId, bool),
-    /// Room has become free in a server's storage.
-    RoomIsFree(ServerId),
-    /// A terminal submits a document anew.
-    Submit(JobId),
-    /// A server that was started has read its journal.
-    JournalIsRead(ServerId),
-    /// A number may be called for documents that have waited for that.
-    NumberIsFree(ServerId, FacsimileId),
-    /// A channel of this trunk is idle, after none was.
-    ChannelIsIdle(TrunkId),
-    /// A server stops in the middle of what it does, by this fault.
-    Stops(u32),
+    /// Disk space has become free on a server.
+    SpaceFreed(ServerId),
+    /// A terminal submits a document again.
+    Resubmit(JobId),
+    /// A restarted or resumed server has caught up with its journal.
+    JournalReplayed(ServerId),
+    /// A server may dial the next fax queued for a destination.
+    DestinationFree(ServerId, FacsimileId),
+    /// A trunk has an idle channel for faxes that may be waiting.
+    ChannelIdle(TrunkId),
+    /// The fault with this index crashes a server in the middle of a step.
+    Crash(u32),
 }
 
-/// One run of a scenario, watched by `O`.
+/// One run of a scenario, with an observer of type `O`.
 pub struct Simulation<'s, O> {
     scenario: &'s Scenario,
-    /// What its protocol takes for granted.
-    assumes: Assumptions,
+    /// The protocol's assumptions about its environment.
+    assumptions: Assumptions,
     now: Time,
-    /// Until when it runs for the time being.
+    /// The time limit passed to the latest [`Self::advance`].
     end: Time,
-    queue: Queue<Event>,
-    todo: VecDeque<Todo>,
-    /// The servers, and the queue where there is one.
+    queue: Queue<SimEvent>,
+    follow_ups: VecDeque<FollowUp>,
+    /// The servers, followed by the shared queue if there is one.
     sites: Vec<Site>,
     peers: Peers<'s>,
-    steps: Steps,
-    /// Diagnoses under way, each with the incarnation of its server.
-    diagnoses: Slab<(DiagnosisRequest, u32, Option<Reference>)>,
-    in_pool: servers::pool::Room,
+    step_state: StepState,
+    /// Diagnoses in progress, each with its server's incarnation and a reference that keeps its job
+    /// alive.
+    diagnoses: Slab<(DiagnosisRequest, u32, Option<JobRef>)>,
+    pool_bounds: servers::ideal_pool::PoolSpaceBounds,
     lans: Lans,
     telephony: Telephony,
     faxes: Faxes,
     faults: Faults,
     outages: Outages,
-    /// Events handled, but for [`Event::Heartbeats`].
-    events: u64,
+    /// The number of events handled, excluding [`SimEvent::HeartbeatsDue`].
+    event_count: u64,
     digest: Digest,
     observer: O,
-    /// Since when the parts have measured.
+    /// The start of the current measurement period.
     measured_since: Time,
 }
 
-/// A run that is over.
-pub struct Finished<O> {
-    /// Who watched it.
+/// The result of a completed run.
+pub struct FinishedRun<O> {
+    /// The run's observer.
     pub observer: O,
-    /// How every job ended.
+    /// Job counts by outcome.
     pub ledger: Ledger,
     /// The run's fingerprint.
     pub digest: Digest,
-    /// Events handled, but for those at which servers send heartbeats.
+    /// The number of events handled, excluding those that only send heartbeats.
     pub events: u64,
-    /// What the parts have measured.
-    pub parts: measures::PartMeasures,
+    /// Measurements of the network's components.
+    pub parts: metrics::ResourceMetrics,
 }
 
-/// Runs a scenario to its end and measures it. `observer` sees every event; `&mut ()` ignores them. Returns `None` if
-/// `progress` stopped the run.
+/// Runs `scenario` to its end and collects metrics. `observer` receives every event; pass `&mut ()`
+/// to ignore them. Returns `None` if `progress` cancels the run.
 pub fn run(
     scenario: &Scenario,
     observer: &mut dyn Observer,
     progress: Progress,
-) -> Option<Finished<Measures>> {
-    let finished = measured(scenario, observer).run(progress)?;
-    let Finished { observer: (observer, _), ledger, digest, events, parts } = finished;
-    Some(Finished { observer, ledger, digest, events, parts })
+) -> Option<FinishedRun<MetricsCollector>> {
+    let finished = measured_simulation(scenario, observer).run(progress)?;
+    let FinishedRun { observer: (observer, _), ledger, digest, events, parts } = finished;
+    Some(FinishedRun { observer, ledger, digest, events, parts })
 }
 
-/// A run with measures and an observer.
-type Measured<'s, 'o> = Simulation<'s, (Measures, &'o mut dyn Observer)>;
+/// A simulation that collects metrics and also notifies a second observer.
+type MeasuredSimulation<'s, 'o> = Simulation<'s, (MetricsCollector, &'o mut dyn Observer)>;
 
-fn measured<'s, 'o>(scenario: &'s Scenario, observer: &'o mut dyn Observer) -> Measured<'s, 'o> {
-    Simulation::new(scenario, (Measures::new(scenario), observer))
+fn measured_simulation<'s, 'o>(
+    scenario: &'s Scenario,
+    observer: &'o mut dyn Observer,
+) -> MeasuredSimulation<'s, 'o> {
+    Simulation::new(scenario, (MetricsCollector::new(scenario), observer))
 }
 
-/// Whether a run goes on after a look at the clock.
+/// A callback that periodically receives the simulated time and returns `false` to cancel the run.
 pub type Progress<'a> = &'a mut dyn FnMut(Time) -> bool;
 
-/// Events between two looks, those included that don't count.
-const STEPS_BETWEEN_LOOKS: u64 = 65_536;
+/// The number of events, including heartbeat events, between audits and progress callbacks.
+const EVENTS_PER_PROGRESS_CHECK: u64 = 65_536;
 
 impl<'s, O: Observer> Simulation<'s, O> {
-    /// A run of `scenario` that has not begun.
+    /// Creates a simulation of `scenario` at time zero.
     pub fn new(scenario: &'s Scenario, observer: O) -> Self {
-        let rules = scenario.rules_of(scenario.rules).expect("rules that were checked");
-        Self::under(scenario, rules, observer)
+        let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
+        Self::with_rules(scenario, rules, observer)
     }
 
-    fn under(scenario: &'s Scenario, rules: Rules, observer: O) -> Self {
+    fn with_rules(scenario: &'s Scenario, rules: Rules, observer: O) -> Self {
         let streams = Streams::new(scenario.seed, 0);
         let specs = scenario.sites();
         let peers = Peers::new(scenario);
-        let setups = servers::site::setups(scenario, &rules, &peers);
-        let nodes = nodes(scenario, &rules, &setups);
-        // Heartbeats are batched only on behalf of nodes that say what they would send.
+        let setups = servers::site::node_setups(scenario, &rules, &peers);
+        let nodes = build_nodes(scenario, &rules, &setups);
+        // Heartbeats can be batched only if every node declares the heartbeat it would send.
         let are_predictable = nodes.iter().all(|node| node.heartbeat().is_some());
         let period = rules.assumptions().heartbeat.filter(|_| are_predictable);
         let mut nodes = nodes.into_iter();
@@ -239,83 +248,86 @@ impl<'s, O: Observer> Simulation<'s, O> {
             specs.iter().map(|spec| Site::new(spec, nodes.next(), rules.mutant())).collect();
         for (site, setup) in sites.iter_mut().zip(&setups) {
             if rules.assumptions().copies > 1 {
-                let storages = setup.peers.iter().map(|peer| specs[peer.index()].storage);
-                site.largest_peer = storages.max().unwrap_or_default();
+                let capacities = setup.peers.iter().map(|peer| specs[peer.index()].storage);
+                site.max_peer_capacity = capacities.max().unwrap_or_default();
             }
         }
-        let heartbeats = Heartbeats::new(scenario, period, setups.iter().map(|it| &*it.peers));
+        let heartbeats =
+            HeartbeatScheduler::new(scenario, period, setups.iter().map(|it| &*it.peers));
         let mut simulation = Self {
             scenario,
-            assumes: rules.assumptions(),
+            assumptions: rules.assumptions(),
             now: Time::ZERO,
             end: Time::ZERO,
             queue: Queue::new(),
-            todo: VecDeque::new(),
+            follow_ups: VecDeque::new(),
             peers,
-            steps: Steps::new(scenario, &streams, observer.follows_steps()),
+            step_state: StepState::new(scenario, &streams, observer.follows_steps()),
             diagnoses: Slab::new(),
-            in_pool: servers::pool::Room::default(),
+            pool_bounds: servers::ideal_pool::PoolSpaceBounds::default(),
             lans: Lans::new(scenario, &sites, heartbeats),
             telephony: Telephony::new(scenario, sites.len(), &streams),
             faxes: Faxes::new(scenario, &streams),
             faults: Faults::new(scenario, &streams),
             outages: Outages::default(),
-            events: 0,
+            event_count: 0,
             digest: Digest::default(),
             observer,
             measured_since: Time::ZERO,
             sites,
         };
-        simulation.schedule_other_traffic();
+        simulation.schedule_background_traffic();
         simulation.schedule_faults();
         simulation.schedule_drains();
-        simulation.schedule_hours();
-        simulation.other_calls_begin();
-        simulation.traffic_begins();
+        simulation.schedule_facsimile_hours();
+        simulation.start_background_calls();
+        simulation.start_traffic();
         for terminal in 0..scenario.terminals.len() {
-            simulation.schedule_search(terminal.into());
+            simulation.schedule_poll(terminal.into());
         }
         if scenario.warm_up > Span::ZERO {
-            simulation.queue.push(Time::ZERO + scenario.warm_up, Event::WarmUpOver);
+            simulation.queue.push(Time::ZERO + scenario.warm_up, SimEvent::WarmUpOver);
         }
         for server in 0..simulation.sites.len() {
-            simulation.give(server.into(), Input::Restarted);
+            simulation.enqueue_input(server.into(), Input::Restarted);
         }
-        simulation.finish_instant();
+        simulation.run_follow_ups();
         simulation
     }
 
-    /// As [`Assumptions::sessions_tell`]. Where they don't, storages count what is on its way as they always did.
-    const fn sessions_tell(&self) -> bool {
-        self.assumes.sessions_tell
+    /// Whether nodes are told how their transfers and calls ended; see
+    /// [`Assumptions::sessions_tell`]. If not, a partly received document counts as stored.
+    const fn has_session_feedback(&self) -> bool {
+        self.assumptions.sessions_tell
     }
 
-    /// As [`Assumptions::clients_know_jobs`].
+    /// Whether clients track jobs by ID; see [`Assumptions::clients_know_jobs`].
     const fn clients_know_jobs(&self) -> bool {
-        self.assumes.clients_know_jobs
+        self.assumptions.clients_know_jobs
     }
 
-    /// Runs to the end of the scenario. `progress` looks at the clock now and then; when it says
-    /// no, the run stops and nothing comes out.
-    pub fn run(mut self, progress: Progress) -> Option<Finished<O>> {
+    /// Runs to the end of the scenario, calling `progress` periodically. Returns `None` if
+    /// `progress` cancels the run.
+    pub fn run(mut self, progress: Progress) -> Option<FinishedRun<O>> {
         self.run_until(Time::ZERO + self.scenario.length, progress)?;
         Some(self.finish())
     }
 
-    /// When so many of `count` stretches of the same length are over, into which the measured time is cut.
-    fn end_of_stretch(&self, number: usize, count: usize) -> Time {
+    /// Splits the measurement period into `count` equal intervals and returns the time at which
+    /// `number` of them have elapsed.
+    fn end_of_interval(&self, number: usize, count: usize) -> Time {
         let Scenario { warm_up, length, .. } = self.scenario;
-        let measured = u128::from(length.as_nanos() - warm_up.as_nanos());
-        let passed = measured * number as u128 / count as u128;
-        Time::ZERO + *warm_up + Span::from_nanos(passed as u64)
+        let measured_nanos = u128::from(length.as_nanos() - warm_up.as_nanos());
+        let elapsed_nanos = measured_nanos * number as u128 / count as u128;
+        Time::ZERO + *warm_up + Span::from_nanos(elapsed_nanos as u64)
     }
 
-    /// Runs until `end`, that included.
+    /// Runs up to and including `end`. Returns `None` if `progress` cancels the run.
     fn run_until(&mut self, end: Time, progress: Progress) -> Option<()> {
-        let mut steps = 0_u64;
+        let mut handled = 0_u64;
         while self.advance(end) {
-            steps += 1;
-            if steps.is_multiple_of(STEPS_BETWEEN_LOOKS) {
+            handled += 1;
+            if handled.is_multiple_of(EVENTS_PER_PROGRESS_CHECK) {
                 self.audit();
                 if !progress(self.now) {
                     return None;
@@ -327,142 +339,148 @@ impl<'s, O: Observer> Simulation<'s, O> {
         Some(())
     }
 
-    /// Handles the next event, with all that follows from it at its instant, unless there is none
-    /// until `end`.
+    /// Handles the next event and all the work it triggers at the same instant. Returns `false` if
+    /// no event is due by `end`.
     pub fn advance(&mut self, end: Time) -> bool {
         self.end = end;
-        if !self.handle_next(end) {
+        if !self.handle_next_event(end) {
             return false;
         }
-        self.finish_instant();
-        self.observer.after_event(self.now, self.events, &self.digest);
+        self.run_follow_ups();
+        self.observer.after_event(self.now, self.event_count, &self.digest);
         true
     }
 
-    /// Handles the next event, unless there is none until `end`.
-    fn handle_next(&mut self, end: Time) -> bool {
+    /// Handles the next event without its follow-ups. Returns `false` if no event is due by `end`.
+    fn handle_next_event(&mut self, end: Time) -> bool {
         let Some((now, event)) = self.queue.pop_until(end) else { return false };
         self.now = now;
-        // How many of these there are depends on who watches.
-        if !matches!(event, Event::Heartbeats) {
+        // The number of heartbeat events depends on the observer, so they are neither counted nor
+        // hashed.
+        if !matches!(event, SimEvent::HeartbeatsDue) {
             self.digest.fold(Grain::Timing, now.as_nanos());
-            self.events += 1;
+            self.event_count += 1;
         }
-        self.handle(event);
+        self.handle_event(event);
         true
     }
 
-    fn handle(&mut self, event: Event) {
+    fn handle_event(&mut self, event: SimEvent) {
         match event {
-            Event::Arrival { flow } => self.arrival(flow),
-            Event::Lan(event) => self.with_lans(|lans, now, sink| lans.handle(now, event, sink)),
-            Event::OtherTraffic { lan, stage } => self.other_traffic(lan, stage),
-            Event::Call { call } => self.call_steps(call),
-            Event::HoldLimit { call } => self.hold_limit_reached(call),
-            Event::Imaging { server } => self.imaging_done(server),
-            Event::Diagnosis { server, diagnosis } => self.diagnosis_done(server, diagnosis),
-            Event::Timer { server, timer } => self.timer_elapsed(server, timer),
-            Event::Read { job } => self.read(job),
-            Event::Search { terminal } => self.search(terminal),
-            Event::Redial { job } => self.facsimile_dials(job),
-            Event::HoursBegin => self.hours_begin(),
-            Event::FacsimileSwitches { facsimile } => self.facsimile_switches(facsimile),
-            Event::OtherCall { trunk } => self.other_call(trunk),
-            Event::OtherCallEnds { trunk } => self.other_call_ends(trunk),
-            Event::Overdue { job } => self.overdue(job),
-            Event::Heartbeats => self.heartbeats_are_due(),
-            Event::HeartbeatHeard { audience } => self.heartbeat_is_heard(audience as usize),
-            Event::HeartbeatMissed => self.heartbeat_is_missed(),
-            Event::StatesHeard { announcement } => self.states_are_heard(announcement),
-            Event::Written { transfer } => self.transfer_is_written(transfer),
-            Event::Stray { stray } => self.stray_arrives(stray),
-            Event::Fault { fault } => self.fault(fault),
-            Event::Repair { fault } => self.repair(fault),
-            Event::PauseEnds { fault } => self.pause_ends(fault),
-            Event::Refer { server } => self.refer_clients(server),
-            Event::Drain { drain, stage } => self.drain(drain, stage),
-            Event::WarmUpOver => self.warm_up_over(),
+            SimEvent::Arrival { flow } => self.on_flow_arrival(flow),
+            SimEvent::Lan(event) => self.with_lans(|lans, now, sink| lans.handle(now, event, sink)),
+            SimEvent::BackgroundTraffic { lan, stage } => self.on_background_traffic(lan, stage),
+            SimEvent::CallStep { call } => self.on_call_step(call),
+            SimEvent::ConfirmationTimeout { call } => self.on_confirmation_timeout(call),
+            SimEvent::ImagingDone { server } => self.on_imaging_done(server),
+            SimEvent::DiagnosisDone { server, diagnosis } => {
+                self.on_diagnosis_done(server, diagnosis)
+            }
+            SimEvent::Timer { server, timer } => self.on_timer_elapsed(server, timer),
+            SimEvent::Read { job } => self.request_image(job),
+            SimEvent::Poll { terminal } => self.poll_for_documents(terminal),
+            SimEvent::Redial { job } => self.dial_from_facsimile(job),
+            SimEvent::SendWindowOpens => self.on_send_window_open(),
+            SimEvent::FacsimileToggle { facsimile } => self.on_facsimile_toggle(facsimile),
+            SimEvent::BackgroundCall { trunk } => self.on_background_call(trunk),
+            SimEvent::BackgroundCallEnd { trunk } => self.on_background_call_end(trunk),
+            SimEvent::Overdue { job } => self.on_client_expiry(job),
+            SimEvent::HeartbeatsDue => self.on_heartbeats_due(),
+            SimEvent::HeartbeatReceived { group } => self.on_group_heartbeat(group as usize),
+            SimEvent::HeartbeatMissed => self.on_group_timeout(),
+            SimEvent::AnnouncementReceived { announcement } => {
+                self.deliver_announcement(announcement)
+            }
+            SimEvent::TransferWritten { transfer } => self.complete_transfer(transfer),
+            SimEvent::DelayedMessage { message } => self.deliver_delayed_message(message),
+            SimEvent::Fault { fault } => self.on_fault(fault),
+            SimEvent::Repair { fault } => self.on_repair_done(fault),
+            SimEvent::PauseEnd { fault } => self.on_pause_end(fault),
+            SimEvent::ReferClients { server } => self.refer_clients(server),
+            SimEvent::Drain { drain, stage } => self.on_drain_stage(drain, stage),
+            SimEvent::WarmUpOver => self.on_warm_up_over(),
         }
     }
 
-    /// Does what follows from the last event at its instant. Jobs leave in the end to which nobody refers any more.
-    fn finish_instant(&mut self) {
+    /// Runs all follow-ups of the current instant, then removes the jobs that are no longer
+    /// referenced.
+    fn run_follow_ups(&mut self) {
         loop {
-            while let Some(todo) = self.todo.pop_front() {
-                self.do_now(todo);
+            while let Some(follow_up) = self.follow_ups.pop_front() {
+                self.run_follow_up(follow_up);
             }
-            if !self.faxes.have_forgotten() {
+            if !self.faxes.has_unreferenced() {
                 return;
             }
-            self.jobs_leave();
+            self.remove_unreferenced_jobs();
         }
     }
 
-    fn do_now(&mut self, todo: Todo) {
-        match todo {
-            Todo::Step(server, input) => self.step(server, input),
-            Todo::Arrived(token) => match Heartbeats::named_by(token) {
-                Some(audience) => self.heartbeat_is_heard(audience),
-                None => self.transfer_arrived(token),
+    fn run_follow_up(&mut self, follow_up: FollowUp) {
+        match follow_up {
+            FollowUp::Step(server, input) => self.step_node(server, input),
+            FollowUp::Arrived(token) => match HeartbeatScheduler::group_for_token(token) {
+                Some(group) => self.on_group_heartbeat(group),
+                None => self.on_transfer_arrived(token),
             },
-            Todo::Congestion(lan, congested) => self.congestion(lan, congested),
-            Todo::RoomIsFree(server) => self.room_is_free(server),
-            Todo::Submit(job) => self.submits_anew(job),
-            Todo::JournalIsRead(server) if !self.sites[server.index()].is_up() => {}
-            Todo::JournalIsRead(server) => self.let_go_of_journal(server),
-            Todo::Stops(fault) => self.fault(fault),
-            Todo::NumberIsFree(server, to) => {
-                self.befalls(server, station::Event::DestinationAvailable(to));
+            FollowUp::Congestion(lan, congested) => self.on_congestion_changed(lan, congested),
+            FollowUp::SpaceFreed(server) => self.on_space_freed(server),
+            FollowUp::Resubmit(job) => self.resubmit_if_needed(job),
+            FollowUp::JournalReplayed(server) if !self.sites[server.index()].is_up() => {}
+            FollowUp::JournalReplayed(server) => self.unpin_journal_jobs(server),
+            FollowUp::Crash(fault) => self.on_fault(fault),
+            FollowUp::DestinationFree(server, to) => {
+                self.dispatch_event(server, station::Event::DestinationAvailable(to));
             }
-            Todo::ChannelIsIdle(trunk) => self.channel_is_idle(trunk),
+            FollowUp::ChannelIdle(trunk) => self.assign_idle_channels(trunk),
         }
     }
 
-    /// Gives a server an input, which it takes after what else was to be done at this instant.
-    pub(super) fn give(&mut self, server: ServerId, input: Input) {
-        self.todo.push_back(Todo::Step(server, input));
+    /// Queues `input` for `server`, behind the other follow-ups of this instant.
+    pub(super) fn enqueue_input(&mut self, server: ServerId, input: Input) {
+        self.follow_ups.push_back(FollowUp::Step(server, input));
     }
 
-    /// Checks the books: octets stored are octets accounted for, lines set aside are so for somebody, and every
-    /// job is somewhere. (That a line carries one call is asserted whenever one is seized or released.)
+    /// Checks the accounting invariants: all stored bytes are accounted for, every reserved line
+    /// has a reservation, and the job counts add up. (That a line carries at most one call is
+    /// asserted whenever it is seized or released.)
     ///
     /// # Panics
     ///
-    /// When they are not in order.
+    /// Panics if an invariant is violated.
     pub fn audit(&self) {
         for site in &self.sites {
             site.station.storage.audit();
-            site.audit_promises();
+            site.audit_reservations();
         }
-        self.faxes.census().ledger().audit();
+        self.faxes.stats().ledger().audit();
     }
 
-    fn warm_up_over(&mut self) {
-        self.measure_anew();
+    fn on_warm_up_over(&mut self) {
+        self.reset_all_metrics();
         self.observer.see(self.now, &TraceEvent::WarmUpOver);
     }
 
-    /// Resets the measures of all parts.
-    fn measure_anew(&mut self) {
+    fn reset_all_metrics(&mut self) {
         self.measured_since = self.now;
         for site in &mut self.sites {
             site.occupancy.reset(self.now);
             site.imaging.reset_measures(self.now);
             site.lines.reset_measures(self.now);
             site.waiting_for_line.reset(self.now);
-            site.running.reset(self.now);
+            site.uptime.reset(self.now);
         }
-        self.telephony.reset_measures(self.now);
-        self.faxes.reset_measures(self.now);
-        self.faults.reset_measures(self.now);
-        self.outages.reset_measures(self.now);
-        self.lans.reset_measures(self.now);
+        self.telephony.reset_metrics(self.now);
+        self.faxes.reset_metrics(self.now);
+        self.faults.reset_metrics(self.now);
+        self.outages.reset_metrics(self.now);
+        self.lans.reset_metrics(self.now);
     }
 
-    fn finish(mut self) -> Finished<O> {
-        self.last_verdicts();
-        let waiting = self.faxes.iter().filter(|job| job.outcome.is_none());
-        for id in waiting.map(|job| job.id).collect::<Vec<_>>() {
+    fn finish(mut self) -> FinishedRun<O> {
+        self.settle_lost_jobs();
+        let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none());
+        for id in unsettled.map(|job| job.id).collect::<Vec<_>>() {
             self.charge_backlog(id);
         }
         let in_flight: Vec<_> = self
@@ -472,59 +490,63 @@ impl<'s, O: Observer> Simulation<'s, O> {
             .map(|job| {
                 (
                     faxes::ledger::settlement(job),
-                    faxes::ledger::reckoning(job, self.now, self.scenario.late_after),
+                    faxes::ledger::latency_breakdown(job, self.now, self.scenario.late_after),
                 )
             })
             .collect();
         assert_eq!(
             in_flight.len() as u64,
-            self.faxes.census().ledger().in_flight,
-            "in flight is what is left"
+            self.faxes.stats().ledger().in_flight,
+            "the ledger's in-flight count matches the unsettled jobs"
         );
-        for (settlement, reckoning) in in_flight {
+        for (settlement, breakdown) in in_flight {
             self.observer.see(self.now, &TraceEvent::Settled(settlement));
-            self.observer.reckon(self.now, &settlement, &reckoning);
+            self.observer.reckon(self.now, &settlement, &breakdown);
         }
-        let left: Vec<_> = self.faxes.iter().map(|job| (job.id, job.arrived)).collect();
-        for (job, arrived) in left {
-            self.without_result(job, self.now.since(arrived));
+        let remaining: Vec<_> = self.faxes.iter().map(|job| (job.id, job.arrived)).collect();
+        for (job, arrived) in remaining {
+            self.report_missing_result(job, self.now.since(arrived));
         }
-        self.faxes.census().ledger().audit();
-        let faults = self.faults.streams();
-        for stream in self.faxes.streams().chain(faults).chain(self.steps.streams()) {
+        self.faxes.stats().ledger().audit();
+        let fault_streams = self.faults.streams();
+        for stream in
+            self.faxes.traffic_streams().chain(fault_streams).chain(self.step_state.streams())
+        {
             stream.fold_into(&mut self.digest);
         }
-        let parts = measures::PartMeasures::read(&self);
-        Finished {
+        let parts = metrics::ResourceMetrics::read(&self);
+        FinishedRun {
             observer: self.observer,
-            ledger: *self.faxes.census().ledger(),
+            ledger: *self.faxes.stats().ledger(),
             digest: self.digest,
-            events: self.events,
+            events: self.event_count,
             parts,
         }
     }
 }
 
-/// The logic of one of a scenario's servers, or of its queue, before anything has happened. Not for an ideal pool.
-pub(crate) fn logic(scenario: &Scenario, server: ServerId) -> Logic {
-    let rules = scenario.rules_of(scenario.rules).expect("rules that were checked");
-    let setups = servers::site::setups(scenario, &rules, &Peers::new(scenario));
-    nodes(scenario, &rules, &setups).swap_remove(server.index())
+/// Builds the initial protocol node of `server`, which may be the shared queue. Does not support
+/// the ideal pool.
+pub(crate) fn build_node(scenario: &Scenario, server: ServerId) -> Logic {
+    let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
+    let setups = servers::site::node_setups(scenario, &rules, &Peers::new(scenario));
+    build_nodes(scenario, &rules, &setups).swap_remove(server.index())
 }
 
-/// How the pages of calls between this server and this facsimile are coded.
-pub(crate) fn coding_between(
+/// Returns the page encoding that `server` and `facsimile` negotiate.
+pub(crate) fn negotiated_encoding(
     scenario: &Scenario,
     server: ServerId,
     facsimile: FacsimileId,
 ) -> Coding {
-    let server = servers::site::capabilities_of_server(&scenario.servers[server.index()]);
-    let facsimile = servers::site::capabilities(&scenario.facsimiles[facsimile.index()]);
+    let server = servers::site::server_capabilities(&scenario.servers[server.index()]);
+    let facsimile = servers::site::facsimile_capabilities(&scenario.facsimiles[facsimile.index()]);
     negotiate(server, facsimile).coding
 }
 
-/// The logic of a scenario's servers, and of its queue where the rules have one.
-fn nodes(scenario: &Scenario, rules: &Rules, setups: &[ServerSetup]) -> Vec<Logic> {
-    let homes: Vec<_> = scenario.terminals.iter().map(|terminal| terminal.servers[0]).collect();
-    rules.nodes(&ClusterLayout::new(setups, &homes))
+/// Builds the protocol nodes of all servers, and of the shared queue if the protocol has one.
+fn build_nodes(scenario: &Scenario, rules: &Rules, setups: &[ServerSetup]) -> Vec<Logic> {
+    let home_servers: Vec<_> =
+        scenario.terminals.iter().map(|terminal| terminal.servers[0]).collect();
+    rules.nodes(&ClusterLayout::new(setups, &home_servers))
 }

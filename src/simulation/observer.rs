@@ -1,5 +1,5 @@
-//! What can be watched in a run. An observer is a type parameter of the simulation: a run that
-//! nobody watches pays nothing. An observer can't change the run.
+//! Read-only observation of a run. The observer is a type parameter of the simulation, so an
+//! unobserved run has no overhead.
 
 use crate::engine::Digest;
 use crate::ids::ServerId;
@@ -12,81 +12,90 @@ pub use crate::record::events::{
 };
 use crate::units::Time;
 
-/// A step of a server, or of the queue.
+/// One step of a protocol node: an input and the actions it caused.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Step<'a> {
-    /// Whose.
+    /// The server, or the shared queue, that took the step.
     pub server: ServerId,
-    /// What it is told.
+    /// The input that the node handled.
     pub input: &'a Input,
-    /// What it has drawn by chance, in order.
+    /// The random choices that the node made, in order.
+    #[doc(alias = "random_choices")]
     pub drawn: &'a [u32],
-    /// What it does about it, in order.
+    /// The node's actions, in order.
+    #[doc(alias = "actions")]
     pub acts: &'a [DispatcherAction],
-    /// How many of these it carries out: all, unless it stops before one of them.
+    /// The number of actions executed: all of them, unless the server crashes during the step.
+    #[doc(alias = "executed")]
     pub done: usize,
-    /// Of the document that the input is about: its kind, and that of each page, by their places in the scenario. Without pages it is
-    /// about none.
+    /// The document type and the page types of the input's job, as indices into the scenario. The
+    /// page list is empty if the input concerns no job.
     pub kinds: (u32, &'a [u16]),
-    /// Of a page that a facsimile has sent, its number in the document, from 0.
+    /// If the input is a page from a facsimile, its zero-based index in the document.
     pub page: u32,
-    /// How that is coded.
+    /// The encoding of that page.
+    #[doc(alias = "encoding")]
     pub coding: Coding,
 }
 
 impl Step<'_> {
-    /// How many of its acts have numbers, by which [`When::Outputs`](crate::scenario::When) names them.
+    /// Returns the number of actions that count as crash points for
+    /// [`When::Outputs`](crate::scenario::When): all except heartbeat actions.
     pub fn numbered(&self) -> usize {
-        self.acts.iter().filter(|act| has_number(act)).count()
+        self.acts.iter().filter(|act| is_crash_point(act)).count()
     }
 }
 
-/// Whether an act has a number. Heartbeats have none: where all is quiet, a run passes them over.
-pub(super) fn has_number(act: &DispatcherAction) -> bool {
+/// Whether a fault can crash a server just before `act`. Heartbeat actions do not count, because
+/// the simulator skips them during idle periods.
+pub(super) fn is_crash_point(act: &DispatcherAction) -> bool {
     !matches!(act, DispatcherAction::At(_, output) if output.is_heartbeat_related())
 }
 
-/// Watches a run.
+/// Receives the events of a run.
 pub trait Observer {
-    /// Something has happened.
-    fn see(&mut self, now: Time, happening: &TraceEvent);
+    /// Called for every trace event.
+    #[doc(alias = "on_event")]
+    fn see(&mut self, now: Time, event: &TraceEvent);
 
-    /// Heartbeats leave over the LANs, one to each of these peers. Unless this says otherwise, each is a
-    /// [`TraceEvent::Heartbeat`].
+    /// Called when `from` sends a heartbeat over the LAN to each of `peers`. By default, reports
+    /// each one as a [`TraceEvent::Heartbeat`].
     fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
         for &to in peers {
             self.see(now, &TraceEvent::Heartbeat { from, to, way: Medium::Lan });
         }
     }
 
-    /// Whether [`Observer::step`] is to be called.
+    /// Whether the simulation should call [`Observer::step`].
     fn follows_steps(&self) -> bool {
         false
     }
 
-    /// A server has taken an input. What it does about it happens next.
+    /// Called after a node has handled an input and before its actions are executed.
     fn step(&mut self, _now: Time, _step: &Step<'_>) {}
 
-    /// Whether each heartbeat must be told at its time. Where it need not, those of a quiet time are all told when
-    /// it begins, and cost next to nothing.
+    /// Whether each heartbeat must be reported at its own time. If not, all heartbeats of an idle
+    /// period are reported at its start, which is much faster.
     fn needs_heartbeats_in_order(&self) -> bool {
         true
     }
 
-    /// A job has come to its end, or is in flight when the run ends: what its time went to.
-    fn reckon(&mut self, _now: Time, _job: &Settlement, _reckoning: &Reckoning) {}
+    /// Called with a job's latency breakdown when the job settles, or at the end of the run if it
+    /// is still in flight.
+    #[doc(alias = "on_latency_breakdown")]
+    fn reckon(&mut self, _now: Time, _job: &Settlement, _breakdown: &Reckoning) {}
 
-    /// A detail for faxsim's own findings.
+    /// Called with internal details from which faxsim derives its findings.
     #[doc(hidden)]
     fn annotate(&mut self, _now: Time, _annotation: &Annotation) {}
 
-    /// An event has been handled, with what followed from it at its instant: how many there were
-    /// so far, and the digest of them all.
+    /// Called after an event and all the work it triggers at the same instant, with the number of
+    /// events so far and their digest.
     fn after_event(&mut self, _now: Time, _events: u64, _digest: &Digest) {}
 }
 
-/// Nobody watches.
+/// Ignores all events.
 impl Observer for () {
     fn see(&mut self, _: Time, _: &TraceEvent) {}
 
@@ -95,11 +104,11 @@ impl Observer for () {
     }
 }
 
-/// Somebody watches who is kept elsewhere. As a `&mut dyn Observer` that can be anybody, and the simulation
-/// is compiled once for all of them.
+/// Forwards to a borrowed observer. With `&mut dyn Observer`, the simulation is compiled once for
+/// all observer types.
 impl<O: Observer + ?Sized> Observer for &mut O {
-    fn see(&mut self, now: Time, happening: &TraceEvent) {
-        (**self).see(now, happening);
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        (**self).see(now, event);
     }
 
     fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
@@ -118,8 +127,8 @@ impl<O: Observer + ?Sized> Observer for &mut O {
         (**self).needs_heartbeats_in_order()
     }
 
-    fn reckon(&mut self, now: Time, job: &Settlement, reckoning: &Reckoning) {
-        (**self).reckon(now, job, reckoning);
+    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &Reckoning) {
+        (**self).reckon(now, job, breakdown);
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
@@ -131,11 +140,11 @@ impl<O: Observer + ?Sized> Observer for &mut O {
     }
 }
 
-/// Two watch.
+/// Forwards to both observers.
 impl<A: Observer, B: Observer> Observer for (A, B) {
-    fn see(&mut self, now: Time, happening: &TraceEvent) {
-        self.0.see(now, happening);
-        self.1.see(now, happening);
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        self.0.see(now, event);
+        self.1.see(now, event);
     }
 
     fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
@@ -156,9 +165,9 @@ impl<A: Observer, B: Observer> Observer for (A, B) {
         self.0.needs_heartbeats_in_order() || self.1.needs_heartbeats_in_order()
     }
 
-    fn reckon(&mut self, now: Time, job: &Settlement, reckoning: &Reckoning) {
-        self.0.reckon(now, job, reckoning);
-        self.1.reckon(now, job, reckoning);
+    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &Reckoning) {
+        self.0.reckon(now, job, breakdown);
+        self.1.reckon(now, job, breakdown);
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
@@ -172,11 +181,11 @@ impl<A: Observer, B: Observer> Observer for (A, B) {
     }
 }
 
-/// Somebody watches, or nobody.
+/// Forwards to the observer, if there is one.
 impl<O: Observer> Observer for Option<O> {
-    fn see(&mut self, now: Time, happening: &TraceEvent) {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
         if let Some(observer) = self {
-            observer.see(now, happening);
+            observer.see(now, event);
         }
     }
 
@@ -200,9 +209,9 @@ impl<O: Observer> Observer for Option<O> {
         self.as_ref().is_some_and(Observer::needs_heartbeats_in_order)
     }
 
-    fn reckon(&mut self, now: Time, job: &Settlement, reckoning: &Reckoning) {
+    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &Reckoning) {
         if let Some(observer) = self {
-            observer.reckon(now, job, reckoning);
+            observer.reckon(now, job, breakdown);
         }
     }
 

@@ -1,4 +1,4 @@
-//! Which parts are impaired now, and for how long each has been.
+//! Tracks which parts are impaired, and the downtime of each.
 
 use std::collections::BTreeMap;
 
@@ -8,26 +8,28 @@ use crate::units::{Span, Time};
 
 #[derive(Debug, Default)]
 pub(crate) struct Outages {
-    /// Parts that are down or drained, oldest first. A part stands here once for each failed line or other reason.
+    /// Parts that are down, paused or drained, oldest first. A part appears once for each failed
+    /// line or other cause.
     down: Vec<Part>,
-    /// The part whose failure is being carried out at this moment.
+    /// The part whose failure is currently being applied.
     pub(crate) failing: Option<Part>,
-    /// The outage that ended last, and when.
+    /// The part whose outage ended most recently, and the time it ended.
     last_repair: Option<(Part, Time)>,
-    history: BTreeMap<Part, History>,
+    history: BTreeMap<Part, OutageHistory>,
 }
 
 #[derive(Debug)]
-struct History {
+struct OutageHistory {
     state: PartState,
-    /// How many reasons there are for the part to be impaired now.
-    open: u32,
-    since: Time,
-    first: Time,
+    /// The number of overlapping causes that currently impair the part.
+    active_causes: u32,
+    latest_start: Time,
+    first_start: Time,
     count: u64,
-    ended: Span,
-    /// When the last outage ended.
-    repaired: Time,
+    /// The total duration of the outages that have ended.
+    past_downtime: Span,
+    /// The end of the last completed outage.
+    repaired_at: Time,
 }
 
 impl Outages {
@@ -39,18 +41,18 @@ impl Outages {
         if state != PartState::Slow {
             self.down.push(part);
         }
-        let none = History {
+        let initial = OutageHistory {
             state,
-            open: 0,
-            since: now,
-            first: now,
+            active_causes: 0,
+            latest_start: now,
+            first_start: now,
             count: 0,
-            ended: Span::ZERO,
-            repaired: now,
+            past_downtime: Span::ZERO,
+            repaired_at: now,
         };
-        let history = self.history.entry(part).or_insert(none);
-        if history.open == 0 {
-            history.since = now;
+        let history = self.history.entry(part).or_insert(initial);
+        if history.active_causes == 0 {
+            history.latest_start = now;
             history.count += 1;
             if state != history.state {
                 history.state = PartState::Down;
@@ -59,65 +61,86 @@ impl Outages {
         if (history.state, state) == (PartState::Paused, PartState::Down) {
             history.state = state;
         }
-        history.open += 1;
+        history.active_causes += 1;
     }
 
     pub(crate) fn end(&mut self, now: Time, part: Part, state: PartState) {
         if state != PartState::Slow
-            && let Some(place) = self.down.iter().position(|&it| it == part)
+            && let Some(position) = self.down.iter().position(|&it| it == part)
         {
-            self.down.remove(place);
+            self.down.remove(position);
         }
         self.last_repair = Some((part, now));
-        if let Some(history) = self.history.get_mut(&part).filter(|it| it.open > 0) {
-            history.open -= 1;
-            if history.open == 0 {
-                history.ended += now.since(history.since);
-                history.repaired = now;
+        if let Some(history) = self.history.get_mut(&part).filter(|it| it.active_causes > 0) {
+            history.active_causes -= 1;
+            if history.active_causes == 0 {
+                history.past_downtime += now.since(history.latest_start);
+                history.repaired_at = now;
             }
         }
     }
 
-    /// A part that has been down at some time since `from`.
-    pub(crate) fn any_since(&self, from: Time) -> Option<Part> {
+    /// Returns a part that has been down at some time since `from`, if there is one.
+    pub(crate) fn any_down_since(&self, from: Time) -> Option<Part> {
         let repaired = self.last_repair.filter(|&(_, at)| at >= from).map(|(part, _)| part);
         self.down.first().copied().or(repaired)
     }
 
-    /// Whether this part has been impaired at some time since `from`.
+    /// Whether `part` has been impaired at any time since `from`.
     pub(crate) fn was_down_since(&self, part: Part, from: Time) -> bool {
-        self.history.get(&part).is_some_and(|history| history.open > 0 || history.repaired >= from)
+        self.history
+            .get(&part)
+            .is_some_and(|history| history.active_causes > 0 || history.repaired_at >= from)
     }
 
-    /// Whether this part has only ever been slow, and never out of service.
-    pub(crate) fn is_slow(&self, part: Part) -> bool {
+    /// Whether `part` has been slow but never out of service.
+    pub(crate) fn was_only_slow(&self, part: Part) -> bool {
         self.history.get(&part).is_some_and(|history| history.state == PartState::Slow)
     }
 
-    /// For how long a part has been out of service: in all, and in its latest outage. One that is only slow has not.
+    /// Returns the total downtime of `part` and the duration of its latest outage. Both are zero
+    /// for a part that has only been slow.
     pub(crate) fn downtime(&self, part: Part, now: Time) -> [Span; 2] {
-        match self.history.get(&part).filter(|_| !self.is_slow(part)) {
-            Some(it) if it.open > 0 => [it.ended + now.since(it.since), now.since(it.since)],
-            Some(it) => [it.ended, it.repaired.since(it.since)],
+        match self.history.get(&part).filter(|_| !self.was_only_slow(part)) {
+            Some(it) if it.active_causes > 0 => {
+                [it.past_downtime + now.since(it.latest_start), now.since(it.latest_start)]
+            }
+            Some(it) => [it.past_downtime, it.repaired_at.since(it.latest_start)],
             None => [Span::ZERO; 2],
         }
     }
 
-    /// Forgets the outages that are over.
-    pub(crate) fn reset_measures(&mut self, now: Time) {
-        self.history.retain(|_, history| history.open > 0);
+    /// Discards completed outages and restarts the measurement of active ones at `now`.
+    pub(crate) fn reset_metrics(&mut self, now: Time) {
+        self.history.retain(|_, history| history.active_causes > 0);
         for history in self.history.values_mut() {
-            *history = History { since: now, first: now, count: 1, ended: Span::ZERO, ..*history };
+            *history = OutageHistory {
+                latest_start: now,
+                first_start: now,
+                count: 1,
+                past_downtime: Span::ZERO,
+                ..*history
+            };
         }
     }
 
-    /// The downtime of each part until now.
+    /// Returns the downtime of each part up to `now`.
     pub(crate) fn downtimes(&self, now: Time) -> Vec<(Part, Downtime)> {
-        let downtime = |(&part, history): (&Part, &History)| {
-            let History { state, open, since, first, count, ended, .. } = *history;
-            let is_open = open > 0;
-            let seconds = (if is_open { ended + now.since(since) } else { ended }).as_secs_f64();
-            (part, Downtime { state, count, first: first.as_secs_f64(), seconds, is_open })
+        let downtime = |(&part, history): (&Part, &OutageHistory)| {
+            let OutageHistory {
+                state,
+                active_causes,
+                latest_start,
+                first_start,
+                count,
+                past_downtime,
+                ..
+            } = *history;
+            let is_open = active_causes > 0;
+            let seconds =
+                (if is_open { past_downtime + now.since(latest_start) } else { past_downtime })
+                    .as_secs_f64();
+            (part, Downtime { state, count, first: first_start.as_secs_f64(), seconds, is_open })
         };
         self.history.iter().map(downtime).collect()
     }

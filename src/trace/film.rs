@@ -13,7 +13,7 @@ use crate::report::film::{self, Film, Kind, Level, Line, Move, Network, Server};
 use crate::report::page;
 use crate::report::story::{End, JobNews, NetworkNews, Sentence, What};
 use crate::scenario::{self, Scenario};
-use crate::simulation::{Caller, Departure, Levels, Observer, Simulation, TraceEvent};
+use crate::simulation::{Caller, Departure, Observer, ServerLoad, Simulation, TraceEvent};
 use crate::units::Time;
 
 /// Things that move in a film, at most: then it is over.
@@ -75,7 +75,7 @@ struct Camera<'s> {
     /// What has failed of each server.
     states: Vec<Vec<&'static str>>,
     /// How full each server was, and how many of its parts had failed.
-    seen: Vec<Option<(Levels, usize)>>,
+    seen: Vec<Option<(ServerLoad, usize)>>,
     congested: Vec<bool>,
     now: u64,
 }
@@ -279,7 +279,7 @@ impl<'s> Camera<'s> {
         has_room
     }
 
-    fn look_at(&mut self, server: usize, levels: Levels) {
+    fn look_at(&mut self, server: usize, levels: ServerLoad) {
         let states = &self.states[server];
         let seen = Some((levels, states.len()));
         if self.seen[server] == seen {

@@ -22,7 +22,7 @@ use crate::report::origin::{self, Origin};
 use crate::report::page;
 use crate::report::{csv, json, tables};
 use crate::scenario::Loaded;
-use crate::simulation::Diary;
+use crate::simulation::TimelineRecorder;
 use crate::units::Span;
 use crate::what_if::Given;
 
@@ -91,7 +91,7 @@ impl Run {
         let folder = Folder::claim(place, self.force, &command)?;
         let trouble = Trouble::default();
         let jobs = JobFile::new(&folder, scenario, &trouble)?;
-        let diary = self.report.as_ref().map(|_| Diary::new(scenario));
+        let diary = self.report.as_ref().map(|_| TimelineRecorder::new(scenario));
         let mut each = (jobs, (CallFile::new(&folder, scenario, &trouble)?, diary));
         let (results, course) = running::run_with_course(scenario, &mut each, &trouble)?;
         let (jobs, (calls, diary)) = each;

@@ -85,7 +85,7 @@ impl Situation {
             self.criteria.claims.iter().filter_map(deadline).min().unwrap_or(DEFAULT_DEADLINE);
         let focus = Focus { window, failed: self.cases[run.case].failed, day: self.day, deadline };
         let mut watcher = Watcher::new(scenario, self.supply.as_ref(), focus);
-        let values = simulation::measure(
+        let values = simulation::measure_probes(
             scenario,
             &self.criteria.probes,
             outage,

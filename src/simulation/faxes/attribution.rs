@@ -1,27 +1,27 @@
-//! The failed or saturated parts that a fax has met, kept for root cause analysis.
+//! Records the failed or saturated parts that affected a fax, for root cause analysis.
 
 use crate::ids::{Part, ServerId};
 
-/// What is known of the failures that a fax has met.
+/// The failed or saturated parts that have affected one fax.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Attribution {
-    /// The server that has to move the fax on.
+    /// The server responsible for the fax's next step.
     pub(crate) server: ServerId,
-    /// The failed part that ended its last call or took its last copy.
+    /// The failed part that ended the fax's last call or destroyed its last copy.
     pub(crate) failed: Option<Part>,
-    /// The working lines or trunk that its last call found full.
+    /// The lines or trunk that were working but full at the fax's last call.
     pub(crate) full: Option<Part>,
-    /// The last impaired part that held it up or sent it elsewhere.
-    pub(crate) met: Option<Part>,
+    /// The impaired part that most recently delayed or diverted the fax.
+    pub(crate) affected_by: Option<Part>,
 }
 
 impl Attribution {
     pub(crate) const fn new(server: ServerId) -> Self {
-        Self { server, failed: None, full: None, met: None }
+        Self { server, failed: None, full: None, affected_by: None }
     }
 
-    /// Records how a call went.
-    pub(crate) fn set_call(&mut self, failed: Option<Part>, full: Option<Part>) {
-        (self.failed, self.full, self.met) = (failed, full, failed.or(self.met));
+    /// Records the part that made a call fail, or that the call found full.
+    pub(crate) fn record_call(&mut self, failed: Option<Part>, full: Option<Part>) {
+        (self.failed, self.full, self.affected_by) = (failed, full, failed.or(self.affected_by));
     }
 }

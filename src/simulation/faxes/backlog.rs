@@ -1,10 +1,13 @@
-//! The delay that an outage adds to the queue of a server that works.
+//! Estimates the queueing delay that an outage adds at a working server.
 //!
-//! In a queue served in order, a fax is delayed by the work that the outage has put in front of it. Each call of a fax that the
-//! outage postponed or diverted adds its length, divided by the busy lines, to the server's backlog. While capacity is missing and
-//! the rest is in use, every other call adds the missing share. The backlog never exceeds the work that the failed part could have
-//! done meanwhile. A fax's time in queues counts for the outage up to that backlog, and no further: a site that is overloaded anyway
-//! still has its lines named as the cause.
+//! In a FIFO queue, an outage delays a fax by the extra work that it puts ahead of the fax. Each
+//! call for a postponed or diverted fax adds its duration, divided by the number of busy lines, to
+//! the server's backlog. While some capacity is lost and the rest is saturated, any other call adds
+//! the lost fraction of that amount. The backlog is capped at the work that the failed part could
+//! have done during the outage.
+//!
+//! A fax's queueing time is attributed to the outage only up to this backlog, so a site that is
+//! overloaded anyway still reports a lack of lines as the cause.
 
 use super::jobs::Direction;
 use crate::ids::{JobId, Part, ServerId};
@@ -13,24 +16,26 @@ use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
 use crate::units::{Span, Time};
 
-/// The extra delay at a server, and the part that caused it last.
+/// The extra queueing delay at a server, and the failed part that last added to it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Backlog {
     part: Part,
     delay: Span,
-    /// The part's downtime before the outage that began this backlog.
+    /// The part's accumulated downtime before the outage that started this backlog.
     earlier_downtime: Span,
 }
 
 impl<O: Observer> Simulation<'_, O> {
-    /// A call for this fax has held a line of the server for so long, and is about to release it.
-    pub(crate) fn add_to_backlog(&mut self, server: ServerId, id: JobId, held: Span) {
+    /// Updates the backlog of `server` when a call for job `id` is about to release its line after
+    /// `holding_time`.
+    pub(crate) fn add_to_backlog(&mut self, server: ServerId, id: JobId, holding_time: Span) {
         let job = self.faxes.get(id);
-        let displaced = job.attribution.met.map(|part| (part, 1.0));
-        let Some((part, share)) = displaced.or_else(|| self.missing_capacity(server)) else {
+        let displaced = job.attribution.affected_by.map(|part| (part, 1.0));
+        let Some((part, fraction)) = displaced.or_else(|| self.largest_capacity_loss(server))
+        else {
             return;
         };
-        let (spent, outage) = job.account.until(self.now);
+        let (spent, outage) = job.time_account.until(self.now);
         let postponed =
             spent.on(Cause::Down).saturating_sub(outage.map_or(Span::ZERO, |it| it.in_backlog));
         let site = &self.sites[server.index()];
@@ -38,20 +43,21 @@ impl<O: Observer> Simulation<'_, O> {
         if !is_saturated && postponed < NOTICED {
             return;
         }
-        let [downtime, latest] = self.outages.downtime(part, self.now);
-        let same = site.backlog.filter(|backlog| backlog.part == part);
+        let [downtime, latest_downtime] = self.outages.downtime(part, self.now);
+        let same_part = site.backlog.filter(|backlog| backlog.part == part);
         let earlier_downtime =
-            same.map_or(downtime.saturating_sub(latest), |it| it.earlier_downtime);
+            same_part.map_or(downtime.saturating_sub(latest_downtime), |it| it.earlier_downtime);
         let lost_work = downtime.saturating_sub(earlier_downtime).as_secs_f64()
             * self.relative_capacity(part, server);
-        let added = held.as_secs_f64() * share / f64::from(site.lines.busy().max(1));
-        let before = site.backlog.map_or(Span::ZERO, |backlog| backlog.delay);
-        let most = Span::from_secs_f64(lost_work).max(postponed).max(before);
-        let delay = (before + Span::from_secs_f64(added)).min(most);
+        let added = holding_time.as_secs_f64() * fraction / f64::from(site.lines.busy().max(1));
+        let old_delay = site.backlog.map_or(Span::ZERO, |backlog| backlog.delay);
+        let max_delay = Span::from_secs_f64(lost_work).max(postponed).max(old_delay);
+        let delay = (old_delay + Span::from_secs_f64(added)).min(max_delay);
         self.sites[server.index()].backlog = Some(Backlog { part, delay, earlier_downtime });
     }
 
-    /// For how many seconds this server has to work to make up for a second in which the part is down, at most.
+    /// Returns an upper bound on the seconds that `server` must work to make up for one second of
+    /// downtime of `part`.
     fn relative_capacity(&self, part: Part, server: ServerId) -> f64 {
         let lines = |it: ServerId| {
             f64::from(self.scenario.servers.get(it.index()).map_or(1, |it| it.lines.max(1)))
@@ -64,22 +70,26 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// A server dials for a fax. The backlog is over if the fax has neither waited nor met an outage.
-    pub(crate) fn leave_queue(&mut self, server: ServerId, id: JobId) {
+    /// Charges the backlog of `server` to the fax that it is dialling. First clears the backlog if
+    /// no capacity is lost and the fax has neither queued nor been affected by an outage.
+    pub(crate) fn update_backlog_on_dial(&mut self, server: ServerId, id: JobId) {
         if self.sites[server.index()].backlog.is_none() {
             return;
         }
         let job = self.faxes.get(id);
-        let (spent, outage) = job.account.until(self.now);
+        let (spent, outage) = job.time_account.until(self.now);
         let is_prompt = outage.is_none() && spent.in_queues() < Span::from_secs(1);
-        if is_prompt && job.attribution.met.is_none() && self.missing_capacity(server).is_none() {
+        if is_prompt
+            && job.attribution.affected_by.is_none()
+            && self.largest_capacity_loss(server).is_none()
+        {
             self.sites[server.index()].backlog = None;
         }
         self.faxes.get_mut(id).attribution.server = server;
         self.charge_backlog(id);
     }
 
-    /// Counts a fax's time in queues for the outage behind its server's backlog.
+    /// Attributes a fax's queueing time to the outage that caused its server's backlog.
     pub(crate) fn charge_backlog(&mut self, id: JobId) {
         let job = self.faxes.get_mut(id);
         // The shared queue has no lines of its own.
@@ -88,54 +98,64 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(Backlog { part, delay, .. }) =
             self.sites[server.unwrap_or(job.home).index()].backlog
         {
-            job.account.charge_backlog(self.now, part, delay);
+            job.time_account.charge_backlog(self.now, part, delay);
         }
     }
 
-    /// The failed part that takes most of the capacity for this server's faxes, and that share.
-    fn missing_capacity(&self, server: ServerId) -> Option<(Part, f64)> {
-        let shares = self.outages.down().iter().map(|&part| (part, self.share_lost(part, server)));
-        shares.filter(|(_, share)| *share > 0.0).max_by(|one, other| one.1.total_cmp(&other.1))
+    /// Returns the failed part that removes the largest fraction of the capacity available to
+    /// `server`, and that fraction.
+    fn largest_capacity_loss(&self, server: ServerId) -> Option<(Part, f64)> {
+        let fractions = self
+            .outages
+            .down()
+            .iter()
+            .map(|&part| (part, self.lost_capacity_fraction(part, server)));
+        fractions.filter(|(_, fraction)| *fraction > 0.0).max_by(|a, b| a.1.total_cmp(&b.1))
     }
 
-    fn share_lost(&self, part: Part, server: ServerId) -> f64 {
+    fn lost_capacity_fraction(&self, part: Part, server: ServerId) -> f64 {
         let lines = |it: ServerId| self.scenario.servers.get(it.index()).map_or(0, |it| it.lines);
         let working = |it: ServerId| {
             let group = &self.sites[it.index()].lines;
             group.in_service().min(group.idle() + group.busy())
         };
         let (owner, lost) = match part {
-            Part::Trunk(trunk) => return self.telephony.trunks().share_of(trunk, server),
+            Part::Trunk(trunk) => return self.telephony.trunks().channel_fraction(trunk, server),
             Part::Line(owner) | Part::Hook(owner) => (owner, lines(owner) - working(owner)),
             Part::Server(owner) | Part::Unit(owner) => (owner, lines(owner)),
             _ => return 0.0,
         };
-        let is_shared =
-            self.assumes.knows_peers || self.assumes.has_queue || self.assumes.one_dispatcher;
-        let of = if owner == server {
+        let is_shared = self.assumptions.knows_peers
+            || self.assumptions.has_queue
+            || self.assumptions.one_dispatcher;
+        let total_lines = if owner == server {
             lines(server)
         } else if is_shared {
             lines(server) * self.scenario.servers.len() as u32
         } else {
             return 0.0;
         };
-        (f64::from(lost) / f64::from(of.max(1))).min(1.0)
+        (f64::from(lost) / f64::from(total_lines.max(1))).min(1.0)
     }
 
-    /// The failed part to which a working server owes its lack of lines: one of its own, or one that caused half of its calls.
+    /// Returns the failed part to blame for a working server's lack of lines: one of its own lines
+    /// or trunks, or a part whose outage accounts for at least half of its current calls.
     pub(crate) fn cause_of_shortage(&self, server: ServerId) -> Option<Part> {
-        let own = self.failed_lines(server);
-        let own = own.or_else(|| self.telephony.trunks().any_down(server).map(Part::Trunk));
-        if own.is_some() || self.outages.any_since(Time::ZERO).is_none() {
-            return own;
+        let local_failure = self.failed_lines(server);
+        let local_failure =
+            local_failure.or_else(|| self.telephony.trunks().first_down(server).map(Part::Trunk));
+        if local_failure.is_some() || self.outages.any_down_since(Time::ZERO).is_none() {
+            return local_failure;
         }
         let (mut calls, mut displaced, mut part) = (0, 0, None);
         for job in self.telephony.jobs_in_calls(server).map(|id| self.faxes.get(id)) {
-            let (spent, outage) = job.account.until(self.now);
+            let (spent, outage) = job.time_account.until(self.now);
             let is_delayed = spent.on(Cause::Down) >= NOTICED.max(spent.in_queues());
-            let cause = job.attribution.met.or(outage.filter(|_| is_delayed).map(|it| it.part));
-            let cause = cause.filter(|&part| !self.outages.is_slow(part));
-            // A caller who was blocked only after the repair would otherwise pass the blame on for ever.
+            let cause =
+                job.attribution.affected_by.or(outage.filter(|_| is_delayed).map(|it| it.part));
+            let cause = cause.filter(|&part| !self.outages.was_only_slow(part));
+            // Ignore callers who arrived after the repair. Otherwise each blocked caller would pass
+            // the blame to the next indefinitely.
             let cause = cause.filter(|&part| {
                 job.direction != Direction::Incoming
                     || self.outages.was_down_since(part, job.arrived)
@@ -144,7 +164,8 @@ impl<O: Observer> Simulation<'_, O> {
             displaced += u32::from(cause.is_some());
             part = part.or(cause);
         }
-        // While the part is down, any call that it diverted here has taken a line from others.
-        part.filter(|&part| 2 * displaced >= calls || self.failed(part).is_some())
+        // While the part is still down, one diverted call is enough, since that call takes a line
+        // from other faxes.
+        part.filter(|&part| 2 * displaced >= calls || self.part_if_down(part).is_some())
     }
 }

@@ -1,8 +1,8 @@
-//! The jobs of a run: what is true of each document and its journey, whatever the servers believe.
+//! The true state of each job, independent of what the servers believe.
 //!
-//! Jobs are numbered in order of arrival and found by number without hashing. A job leaves memory
-//! when nothing refers to it any more, so memory follows what is alive (and four octets for each
-//! job younger than the oldest one alive).
+//! Jobs are numbered in order of arrival and looked up by ID without hashing. A job is removed once
+//! nothing refers to it, so memory use is proportional to the number of live jobs, plus four bytes
+//! for each job newer than the oldest live one.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -10,8 +10,8 @@ use slab::Slab;
 use smallvec::SmallVec;
 
 use super::attribution::Attribution;
-use super::causes::first_cause;
-use super::references::{Reference, References};
+use super::causes::initial_cause;
+use super::references::{JobRef, JobRefCounts};
 use crate::engine::Key;
 use crate::ids::{self, FacsimileId, JobId, ServerId, TerminalId};
 use crate::network::facsimile::Coding;
@@ -23,181 +23,183 @@ use crate::scenario::{DocumentSpec, Named, Scenario};
 use crate::station::TransferKey;
 use crate::units::{Octets, Span, Time};
 
-/// One document on its journey.
-#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
+/// The state of one fax, from arrival to outcome.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Debug)]
 pub(crate) struct Job {
     pub(crate) id: JobId,
     pub(crate) direction: Direction,
-    /// The client: of a document to a facsimile its sender, else its receiver.
+    /// The client: the sender of an outgoing fax, otherwise the recipient.
     pub(crate) terminal: TerminalId,
     pub(crate) facsimile: FacsimileId,
-    /// The terminal that submits it, if one does.
+    /// The terminal that submits the job. Unused for incoming faxes.
     pub(crate) sender: TerminalId,
-    /// The terminal whose servers it is submitted to.
+    /// The terminal whose servers receive the submission.
     pub(crate) submitted_for: TerminalId,
     pub(crate) handling: JobOptions,
-    /// It must not be sent earlier.
+    /// The earliest time at which the fax may be sent.
     pub(crate) due: Time,
-    /// It expires then.
+    /// The time at which the job expires, if any.
     pub(crate) expires: Option<Time>,
-    /// The documents of one image, of which it is one, perhaps the only.
-    pub(crate) legs: Legs,
-    pub(crate) passing_on: PassingOn,
-    /// The event at which it expires for its client.
-    pub(crate) overdue: Option<(Key, Reference)>,
-    /// Who brings it has still to do with it: its terminal, until the servers have taken it; its caller, until that is through or
-    /// gives up.
-    pub(crate) brought: Option<Reference>,
-    /// The source of traffic that brought it.
+    /// The jobs that share this job's image, including this job.
+    pub(crate) image_group: ImageGroup,
+    pub(crate) circulation: Circulation,
+    /// The scheduled event at which the client treats the job as expired.
+    pub(crate) expiry_event: Option<(Key, JobRef)>,
+    /// Keeps the job alive on behalf of its originator: a terminal until the servers accept the
+    /// job, or a caller until it gets through or gives up.
+    pub(crate) origin_ref: Option<JobRef>,
+    /// The index of the traffic source that generated the job.
     pub(crate) flow: u32,
-    /// The server that deals with its client: to which the terminal submits it, or which answers
-    /// the facsimile's call.
+    /// The server that receives the terminal's submission or answers the facsimile's call.
     pub(crate) home: ServerId,
-    /// Index of its kind of document in the scenario.
+    /// The index of the job's document type in the scenario.
     pub(crate) document: u32,
-    /// Its pages, as indices into the pages of its kind of document.
+    /// The pages, as indices into the pages of the document type.
     pub(crate) pages: SmallVec<[u16; 12]>,
-    /// How long a call with all of its pages holds its line, where that is given.
+    /// The line holding time of a call with all pages, if the scenario or a call log specifies it.
     pub(crate) call_time: Option<Span>,
-    /// The server whose calls have got some of its pages to the facsimile, and how many.
-    pub(crate) sent: Option<(ServerId, u32)>,
-    /// The coding of its coded form.
+    /// The server that has sent part of the fax to the facsimile, and the number of pages sent.
+    pub(crate) partial_send: Option<(ServerId, u32)>,
+    /// The encoding of the pages.
     pub(crate) coding: Coding,
     pub(crate) redials_left: u32,
-    /// Dials of the document's call so far, by whomever.
+    /// The number of dial attempts so far, by any server or caller.
     pub(crate) dials: u32,
-    /// How long after its last call it is dialled again, where the scenario gives a list of pauses.
-    pub(crate) pause: Option<Span>,
-    /// When its wait for a first call began: when it was coded, or put into the queue of all servers. The time in which a
-    /// server then fetches and codes it is added, since that is no wait.
-    pub(crate) coded_at: Option<Time>,
-    /// When a server has fetched it from that queue, until it is coded.
+    /// The delay from the last call to the next attempt, if the scenario lists retry intervals.
+    pub(crate) retry_interval: Option<Span>,
+    /// The start of the wait for the first call: when the document was encoded or entered the
+    /// shared queue. Moved forward by the time that a server takes to fetch and encode it, which
+    /// does not count as waiting.
+    pub(crate) ready_at: Option<Time>,
+    /// When a server fetched the job from the shared queue. Cleared once the document is encoded.
     pub(crate) fetched_at: Option<Time>,
 
     pub(crate) arrived: Time,
-    /// Whether its arrival lies after the warm-up.
+    /// Whether the job arrived after the warm-up, and so counts in the metrics.
     pub(crate) counted: bool,
-    /// The servers have taken the responsibility for it.
+    /// Whether the servers have taken responsibility for the job.
     pub(crate) accepted: bool,
-    /// Whether the terminal that sends it keeps it still.
-    submission: Submission,
+    submission: SubmissionState,
     pub(crate) outcome: Option<Outcome>,
-    /// Account of its time: which cause each moment had.
-    pub(crate) account: Account,
-    /// What its time had gone to when it was [`Job::stored`].
-    pub(crate) until_stored: Spent,
+    /// The job's time so far, broken down by cause.
+    pub(crate) time_account: Account,
+    /// The breakdown of the job's time up to [`Job::stored_at`].
+    pub(crate) spent_until_stored: Spent,
     pub(crate) attribution: Attribution,
-    /// Why it was given up, if it was.
-    pub(crate) end: Option<End>,
+    /// The reason to report if the job ends undelivered.
+    pub(crate) failure_reason: Option<End>,
     pub(crate) deliveries: u32,
-    /// Reports of its result (**m**) that count.
+    /// The results reported to the client (message **m**), except repeats that the client ignores.
     pub(crate) reports: SmallVec<[CallResult; 1]>,
-    /// The client knows how it ended (**m**), or that the document has come.
+    /// Whether the client has been notified of the result (message **m**) or of the document's
+    /// arrival.
     pub(crate) has_result: bool,
-    /// Pages that a facsimile has sent and had confirmed.
+    /// The number of pages received from the facsimile and confirmed.
     pub(crate) pages_received: u32,
-    /// The server that answered the facsimile's last call, or that stores its pages instead.
+    /// The server that answered the facsimile's last call, or that stores the pages on its behalf.
     pub(crate) receiver: Option<ServerId>,
-    /// Pages that it has stored, from the first on.
+    /// The number of leading pages that `receiver` has stored.
     pub(crate) pages_stored: u32,
-    /// Servers that hold every page.
-    pub(crate) whole_at: SmallVec<[ServerId; 2]>,
-    /// Since when a server has held every page. After the servers have accepted the document this is the first such time.
-    pub(crate) stored: Option<Time>,
-    /// Its transfers between servers that are under way: to a helper, to a mirror.
-    hand_overs: SmallVec<[HandOver; 1]>,
-    /// The call between a facsimile and a server that carries it now.
+    /// The servers that hold a complete copy.
+    pub(crate) holders: SmallVec<[ServerId; 2]>,
+    /// When a server came to hold a complete copy. Once the job is accepted, this is the first such
+    /// time.
+    pub(crate) stored_at: Option<Time>,
+    /// The transfers in progress to a helper or mirror.
+    handovers: SmallVec<[Handover; 1]>,
+    /// The current call between a facsimile and a server for this job.
     pub(crate) call: Option<u32>,
-    /// Since when its server has looked for a helper, and which part was missing, if any.
-    pub(crate) asked: Option<(Time, Option<Part>)>,
-    pub(crate) reading: Reading,
-    /// Its client or caller has found its server down while another ran.
+    /// When the job's server started looking for a helper, and which part it lacked, if any.
+    pub(crate) help_request: Option<(Time, Option<Part>)>,
+    pub(crate) read_state: ReadState,
+    /// Whether the client or caller found its server down while another server was up.
     pub(crate) stranded: bool,
-    /// Its client is being referred to a server that has space for it, where it waits behind nobody.
+    /// Whether the client is being referred to a peer with free space, where the job skips the
+    /// admission queue.
     pub(crate) is_referred: bool,
-    /// The server that last told the terminal that it has come (**e**).
-    pub(crate) told_by: Option<ServerId>,
+    /// The server that last notified the terminal of the document's arrival (message **e**).
+    pub(crate) notified_by: Option<ServerId>,
 }
 
-/// Whether the terminal that sends a document keeps it still.
+/// Whether the sending terminal still holds a document, and how far its submission has progressed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Submission {
-    /// It does, until a server accepts it.
-    Kept,
-    /// It does, and a server has received it whole before and has stopped or lost it.
-    KeptAgain,
-    /// It does, and a server has received it whole before and has refused it.
+pub(crate) enum SubmissionState {
+    /// The terminal holds the document until a server accepts it.
+    Pending,
+    /// The terminal must resubmit: a server received the whole document, then stopped or lost it.
+    Failed,
+    /// The terminal must resubmit: a server received the whole document and refused it.
     Refused,
-    /// It does, and this server has received it whole and not accepted it yet.
+    /// This server has received the whole document but not yet accepted it. The terminal still
+    /// holds it.
     ReceivedBy(ServerId),
-    /// It does not, or never did.
-    Over,
+    /// The terminal has released the document, or never held on to it.
+    Released,
 }
 
-/// The documents of one image for several receivers: they are numbered one after the other.
+/// The consecutively numbered jobs that send one image to several recipients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Legs {
+pub(crate) struct ImageGroup {
     pub(crate) first: JobId,
     pub(crate) count: u32,
 }
 
-impl Legs {
-    /// All of them.
+impl ImageGroup {
     pub(crate) fn ids(self) -> impl Iterator<Item = JobId> {
         (self.first.0..self.first.0 + self.count).map(JobId)
     }
 }
 
-/// What its receiver does with a document that circulates.
+/// The next step for a document that circulates from one recipient to the next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum PassingOn {
-    /// It does not circulate, or has been passed on.
-    Nothing,
-    /// The next one gets it when this one has had it, and this terminal is told.
-    To { next: Option<JobId>, originator: TerminalId },
+pub(crate) enum Circulation {
+    /// The document does not circulate, or has already been forwarded.
+    Inactive,
+    /// Once this job's recipient has the document, `originator` is notified and job `next` is
+    /// submitted.
+    Forward { next: Option<JobId>, originator: TerminalId },
 }
 
-/// A document on its way from one server to another.
+/// A document transfer in progress between two servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct HandOver {
+pub(crate) struct Handover {
     pub(crate) from: ServerId,
     pub(crate) to: ServerId,
-    /// The document's message (**a** or **k**).
+    /// The message that carries the document (**a** or **k** in the patent).
     pub(crate) message: Message,
-    /// The call that carries it; else it goes over the LANs.
+    /// The call that carries the document, or `None` if it goes over the LANs.
     pub(crate) call: Option<u32>,
-    /// It has begun to come to the receiver.
+    /// Whether the receiver has started to receive the document.
     pub(crate) arriving: bool,
 }
 
-impl HandOver {
-    /// What the document's header says.
+impl Handover {
     pub(crate) fn header(&self) -> Header {
         self.message.header().expect("only documents are handed over")
     }
 
-    /// Its name, for the document of this job.
-    pub(crate) fn tie(&self, job: JobId) -> TransferKey {
+    pub(crate) fn transfer_key(&self, job: JobId) -> TransferKey {
         let Header { round, purpose, .. } = self.header();
         TransferKey { from: self.from, to: self.to, job, round, purpose }
     }
 }
 
-/// What the terminal does about a document that has come for it.
+/// The recipient terminal's progress in fetching a received document.
 #[derive(Debug)]
-pub(crate) enum Reading {
-    /// It does not know of it.
+pub(crate) enum ReadState {
+    /// The terminal has not been notified of the document.
     Unaware,
-    /// It asks for it when this event comes; when it first asked.
-    Asks { event: (Key, Reference), first_asked: Option<Time> },
-    /// It does not look for it any more: its time is over.
-    Over,
-    /// It has it.
+    /// The terminal requests the image when `event` fires. `first_request` is the time of its first
+    /// request, if it has made one.
+    Requesting { event: (Key, JobRef), first_request: Option<Time> },
+    /// The document has expired, and the terminal no longer requests it.
+    Expired,
+    /// The terminal has the image.
     Done,
 }
 
-/// What a new job is made of.
+/// The parameters of [`JobTable::add`].
 pub(crate) struct NewJob {
     pub(crate) flow: u32,
     pub(crate) direction: Direction,
@@ -215,12 +217,14 @@ pub(crate) struct NewJob {
 }
 
 impl Job {
-    /// The servers have taken it, and no storage holds all of it, nor is it being handed over.
-    pub(crate) fn is_gone(&self) -> bool {
-        self.accepted && self.whole_at.is_empty() && self.hand_overs.is_empty()
+    /// Returns whether the job was accepted but is now neither fully stored on any server nor being
+    /// handed over.
+    pub(crate) fn has_no_copy(&self) -> bool {
+        self.accepted && self.holders.is_empty() && self.handovers.is_empty()
     }
 
-    /// The impaired part behind the longest delay in `spent`, where `delayed_by` caused its time on [`Cause::Down`].
+    /// Returns the impaired part responsible for the longest delay in `spent`. `delayed_by` is the
+    /// part responsible for the time spent on [`Cause::Down`].
     pub(crate) fn cause_of_delay(
         &self,
         spent: &Spent,
@@ -229,70 +233,69 @@ impl Job {
         let is_slow_imaging = |part: &ids::Part| matches!(part, ids::Part::Imaging(_));
         match spent.main_delay()? {
             Cause::Down => delayed_by,
-            Cause::Coding | Cause::Storage => self.attribution.met.filter(is_slow_imaging),
+            Cause::Coding | Cause::Storage => self.attribution.affected_by.filter(is_slow_imaging),
             _ => None,
         }
     }
 
-    /// Whether the terminal that sends it keeps it still.
-    pub(crate) const fn submission(&self) -> Submission {
+    pub(crate) const fn submission(&self) -> SubmissionState {
         self.submission
     }
 
-    /// Its ways between servers at the moment: to a helper, to a mirror.
-    pub(crate) fn hand_overs(&self) -> &[HandOver] {
-        &self.hand_overs
+    pub(crate) fn handovers(&self) -> &[Handover] {
+        &self.handovers
     }
 
-    /// The way on which the pages go that this server passes on.
-    pub(crate) fn passed_on_by(&self, server: ServerId) -> Option<HandOver> {
-        let for_help =
-            |it: &&HandOver| it.from == server && it.header().purpose != HandoverPurpose::Mirror;
-        self.hand_overs.iter().find(for_help).copied()
+    /// Returns the handover from `server` to a helper, ignoring transfers to mirrors.
+    pub(crate) fn handover_from(&self, server: ServerId) -> Option<Handover> {
+        let is_to_helper =
+            |it: &&Handover| it.from == server && it.header().purpose != HandoverPurpose::Mirror;
+        self.handovers.iter().find(is_to_helper).copied()
     }
 
-    /// As [`Job::hand_overs`], to be changed, but for the servers.
-    pub(crate) fn hand_overs_mut(&mut self) -> &mut [HandOver] {
-        &mut self.hand_overs
+    /// Callers must not change `from` or `to`, because [`JobTable`] indexes handovers by server.
+    pub(crate) fn handovers_mut(&mut self) -> &mut [Handover] {
+        &mut self.handovers
     }
 
-    /// How many pages this server's calls have got to the facsimile. The next call begins after these, as with
-    /// HylaFAX, which keeps the next page to send with the job (`dirnum`).
+    /// Returns how many pages `server` has sent to the facsimile. Its next call resumes after these
+    /// pages, as in HylaFAX, which stores the next page to send with the job (`dirnum`).
     pub(crate) fn pages_sent_by(&self, server: ServerId) -> u32 {
-        self.sent.filter(|&(by, _)| by == server).map_or(0, |(_, pages)| pages)
+        self.partial_send.filter(|&(sender, _)| sender == server).map_or(0, |(_, pages)| pages)
     }
 
-    /// Number of pages.
     pub(crate) fn page_count(&self) -> u32 {
         self.pages.len() as u32
     }
 
-    /// Sizes of one of its pages.
-    pub(crate) fn page(&self, documents: &[Named<DocumentSpec>], page: u32) -> PageSizes {
+    pub(crate) fn page_sizes(&self, documents: &[Named<DocumentSpec>], page: u32) -> PageSizes {
         let kind = self.pages[page as usize];
         documents[self.document as usize].pages[kind as usize]
     }
 
-    /// The bitmap's size.
+    /// Returns the size of the uncompressed bitmap.
     pub(crate) fn raw_size(&self, documents: &[Named<DocumentSpec>]) -> Octets {
-        (0..self.page_count()).map(|page| self.page(documents, page).raw).sum()
+        (0..self.page_count()).map(|page| self.page_sizes(documents, page).raw).sum()
     }
 
-    /// Size of the bitmap that its terminal gets: scaled, page by page, to the resolution at which
-    /// that shows or prints (the patent \[0007\]); as received when it has none.
+    /// Returns the size of the bitmap delivered to the terminal. Each page is scaled to the
+    /// terminal's display or print resolution, if it has one (patent \[0007\]).
     pub(crate) fn image_size(&self, scenario: &Scenario) -> Octets {
         let documents = &scenario.documents;
-        let Some(dots) = scenario.terminals[self.terminal.index()].resolution else {
+        let Some(target_resolution) = scenario.terminals[self.terminal.index()].resolution else {
             return self.raw_size(documents);
         };
-        let scanned = documents[self.document as usize].resolution;
-        let scaled = |page| scanned.scale(self.page(documents, page).raw, dots);
+        let scan_resolution = documents[self.document as usize].resolution;
+        let scaled =
+            |page| scan_resolution.scale(self.page_sizes(documents, page).raw, target_resolution);
         (0..self.page_count()).map(scaled).sum()
     }
 
-    /// Octets of bitmap that image processing (62) works through: all of a document to be coded. One
-    /// for a terminal is decoded and scaled in one go, which takes as long as the larger of the two
-    /// bitmaps does; the patent says only that 62 scales.
+    /// Returns the number of bitmap octets that image processing (62 in the patent) must process.
+    ///
+    /// An outgoing document is encoded in full. A document for a terminal is decoded and scaled in
+    /// one pass, whose duration depends on the larger of the two bitmaps. The patent says only that
+    /// the unit scales.
     pub(crate) fn imaging_work(&self, scenario: &Scenario) -> Octets {
         let received = self.raw_size(&scenario.documents);
         match self.direction {
@@ -301,48 +304,46 @@ impl Job {
         }
     }
 
-    /// The coded form's size.
-    pub(crate) fn coded_size(&self, documents: &[Named<DocumentSpec>]) -> Octets {
-        (0..self.page_count()).map(|page| self.coded_page(documents, page)).sum()
+    pub(crate) fn encoded_size(&self, documents: &[Named<DocumentSpec>]) -> Octets {
+        (0..self.page_count()).map(|page| self.encoded_page_size(documents, page)).sum()
     }
 
-    /// One coded page's size.
-    pub(crate) fn coded_page(&self, documents: &[Named<DocumentSpec>], page: u32) -> Octets {
-        self.page(documents, page).coded(self.coding)
+    pub(crate) fn encoded_page_size(&self, documents: &[Named<DocumentSpec>], page: u32) -> Octets {
+        self.page_sizes(documents, page).coded(self.coding)
     }
 }
 
-/// All jobs that are alive.
+/// The live jobs, indexed by ID and by server.
 #[derive(Debug, Default)]
-pub(crate) struct Jobs {
+pub(crate) struct JobTable {
     slots: Slab<Job>,
-    /// Slots of the jobs from `first` on; `GONE` for those that have left.
-    window: VecDeque<u32>,
-    first: u32,
-    /// Jobs on their way between servers, by each of these.
-    moving: BTreeSet<(ServerId, JobId)>,
-    /// Jobs that a server has received whole from a terminal and not accepted yet.
-    received: BTreeSet<(ServerId, JobId)>,
-    /// Of servers that are stopped.
-    journals: Vec<Journal>,
-    /// Jobs that only such journals name.
-    only_in_journals: BTreeSet<JobId>,
-    /// By slots.
-    references: References,
+    /// The slot of each job from ID `id_offset + 1` on, or `REMOVED`.
+    slot_by_id: VecDeque<u32>,
+    id_offset: u32,
+    /// Jobs with a handover in progress, listed under both the sender and the receiver.
+    in_handover: BTreeSet<(ServerId, JobId)>,
+    /// Jobs that a server has fully received from a terminal but not yet accepted.
+    unaccepted: BTreeSet<(ServerId, JobId)>,
+    /// One pin for the journal of each stopped server.
+    journal_pins: Vec<JournalPin>,
+    /// Unreferenced jobs that only a journal pin keeps alive.
+    only_pinned: BTreeSet<JobId>,
+    /// Reference counts, indexed by slot.
+    references: JobRefCounts,
 }
 
-/// The journal of a stopped server, which may name any job that there was then: the last of them. These are kept until
-/// the server has read it.
+/// Keeps jobs alive until a stopped server has replayed its journal, which may mention any job that
+/// existed when the server stopped. Holds the highest job ID at that time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Journal(u32);
+pub(crate) struct JournalPin(u32);
 
-const GONE: u32 = u32::MAX;
+const REMOVED: u32 = u32::MAX;
 
-impl Jobs {
-    /// Takes in a new job, which is [brought](Job::brought), numbered after the last.
+impl JobTable {
+    /// Adds a job with the next ID. Its [`origin_ref`](Job::origin_ref) keeps it alive.
     pub(crate) fn add(&mut self, new: &NewJob) -> JobId {
-        // Numbers start with 1.
-        let id = JobId(self.first + self.window.len() as u32 + 1);
+        // IDs start at 1.
+        let id = JobId(self.id_offset + self.slot_by_id.len() as u32 + 1);
         let job = Job {
             id,
             direction: new.direction,
@@ -353,206 +354,215 @@ impl Jobs {
             handling: new.handling,
             due: new.due,
             expires: new.expires,
-            legs: Legs { first: id, count: 1 },
-            passing_on: PassingOn::Nothing,
-            overdue: None,
-            brought: None,
+            image_group: ImageGroup { first: id, count: 1 },
+            circulation: Circulation::Inactive,
+            expiry_event: None,
+            origin_ref: None,
             flow: new.flow,
             home: new.home,
             document: new.document,
             pages: SmallVec::new(),
             call_time: None,
-            sent: None,
+            partial_send: None,
             coding: Coding::Mh,
             redials_left: new.redials,
             dials: 0,
-            pause: None,
-            coded_at: None,
+            retry_interval: None,
+            ready_at: None,
             fetched_at: None,
             arrived: new.arrived,
             counted: new.counted,
             accepted: false,
-            submission: Submission::Over,
+            submission: SubmissionState::Released,
             outcome: None,
-            account: Account::new(new.arrived, new.due, first_cause(new.direction)),
-            until_stored: Spent::default(),
+            time_account: Account::new(new.arrived, new.due, initial_cause(new.direction)),
+            spent_until_stored: Spent::default(),
             attribution: Attribution::new(new.home),
-            end: None,
+            failure_reason: None,
             deliveries: 0,
             reports: SmallVec::new(),
             has_result: false,
             pages_received: 0,
             receiver: None,
             pages_stored: 0,
-            whole_at: SmallVec::new(),
-            stored: None,
-            hand_overs: SmallVec::new(),
+            holders: SmallVec::new(),
+            stored_at: None,
+            handovers: SmallVec::new(),
             call: None,
-            asked: None,
-            reading: Reading::Unaware,
+            help_request: None,
+            read_state: ReadState::Unaware,
             stranded: false,
             is_referred: false,
-            told_by: None,
+            notified_by: None,
         };
         let slot = self.slots.insert(job);
-        self.window.push_back(slot as u32);
-        self.references.begin(slot, id);
-        self.slots[slot].brought = Some(self.references.to(slot));
+        self.slot_by_id.push_back(slot as u32);
+        self.references.assign(slot, id);
+        self.slots[slot].origin_ref = Some(self.references.acquire(slot));
         id
     }
 
     fn slot(&self, id: JobId) -> Option<usize> {
-        let at = id.0.checked_sub(self.first + 1)? as usize;
-        self.window.get(at).filter(|&&slot| slot != GONE).map(|&slot| slot as usize)
+        let index = id.0.checked_sub(self.id_offset + 1)? as usize;
+        self.slot_by_id.get(index).filter(|&&slot| slot != REMOVED).map(|&slot| slot as usize)
     }
 
-    /// Whether the job has not left.
     pub(crate) fn is_alive(&self, id: JobId) -> bool {
         self.slot(id).is_some()
     }
 
-    /// A job that somebody [refers](Self::refer) to. Panics when it has left.
+    /// Returns a live job. Panics if the job has been removed; a [reference](Self::reference)
+    /// prevents that.
     pub(crate) fn get(&self, id: JobId) -> &Job {
-        &self.slots[self.slot(id).expect("a job that somebody refers to is here")]
+        &self.slots[self.slot(id).expect("a referenced job is alive")]
     }
 
-    /// As [`Jobs::get`], to be changed.
     pub(crate) fn get_mut(&mut self, id: JobId) -> &mut Job {
-        let slot = self.slot(id).expect("a job that somebody refers to is here");
+        let slot = self.slot(id).expect("a referenced job is alive");
         &mut self.slots[slot]
     }
 
-    /// The job stays as long as anybody has this.
-    pub(crate) fn refer(&self, id: JobId) -> Reference {
-        self.references.to(self.slot(id).expect("a job that somebody refers to is here"))
+    /// Returns a reference that keeps the job alive.
+    pub(crate) fn reference(&self, id: JobId) -> JobRef {
+        self.references.acquire(self.slot(id).expect("a referenced job is alive"))
     }
 
-    /// Whether there may be a job to which nobody refers any more.
-    pub(crate) fn have_forgotten(&self) -> bool {
-        self.references.have_forgotten()
+    /// Returns whether any job may have lost its last reference.
+    pub(crate) fn has_unreferenced(&self) -> bool {
+        self.references.has_unreferenced()
     }
 
-    /// The next job to which nobody refers any more, and no journal may.
-    pub(crate) fn next_forgotten(&mut self) -> Option<JobId> {
-        while let Some(id) = self.references.next_forgotten() {
+    /// Returns the next job that is neither referenced nor pinned by a journal.
+    pub(crate) fn pop_unreferenced(&mut self) -> Option<JobId> {
+        while let Some(id) = self.references.pop_unreferenced() {
             match self.slot(id) {
-                Some(slot) if !self.references.are_there(slot) => {}
+                Some(slot) if !self.references.is_referenced(slot) => {}
                 _ => continue,
             }
-            if !self.is_in_journal(id) {
+            if !self.is_pinned(id) {
                 return Some(id);
             }
-            self.only_in_journals.insert(id);
+            self.only_pinned.insert(id);
         }
         None
     }
 
-    /// Whether a journal may name the job: no job comes back that had left before.
-    fn is_in_journal(&self, id: JobId) -> bool {
-        self.journals.iter().any(|&Journal(last)| id.0 <= last)
+    /// Returns whether a stopped server's journal may mention the job. A pin does not restore jobs
+    /// that were already removed.
+    fn is_pinned(&self, id: JobId) -> bool {
+        self.journal_pins.iter().any(|&JournalPin(last)| id.0 <= last)
     }
 
-    /// A server stops, and its journal may name any job that is alive.
-    pub(crate) fn keep_journal(&mut self) -> Journal {
-        let journal = Journal(self.first + self.window.len() as u32);
-        self.journals.push(journal);
-        journal
+    /// Pins all live jobs when a server stops, because its journal may mention any of them.
+    pub(crate) fn pin_for_journal(&mut self) -> JournalPin {
+        let pin = JournalPin(self.id_offset + self.slot_by_id.len() as u32);
+        self.journal_pins.push(pin);
+        pin
     }
 
-    /// The server has read it, or never will. Says which jobs nothing names any more, in order of arrival.
-    pub(crate) fn let_go_of_journal(&mut self, journal: Journal) -> Vec<JobId> {
-        let place = self.journals.iter().position(|&other| other == journal);
-        self.journals.swap_remove(place.expect("a journal is let go of once"));
-        let kept = std::mem::take(&mut self.only_in_journals);
-        let (kept, over) = kept.into_iter().partition(|&id| self.is_in_journal(id));
-        self.only_in_journals = kept;
-        // Meanwhile there may be new references.
-        let over: BTreeSet<JobId> = over;
-        let is_there =
-            |&id: &JobId| self.slot(id).is_some_and(|slot| self.references.are_there(slot));
-        over.into_iter().filter(|id| !is_there(id)).collect()
+    /// Releases `pin` once its server has replayed the journal, or never will. Returns the jobs
+    /// that can now be removed, in order of arrival.
+    pub(crate) fn release_journal_pin(&mut self, pin: JournalPin) -> Vec<JobId> {
+        let index = self.journal_pins.iter().position(|&other| other == pin);
+        self.journal_pins.swap_remove(index.expect("a journal pin is released only once"));
+        let pinned = std::mem::take(&mut self.only_pinned);
+        let (pinned, unpinned) = pinned.into_iter().partition(|&id| self.is_pinned(id));
+        self.only_pinned = pinned;
+        // A job may have gained new references while it was pinned.
+        let unpinned: BTreeSet<JobId> = unpinned;
+        let is_referenced =
+            |&id: &JobId| self.slot(id).is_some_and(|slot| self.references.is_referenced(slot));
+        unpinned.into_iter().filter(|id| !is_referenced(id)).collect()
     }
 
-    /// The terminal that sends the job keeps it, or not; says how that was before.
-    pub(crate) fn set_submission(&mut self, id: JobId, submission: Submission) -> Submission {
-        let former = std::mem::replace(&mut self.get_mut(id).submission, submission);
-        if let Submission::ReceivedBy(server) = former {
-            self.received.remove(&(server, id));
+    /// Sets the job's submission state and returns the previous one.
+    pub(crate) fn set_submission(
+        &mut self,
+        id: JobId,
+        submission: SubmissionState,
+    ) -> SubmissionState {
+        let previous = std::mem::replace(&mut self.get_mut(id).submission, submission);
+        if let SubmissionState::ReceivedBy(server) = previous {
+            self.unaccepted.remove(&(server, id));
         }
-        if let Submission::ReceivedBy(server) = submission {
-            self.received.insert((server, id));
+        if let SubmissionState::ReceivedBy(server) = submission {
+            self.unaccepted.insert((server, id));
         }
-        former
+        previous
     }
 
-    /// The jobs that this server has received whole from terminals and not accepted yet.
-    pub(crate) fn received_by(&self, server: ServerId) -> Vec<JobId> {
-        of_server(&self.received, server)
+    /// Returns the jobs that `server` has fully received from terminals but not yet accepted.
+    pub(crate) fn unaccepted_at(&self, server: ServerId) -> Vec<JobId> {
+        jobs_at_server(&self.unaccepted, server)
     }
 
-    /// A job's document goes from one server to another.
-    pub(crate) fn begins_to_move(&mut self, id: JobId, hand_over: HandOver) {
-        self.get_mut(id).hand_overs.push(hand_over);
-        self.moving.extend([(hand_over.from, id), (hand_over.to, id)]);
+    pub(crate) fn start_handover(&mut self, id: JobId, handover: Handover) {
+        self.get_mut(id).handovers.push(handover);
+        self.in_handover.extend([(handover.from, id), (handover.to, id)]);
     }
 
-    /// The hand-over at this place of the job's list is over.
-    pub(crate) fn moves_no_longer(&mut self, id: JobId, at: usize) -> HandOver {
-        let hand_overs = &mut self.get_mut(id).hand_overs;
-        let over = hand_overs.remove(at);
-        let is_at = |server| hand_overs.iter().any(|way| way.from == server || way.to == server);
-        for (server, stays) in [over.from, over.to].map(|server| (server, is_at(server))) {
-            if !stays {
-                self.moving.remove(&(server, id));
+    /// Removes and returns the handover at `index` in the job's list.
+    pub(crate) fn end_handover(&mut self, id: JobId, index: usize) -> Handover {
+        let handovers = &mut self.get_mut(id).handovers;
+        let ended = handovers.remove(index);
+        let involves = |server| handovers.iter().any(|it| it.from == server || it.to == server);
+        for (server, is_still_involved) in
+            [ended.from, ended.to].map(|server| (server, involves(server)))
+        {
+            if !is_still_involved {
+                self.in_handover.remove(&(server, id));
             }
         }
-        over
+        ended
     }
 
-    /// The jobs whose documents are on their way from or to this server.
-    pub(crate) fn moving(&self, server: ServerId) -> Vec<JobId> {
-        of_server(&self.moving, server)
+    /// Returns the jobs being handed over from or to `server`.
+    pub(crate) fn in_handover_at(&self, server: ServerId) -> Vec<JobId> {
+        jobs_at_server(&self.in_handover, server)
     }
 
-    /// Removes a job to which nobody refers.
-    pub(crate) fn leave(&mut self, id: JobId) {
-        let slot = self.slot(id).expect("a job leaves once");
-        self.set_submission(id, Submission::Over);
-        while !self.get(id).hand_overs.is_empty() {
-            self.moves_no_longer(id, 0);
+    /// Removes a job that is settled and unreferenced.
+    pub(crate) fn remove(&mut self, id: JobId) {
+        let slot = self.slot(id).expect("a job is removed only once");
+        self.set_submission(id, SubmissionState::Released);
+        while !self.get(id).handovers.is_empty() {
+            self.end_handover(id, 0);
         }
         let job = self.slots.remove(slot);
         assert!(
-            !self.references.are_there(slot) && job.outcome.is_some(),
-            "settled, and nobody refers to it"
+            !self.references.is_referenced(slot) && job.outcome.is_some(),
+            "a removed job must be settled and unreferenced"
         );
-        self.window[(id.0 - self.first - 1) as usize] = GONE;
-        while self.window.front() == Some(&GONE) {
-            self.window.pop_front();
-            self.first += 1;
+        self.slot_by_id[(id.0 - self.id_offset - 1) as usize] = REMOVED;
+        while self.slot_by_id.front() == Some(&REMOVED) {
+            self.slot_by_id.pop_front();
+            self.id_offset += 1;
         }
     }
 
-    /// The jobs that are alive, in order of arrival.
+    /// Returns the live jobs in order of arrival.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Job> {
         let slots = &self.slots;
-        self.window.iter().filter(|&&slot| slot != GONE).map(move |&slot| &slots[slot as usize])
+        self.slot_by_id
+            .iter()
+            .filter(|&&slot| slot != REMOVED)
+            .map(move |&slot| &slots[slot as usize])
     }
 }
 
-fn of_server(jobs: &BTreeSet<(ServerId, JobId)>, server: ServerId) -> Vec<JobId> {
-    let all = (server, JobId(0))..=(server, JobId(u32::MAX));
-    jobs.range(all).map(|&(_, job)| job).collect()
+fn jobs_at_server(jobs: &BTreeSet<(ServerId, JobId)>, server: ServerId) -> Vec<JobId> {
+    let range = (server, JobId(0))..=(server, JobId(u32::MAX));
+    jobs.range(range).map(|&(_, job)| job).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const ONE: ServerId = ServerId(0);
-    const TWO: ServerId = ServerId(1);
+    const SERVER_A: ServerId = ServerId(0);
+    const SERVER_B: ServerId = ServerId(1);
 
-    fn add(jobs: &mut Jobs) -> JobId {
+    fn add_job(jobs: &mut JobTable) -> JobId {
         let (terminal, facsimile) = (TerminalId(0), FacsimileId(0));
         jobs.add(&NewJob {
             flow: 0,
@@ -563,7 +573,7 @@ mod tests {
             handling: JobOptions::PLAIN,
             due: Time::ZERO,
             expires: None,
-            home: ONE,
+            home: SERVER_A,
             document: 0,
             redials: 0,
             arrived: Time::ZERO,
@@ -571,62 +581,74 @@ mod tests {
         })
     }
 
-    fn ends(jobs: &mut Jobs, id: JobId) {
+    fn deliver_and_remove(jobs: &mut JobTable, id: JobId) {
         jobs.get_mut(id).outcome = Some(Outcome::Delivered);
-        jobs.leave(id);
+        jobs.remove(id);
     }
 
     #[test]
-    fn a_job_leaves_when_nothing_names_it_and_no_journal_may() {
-        let mut jobs = Jobs::default();
-        let [first, second] = [0; 2].map(|_| add(&mut jobs));
-        let early = jobs.keep_journal();
-        let third = add(&mut jobs);
-        let late = jobs.keep_journal();
-        let fourth = add(&mut jobs);
-        let is_forgotten = |jobs: &mut Jobs, id| {
-            jobs.get_mut(id).brought = None;
-            jobs.next_forgotten() == Some(id)
+    fn job_is_removable_once_unreferenced_and_unpinned() {
+        let mut jobs = JobTable::default();
+        let [first, second] = [0; 2].map(|_| add_job(&mut jobs));
+        let early = jobs.pin_for_journal();
+        let third = add_job(&mut jobs);
+        let late = jobs.pin_for_journal();
+        let fourth = add_job(&mut jobs);
+        // Drops the originator's reference and returns whether the job is then removable.
+        let release_origin = |jobs: &mut JobTable, id| {
+            jobs.get_mut(id).origin_ref = None;
+            jobs.pop_unreferenced() == Some(id)
         };
-        assert!(is_forgotten(&mut jobs, fourth), "it came after the servers had stopped");
-        ends(&mut jobs, fourth);
-        assert!(![third, second, first].map(|id| is_forgotten(&mut jobs, id)).contains(&true));
-        assert_eq!(jobs.let_go_of_journal(late), [third]);
-        ends(&mut jobs, third);
-        let again = jobs.refer(first);
-        assert_eq!(jobs.let_go_of_journal(early), [second]);
-        ends(&mut jobs, second);
-        drop(again);
-        assert_eq!(jobs.next_forgotten(), Some(first));
-        ends(&mut jobs, first);
+        assert!(release_origin(&mut jobs, fourth), "a job added after both pins is not pinned");
+        deliver_and_remove(&mut jobs, fourth);
+        assert!(![third, second, first].map(|id| release_origin(&mut jobs, id)).contains(&true));
+        assert_eq!(jobs.release_journal_pin(late), [third]);
+        deliver_and_remove(&mut jobs, third);
+        let new_reference = jobs.reference(first);
+        assert_eq!(jobs.release_journal_pin(early), [second]);
+        deliver_and_remove(&mut jobs, second);
+        drop(new_reference);
+        assert_eq!(jobs.pop_unreferenced(), Some(first));
+        deliver_and_remove(&mut jobs, first);
         assert_eq!(jobs.iter().count(), 0);
     }
 
     #[test]
-    fn servers_find_the_jobs_that_move_and_those_that_they_have_received() {
-        let mut jobs = Jobs::default();
-        let [first, second] = [0; 2].map(|_| add(&mut jobs));
+    fn handovers_and_unaccepted_jobs_are_indexed_by_server() {
+        let mut jobs = JobTable::default();
+        let [first, second] = [0; 2].map(|_| add_job(&mut jobs));
         let message = Message::CodedData {
             job: first,
             to: FacsimileId(0),
             header: Header::of_client(TerminalId(0)),
         };
-        let to = |to| HandOver { from: ONE, to, message, call: None, arriving: false };
+        let to = |to| Handover { from: SERVER_A, to, message, call: None, arriving: false };
         for id in [second, first] {
-            jobs.begins_to_move(id, to(TWO));
-            jobs.set_submission(id, Submission::ReceivedBy(TWO));
+            jobs.start_handover(id, to(SERVER_B));
+            jobs.set_submission(id, SubmissionState::ReceivedBy(SERVER_B));
         }
-        jobs.begins_to_move(first, to(ServerId(2)));
+        jobs.start_handover(first, to(ServerId(2)));
         assert_eq!(
-            (jobs.moving(ONE), jobs.moving(TWO)),
+            (jobs.in_handover_at(SERVER_A), jobs.in_handover_at(SERVER_B)),
             (vec![first, second], vec![first, second])
         );
-        assert_eq!(jobs.moves_no_longer(first, 0).to, TWO);
-        assert_eq!((jobs.moving(ONE), jobs.moving(TWO)), (vec![first, second], vec![second]));
-        assert_eq!(jobs.set_submission(first, Submission::Over), Submission::ReceivedBy(TWO));
-        assert_eq!((jobs.received_by(ONE), jobs.received_by(TWO)), (vec![], vec![second]));
-        jobs.get_mut(second).brought = None;
-        ends(&mut jobs, second);
-        assert!(jobs.moving(TWO).is_empty() && jobs.received_by(TWO).is_empty());
+        assert_eq!(jobs.end_handover(first, 0).to, SERVER_B);
+        assert_eq!(
+            (jobs.in_handover_at(SERVER_A), jobs.in_handover_at(SERVER_B)),
+            (vec![first, second], vec![second])
+        );
+        assert_eq!(
+            jobs.set_submission(first, SubmissionState::Released),
+            SubmissionState::ReceivedBy(SERVER_B)
+        );
+        assert_eq!(
+            (jobs.unaccepted_at(SERVER_A), jobs.unaccepted_at(SERVER_B)),
+            (vec![], vec![second])
+        );
+        jobs.get_mut(second).origin_ref = None;
+        deliver_and_remove(&mut jobs, second);
+        assert!(
+            jobs.in_handover_at(SERVER_B).is_empty() && jobs.unaccepted_at(SERVER_B).is_empty()
+        );
     }
 }

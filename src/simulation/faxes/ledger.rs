@@ -1,8 +1,7 @@
-//! The ledger: outside the servers, it sees all and says of each job whether it was delivered,
-//! refused, abandoned or lost, or is in flight. Deliveries and reports beyond the first count as
-//! doubled.
+//! Records the true outcome of each job, independently of the servers: delivered, refused,
+//! abandoned, lost, or still in flight. Deliveries and reports after the first count as duplicates.
 
-use super::causes::first_cause;
+use super::causes::initial_cause;
 use super::jobs::{Direction, Job, Outcome};
 use crate::engine::Grain;
 use crate::ids::{JobId, ServerId};
@@ -14,38 +13,42 @@ use crate::simulation::Simulation;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
 use crate::units::{Span, Time};
 
-/// How many jobs ended how, of those that arrived after the warm-up.
+/// Job counts by outcome, for the jobs that arrived after the warm-up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Ledger {
-    /// Arrived.
+    /// Jobs that have arrived.
     pub offered: u64,
-    /// By [`Outcome`], in its order.
+    /// Jobs that have an outcome, indexed by [`Outcome`].
     pub settled: [u64; 4],
-    /// Neither.
+    /// Jobs that have no outcome yet.
     pub in_flight: u64,
 }
 
 impl Ledger {
-    /// Each job is in exactly one place.
+    /// Asserts that every offered job is either settled or in flight.
     pub(crate) fn audit(&self) {
         let settled: u64 = self.settled.iter().sum();
-        assert_eq!(self.offered, settled + self.in_flight, "every job is somewhere, once");
+        assert_eq!(
+            self.offered,
+            settled + self.in_flight,
+            "every job is either settled or in flight"
+        );
     }
 }
 
-/// How many faxes there are over time, and how they ended.
+/// The ledger, and time-weighted counts of the jobs in the system.
 #[derive(Debug)]
-pub(crate) struct Census {
+pub(crate) struct JobStats {
     ledger: Ledger,
     /// Jobs that have arrived and have no outcome yet.
     in_system: TimeWeighted,
-    /// 1 while there are none.
+    /// 1 while there are no jobs in the system, otherwise 0.
     idle: TimeWeighted,
-    /// Coded documents whose first call has not begun.
+    /// Encoded documents waiting for their first call.
     waiting: TimeWeighted,
 }
 
-impl Default for Census {
+impl Default for JobStats {
     fn default() -> Self {
         let (ledger, in_system, waiting) = Default::default();
         let mut idle = TimeWeighted::default();
@@ -54,13 +57,13 @@ impl Default for Census {
     }
 }
 
-impl Census {
+impl JobStats {
     pub(crate) const fn ledger(&self) -> &Ledger {
         &self.ledger
     }
 
-    /// A fax has arrived, or has its outcome.
-    fn changes(&mut self, now: Time, counted: bool, outcome: Option<Outcome>) {
+    /// Records a job's outcome, or its arrival if `outcome` is `None`.
+    fn record(&mut self, now: Time, counted: bool, outcome: Option<Outcome>) {
         let before = self.in_system.level();
         let jobs = if outcome.is_none() { before + 1 } else { before - 1 };
         self.in_system.set(now, jobs);
@@ -78,19 +81,18 @@ impl Census {
         }
     }
 
-    /// One more document waits for its first call, or one less.
-    pub(crate) fn waits(&mut self, now: Time, is_more: bool) {
+    /// Increments or decrements the number of documents waiting for their first call.
+    pub(crate) fn update_waiting(&mut self, now: Time, is_increment: bool) {
         let before = self.waiting.level();
-        self.waiting.set(now, if is_more { before + 1 } else { before - 1 });
+        self.waiting.set(now, if is_increment { before + 1 } else { before - 1 });
     }
 
-    /// Jobs in the system, times in which there were none, and documents that waited for their first call: each integrated over
-    /// time.
+    /// Returns the time integrals of `in_system`, `idle` and `waiting`, in that order.
     pub(crate) fn integrals(&self, now: Time) -> [u128; 3] {
         [&self.in_system, &self.idle, &self.waiting].map(|level| level.integral(now))
     }
 
-    pub(crate) fn reset_measures(&mut self, now: Time) {
+    pub(crate) fn reset_metrics(&mut self, now: Time) {
         for level in [&mut self.in_system, &mut self.idle, &mut self.waiting] {
             level.reset(now);
         }
@@ -111,134 +113,139 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
         flow: job.flow,
         blocked: job.outcome == Some(Outcome::Refused)
             || job.reports.last() == Some(&CallResult::NoLine),
-        coded: job.coded_at,
-        stored: job.stored,
+        coded: job.ready_at,
+        stored: job.stored_at,
         stranded: job.stranded,
     }
 }
 
-/// What the time of a job has gone to until now.
-pub(crate) fn reckoning(job: &Job, now: Time, late_after: Span) -> Reckoning {
-    let is_delivered = job.outcome.is_none_or(|outcome| outcome == Outcome::Delivered);
-    let (spent, outage) = job.account.until(now);
+/// Breaks down the job's time up to `now` by cause, and names the part behind its failure or
+/// longest delay.
+pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> Reckoning {
+    let has_not_failed = job.outcome.is_none_or(|outcome| outcome == Outcome::Delivered);
+    let (spent, outage) = job.time_account.until(now);
     assert_eq!(spent.all(), now.since(job.arrived), "every moment has one cause");
     let until_arrival = match job.direction {
         Direction::Outgoing => (job.outcome == Some(Outcome::Delivered)).then_some(spent),
-        Direction::Incoming | Direction::Internal => job.stored.map(|_| job.until_stored),
+        Direction::Incoming | Direction::Internal => job.stored_at.map(|_| job.spent_until_stored),
     };
-    let (failed_part, full_part) = if is_delivered {
+    let (failed_part, full_part) = if has_not_failed {
         let delays = || {
             until_arrival.unwrap_or(spent).behind_lateness(job.due.since(job.arrived) + late_after)
         };
-        let has_met_outage = outage.is_some() || job.attribution.met.is_some();
+        let is_affected = outage.is_some() || job.attribution.affected_by.is_some();
         (
-            has_met_outage
-                .then(|| job.cause_of_delay(&delays(), outage.map(|it| it.part)))
-                .flatten(),
+            is_affected.then(|| job.cause_of_delay(&delays(), outage.map(|it| it.part))).flatten(),
             None,
         )
     } else {
         (job.attribution.failed, job.attribution.full)
     };
-    let end = job.end.filter(|_| !is_delivered);
+    let end = job.failure_reason.filter(|_| !has_not_failed);
     Reckoning { spent, end, until_arrival, due: job.due, failed_part, full_part, outage }
 }
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Tells the observer about a job, if it counts.
-    pub(crate) fn tell(&mut self, counted: bool, happening: TraceEvent) {
+    /// Sends `event` to the observer if `counted`, that is, if its job arrived after the warm-up.
+    pub(crate) fn emit_if_counted(&mut self, counted: bool, event: TraceEvent) {
         if counted {
-            self.observer.see(self.now, &happening);
+            self.observer.see(self.now, &event);
         }
     }
 
-    /// Tells the observer about this job, if it counts.
-    pub(crate) fn tell_of(&mut self, id: JobId, happening: TraceEvent) {
+    /// Sends `event` to the observer if job `id` arrived after the warm-up.
+    pub(crate) fn emit_for_job(&mut self, id: JobId, event: TraceEvent) {
         let counted = self.faxes.get(id).counted;
-        self.tell(counted, happening);
+        self.emit_if_counted(counted, event);
     }
 
+    /// Records the job's outcome, unless it already has one.
     pub(crate) fn settle(&mut self, id: JobId, outcome: Outcome) {
         if self.faxes.get(id).outcome.is_some() {
             return;
         }
-        self.waits_no_longer(id);
+        self.end_dial_wait(id);
         if outcome != Outcome::Delivered {
             self.attribute_failure(id, outcome);
         }
         let counted = self.faxes.get(id).counted;
-        self.faxes.census.changes(self.now, counted, Some(outcome));
-        self.sender_thinks(self.faxes.get(id).flow);
+        self.faxes.stats.record(self.now, counted, Some(outcome));
+        self.schedule_after_think_time(self.faxes.get(id).flow);
         let job = self.faxes.get_mut(id);
         job.outcome = Some(outcome);
-        let (settlement, reckoning) =
-            (settlement(job), reckoning(job, self.now, self.scenario.late_after));
+        let (settlement, breakdown) =
+            (settlement(job), latency_breakdown(job, self.now, self.scenario.late_after));
         self.digest.fold(Grain::Outcome, u64::from(id.0) << 8 | outcome as u64);
-        self.tell(counted, TraceEvent::Settled(settlement));
+        self.emit_if_counted(counted, TraceEvent::Settled(settlement));
         if counted {
-            self.observer.reckon(self.now, &settlement, &reckoning);
+            self.observer.reckon(self.now, &settlement, &breakdown);
         }
     }
 
-    /// A fax is delivered once more, or only its result is told once more.
-    pub(crate) fn doubled(&mut self, id: JobId, is_result: bool) {
+    /// Records a duplicate delivery, or a duplicate result report if `is_result` is set.
+    pub(crate) fn record_duplicate(&mut self, id: JobId, is_result: bool) {
         self.digest.fold(Grain::Outcome, u64::from(id.0) << 8 | 0xff);
-        self.tell_of(id, TraceEvent::Doubled(id));
+        self.emit_for_job(id, TraceEvent::Doubled(id));
         let job = self.faxes.get(id);
-        let (direction, during) = (job.direction, self.suspect(job));
+        let (direction, during) = (job.direction, self.suspected_part(job));
         self.annotate(id, Detail::Duplicate { direction, is_result, during });
     }
 
-    /// Gives the observer a detail about this job, if it counts.
+    /// Sends `detail` to the observer if job `id` arrived after the warm-up.
     pub(crate) fn annotate(&mut self, id: JobId, detail: Detail) {
         if self.faxes.get(id).counted {
             self.observer.annotate(self.now, &Annotation(detail));
         }
     }
 
-    /// The servers never took the document.
-    pub(crate) fn refused(&mut self, id: JobId) {
+    /// Settles a job that the servers never accepted.
+    pub(crate) fn settle_as_refused(&mut self, id: JobId) {
         self.settle(id, Outcome::Refused);
         let sender = self.faxes.get(id).sender;
-        self.circulates(id, sender, false);
+        self.advance_circulation(id, sender, false);
     }
 
-    /// A job that is at its end without its client knowing: after `waits`, or for ever.
-    pub(crate) fn without_result(&mut self, id: JobId, waits: Span) {
+    /// Emits [`TraceEvent::NoResult`] if the job was delivered or lost without its client being
+    /// notified. `waited` is how long the client has waited, or `Span::MAX` if it will never be
+    /// notified.
+    pub(crate) fn report_missing_result(&mut self, id: JobId, waited: Span) {
         let job = self.faxes.get(id);
         if !job.has_result && matches!(job.outcome, Some(Outcome::Delivered | Outcome::Lost)) {
-            self.tell(job.counted, TraceEvent::NoResult(waits));
+            self.emit_if_counted(job.counted, TraceEvent::NoResult(waited));
         }
     }
 
-    /// Jobs leave to which nobody refers any more.
-    pub(crate) fn jobs_leave(&mut self) {
-        while let Some(id) = self.faxes.next_forgotten() {
-            self.job_leaves(id);
+    pub(crate) fn remove_unreferenced_jobs(&mut self) {
+        while let Some(id) = self.faxes.pop_unreferenced() {
+            self.remove_job(id);
         }
     }
 
-    /// A job leaves. If it is not settled, the servers had taken it, and nothing is left of it.
-    pub(crate) fn job_leaves(&mut self, id: JobId) {
-        if self.faxes.get(id).is_gone() {
+    /// Removes a job. An unsettled job that was accepted and has no copy left is settled as lost.
+    pub(crate) fn remove_job(&mut self, id: JobId) {
+        if self.faxes.get(id).has_no_copy() {
             self.settle(id, Outcome::Lost);
         }
-        self.without_result(id, Span::MAX);
-        self.faxes.leave(id);
+        self.report_missing_result(id, Span::MAX);
+        self.faxes.remove(id);
     }
 
-    /// At the end of a run: what is named still (a terminal goes on asking, say) but has no
-    /// copy left is lost, and a server that never comes back takes its documents along.
-    pub(crate) fn last_verdicts(&mut self) {
-        let gone = |server: &ServerId| self.sites[server.index()].gone_for_good;
-        let dead = |job: &&Job| {
-            job.accepted && job.hand_overs().is_empty() && job.whole_at.iter().all(gone)
+    /// At the end of a run, settles as lost the accepted jobs that have no copy left, or only
+    /// copies on servers that will never restart. Such jobs can still be referenced, for example by
+    /// a terminal that keeps requesting the image.
+    pub(crate) fn settle_lost_jobs(&mut self) {
+        let is_permanently_down =
+            |server: &ServerId| self.sites[server.index()].is_permanently_down;
+        let is_lost = |job: &&Job| {
+            job.accepted
+                && job.handovers().is_empty()
+                && job.holders.iter().all(is_permanently_down)
         };
         let lost: Vec<JobId> = self
             .faxes
             .iter()
             .filter(|job| job.outcome.is_none())
-            .filter(dead)
+            .filter(is_lost)
             .map(|job| job.id)
             .collect();
         for id in lost {
@@ -246,13 +253,14 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Counts a job that has just arrived.
-    pub(crate) fn offered(&mut self, id: JobId) {
+    /// Counts a job that has just arrived, and starts accounting for its time.
+    pub(crate) fn record_arrival(&mut self, id: JobId) {
         let job = self.faxes.get_mut(id);
-        // One that circulates arrives when it is passed on.
-        job.account = Account::new(job.arrived, job.due, first_cause(job.direction));
+        // Reset the account: a circulating document only arrives when it is forwarded, later than
+        // its job was created.
+        job.time_account = Account::new(job.arrived, job.due, initial_cause(job.direction));
         let &mut Job { counted, direction, flow: source, .. } = job;
-        self.faxes.census.changes(self.now, counted, None);
+        self.faxes.stats.record(self.now, counted, None);
         self.observer.see(self.now, &TraceEvent::Offered { job: id, direction, source, counted });
     }
 }

@@ -1,16 +1,22 @@
-//! The faxes of a run, whatever the servers believe: who sends them (`traffic`, `services`), what is true of each (`jobs`),
-//! what its client does about it (`submissions`, `reading`), what its time goes to (`causes`, `root_causes`, `backlog`), and how it ended (`ledger`).
+//! The ground truth about the faxes of a run, independent of what the servers believe.
+//!
+//! - `traffic` and `multi_recipient` generate jobs.
+//! - `jobs` holds the state of each job, and `references` decides when a job can be removed.
+//! - `submissions`, `referrals` and `reading` model the clients.
+//! - `causes`, `root_causes`, `attribution` and `backlog` attribute delays and failures to their
+//!   causes.
+//! - `ledger` records the outcomes.
 
 pub(crate) mod attribution;
 pub(crate) mod backlog;
 pub(crate) mod causes;
 pub(crate) mod jobs;
 pub(crate) mod ledger;
+pub(crate) mod multi_recipient;
 pub(crate) mod reading;
 pub(crate) mod references;
 mod referrals;
 pub(crate) mod root_causes;
-pub(crate) mod services;
 pub(crate) mod submissions;
 pub(crate) mod traffic;
 
@@ -19,84 +25,84 @@ use std::ops::{Deref, DerefMut};
 use crate::engine::{KeyedStreams, Stream, Streams};
 use crate::scenario::Scenario;
 use crate::units::Time;
-use jobs::Jobs;
-use ledger::Census;
-use traffic::Flow;
+use jobs::JobTable;
+use ledger::JobStats;
+use traffic::FlowState;
 
-/// All faxes.
+/// The jobs of a run, with their traffic sources, statistics and random streams. Dereferences to
+/// [`JobTable`].
 pub(crate) struct Faxes {
-    jobs: Jobs,
-    census: Census,
-    /// Sources of traffic.
-    flows: Vec<Flow>,
-    draws: Draws,
+    jobs: JobTable,
+    stats: JobStats,
+    /// One entry per traffic source of the scenario.
+    flows: Vec<FlowState>,
+    job_streams: JobStreams,
 }
 
-/// Streams whose draws belong to a job: the same whatever the servers make of it.
-pub(crate) struct Draws {
+/// Random streams keyed by job, so that a job gets the same samples whatever the servers do with
+/// it.
+pub(crate) struct JobStreams {
     document: KeyedStreams,
     reading: KeyedStreams,
     redial: KeyedStreams,
     pub(crate) far_end_busy: KeyedStreams,
-    pub(crate) holding: KeyedStreams,
-    pub(crate) stand_in: KeyedStreams,
-    pub(crate) failure: KeyedStreams,
+    pub(crate) holding_time: KeyedStreams,
+    pub(crate) failover_peer: KeyedStreams,
+    pub(crate) call_failure: KeyedStreams,
 }
 
 impl Faxes {
-    /// Those of a scenario before any has come.
     pub(crate) fn new(scenario: &Scenario, streams: &Streams) -> Self {
-        let flow = |name: &str| Flow::new(streams.stream(&format!("traffic {name}")));
+        let flow = |name: &str| FlowState::new(streams.stream(&format!("traffic {name}")));
         Self {
-            jobs: Jobs::default(),
-            census: Census::default(),
+            jobs: JobTable::default(),
+            stats: JobStats::default(),
             flows: scenario.traffic.iter().map(|spec| flow(&spec.name)).collect(),
-            draws: Draws {
+            job_streams: JobStreams {
                 document: streams.keyed("document"),
                 reading: streams.keyed("reading"),
                 redial: streams.keyed("redial"),
                 far_end_busy: streams.keyed("far end busy"),
-                holding: streams.keyed("holding time"),
-                stand_in: streams.keyed("stand-in"),
-                failure: streams.keyed("failure"),
+                holding_time: streams.keyed("holding time"),
+                failover_peer: streams.keyed("stand-in"),
+                call_failure: streams.keyed("failure"),
             },
         }
     }
 
-    /// How many there are, and how they ended.
-    pub(crate) const fn census(&self) -> &Census {
-        &self.census
+    pub(crate) const fn stats(&self) -> &JobStats {
+        &self.stats
     }
 
-    /// One more document waits for its first call, or one less.
-    pub(crate) fn waits(&mut self, now: Time, is_more: bool) {
-        self.census.waits(now, is_more);
+    /// Increments or decrements the number of documents waiting for their first call.
+    pub(crate) fn update_waiting(&mut self, now: Time, is_increment: bool) {
+        self.stats.update_waiting(now, is_increment);
     }
 
-    pub(crate) const fn draws(&self) -> &Draws {
-        &self.draws
+    pub(crate) const fn job_streams(&self) -> &JobStreams {
+        &self.job_streams
     }
 
-    /// What each source of traffic has drawn by chance.
-    pub(crate) fn streams(&self) -> impl Iterator<Item = &Stream> {
+    /// Returns the random stream of each traffic source.
+    pub(crate) fn traffic_streams(&self) -> impl Iterator<Item = &Stream> {
         self.flows.iter().map(|flow| &flow.stream)
     }
 
-    pub(crate) fn reset_measures(&mut self, now: Time) {
-        self.census.reset_measures(now);
+    pub(crate) fn reset_metrics(&mut self, now: Time) {
+        self.stats.reset_metrics(now);
     }
 }
 
 impl Deref for Faxes {
-    type Target = Jobs;
+    type Target = JobTable;
 
-    fn deref(&self) -> &Jobs {
+    fn deref(&self) -> &JobTable {
         &self.jobs
     }
 }
 
 impl DerefMut for Faxes {
-    fn deref_mut(&mut self) -> &mut Jobs {
+    fn deref_mut(&mut self) -> &mut JobTable {
         &mut self.jobs
     }
 }

@@ -1,131 +1,139 @@
-//! Where documents for terminals end: a terminal is told that one has come, or searches, and asks for
-//! its image when it wants to.
+//! Models how a terminal fetches a received document: it is notified or polls its servers, and
+//! requests the image after a delay.
 
-use super::jobs::Reading;
+use super::jobs::ReadState;
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{Message, Node};
 use crate::record::causes::Cause;
-use crate::simulation::lans::messages::CONTROL;
-use crate::simulation::lans::sessions::Load;
+use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
+use crate::simulation::lans::sessions::Payload;
 use crate::simulation::observer::{Observer, TraceEvent};
-use crate::simulation::{Event, Simulation};
+use crate::simulation::{SimEvent, Simulation};
 use crate::units::Span;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// A document has come whole, and its call is over. Clients that are not told look when they want to
-    /// (the patent \[0007\]): those that don't search by themselves know of it at once.
-    pub(crate) fn document_has_come(&mut self, id: JobId) {
+    /// Handles a fully received document whose call has ended.
+    ///
+    /// If the protocol does not notify clients, they check for documents themselves (patent
+    /// \[0007\]). A terminal that is not configured to poll is assumed to learn of the document
+    /// immediately.
+    pub(crate) fn on_document_received(&mut self, id: JobId) {
         let terminal = self.faxes.get(id).terminal;
-        let searches = self.scenario.terminals[terminal.index()].search_every.is_some();
-        match (self.assumes.clients_look, searches) {
-            (true, false) => self.terminal_is_told(id, None),
-            (true, true) => self.goes_to(id, Cause::Reader),
+        let polls = self.scenario.terminals[terminal.index()].search_every.is_some();
+        match (self.assumptions.clients_look, polls) {
+            (true, false) => self.notify_terminal(id, None),
+            (true, true) => self.set_time_cause(id, Cause::Reader),
             (false, _) => {}
         }
     }
 
-    pub(crate) fn schedule_search(&mut self, terminal: TerminalId) {
-        if let Some(span) = self.scenario.terminals[terminal.index()].search_every {
-            self.queue.push(self.now + span, Event::Search { terminal });
+    pub(crate) fn schedule_poll(&mut self, terminal: TerminalId) {
+        if let Some(interval) = self.scenario.terminals[terminal.index()].search_every {
+            self.queue.push(self.now + interval, SimEvent::Poll { terminal });
         }
     }
 
-    /// A terminal asks (**S**) its own server, and those at which documents for it are called in,
-    /// what has come for it; not once more while a question is on its way.
-    pub(crate) fn search(&mut self, terminal: TerminalId) {
-        let own = self.server_for(terminal);
-        let number = &self.scenario.terminals[terminal.index()].number.servers;
+    /// Sends a poll for new documents (message **S**) to the terminal's own server and to the
+    /// servers that answer its fax number. Skips servers to which a poll is still in transit.
+    pub(crate) fn poll_for_documents(&mut self, terminal: TerminalId) {
+        let own_server = self.server_for_terminal(terminal);
+        let answering_servers = &self.scenario.terminals[terminal.index()].number.servers;
         let (from, message) = (Node::Terminal(terminal), Message::Search(terminal));
-        let others = number.iter().copied().filter(|&server| server != own);
-        for server in std::iter::once(own).chain(others).collect::<Vec<_>>() {
+        let others = answering_servers.iter().copied().filter(|&server| server != own_server);
+        for server in std::iter::once(own_server).chain(others).collect::<Vec<_>>() {
             let to = Node::Server(server);
-            if !self.lans.sessions().is_under_way(from, to, message) {
-                self.submit(from, to, CONTROL, Load::Control(message));
+            if !self.lans.sessions().contains_message(from, to, message) {
+                self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(message));
             }
         }
-        self.schedule_search(terminal);
+        self.schedule_poll(terminal);
     }
 
-    /// A terminal knows that there is a document for it, perhaps from a server (**e**), and asks
-    /// for it in a while.
-    pub(crate) fn terminal_is_told(&mut self, id: JobId, by: Option<ServerId>) {
-        self.has_result(id);
-        let asked = self.server_asked(id);
+    /// Notifies a terminal of a received document and schedules its request for the image.
+    /// `notifier` is the server that sent the notification (message **e**), if any.
+    pub(crate) fn notify_terminal(&mut self, id: JobId, notifier: Option<ServerId>) {
+        self.mark_client_notified(id);
+        let previous_server = self.retrieval_server(id);
         let job = self.faxes.get_mut(id);
-        job.told_by = by.or(job.told_by);
-        let is_elsewhere = self.server_asked(id) != asked;
-        match &self.faxes.get(id).reading {
-            Reading::Unaware => {}
-            // The server that was asked and has not answered hasn't got it.
-            Reading::Asks { event: (event, _), first_asked: Some(_) } if is_elsewhere => {
+        job.notified_by = notifier.or(job.notified_by);
+        let has_server_changed = self.retrieval_server(id) != previous_server;
+        match &self.faxes.get(id).read_state {
+            ReadState::Unaware => {}
+            // The unanswered request went to a server that does not have the document, so retry
+            // immediately.
+            ReadState::Requesting { event: (event, _), first_request: Some(_) }
+                if has_server_changed =>
+            {
                 self.queue.cancel(*event);
-                return self.read(id);
+                return self.request_image(id);
             }
             _ => return,
         }
-        self.goes_to(id, Cause::Reader);
+        self.set_time_cause(id, Cause::Reader);
         let terminal = self.faxes.get(id).terminal;
-        let law = &self.scenario.terminals[terminal.index()].read_after;
-        let mut stream = self.faxes.draws.reading.at(u64::from(id.0), 0);
-        let at = self.now + Span::from_secs_f64(law.sample(&mut stream));
+        let read_delay = &self.scenario.terminals[terminal.index()].read_after;
+        let mut stream = self.faxes.job_streams.reading.at(u64::from(id.0), 0);
+        let at = self.now + Span::from_secs_f64(read_delay.sample(&mut stream));
         stream.fold_into(&mut self.digest);
-        let event = self.queue.push_cancellable(at, Event::Read { job: id });
-        let event = (event, self.faxes.refer(id));
-        self.faxes.get_mut(id).reading = Reading::Asks { event, first_asked: None };
+        let event = self.queue.push_cancellable(at, SimEvent::Read { job: id });
+        let event = (event, self.faxes.reference(id));
+        self.faxes.get_mut(id).read_state = ReadState::Requesting { event, first_request: None };
     }
 
-    /// A terminal asks for its image (**f**), and will ask again if it doesn't come.
-    pub(crate) fn read(&mut self, id: JobId) {
+    /// Sends a terminal's request for the image (message **f**) and schedules a retry.
+    pub(crate) fn request_image(&mut self, id: JobId) {
         let job = self.faxes.get(id);
-        let (terminal, server) = (job.terminal, self.server_asked(id));
-        if !matches!(job.reading, Reading::Asks { .. }) {
+        let (terminal, server) = (job.terminal, self.retrieval_server(id));
+        if !matches!(job.read_state, ReadState::Requesting { .. }) {
             return;
         }
-        let again = self.now + self.scenario.terminals[terminal.index()].ask_again_after;
-        let next = self.queue.push_cancellable(again, Event::Read { job: id });
-        if let Reading::Asks { event: (event, _), first_asked } =
-            &mut self.faxes.get_mut(id).reading
+        let retry_at = self.now + self.scenario.terminals[terminal.index()].ask_again_after;
+        let retry_event = self.queue.push_cancellable(retry_at, SimEvent::Read { job: id });
+        if let ReadState::Requesting { event: (event, _), first_request } =
+            &mut self.faxes.get_mut(id).read_state
         {
-            *event = next;
-            first_asked.get_or_insert(self.now);
+            *event = retry_event;
+            first_request.get_or_insert(self.now);
         }
-        self.goes_to_at(server, id, Cause::Transfer);
+        self.set_time_cause_at(server, id, Cause::Transfer);
         let message = Message::ImageRequest(id);
         let (from, to) = (Node::Terminal(terminal), Node::Server(server));
-        self.submit(from, to, CONTROL, Load::Control(message));
+        self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(message));
     }
 
-    /// A terminal does not look for an image any more.
-    pub(crate) fn does_not_read(&mut self, id: JobId) {
-        let reading = &mut self.faxes.get_mut(id).reading;
-        if let Reading::Asks { event: (event, _), .. } = std::mem::replace(reading, Reading::Over) {
+    /// Stops the terminal from requesting the image of an expired document.
+    pub(crate) fn cancel_image_request(&mut self, id: JobId) {
+        let state = &mut self.faxes.get_mut(id).read_state;
+        if let ReadState::Requesting { event: (event, _), .. } =
+            std::mem::replace(state, ReadState::Expired)
+        {
             self.queue.cancel(event);
         }
     }
 
-    /// Whether the terminal has its image already.
-    pub(crate) fn has_image(&self, id: JobId) -> bool {
-        matches!(self.faxes.get(id).reading, Reading::Done)
+    /// Returns whether the recipient terminal already has the image.
+    pub(crate) fn is_image_delivered(&self, id: JobId) -> bool {
+        matches!(self.faxes.get(id).read_state, ReadState::Done)
     }
 
-    /// A terminal has its image.
-    pub(crate) fn terminal_has_image(&mut self, id: JobId) {
-        if self.clients_know_jobs() && self.has_image(id) {
-            // It goes by the job's identity: this is the same document.
+    /// Handles the arrival of the image at the recipient terminal.
+    pub(crate) fn on_image_delivered(&mut self, id: JobId) {
+        if self.clients_know_jobs() && self.is_image_delivered(id) {
+            // The client recognizes the duplicate by its job ID.
             return;
         }
-        self.delivered(id);
+        self.record_delivery(id);
         let reader = self.faxes.get(id).terminal;
-        self.circulates(id, reader, true);
+        self.advance_circulation(id, reader, true);
         let job = self.faxes.get_mut(id);
-        if let Reading::Asks { event: (event, _), first_asked } =
-            std::mem::replace(&mut job.reading, Reading::Done)
+        if let ReadState::Requesting { event: (event, _), first_request } =
+            std::mem::replace(&mut job.read_state, ReadState::Done)
         {
             let counted = job.counted;
             self.queue.cancel(event);
-            if let Some(asked) = first_asked {
-                let span = self.now.since(asked);
-                self.tell(counted, TraceEvent::Shown(span));
+            if let Some(requested_at) = first_request {
+                let fetch_time = self.now.since(requested_at);
+                self.emit_if_counted(counted, TraceEvent::Shown(fetch_time));
             }
         }
     }

@@ -1,6 +1,7 @@
-//! References to jobs: a job leaves a run's memory when nobody has any more of them.
+//! Reference counting for jobs: a job is removed from memory after its last reference is dropped.
 //!
-//! One thread at a time has them all. They are atomic since a program may make a run in one thread and go on with it in another.
+//! Only one thread uses the references at a time. They are atomic so that a simulation can be
+//! created on one thread and continued on another.
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
@@ -8,82 +9,82 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::ids::JobId;
 
-/// Says that somebody has to do with a job: a message on its way, a call, a storage with its document. Whoever drops it says
-/// that this is over, so that nobody can forget to.
+/// Keeps a job alive while something uses it, such as a message in transit, a call or a stored
+/// copy. Dropping the last reference queues the job for removal.
 #[derive(Clone, Debug)]
 #[must_use]
-pub(crate) struct Reference(Arc<Place>);
+pub(crate) struct JobRef(Arc<JobSlot>);
 
-/// One job's place at a time.
+/// The shared state behind the references to one job. Reused for another job after that job is
+/// removed.
 #[derive(Debug)]
-struct Place {
+struct JobSlot {
     job: AtomicU32,
-    forgotten: Arc<Forgotten>,
+    unreferenced: Arc<UnreferencedJobs>,
 }
 
 /// Jobs whose last reference was dropped.
 #[derive(Debug, Default)]
-struct Forgotten {
-    is_any: AtomicBool,
+struct UnreferencedJobs {
+    has_jobs: AtomicBool,
     jobs: Mutex<VecDeque<JobId>>,
 }
 
-impl Reference {
-    /// The job.
+impl JobRef {
     pub(crate) fn id(&self) -> JobId {
         JobId(self.0.job.load(Relaxed))
     }
 }
 
-impl Drop for Reference {
+impl Drop for JobRef {
     fn drop(&mut self) {
-        // (The places themselves have one.)
+        // This is the last reference: the only other `Arc` belongs to `JobRefCounts`.
         if Arc::strong_count(&self.0) == 2 {
-            let Forgotten { is_any, jobs } = &*self.0.forgotten;
+            let UnreferencedJobs { has_jobs, jobs } = &*self.0.unreferenced;
             jobs.lock().unwrap_or_else(PoisonError::into_inner).push_back(self.id());
-            is_any.store(true, Relaxed);
+            has_jobs.store(true, Relaxed);
         }
     }
 }
 
-/// The references to all jobs, by the jobs' places.
+/// The reference counts of all jobs, indexed by slot.
 #[derive(Debug, Default)]
-pub(crate) struct References {
-    places: Vec<Arc<Place>>,
-    forgotten: Arc<Forgotten>,
+pub(crate) struct JobRefCounts {
+    slots: Vec<Arc<JobSlot>>,
+    unreferenced: Arc<UnreferencedJobs>,
 }
 
-impl References {
-    /// This place is a new job's.
-    pub(crate) fn begin(&mut self, place: usize, job: JobId) {
-        while self.places.len() <= place {
-            let (job, forgotten) = (AtomicU32::new(0), Arc::clone(&self.forgotten));
-            self.places.push(Arc::new(Place { job, forgotten }));
+impl JobRefCounts {
+    /// Assigns `slot` to a new job.
+    pub(crate) fn assign(&mut self, slot: usize, job: JobId) {
+        while self.slots.len() <= slot {
+            let (job, unreferenced) = (AtomicU32::new(0), Arc::clone(&self.unreferenced));
+            self.slots.push(Arc::new(JobSlot { job, unreferenced }));
         }
-        self.places[place].job.store(job.0, Relaxed);
+        self.slots[slot].job.store(job.0, Relaxed);
     }
 
-    /// One more to the job that has this place.
-    pub(crate) fn to(&self, place: usize) -> Reference {
-        Reference(Arc::clone(&self.places[place]))
+    /// Returns a new reference to the job in `slot`.
+    pub(crate) fn acquire(&self, slot: usize) -> JobRef {
+        JobRef(Arc::clone(&self.slots[slot]))
     }
 
-    /// Whether there is any to the job that has this place.
-    pub(crate) fn are_there(&self, place: usize) -> bool {
-        Arc::strong_count(&self.places[place]) > 1
+    pub(crate) fn is_referenced(&self, slot: usize) -> bool {
+        Arc::strong_count(&self.slots[slot]) > 1
     }
 
-    /// Whether there is a [next one](Self::next_forgotten).
-    pub(crate) fn have_forgotten(&self) -> bool {
-        self.forgotten.is_any.load(Relaxed)
+    /// Returns whether [`Self::pop_unreferenced`] would return a job.
+    pub(crate) fn has_unreferenced(&self) -> bool {
+        self.unreferenced.has_jobs.load(Relaxed)
     }
 
-    /// The next job whose last reference was dropped. There may be new ones.
-    pub(crate) fn next_forgotten(&self) -> Option<JobId> {
-        let Forgotten { is_any, jobs } = &*self.forgotten;
+    /// Returns the next job whose last reference was dropped. The job may have gained new
+    /// references since.
+    pub(crate) fn pop_unreferenced(&self) -> Option<JobId> {
+        let UnreferencedJobs { has_jobs, jobs } = &*self.unreferenced;
         let mut jobs = jobs.lock().unwrap_or_else(PoisonError::into_inner);
         let next = jobs.pop_front();
-        is_any.store(!jobs.is_empty(), Relaxed);
+        has_jobs.store(!jobs.is_empty(), Relaxed);
         next
     }
 }
@@ -93,18 +94,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_job_is_forgotten_with_its_last_reference() {
-        let mut references = References::default();
-        references.begin(1, JobId(7));
-        let first = references.to(1);
+    fn dropping_last_reference_queues_job_for_removal() {
+        let mut references = JobRefCounts::default();
+        references.assign(1, JobId(7));
+        let first = references.acquire(1);
         let second = first.clone();
         drop(first);
-        assert!(!references.have_forgotten() && references.are_there(1) && second.id() == JobId(7));
+        assert!(
+            !references.has_unreferenced()
+                && references.is_referenced(1)
+                && second.id() == JobId(7)
+        );
         drop(second);
-        assert!(references.have_forgotten() && !references.are_there(1));
-        assert_eq!(references.next_forgotten(), Some(JobId(7)));
-        assert!(!references.have_forgotten() && references.next_forgotten().is_none());
-        references.begin(1, JobId(8));
-        assert_eq!(references.to(1).id(), JobId(8), "the place is another job's");
+        assert!(references.has_unreferenced() && !references.is_referenced(1));
+        assert_eq!(references.pop_unreferenced(), Some(JobId(7)));
+        assert!(!references.has_unreferenced() && references.pop_unreferenced().is_none());
+        references.assign(1, JobId(8));
+        assert_eq!(references.acquire(1).id(), JobId(8), "the slot is reused for another job");
     }
 }

@@ -1,5 +1,6 @@
-//! Referrals: a server without disk space for a client's fax sends the client to a peer that has space, if its protocol
-//! [does that](crate::protocol::Assumptions::refers_clients). The peer then owns the fax.
+//! Referrals: a server without disk space for a client's fax redirects the client to a peer that
+//! has space, if the protocol [supports this](crate::protocol::Assumptions::refers_clients). The
+//! peer then owns the fax.
 
 use std::cmp::Reverse;
 
@@ -7,94 +8,100 @@ use crate::ids::{JobId, ServerId};
 use crate::record::events::Detail;
 use crate::simulation::lans::sessions::Transfer;
 use crate::simulation::observer::Observer;
-use crate::simulation::{Event, Simulation};
+use crate::simulation::{SimEvent, Simulation};
 use crate::station::Room;
 use crate::units::{Octets, Span};
 
-/// Space often becomes free by itself, when a fax is coded or sent. So a server looks for a peer only this often.
-const BETWEEN_REFERRALS: Span = Span::from_secs(30);
+/// How often a server tries to refer waiting clients. Referral is not immediate, because encoding
+/// or sending a fax often frees enough space.
+const REFERRAL_INTERVAL: Span = Span::from_secs(30);
 
 impl<O: Observer> Simulation<'_, O> {
-    /// A client waits at this server.
+    /// Schedules a referral attempt, unless one is pending. Called when a client has to wait at
+    /// `server`.
     pub(crate) fn schedule_referrals(&mut self, server: ServerId) {
         let site = &mut self.sites[server.index()];
-        if self.assumes.refers_clients && !site.is_referring && self.scenario.servers.len() > 1 {
-            site.is_referring = true;
-            self.queue.push(self.now + BETWEEN_REFERRALS, Event::Refer { server });
+        if self.assumptions.refers_clients
+            && !site.is_referral_scheduled
+            && self.scenario.servers.len() > 1
+        {
+            site.is_referral_scheduled = true;
+            self.queue.push(self.now + REFERRAL_INTERVAL, SimEvent::ReferClients { server });
         }
     }
 
-    /// Refers the faxes that wait at this server to peers, as far as these have space. That includes small faxes that wait
+    /// Refers the faxes waiting at `server` to peers that have space, including small faxes queued
     /// behind one that fits nowhere.
     pub(crate) fn refer_clients(&mut self, server: ServerId) {
-        self.sites[server.index()].is_referring = false;
+        self.sites[server.index()].is_referral_scheduled = false;
         let mut peers = self.peers.of(server);
-        // A peer that can't call would fill up with faxes that it has to hand over, and crowd out second copies.
+        // Skip peers that cannot make calls: they would fill up with faxes that they must hand
+        // over, crowding out second copies.
         peers.retain(|&peer| {
-            self.is_heard(server, peer)
+            self.is_peer_available(server, peer)
                 && self.has_space(peer, Octets::ZERO)
                 && self.sites[peer.index()].can_call()
         });
-        if self.sites[server.index()].takes_jobs() && !peers.is_empty() {
+        if self.sites[server.index()].accepts_jobs() && !peers.is_empty() {
             for job in self.sites[server.index()]
-                .outside
+                .admission_queue
                 .submissions()
-                .map(|it| self.lans.sessions().get(it).load.job())
+                .map(|it| self.lans.sessions().get(it).payload.job())
                 .collect::<Vec<_>>()
             {
-                self.refer(server, job, &peers);
+                self.refer_to_peer(server, job, &peers);
             }
         }
-        if self.sites[server.index()].outside.has_submissions() {
+        if self.sites[server.index()].admission_queue.has_submissions() {
             self.schedule_referrals(server);
         }
     }
 
-    /// Sends a fax's client to the peer with the most space, if any has enough.
-    fn refer(&mut self, server: ServerId, job: JobId, peers: &[ServerId]) {
+    /// Redirects a fax's client to the peer with the most free space, if any has enough.
+    fn refer_to_peer(&mut self, server: ServerId, job: JobId, peers: &[ServerId]) {
         let octets = self.faxes.get(job).raw_size(&self.scenario.documents);
-        let takes = |&peer: &ServerId| {
-            self.has_space(peer, octets) && octets <= self.largest_document(peer)
+        let has_capacity = |&peer: &ServerId| {
+            self.has_space(peer, octets) && octets <= self.max_document_size(peer)
         };
         let best = peers
             .iter()
             .copied()
-            .filter(takes)
+            .filter(has_capacity)
             .min_by_key(|&peer| Reverse(self.storage(peer).free()));
         let Some(peer) = best else { return };
-        let waits = |(_, it): &(u32, &Transfer)| it.is_submission() && !it.is_let_in();
-        let Some((token, _)) = self.lans.sessions().documents(job).find(waits) else { return };
+        let is_waiting = |(_, it): &(u32, &Transfer)| it.is_submission() && !it.is_admitted();
+        let Some((token, _)) = self.lans.sessions().documents(job).find(is_waiting) else { return };
         self.withdraw_submission(token);
         self.annotate(job, Detail::Referred);
         self.faxes.get_mut(job).is_referred = true;
         self.submit_document_to(peer, job);
         self.faxes.get_mut(job).is_referred = false;
-        // Others may have waited behind this one.
-        self.frees_room(server);
+        // Other submissions may have been queued behind this one.
+        self.notify_space_freed(server);
     }
 
-    /// Whether a server could store so much more beside its reserve.
+    /// Returns whether `server` can store `octets` more without using its reserve.
     fn has_space(&self, server: ServerId, octets: Octets) -> bool {
         self.storage(server).works() && self.storage(server).room_for(octets) == Room::Plenty
     }
 
-    /// Whether a peer takes jobs, and the server gets its heartbeats.
-    fn is_heard(&self, server: ServerId, peer: ServerId) -> bool {
-        self.sites[peer.index()].takes_jobs()
-            && !self.sites[server.index()].unheard_peers.contains(&peer)
+    /// Returns whether `peer` accepts jobs and `server` receives its heartbeats.
+    fn is_peer_available(&self, server: ServerId, peer: ServerId) -> bool {
+        self.sites[peer.index()].accepts_jobs()
+            && !self.sites[server.index()].unreachable_peers.contains(&peer)
     }
 
-    /// This server, or a peer if only that can ever hold the fax.
-    pub(crate) fn large_enough(&self, server: ServerId, job: JobId) -> ServerId {
-        if !self.assumes.refers_clients {
+    /// Returns `server`, or a peer with a large enough disk if the fax can never fit on `server`.
+    pub(crate) fn server_with_capacity(&self, server: ServerId, job: JobId) -> ServerId {
+        if !self.assumptions.refers_clients {
             return server;
         }
         let octets = self.faxes.get(job).raw_size(&self.scenario.documents);
-        if octets <= self.largest_document(server) || !self.sites[server.index()].takes_jobs() {
+        if octets <= self.max_document_size(server) || !self.sites[server.index()].accepts_jobs() {
             return server;
         }
         let peers = self.peers.of(server).into_iter();
-        let large = peers.filter(|&peer| octets <= self.largest_document(peer));
-        large.min_by_key(|&peer| !self.sites[peer.index()].takes_jobs()).unwrap_or(server)
+        let large_peers = peers.filter(|&peer| octets <= self.max_document_size(peer));
+        large_peers.min_by_key(|&peer| !self.sites[peer.index()].accepts_jobs()).unwrap_or(server)
     }
 }

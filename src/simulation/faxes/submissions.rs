@@ -1,73 +1,82 @@
-//! What terminals do about documents that a server does not accept in the end. Where it knows its jobs, a
-//! terminal keeps a document until a server has accepted it, and submits it anew when that server stops before.
+//! Models how terminals resubmit documents. If clients track job IDs, a terminal holds a document
+//! until a server accepts it, and resubmits it if that server stops first.
 
-use super::jobs::Submission;
+use super::jobs::SubmissionState;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::Node;
 use crate::simulation::lans::sessions::Transfer;
 use crate::simulation::observer::Observer;
-use crate::simulation::{Simulation, Todo};
+use crate::simulation::{FollowUp, Simulation};
 use crate::units::Octets;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// What a terminal can submit to this server at all: it must fit into every storage on its way,
-    /// and where a second copy is kept into that of a peer.
-    pub(crate) fn largest_document(&self, server: ServerId) -> Octets {
+    /// Returns the size of the largest document that can be submitted to `server`. The document
+    /// must fit on every disk along its path, and on a peer's disk if the protocol keeps a second
+    /// copy.
+    pub(crate) fn max_document_size(&self, server: ServerId) -> Octets {
         let capacity = |server: ServerId| self.storage(server).capacity();
-        let own = capacity(server);
-        if self.assumes.has_queue {
-            own.min(capacity(self.scenario.queue_id()))
-        } else if self.assumes.copies > 1 {
-            own.min(self.sites[server.index()].largest_peer)
+        let own_capacity = capacity(server);
+        if self.assumptions.has_queue {
+            own_capacity.min(capacity(self.scenario.queue_id()))
+        } else if self.assumptions.copies > 1 {
+            own_capacity.min(self.sites[server.index()].max_peer_capacity)
         } else {
-            own
+            own_capacity
         }
     }
 
-    /// The terminal does not keep the document any longer.
-    pub(crate) fn client_lets_go(&mut self, id: JobId) {
-        if self.faxes.set_submission(id, Submission::Over) != Submission::Over {
-            self.faxes.get_mut(id).brought = None;
+    /// Makes the sending terminal release its copy of the document.
+    pub(crate) fn release_client_copy(&mut self, id: JobId) {
+        if self.faxes.set_submission(id, SubmissionState::Released) != SubmissionState::Released {
+            self.faxes.get_mut(id).origin_ref = None;
         }
     }
 
-    /// The terminal aborts its upload of this document, if one is under way or waits for room.
+    /// Aborts the terminal's upload of the document, if one is in progress or waiting for space.
     pub(crate) fn abort_upload(&mut self, id: JobId) {
         let upload = self.lans.sessions().documents(id).find(|(_, it)| it.is_submission());
         let Some((token, &Transfer { to: Node::Server(server), .. })) = upload else { return };
         self.drop_transfers(vec![token]);
-        // Others may have waited behind this one.
-        self.frees_room(server);
+        // Other submissions may have been queued behind this one.
+        self.notify_space_freed(server);
     }
 
-    /// A server has lost a document that it had not accepted yet, or has stopped: the terminal will submit it anew.
-    pub(crate) fn submission_failed(&mut self, server: ServerId, id: JobId) {
-        self.goes_back(server, id, Submission::KeptAgain);
+    /// Makes the terminal resubmit a document that `server` lost, or stopped with, before accepting
+    /// it.
+    pub(crate) fn fail_submission(&mut self, server: ServerId, id: JobId) {
+        self.return_to_client(server, id, SubmissionState::Failed);
     }
 
-    /// A server will not accept a document that it has received.
-    pub(crate) fn goes_back(&mut self, server: ServerId, id: JobId, why: Submission) {
-        if self.faxes.get(id).submission() == Submission::ReceivedBy(server) {
-            self.faxes.set_submission(id, why);
-            self.todo.push_back(Todo::Submit(id));
+    /// Schedules the resubmission of a document that `server` has received but will not accept.
+    pub(crate) fn return_to_client(
+        &mut self,
+        server: ServerId,
+        id: JobId,
+        new_state: SubmissionState,
+    ) {
+        if self.faxes.get(id).submission() == SubmissionState::ReceivedBy(server) {
+            self.faxes.set_submission(id, new_state);
+            self.follow_ups.push_back(FollowUp::Resubmit(id));
         }
     }
 
-    /// Whether the terminal has to submit this document anew.
-    pub(crate) fn has_gone_back(&self, id: JobId) -> bool {
-        matches!(self.faxes.get(id).submission(), Submission::KeptAgain | Submission::Refused)
+    pub(crate) fn needs_resubmission(&self, id: JobId) -> bool {
+        matches!(
+            self.faxes.get(id).submission(),
+            SubmissionState::Failed | SubmissionState::Refused
+        )
     }
 
-    pub(crate) fn submits_anew(&mut self, id: JobId) {
-        if self.has_gone_back(id) {
+    pub(crate) fn resubmit_if_needed(&mut self, id: JobId) {
+        if self.needs_resubmission(id) {
             self.submit_document(id);
         }
     }
 
-    /// A server has stopped.
-    pub(crate) fn submissions_fail(&mut self, server: ServerId) {
-        for id in self.faxes.received_by(server) {
-            self.submission_failed(server, id);
+    /// Fails every submission that a stopped server had received but not yet accepted.
+    pub(crate) fn fail_unaccepted_submissions(&mut self, server: ServerId) {
+        for id in self.faxes.unaccepted_at(server) {
+            self.fail_submission(server, id);
         }
     }
 }

@@ -1,4 +1,5 @@
-//! Where jobs come from: traffic flows bring documents, and facsimiles dial again.
+//! Generates jobs from the scenario's traffic sources, and schedules the redials of calling
+//! facsimiles.
 
 use super::jobs::{Direction, NewJob};
 use crate::engine::{Distribution, Stream, by_weight};
@@ -6,38 +7,40 @@ use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{JobOptions, Output};
 use crate::scenario::{self, Arrivals, Endpoint, LogRow, Mix, Route, Service, Stage, Traffic};
 use crate::simulation::observer::Observer;
-use crate::simulation::{Event, Simulation};
+use crate::simulation::{SimEvent, Simulation};
 use crate::units::{Span, Time};
 
-/// A flow of traffic under way.
-pub(crate) struct Flow {
+/// The state of one traffic source.
+pub(crate) struct FlowState {
     pub(crate) stream: Stream,
-    /// How many times documents have come.
-    come: usize,
-    /// How many documents have come in all.
+    /// The number of arrival events so far. Each generates a batch of documents.
+    arrivals: usize,
+    /// The number of documents generated so far.
     documents: u64,
 }
 
-impl Flow {
+impl FlowState {
     pub(crate) const fn new(stream: Stream) -> Self {
-        Self { stream, come: 0, documents: 0 }
+        Self { stream, arrivals: 0, documents: 0 }
     }
 }
 
-/// The ends of a new document.
-enum Ends<'a> {
+/// The sender and recipients of a new document.
+enum JobEndpoints<'a> {
     Outgoing(TerminalId, FacsimileId),
     Incoming(FacsimileId, TerminalId),
     Internal(TerminalId, TerminalId),
-    ToAll(Service, TerminalId, &'a [Endpoint]),
+    MultiRecipient(Service, TerminalId, &'a [Endpoint]),
 }
 
-/// How long a document to a facsimile is of use when nothing is said: as with HylaFAX.
-const EXPIRES_AFTER: Span = Span::from_secs(3 * 3_600);
+/// The default lifetime of an outgoing fax, as in HylaFAX.
+const DEFAULT_EXPIRY: Span = Span::from_secs(3 * 3_600);
 
-/// The next arrival after `from` of a Poisson process whose rate changes in stages, `load` times as
-/// high as they say: a unit of exponential hazard is used up stage by stage.
-pub(crate) fn next_poisson(
+/// Samples the next arrival after `from` of a Poisson process with piecewise constant rates, given
+/// by `stages` and multiplied by `load`.
+///
+/// Samples a unit exponential hazard and consumes it stage by stage.
+pub(crate) fn next_poisson_arrival(
     from: Time,
     load: f64,
     stages: &[Stage],
@@ -50,20 +53,21 @@ pub(crate) fn next_poisson(
     }
     let mut at = from;
     loop {
-        let into_period = period.map_or(at.as_nanos(), |period| at.as_nanos() % period.as_nanos());
-        let stage = stages.partition_point(|stage| stage.at.as_nanos() <= into_period) - 1;
+        let offset = period.map_or(at.as_nanos(), |period| at.as_nanos() % period.as_nanos());
+        let stage = stages.partition_point(|stage| stage.at.as_nanos() <= offset) - 1;
         let rate = stages[stage].rate.per_second() * load;
         let end = match (stages.get(stage + 1), period) {
             (Some(next), _) => Some(next.at.as_nanos()),
             (None, Some(period)) => Some(period.as_nanos()),
             (None, None) => None,
         };
-        let left = end.map(|end| Span::from_nanos(end - into_period));
-        let here = left.map_or(f64::INFINITY, |left| rate * left.as_secs_f64());
-        match left {
-            Some(left) if here < hazard => {
-                hazard -= here;
-                at = at + left;
+        let remaining = end.map(|end| Span::from_nanos(end - offset));
+        let stage_hazard =
+            remaining.map_or(f64::INFINITY, |remaining| rate * remaining.as_secs_f64());
+        match remaining {
+            Some(remaining) if stage_hazard < hazard => {
+                hazard -= stage_hazard;
+                at = at + remaining;
             }
             _ if rate == 0.0 => return None,
             _ => return Some(at + Span::from_secs_f64(hazard / rate)),
@@ -71,154 +75,175 @@ pub(crate) fn next_poisson(
     }
 }
 
-fn draw_one<T: Copy>(of: &[T], stream: &mut Stream) -> T {
-    if of.len() == 1 { of[0] } else { of[stream.below(of.len() as u32) as usize] }
+fn sample_uniform<T: Copy>(choices: &[T], stream: &mut Stream) -> T {
+    if choices.len() == 1 {
+        choices[0]
+    } else {
+        choices[stream.below(choices.len() as u32) as usize]
+    }
 }
 
-/// How long a document of this source is of use, if not for ever.
+/// Returns the lifetime of a job from traffic source `spec`, or `None` if it never expires.
 pub(crate) fn expires_after(spec: &Traffic, direction: Direction) -> Option<Span> {
     match direction {
-        Direction::Outgoing => Some(spec.expires_after.unwrap_or(EXPIRES_AFTER)),
+        Direction::Outgoing => Some(spec.expires_after.unwrap_or(DEFAULT_EXPIRY)),
         Direction::Internal => spec.expires_after,
         Direction::Incoming => None,
     }
 }
 
-fn draw_weighted(of: &[(usize, f64)], stream: &mut Stream) -> usize {
-    if of.len() == 1 { of[0].0 } else { by_weight(of, stream) }
+fn sample_weighted(choices: &[(usize, f64)], stream: &mut Stream) -> usize {
+    if choices.len() == 1 { choices[0].0 } else { by_weight(choices, stream) }
 }
 
-fn draw<'a>(mix: &'a Mix, stream: &mut Stream) -> (Ends<'a>, usize) {
-    let ends = match &mix.route {
+/// Samples the endpoints and the document type of a new job.
+fn sample_mix<'a>(mix: &'a Mix, stream: &mut Stream) -> (JobEndpoints<'a>, usize) {
+    let endpoints = match &mix.route {
         Route::ToFacsimile(from, to) => {
-            Ends::Outgoing(draw_one(from, stream), draw_one(to, stream))
+            JobEndpoints::Outgoing(sample_uniform(from, stream), sample_uniform(to, stream))
         }
         Route::ToTerminal(from, to) => {
-            let to = draw_one(to, stream);
-            Ends::Incoming(draw_one(from, stream), to)
+            let to = sample_uniform(to, stream);
+            JobEndpoints::Incoming(sample_uniform(from, stream), to)
         }
         Route::BetweenTerminals(from, to) => {
-            Ends::Internal(draw_one(from, stream), draw_one(to, stream))
+            JobEndpoints::Internal(sample_uniform(from, stream), sample_uniform(to, stream))
         }
-        Route::ToAll(service, from, to) => Ends::ToAll(*service, draw_one(from, stream), to),
+        Route::ToAll(service, from, to) => {
+            JobEndpoints::MultiRecipient(*service, sample_uniform(from, stream), to)
+        }
     };
-    (ends, draw_weighted(&mix.documents, stream))
+    (endpoints, sample_weighted(&mix.documents, stream))
 }
 
 impl<O: Observer> Simulation<'_, O> {
-    pub(crate) fn schedule_arrival(&mut self, index: u32) {
-        let flow = &mut self.faxes.flows[index as usize];
-        let at = match &self.scenario.traffic[index as usize].arrivals {
-            Arrivals::At { instants, .. } => instants.get(flow.come).copied(),
-            Arrivals::Log(replay) => replay.rows.get(flow.come).map(|row| row.at),
-            Arrivals::Poisson { stages, period, .. } => {
-                next_poisson(self.now, self.scenario.load, stages, *period, &mut flow.stream)
-            }
+    pub(crate) fn schedule_arrival(&mut self, flow_index: u32) {
+        let flow = &mut self.faxes.flows[flow_index as usize];
+        let at = match &self.scenario.traffic[flow_index as usize].arrivals {
+            Arrivals::At { instants, .. } => instants.get(flow.arrivals).copied(),
+            Arrivals::Log(replay) => replay.rows.get(flow.arrivals).map(|row| row.at),
+            Arrivals::Poisson { stages, period, .. } => next_poisson_arrival(
+                self.now,
+                self.scenario.load,
+                stages,
+                *period,
+                &mut flow.stream,
+            ),
             Arrivals::Renewal { interval, .. } => {
                 Some(self.now + Span::from_secs_f64(interval.sample(&mut flow.stream)))
             }
-            // Each comes when its sender's last one has come to its end.
+            // Closed population: `schedule_after_think_time` schedules each arrival once the
+            // sender's previous job is settled.
             Arrivals::Sources { .. } => None,
         };
         if let Some(at) = at {
-            self.queue.push(at, Event::Arrival { flow: index });
+            self.queue.push(at, SimEvent::Arrival { flow: flow_index });
         }
     }
 
-    /// The flows that are active begin to bring documents.
-    pub(crate) fn traffic_begins(&mut self) {
+    /// Schedules the first arrivals of all active traffic sources.
+    pub(crate) fn start_traffic(&mut self) {
         for (flow, spec) in self.scenario.traffic.iter().enumerate() {
             if spec.active {
-                self.flow_begins(flow as u32);
+                self.start_flow(flow as u32);
             }
         }
     }
 
-    fn flow_begins(&mut self, index: u32) {
-        if let Arrivals::Sources { sources, .. } = &self.scenario.traffic[index as usize].arrivals {
-            (0..*sources).for_each(|_| self.sender_thinks(index));
+    fn start_flow(&mut self, flow_index: u32) {
+        if let Arrivals::Sources { sources, .. } =
+            &self.scenario.traffic[flow_index as usize].arrivals
+        {
+            (0..*sources).for_each(|_| self.schedule_after_think_time(flow_index));
         } else {
-            self.schedule_arrival(index);
+            self.schedule_arrival(flow_index);
         }
     }
 
-    /// One of a flow's senders, if it has such, has no document under way: its next will come.
-    pub(crate) fn sender_thinks(&mut self, index: u32) {
-        let spec = &self.scenario.traffic[index as usize];
+    /// If the flow has a finite population of senders, schedules an idle sender's next document
+    /// after a think time.
+    pub(crate) fn schedule_after_think_time(&mut self, flow_index: u32) {
+        let spec = &self.scenario.traffic[flow_index as usize];
         if let Arrivals::Sources { think_time, .. } = &spec.arrivals {
-            let span = think_time.sample(&mut self.faxes.flows[index as usize].stream);
-            self.queue.push(self.now + Span::from_secs_f64(span), Event::Arrival { flow: index });
+            let seconds = think_time.sample(&mut self.faxes.flows[flow_index as usize].stream);
+            self.queue.push(
+                self.now + Span::from_secs_f64(seconds),
+                SimEvent::Arrival { flow: flow_index },
+            );
         }
     }
 
-    /// A flow brings its next documents.
-    pub(crate) fn arrival(&mut self, index: u32) {
-        let spec = &self.scenario.traffic[index as usize];
-        let flow = &mut self.faxes.flows[index as usize];
-        let left = spec.at_most.map_or(u64::MAX, |most| most - flow.documents);
+    /// Generates the flow's next batch of documents and schedules the following arrival.
+    pub(crate) fn on_flow_arrival(&mut self, flow_index: u32) {
+        let spec = &self.scenario.traffic[flow_index as usize];
+        let flow = &mut self.faxes.flows[flow_index as usize];
+        let remaining = spec.at_most.map_or(u64::MAX, |limit| limit - flow.documents);
         let batch = spec.batch.sample(&mut flow.stream).round().max(1.0) as u64;
-        let batch = batch.min(left);
+        let batch = batch.min(remaining);
         flow.documents += batch;
-        (0..batch).for_each(|_| self.document_comes(index));
-        self.faxes.flows[index as usize].come += 1;
-        if batch < left {
-            self.schedule_arrival(index);
+        (0..batch).for_each(|_| self.generate_document(flow_index));
+        self.faxes.flows[flow_index as usize].arrivals += 1;
+        if batch < remaining {
+            self.schedule_arrival(flow_index);
         }
     }
 
-    fn document_comes(&mut self, index: u32) {
-        let flow = &mut self.faxes.flows[index as usize];
+    fn generate_document(&mut self, flow_index: u32) {
+        let flow = &mut self.faxes.flows[flow_index as usize];
         let scenario = self.scenario;
-        let (ends, document, (pages, call_time)) = match &scenario.traffic[index as usize].arrivals
+        let (endpoints, document, (pages, call_time)) = match &scenario.traffic[flow_index as usize]
+            .arrivals
         {
             Arrivals::At { mix, .. }
             | Arrivals::Poisson { mix, .. }
             | Arrivals::Renewal { mix, .. }
             | Arrivals::Sources { mix, .. } => {
-                let (ends, document) = draw(mix, &mut flow.stream);
-                (ends, document, (None, None))
+                let (endpoints, document) = sample_mix(mix, &mut flow.stream);
+                (endpoints, document, (None, None))
             }
             Arrivals::Log(replay) => {
                 let LogRow { direction, terminal, facsimile, document, pages, call_time, .. } =
-                    replay.rows[flow.come];
-                let ends = match direction {
-                    scenario::Direction::Outgoing => Ends::Outgoing(terminal, facsimile),
-                    scenario::Direction::Incoming => Ends::Incoming(facsimile, terminal),
+                    replay.rows[flow.arrivals];
+                let endpoints = match direction {
+                    scenario::Direction::Outgoing => JobEndpoints::Outgoing(terminal, facsimile),
+                    scenario::Direction::Incoming => JobEndpoints::Incoming(facsimile, terminal),
                 };
-                (ends, document, (pages, call_time))
+                (endpoints, document, (pages, call_time))
             }
         };
-        match ends {
-            Ends::Outgoing(from, to) => {
-                let job = self.outgoing_job(index, from, to, document);
+        match endpoints {
+            JobEndpoints::Outgoing(from, to) => {
+                let job = self.new_outgoing_job(flow_index, from, to, document);
                 self.faxes.get_mut(job).call_time = call_time;
-                self.comes(job, document, pages);
-                self.terminal_submits(job);
+                self.offer_job(job, document, pages);
+                self.start_submission(job);
             }
-            Ends::Incoming(from, to) => {
-                let job = self.incoming_job(index, from, to, document);
-                // A server logs a call from its answer on.
+            JobEndpoints::Incoming(from, to) => {
+                let job = self.new_incoming_job(flow_index, from, to, document);
+                // A server's log times a call from the answer, so add the setup time.
                 let setup_time = self.scenario.setup_time;
                 self.faxes.get_mut(job).call_time = call_time.map(|it| it + setup_time);
-                self.comes(job, document, pages);
-                self.facsimile_dials(job);
+                self.offer_job(job, document, pages);
+                self.dial_from_facsimile(job);
             }
-            Ends::Internal(from, to) => {
-                let job = self.internal_job(index, from, to, document);
-                self.comes(job, document, pages);
-                self.terminal_submits(job);
+            JobEndpoints::Internal(from, to) => {
+                let job = self.new_internal_job(flow_index, from, to, document);
+                self.offer_job(job, document, pages);
+                self.start_submission(job);
             }
-            Ends::ToAll(service, from, to) => self.serve(index, service, from, to, document),
+            JobEndpoints::MultiRecipient(service, from, to) => {
+                self.submit_to_recipients(flow_index, service, from, to, document)
+            }
         }
     }
 
-    /// A new job's pages are drawn, and it counts.
-    fn comes(&mut self, id: JobId, document: usize, pages: Option<u32>) {
-        self.draw_pages(id, document, pages);
-        self.offered(id);
+    /// Samples a new job's pages and records its arrival.
+    fn offer_job(&mut self, id: JobId, document: usize, pages: Option<u32>) {
+        self.sample_pages(id, document, pages);
+        self.record_arrival(id);
     }
 
-    pub(crate) fn outgoing_job(
+    pub(crate) fn new_outgoing_job(
         &mut self,
         flow: u32,
         from: TerminalId,
@@ -229,7 +254,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.new_job(flow, Direction::Outgoing, (from, from, to), home, document)
     }
 
-    fn incoming_job(
+    fn new_incoming_job(
         &mut self,
         flow: u32,
         from: FacsimileId,
@@ -240,7 +265,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.new_job(flow, Direction::Incoming, (to, to, from), home, document)
     }
 
-    pub(crate) fn internal_job(
+    pub(crate) fn new_internal_job(
         &mut self,
         flow: u32,
         from: TerminalId,
@@ -248,9 +273,8 @@ impl<O: Observer> Simulation<'_, O> {
         document: usize,
     ) -> JobId {
         let home = self.scenario.terminals[to.index()].servers[0];
-        // No facsimile has to do with it.
-        let none = FacsimileId(u32::MAX);
-        self.new_job(flow, Direction::Internal, (from, to, none), home, document)
+        let no_facsimile = FacsimileId(u32::MAX);
+        self.new_job(flow, Direction::Internal, (from, to, no_facsimile), home, document)
     }
 
     fn new_job(
@@ -262,14 +286,18 @@ impl<O: Observer> Simulation<'_, O> {
         document: usize,
     ) -> JobId {
         let spec = &self.scenario.traffic[flow as usize];
-        let due = if direction == Direction::Outgoing { self.due(flow) } else { self.now };
-        let (due, expires) = self.times_from(flow, direction, due);
+        let due = if direction == Direction::Outgoing {
+            self.requested_send_time(flow)
+        } else {
+            self.now
+        };
+        let (due, expires) = self.due_and_expiry(flow, direction, due);
         let handling = JobOptions {
             priority: spec.priority,
             deferred: due > self.now,
             expires: expires.is_some(),
         };
-        let counted = self.counts_now();
+        let counted = self.is_warm_up_over();
         self.faxes.add(&NewJob {
             flow,
             direction,
@@ -287,20 +315,19 @@ impl<O: Observer> Simulation<'_, O> {
         })
     }
 
-    /// Whether the warm-up is over.
-    pub(crate) fn counts_now(&self) -> bool {
+    pub(crate) fn is_warm_up_over(&self) -> bool {
         self.now >= Time::ZERO + self.scenario.warm_up
     }
 
-    /// Draws a document's pages; how many, unless that is known.
-    pub(crate) fn draw_pages(&mut self, id: JobId, document: usize, known: Option<u32>) {
+    /// Samples a job's pages. Also samples the page count, unless `known_count` is given.
+    pub(crate) fn sample_pages(&mut self, id: JobId, document: usize, known_count: Option<u32>) {
         let spec = &self.scenario.documents[document];
         let kinds = spec.pages.len() as u32;
-        let mut stream = self.faxes.draws.document.at(u64::from(id.0), 0);
+        let mut stream = self.faxes.job_streams.document.at(u64::from(id.0), 0);
         let job = self.faxes.get_mut(id);
-        // A document has a page at least, and no more than a day of calls would carry.
-        let count = match (known, &spec.count) {
-            (Some(known), _) => known.clamp(1, 10_000) as usize,
+        // A document has at least one page, and no more than a day of calls could carry.
+        let count = match (known_count, &spec.count) {
+            (Some(known_count), _) => known_count.clamp(1, 10_000) as usize,
             (None, Some(count)) => count.sample(&mut stream).round().clamp(1.0, 10_000.0) as usize,
             (None, None) => {
                 job.pages.extend(0..kinds as u16);
@@ -311,9 +338,10 @@ impl<O: Observer> Simulation<'_, O> {
         stream.fold_into(&mut self.digest);
     }
 
-    /// A facsimile's call did not get its document through.
+    /// Handles a facsimile's failed call: schedules a redial, or settles the job as refused if the
+    /// caller gives up.
     pub(crate) fn redial_or_refuse(&mut self, id: JobId) {
-        let resumes = self.resumes(id);
+        let resumes = self.caller_can_resume(id);
         let job = self.faxes.get_mut(id);
         if !resumes {
             job.pages_received = 0;
@@ -322,7 +350,7 @@ impl<O: Observer> Simulation<'_, O> {
             job.redials_left -= 1;
             let (flow, dial) = (job.flow as usize, job.dials);
             let spec = &self.scenario.traffic[flow];
-            let mut stream = self.faxes.draws.redial.at(u64::from(id.0), dial);
+            let mut stream = self.faxes.job_streams.redial.at(u64::from(id.0), dial);
             if spec.redial_chance < 1.0 && stream.unit_open() >= spec.redial_chance {
                 self.faxes.get_mut(id).redials_left = 0;
                 return self.redial_or_refuse(id);
@@ -331,16 +359,17 @@ impl<O: Observer> Simulation<'_, O> {
             if spec.redial_chance < 1.0 || !matches!(spec.redial_after, Distribution::Constant(_)) {
                 stream.fold_into(&mut self.digest);
             }
-            self.queue.push(at, Event::Redial { job: id });
+            self.queue.push(at, SimEvent::Redial { job: id });
         } else {
-            self.refused(id);
+            self.settle_as_refused(id);
             let job = self.faxes.get(id);
-            let kept = job.receiver.filter(|server| !job.whole_at.contains(server));
-            if let Some(server) = kept.filter(|_| resumes && !self.sessions_tell()) {
-                // The pages that have waited for the others are of no use.
-                self.perform(server, Output::Discard(id));
+            let partial_holder = job.receiver.filter(|server| !job.holders.contains(server));
+            if let Some(server) = partial_holder.filter(|_| resumes && !self.has_session_feedback())
+            {
+                // Discard the partial document, since the remaining pages will never arrive.
+                self.execute_output(server, Output::Discard(id));
             }
-            self.faxes.get_mut(id).brought = None;
+            self.faxes.get_mut(id).origin_ref = None;
         }
     }
 }

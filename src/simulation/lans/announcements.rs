@@ -1,26 +1,28 @@
-//! States that servers tell to all their peers, as under `ranked`. Such a message only changes what its receiver
-//! remembers. So where nothing else happens until they arrive, those that a server sends together take one event, and no
-//! place in their sessions.
+//! Batches the state messages that a server sends to all its peers, as in the `ranked` policy.
+//!
+//! A state message only updates what its receiver knows about the sender. If nothing else happens
+//! before they arrive, the messages that a server sends together can therefore share one event and
+//! bypass their sessions.
 
 use slab::Slab;
 
-use super::messages::CONTROL;
+use super::messages::CONTROL_MESSAGE_SIZE;
 use super::sink::LanSink;
 use crate::ids::ServerId;
 use crate::protocol::{DiagnosisReason, Medium, Message, Node, Timer};
 use crate::simulation::observer::Observer;
-use crate::simulation::{Event, Simulation};
+use crate::simulation::{SimEvent, Simulation};
 use crate::units::Time;
 
-/// States on their way.
+/// The batched state messages in transit.
 #[derive(Debug, Default)]
 pub(crate) struct Announcements {
-    /// What arrives with each [`Event::StatesHeard`].
-    arriving: Slab<Announcement>,
-    latest: Option<Latest>,
+    /// The payload of each pending [`SimEvent::AnnouncementReceived`].
+    in_transit: Slab<Announcement>,
+    latest_batch: Option<AnnouncementBatch>,
 }
 
-/// A server's state, and who hears it at the same time.
+/// A server's state message, and the peers that receive it at the same time.
 #[derive(Debug)]
 struct Announcement {
     from: ServerId,
@@ -28,61 +30,69 @@ struct Announcement {
     peers: Vec<ServerId>,
 }
 
-/// What the server sends that was the last to tell its state.
+/// The messages sent so far for the most recent state announcement.
 #[derive(Debug)]
-struct Latest {
+struct AnnouncementBatch {
     from: ServerId,
     at: Time,
     message: Message,
-    /// When something else happens that may meet it.
+    /// The time of the next event that could interact with these messages.
     quiet_until: Time,
-    /// When it arrives, and by which event: on some LANs sooner than on others.
+    /// Each distinct arrival time, with its key in `Announcements::in_transit`. Arrival times
+    /// differ between LANs.
     arrivals: Vec<(Time, usize)>,
 }
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Sends a server's state with what it tells others now. Says whether it does: if not, the message goes as all others do.
-    pub(crate) fn announces(&mut self, from: ServerId, to: ServerId, message: Message) -> bool {
+    /// Tries to add a state message to the batch that `from` is sending now. Returns `false` if it
+    /// must be sent as an ordinary message.
+    pub(crate) fn try_batch_announcement(
+        &mut self,
+        from: ServerId,
+        to: ServerId,
+        message: Message,
+    ) -> bool {
         let (now, sender, receiver) = (self.now, Node::Server(from), Node::Server(to));
-        let latest = self.lans.announcements.latest.take();
-        let is_same = |it: &Latest| (it.from, it.at, it.message) == (from, now, message);
-        let mut latest = latest.filter(is_same).unwrap_or_else(|| {
-            let quiet_until = self.quiet_until(from);
-            Latest { from, at: now, message, quiet_until, arrivals: Vec::new() }
+        let batch = self.lans.announcements.latest_batch.take();
+        let is_same = |it: &AnnouncementBatch| (it.from, it.at, it.message) == (from, now, message);
+        let mut batch = batch.filter(is_same).unwrap_or_else(|| {
+            let quiet_until = self.next_interfering_event_time(from);
+            AnnouncementBatch { from, at: now, message, quiet_until, arrivals: Vec::new() }
         });
         let lans = [from, to].map(|server| self.sites[server.index()].lan);
-        let arrival = self.lans.model.arrival_of_short(now, lans, CONTROL);
+        let arrival = self.lans.model.arrival_of_short(now, lans, CONTROL_MESSAGE_SIZE);
         let arrival = arrival.filter(|&at| {
-            at < latest.quiet_until && !self.lans.sessions.is_in_use(sender, receiver, &message)
+            at < batch.quiet_until && !self.lans.sessions.is_in_use(sender, receiver, &message)
         });
         if let Some(at) = arrival {
-            let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.todo };
-            self.lans.model.pass_alike(now, lans, CONTROL, 1, &mut sink);
-            self.depart(sender, receiver, Medium::Lan, message);
-            let arriving = &mut self.lans.announcements.arriving;
-            if let Some(&(_, event)) = latest.arrivals.iter().find(|arrival| arrival.0 == at) {
-                arriving[event].peers.push(to);
+            let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.follow_ups };
+            self.lans.model.pass_alike(now, lans, CONTROL_MESSAGE_SIZE, 1, &mut sink);
+            self.record_message_sent(sender, receiver, Medium::Lan, message);
+            let in_transit = &mut self.lans.announcements.in_transit;
+            if let Some(&(_, key)) = batch.arrivals.iter().find(|arrival| arrival.0 == at) {
+                in_transit[key].peers.push(to);
             } else {
-                let event = arriving.insert(Announcement { from, message, peers: vec![to] });
-                latest.arrivals.push((at, event));
-                self.queue.push(at, Event::StatesHeard { announcement: event as u32 });
+                let key = in_transit.insert(Announcement { from, message, peers: vec![to] });
+                batch.arrivals.push((at, key));
+                self.queue.push(at, SimEvent::AnnouncementReceived { announcement: key as u32 });
             }
         }
-        self.lans.announcements.latest = Some(latest);
+        self.lans.announcements.latest_batch = Some(batch);
         arrival.is_some()
     }
 
-    /// When the next event is due that is more than others telling their states, or than a document that a terminal begins to
-    /// submit; at once where something is left to do.
-    fn quiet_until(&self, from: ServerId) -> Time {
+    /// Returns the time of the next event that could interact with an announcement by `from`. Other
+    /// servers' announcements and new job arrivals cannot. Returns the current time if work is
+    /// pending at this instant or the scenario has disturbances.
+    fn next_interfering_event_time(&self, from: ServerId) -> Time {
         let is_disturbed = !self.scenario.disturbances.is_empty();
-        if is_disturbed || !self.todo.is_empty() {
+        if is_disturbed || !self.follow_ups.is_empty() {
             return self.now;
         }
         let next = self.queue.next_time_of(|event| match *event {
-            Event::StatesHeard { .. } | Event::Arrival { .. } => false,
-            Event::Timer { server, timer: Timer::State } => server == from,
-            Event::Diagnosis { server, diagnosis } => {
+            SimEvent::AnnouncementReceived { .. } | SimEvent::Arrival { .. } => false,
+            SimEvent::Timer { server, timer: Timer::State } => server == from,
+            SimEvent::DiagnosisDone { server, diagnosis } => {
                 let (diagnosis, ..) = &self.diagnoses[diagnosis as usize];
                 diagnosis.subject != DiagnosisReason::State || server == from
             }
@@ -91,13 +101,13 @@ impl<O: Observer> Simulation<'_, O> {
         next.unwrap_or(Time::MAX)
     }
 
-    /// Some peers hear a server's state, one after the other.
-    pub(crate) fn states_are_heard(&mut self, announcement: u32) {
+    /// Delivers a state message to each peer of the announcement in turn.
+    pub(crate) fn deliver_announcement(&mut self, announcement: u32) {
         let Announcement { from, message, peers } =
-            self.lans.announcements.arriving.remove(announcement as usize);
+            self.lans.announcements.in_transit.remove(announcement as usize);
         for to in peers {
-            self.received(Node::Server(from), Node::Server(to), message);
-            self.finish_instant();
+            self.deliver_message(Node::Server(from), Node::Server(to), message);
+            self.run_follow_ups();
         }
     }
 }

@@ -1,45 +1,53 @@
-//! What disturbs messages over the LANs though every part works: some are lost, come twice or come
-//! late. It must never know what anybody does about that.
+//! Injects message faults on LANs that otherwise work: loss, duplication and delay. Does not depend
+//! on how the protocol reacts.
 
 use super::sessions::Transfer;
 use crate::protocol::{Message, Node};
 use crate::scenario::Effect;
 use crate::simulation::observer::{Observer, TraceEvent};
-use crate::simulation::{Event, Simulation};
+use crate::simulation::{SimEvent, Simulation};
 use crate::units::Span;
 
-/// A message that is on its way outside its session: others may overtake it.
+/// A delayed or duplicated message. It travels outside its session, so later messages may overtake
+/// it.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Stray {
+pub(crate) struct DelayedMessage {
     from: Node,
     to: Node,
     message: Message,
 }
 
 impl<O: Observer> Simulation<'_, O> {
-    /// A transfer has come to its receiver: says whether it gets in.
-    pub(crate) fn gets_through(&mut self, transfer: &Transfer) -> bool {
-        let Some((effect, by)) = self.disturbance(transfer) else { return true };
+    /// Applies any matching disturbance to a transfer that has reached its receiver. Returns
+    /// whether to deliver the transfer now.
+    pub(crate) fn apply_disturbance(&mut self, transfer: &Transfer) -> bool {
+        let Some((effect, delay)) = self.match_disturbance(transfer) else { return true };
         let (from, to, message) = (transfer.from, transfer.to, transfer.message());
         self.observer.see(self.now, &TraceEvent::Disturbed { from, to, message, effect });
         match effect {
-            Effect::Lost => self.is_lost(transfer),
-            Effect::Doubled | Effect::Late => self.comes_later(Stray { from, to, message }, by),
+            Effect::Lost => self.on_transfer_lost(transfer),
+            Effect::Doubled | Effect::Late => {
+                self.schedule_delayed_message(DelayedMessage { from, to, message }, delay)
+            }
         }
         effect == Effect::Doubled
     }
 
-    /// The first disturbance that is about a transfer, if any is, and how late it makes it.
-    fn disturbance(&mut self, transfer: &Transfer) -> Option<(Effect, Span)> {
-        let submits = matches!(transfer.from, Node::Terminal(_)) && transfer.is_document();
-        if submits {
+    /// Finds the first disturbance that applies to `transfer`, counts the hit, and returns its
+    /// effect and delay.
+    fn match_disturbance(&mut self, transfer: &Transfer) -> Option<(Effect, Span)> {
+        let is_submission = matches!(transfer.from, Node::Terminal(_)) && transfer.is_document();
+        if is_submission {
             return None;
         }
-        let touched = self.scenario.disturbances.iter().zip(&mut self.lans.disturbed);
-        for (disturbance, count) in touched {
-            let is_left = disturbance.messages.is_none_or(|most| *count < most);
-            let fits = disturbance.effect == Effect::Lost || !transfer.is_document();
-            if is_left && fits && disturbance.is_about(self.now, transfer.from, transfer.to) {
+        let disturbances = self.scenario.disturbances.iter().zip(&mut self.lans.disturbance_counts);
+        for (disturbance, count) in disturbances {
+            let is_below_limit = disturbance.messages.is_none_or(|limit| *count < limit);
+            let is_applicable = disturbance.effect == Effect::Lost || !transfer.is_document();
+            if is_below_limit
+                && is_applicable
+                && disturbance.is_about(self.now, transfer.from, transfer.to)
+            {
                 *count += 1;
                 return Some((disturbance.effect, disturbance.by));
             }
@@ -47,23 +55,24 @@ impl<O: Observer> Simulation<'_, O> {
         None
     }
 
-    /// A transfer does not come: the session of a document between servers breaks.
-    fn is_lost(&mut self, transfer: &Transfer) {
+    /// Aborts the handover if the lost transfer was a document between two servers.
+    fn on_transfer_lost(&mut self, transfer: &Transfer) {
         if let (Node::Server(from), Node::Server(to), true, Some(job)) =
             (transfer.from, transfer.to, transfer.is_document(), transfer.message().job())
         {
-            self.abort(from, to, job);
+            self.abort_handover_to(from, to, job);
         }
     }
 
-    fn comes_later(&mut self, stray: Stray, by: Span) {
-        let job = stray.message.job().map(|job| self.faxes.refer(job));
-        let stray = self.lans.strays.insert((stray, job)) as u32;
-        self.queue.push(self.now + by, Event::Stray { stray });
+    fn schedule_delayed_message(&mut self, delayed: DelayedMessage, delay: Span) {
+        let job = delayed.message.job().map(|job| self.faxes.reference(job));
+        let delayed = self.lans.delayed_messages.insert((delayed, job)) as u32;
+        self.queue.push(self.now + delay, SimEvent::DelayedMessage { message: delayed });
     }
 
-    pub(crate) fn stray_arrives(&mut self, stray: u32) {
-        let (Stray { from, to, message }, _) = self.lans.strays.remove(stray as usize);
-        self.received(from, to, message);
+    pub(crate) fn deliver_delayed_message(&mut self, key: u32) {
+        let (DelayedMessage { from, to, message }, _) =
+            self.lans.delayed_messages.remove(key as usize);
+        self.deliver_message(from, to, message);
     }
 }

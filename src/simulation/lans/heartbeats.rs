@@ -1,14 +1,16 @@
-//! Heartbeats between servers: over the LANs a short message in the session, over the public line
-//! a short call, whose end tells whether the peer runs. They are no messages of any job: they are
-//! neither told of as departures nor part of the digest's grain of messages.
+//! Sends individual heartbeats between servers: as a short message over the LANs, or as a short
+//! call over the PSTN whose result shows whether the peer is up.
+//!
+//! Heartbeats belong to no job, so they are neither reported as departures nor included in the
+//! message digest.
 
-use super::messages::CONTROL;
-use super::sessions::Load;
+use super::messages::CONTROL_MESSAGE_SIZE;
+use super::sessions::Payload;
 use crate::ids::ServerId;
 use crate::protocol::{CallEnd, Input, Medium, Message, Node};
 use crate::simulation::Simulation;
 use crate::simulation::observer::{Observer, TraceEvent};
-use crate::simulation::telephony::calls::{Far, Kind};
+use crate::simulation::telephony::calls::{CallKind, RemoteEnd};
 
 impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn send_heartbeat(
@@ -16,57 +18,57 @@ impl<O: Observer> Simulation<'_, O> {
         from: ServerId,
         to: ServerId,
         message: Message,
-        way: Medium,
+        medium: Medium,
     ) {
-        match way {
+        match medium {
             Medium::Lan => {
-                // They don't pile up where nothing gets through.
+                // Skip this heartbeat if the previous one is still in transit, so that they do not
+                // pile up on a blocked link.
                 let (from, to) = (Node::Server(from), Node::Server(to));
                 if !self.lans.sessions.is_in_use(from, to, &message) {
-                    self.submit(from, to, CONTROL, Load::Control(message));
+                    self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(message));
                 }
             }
-            Medium::Pstn => self.heartbeat_call(from, to),
+            Medium::Pstn => self.start_heartbeat_call(from, to),
         }
     }
 
-    /// A heartbeat leaves.
-    pub(crate) fn heartbeat_departs(&mut self, from: Node, to: Node, way: Medium) {
+    pub(crate) fn emit_heartbeat_sent(&mut self, from: Node, to: Node, medium: Medium) {
         if let (Node::Server(from), Node::Server(to)) = (from, to) {
-            self.observer.see(self.now, &TraceEvent::Heartbeat { from, to, way });
+            self.observer.see(self.now, &TraceEvent::Heartbeat { from, to, way: medium });
         }
     }
 
-    /// Calls a peer to find out whether it runs: a server that does answers.
-    fn heartbeat_call(&mut self, from: ServerId, to: ServerId) {
-        let (token, now) = (self.next_call(), self.now);
+    /// Calls a peer to check whether it is up.
+    fn start_heartbeat_call(&mut self, from: ServerId, to: ServerId) {
+        let (token, now) = (self.next_call_id(), self.now);
         let has_channel = self.spare_lines(from) > 0;
-        let has_both = self.channels_for_both(from, to);
+        let has_both_channels = self.has_channels_between(from, to);
         let site = &mut self.sites[from.index()];
         let line = if site.can_call() && has_channel { site.lines.seize(now, token) } else { None };
         let Some(line) = line else {
             let end = CallEnd::NotDialled;
-            return self.give(from, Input::PeerCalled { peer: to, end });
+            return self.enqueue_input(from, Input::PeerCalled { peer: to, end });
         };
         let peer = &mut self.sites[to.index()];
         let far_line =
-            if peer.can_call() && has_both { peer.lines.seize(now, token) } else { None };
-        let capabilities = self.between_servers(from, to);
-        let far = Far::Server(to, far_line);
-        self.new_call(Kind::Heartbeat, None, capabilities, (from, line), far);
-        self.heartbeat_departs(Node::Server(from), Node::Server(to), Medium::Pstn);
+            if peer.can_call() && has_both_channels { peer.lines.seize(now, token) } else { None };
+        let capabilities = self.capabilities_between(from, to);
+        let far = RemoteEnd::Server(to, far_line);
+        self.start_call(CallKind::Heartbeat, None, capabilities, (from, line), far);
+        self.emit_heartbeat_sent(Node::Server(from), Node::Server(to), Medium::Pstn);
     }
 
-    /// Whether a call to this peer can be made now, and would be answered or find its lines busy.
-    pub(crate) fn would_answer(&self, from: ServerId, to: ServerId) -> bool {
+    /// Returns whether `from` can call `to` now and would get an answer or a busy signal.
+    pub(crate) fn can_probe_by_call(&self, from: ServerId, to: ServerId) -> bool {
         let (site, peer) = (&self.sites[from.index()], &self.sites[to.index()]);
         let can_be_called = peer.can_call() && peer.lines.in_service() > 0;
         site.can_call() && self.spare_lines(from) > 0 && can_be_called
     }
 
-    /// That call is over. Without an answer it depends on the peer's parts as they are now what
-    /// there was in its place: a busy tone or nothing.
-    pub(crate) fn heartbeat_call_ended(&mut self, from: ServerId, to: ServerId, end: CallEnd) {
+    /// Reports the result of a heartbeat call to the caller. For an unanswered call, the peer's
+    /// current state decides between a busy signal and no response.
+    pub(crate) fn on_heartbeat_call_ended(&mut self, from: ServerId, to: ServerId, end: CallEnd) {
         let peer = &self.sites[to.index()];
         let end = if end == CallEnd::Complete {
             CallEnd::Complete
@@ -77,6 +79,6 @@ impl<O: Observer> Simulation<'_, O> {
         } else {
             CallEnd::Busy
         };
-        self.give(from, Input::PeerCalled { peer: to, end });
+        self.enqueue_input(from, Input::PeerCalled { peer: to, end });
     }
 }

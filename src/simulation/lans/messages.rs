@@ -1,20 +1,21 @@
-//! Messages and documents over the LAN: what is put into a session, when it leaves, what its
-//! arrival means. A document is let into a server only when its storage has room for it; until
-//! then it holds its sender, as TCP's flow control does.
+//! Sends and delivers messages and documents over the LANs.
+//!
+//! A server admits a document only when its disk has space for it. Until then the sender is
+//! blocked, as with TCP flow control.
 
-use super::sessions::{Load, Transfer, server as peer};
+use super::sessions::{Payload, Transfer, server_id as peer};
 use crate::ids::{JobId, LanId, ServerId};
 use crate::network::transport::Direction;
 use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Request};
 use crate::record::causes::Cause;
-use crate::simulation::faxes::jobs::Submission;
+use crate::simulation::faxes::jobs::SubmissionState;
 use crate::simulation::observer::{Departure, Observer, TraceEvent};
-use crate::simulation::{Event, Grain, Simulation, Todo};
+use crate::simulation::{FollowUp, Grain, SimEvent, Simulation};
 use crate::station;
 use crate::units::Octets;
 
-/// A short message on the wire: one segment with its TCP, IP and Ethernet headers.
-pub(crate) const CONTROL: Octets = Octets::new(128);
+/// The wire size of a control message: one segment with its TCP, IP and Ethernet headers.
+pub(crate) const CONTROL_MESSAGE_SIZE: Octets = Octets::new(128);
 
 impl<O: Observer> Simulation<'_, O> {
     fn lan_of(&self, node: Node) -> LanId {
@@ -25,172 +26,189 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Puts a load into the session from one node to the other; a document waits outside until the
-    /// receiver has room for it, so that short messages go on meanwhile (the patent \[0022\]).
-    pub(crate) fn submit(&mut self, from: Node, to: Node, octets: Octets, load: Load) {
-        self.put_into_session(from, to, octets, load, false);
+    /// Sends `payload` in the session between two nodes. A document stays out of the session until
+    /// the receiver has space for it, so that it does not block control messages (patent \[0022\]).
+    pub(crate) fn send_over_lan(&mut self, from: Node, to: Node, octets: Octets, payload: Payload) {
+        self.create_transfer(from, to, octets, payload, false);
     }
 
-    fn put_into_session(
+    fn create_transfer(
         &mut self,
         from: Node,
         to: Node,
         octets: Octets,
-        load: Load,
+        payload: Payload,
         header_only: bool,
     ) {
-        let job = load.message().job().map(|job| self.faxes.refer(job));
-        let token = self.lans.sessions.add(from, to, octets, (load, job), header_only);
-        self.let_in_or_wait(token);
+        let job = payload.message().job().map(|job| self.faxes.reference(job));
+        let token = self.lans.sessions.add(from, to, octets, (payload, job), header_only);
+        self.admit_or_queue(token);
     }
 
-    /// As [`Self::submit`] for a document to a server: of one whose image is there only the header.
-    pub(crate) fn submit_image(
+    /// Like [`Self::send_over_lan`], for a document sent to a server. Sends only the header if the
+    /// server already has the image.
+    pub(crate) fn send_document_over_lan(
         &mut self,
         from: Node,
         to: ServerId,
         id: JobId,
         octets: Octets,
-        load: Load,
+        payload: Payload,
     ) {
-        let header_only = octets > CONTROL && self.needs_only_header(from, to, id, load.is_coded());
-        let octets = if header_only { CONTROL } else { octets };
-        self.put_into_session(from, Node::Server(to), octets, load, header_only);
+        let header_only = octets > CONTROL_MESSAGE_SIZE
+            && self.needs_only_header(from, to, id, payload.is_encoded());
+        let octets = if header_only { CONTROL_MESSAGE_SIZE } else { octets };
+        self.create_transfer(from, Node::Server(to), octets, payload, header_only);
     }
 
-    /// A document has come as a header, and its image is not there any more: it goes whole.
-    fn image_follows(&mut self, from: Node, server: ServerId, load: Load) {
-        let (id, to) = (load.job(), Node::Server(server));
-        self.drop_incoming(server, id, peer(from));
+    /// Resends a document in full after only its header was sent and the receiver no longer has the
+    /// image.
+    fn resend_with_image(&mut self, from: Node, server: ServerId, payload: Payload) {
+        let (id, to) = (payload.job(), Node::Server(server));
+        self.discard_partial_document(server, id, peer(from));
         match from {
-            Node::Server(peer) if !self.faxes.get(id).whole_at.contains(&peer) => {
-                self.abort(peer, server, id);
+            Node::Server(peer) if !self.faxes.get(id).holders.contains(&peer) => {
+                self.abort_handover_to(peer, server, id);
             }
-            Node::Server(peer) => self.submit(from, to, self.stored_size(peer, id), load),
+            Node::Server(peer) => self.send_over_lan(from, to, self.stored_size(peer, id), payload),
             _ => {
                 let octets = self.faxes.get(id).raw_size(&self.scenario.documents);
-                self.submit(from, to, octets, load);
+                self.send_over_lan(from, to, octets, payload);
             }
         }
     }
 
-    fn let_in_or_wait(&mut self, token: u32) {
-        let &Transfer { from, to, octets, load, direction, .. } = self.lans.sessions.get(token);
-        if let (Node::Server(server), true) = (to, load.is_document()) {
+    fn admit_or_queue(&mut self, token: u32) {
+        let &Transfer { from, to, octets, payload, session_id, .. } = self.lans.sessions.get(token);
+        if let (Node::Server(server), true) = (to, payload.is_document()) {
             if let Node::Server(peer) = from
-                && self.refuses(server)
+                && self.refuses_connections(server)
             {
-                return self.abort(peer, server, load.job());
+                return self.abort_handover_to(peer, server, payload.job());
             }
-            if self.waits_its_turn(token, server, direction)
-                || !self.take_room(server, from, load.job(), octets)
+            if self.must_queue_behind_others(token, server, session_id)
+                || !self.try_allocate_space(server, from, payload.job(), octets)
             {
-                return self.waits_outside(token, server);
+                return self.queue_for_admission(token, server);
             }
         }
-        self.let_in(token);
+        self.admit_transfer(token);
     }
 
-    /// A transfer goes into its session; a document's room is taken.
-    fn let_in(&mut self, token: u32) {
-        self.lans.sessions.let_in(token);
-        let &Transfer { from, to, load, direction, .. } = self.lans.sessions.get(token);
-        if load.is_document() {
-            self.moves_on(load.job(), &load.message(), Cause::Transfer);
+    /// Moves a transfer into its session. For a document, the space must already be allocated.
+    fn admit_transfer(&mut self, token: u32) {
+        self.lans.sessions.admit(token);
+        let &Transfer { from, to, payload, session_id, .. } = self.lans.sessions.get(token);
+        if payload.is_document() {
+            self.set_transfer_cause(payload.job(), &payload.message(), Cause::Transfer);
         }
-        self.send_next(direction);
-        match (from, to, load) {
-            (.., Load::Pages { first: false, .. }) => self.relay_goes_on(load.job()),
-            (Node::Server(from), Node::Server(to), Load::Document(_) | Load::Pages { .. }) => {
-                self.begins_to_come(from, to, load.job());
+        self.send_next_transfer(session_id);
+        match (from, to, payload) {
+            (.., Payload::Pages { first: false, .. }) => self.resume_relay(payload.job()),
+            (
+                Node::Server(from),
+                Node::Server(to),
+                Payload::Document(_) | Payload::Pages { .. },
+            ) => {
+                self.on_handover_arriving(from, to, payload.job());
             }
             _ => {}
         }
     }
 
-    /// A document waits until this server lets it in.
-    fn waits_outside(&mut self, token: u32, server: ServerId) {
+    /// Puts a document into the admission queue of `server`.
+    fn queue_for_admission(&mut self, token: u32, server: ServerId) {
         let transfer = self.lans.sessions.get(token);
-        let (is_submission, direction) = (transfer.is_submission(), transfer.direction);
+        let (is_submission, session_id) = (transfer.is_submission(), transfer.session_id);
         let mut priority = transfer.priority();
         if is_submission {
-            let job = transfer.load.job();
-            if self.faxes.get(job).submission() == Submission::Refused {
-                // Otherwise urgent faxes that no server can accept would starve all others.
-                priority = priority.max(self.sites[server.index()].outside.least_urgent());
+            let job = transfer.payload.job();
+            if self.faxes.get(job).submission() == SubmissionState::Refused {
+                // Demote refused faxes, or urgent ones that no server can accept would starve all
+                // others.
+                priority = priority
+                    .max(self.sites[server.index()].admission_queue.least_urgent_priority());
             }
-            self.lans.sessions.waits_outside(token);
-            self.waits_for_server(server, job);
+            self.lans.sessions.mark_unadmitted(token);
+            self.mark_if_stranded(server, job);
             self.schedule_referrals(server);
-            if self.assumes.one_dispatcher {
-                self.waits_for_pool(server, job);
+            if self.assumptions.one_dispatcher {
+                self.record_pool_wait(server, job);
             }
         }
-        let load = self.lans.sessions.get(token).load;
-        self.moves_on(load.job(), &load.message(), Cause::Storage);
-        self.sites[server.index()].outside.wait(direction, token, is_submission, priority);
+        let payload = self.lans.sessions.get(token).payload;
+        self.set_transfer_cause(payload.job(), &payload.message(), Cause::Storage);
+        self.sites[server.index()].admission_queue.push(session_id, token, is_submission, priority);
     }
 
-    /// Whether a document waits for others that wait at this server: those of its session that are as urgent keep their
-    /// order, and what a terminal submits comes after all that is more urgent. What it submits again comes after all that
-    /// others submit: otherwise faxes that no server can accept would block the room that others need.
-    fn waits_its_turn(&self, token: u32, server: ServerId, direction: Direction) -> bool {
-        let outside = &self.sites[server.index()].outside;
+    /// Returns whether a document must wait behind others in the admission queue of `server`.
+    ///
+    /// - Equally urgent documents in one session keep their order.
+    /// - A submission waits behind all more urgent submissions.
+    /// - A resubmission waits behind all other submissions. Otherwise faxes that no server can
+    ///   accept would take the space that others need.
+    fn must_queue_behind_others(
+        &self,
+        token: u32,
+        server: ServerId,
+        session_id: Direction,
+    ) -> bool {
+        let queue = &self.sites[server.index()].admission_queue;
         let transfer = self.lans.sessions.get(token);
-        let (priority, all) = (transfer.priority(), (true, u8::MAX, u64::MAX));
-        let waits = outside.has(direction, priority)
-            || transfer.is_submission() && outside.has_submission_before((true, priority, 0))
-            || self.comes_again(token) && outside.has_submission_before(all);
-        // A second copy that fits does not wait for a larger one: that may never fit.
+        let (priority, last_rank) = (transfer.priority(), (true, u8::MAX, u64::MAX));
+        let is_behind_others = queue.has_at_least_as_urgent(session_id, priority)
+            || transfer.is_submission() && queue.has_submission_before((true, priority, 0))
+            || self.is_resubmission(token) && queue.has_submission_before(last_rank);
+        // A second copy that fits does not wait behind a larger one, which may never fit.
         let is_copy =
             || transfer.message().header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror);
-        waits && !self.faxes.get(transfer.load.job()).is_referred && !is_copy()
+        is_behind_others && !self.faxes.get(transfer.payload.job()).is_referred && !is_copy()
     }
 
-    /// Whether a terminal submits this document anew.
-    fn comes_again(&self, token: u32) -> bool {
+    fn is_resubmission(&self, token: u32) -> bool {
         let transfer = self.lans.sessions.get(token);
-        transfer.is_submission() && self.has_gone_back(transfer.load.job())
+        transfer.is_submission() && self.needs_resubmission(transfer.payload.job())
     }
 
-    /// Documents that wait outside this server are let in as far as there is room.
-    fn let_in_from_outside(&mut self, server: ServerId) {
+    /// Admits as many queued documents as fit on the server's disk.
+    fn admit_queued_documents(&mut self, server: ServerId) {
         let mut last = None;
-        let mut without_room = None;
-        while let Some((place, token)) = self.sites[server.index()].outside.after(last) {
-            last = Some(place);
-            if without_room.is_some_and(|priority| place.1 > priority) {
-                // The room is kept for those that are more urgent.
+        let mut blocked_priority = None;
+        while let Some((rank, token)) = self.sites[server.index()].admission_queue.next_head(last) {
+            last = Some(rank);
+            if blocked_priority.is_some_and(|priority| rank.1 > priority) {
+                // Keep the remaining space for the more urgent submission that did not fit.
                 return;
             }
-            let &Transfer { from, octets, load, direction, .. } = self.lans.sessions.get(token);
-            let has_turn = !self.comes_again(token)
-                || !self.sites[server.index()].outside.has_submission_before(place);
-            if has_turn && self.take_room(server, from, load.job(), octets) {
-                self.sites[server.index()].outside.remove(direction, token);
-                self.let_in(token);
-            } else if place.0 && has_turn {
-                without_room = Some(place.1);
+            let &Transfer { from, octets, payload, session_id, .. } = self.lans.sessions.get(token);
+            let is_eligible = !self.is_resubmission(token)
+                || !self.sites[server.index()].admission_queue.has_submission_before(rank);
+            if is_eligible && self.try_allocate_space(server, from, payload.job(), octets) {
+                self.sites[server.index()].admission_queue.remove(session_id, token);
+                self.admit_transfer(token);
+            } else if rank.0 && is_eligible {
+                blocked_priority = Some(rank.1);
             }
         }
     }
 
-    /// Whether what comes to this server is refused at once: it is stopped, and the sender's
-    /// session says so. The literal rules take no note of that.
-    fn refuses(&self, server: ServerId) -> bool {
-        self.sessions_tell() && !self.sites[server.index()].is_up()
+    /// Returns whether transfers to `server` fail immediately because it is down. Applies only to
+    /// protocols that react to session errors, which the patent's does not.
+    fn refuses_connections(&self, server: ServerId) -> bool {
+        self.has_session_feedback() && !self.sites[server.index()].is_up()
     }
 
-    /// Sends what is next in a session, if nothing is on its way.
-    fn send_next(&mut self, direction: Direction) {
-        let Some(token) = self.lans.sessions.send_next(direction) else { return };
-        let &Transfer { from, to, octets, load, header_only, .. } = self.lans.sessions.get(token);
-        if !matches!(load, Load::Pages { first: false, .. }) {
-            self.departs(Departure {
+    /// Starts the next transfer in a session, unless one is already in transit.
+    fn send_next_transfer(&mut self, session_id: Direction) {
+        let Some(token) = self.lans.sessions.send_next(session_id) else { return };
+        let &Transfer { from, to, octets, payload, header_only, .. } =
+            self.lans.sessions.get(token);
+        if !matches!(payload, Payload::Pages { first: false, .. }) {
+            self.record_departure(Departure {
                 from,
                 to,
                 way: Medium::Lan,
-                message: load.message(),
+                message: payload.message(),
                 header_only,
             });
         }
@@ -198,126 +216,146 @@ impl<O: Observer> Simulation<'_, O> {
         self.with_lans(|lans, now, sink| lans.start(now, token, from_lan, to_lan, octets, sink));
     }
 
-    /// Takes room for a document at a server. A peer's is let in by a stopped server, too, and
-    /// lost there: nobody told the sender; a terminal knows whether its server is there.
-    fn take_room(&mut self, server: ServerId, from: Node, job: JobId, octets: Octets) -> bool {
+    /// Allocates space for a document at `server`, and returns whether the transfer may start.
+    ///
+    /// A peer does not know that the server is down, so its document is admitted and then lost. A
+    /// terminal does know, and waits.
+    fn try_allocate_space(
+        &mut self,
+        server: ServerId,
+        from: Node,
+        job: JobId,
+        octets: Octets,
+    ) -> bool {
         let site = &self.sites[server.index()];
         match from {
             Node::Server(_) if !site.is_up() => true,
-            Node::Terminal(_) if !site.takes_jobs() => false,
-            Node::Terminal(_) => self.take_in_for_store(server, job, octets),
-            _ => self.take_in(server, job, peer(from), octets),
+            Node::Terminal(_) if !site.accepts_jobs() => false,
+            Node::Terminal(_) => self.try_store_submission(server, job, octets),
+            _ => self.try_store(server, job, peer(from), octets),
         }
     }
 
-    /// Documents that wait at a server which takes no jobs are submitted to another that does.
-    pub(crate) fn submissions_move_on(&mut self) {
-        if self.assumes.one_dispatcher {
-            return self.submissions_move_in_pool();
+    /// Redirects submissions queued at a server that does not accept jobs to one that does.
+    pub(crate) fn redirect_queued_submissions(&mut self) {
+        if self.assumptions.one_dispatcher {
+            return self.redirect_pool_submissions();
         }
-        let moves = |&(job, token): &(JobId, u32)| match self.lans.sessions.get(token).to {
+        let should_redirect = |&(job, token): &(JobId, u32)| match self.lans.sessions.get(token).to
+        {
             Node::Server(server) => {
-                !self.sites[server.index()].takes_jobs() && self.server_for_document(job) != server
+                !self.sites[server.index()].accepts_jobs() && self.submission_server(job) != server
             }
             _ => false,
         };
-        let moving = self.lans.sessions.outside().filter(moves).collect();
-        self.submit_to_others(moving);
+        let submissions =
+            self.lans.sessions.unadmitted_submissions().filter(should_redirect).collect();
+        self.resubmit_queued(submissions);
     }
 
-    /// Documents that wait at their terminals are submitted anew.
-    pub(crate) fn submit_to_others(&mut self, moving: Vec<(JobId, u32)>) {
-        for (job, token) in moving {
+    /// Withdraws and resubmits queued documents, given as job IDs and transfer tokens.
+    pub(crate) fn resubmit_queued(&mut self, submissions: Vec<(JobId, u32)>) {
+        for (job, token) in submissions {
             self.withdraw_submission(token);
             self.submit_document(job);
         }
     }
 
-    /// A terminal takes back a document that waits outside a server.
+    /// Withdraws a terminal's document from a server's admission queue.
     pub(crate) fn withdraw_submission(&mut self, token: u32) {
-        self.take_back(token);
+        self.detach_transfer(token);
         self.lans.sessions.remove(token);
     }
 
-    /// A message leaves.
-    pub(crate) fn depart(&mut self, from: Node, to: Node, way: Medium, message: Message) {
-        self.departs(Departure { from, to, way, message, header_only: false });
+    /// Records a sent message in the digest and reports it to the observer.
+    pub(crate) fn record_message_sent(
+        &mut self,
+        from: Node,
+        to: Node,
+        medium: Medium,
+        message: Message,
+    ) {
+        self.record_departure(Departure { from, to, way: medium, message, header_only: false });
     }
 
-    fn departs(&mut self, departure: Departure) {
-        let Departure { from, to, way, message, .. } = departure;
+    fn record_departure(&mut self, departure: Departure) {
+        let Departure { from, to, way: medium, message, .. } = departure;
         if matches!(message, Message::Heartbeat { .. }) {
-            return self.heartbeat_departs(from, to, way);
+            return self.emit_heartbeat_sent(from, to, medium);
         }
-        let word = |node| match node {
+        let node_bits = |node| match node {
             Node::Server(server) => u64::from(server.0),
             Node::Terminal(terminal) => 1 << 16 | u64::from(terminal.0),
             Node::Facsimile(facsimile) => 2 << 16 | u64::from(facsimile.0),
         };
-        let header = word(from) << 40 | word(to) << 16 | (way as u64) << 8;
+        let header = node_bits(from) << 40 | node_bits(to) << 16 | (medium as u64) << 8;
         self.digest.fold(Grain::Messages, header | message.letter() as u64);
         self.digest.fold(Grain::Messages, message.job().map_or(0, |job| u64::from(job.0)));
         self.observer.see(self.now, &TraceEvent::Departure(departure));
     }
 
-    /// A transfer has reached its receiver, whose storage may take longer to take it in.
-    pub(crate) fn transfer_arrived(&mut self, token: u32) {
+    /// Handles a transfer that has crossed the LANs. A document may still have to be written to the
+    /// receiver's disk.
+    pub(crate) fn on_transfer_arrived(&mut self, token: u32) {
         let transfer = self.lans.sessions.get(token);
-        let Node::Server(server) = transfer.to else { return self.transfer_is_written(token) };
+        let Node::Server(server) = transfer.to else { return self.complete_transfer(token) };
         match self.sites[server.index()].storage_rate {
             Some(rate) if transfer.is_document() => {
                 let at = self.now + rate.time_for(transfer.octets);
-                let key = self.queue.push_cancellable(at, Event::Written { transfer: token });
-                self.lans.sessions.is_written(token, key);
+                let key =
+                    self.queue.push_cancellable(at, SimEvent::TransferWritten { transfer: token });
+                self.lans.sessions.set_write_event(token, key);
             }
-            _ => self.transfer_is_written(token),
+            _ => self.complete_transfer(token),
         }
     }
 
-    /// A transfer is where it was to go.
-    pub(crate) fn transfer_is_written(&mut self, token: u32) {
+    /// Delivers a transfer that has arrived and been written, and starts the next one in its
+    /// session. Delivery is postponed while the receiver is paused.
+    pub(crate) fn complete_transfer(&mut self, token: u32) {
         let receiver = peer(self.lans.sessions.get(token).to);
         if let Some(until) = receiver.and_then(|server| self.sites[server.index()].paused_until()) {
-            let key = self.queue.push_cancellable(until, Event::Written { transfer: token });
-            return self.lans.sessions.is_written(token, key);
+            let key =
+                self.queue.push_cancellable(until, SimEvent::TransferWritten { transfer: token });
+            return self.lans.sessions.set_write_event(token, key);
         }
-        let transfer = self.lans.sessions.arrives(token);
-        let Transfer { from, to, load, header_only, direction, .. } = transfer;
-        let message = load.message();
-        if !self.gets_through(&transfer) {
-            return self.send_next(direction);
+        let transfer = self.lans.sessions.complete(token);
+        let Transfer { from, to, payload, header_only, session_id, .. } = transfer;
+        let message = payload.message();
+        if !self.apply_disturbance(&transfer) {
+            return self.send_next_transfer(session_id);
         }
         if let (Node::Server(server), true) = (to, header_only)
-            && !self.finds_image(server, load.job(), load.is_coded())
+            && !self.has_usable_image(server, payload.job(), payload.is_encoded())
         {
-            self.image_follows(from, server, load);
-            return self.send_next(direction);
+            self.resend_with_image(from, server, payload);
+            return self.send_next_transfer(session_id);
         }
-        if let (Node::Server(from), Load::Pages { first: false, .. }) = (from, load) {
-            self.befalls(from, station::Event::RelayComplete(load.job()));
+        if let (Node::Server(from), Payload::Pages { first: false, .. }) = (from, payload) {
+            self.dispatch_event(from, station::Event::RelayComplete(payload.job()));
         }
-        match load {
-            Load::Control(_) | Load::Document(_) | Load::Pages { last: true, .. } => {
-                self.received(from, to, message);
+        match payload {
+            Payload::Control(_) | Payload::Document(_) | Payload::Pages { last: true, .. } => {
+                self.deliver_message(from, to, message);
             }
-            Load::Pages { last: false, .. } => {}
+            Payload::Pages { last: false, .. } => {}
         }
-        self.send_next(direction);
+        self.send_next_transfer(session_id);
     }
 
-    /// A message has come in whole, by either way.
-    pub(crate) fn received(&mut self, from: Node, to: Node, message: Message) {
+    /// Delivers a fully received message, from either the LANs or the PSTN.
+    pub(crate) fn deliver_message(&mut self, from: Node, to: Node, message: Message) {
         match to {
             Node::Server(server) => {
                 if !self.sites[server.index()].is_up() {
-                    return self.hand_over_lost(from, server, message);
+                    return self.abort_lost_handover(from, server, message);
                 }
                 if let (Some(id), true) = (message.job(), message.is_document()) {
                     match from {
-                        Node::Terminal(_) => self.submission_is_whole(server, id),
+                        Node::Terminal(_) => self.on_submission_received(server, id),
                         Node::Server(peer) => {
-                            let is_coded = matches!(message, Message::CodedData { .. });
-                            self.arrived_whole(peer, server, id, is_coded);
+                            let is_encoded = matches!(message, Message::CodedData { .. });
+                            self.on_handover_complete(peer, server, id, is_encoded);
                         }
                         Node::Facsimile(_) => {}
                     }
@@ -325,82 +363,86 @@ impl<O: Observer> Simulation<'_, O> {
                 if let Message::Answer { job, usable: true, .. } = message
                     && self.faxes.is_alive(job)
                 {
-                    self.is_offered_help(job);
+                    self.record_help_offer(job);
                 }
-                self.give(server, Input::Received { from, message });
+                self.enqueue_input(server, Input::Received { from, message });
             }
-            Node::Terminal(_) => self.terminal_receives(from, message),
+            Node::Terminal(_) => self.deliver_to_terminal(from, message),
             Node::Facsimile(_) => {}
         }
     }
 
-    /// A storage holds every page of the document.
-    pub(crate) fn whole_copy_at(&mut self, server: ServerId, id: JobId) {
+    /// Records that `server` holds every page of the document.
+    pub(crate) fn record_complete_copy(&mut self, server: ServerId, id: JobId) {
         let now = self.now;
         let job = self.faxes.get_mut(id);
-        if job.stored.is_none() {
-            (job.stored, job.attribution.server) = (Some(now), server);
-            (job.until_stored, _) = job.account.until(now);
+        if job.stored_at.is_none() {
+            (job.stored_at, job.attribution.server) = (Some(now), server);
+            (job.spent_until_stored, _) = job.time_account.until(now);
         }
-        if !job.whole_at.contains(&server) {
-            job.whole_at.push(server);
+        if !job.holders.contains(&server) {
+            job.holders.push(server);
         }
     }
 
-    fn hand_over_lost(&mut self, from: Node, to: ServerId, message: Message) {
+    fn abort_lost_handover(&mut self, from: Node, to: ServerId, message: Message) {
         if let (Node::Server(from), true, Some(job)) = (from, message.is_document(), message.job())
         {
-            self.abort(from, to, job);
+            self.abort_handover_to(from, to, job);
         }
     }
 
-    fn terminal_receives(&mut self, from: Node, message: Message) {
+    fn deliver_to_terminal(&mut self, from: Node, message: Message) {
         let Node::Server(server) = from else { return };
         match message {
-            // What it has already it says so.
-            Message::ImageReceived(job) if self.clients_know_jobs() && self.has_image(job) => {
-                self.give(server, Input::Shown(job));
+            // The terminal already has the image, so it acknowledges the image instead of the
+            // notification.
+            Message::ImageReceived(job)
+                if self.clients_know_jobs() && self.is_image_delivered(job) =>
+            {
+                self.enqueue_input(server, Input::Shown(job));
             }
             Message::ImageReceived(job) => {
-                self.terminal_is_told(job, Some(server));
-                self.give(server, Input::Told(job));
+                self.notify_terminal(job, Some(server));
+                self.enqueue_input(server, Input::Told(job));
             }
             Message::Image { job, request: Request::Keep(_), .. } => {
-                self.terminal_has_image(job);
-                self.give(server, Input::Shown(job));
+                self.on_image_delivered(job);
+                self.enqueue_input(server, Input::Shown(job));
             }
             Message::Result { job, result, .. } => {
-                self.reported(job, result);
-                self.give(server, Input::Told(job));
+                self.on_result_reported(job, result);
+                self.enqueue_input(server, Input::Told(job));
             }
             _ => {}
         }
     }
 
-    /// Takes transfers back from wherever they are, with what the receiver has of them.
+    /// Cancels transfers at any stage, and discards the data that their receivers already have.
     pub(crate) fn drop_transfers(&mut self, tokens: Vec<u32>) {
-        let mut directions = Vec::with_capacity(tokens.len());
+        let mut session_ids = Vec::with_capacity(tokens.len());
         for token in tokens {
-            let holder = self.take_back(token);
+            let holder = self.detach_transfer(token);
             let transfer = self.lans.sessions.remove(token);
-            directions.push(transfer.direction);
+            session_ids.push(transfer.session_id);
             if let (Some(server), Some(id)) = (holder, transfer.job()) {
-                self.drop_incoming(server, id, peer(transfer.from));
+                self.discard_partial_document(server, id, peer(transfer.from));
             }
         }
-        // Only now: what is next in a session may have been taken back as well.
-        for direction in directions {
-            self.send_next(direction);
+        // Resume the sessions only after all cancellations, since the next transfer in a session
+        // may be among them.
+        for session_id in session_ids {
+            self.send_next_transfer(session_id);
         }
     }
 
-    /// Takes a transfer out of its session or from where it waits for room. Says, of a document that was
-    /// let in, which server has some of it.
-    fn take_back(&mut self, token: u32) -> Option<ServerId> {
-        let &Transfer { to, load, direction, .. } = self.lans.sessions.get(token);
-        let was_let_in = self.lans.sessions.get(token).is_let_in();
-        let (was_sent, writing) = self.lans.sessions.take_back(token);
-        if let Some(key) = writing {
+    /// Removes a transfer from its session or from the admission queue. For an admitted document,
+    /// returns the server that holds part of it.
+    fn detach_transfer(&mut self, token: u32) -> Option<ServerId> {
+        let &Transfer { to, payload, session_id, .. } = self.lans.sessions.get(token);
+        let was_admitted = self.lans.sessions.get(token).is_admitted();
+        let (was_sent, write_event) = self.lans.sessions.detach(token);
+        if let Some(key) = write_event {
             self.queue.cancel(key);
         }
         if was_sent {
@@ -408,69 +450,72 @@ impl<O: Observer> Simulation<'_, O> {
                 lans.cancel(now, token, sink);
             });
         }
-        let server = peer(to).filter(|_| load.is_document())?;
-        self.sites[server.index()].outside.remove(direction, token);
-        was_let_in.then_some(server)
+        let server = peer(to).filter(|_| payload.is_document())?;
+        self.sites[server.index()].admission_queue.remove(session_id, token);
+        was_admitted.then_some(server)
     }
 
-    /// A server has stopped: what it was sending and what servers were sending to it is lost, but for heartbeats, which
-    /// reach it if it runs by then. Terminals begin again when it is back.
-    pub(crate) fn sessions_break(&mut self, server: ServerId) {
-        self.documents_stop_moving(server);
-        self.heartbeats_are_lost(server);
+    /// Drops the transfers from and to a server that has stopped, with two exceptions. Heartbeats
+    /// to the server still arrive if it restarts in time, and submissions from terminals start
+    /// again once it is back.
+    pub(crate) fn break_sessions(&mut self, server: ServerId) {
+        self.abort_document_transfers(server);
+        self.cancel_heartbeats(server);
         let is_lost = |transfer: &Transfer| {
-            let is_told = transfer.is_heartbeat() && transfer.to == Node::Server(server);
-            !transfer.is_submission() && !is_told
+            let is_inbound_heartbeat =
+                transfer.is_heartbeat() && transfer.to == Node::Server(server);
+            !transfer.is_submission() && !is_inbound_heartbeat
         };
-        self.drop_transfers(self.lans.sessions.of_server(server, is_lost));
+        self.drop_transfers(self.lans.sessions.transfers_of(server, is_lost));
     }
 
-    /// Documents that terminals are submitting to this server wait until it takes them anew.
+    /// Moves the submissions being uploaded to `server` back into its admission queue.
     pub(crate) fn restart_submissions(&mut self, server: ServerId) {
-        let comes_in = |transfer: &Transfer| {
-            transfer.is_let_in() && transfer.to == Node::Server(server) && transfer.is_document()
+        let is_uploading = |transfer: &Transfer| {
+            transfer.is_admitted() && transfer.to == Node::Server(server) && transfer.is_document()
         };
-        let submissions = self.lans.sessions.of_server(server, comes_in);
-        let mut directions = Vec::with_capacity(submissions.len());
+        let submissions = self.lans.sessions.transfers_of(server, is_uploading);
+        let mut session_ids = Vec::with_capacity(submissions.len());
         for token in submissions {
-            self.take_back(token);
-            let &Transfer { load, direction, .. } = self.lans.sessions.get(token);
-            directions.push(direction);
-            self.drop_incoming(server, load.job(), None);
-            self.waits_outside(token, server);
+            self.detach_transfer(token);
+            let &Transfer { payload, session_id, .. } = self.lans.sessions.get(token);
+            session_ids.push(session_id);
+            self.discard_partial_document(server, payload.job(), None);
+            self.queue_for_admission(token, server);
         }
-        for direction in directions {
-            self.send_next(direction);
+        for session_id in session_ids {
+            self.send_next_transfer(session_id);
         }
     }
 
-    /// Room becomes free at a server. Who waits for it goes on after what else is to be done at this instant.
-    pub(crate) fn frees_room(&mut self, server: ServerId) {
-        self.in_pool.frees_room();
-        self.todo.push_back(Todo::RoomIsFree(server));
+    /// Signals that space was freed at `server`. Waiting work resumes after the other actions
+    /// pending at this instant.
+    pub(crate) fn notify_space_freed(&mut self, server: ServerId) {
+        self.pool_bounds.on_space_freed();
+        self.follow_ups.push_back(FollowUp::SpaceFreed(server));
     }
 
-    /// Room has become free: documents, pages in calls and the server itself may go on.
-    pub(crate) fn room_is_free(&mut self, server: ServerId) {
+    /// Resumes the documents, received pages and server work that were waiting for space.
+    pub(crate) fn on_space_freed(&mut self, server: ServerId) {
         if !self.sites[server.index()].is_up() {
             return;
         }
-        self.let_in_from_outside(server);
-        self.store_is_free(server);
-        for call in std::mem::take(&mut self.sites[server.index()].waiting_pages) {
-            self.page_tries_again(call);
+        self.admit_queued_documents(server);
+        self.wake_store_waiters(server);
+        for call in std::mem::take(&mut self.sites[server.index()].calls_awaiting_space) {
+            self.try_store_handover_page(call);
         }
-        if self.assumes.one_dispatcher {
-            self.room_is_free_in_pool(server);
+        if self.assumptions.one_dispatcher {
+            self.on_pool_space_freed(server);
         } else {
-            self.befalls(server, station::Event::SpaceAvailable);
+            self.dispatch_event(server, station::Event::SpaceAvailable);
         }
     }
 
-    /// The interfaces on a LAN tell their servers what they measure.
-    pub(crate) fn congestion(&mut self, lan: LanId, congested: bool) {
+    /// Notifies the servers on `lan` that it has become congested or clear.
+    pub(crate) fn on_congestion_changed(&mut self, lan: LanId, congested: bool) {
         for index in 0..self.lans.servers[lan.index()].len() {
-            self.give(self.lans.servers[lan.index()][index], Input::Congestion(congested));
+            self.enqueue_input(self.lans.servers[lan.index()][index], Input::Congestion(congested));
         }
     }
 }

@@ -1,22 +1,23 @@
-//! The LANs with their bridges, and all that is on its way over them.
+//! The LANs, their bridges, and the messages in transit on them.
 //!
-//! To know how a message gets across, read `messages`: it goes through the session between two stations (`sessions`), once its
-//! receiver has room for it (`outside`). Heartbeats and states, which all peers hear, have ways of their own (`audiences`,
+//! Start with `messages`. A message travels in the session between two nodes (`sessions`), and a
+//! document first waits until its receiver has space for it (`admission`). Heartbeats and state
+//! announcements go to all peers, so they have batched fast paths (`failure_detector`,
 //! `announcements`).
 
+pub(crate) mod admission;
 pub(crate) mod announcements;
-pub(crate) mod audiences;
 pub(crate) mod disturbances;
+pub(crate) mod failure_detector;
 pub(crate) mod heartbeats;
 pub(crate) mod messages;
-pub(crate) mod outside;
 pub(crate) mod sessions;
 mod sink;
 
 use slab::Slab;
 
 use super::Simulation;
-use super::faxes::references::Reference;
+use super::faxes::references::JobRef;
 use super::observer::Observer;
 use super::servers::site::{self, Site};
 use crate::engine::Key;
@@ -25,27 +26,26 @@ use crate::network::lan::fluid::Fluid;
 use crate::scenario::Scenario;
 use crate::units::Time;
 use announcements::Announcements;
-use audiences::Heartbeats;
-use disturbances::Stray;
+use disturbances::DelayedMessage;
+use failure_detector::HeartbeatScheduler;
 use sessions::Sessions;
 use sink::LanSink;
 
-/// The LANs, and what is on its way over them.
+/// The LANs and the messages in transit on them.
 pub(crate) struct Lans {
     model: Fluid<Key>,
-    /// The servers on each.
+    /// The servers on each LAN.
     servers: Vec<Vec<ServerId>>,
     sessions: Sessions,
-    heartbeats: Heartbeats,
+    heartbeats: HeartbeatScheduler,
     announcements: Announcements,
-    strays: Slab<(Stray, Option<Reference>)>,
-    /// How many messages each disturbance has hit.
-    disturbed: Vec<u32>,
+    delayed_messages: Slab<(DelayedMessage, Option<JobRef>)>,
+    /// The number of messages affected by each of the scenario's disturbances.
+    disturbance_counts: Vec<u32>,
 }
 
 impl Lans {
-    /// The LANs of a scenario, with nothing on its way.
-    pub(crate) fn new(scenario: &Scenario, sites: &[Site], heartbeats: Heartbeats) -> Self {
+    pub(crate) fn new(scenario: &Scenario, sites: &[Site], heartbeats: HeartbeatScheduler) -> Self {
         let lans: Vec<_> = scenario.lans.iter().map(|lan| site::lan_config(lan)).collect();
         let bridges: Vec<_> = scenario.bridges.iter().map(|it| site::bridge_config(it)).collect();
         let mut servers = vec![Vec::new(); lans.len()];
@@ -58,12 +58,12 @@ impl Lans {
             sessions: Sessions::new(sites.len()),
             heartbeats,
             announcements: Announcements::default(),
-            strays: Slab::new(),
-            disturbed: vec![0; scenario.disturbances.len()],
+            delayed_messages: Slab::new(),
+            disturbance_counts: vec![0; scenario.disturbances.len()],
         }
     }
 
-    /// What carries it all, to be measured.
+    /// Returns the fluid model that carries the traffic, for reading its state and metrics.
     pub(crate) const fn model(&self) -> &Fluid<Key> {
         &self.model
     }
@@ -72,22 +72,26 @@ impl Lans {
         &self.sessions
     }
 
-    pub(crate) const fn heartbeats(&mut self) -> &mut Heartbeats {
+    pub(crate) const fn heartbeats_mut(&mut self) -> &mut HeartbeatScheduler {
         &mut self.heartbeats
     }
 
-    pub(crate) fn disturbed(&self) -> &[u32] {
-        &self.disturbed
+    pub(crate) fn disturbance_counts(&self) -> &[u32] {
+        &self.disturbance_counts
     }
 
-    pub(crate) fn reset_measures(&mut self, now: Time) {
+    pub(crate) fn reset_metrics(&mut self, now: Time) {
         self.model.reset_measures(now);
     }
 }
 
 impl<O: Observer> Simulation<'_, O> {
-    pub(crate) fn with_lans(&mut self, act: impl FnOnce(&mut Fluid<Key>, Time, &mut LanSink<'_>)) {
-        let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.todo };
-        act(&mut self.lans.model, self.now, &mut sink);
+    /// Calls `action` with the LAN model, the current time and a sink for the model's events.
+    pub(crate) fn with_lans(
+        &mut self,
+        action: impl FnOnce(&mut Fluid<Key>, Time, &mut LanSink<'_>),
+    ) {
+        let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.follow_ups };
+        action(&mut self.lans.model, self.now, &mut sink);
     }
 }

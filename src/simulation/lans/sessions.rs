@@ -1,5 +1,7 @@
-//! The sessions over the LANs, with what is in them, on its way or waiting to be let in. Whatever is asked of
-//! them costs no more when there is more elsewhere. They must never know what a message does.
+//! Tracks the transfers in each LAN session, whether in transit, queued or waiting for admission.
+//!
+//! The cost of an operation does not grow with the traffic in other sessions. Does not depend on
+//! what the messages mean.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -10,49 +12,49 @@ use crate::ids::{JobId, ServerId};
 use crate::network::transport::{Direction, Transport};
 use crate::ordering::StableSort as _;
 use crate::protocol::{JobOptions, Message, Node};
-use crate::simulation::connections::{Connections, Connects};
-use crate::simulation::faxes::references::Reference;
+use crate::simulation::connections::{Connection, ConnectionTable};
+use crate::simulation::faxes::references::JobRef;
 use crate::units::Octets;
 
-/// Something on its way in a session.
+/// A message or document sent from one node to another.
 #[derive(Debug)]
 pub(crate) struct Transfer {
     pub(crate) from: Node,
     pub(crate) to: Node,
     pub(crate) octets: Octets,
-    pub(crate) load: Load,
-    /// The job that it is about.
-    job: Option<Reference>,
-    /// It is the header of a document whose image the receiver has.
+    pub(crate) payload: Payload,
+    /// Keeps the message's job alive.
+    job: Option<JobRef>,
+    /// Whether only the document's header is sent, because the receiver already has the image.
     pub(crate) header_only: bool,
-    /// Its session.
-    pub(crate) direction: Direction,
-    /// How many transfers there were before it.
-    place: u64,
-    /// It is in its session; a document's room at the receiver is taken.
-    let_in: bool,
-    /// Others were before it in its session when it was let in.
-    has_queued: bool,
-    /// The receiver's storage is taking it in until this event.
-    writing: Option<Key>,
+    /// The session, identified by its sender and receiver.
+    pub(crate) session_id: Direction,
+    /// Orders transfers by creation.
+    sequence: u64,
+    /// Whether the transfer is in its session. For a document, this means that the receiver has
+    /// allocated space.
+    is_admitted: bool,
+    /// Whether other transfers were in the session when this one was admitted.
+    was_queued: bool,
+    /// The event at which the receiver finishes writing the transfer to disk.
+    write_event: Option<Key>,
 }
 
 impl Transfer {
-    /// The job that it is about.
     pub(crate) fn job(&self) -> Option<JobId> {
-        self.job.as_ref().map(Reference::id)
+        self.job.as_ref().map(JobRef::id)
     }
 
-    /// What it says, or the header of what it carries.
+    /// Returns the control message, or the message that describes the document.
     pub(crate) const fn message(&self) -> Message {
-        self.load.message()
+        self.payload.message()
     }
 
     pub(crate) const fn is_document(&self) -> bool {
-        self.load.is_document()
+        self.payload.is_document()
     }
 
-    /// A terminal submits a document by it.
+    /// Returns whether this is a document submitted by a terminal.
     pub(crate) const fn is_submission(&self) -> bool {
         matches!(self.from, Node::Terminal(_)) && self.is_document()
     }
@@ -61,50 +63,50 @@ impl Transfer {
         matches!(self.message(), Message::Heartbeat { .. })
     }
 
-    /// How urgent the document is that a terminal submits by it: the lowest number goes first. All else is as urgent as most
-    /// documents.
+    /// Returns the priority of a submission, or the default priority for any other transfer. Lower
+    /// values go first.
     pub(crate) fn priority(&self) -> u8 {
         let header = self.message().header().filter(|_| self.is_submission());
         header.map_or(JobOptions::PLAIN.priority, |header| header.handling.priority)
     }
 
-    /// It is in its session.
-    pub(crate) const fn is_let_in(&self) -> bool {
-        self.let_in
+    pub(crate) const fn is_admitted(&self) -> bool {
+        self.is_admitted
     }
 
-    /// Whether it carries an image that is as good as a coded one, where one is wanted.
-    pub(crate) const fn carries_image(&self, coded: bool) -> bool {
-        self.is_document() && !self.header_only && (!coded || self.load.is_coded())
-    }
-}
-
-impl Connects for Transfer {
-    fn ends(&self) -> [Option<ServerId>; 2] {
-        [self.from, self.to].map(server)
+    /// Returns whether the transfer carries an image, which must be encoded if `must_be_encoded` is
+    /// set.
+    pub(crate) const fn carries_image(&self, must_be_encoded: bool) -> bool {
+        self.is_document() && !self.header_only && (!must_be_encoded || self.payload.is_encoded())
     }
 }
 
-/// The server that a node is, if it is one.
-pub(crate) const fn server(node: Node) -> Option<ServerId> {
+impl Connection for Transfer {
+    fn server_ends(&self) -> [Option<ServerId>; 2] {
+        [self.from, self.to].map(server_id)
+    }
+}
+
+/// Returns the node's server ID, or `None` if it is not a server.
+pub(crate) const fn server_id(node: Node) -> Option<ServerId> {
     match node {
         Node::Server(server) => Some(server),
         Node::Terminal(_) | Node::Facsimile(_) => None,
     }
 }
 
-/// What a transfer carries.
+/// The content of a transfer.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Load {
-    /// A short message.
+pub(crate) enum Payload {
+    /// A short control message.
     Control(Message),
-    /// A whole document.
+    /// A complete document.
     Document(Message),
-    /// Some pages of a document that is being handed over; the last make it whole.
+    /// Some pages of a document being handed over. The chunk marked `last` completes the document.
     Pages { message: Message, first: bool, last: bool },
 }
 
-impl Load {
+impl Payload {
     pub(crate) const fn message(&self) -> Message {
         match *self {
             Self::Control(message) | Self::Document(message) | Self::Pages { message, .. } => {
@@ -113,7 +115,7 @@ impl Load {
         }
     }
 
-    /// The job of a document.
+    /// Returns the job of a document. Panics for a message without a job.
     pub(crate) fn job(&self) -> JobId {
         self.message().job().expect("a document has a job")
     }
@@ -122,82 +124,81 @@ impl Load {
         !matches!(self, Self::Control(_))
     }
 
-    /// Whether it is coded data.
-    pub(crate) const fn is_coded(&self) -> bool {
+    pub(crate) const fn is_encoded(&self) -> bool {
         matches!(self.message(), Message::CodedData { .. })
     }
 }
 
-/// All sessions of a network.
+/// All LAN sessions of a network.
 #[derive(Debug)]
 pub(crate) struct Sessions {
-    /// Servers, with the queue where there is one: terminals are numbered after them.
-    servers: u32,
-    transfers: Connections<Transfer>,
+    /// The number of servers, including the shared queue if there is one. Terminals are numbered
+    /// after them.
+    server_count: u32,
+    transfers: ConnectionTable<Transfer>,
     transport: Transport,
-    /// How many transfers say the same in the same session, of those that had to queue there.
+    /// The number of identical messages in each session, counting only transfers that had to queue.
     queued: HashMap<(Direction, Message), u32>,
-    /// The transfers that carry the document of a job.
+    /// The tokens of the transfers that carry each job's document.
     documents: Lookup<JobId, SmallVec<[u32; 2]>>,
-    /// Documents that terminals submit and that their servers have not let in.
-    outside: BTreeSet<(JobId, u32)>,
-    /// How many transfers there have been.
-    count: u64,
+    /// The job and token of each submission that its server has not admitted.
+    unadmitted: BTreeSet<(JobId, u32)>,
+    /// The number of transfers ever created.
+    created_count: u64,
 }
 
 impl Sessions {
-    /// Sessions without transfers, in a network of so many servers.
-    pub(crate) fn new(servers: usize) -> Self {
+    pub(crate) fn new(server_count: usize) -> Self {
         Self {
-            servers: servers as u32,
-            transfers: Connections::new(servers),
+            server_count: server_count as u32,
+            transfers: ConnectionTable::new(server_count),
             transport: Transport::default(),
             queued: HashMap::new(),
             documents: Lookup::default(),
-            outside: BTreeSet::new(),
-            count: 0,
+            unadmitted: BTreeSet::new(),
+            created_count: 0,
         }
     }
 
-    /// The session of a message; heartbeats have one of their own, so that no document is in their
-    /// way.
-    fn direction(&self, from: Node, to: Node, message: &Message) -> Direction {
-        let shift = u32::from(matches!(message, Message::Heartbeat { .. })) << 24;
-        let station = |node| match node {
-            Node::Server(server) => server.0 + shift,
-            Node::Terminal(terminal) => self.servers + terminal.0 + shift,
+    /// Returns the session for `message`. Heartbeats use a separate session, so that documents
+    /// cannot delay them.
+    fn session_for(&self, from: Node, to: Node, message: &Message) -> Direction {
+        let offset = u32::from(matches!(message, Message::Heartbeat { .. })) << 24;
+        let address = |node| match node {
+            Node::Server(server) => server.0 + offset,
+            Node::Terminal(terminal) => self.server_count + terminal.0 + offset,
             Node::Facsimile(_) => unreachable!("a facsimile is on no LAN"),
         };
-        (station(from), station(to))
+        (address(from), address(to))
     }
 
-    /// Adds a transfer, which is not in its session yet.
+    /// Creates a transfer that is not yet admitted, and returns its token.
     pub(crate) fn add(
         &mut self,
         from: Node,
         to: Node,
         octets: Octets,
-        (load, job): (Load, Option<Reference>),
+        (payload, job): (Payload, Option<JobRef>),
         header_only: bool,
     ) -> u32 {
-        let direction = self.direction(from, to, &load.message());
-        let (let_in, has_queued, writing) = (false, false, None);
-        self.count += 1;
+        let session_id = self.session_for(from, to, &payload.message());
+        let (is_admitted, was_queued, write_event) = (false, false, None);
+        self.created_count += 1;
         let token = self.transfers.add(Transfer {
             from,
             to,
             octets,
-            load,
+            payload,
             job,
             header_only,
-            direction,
-            place: self.count,
-            let_in,
-            has_queued,
-            writing,
+            session_id,
+            sequence: self.created_count,
+            is_admitted,
+            was_queued,
+            write_event,
         });
-        if load.is_document() {
-            self.documents.entry(load.job()).or_default().push(token);
+        if payload.is_document() {
+            self.documents.entry(payload.job()).or_default().push(token);
         }
         token
     }
@@ -206,143 +207,145 @@ impl Sessions {
         &self.transfers[token]
     }
 
-    /// A document that a terminal submits is not let in.
-    pub(crate) fn waits_outside(&mut self, token: u32) {
-        self.outside.insert((self.transfers[token].load.job(), token));
+    /// Records that a submission is waiting for admission.
+    pub(crate) fn mark_unadmitted(&mut self, token: u32) {
+        self.unadmitted.insert((self.transfers[token].payload.job(), token));
     }
 
-    /// A transfer goes to the end of its session, but before submissions that are less urgent.
-    pub(crate) fn let_in(&mut self, token: u32) {
+    /// Appends a transfer to its session, ahead of any less urgent submissions.
+    pub(crate) fn admit(&mut self, token: u32) {
         let transfer = &mut self.transfers[token];
         if transfer.is_submission() {
-            self.outside.remove(&(transfer.load.job(), token));
+            self.unadmitted.remove(&(transfer.payload.job(), token));
         }
-        transfer.let_in = true;
-        let (direction, message) = (transfer.direction, transfer.message());
-        if !self.transport.tokens(direction).is_empty() {
-            transfer.has_queued = true;
-            *self.queued.entry((direction, message)).or_default() += 1;
+        transfer.is_admitted = true;
+        let (session_id, message) = (transfer.session_id, transfer.message());
+        if !self.transport.tokens(session_id).is_empty() {
+            transfer.was_queued = true;
+            *self.queued.entry((session_id, message)).or_default() += 1;
         }
         let priority = self.transfers[token].priority();
         let is_less_urgent = |other: u32| self.transfers[other].priority() > priority;
-        self.transport.put_before(direction, token, is_less_urgent);
+        self.transport.put_before(session_id, token, is_less_urgent);
     }
 
-    /// What is to be sent in a session now, if anything is.
-    pub(crate) fn send_next(&mut self, direction: Direction) -> Option<u32> {
-        let token = self.transport.ready(direction)?;
-        self.transport.sending(direction);
+    /// Marks the session's next transfer as in transit and returns its token, if one can start now.
+    pub(crate) fn send_next(&mut self, session_id: Direction) -> Option<u32> {
+        let token = self.transport.ready(session_id)?;
+        self.transport.sending(session_id);
         Some(token)
     }
 
-    /// The receiver's storage takes a transfer in until this event.
-    pub(crate) fn is_written(&mut self, token: u32, until: Key) {
-        self.transfers[token].writing = Some(until);
+    pub(crate) fn set_write_event(&mut self, token: u32, event: Key) {
+        self.transfers[token].write_event = Some(event);
     }
 
-    /// A transfer is where it was to go.
-    pub(crate) fn arrives(&mut self, token: u32) -> Transfer {
-        self.transport.arrived(self.transfers[token].direction);
-        self.leaves_session(token);
+    /// Removes and returns a transfer that has been delivered.
+    pub(crate) fn complete(&mut self, token: u32) -> Transfer {
+        self.transport.arrived(self.transfers[token].session_id);
+        self.decrement_queued(token);
         self.remove(token)
     }
 
-    /// Takes a transfer out of its session, if it is in it. Says whether it was on the LANs, and by which
-    /// event it would have been written.
-    pub(crate) fn take_back(&mut self, token: u32) -> (bool, Option<Key>) {
-        let was_sent = self.transport.remove(self.transfers[token].direction, token);
-        self.leaves_session(token);
+    /// Takes a transfer out of its session, if it is admitted. Returns whether it was in transit,
+    /// and its pending write event.
+    pub(crate) fn detach(&mut self, token: u32) -> (bool, Option<Key>) {
+        let was_sent = self.transport.remove(self.transfers[token].session_id, token);
+        self.decrement_queued(token);
         let transfer = &mut self.transfers[token];
-        transfer.let_in = false;
-        (was_sent, transfer.writing.take())
+        transfer.is_admitted = false;
+        (was_sent, transfer.write_event.take())
     }
 
-    fn leaves_session(&mut self, token: u32) {
+    fn decrement_queued(&mut self, token: u32) {
         let transfer = &mut self.transfers[token];
-        if std::mem::take(&mut transfer.has_queued) {
-            let same = (transfer.direction, transfer.message());
-            let count = self.queued.get_mut(&same).expect("it was counted");
+        if std::mem::take(&mut transfer.was_queued) {
+            let key = (transfer.session_id, transfer.message());
+            let count =
+                self.queued.get_mut(&key).expect("a queued transfer was counted on admission");
             *count -= 1;
             if *count == 0 {
-                self.queued.remove(&same);
+                self.queued.remove(&key);
             }
         }
     }
 
-    /// Removes a transfer that has left its session.
+    /// Removes a transfer that is not in a session.
     pub(crate) fn remove(&mut self, token: u32) -> Transfer {
         let transfer = self.transfers.remove(token);
         if transfer.is_document() {
-            let job = transfer.load.job();
-            let documents = self.documents.get_mut(&job).expect("it carries one");
+            let job = transfer.payload.job();
+            let documents =
+                self.documents.get_mut(&job).expect("a document transfer is indexed by its job");
             documents.retain(|other| *other != token);
             if documents.is_empty() {
                 self.documents.remove(&job);
             }
             if transfer.is_submission() {
-                self.outside.remove(&(job, token));
+                self.unadmitted.remove(&(job, token));
             }
         }
         transfer
     }
 
-    /// Whether the very same message is in its session.
-    pub(crate) fn is_under_way(&self, from: Node, to: Node, message: Message) -> bool {
-        let direction = self.direction(from, to, &message);
-        match self.transport.tokens(direction) {
+    /// Returns whether an identical message is queued or in transit from `from` to `to`.
+    pub(crate) fn contains_message(&self, from: Node, to: Node, message: Message) -> bool {
+        let session_id = self.session_for(from, to, &message);
+        match self.transport.tokens(session_id) {
             [] => false,
             [first, others @ ..] => {
                 self.transfers[*first].message() == message
-                    || !others.is_empty() && self.queued.contains_key(&(direction, message))
+                    || !others.is_empty() && self.queued.contains_key(&(session_id, message))
             }
         }
     }
 
-    /// Whether anything is in the session of such a message.
+    /// Returns whether the session that `message` would use contains any transfer.
     pub(crate) fn is_in_use(&self, from: Node, to: Node, message: &Message) -> bool {
-        !self.transport.tokens(self.direction(from, to, message)).is_empty()
+        !self.transport.tokens(self.session_for(from, to, message)).is_empty()
     }
 
-    /// Whether anything about a job is on its way from or to this server, other than what terminals
-    /// can't submit to it.
-    pub(crate) fn has_job_of(&self, server: ServerId) -> bool {
-        self.transfers.of(server).any(|(_, transfer)| {
-            let is_outside = transfer.is_submission() && !transfer.let_in;
-            transfer.message().job().is_some() && !is_outside
+    /// Returns whether any transfer from or to `server` concerns a job, ignoring submissions that
+    /// it has not admitted.
+    pub(crate) fn has_job_transfers(&self, server: ServerId) -> bool {
+        self.transfers.of_server(server).any(|(_, transfer)| {
+            let is_unadmitted = transfer.is_submission() && !transfer.is_admitted;
+            transfer.message().job().is_some() && !is_unadmitted
         })
     }
 
-    /// The transfers from or to a server that are such, in the order in which they began.
-    pub(crate) fn of_server(
+    /// Returns the tokens of the transfers from or to `server` that match `filter`, in order of
+    /// creation.
+    pub(crate) fn transfers_of(
         &self,
         server: ServerId,
-        which: impl Fn(&Transfer) -> bool,
+        filter: impl Fn(&Transfer) -> bool,
     ) -> Vec<u32> {
-        let mut tokens = self.transfers.select(server, which);
-        tokens.stable_sort_by_key(|&token| self.transfers[token].place);
+        let mut tokens = self.transfers.server_ids_where(server, filter);
+        tokens.stable_sort_by_key(|&token| self.transfers[token].sequence);
         tokens
     }
 
-    /// The transfers that carry the document of a job, with their numbers.
+    /// Returns the transfers that carry the job's document, with their tokens.
     pub(crate) fn documents(&self, job: JobId) -> impl Iterator<Item = (u32, &Transfer)> {
         let tokens = self.documents.get(&job).into_iter().flatten();
         tokens.map(|&token| (token, &self.transfers[token]))
     }
 
-    /// Those of them that go from one node to the other, in the order in which they began.
+    /// Returns the tokens of the transfers that carry the job's document from `from` to `to`, in
+    /// order of creation.
     pub(crate) fn documents_between(&self, job: JobId, from: Node, to: Node) -> Vec<u32> {
-        let those = self.documents(job).filter(|(_, it)| (it.from, it.to) == (from, to));
-        let mut tokens: Vec<u32> = those.map(|(token, _)| token).collect();
-        tokens.stable_sort_by_key(|&token| self.transfers[token].place);
+        let matching = self.documents(job).filter(|(_, it)| (it.from, it.to) == (from, to));
+        let mut tokens: Vec<u32> = matching.map(|(token, _)| token).collect();
+        tokens.stable_sort_by_key(|&token| self.transfers[token].sequence);
         tokens
     }
 
-    /// The documents that terminals submit and that are not let in, in order of arrival.
-    pub(crate) fn outside(&self) -> impl Iterator<Item = (JobId, u32)> {
-        self.outside.iter().copied()
+    /// Returns the job and token of each submission waiting for admission, in order of job arrival.
+    pub(crate) fn unadmitted_submissions(&self) -> impl Iterator<Item = (JobId, u32)> {
+        self.unadmitted.iter().copied()
     }
 
-    /// Whatever there is.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Transfer> {
         self.transfers.iter()
     }
@@ -358,58 +361,68 @@ mod tests {
     const PEER: Node = Node::Server(ServerId(1));
     const PC: Node = Node::Terminal(TerminalId(0));
 
-    fn document(job: u32) -> Load {
+    fn document(job: u32) -> Payload {
         let request = Request::Keep(TerminalId(0));
         let header = Header::of_client(TerminalId(0));
-        Load::Document(Message::Image { job: JobId(job), request, header })
+        Payload::Document(Message::Image { job: JobId(job), request, header })
     }
 
     const fn result(job: u32) -> Message {
         Message::Result { job: JobId(job), round: 0, result: CallResult::Sent }
     }
 
-    fn send(sessions: &mut Sessions, from: Node, to: Node, load: Load) -> u32 {
-        let token = sessions.add(from, to, Octets::new(1), (load, None), false);
-        sessions.let_in(token);
+    fn send(sessions: &mut Sessions, from: Node, to: Node, payload: Payload) -> u32 {
+        let token = sessions.add(from, to, Octets::new(1), (payload, None), false);
+        sessions.admit(token);
         token
     }
 
     #[test]
-    fn the_same_message_is_known_wherever_it_stands_in_its_session() {
+    fn identical_message_is_found_anywhere_in_its_session() {
         let mut sessions = Sessions::new(2);
-        let is_there = |sessions: &Sessions, job| sessions.is_under_way(SERVER, PC, result(job));
+        let contains =
+            |sessions: &Sessions, job| sessions.contains_message(SERVER, PC, result(job));
         let tokens: Vec<u32> = [1, 2, 2, 3]
-            .map(|job| send(&mut sessions, SERVER, PC, Load::Control(result(job))))
+            .map(|job| send(&mut sessions, SERVER, PC, Payload::Control(result(job))))
             .into();
-        assert!((1..=3).all(|job| is_there(&sessions, job)) && !is_there(&sessions, 4));
-        assert!(!sessions.is_under_way(SERVER, PEER, result(1)), "it is in another session");
-        let direction = sessions.get(tokens[0]).direction;
-        for (&token, left) in tokens.iter().zip([[2, 3], [2, 3], [3, 3]]) {
-            assert_eq!(sessions.send_next(direction), Some(token));
-            sessions.arrives(token);
-            let there: Vec<u32> = (1..=3).filter(|&job| is_there(&sessions, job)).collect();
-            assert!(left.iter().all(|job| there.contains(job)) && !there.contains(&1), "{there:?}");
+        assert!((1..=3).all(|job| contains(&sessions, job)) && !contains(&sessions, 4));
+        assert!(
+            !sessions.contains_message(SERVER, PEER, result(1)),
+            "the message is in a different session"
+        );
+        let session_id = sessions.get(tokens[0]).session_id;
+        for (&token, remaining) in tokens.iter().zip([[2, 3], [2, 3], [3, 3]]) {
+            assert_eq!(sessions.send_next(session_id), Some(token));
+            sessions.complete(token);
+            let present: Vec<u32> = (1..=3).filter(|&job| contains(&sessions, job)).collect();
+            assert!(
+                remaining.iter().all(|job| present.contains(job)) && !present.contains(&1),
+                "{present:?}"
+            );
         }
-        assert_eq!(sessions.take_back(tokens[3]), (false, None));
-        assert!(!is_there(&sessions, 3));
+        assert_eq!(sessions.detach(tokens[3]), (false, None));
+        assert!(!contains(&sessions, 3));
     }
 
     #[test]
-    fn a_document_is_found_by_its_job_and_by_its_servers() {
+    fn document_transfers_are_indexed_by_job_and_server() {
         let mut sessions = Sessions::new(2);
         let submitted = sessions.add(PC, SERVER, Octets::new(9), (document(1), None), false);
-        sessions.waits_outside(submitted);
-        assert!(!sessions.has_job_of(ServerId(0)), "nobody has let it in");
-        assert_eq!(sessions.outside().collect::<Vec<_>>(), [(JobId(1), submitted)]);
-        sessions.let_in(submitted);
-        assert!(sessions.has_job_of(ServerId(0)) && sessions.outside().next().is_none());
+        sessions.mark_unadmitted(submitted);
+        assert!(!sessions.has_job_transfers(ServerId(0)), "the submission is not admitted yet");
+        assert_eq!(sessions.unadmitted_submissions().collect::<Vec<_>>(), [(JobId(1), submitted)]);
+        sessions.admit(submitted);
+        assert!(
+            sessions.has_job_transfers(ServerId(0))
+                && sessions.unadmitted_submissions().next().is_none()
+        );
         let copy = send(&mut sessions, SERVER, PEER, document(1));
         assert_eq!(sessions.documents_between(JobId(1), SERVER, PEER), [copy]);
-        assert_eq!(sessions.of_server(ServerId(0), Transfer::is_document), [submitted, copy]);
-        assert_eq!(sessions.of_server(ServerId(1), Transfer::is_document), [copy]);
-        sessions.take_back(copy);
+        assert_eq!(sessions.transfers_of(ServerId(0), Transfer::is_document), [submitted, copy]);
+        assert_eq!(sessions.transfers_of(ServerId(1), Transfer::is_document), [copy]);
+        sessions.detach(copy);
         sessions.remove(copy);
         assert_eq!(sessions.documents(JobId(1)).count(), 1);
-        assert!(!sessions.has_job_of(ServerId(1)));
+        assert!(!sessions.has_job_transfers(ServerId(1)));
     }
 }

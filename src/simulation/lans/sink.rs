@@ -5,20 +5,20 @@ use std::collections::VecDeque;
 use crate::engine::{Key, Queue};
 use crate::ids::LanId;
 use crate::network::lan::{LanEvent, Sink};
-use crate::simulation::{Event, Todo};
+use crate::simulation::{FollowUp, SimEvent};
 use crate::units::Time;
 
-/// Takes what the model of the LANs asks for.
+/// Forwards the LAN model's timers and notifications to the simulation's queues.
 pub(crate) struct LanSink<'a> {
-    pub(super) queue: &'a mut Queue<Event>,
-    pub(super) todo: &'a mut VecDeque<Todo>,
+    pub(super) queue: &'a mut Queue<SimEvent>,
+    pub(super) todo: &'a mut VecDeque<FollowUp>,
 }
 
 impl Sink for LanSink<'_> {
     type Key = Key;
 
     fn at(&mut self, at: Time, event: LanEvent) -> Key {
-        self.queue.push_cancellable(at, Event::Lan(event))
+        self.queue.push_cancellable(at, SimEvent::Lan(event))
     }
 
     fn cancel(&mut self, key: Key) {
@@ -26,10 +26,10 @@ impl Sink for LanSink<'_> {
     }
 
     fn arrived(&mut self, token: u32) {
-        self.todo.push_back(Todo::Arrived(token));
+        self.todo.push_back(FollowUp::Arrived(token));
     }
 
     fn congestion(&mut self, lan: LanId, congested: bool) {
-        self.todo.push_back(Todo::Congestion(lan, congested));
+        self.todo.push_back(FollowUp::Congestion(lan, congested));
     }
 }

@@ -1,4 +1,4 @@
-//! Gives stations their events, and shows them their surroundings.
+//! Dispatches events to stations, and implements the environment that a station sees.
 
 use super::site::Site;
 use crate::engine::{Key, Stream, Streams};
@@ -10,191 +10,209 @@ use crate::scenario::Scenario;
 use crate::simulation::Simulation;
 use crate::simulation::faxes::Faxes;
 use crate::simulation::faxes::jobs::Direction;
-use crate::simulation::faxes::references::Reference;
-use crate::simulation::lans::messages::CONTROL;
+use crate::simulation::faxes::references::JobRef;
+use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::observer::Observer;
 use crate::simulation::telephony::Telephony;
-use crate::simulation::telephony::hours::next_window;
+use crate::simulation::telephony::schedules::next_window;
 use crate::station::{DocumentInfo, Environment, Event, StationEffect};
 use crate::systems::Logic;
 use crate::units::{Octets, Time};
 
-/// What comes out of the stations, and what is drawn for them.
-pub(crate) struct Steps {
-    /// For choices by chance, by site.
-    choices: Vec<Stream>,
-    /// What the last step has drawn, if somebody follows the steps.
-    drawn: Option<Vec<u32>>,
-    /// The outputs of the last step.
+/// Output buffers and random streams for stepping the stations.
+pub(crate) struct StepState {
+    /// One random stream for each site.
+    choice_streams: Vec<Stream>,
+    /// The random choices of the last step, or `None` if the observer does not follow steps.
+    recorded_choices: Option<Vec<u32>>,
+    /// The actions of the last step.
     acts: Vec<DispatcherAction>,
-    /// A stack: a deed may lead to another event, whose deeds are done before the next.
-    pub(super) deeds: Vec<StationEffect<Key>>,
-    /// The station that has the dispatcher, if there is one.
-    dispatcher: ServerId,
+    /// A stack, because an effect can trigger another event, whose effects are applied before the
+    /// next one.
+    pub(super) effects: Vec<StationEffect<Key>>,
+    /// In an ideal pool, the station that currently holds the dispatcher.
+    dispatcher_host: ServerId,
 }
 
-impl Steps {
-    pub(crate) fn new(scenario: &Scenario, streams: &Streams, are_followed: bool) -> Self {
-        let choices = |name: &str| streams.stream(&format!("choices {name}"));
-        let choices = scenario.sites().iter().map(|spec| choices(&spec.name)).collect();
-        let (acts, deeds) = Default::default();
-        Self { choices, drawn: are_followed.then(Vec::new), acts, deeds, dispatcher: ServerId(0) }
+impl StepState {
+    pub(crate) fn new(scenario: &Scenario, streams: &Streams, record_choices: bool) -> Self {
+        let choice_streams = |name: &str| streams.stream(&format!("choices {name}"));
+        let choice_streams =
+            scenario.sites().iter().map(|spec| choice_streams(&spec.name)).collect();
+        let (acts, effects) = Default::default();
+        Self {
+            choice_streams,
+            recorded_choices: record_choices.then(Vec::new),
+            acts,
+            effects,
+            dispatcher_host: ServerId(0),
+        }
     }
 
-    /// What the last step has drawn, if somebody follows the steps.
-    pub(crate) fn drawn(&mut self) -> Option<Vec<u32>> {
-        self.drawn.as_mut().map(std::mem::take)
+    /// Takes the random choices of the last step, if they are recorded.
+    pub(crate) fn take_choices(&mut self) -> Option<Vec<u32>> {
+        self.recorded_choices.as_mut().map(std::mem::take)
     }
 
-    /// The streams of which anything was drawn.
+    /// Returns the random streams that have been used.
     pub(crate) fn streams(&self) -> impl Iterator<Item = &Stream> {
-        self.choices.iter().filter(|stream| stream.has_drawn())
+        self.choice_streams.iter().filter(|stream| stream.has_drawn())
     }
 }
 
 impl<O: Observer> Simulation<'_, O> {
-    /// A station takes an event, and its deeds are done.
-    #[expect(clippy::inline_always, reason = "callers know their event, so that one arm is left")]
+    /// Passes `event` to the station of `server` and applies the resulting effects.
+    #[expect(
+        clippy::inline_always,
+        reason = "callers pass a known variant, so inlining leaves a single match arm"
+    )]
     #[inline(always)]
-    pub(crate) fn befalls(&mut self, server: ServerId, event: Event<'_, Key>) {
-        if self.assumes.one_dispatcher {
-            self.lend_dispatcher(server);
+    pub(crate) fn dispatch_event(&mut self, server: ServerId, event: Event<'_, Key>) {
+        if self.assumptions.one_dispatcher {
+            self.move_dispatcher_to(server);
         }
-        let store = self.store_of(server).map(|store| self.storage(store).free());
-        let Self { scenario, assumes, now, sites, steps, faxes, telephony, .. } = self;
+        let store_space =
+            self.shared_store_of(server).map(|store_space| self.storage(store_space).free());
+        let Self { scenario, assumptions, now, sites, step_state, faxes, telephony, .. } = self;
         let Site { station, lines, imaging, .. } = &mut sites[server.index()];
-        let (first, now) = (steps.deeds.len(), *now);
-        let mut around = Around {
+        let (first, now) = (step_state.effects.len(), *now);
+        let mut environment = SimEnvironment {
             server,
             now,
             scenario,
-            assumes,
+            assumptions,
             faxes,
             telephony,
             lines,
             imaging,
-            store,
-            steps,
+            store_space,
+            step_state,
         };
-        station.handle_event(event, &mut around);
-        if self.steps.deeds.len() > first {
-            self.do_deeds(server, first);
+        station.handle_event(event, &mut environment);
+        if self.step_state.effects.len() > first {
+            self.apply_effects(server, first);
         }
     }
 
     #[cold]
-    fn lend_dispatcher(&mut self, to: ServerId) {
-        let from = std::mem::replace(&mut self.steps.dispatcher, to);
+    fn move_dispatcher_to(&mut self, to: ServerId) {
+        let from = std::mem::replace(&mut self.step_state.dispatcher_host, to);
         if let Ok([from, to]) = self.sites.get_disjoint_mut([from.index(), to.index()]) {
             to.station.swap_dispatcher(&mut from.station);
         }
     }
 
-    /// The site that has this server's node and its queues for numbers: as a rule its own.
-    pub(crate) fn deciding(&self, server: ServerId) -> &Site {
-        &self.sites
-            [if self.assumes.one_dispatcher { self.steps.dispatcher } else { server }.index()]
+    /// Returns the site that holds the node and destination queues of `server`: its own, except in
+    /// an ideal pool.
+    pub(crate) fn controlling_site(&self, server: ServerId) -> &Site {
+        &self.sites[if self.assumptions.one_dispatcher {
+            self.step_state.dispatcher_host
+        } else {
+            server
+        }
+        .index()]
     }
 
-    /// The node of this server, or the one dispatcher.
+    /// Returns the node of `server`, or the dispatcher in an ideal pool.
     pub(crate) fn node(&self, server: ServerId) -> &Logic {
-        self.deciding(server).station.node()
+        self.controlling_site(server).station.node()
     }
 
-    /// A node takes an input, and its outputs are carried out.
-    pub(crate) fn step(&mut self, id: ServerId, input: Input) {
-        if self.sites[id.index()].pause.is_some() && self.holds_input(id, input) {
+    /// Passes `input` to the node of `server` and executes the resulting actions.
+    pub(crate) fn step_node(&mut self, server: ServerId, input: Input) {
+        if self.sites[server.index()].pause.is_some() && self.defer_input_if_paused(server, input) {
             return;
         }
-        // A dispatcher that sees all hears of servers that are stopped, too.
-        if self.sites[id.index()].is_up() || self.assumes.one_dispatcher {
-            self.befalls(id, Event::Input(&input));
-            let mut acts = std::mem::take(&mut self.steps.acts);
-            self.carry_out(id, &input, &mut acts);
-            self.steps.acts = acts;
-            if let Some(waiting) = self.node(id).waiting_for_line() {
-                self.sites[id.index()].waiting_for_line.set(self.now, waiting as u64);
+        // The ideal pool's dispatcher also receives inputs for servers that are down.
+        if self.sites[server.index()].is_up() || self.assumptions.one_dispatcher {
+            self.dispatch_event(server, Event::Input(&input));
+            let mut acts = std::mem::take(&mut self.step_state.acts);
+            self.execute_step(server, &input, &mut acts);
+            self.step_state.acts = acts;
+            if let Some(waiting) = self.node(server).waiting_for_line() {
+                self.sites[server.index()].waiting_for_line.set(self.now, waiting as u64);
             }
             if let Input::Diagnosed { subject: DiagnosisReason::Job(job), .. } = input {
-                self.held_if_waiting(id, job);
+                self.report_if_page_held(server, job);
             }
         }
     }
 
-    /// The dispatcher does what is to be done before this part, or the whole server, fails.
-    pub(crate) fn dispatcher_foresees(&mut self, server: ServerId, part: Option<Part>) {
-        self.befalls(server, Event::FaultImminent(part));
-        // It is no step that anybody follows.
-        self.steps.drawn();
-        let mut acts = std::mem::take(&mut self.steps.acts);
-        self.perform_all(&mut acts);
+    /// Lets the dispatcher act just before `part` fails, or the whole server if `part` is `None`.
+    pub(crate) fn step_dispatcher_before_fault(&mut self, server: ServerId, part: Option<Part>) {
+        self.dispatch_event(server, Event::FaultImminent(part));
+        // This step is not reported to observers, so discard its random choices.
+        self.step_state.take_choices();
+        let mut acts = std::mem::take(&mut self.step_state.acts);
+        self.execute_actions(&mut acts);
     }
 
-    /// Does what a node has decided, in order.
-    pub(crate) fn perform_all(&mut self, acts: &mut Vec<DispatcherAction>) {
+    /// Executes a node's actions in order, and clears `acts`.
+    pub(crate) fn execute_actions(&mut self, acts: &mut Vec<DispatcherAction>) {
         for act in &*acts {
             match *act {
-                DispatcherAction::At(server, output) => self.perform(server, output),
+                DispatcherAction::At(server, output) => self.execute_output(server, output),
                 DispatcherAction::Move { job, from } => self.move_document(job, from),
             }
         }
         acts.clear();
     }
 
-    /// Gives an output to its station, unless it is about something that only runs have.
-    pub(crate) fn perform(&mut self, server: ServerId, output: Output) {
-        // After a stop a server may speak of a job that was over long ago for everybody else.
+    /// Passes `output` to the station of `server`, after intercepting the cases that exist only in
+    /// the simulator.
+    pub(crate) fn execute_output(&mut self, server: ServerId, output: Output) {
+        // After a restart, a server may refer to a job that has long since been removed.
         if output.job().is_some_and(|job| !self.faxes.is_alive(job)) {
             return;
         }
         match output {
-            Output::Code(job) => return self.wants_coding(server, job),
-            Output::Store { job, .. } if self.assumes.one_dispatcher => {
-                return self.store_in_pool(server, job);
+            Output::Code(job) => return self.request_encoding(server, job),
+            Output::Store { job, .. } if self.assumptions.one_dispatcher => {
+                return self.store_page_in_pool(server, job);
             }
-            Output::Dial { job, .. } if self.waits_for_hours(server, job) => return,
+            Output::Dial { job, .. } if self.postpone_if_outside_window(server, job) => return,
             Output::Discard(job) if self.keeps_pages_for_next_call(server, job) => return,
-            Output::Disarm(Timer::Heartbeat) => self.lans.heartbeats().end(server),
+            Output::Disarm(Timer::Heartbeat) => self.lans.heartbeats_mut().stop_sending(server),
             _ => {}
         }
-        self.befalls(server, Event::Output(&output));
+        self.dispatch_event(server, Event::Output(&output));
     }
 }
 
-/// The run as one station sees it.
-struct Around<'a> {
+/// One station's view of the simulation.
+struct SimEnvironment<'a> {
     server: ServerId,
     now: Time,
     scenario: &'a Scenario,
-    assumes: &'a Assumptions,
+    assumptions: &'a Assumptions,
     faxes: &'a Faxes,
     telephony: &'a Telephony,
     lines: &'a TrunkGroup,
     imaging: &'a Imaging,
-    store: Option<Octets>,
-    steps: &'a mut Steps,
+    store_space: Option<Octets>,
+    step_state: &'a mut StepState,
 }
 
-impl Environment for Around<'_> {
+impl Environment for SimEnvironment<'_> {
     type TimerKey = Key;
-    type JobHandle = Reference;
-    const HEADER_SIZE: Octets = CONTROL;
+    type JobHandle = JobRef;
+    const HEADER_SIZE: Octets = CONTROL_MESSAGE_SIZE;
     const SIZE_ROUNDING: Octets = Octets::ZERO;
 
     #[inline]
-    fn push_effect(&mut self, deed: StationEffect<Key>) {
-        self.steps.deeds.push(deed);
+    fn push_effect(&mut self, effect: StationEffect<Key>) {
+        self.step_state.effects.push(effect);
     }
 
     #[inline]
     fn queue_output(&mut self, act: DispatcherAction) {
-        self.steps.acts.push(act);
+        self.step_state.acts.push(act);
     }
 
     fn choose(&mut self, n: u32) -> u32 {
-        let choice = self.steps.choices[self.server.index()].below(n);
-        if let Some(drawn) = &mut self.steps.drawn {
-            drawn.push(choice);
+        let choice = self.step_state.choice_streams[self.server.index()].below(n);
+        if let Some(recorded) = &mut self.step_state.recorded_choices {
+            recorded.push(choice);
         }
         choice
     }
@@ -204,16 +222,16 @@ impl Environment for Around<'_> {
     }
 
     #[inline]
-    fn job_handle(&self, job: JobId) -> Reference {
-        self.faxes.refer(job)
+    fn job_handle(&self, job: JobId) -> JobRef {
+        self.faxes.reference(job)
     }
 
     #[inline]
     fn document(&self, job: JobId) -> DocumentInfo {
         let job = self.faxes.get(job);
         DocumentInfo {
-            image: job.legs.first,
-            is_shared: job.legs.count > 1,
+            image: job.image_group.first,
+            is_shared: job.image_group.count > 1,
             is_outgoing: job.direction == Direction::Outgoing,
             to: job.facsimile,
             priority: job.handling.priority,
@@ -223,16 +241,16 @@ impl Environment for Around<'_> {
 
     fn has_page(&self, job: JobId) -> bool {
         let job = self.faxes.get(job);
-        job.call.is_some_and(|call| self.telephony[call].confirmed < job.pages_stored)
-            || job.whole_at.contains(&self.server)
+        job.call.is_some_and(|call| self.telephony[call].pages_confirmed < job.pages_stored)
+            || job.holders.contains(&self.server)
     }
 
     fn is_handing_over(&self, job: JobId) -> bool {
-        self.faxes.get(job).passed_on_by(self.server).is_some()
+        self.faxes.get(job).handover_from(self.server).is_some()
     }
 
     fn shared_store_space(&self) -> Option<Octets> {
-        self.store
+        self.store_space
     }
 
     fn imaging_works(&self) -> bool {
@@ -244,7 +262,7 @@ impl Environment for Around<'_> {
     }
 
     fn takes_back_dials(&self) -> bool {
-        self.assumes.takes_back_dials
+        self.assumptions.takes_back_dials
     }
 
     fn is_in_send_window(&self, job: JobId) -> bool {

@@ -1,235 +1,237 @@
-//! Documents on their way from one server to another: to a helper, to a mirror, over the LANs or in
-//! a call. Several of one job may be under way at once, one at most for each pair of servers. It
-//! must never know why a server sends one.
+//! Document transfers between servers, to a helper or a mirror, over the LAN or in a call. A job
+//! can have several transfers in progress, but at most one for each pair of servers.
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Output, Request};
 use crate::simulation::Simulation;
-use crate::simulation::faxes::jobs::{Direction, HandOver};
-use crate::simulation::lans::messages::CONTROL;
-use crate::simulation::lans::sessions::{Load, Transfer};
+use crate::simulation::faxes::jobs::{Direction, Handover};
+use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
+use crate::simulation::lans::sessions::{Payload, Transfer};
 use crate::simulation::observer::{Observer, Takeover, TraceEvent};
 use crate::station::Event;
 use crate::units::Octets;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// A document goes to a peer: what the server holds whole as it is, what it is still receiving
-    /// as far as it has come.
+    /// Starts transferring job `id` to a peer. If the sender is still receiving the fax, sends the
+    /// pages it has so far.
     pub(crate) fn hand_over(
         &mut self,
         from: ServerId,
         to: ServerId,
         id: JobId,
         message: Message,
-        way: Medium,
+        medium: Medium,
     ) {
-        let tells = self.sessions_tell();
-        self.break_hand_overs(id, |other| !tells || other.from == from && other.to == to);
-        let there = !tells || self.can_hand_over(from, to, id);
-        let call = match way {
-            Medium::Pstn if there => self.hand_over_call(from, to, id, message),
+        let has_feedback = self.has_session_feedback();
+        self.abort_handovers(id, |other| !has_feedback || other.from == from && other.to == to);
+        let can_send = !has_feedback || self.can_hand_over(from, to, id);
+        let call = match medium {
+            Medium::Pstn if can_send => self.start_handover_call(from, to, id, message),
             _ => None,
         };
         if let Some(part) = call.and_then(|_| self.failed_link(from, to)) {
-            // It takes two lines because the LAN is down.
-            self.faxes.get_mut(id).attribution.met = Some(part);
+            // The handover occupies two lines only because the LAN is down.
+            self.faxes.get_mut(id).attribution.affected_by = Some(part);
         }
-        self.hand_over_begins(id, HandOver { from, to, message, call, arriving: false });
-        if self.is_queue(from) {
-            self.is_fetched(id);
+        self.record_handover_start(id, Handover { from, to, message, call, arriving: false });
+        if self.is_shared_queue(from) {
+            self.mark_fetched(id);
         }
-        if !there {
-            self.break_hand_overs(id, |other| other.from == from && other.to == to);
+        if !can_send {
+            self.abort_handovers(id, |other| other.from == from && other.to == to);
         } else if call.is_none() {
-            let (octets, load) = self.first_load(from, id, message);
-            self.submit_image(Node::Server(from), to, id, octets, load);
+            let (octets, load) = self.initial_payload(from, id, message);
+            self.send_document_over_lan(Node::Server(from), to, id, octets, load);
         }
     }
 
-    /// Whether the sender holds the whole document, or a call brings it just now, and it is not
-    /// larger than all of the receiver's storage.
+    /// Whether `from` holds the complete document or is receiving it in a call, and the document
+    /// does not exceed the disk capacity of `to`.
     fn can_hand_over(&self, from: ServerId, to: ServerId, id: JobId) -> bool {
         let job = self.faxes.get(id);
-        let comes = |call: u32| self.telephony[call].server == from;
-        let is_there = job.whole_at.contains(&from)
-            || job.direction == Direction::Incoming && job.call.is_some_and(comes);
+        let is_at_sender = |call: u32| self.telephony[call].server == from;
+        let has_document = job.holders.contains(&from)
+            || job.direction == Direction::Incoming && job.call.is_some_and(is_at_sender);
         let octets = self.stored_size(from, id);
-        is_there && octets <= self.storage(to).capacity()
+        has_document && octets <= self.storage(to).capacity()
     }
 
-    fn hand_over_begins(&mut self, id: JobId, hand_over: HandOver) {
-        self.faxes.begins_to_move(id, hand_over);
+    fn record_handover_start(&mut self, id: JobId, handover: Handover) {
+        self.faxes.start_handover(id, handover);
         let job = self.faxes.get(id);
-        let HandOver { from: asker, to: helper, call, .. } = hand_over;
-        let way = if call.is_some() { Medium::Pstn } else { Medium::Lan };
-        if hand_over.header().purpose != HandoverPurpose::Mirror
-            && let (counted, flow, Some((_, cause))) = (job.counted, job.flow, job.asked)
+        let Handover { from: requester, to: helper, call, .. } = handover;
+        let medium = if call.is_some() { Medium::Pstn } else { Medium::Lan };
+        if handover.header().purpose != HandoverPurpose::Mirror
+            && let (counted, flow, Some((_, cause))) = (job.counted, job.flow, job.help_request)
         {
-            let takeover = Takeover { job: id, flow, asker, helper, cause, way };
-            self.tell(counted, TraceEvent::Takeover(takeover));
+            let takeover = Takeover { job: id, flow, asker: requester, helper, cause, way: medium };
+            self.emit_if_counted(counted, TraceEvent::Takeover(takeover));
         }
     }
 
-    /// What is put into the session at first.
-    fn first_load(&self, from: ServerId, id: JobId, message: Message) -> (Octets, Load) {
+    /// Returns the size and content of the first LAN transfer of a handover.
+    fn initial_payload(&self, from: ServerId, id: JobId, message: Message) -> (Octets, Payload) {
         let job = self.faxes.get(id);
         let documents = &self.scenario.documents;
         let stored = self.stored_size(from, id);
         let is_internal = job.direction == Direction::Internal;
         match message {
-            _ if self.sessions_tell() && job.whole_at.contains(&from) || is_internal => {
-                (stored, Load::Document(message))
+            _ if self.has_session_feedback() && job.holders.contains(&from) || is_internal => {
+                (stored, Payload::Document(message))
             }
-            Message::CodedData { .. } => (job.coded_size(documents), Load::Document(message)),
+            Message::CodedData { .. } => (job.encoded_size(documents), Payload::Document(message)),
             Message::Image { request: Request::Send(_), .. } => {
-                (job.raw_size(documents), Load::Document(message))
+                (job.raw_size(documents), Payload::Document(message))
             }
             _ => {
                 let last = job.pages_received == job.page_count();
-                // A document of which nothing is stored yet still sends its header ahead.
-                (stored.max(CONTROL), Load::Pages { message, first: true, last })
+                // Send at least the header, even if no page is stored yet.
+                (stored.max(CONTROL_MESSAGE_SIZE), Payload::Pages { message, first: true, last })
             }
         }
     }
 
-    /// A page that was not stored follows the others.
-    pub(crate) fn relay_over_lan(&mut self, hand_over: &HandOver, id: JobId, octets: Octets) {
-        let &HandOver { from, to, message, .. } = hand_over;
+    /// Sends the latest page to the helper, after the pages already sent.
+    pub(crate) fn relay_over_lan(&mut self, handover: &Handover, id: JobId, octets: Octets) {
+        let &Handover { from, to, message, .. } = handover;
         let job = self.faxes.get(id);
         let last = job.pages_received + 1 == job.page_count();
-        let load = Load::Pages { message, first: false, last };
-        self.submit(Node::Server(from), Node::Server(to), octets, load);
+        let load = Payload::Pages { message, first: false, last };
+        self.send_over_lan(Node::Server(from), Node::Server(to), octets, load);
     }
 
-    /// A document of a peer's begins to come.
-    pub(crate) fn begins_to_come(&mut self, from: ServerId, to: ServerId, id: JobId) {
-        let hand_overs = self.faxes.get_mut(id).hand_overs_mut();
-        let Some(hand_over) = hand_overs.iter_mut().find(|way| way.from == from && way.to == to)
+    /// Notifies the receiver that a document from a peer has started to arrive.
+    pub(crate) fn on_handover_arriving(&mut self, from: ServerId, to: ServerId, id: JobId) {
+        let handovers = self.faxes.get_mut(id).handovers_mut();
+        let Some(handover) =
+            handovers.iter_mut().find(|transfer| transfer.from == from && transfer.to == to)
         else {
             return;
         };
-        hand_over.arriving = true;
-        let begins = hand_over.tie(id).start_input();
-        self.tell_of_session([(to, begins)]);
+        handover.arriving = true;
+        let input = handover.transfer_key(id).start_input();
+        self.send_session_feedback([(to, input)]);
     }
 
-    /// Whether this is the queue from which all servers work.
-    pub(crate) fn is_queue(&self, server: ServerId) -> bool {
+    /// Whether `server` is the shared queue rather than a fax server.
+    pub(crate) fn is_shared_queue(&self, server: ServerId) -> bool {
         server.index() >= self.scenario.servers.len()
     }
 
-    /// A document has arrived whole.
-    pub(crate) fn arrived_whole(
+    /// Handles the arrival of a complete document from a peer.
+    pub(crate) fn on_handover_complete(
         &mut self,
         from: ServerId,
         to: ServerId,
         id: JobId,
-        is_coded: bool,
+        is_encoded: bool,
     ) {
-        self.whole_copy_at(to, id);
-        self.befalls(
-            to,
-            Event::TransferComplete { document: (id, Some(from)), is_encoded: is_coded },
-        );
+        self.record_complete_copy(to, id);
+        self.dispatch_event(to, Event::TransferComplete { document: (id, Some(from)), is_encoded });
         let job = self.faxes.get(id);
-        let (counted, asked) = (job.counted, job.asked);
-        let at = job.hand_overs().iter().position(|way| way.from == from && way.to == to);
-        let Some(at) = at else { return };
-        let hand_over = self.faxes.moves_no_longer(id, at);
-        let header = hand_over.header();
+        let (counted, requested_at) = (job.counted, job.help_request);
+        let position =
+            job.handovers().iter().position(|transfer| transfer.from == from && transfer.to == to);
+        let Some(position) = position else { return };
+        let handover = self.faxes.end_handover(id, position);
+        let header = handover.header();
         if header.purpose != HandoverPurpose::Mirror
-            && let Some((by, _)) = &mut self.faxes.get_mut(id).sent
-            && *by == from
+            && let Some((dialling_server, _)) = &mut self.faxes.get_mut(id).partial_send
+            && *dialling_server == from
         {
-            // The helper gets the pages that are left.
-            *by = to;
+            // The helper continues with the pages that have not been sent yet.
+            *dialling_server = to;
         }
         if header.purpose != HandoverPurpose::Mirror {
             self.faxes.get_mut(id).attribution.server = to;
         }
-        if self.is_queue(to) && self.faxes.get(id).due <= self.now {
-            self.is_ready(to, id);
+        if self.is_shared_queue(to) && self.faxes.get(id).due <= self.now {
+            self.start_dial_wait(to, id);
         }
         if header.purpose == HandoverPurpose::Mirror {
-            self.tell(counted, TraceEvent::Mirrored { from, to, job: id });
-        } else if let Some((asked, _)) = asked {
-            self.tell(counted, TraceEvent::TakenOver(self.now.since(asked)));
+            self.emit_if_counted(counted, TraceEvent::Mirrored { from, to, job: id });
+        } else if let Some((requested_at, _)) = requested_at {
+            self.emit_if_counted(counted, TraceEvent::TakenOver(self.now.since(requested_at)));
         }
-        self.tell_of_session(hand_over.tie(id).end_inputs(true, true));
+        self.send_session_feedback(handover.transfer_key(id).end_inputs(true, true));
     }
 
-    /// A server breaks off the transfer of a document.
-    pub(crate) fn abort(&mut self, from: ServerId, to: ServerId, id: JobId) {
-        self.break_hand_overs(id, |way| way.from == from && way.to == to);
+    /// Aborts the transfer of job `id` at the sender's request.
+    pub(crate) fn abort_handover_to(&mut self, from: ServerId, to: ServerId, id: JobId) {
+        self.abort_handovers(id, |transfer| transfer.from == from && transfer.to == to);
     }
 
-    /// Breaks off these ways of a document; the receivers keep nothing that came by them.
-    pub(crate) fn break_hand_overs(&mut self, id: JobId, which: impl Fn(&HandOver) -> bool) {
-        while let Some(at) = self.faxes.get(id).hand_overs().iter().position(&which) {
-            self.break_hand_over(id, at);
+    /// Aborts the transfers of job `id` that match `predicate`. Their receivers discard the partial
+    /// data.
+    pub(crate) fn abort_handovers(&mut self, id: JobId, predicate: impl Fn(&Handover) -> bool) {
+        while let Some(position) = self.faxes.get(id).handovers().iter().position(&predicate) {
+            self.abort_handover_at(id, position);
         }
     }
 
-    fn break_hand_over(&mut self, id: JobId, at: usize) {
-        let hand_over = self.faxes.moves_no_longer(id, at);
+    fn abort_handover_at(&mut self, id: JobId, position: usize) {
+        let handover = self.faxes.end_handover(id, position);
         let counted = self.faxes.get(id).counted;
-        let HandOver { from, to, call, arriving, .. } = hand_over;
-        let (giver, taker) = (Node::Server(from), Node::Server(to));
-        self.drop_transfers(self.lans.sessions().documents_between(id, giver, taker));
+        let Handover { from, to, call, arriving, .. } = handover;
+        let (sender, receiver) = (Node::Server(from), Node::Server(to));
+        self.drop_transfers(self.lans.sessions().documents_between(id, sender, receiver));
         if let Some(call) = call {
             self.close_call(call);
         }
-        self.drop_incoming(to, id, Some(from));
-        if hand_over.header().purpose != HandoverPurpose::Mirror {
-            self.hand_over_failed(id, from, to);
+        self.discard_partial_document(to, id, Some(from));
+        if handover.header().purpose != HandoverPurpose::Mirror {
+            self.record_handover_failure(id, from, to);
         }
-        if self.is_queue(from) {
-            self.is_ready(from, id);
+        if self.is_shared_queue(from) {
+            self.start_dial_wait(from, id);
         }
-        self.tell(counted, TraceEvent::TransferBroken { from, to, job: id });
-        self.tell_of_session(hand_over.tie(id).end_inputs(arriving, false));
-        if self.sessions_tell() {
-            self.befalls(from, Event::HandoverAborted(id));
+        self.emit_if_counted(counted, TraceEvent::TransferBroken { from, to, job: id });
+        self.send_session_feedback(handover.transfer_key(id).end_inputs(arriving, false));
+        if self.has_session_feedback() {
+            self.dispatch_event(from, Event::HandoverAborted(id));
         }
     }
 
-    /// The call that hands a document over has ended without it.
-    pub(crate) fn hand_over_call_ended(&mut self, call: u32, id: JobId, complete: bool) {
-        let hand_overs = self.faxes.get_mut(id).hand_overs_mut();
-        let Some(hand_over) = hand_overs.iter_mut().find(|way| way.call == Some(call)) else {
+    /// Completes or aborts the handover that `call` carried.
+    pub(crate) fn on_handover_call_ended(&mut self, call: u32, id: JobId, complete: bool) {
+        let handovers = self.faxes.get_mut(id).handovers_mut();
+        let Some(handover) = handovers.iter_mut().find(|transfer| transfer.call == Some(call))
+        else {
             return;
         };
-        hand_over.call = None;
-        let HandOver { from, to, message, .. } = *hand_over;
+        handover.call = None;
+        let Handover { from, to, message, .. } = *handover;
         if complete {
-            self.received(Node::Server(from), Node::Server(to), message);
+            self.deliver_message(Node::Server(from), Node::Server(to), message);
         } else {
-            self.break_hand_overs(id, |way| way.from == from && way.to == to);
+            self.abort_handovers(id, |transfer| transfer.from == from && transfer.to == to);
         }
     }
 
-    /// No document gets into this server's storage or out of it any more.
-    pub(crate) fn documents_stop_moving(&mut self, server: ServerId) {
+    /// Aborts all document transfers into and out of the disk of `server`.
+    pub(crate) fn abort_document_transfers(&mut self, server: ServerId) {
         let node = Node::Server(server);
-        let involved = |way: &HandOver| way.from == server || way.to == server;
-        for job in self.faxes.moving(server) {
-            self.break_hand_overs(job, involved);
+        let involved = |transfer: &Handover| transfer.from == server || transfer.to == server;
+        for job in self.faxes.in_handover_at(server) {
+            self.abort_handovers(job, involved);
         }
-        let leaves = |transfer: &Transfer| transfer.from == node && transfer.is_document();
-        self.drop_transfers(self.lans.sessions().of_server(server, leaves));
+        let is_outbound_document =
+            |transfer: &Transfer| transfer.from == node && transfer.is_document();
+        self.drop_transfers(self.lans.sessions().transfers_of(server, is_outbound_document));
         self.restart_submissions(server);
     }
 
-    /// Takes octets of a document that comes from a peer or a terminal, if there is room. If
-    /// sessions tell of broken transfers, the document counts as stored only when it is whole.
-    pub(crate) fn take_in(
+    /// Stores `octets` of a document from a peer, or from a terminal if `from` is `None`. Returns
+    /// `false` if there is no space. With session feedback, the document counts as stored only once
+    /// it is complete.
+    pub(crate) fn try_store(
         &mut self,
         server: ServerId,
         id: JobId,
         from: Option<ServerId>,
         octets: Octets,
     ) -> bool {
-        let (fits, event) = if self.sessions_tell() {
+        let (fits, event) = if self.has_session_feedback() {
             (
                 self.storage(server).takes((id, from), octets),
                 Event::ChunkReceived((id, from), octets),
@@ -238,24 +240,29 @@ impl<O: Observer> Simulation<'_, O> {
             (self.storage(server).fits(octets), Event::ChunkStored(id, octets))
         };
         if fits {
-            self.befalls(server, event);
+            self.dispatch_event(server, event);
         }
         fits
     }
 
-    /// A document that was coming from a peer or a terminal will not be whole.
-    pub(crate) fn drop_incoming(&mut self, server: ServerId, id: JobId, from: Option<ServerId>) {
-        if self.sessions_tell() {
-            self.befalls(server, Event::TransferAborted((id, from)));
-        } else if !self.faxes.get(id).whole_at.contains(&server) {
-            self.perform(server, Output::Discard(id));
+    /// Discards a partly received document from a peer, or from a terminal if `from` is `None`.
+    pub(crate) fn discard_partial_document(
+        &mut self,
+        server: ServerId,
+        id: JobId,
+        from: Option<ServerId>,
+    ) {
+        if self.has_session_feedback() {
+            self.dispatch_event(server, Event::TransferAborted((id, from)));
+        } else if !self.faxes.get(id).holders.contains(&server) {
+            self.execute_output(server, Output::Discard(id));
         }
     }
 
-    /// Gives servers inputs that the literal rules don't know.
-    fn tell_of_session(&mut self, told: impl IntoIterator<Item = (ServerId, Input)>) {
-        if self.sessions_tell() {
-            told.into_iter().for_each(|(server, input)| self.give(server, input));
+    /// Queues transfer-status `inputs`, unless the protocol gets no session feedback.
+    fn send_session_feedback(&mut self, inputs: impl IntoIterator<Item = (ServerId, Input)>) {
+        if self.has_session_feedback() {
+            inputs.into_iter().for_each(|(server, input)| self.enqueue_input(server, input));
         }
     }
 }

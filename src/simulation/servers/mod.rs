@@ -1,15 +1,16 @@
-//! The servers, and the shared queue where there is one: each is a [station](crate::station) among models of its parts, which take
-//! time and are measured.
+//! The servers, and the shared queue if there is one. Each is a [station](crate::station) plus
+//! models of its parts, which add delays and collect metrics.
 //!
-//! `events` gives a station what happens, and `deeds` moves the models by what it does. The others are what lies around it: its
-//! clock (`timers`), calls with their `pages`, documents that go to peers (`handover`), the shared `store`, the ideal `pool`.
+//! `events` passes events to a station, and `effects` applies the resulting effects to the models.
+//! The other modules cover `timers`, the `pages` of a call, transfers to peers (`handover`),
+//! broadcast images (`shared_images`), the `shared_store` and the `ideal_pool`.
 
-pub(crate) mod deeds;
+pub(crate) mod effects;
 pub(crate) mod events;
 pub(crate) mod handover;
-pub(crate) mod images;
+pub(crate) mod ideal_pool;
 pub(crate) mod pages;
-pub(crate) mod pool;
+pub(crate) mod shared_images;
+pub(crate) mod shared_store;
 pub(crate) mod site;
-pub(crate) mod store;
 pub(crate) mod timers;

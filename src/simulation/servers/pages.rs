@@ -1,172 +1,189 @@
-//! The pages of a call: how long their sender waits, and their way to a helper. The station says what becomes of each.
+//! Pages in a call: waiting for their confirmation, and relaying them to a helper. The station
+//! decides what happens to each page.
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, Output};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::{Observer, TraceEvent};
-use crate::simulation::telephony::calls::{Call, Far, Kind, Stage};
-use crate::simulation::{Event, Simulation};
+use crate::simulation::telephony::calls::{Call, CallKind, CallStage, RemoteEnd};
+use crate::simulation::{SimEvent, Simulation};
 use crate::station::{self, PageState};
 use crate::units::{Octets, Span};
 
 impl<O: Observer> Simulation<'_, O> {
-    /// The size of the page that this call sends, or holds.
+    /// Returns the encoded size of the current page of `call`.
     pub(crate) fn page_size(&self, call: &Call) -> Octets {
-        let page = self.faxes.get(call.job()).page(&self.scenario.documents, call.confirmed);
-        page.coded(call.coding)
+        let page =
+            self.faxes.get(call.job()).page_sizes(&self.scenario.documents, call.pages_confirmed);
+        page.coded(call.encoding)
     }
 
-    pub(crate) fn hold(&mut self, id: u32) {
-        let call = &self.telephony[id];
-        let limit = self.now + call.times.longest_hold();
-        let key = self.queue.push_cancellable(limit, Event::HoldLimit { call: id });
-        let call = &mut self.telephony[id];
-        call.stage = Stage::Holding;
-        call.hold_limit = Some(key);
+    /// Makes the sender wait for the confirmation of the current page, and starts its timeout.
+    pub(crate) fn await_confirmation(&mut self, call_id: u32) {
+        let call = &self.telephony[call_id];
+        let deadline = self.now + call.times.longest_hold();
+        let key =
+            self.queue.push_cancellable(deadline, SimEvent::ConfirmationTimeout { call: call_id });
+        let call = &mut self.telephony[call_id];
+        call.stage = CallStage::AwaitingConfirmation;
+        call.confirmation_timeout = Some(key);
     }
 
-    /// A page of a hand-over is stored at the helper as soon as there is room.
-    pub(crate) fn page_tries_again(&mut self, id: u32) {
-        let Some(call) = self.telephony.call(id) else { return };
-        let (Kind::HandOver(_), Stage::Holding, Far::Server(to, _)) =
-            (call.kind, call.stage, call.far)
+    /// Stores and confirms the current page of a handover call at the helper, or queues the call
+    /// until there is space.
+    pub(crate) fn try_store_handover_page(&mut self, call_id: u32) {
+        let Some(call) = self.telephony.call(call_id) else { return };
+        let (CallKind::Handover(_), CallStage::AwaitingConfirmation, RemoteEnd::Server(to, _)) =
+            (call.kind, call.stage, call.remote)
         else {
             return;
         };
         let (job, from, octets) = (call.job(), call.server, self.page_size(call));
-        if self.take_in(to, job, Some(from), octets) {
-            self.confirm(id);
+        if self.try_store(to, job, Some(from), octets) {
+            self.send_page_confirmation(call_id);
         } else {
-            self.sites[to.index()].waiting_pages.push(id);
+            self.sites[to.index()].calls_awaiting_space.push(call_id);
         }
     }
 
-    /// A helper has stored a page of a call between servers: perhaps the one that waits.
-    pub(crate) fn relayed_page(&mut self, server: ServerId, job: JobId, page: u32) {
+    /// Handles the helper's confirmation of `page` in a handover call. Notifies the station if the
+    /// calling facsimile is waiting on the same page.
+    pub(crate) fn on_handover_page_confirmed(&mut self, server: ServerId, job: JobId, page: u32) {
         if self.faxes.get(job).pages_received < page {
-            self.befalls(server, station::Event::RelayComplete(job));
+            self.dispatch_event(server, station::Event::RelayComplete(job));
         }
     }
 
-    /// The server confirms the page that waits. A call that hands the document over may have waited for that.
-    pub(crate) fn confirm_page(&mut self, server: ServerId, job: JobId) {
-        let Some(call) = self.held_call(server, job) else { return };
-        self.confirm(call);
+    /// Confirms the pending page of an incoming call, and resumes a handover call that was waiting
+    /// for that page.
+    pub(crate) fn confirm_incoming_page(&mut self, server: ServerId, job: JobId) {
+        let Some(call) = self.call_awaiting_confirmation(server, job) else { return };
+        self.send_page_confirmation(call);
         if let Some(call) =
-            self.faxes.get(job).passed_on_by(server).and_then(|hand_over| hand_over.call)
-            && self.telephony[call].stage == Stage::Starving
+            self.faxes.get(job).handover_from(server).and_then(|handover| handover.call)
+            && self.telephony[call].stage == CallStage::AwaitingNextPage
         {
-            self.page_begins(call, Span::ZERO);
+            self.start_page_if_available(call, Span::ZERO);
         }
     }
 
-    pub(crate) fn stop_holding(&mut self, id: u32) {
-        let call = &mut self.telephony[id];
-        if let Some(key) = call.hold_limit.take() {
+    pub(crate) fn end_confirmation_wait(&mut self, call_id: u32) {
+        let call = &mut self.telephony[call_id];
+        if let Some(key) = call.confirmation_timeout.take() {
             self.queue.cancel(key);
-            if std::mem::take(&mut call.told_held) {
+            if std::mem::take(&mut call.hold_reported) {
                 let (server, job) = (call.server, call.job());
-                self.goes_to(job, Cause::Call);
-                self.tell_of(job, TraceEvent::HeldNoMore { server, job });
+                self.set_time_cause(job, Cause::Call);
+                self.emit_for_job(job, TraceEvent::HeldNoMore { server, job });
             }
         }
     }
 
-    /// The sender will not wait any longer.
-    pub(crate) fn hold_limit_reached(&mut self, id: u32) {
-        self.attribute_drop(id);
-        self.break_call(id, CallEnd::Broken);
+    /// Drops a call whose sender has timed out waiting for a page confirmation.
+    pub(crate) fn on_confirmation_timeout(&mut self, call_id: u32) {
+        self.attribute_drop(call_id);
+        self.drop_call(call_id, CallEnd::Broken);
     }
 
-    /// The call of this job in which a page waits to be confirmed.
-    pub(crate) fn held_call(&self, server: ServerId, job: JobId) -> Option<u32> {
-        let id = self.faxes.get(job).call?;
-        let call = &self.telephony[id];
-        (call.server == server && call.hold_limit.is_some()).then_some(id)
+    /// Returns the call of `job` at `server`, if one of its pages is awaiting confirmation.
+    pub(crate) fn call_awaiting_confirmation(&self, server: ServerId, job: JobId) -> Option<u32> {
+        let call_id = self.faxes.get(job).call?;
+        let call = &self.telephony[call_id];
+        (call.server == server && call.confirmation_timeout.is_some()).then_some(call_id)
     }
 
-    /// A page that still waits after its diagnosis is told of as held.
-    pub(crate) fn held_if_waiting(&mut self, server: ServerId, job: JobId) {
-        if let Some(call) = self.held_call(server, job)
-            && !std::mem::replace(&mut self.telephony[call].told_held, true)
+    /// Reports, once per page, that the server is withholding the confirmation of a page of `job`.
+    pub(crate) fn report_if_page_held(&mut self, server: ServerId, job: JobId) {
+        if let Some(call) = self.call_awaiting_confirmation(server, job)
+            && !std::mem::replace(&mut self.telephony[call].hold_reported, true)
         {
-            let is_stored = self.faxes.get(job).whole_at.contains(&server);
-            let needs_copy = is_stored && self.assumes.copies > 1;
-            self.goes_to_at(
+            let is_stored = self.faxes.get(job).holders.contains(&server);
+            let needs_copy = is_stored && self.assumptions.copies > 1;
+            self.set_time_cause_at(
                 server,
                 job,
                 if needs_copy { Cause::SecondCopy } else { Cause::Storage },
             );
-            self.tell_of(job, TraceEvent::Held { server, job });
+            self.emit_for_job(job, TraceEvent::Held { server, job });
         }
     }
 
-    /// The server has stored the page that waits. If the document is being handed over, the page follows the others.
-    pub(crate) fn page_is_stored(&mut self, server: ServerId, job: JobId, octets: Octets) {
-        self.set_aside_in_store(server, job, octets);
-        let page = self.held_call(server, job).map(|call| self.telephony[call].confirmed);
-        let this = self.faxes.get_mut(job);
-        this.pages_stored += u32::from(Some(this.pages_stored) == page);
-        if this.pages_stored == this.page_count() {
-            self.whole_copy_at(server, job);
+    /// Records that `server` has stored the pending page, and forwards the page if a LAN handover
+    /// is in progress.
+    pub(crate) fn on_page_stored(&mut self, server: ServerId, job: JobId, octets: Octets) {
+        self.reserve_store_space(server, job, octets);
+        let page = self
+            .call_awaiting_confirmation(server, job)
+            .map(|call| self.telephony[call].pages_confirmed);
+        let fax = self.faxes.get_mut(job);
+        fax.pages_stored += u32::from(Some(fax.pages_stored) == page);
+        if fax.pages_stored == fax.page_count() {
+            self.record_complete_copy(server, job);
         }
-        if let Some(hand_over) =
-            self.faxes.get(job).passed_on_by(server).filter(|it| it.call.is_none())
+        if let Some(handover) =
+            self.faxes.get(job).handover_from(server).filter(|it| it.call.is_none())
         {
-            self.relay_over_lan(&hand_over, job, octets);
+            self.relay_over_lan(&handover, job, octets);
         }
     }
 
-    /// Whether the pages of a broken call wait here for the next one, in which the facsimile sends the rest. The literal rules
-    /// forget such a call, and would delete them.
+    /// Whether `server` must keep the pages of a dropped call because the facsimile will send the
+    /// rest in its next call. Protocols without session feedback forget such a call and would
+    /// delete the pages.
     pub(crate) fn keeps_pages_for_next_call(&self, server: ServerId, id: JobId) -> bool {
         let job = self.faxes.get(id);
         job.direction == Direction::Incoming
             && job.outcome.is_none()
             && job.call.is_none()
             && job.receiver == Some(server)
-            && !job.whole_at.contains(&server)
-            && !self.sessions_tell()
-            && self.resumes(id)
+            && !job.holders.contains(&server)
+            && !self.has_session_feedback()
+            && self.caller_can_resume(id)
     }
 
-    /// A facsimile sends its whole document to this server: what is here of an earlier call, before
-    /// it called another server, is of no use.
-    pub(crate) fn begins_anew_at(&mut self, server: ServerId, job: JobId) {
-        let this = self.faxes.get_mut(job);
-        let former = this.receiver.replace(server);
-        if let Some(former) = former.filter(|_| !self.sessions_tell() && self.resumes(job)) {
-            self.perform(former, Output::Discard(job));
+    /// Restarts the reception of `job` from its first page at `server`, and discards the pages left
+    /// by earlier calls.
+    pub(crate) fn restart_reception_at(&mut self, server: ServerId, job: JobId) {
+        let fax = self.faxes.get_mut(job);
+        let previous = fax.receiver.replace(server);
+        if let Some(previous) =
+            previous.filter(|_| !self.has_session_feedback() && self.caller_can_resume(job))
+        {
+            self.execute_output(previous, Output::Discard(job));
         }
-        let this = self.faxes.get_mut(job);
-        this.pages_stored = 0;
-        if self.sessions_tell() && !self.faxes.get(job).whole_at.contains(&server) {
-            self.perform(server, Output::Discard(job));
+        let fax = self.faxes.get_mut(job);
+        fax.pages_stored = 0;
+        if self.has_session_feedback() && !self.faxes.get(job).holders.contains(&server) {
+            self.execute_output(server, Output::Discard(job));
         }
     }
 
-    /// The server passes the page that waits on. The helper may have no room yet, or the call to it may be behind.
+    /// Relays the pending page to the helper. The page may be delayed if the helper has no space
+    /// yet or the handover call is still sending earlier pages.
     pub(crate) fn relay_page(&mut self, server: ServerId, job: JobId, octets: Octets) {
-        let Some(hand_over) = self.faxes.get(job).passed_on_by(server) else { return };
-        match hand_over.call {
-            Some(call) if self.telephony[call].stage == Stage::Starving => self.relay_goes_on(job),
+        let Some(handover) = self.faxes.get(job).handover_from(server) else { return };
+        match handover.call {
+            Some(call) if self.telephony[call].stage == CallStage::AwaitingNextPage => {
+                self.resume_relay(job)
+            }
             Some(_) => {}
-            None => self.relay_over_lan(&hand_over, job, octets),
+            None => self.relay_over_lan(&handover, job, octets),
         }
-        self.befalls(server, station::Event::RelayDelayed(job));
+        self.dispatch_event(server, station::Event::RelayDelayed(job));
     }
 
-    /// The way to the helper is free for a page that is to be relayed.
-    pub(crate) fn relay_goes_on(&mut self, job: JobId) {
+    /// Continues relaying once the link to the helper is free for the next page.
+    pub(crate) fn resume_relay(&mut self, job: JobId) {
         let Some(call) = self.faxes.get(job).call else { return };
         let server = self.telephony[call].server;
-        let by_call = self.faxes.get(job).passed_on_by(server).and_then(|hand_over| hand_over.call);
-        match (self.sites[server.index()].station.page_state(job), by_call) {
+        let handover_call =
+            self.faxes.get(job).handover_from(server).and_then(|handover| handover.call);
+        match (self.sites[server.index()].station.page_state(job), handover_call) {
             (Some(PageState::Relaying { confirm: false }), Some(call)) => {
-                self.page_goes(call, Span::ZERO);
+                self.transmit_page(call, Span::ZERO);
             }
-            _ => self.befalls(server, station::Event::RelayStarted(job)),
+            _ => self.dispatch_event(server, station::Event::RelayStarted(job)),
         }
     }
 }

@@ -1,97 +1,103 @@
-//! The clocks of the servers: a timer is an event in the run's queue.
+//! Server timers, implemented as events in the simulation's queue.
 
 use crate::ids::ServerId;
 use crate::protocol::{CallEnd, Output, Timer};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::attribution::Attribution;
-use crate::simulation::lans::audiences::by_clock;
+use crate::simulation::lans::failure_detector::adjust_for_clock;
 use crate::simulation::observer::{Observer, TraceEvent};
-use crate::simulation::{Event, Simulation};
+use crate::simulation::{SimEvent, Simulation};
 use crate::station;
 use crate::units::Span;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Arms a timer, by the server's own clock.
-    pub(crate) fn arm(&mut self, server: ServerId, timer: Timer, span: Span) {
-        self.arm_by(server, timer, span, self.sites[server.index()].clock);
+    /// Arms `timer` to expire after `span` on the server's own clock.
+    pub(crate) fn arm_timer(&mut self, server: ServerId, timer: Timer, span: Span) {
+        self.arm_timer_at_rate(server, timer, span, self.sites[server.index()].clock_rate);
     }
 
-    fn arm_by(&mut self, server: ServerId, timer: Timer, span: Span, clock: f64) {
-        // A server knows one pause for each cause. If the scenario lists several, the job has the next of them.
-        let pause = match timer {
-            Timer::Redial(job) => self.faxes.get_mut(job).pause.take(),
+    fn arm_timer_at_rate(&mut self, server: ServerId, timer: Timer, span: Span, clock_rate: f64) {
+        // A node knows only one retry interval for each cause. If the scenario lists several, the
+        // job holds the next one.
+        let retry_interval = match timer {
+            Timer::Redial(job) => self.faxes.get_mut(job).retry_interval.take(),
             _ => None,
         };
-        let span = pause.unwrap_or(span);
+        let span = retry_interval.unwrap_or(span);
         if let Timer::Redial(job) = timer {
-            let this = self.faxes.get(job);
-            let cause = match this.attribution {
-                _ if this.due > self.now => Cause::Later,
+            let fax = self.faxes.get(job);
+            let cause = match fax.attribution {
+                _ if fax.due > self.now => Cause::Later,
                 Attribution { full: Some(_), failed: None, .. } => Cause::Channel,
                 _ => Cause::Pause,
             };
-            self.goes_to_at(server, job, cause);
+            self.set_time_cause_at(server, job, cause);
         }
-        let at = self.now + by_clock(span, clock);
+        let at = self.now + adjust_for_clock(span, clock_rate);
         match timer {
-            Timer::Silence(peer) if self.waits_with_others(server, peer, at) => {
-                return self.perform(server, Output::Disarm(timer));
+            Timer::Silence(peer) if self.is_covered_by_group_timeout(server, peer, at) => {
+                return self.execute_output(server, Output::Disarm(timer));
             }
-            // A heartbeat may say that nobody asks any more.
-            Timer::Silence(peer) | Timer::Lease { asker: peer, .. } => self.listens(server, peer),
+            // Subscribe to the peer's heartbeats, which also report when a request is no longer
+            // open.
+            Timer::Silence(peer) | Timer::Lease { asker: peer, .. } => {
+                self.subscribe_to_heartbeats(server, peer)
+            }
             Timer::Heartbeat => {
-                if let Some(message) = self.lans.heartbeats().to_leave.take() {
-                    return self.beats(server, message);
+                if let Some(message) = self.lans.heartbeats_mut().pending.take() {
+                    return self.send_batched_heartbeats(server, message);
                 }
             }
             _ => {}
         }
-        let key = self.queue.push_cancellable(at, Event::Timer { server, timer });
-        self.befalls(server, station::Event::TimerArmed(timer, key));
+        let key = self.queue.push_cancellable(at, SimEvent::Timer { server, timer });
+        self.dispatch_event(server, station::Event::TimerArmed(timer, key));
     }
 
-    /// Arms a timer for the time that its document says, if it says one. That is a time of day, which all servers agree on,
-    /// however fast their timers run.
-    pub(super) fn await_time(&mut self, server: ServerId, timer: Timer) {
+    /// Arms `timer` for its job's expiry or earliest send time, if the job has one. That is a
+    /// wall-clock time on which all servers agree, whatever their clock rates.
+    pub(super) fn arm_job_time_timer(&mut self, server: ServerId, timer: Timer) {
         let Some(job) = timer.job().map(|job| self.faxes.get(job)) else { return };
         let at = match timer {
             Timer::Expiry(_) => job.expires,
             _ => Some(job.due),
         };
         if let Some(at) = at {
-            self.arm_by(server, timer, at.max(self.now).since(self.now), 1.0);
+            self.arm_timer_at_rate(server, timer, at.max(self.now).since(self.now), 1.0);
         }
     }
 
-    pub(crate) fn timer_elapsed(&mut self, server: ServerId, timer: Timer) {
+    pub(crate) fn on_timer_elapsed(&mut self, server: ServerId, timer: Timer) {
         if let Some(until) = self.sites[server.index()].paused_until() {
-            let key = self.queue.push_cancellable(until, Event::Timer { server, timer });
-            return self.befalls(server, station::Event::TimerArmed(timer, key));
+            let key = self.queue.push_cancellable(until, SimEvent::Timer { server, timer });
+            return self.dispatch_event(server, station::Event::TimerArmed(timer, key));
         }
         if let Timer::Silence(peer) = timer {
-            self.misses(server, peer);
+            self.record_failure_detection(server, peer);
         }
         if let Some(job) = timer.job() {
-            self.tell_of(job, TraceEvent::Elapsed { server, timer });
+            self.emit_for_job(job, TraceEvent::Elapsed { server, timer });
         }
-        self.befalls(server, station::Event::TimerElapsed(timer));
+        self.dispatch_event(server, station::Event::TimerElapsed(timer));
         match timer {
-            Timer::Redial(job) if self.is_queue(server) => self.is_ready(server, job),
-            Timer::Redial(job) if self.assumes.one_dispatcher => self.waits_for_line(server, job),
+            Timer::Redial(job) if self.is_shared_queue(server) => self.start_dial_wait(server, job),
+            Timer::Redial(job) if self.assumptions.one_dispatcher => {
+                self.record_line_wait(server, job)
+            }
             _ => {}
         }
         if let Timer::Expiry(job) = timer {
-            self.stops_waiting_for_hours(server, job, CallEnd::Broken);
+            self.cancel_postponed_dial(server, job, CallEnd::Broken);
         }
     }
 
-    /// A server has missed the heartbeats of a peer: the first time since that stopped, if it has.
-    fn misses(&mut self, server: ServerId, peer: ServerId) {
+    /// If `peer` is down, reports the detection time when `server` first misses its heartbeats.
+    fn record_failure_detection(&mut self, server: ServerId, peer: ServerId) {
         let site = &mut self.sites[peer.index()];
         if let Some(at) = site.stopped_at
-            && !site.missed_by.contains(&server)
+            && !site.detected_by.contains(&server)
         {
-            site.missed_by.push(server);
+            site.detected_by.push(server);
             let after = self.now.since(at);
             self.observer.see(self.now, &TraceEvent::Missed { peer, after });
         }

@@ -1,6 +1,7 @@
-//! Why a call between a server and a facsimile does not get through: a failed part, or a working one that is full.
+//! Attributes failed calls between servers and facsimiles to a cause: a failed part, or a working
+//! part at full capacity.
 
-use super::calls::{Call, Far, Kind, Stage};
+use super::calls::{Call, CallKind, CallStage, RemoteEnd};
 use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::{CallEnd, HandoverPurpose};
 use crate::record::causes::{Cause, End};
@@ -10,145 +11,166 @@ use crate::simulation::observer::{Finds, Observer, TraceEvent};
 use crate::units::Time;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// A call has been dialled: records what keeps it from being answered, if anything does.
-    pub(super) fn attribute_dial(&mut self, id: u32) {
-        let call = &self.telephony[id];
+    /// Records the failed or full part, if any, that prevents a newly dialled call from being
+    /// answered.
+    pub(super) fn attribute_dial(&mut self, call_id: u32) {
+        let call = &self.telephony[call_id];
         let (server, job) = (call.server, self.faxes.get(call.job()));
         let trunks = self.telephony.trunks();
-        let (failed, full) = match (call.stage, call.far) {
-            (Stage::Rejected(_), _) => {
-                (trunks.any_down(server).map(Part::Trunk), trunks.working(server))
+        let (failed, full) = match (call.stage, call.remote) {
+            (CallStage::Rejected(_), _) => {
+                (trunks.first_down(server).map(Part::Trunk), trunks.first_working(server))
             }
-            (Stage::Unanswered, Far::Facsimile(..)) => (Some(Part::Line(server)), None),
-            (Stage::Unanswered, _) => (self.failed(Part::Facsimile(job.facsimile)), None),
+            (CallStage::Unanswered, RemoteEnd::Facsimile(..)) => (Some(Part::Line(server)), None),
+            (CallStage::Unanswered, _) => (self.part_if_down(Part::Facsimile(job.facsimile)), None),
             _ => (None, None),
         };
-        self.telephony[id].failed_part = failed;
-        let job = self.faxes.get_mut(self.telephony[id].job());
+        self.telephony[call_id].failed_part = failed;
+        let job = self.faxes.get_mut(self.telephony[call_id].job());
         job.attribution.server = server;
-        job.attribution.set_call(failed, full.map(Part::Trunk));
+        job.attribution.record_call(failed, full.map(Part::Trunk));
     }
 
-    /// A server answers a call that another one would have taken, if that were working.
+    /// Records the failed part, if any, that made a call overflow to `answering` from an earlier
+    /// server in the hunt group.
     pub(super) fn attribute_overflow(&mut self, id: JobId, answering: ServerId) {
         if self.outages.down().is_empty() {
             return;
         }
         let job = self.faxes.get(id);
-        let called = &self.scenario.number_called(job.flow, job.terminal, job.dials).servers;
-        let mut skipped = called.iter().take_while(|&&server| server != answering);
+        let hunt_group = &self.scenario.number_called(job.flow, job.terminal, job.dials).servers;
+        let mut skipped = hunt_group.iter().take_while(|&&server| server != answering);
         if let Some(part) = skipped.find_map(|&server| self.failure_to_answer(server)) {
-            self.faxes.get_mut(id).attribution.met = Some(part);
+            self.faxes.get_mut(id).attribution.affected_by = Some(part);
         }
     }
 
-    /// The server drops a call. If it comes in, the reason is that the fax can't be stored.
-    pub(crate) fn attribute_drop(&mut self, id: u32) {
-        let Some(call) = self.telephony.call(id).filter(|call| call.kind == Kind::Incoming) else {
+    /// Records why the server could not store an incoming fax whose call is being dropped. Ignores
+    /// other calls.
+    pub(crate) fn attribute_drop(&mut self, call_id: u32) {
+        let Some(call) =
+            self.telephony.call(call_id).filter(|call| call.kind == CallKind::Incoming)
+        else {
             return;
         };
         let (server, job) = (call.server, self.faxes.get(call.job()));
         let is_mirrored =
-            job.hand_overs().iter().any(|it| it.header().purpose == HandoverPurpose::Mirror);
-        let lacks_copy = is_mirrored || job.account.cause() == Cause::SecondCopy;
-        let failed = self.failed(Part::Storage(server)).or(job.account.blocked_by());
+            job.handovers().iter().any(|it| it.header().purpose == HandoverPurpose::Mirror);
+        let lacks_copy = is_mirrored || job.time_account.cause() == Cause::SecondCopy;
+        let failed = self.part_if_down(Part::Storage(server)).or(job.time_account.blocked_by());
         let failed = failed.or_else(|| {
-            lacks_copy.then(|| self.failure_to_reach_a_peer(server).or(job.attribution.met))?
+            lacks_copy
+                .then(|| self.failure_to_reach_some_peer(server).or(job.attribution.affected_by))?
         });
         let obstacle = match failed {
             _ if lacks_copy => Obstacle::SecondCopy,
             Some(part) => Obstacle::Outage(part),
             None => Obstacle::Disk(server),
         };
-        let call = &mut self.telephony[id];
-        (call.failed_part, call.not_stored) = (failed, Some(obstacle));
+        let call = &mut self.telephony[call_id];
+        (call.failed_part, call.storage_obstacle) = (failed, Some(obstacle));
     }
 
-    /// A call is over: records why it failed, if it did.
+    /// Records why a finished call failed, or clears the cause if it succeeded.
     pub(crate) fn attribute_call(&mut self, call: &Call, end: CallEnd) {
         let job = self.faxes.get_mut(call.job());
         if end == CallEnd::Complete {
-            job.end = None;
-            return job.attribution.set_call(None, None);
+            job.failure_reason = None;
+            return job.attribution.record_call(None, None);
         }
-        job.attribution.set_call(call.failed_part, job.attribution.full);
-        if call.kind != Kind::Incoming {
+        job.attribution.record_call(call.failed_part, job.attribution.full);
+        if call.kind != CallKind::Incoming {
             return;
         }
-        job.end = Some(match (call.not_stored, call.stage) {
+        job.failure_reason = Some(match (call.storage_obstacle, call.stage) {
             (Some(_), _) => End::CallerNotStored,
-            (None, Stage::Unanswered) => End::CallerUnanswered,
+            (None, CallStage::Unanswered) => End::CallerUnanswered,
             (None, _) => End::CallerBroken,
         });
-        // A call that is cut off after the answer has got through.
-        let rang_out = || call.failed_part.map_or(Obstacle::Other(Cause::Call), Obstacle::Outage);
-        if let Some(obstacle) = call.not_stored.or_else(|| call.answered.is_none().then(rang_out)) {
-            self.count_unanswered(call.job(), (call.server, Finds::Line), call.dialled, obstacle);
+        // A call dropped after the answer counts as answered, unless the fax could not be stored.
+        let no_answer_obstacle =
+            || call.failed_part.map_or(Obstacle::Other(Cause::Call), Obstacle::Outage);
+        if let Some(obstacle) =
+            call.storage_obstacle.or_else(|| call.answered_at.is_none().then(no_answer_obstacle))
+        {
+            self.annotate_unanswered_call(
+                call.job(),
+                (call.server, Finds::Line),
+                call.dialled_at,
+                obstacle,
+            );
         }
     }
 
-    /// No server takes a facsimile's call to the number of which `first` is the first server.
-    pub(super) fn not_answered(&mut self, id: JobId, first: ServerId) {
-        let finds = self.why_not_answered(id);
-        self.dialled(id, first, finds);
-        self.tell_of(id, TraceEvent::NotAnswered { server: first, job: id });
-        let (obstacle, failed) = self.obstacle_to_answer(id, first);
+    /// Records an incoming call that no server answered. `first_server` heads the dialled hunt
+    /// group.
+    pub(super) fn record_unanswered_call(&mut self, id: JobId, first_server: ServerId) {
+        let outcome = self.unanswered_dial_outcome(id);
+        self.emit_dial(id, first_server, outcome);
+        self.emit_for_job(id, TraceEvent::NotAnswered { server: first_server, job: id });
+        let (obstacle, failed) = self.obstacle_to_answer(id, first_server);
         let (end, full) = match obstacle {
             Obstacle::Lines(server) => (End::CallerBusy, server.map(Part::Line)),
             Obstacle::Channels(trunk) => (End::CallerBusy, trunk.map(Part::Trunk)),
             _ => (End::CallerDown, None),
         };
-        self.faxes.get_mut(id).attribution.set_call(failed, full);
-        self.goes_to(id, Cause::Caller);
-        self.fails_by(id, end);
-        self.count_unanswered(id, (first, finds), self.now, obstacle);
+        self.faxes.get_mut(id).attribution.record_call(failed, full);
+        self.set_time_cause(id, Cause::Caller);
+        self.set_failure_reason(id, end);
+        self.annotate_unanswered_call(id, (first_server, outcome), self.now, obstacle);
     }
 
-    fn count_unanswered(
+    fn annotate_unanswered_call(
         &mut self,
         id: JobId,
-        (server, finds): (ServerId, Finds),
-        dialled: Time,
+        (server, outcome): (ServerId, Finds),
+        dialled_at: Time,
         obstacle: Obstacle,
     ) {
-        let dial = self.dial(id, server, finds);
-        self.annotate(id, Detail::Unanswered(UnansweredCall { dial, dialled, obstacle }));
+        let dial = self.latest_dial(id, server, outcome);
+        self.annotate(
+            id,
+            Detail::Unanswered(UnansweredCall { dial, dialled: dialled_at, obstacle }),
+        );
     }
 
-    /// What stopped a caller whom no server has answered, and the failed part behind that.
-    fn obstacle_to_answer(&self, id: JobId, first: ServerId) -> (Obstacle, Option<Part>) {
+    /// Returns the reason that no server answered the call for job `id`, and the failed part behind
+    /// it, if any.
+    fn obstacle_to_answer(&self, id: JobId, first_server: ServerId) -> (Obstacle, Option<Part>) {
         let job = self.faxes.get(id);
-        let called = &self.scenario.number_called(job.flow, job.terminal, job.dials).servers;
-        let failed = called.iter().find_map(|&server| self.failure_to_answer(server));
-        let others = if self.assumes.one_dispatcher {
-            self.all_from(called).skip(called.len()).collect()
-        } else if called.iter().any(|&server| self.can_be_called(server)) {
+        let hunt_group = &self.scenario.number_called(job.flow, job.terminal, job.dials).servers;
+        let failed = hunt_group.iter().find_map(|&server| self.failure_to_answer(server));
+        let alternatives = if self.assumptions.one_dispatcher {
+            self.servers_starting_with(hunt_group).skip(hunt_group.len()).collect()
+        } else if hunt_group.iter().any(|&server| self.can_be_called(server)) {
             Vec::new()
         } else {
-            self.stand_ins(first, id)
+            self.failover_peers(first_server, id)
         };
-        let works = |server: &&ServerId| self.failure_to_answer(**server).is_none();
-        let are_tried = self.scenario.failover || self.assumes.one_dispatcher;
-        let tried = if are_tried { &others[..] } else { &[] };
-        let working = called.iter().chain(tried).filter(works);
+        let is_working = |server: &&ServerId| self.failure_to_answer(**server).is_none();
+        let tries_alternatives = self.scenario.failover || self.assumptions.one_dispatcher;
+        let tried = if tries_alternatives { &alternatives[..] } else { &[] };
+        let working = hunt_group.iter().chain(tried).filter(is_working);
         let Some(&server) = working.clone().next() else {
             let obstacle = match failed {
-                Some(part) if !others.iter().any(|it| works(&it)) => Obstacle::Outage(part),
+                Some(part) if !alternatives.iter().any(|it| is_working(&it)) => {
+                    Obstacle::Outage(part)
+                }
                 _ => Obstacle::NoFailover,
             };
             return (obstacle, failed);
         };
         let has_line = |server: &&ServerId| self.sites[server.index()].lines.take_calls();
         let obstacle = match working.clone().find(has_line) {
-            Some(&server) => Obstacle::Channels(self.telephony.trunks().working(server)),
+            Some(&server) => Obstacle::Channels(self.telephony.trunks().first_working(server)),
             None => Obstacle::Lines(working.clone().nth(1).is_none().then_some(server)),
         };
         let failed = failed.or_else(|| tried.iter().find_map(|&it| self.failure_to_answer(it)));
         (obstacle, failed.or_else(|| working.clone().find_map(|&it| self.cause_of_shortage(it))))
     }
 
-    /// Why a server can't take any call.
+    /// Returns the failed part that prevents `server` from answering any call.
     fn failure_to_answer(&self, server: ServerId) -> Option<Part> {
-        self.failed(Part::Server(server)).or_else(|| self.failure_to_call(server))
+        self.part_if_down(Part::Server(server)).or_else(|| self.failure_to_call(server))
     }
 }

@@ -1,11 +1,11 @@
-//! Calls on the public line: between facsimiles and servers, and between servers while the LAN is
-//! congested. A call takes a line on both sides and the time that T.30 takes; its pages come to
-//! the receiver one by one, and the receiver may hold the sender before it confirms one.
+//! PSTN calls: between facsimiles and servers, and between servers while the LAN is congested. A
+//! call occupies a line at each end and follows T.30 timing. Pages arrive one at a time, and the
+//! receiver may keep the sender waiting before it confirms each one.
 
 use std::collections::VecDeque;
 
-use super::failing::Failure;
-use super::trunks::{Taken, Use};
+use super::call_drops::DropPoint;
+use super::trunks::{ChannelGrant, ChannelUse};
 use crate::engine::Key;
 use crate::ids::{FacsimileId, JobId, Part, ServerId};
 use crate::network::facsimile::t30::CallTimes;
@@ -15,131 +15,133 @@ use crate::protocol::{CallEnd, HandoverPurpose, Input, Message};
 use crate::record::causes::Cause;
 use crate::record::events::{Detail, Obstacle};
 use crate::scenario::FacsimileSpec;
-use crate::simulation::connections::Connects;
-use crate::simulation::faxes::references::Reference;
+use crate::simulation::connections::Connection;
+use crate::simulation::faxes::references::JobRef;
 use crate::simulation::observer::{CallOver, Caller, Observer, TraceEvent};
 use crate::simulation::servers::site;
-use crate::simulation::{Event, Simulation, Todo};
+use crate::simulation::{FollowUp, SimEvent, Simulation};
 use crate::station;
 use crate::units::{Span, Time};
 
-/// A call, from the dialling on.
+/// The state of a call, from dialling to release.
 #[derive(Debug)]
 pub(crate) struct Call {
-    pub(crate) kind: Kind,
-    /// Whose document or message it carries; a heartbeat is of none.
-    job: Option<Reference>,
+    pub(crate) kind: CallKind,
+    /// The job whose document or message the call carries, or `None` for a heartbeat.
+    job: Option<JobRef>,
     pub(crate) times: CallTimes,
-    /// The coding in which its pages are sent: the unit (63) recodes what the call can't carry.
-    pub(crate) coding: Coding,
-    /// The server's end: the called one's of an incoming call, else the caller's.
+    /// The encoding of the transmitted pages. The fax unit (63 in the patent) transcodes pages that
+    /// the call cannot carry as stored.
+    pub(crate) encoding: Coding,
+    /// The called server for an incoming call, otherwise the calling server.
     pub(crate) server: ServerId,
     line: u32,
-    /// Trunk channels that it occupies.
-    pub(crate) channels: [Option<Taken>; 2],
-    pub(crate) far: Far,
-    pub(crate) dialled: Time,
-    pub(crate) answered: Option<Time>,
-    pub(crate) stage: Stage,
-    /// Where it will break off by chance.
-    pub(crate) failure: Option<Failure>,
-    /// Pages confirmed.
-    pub(crate) confirmed: u32,
-    /// Confirmed pages that an earlier call had already brought.
-    pub(crate) had: u32,
-    /// It brings a whole document that its reader already has from an earlier call.
-    pub(crate) is_repeat: bool,
-    event: Option<Key>,
-    pub(crate) hold_limit: Option<Key>,
-    /// It has been told that a page is held.
-    pub(crate) told_held: bool,
-    /// The failed part that keeps it from getting through, or cut it off.
+    /// The trunk channels that the call occupies at each server.
+    pub(crate) channels: [Option<ChannelGrant>; 2],
+    pub(crate) remote: RemoteEnd,
+    pub(crate) dialled_at: Time,
+    pub(crate) answered_at: Option<Time>,
+    pub(crate) stage: CallStage,
+    /// The point at which the call will drop at random, if it will.
+    pub(crate) drop_point: Option<DropPoint>,
+    pub(crate) pages_confirmed: u32,
+    /// The part of `pages_confirmed` that earlier calls transmitted.
+    pub(crate) pages_from_earlier_calls: u32,
+    /// Whether the call carries a complete document that the recipient already has from an earlier
+    /// call.
+    pub(crate) is_duplicate: bool,
+    stage_event: Option<Key>,
+    pub(crate) confirmation_timeout: Option<Key>,
+    /// Whether the observer has been told that the current page's confirmation is being withheld.
+    pub(crate) hold_reported: bool,
+    /// The failed part that blocked or dropped the call.
     pub(crate) failed_part: Option<Part>,
-    /// Why the server dropped it, if it could not store the fax.
-    pub(crate) not_stored: Option<Obstacle>,
+    /// The reason that the server could not store the fax, if it dropped the call for that reason.
+    pub(crate) storage_obstacle: Option<Obstacle>,
 }
 
 impl Call {
-    /// Whose document it carries.
+    /// Returns the job that the call carries. Panics if there is none.
     pub(crate) fn job(&self) -> JobId {
-        self.about().expect("a call with pages is about a job")
+        self.try_job().expect("a call with pages has a job")
     }
 
-    /// Whose document or message it carries, if any job's.
-    pub(crate) fn about(&self) -> Option<JobId> {
-        self.job.as_ref().map(Reference::id)
+    /// Returns the job whose document or message the call carries, if any.
+    pub(crate) fn try_job(&self) -> Option<JobId> {
+        self.job.as_ref().map(JobRef::id)
     }
 
-    /// Whether this facsimile has answered it, or has dialled.
-    pub(crate) fn is_with(&self, id: FacsimileId) -> bool {
-        matches!(self.far, Far::Facsimile(it, true) if it == id)
+    /// Whether the call occupies a line of facsimile `id`.
+    pub(crate) fn occupies_facsimile(&self, id: FacsimileId) -> bool {
+        matches!(self.remote, RemoteEnd::Facsimile(it, true) if it == id)
     }
 
-    /// Who has it, if it is about a job.
-    fn caller(&self) -> Option<Caller> {
-        let peer = match self.far {
-            Far::Server(peer, Some(_)) => Some(peer),
+    /// Returns the call's servers and job for the trace, or `None` if it has no job.
+    fn participants(&self) -> Option<Caller> {
+        let peer = match self.remote {
+            RemoteEnd::Server(peer, Some(_)) => Some(peer),
             _ => None,
         };
-        Some(Caller { server: self.server, peer, job: self.about()? })
+        Some(Caller { server: self.server, peer, job: self.try_job()? })
     }
 }
 
-impl Connects for Call {
-    fn ends(&self) -> [Option<ServerId>; 2] {
-        let far = match self.far {
-            Far::Server(server, _) => Some(server),
-            Far::Nobody | Far::Rejected(_) | Far::Facsimile(..) => None,
+impl Connection for Call {
+    fn server_ends(&self) -> [Option<ServerId>; 2] {
+        let remote = match self.remote {
+            RemoteEnd::Server(server, _) => Some(server),
+            RemoteEnd::Absent | RemoteEnd::Rejected(_) | RemoteEnd::Facsimile(..) => None,
         };
-        [Some(self.server), far]
+        [Some(self.server), remote]
     }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum CallKind {
     /// A facsimile sends a document.
     Incoming,
     /// A server sends a document to a facsimile.
     Outgoing,
     /// A server hands a document over to another.
-    HandOver(Message),
-    /// A server sends a short message to another.
+    Handover(Message),
+    /// A server sends a control message to a peer.
     Control(Message),
-    /// A server finds out whether another runs.
+    /// A server checks whether a peer is up.
     Heartbeat,
 }
 
-/// How long a caller waits for an answer before it gives up: T0 of T.30, 60 s. (T1, 35 s, is how long two
-/// machines that are connected try to identify each other.)
+/// How long a caller waits for an answer before it gives up: T0 of T.30, 60 s. (T1, 35 s, is how
+/// long two machines that are connected try to identify each other.)
 const T0: Span = Span::from_secs(60);
 
-/// The other end of a call. Where it has no line for it, it is busy, or nobody answers.
+/// The far end of a call.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Far {
-    /// Nobody is there, or no facsimile.
-    Nobody,
-    /// The server's trunk does not carry the call, which ends so.
+pub(crate) enum RemoteEnd {
+    /// No fax machine answers.
+    Absent,
+    /// The server's trunk rejects the call, with this result.
     Rejected(CallEnd),
+    /// A facsimile, and whether the call got one of its lines (`false` if it is busy).
     Facsimile(FacsimileId, bool),
+    /// A peer, and the line that the call got there (`None` if the peer is busy or down).
     Server(ServerId, Option<u32>),
 }
 
-/// A facsimile, or a group of like ones, in its place.
+/// The state of a facsimile, or of a group of identical ones.
 #[derive(Debug)]
-pub(crate) struct Facsimile {
+pub(crate) struct FacsimileState {
     pub(crate) idle_lines: u32,
-    /// Documents that wait for a line to be sent by.
+    /// Documents waiting for one of the facsimile's lines.
     pub(crate) waiting: VecDeque<JobId>,
-    /// It is switched off.
     pub(crate) is_off: bool,
 }
 
-impl Facsimile {
+impl FacsimileState {
     pub(crate) fn new(lines: u32) -> Self {
         Self { idle_lines: lines, waiting: VecDeque::new(), is_off: false }
     }
 
-    /// A call takes a line: says whether one was idle.
+    /// Seizes a line, or returns `false` if none is idle.
     pub(crate) fn seize_line(&mut self) -> bool {
         let is_idle = self.idle_lines > 0;
         self.idle_lines -= u32::from(is_idle);
@@ -147,338 +149,355 @@ impl Facsimile {
     }
 }
 
-/// Whom a dial finds.
-pub(crate) enum FarEnd {
-    Answers,
-    IsBusy,
-    IsNotThere,
+/// The sampled response to a dial.
+pub(crate) enum FarEndResponse {
+    Answer,
+    Busy,
+    NoAnswer,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Stage {
+pub(crate) enum CallStage {
     /// Dialled, not answered yet.
     Connecting,
-    /// The far end is busy; or it is a server that does not run.
+    /// The far end is busy, or is a server that is down.
     BusyTone,
-    /// It rings where nobody answers.
+    /// Ringing at a number where nobody will answer.
     Unanswered,
-    /// A trunk does not carry it.
+    /// Rejected by a trunk, with this result.
     Rejected(CallEnd),
-    /// Rings at a server, which has not answered yet.
+    /// Ringing at a server, which has not answered yet.
     Ringing,
     /// Answered: identification, training, confirmation to receive (T.30 phases A and B).
-    Opening,
-    /// A page is being sent.
-    Paging,
-    /// A page has come and waits to be confirmed.
-    Holding,
-    /// The next page of a document that is still being received has not come yet.
-    Starving,
-    /// It breaks off by chance when its next step is due.
-    Failing,
-    /// Every page is across; the last confirmation is through at `confirmed_at`, then DCN.
-    Closing { confirmed_at: Time },
+    Negotiating,
+    SendingPage,
+    /// A page has arrived and is waiting to be confirmed.
+    AwaitingConfirmation,
+    /// A handover call is waiting for a page that its sender has not yet received.
+    AwaitingNextPage,
+    /// The call will drop at random when this stage ends.
+    Dropping,
+    /// All pages have been transmitted. The last confirmation completes at `confirmed_at`, followed
+    /// by DCN (disconnect).
+    Closing {
+        confirmed_at: Time,
+    },
 }
 
 impl<O: Observer> Simulation<'_, O> {
-    pub(crate) fn new_call(
+    pub(crate) fn start_call(
         &mut self,
-        kind: Kind,
+        kind: CallKind,
         job: Option<JobId>,
         capabilities: Capabilities,
         (server, line): (ServerId, u32),
-        far: Far,
+        remote: RemoteEnd,
     ) -> u32 {
         let setup_time = self.scenario.setup_time;
-        let (stage, span) = match far {
-            Far::Nobody => (Stage::Unanswered, setup_time + T0),
-            Far::Rejected(end) => (Stage::Rejected(end), setup_time),
-            Far::Facsimile(_, false) | Far::Server(_, None) => (Stage::BusyTone, setup_time),
-            // Its modem hangs.
-            Far::Facsimile(..) if self.sites[server.index()].lines.hangs(line) => {
-                (Stage::Unanswered, setup_time + T0)
+        let (stage, span) = match remote {
+            RemoteEnd::Absent => (CallStage::Unanswered, setup_time + T0),
+            RemoteEnd::Rejected(end) => (CallStage::Rejected(end), setup_time),
+            RemoteEnd::Facsimile(_, false) | RemoteEnd::Server(_, None) => {
+                (CallStage::BusyTone, setup_time)
             }
-            _ => (Stage::Connecting, setup_time),
+            // The server's modem on this line is hung.
+            RemoteEnd::Facsimile(..) if self.sites[server.index()].lines.hangs(line) => {
+                (CallStage::Unanswered, setup_time + T0)
+            }
+            _ => (CallStage::Connecting, setup_time),
         };
-        let confirmed = match (kind, job) {
-            (Kind::Outgoing, Some(job)) => self.faxes.get(job).pages_sent_by(server),
-            (Kind::Incoming, Some(job)) => self.faxes.get(job).pages_received,
+        let pages_confirmed = match (kind, job) {
+            (CallKind::Outgoing, Some(job)) => self.faxes.get(job).pages_sent_by(server),
+            (CallKind::Incoming, Some(job)) => self.faxes.get(job).pages_received,
             _ => 0,
         };
         let holding_time = match (kind, stage, job) {
-            (Kind::Incoming | Kind::Outgoing, Stage::Connecting, Some(job)) => {
-                self.holding_time(job, confirmed)
+            (CallKind::Incoming | CallKind::Outgoing, CallStage::Connecting, Some(job)) => {
+                self.remaining_holding_time(job, pages_confirmed)
             }
             _ => None,
         };
-        let span = holding_time.map_or(span, |all| span.min(all));
-        let coding = capabilities.coding;
-        let coding = job.map_or(coding, |job| self.faxes.get(job).coding.min(coding));
-        let mut times = CallTimes::new(Capabilities { coding, ..capabilities });
-        if let (Some(all), Some(job)) = (holding_time, job) {
-            times = times.lasting(Span::from_nanos(all.as_nanos() - span.as_nanos()));
-            // Who goes on at a page has to know which have got through.
-            if kind == Kind::Incoming && self.resumes(job) {
-                times = times.shared_by(self.faxes.get(job).page_count() - confirmed);
+        let span = holding_time.map_or(span, |total| span.min(total));
+        let encoding = capabilities.coding;
+        let encoding = job.map_or(encoding, |job| self.faxes.get(job).coding.min(encoding));
+        let mut times = CallTimes::new(Capabilities { coding: encoding, ..capabilities });
+        if let (Some(total), Some(job)) = (holding_time, job) {
+            times = times.lasting(Span::from_nanos(total.as_nanos() - span.as_nanos()));
+            // A sender that resumes needs to know which pages got through, so divide the time among
+            // the pages.
+            if kind == CallKind::Incoming && self.caller_can_resume(job) {
+                times = times.shared_by(self.faxes.get(job).page_count() - pages_confirmed);
             }
         }
-        let channels = match far {
-            Far::Rejected(_) => [None; 2],
-            Far::Server(called, Some(_)) => {
-                let own = self.takes_channels(server, Use::Outgoing, None);
-                [own, self.takes_channels(called, Use::Incoming, None)]
+        let channels = match remote {
+            RemoteEnd::Rejected(_) => [None; 2],
+            RemoteEnd::Server(callee, Some(_)) => {
+                let calling = self.seize_channels(server, ChannelUse::Outgoing, None);
+                [calling, self.seize_channels(callee, ChannelUse::Incoming, None)]
             }
-            _ if kind == Kind::Incoming => [self.takes_channels(server, Use::Incoming, job), None],
-            _ => [self.takes_channels(server, Use::Outgoing, job), None],
+            _ if kind == CallKind::Incoming => {
+                [self.seize_channels(server, ChannelUse::Incoming, job), None]
+            }
+            _ => [self.seize_channels(server, ChannelUse::Outgoing, job), None],
         };
         let call = self.telephony.calls.add(Call {
             kind,
-            job: job.map(|job| self.faxes.refer(job)),
+            job: job.map(|job| self.faxes.reference(job)),
             times,
-            coding,
-            told_held: false,
+            encoding,
+            hold_reported: false,
             failed_part: None,
-            not_stored: None,
+            storage_obstacle: None,
             server,
             line,
             channels,
-            far,
-            dialled: self.now,
-            answered: None,
+            remote,
+            dialled_at: self.now,
+            answered_at: None,
             stage,
-            failure: None,
-            confirmed,
-            had: 0,
-            is_repeat: false,
-            event: None,
-            hold_limit: None,
+            drop_point: None,
+            pages_confirmed,
+            pages_from_earlier_calls: 0,
+            is_duplicate: false,
+            stage_event: None,
+            confirmation_timeout: None,
         });
-        if let (Kind::Incoming | Kind::Outgoing, Some(job)) = (kind, job) {
+        if let (CallKind::Incoming | CallKind::Outgoing, Some(job)) = (kind, job) {
             self.faxes.get_mut(job).call = Some(call);
-            self.dialled(job, server, far.found());
+            self.emit_dial(job, server, remote.dial_outcome());
             self.attribute_dial(call);
             if times.before_all_pages().is_some() {
                 self.annotate(job, Detail::TimedCall(self.fax_departure(&self.telephony[call])));
             }
         }
-        if let Some(caller) = self.telephony.calls[call].caller() {
-            self.tell_of(caller.job, TraceEvent::CallBegins(caller));
+        if let Some(participants) = self.telephony.calls[call].participants() {
+            self.emit_for_job(participants.job, TraceEvent::CallBegins(participants));
         }
-        // The second copy of an accepted fax does not hold it up.
-        let is_aside = |job| match kind {
-            Kind::HandOver(message) => {
+        // Control messages, and the second copy of an accepted fax, do not delay the job.
+        let is_off_critical_path = |job| match kind {
+            CallKind::Handover(message) => {
                 self.faxes.get(job).accepted
                     && message.header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror)
             }
-            _ => matches!(kind, Kind::Control(_)),
+            _ => matches!(kind, CallKind::Control(_)),
         };
-        if let Some(job) = job.filter(|&job| !is_aside(job)) {
-            self.goes_to(job, Cause::Call);
+        if let Some(job) = job.filter(|&job| !is_off_critical_path(job)) {
+            self.set_time_cause(job, Cause::Call);
         }
-        self.next_step(call, span);
+        self.schedule_call_step(call, span);
         call
     }
 
-    /// How long the call that is dialled for this job now holds its line, where that is given: the share of the pages
-    /// that earlier calls have left.
-    fn holding_time(&mut self, id: JobId, through: u32) -> Option<Span> {
+    /// Returns the holding time for the next call of job `id`, if the scenario specifies one,
+    /// scaled to the fraction of pages still to be sent.
+    fn remaining_holding_time(&mut self, id: JobId, pages_done: u32) -> Option<Span> {
         let job = self.faxes.get(id);
-        let (all, pages) = (job.call_time, u64::from(job.page_count()));
-        let all = if let Some(all) = all {
-            all
+        let (total, pages) = (job.call_time, u64::from(job.page_count()));
+        let total = if let Some(total) = total {
+            total
         } else {
-            let law = self.scenario.documents[job.document as usize].holding_time.as_ref()?;
-            let mut stream = self.faxes.draws().holding.at(u64::from(id.0), 1);
-            let all = Span::from_secs_f64(law.sample(&mut stream));
+            let distribution =
+                self.scenario.documents[job.document as usize].holding_time.as_ref()?;
+            let mut stream = self.faxes.job_streams().holding_time.at(u64::from(id.0), 1);
+            let total = Span::from_secs_f64(distribution.sample(&mut stream));
             stream.fold_into(&mut self.digest);
-            self.faxes.get_mut(id).call_time = Some(all);
-            all
+            self.faxes.get_mut(id).call_time = Some(total);
+            total
         };
-        let left = u128::from(pages - u64::from(through));
-        let share = u128::from(all.as_nanos()) * left / u128::from(pages);
-        Some(Span::from_nanos(share as u64))
+        let pages_left = u128::from(pages - u64::from(pages_done));
+        let nanos = u128::from(total.as_nanos()) * pages_left / u128::from(pages);
+        Some(Span::from_nanos(nanos as u64))
     }
 
-    /// Whether the machine that calls with this document goes on where its last call broke off.
-    pub(crate) fn resumes(&self, id: JobId) -> bool {
+    /// Whether the facsimile sending job `id` resumes at the page where its last call dropped.
+    pub(crate) fn caller_can_resume(&self, id: JobId) -> bool {
         self.scenario.facsimiles[self.faxes.get(id).facsimile.index()].resumes
     }
 
-    /// Calls go on before anything else happens at an instant, so that one that ends leaves its line to one
-    /// that begins.
-    pub(crate) fn next_step(&mut self, call: u32, after: Span) {
-        let key = self.queue.push_first(self.now + after, Event::Call { call });
-        self.telephony.calls[call].event = Some(key);
+    /// Schedules the end of the call's current stage. Call events run first at their instant, so
+    /// that an ending call frees its line for one that starts at the same time.
+    pub(crate) fn schedule_call_step(&mut self, call: u32, delay: Span) {
+        let key = self.queue.push_first(self.now + delay, SimEvent::CallStep { call });
+        self.telephony.calls[call].stage_event = Some(key);
     }
 
-    /// The token that the next call will have: lines are seized before it exists.
-    pub(crate) fn next_call(&self) -> u32 {
-        self.telephony.calls.next_number()
+    /// Returns the ID that the next call will get, which is needed to seize lines before the call
+    /// exists.
+    pub(crate) fn next_call_id(&self) -> u32 {
+        self.telephony.calls.next_id()
     }
 
-    /// Whom this dial of a job finds at its facsimile's number.
-    pub(crate) fn far_end(&mut self, job: JobId, dial: u32, spec: &FacsimileSpec) -> FarEnd {
+    /// Samples the facsimile's response to attempt number `dial` of `job`.
+    pub(crate) fn sample_far_end_response(
+        &mut self,
+        job: JobId,
+        dial: u32,
+        spec: &FacsimileSpec,
+    ) -> FarEndResponse {
         if spec.busy + spec.no_answer == 0.0 {
-            return FarEnd::Answers;
+            return FarEndResponse::Answer;
         }
-        let mut stream = self.faxes.draws().far_end_busy.at(u64::from(job.0), dial);
-        let drawn = stream.unit_open();
+        let mut stream = self.faxes.job_streams().far_end_busy.at(u64::from(job.0), dial);
+        let sample = stream.unit_open();
         stream.fold_into(&mut self.digest);
-        if drawn < spec.busy {
-            FarEnd::IsBusy
-        } else if drawn < spec.busy + spec.no_answer {
-            FarEnd::IsNotThere
+        if sample < spec.busy {
+            FarEndResponse::Busy
+        } else if sample < spec.busy + spec.no_answer {
+            FarEndResponse::NoAnswer
         } else {
-            FarEnd::Answers
+            FarEndResponse::Answer
         }
     }
 
-    /// A facsimile calls its terminal's number, as soon as it has a line of its own.
-    pub(crate) fn facsimile_dials(&mut self, id: JobId) {
-        let token = self.next_call();
+    /// Places the incoming call for job `id`, or queues the job if its facsimile is off or has no
+    /// idle line.
+    pub(crate) fn dial_from_facsimile(&mut self, id: JobId) {
+        let call_id = self.next_call_id();
         let facsimile = self.faxes.get(id).facsimile;
         let is_off = self.telephony.facsimiles[facsimile.index()].is_off;
         if is_off {
-            self.goes_to(id, Cause::Caller);
+            self.set_time_cause(id, Cause::Caller);
         }
         if is_off || !self.telephony.facsimiles[facsimile.index()].seize_line() {
             return self.telephony.facsimiles[facsimile.index()].waiting.push_back(id);
         }
-        let far = Far::Facsimile(facsimile, true);
+        let remote = RemoteEnd::Facsimile(facsimile, true);
         self.faxes.get_mut(id).dials += 1;
-        let (server, line) = match self.hunt(id, token) {
+        let (server, line) = match self.hunt(id, call_id) {
             Ok(answering) => answering,
             Err(server) => {
-                self.not_answered(id, server);
-                self.release_far(far, token);
+                self.record_unanswered_call(id, server);
+                self.release_remote_line(remote, call_id);
                 return self.redial_or_refuse(id);
             }
         };
         let capabilities = negotiate(
             self.sites[server.index()].capabilities,
-            site::capabilities(&self.scenario.facsimiles[facsimile.index()]),
+            site::facsimile_capabilities(&self.scenario.facsimiles[facsimile.index()]),
         );
         self.faxes.get_mut(id).coding = capabilities.coding;
         self.attribute_overflow(id, server);
-        self.new_call(Kind::Incoming, Some(id), capabilities, (server, line), far);
+        self.start_call(CallKind::Incoming, Some(id), capabilities, (server, line), remote);
     }
 
-    /// Continues a call whose next stage is due.
-    pub(crate) fn call_steps(&mut self, id: u32) {
-        let call = &mut self.telephony.calls[id];
-        call.event = None;
+    /// Advances a call whose current stage has ended.
+    pub(crate) fn on_call_step(&mut self, call_id: u32) {
+        let call = &mut self.telephony.calls[call_id];
+        call.stage_event = None;
         match call.stage {
-            Stage::Connecting => self.connected(id),
-            Stage::BusyTone => self.end_call(id, CallEnd::Busy),
-            Stage::Unanswered => self.end_call(id, CallEnd::NoAnswer),
-            Stage::Rejected(end) => self.end_call(id, end),
-            Stage::Opening => self.first_page(id),
-            Stage::Paging => self.page_across(id),
-            Stage::Closing { .. } => self.end_call(id, CallEnd::Complete),
-            Stage::Failing => self.break_call(id, CallEnd::Broken),
-            Stage::Ringing | Stage::Holding | Stage::Starving => {
-                unreachable!("these wait for others, not for time")
+            CallStage::Connecting => self.on_call_connected(call_id),
+            CallStage::BusyTone => self.end_call(call_id, CallEnd::Busy),
+            CallStage::Unanswered => self.end_call(call_id, CallEnd::NoAnswer),
+            CallStage::Rejected(end) => self.end_call(call_id, end),
+            CallStage::Negotiating => self.start_first_page(call_id),
+            CallStage::SendingPage => self.on_page_transmitted(call_id),
+            CallStage::Closing { .. } => self.end_call(call_id, CallEnd::Complete),
+            CallStage::Dropping => self.drop_call(call_id, CallEnd::Broken),
+            CallStage::Ringing | CallStage::AwaitingConfirmation | CallStage::AwaitingNextPage => {
+                unreachable!("these stages have no scheduled end")
             }
         }
     }
 
-    /// The server's logic answers the call of this job. Pages of an earlier call that were confirmed
-    /// and are still stored here are not sent again.
-    pub(crate) fn server_answers(&mut self, job: JobId) {
-        let this = self.faxes.get(job);
-        let Some(call) = this.call else { return };
+    /// Answers the incoming call of `job`. Pages from an earlier call that were confirmed and are
+    /// still stored at this server are not sent again.
+    pub(crate) fn answer_call(&mut self, job: JobId) {
+        let fax = self.faxes.get(job);
+        let Some(call) = fax.call else { return };
         let server = self.telephony.calls[call].server;
-        if this.receiver != Some(server) {
-            self.begins_anew_at(server, job);
+        if fax.receiver != Some(server) {
+            self.restart_reception_at(server, job);
         }
-        let this = self.faxes.get_mut(job);
-        this.pages_received = this.pages_received.min(this.pages_stored);
-        self.telephony.calls[call].confirmed = this.pages_received;
-        self.telephony.calls[call].had = this.pages_received;
-        self.opens(call);
+        let fax = self.faxes.get_mut(job);
+        fax.pages_received = fax.pages_received.min(fax.pages_stored);
+        self.telephony.calls[call].pages_confirmed = fax.pages_received;
+        self.telephony.calls[call].pages_from_earlier_calls = fax.pages_received;
+        self.start_negotiation(call);
     }
 
-    /// The server breaks off the call of this job.
+    /// Drops the fax call of `job` at `server`, or cancels its postponed dial.
     pub(crate) fn hang_up(&mut self, server: ServerId, job: JobId) {
-        let is_it = |call: &Call| {
-            let with_facsimile = matches!(call.kind, Kind::Incoming | Kind::Outgoing);
-            with_facsimile && call.server == server && call.about() == Some(job)
+        let is_target = |call: &Call| {
+            let with_facsimile = matches!(call.kind, CallKind::Incoming | CallKind::Outgoing);
+            with_facsimile && call.server == server && call.try_job() == Some(job)
         };
-        if let Some(&call) = self.telephony.calls.select(server, is_it).first() {
+        if let Some(&call) = self.telephony.calls.server_ids_where(server, is_target).first() {
             self.attribute_drop(call);
-            self.break_call(call, CallEnd::Broken);
+            self.drop_call(call, CallEnd::Broken);
         }
-        self.stops_waiting_for_hours(server, job, CallEnd::Broken);
+        self.cancel_postponed_dial(server, job, CallEnd::Broken);
     }
 
-    /// Every call in which this server has a part breaks off.
-    pub(crate) fn break_calls(&mut self, server: ServerId, end: CallEnd) {
-        for call in self.telephony.calls.select(server, |_| true) {
-            self.break_call(call, end);
+    /// Drops every call in which `server` takes part.
+    pub(crate) fn drop_all_calls(&mut self, server: ServerId, end: CallEnd) {
+        for call in self.telephony.calls.server_ids_where(server, |_| true) {
+            self.drop_call(call, end);
         }
-        self.nobody_waits_for_hours(server, end);
-        self.befalls(server, station::Event::AllCallsDropped(end));
+        self.cancel_all_postponed_dials(server, end);
+        self.dispatch_event(server, station::Event::AllCallsDropped(end));
     }
 
-    /// A call breaks off. Its document has got through all the same when every page was
-    /// confirmed; the receiver of a last page takes it for good, its sender only when it has heard
-    /// the confirmation.
-    pub(crate) fn break_call(&mut self, id: u32, end: CallEnd) {
-        let Some(call) = self.telephony.calls.get(id) else { return };
-        let through = match call.stage {
-            Stage::Closing { confirmed_at } => {
-                call.kind == Kind::Incoming || self.now >= confirmed_at
+    /// Drops a call. The fax still counts as complete if every page was confirmed: for the receiver
+    /// as soon as it confirms the last page, for the sender only once that confirmation has
+    /// arrived.
+    pub(crate) fn drop_call(&mut self, call_id: u32, end: CallEnd) {
+        let Some(call) = self.telephony.calls.get(call_id) else { return };
+        let is_complete = match call.stage {
+            CallStage::Closing { confirmed_at } => {
+                call.kind == CallKind::Incoming || self.now >= confirmed_at
             }
             _ => false,
         };
-        let last_page_is_out = matches!(call.stage, Stage::Closing { .. });
-        let end = match (through, call.kind, end) {
+        let all_pages_sent = matches!(call.stage, CallStage::Closing { .. });
+        let end = match (is_complete, call.kind, end) {
             (true, ..) => CallEnd::Complete,
-            (false, Kind::Outgoing, _) if last_page_is_out && self.sessions_tell() => {
+            (false, CallKind::Outgoing, _) if all_pages_sent && self.has_session_feedback() => {
                 CallEnd::Unconfirmed
             }
-            (false, Kind::Outgoing, _) => end,
+            (false, CallKind::Outgoing, _) => end,
             (false, ..) => CallEnd::Broken,
         };
-        let call = &mut self.telephony.calls[id];
+        let call = &mut self.telephony.calls[call_id];
         call.failed_part = self.outages.failing.or(call.failed_part);
-        self.end_call(id, end);
+        self.end_call(call_id, end);
     }
 
-    /// Frees the lines and forgets the call.
-    pub(crate) fn close_call(&mut self, id: u32) -> Call {
-        self.stop_holding(id);
-        let call = self.telephony.calls.remove(id);
-        if let Some(key) = call.event {
+    /// Removes the call and releases its lines and channels.
+    pub(crate) fn close_call(&mut self, call_id: u32) -> Call {
+        self.end_confirmation_wait(call_id);
+        let call = self.telephony.calls.remove(call_id);
+        if let Some(key) = call.stage_event {
             self.queue.cancel(key);
         }
-        if let Some(caller) = call.caller() {
-            self.tell_of(caller.job, TraceEvent::CallEnds(caller));
+        if let Some(participants) = call.participants() {
+            self.emit_for_job(participants.job, TraceEvent::CallEnds(participants));
         }
-        if matches!(call.kind, Kind::Incoming | Kind::Outgoing) && call.answered.is_some() {
-            self.add_to_backlog(call.server, call.job(), self.now.since(call.dialled));
+        if matches!(call.kind, CallKind::Incoming | CallKind::Outgoing)
+            && call.answered_at.is_some()
+        {
+            self.add_to_backlog(call.server, call.job(), self.now.since(call.dialled_at));
         }
-        self.release_line(call.server, call.line, id);
-        self.release_far(call.far, id);
-        self.leaves_channels(call.channels);
+        self.release_line(call.server, call.line, call_id);
+        self.release_remote_line(call.remote, call_id);
+        self.release_channels(call.channels);
         match call.kind {
-            Kind::Outgoing => {
+            CallKind::Outgoing => {
                 let to = self.faxes.get(call.job()).facsimile;
-                self.befalls(call.server, station::Event::OutboundCallEnded(to));
+                self.dispatch_event(call.server, station::Event::OutboundCallEnded(to));
             }
-            Kind::Incoming => {
-                self.befalls(call.server, station::Event::InboundCallEnded(call.job()))
+            CallKind::Incoming => {
+                self.dispatch_event(call.server, station::Event::InboundCallEnded(call.job()))
             }
             _ => {}
         }
         call
     }
 
-    /// Tells of a call between a server and a facsimile.
-    pub(crate) fn call_over(&mut self, call: &Call, end: CallEnd) {
+    /// Reports a finished call between a server and a facsimile to the observer.
+    pub(crate) fn emit_call_record(&mut self, call: &Call, end: CallEnd) {
         let job = self.faxes.get(call.job());
         let resolution = self.scenario.documents[job.document as usize].resolution;
-        let over = CallOver {
+        let record = CallOver {
             server: call.server,
             line: call.line,
             job: job.id,
@@ -486,73 +505,75 @@ impl<O: Observer> Simulation<'_, O> {
             terminal: job.terminal,
             facsimile: job.facsimile,
             pages: job.page_count(),
-            dialled: call.dialled,
-            answered: call.answered,
+            dialled: call.dialled_at,
+            answered: call.answered_at,
             session: Session { capabilities: call.times.capabilities(), resolution },
             end,
         };
-        self.tell(job.counted, TraceEvent::CallOver(over));
+        self.emit_if_counted(job.counted, TraceEvent::CallOver(record));
     }
 
-    /// Detaches the job from this call. Another call may carry it by now.
-    pub(crate) fn forget_call(&mut self, id: u32, job: JobId) {
+    /// Detaches `job` from the call `call_id`, unless another call already carries it.
+    pub(crate) fn detach_call(&mut self, call_id: u32, job: JobId) {
         let call = &mut self.faxes.get_mut(job).call;
-        if *call == Some(id) {
+        if *call == Some(call_id) {
             *call = None;
         }
     }
 
-    pub(crate) fn incoming_call_ended(&mut self, id: u32, call: &Call, end: CallEnd) {
+    pub(crate) fn on_incoming_call_ended(&mut self, call_id: u32, call: &Call, end: CallEnd) {
         let (server, job) = (call.server, call.job());
-        self.forget_call(id, job);
+        self.detach_call(call_id, job);
         self.attribute_call(call, end);
-        if call.stage != Stage::Unanswered {
-            self.give(server, Input::CallEnded { job, end });
+        if call.stage != CallStage::Unanswered {
+            self.enqueue_input(server, Input::CallEnded { job, end });
         }
-        let is_over = end == CallEnd::Complete;
-        self.goes_to(job, if is_over { Cause::Transfer } else { Cause::Caller });
+        let is_complete = end == CallEnd::Complete;
+        self.set_time_cause(job, if is_complete { Cause::Transfer } else { Cause::Caller });
         if end == CallEnd::Complete {
-            self.call_complete(server, job);
-            self.document_has_come(job);
-            self.faxes.get_mut(job).brought = None;
+            self.emit_call_complete(server, job);
+            self.on_document_received(job);
+            self.faxes.get_mut(job).origin_ref = None;
         } else {
-            self.tell_of(job, TraceEvent::CallBroken { server, job, end });
+            self.emit_for_job(job, TraceEvent::CallBroken { server, job, end });
             self.redial_or_refuse(job);
         }
     }
 
-    /// A line of a server's is idle again.
     fn release_line(&mut self, server: ServerId, line: u32, call: u32) {
         let site = &self.sites[server.index()];
-        // A line that failed under its call is not idle now.
-        if site.lines.line(line) != Line::Busy(call) || self.line_sticks(server, line, call) {
+        // A line that failed during its call does not become idle.
+        if site.lines.line(line) != Line::Busy(call) || self.try_stick_line(server, line, call) {
             return;
         }
         self.sites[server.index()].lines.release(self.now, line, call);
-        self.line_is_idle(server);
-        self.numbers_want_line(server);
+        self.offer_idle_line(server);
+        self.wake_destination_queue(server);
     }
 
-    /// A line of this server's is idle: a document that waits only for its number may be next.
-    pub(crate) fn numbers_want_line(&mut self, server: ServerId) {
-        if let Some(to) = self.deciding(server).station.destinations.first_awaiting_line() {
-            self.todo.push_back(Todo::NumberIsFree(server, to));
+    /// Offers an idle line of `server` to a destination queue that is waiting for one.
+    pub(crate) fn wake_destination_queue(&mut self, server: ServerId) {
+        if let Some(to) = self.controlling_site(server).station.destinations.first_awaiting_line() {
+            self.follow_ups.push_back(FollowUp::DestinationFree(server, to));
         }
     }
 
-    fn release_far(&mut self, far: Far, call: u32) {
-        match far {
-            Far::Server(server, Some(line)) => self.release_line(server, line, call),
-            Far::Facsimile(facsimile, true) => {
+    fn release_remote_line(&mut self, remote: RemoteEnd, call: u32) {
+        match remote {
+            RemoteEnd::Server(server, Some(line)) => self.release_line(server, line, call),
+            RemoteEnd::Facsimile(facsimile, true) => {
                 let facsimile = &mut self.telephony.facsimiles[facsimile.index()];
                 facsimile.idle_lines += 1;
                 if !facsimile.is_off
                     && let Some(job) = facsimile.waiting.pop_front()
                 {
-                    self.queue.push(self.now, Event::Redial { job });
+                    self.queue.push(self.now, SimEvent::Redial { job });
                 }
             }
-            Far::Nobody | Far::Rejected(_) | Far::Facsimile(_, false) | Far::Server(_, None) => {}
+            RemoteEnd::Absent
+            | RemoteEnd::Rejected(_)
+            | RemoteEnd::Facsimile(_, false)
+            | RemoteEnd::Server(_, None) => {}
         }
     }
 }

@@ -1,117 +1,133 @@
-//! Whom those outside turn to: the server to which a terminal submits, the one that it asks for an
-//! image, and the one that answers a facsimile's call. Never what a server makes of it.
+//! Server selection by clients and callers: the server that a terminal submits to, the one it
+//! fetches an image from, and the one that answers a facsimile's call.
 
-use super::trunks::{Route, Use};
+use super::trunks::{ChannelUse, TrunkRoute};
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// The server that a terminal deals with now: the first of its list that takes jobs, where clients
-    /// go on so; its own otherwise, or when none does. One dispatcher for all has any for it.
-    pub(crate) fn server_for(&self, terminal: TerminalId) -> ServerId {
+    /// Returns the server that `terminal` currently uses. If clients fail over, this is the first
+    /// in its list that accepts jobs; an ideal pool considers all servers. Defaults to the
+    /// terminal's home server.
+    pub(crate) fn server_for_terminal(&self, terminal: TerminalId) -> ServerId {
         let servers = &self.scenario.terminals[terminal.index()].servers;
-        let takes_jobs = |server: &&ServerId| self.sites[server.index()].takes_jobs();
-        if self.assumes.one_dispatcher {
-            let able = |&server: &ServerId| self.sites[server.index()].takes_jobs();
-            self.all_from(servers).find(able).unwrap_or(servers[0])
-        } else if self.assumes.clients_go_on {
-            *servers.iter().find(takes_jobs).unwrap_or(&servers[0])
+        let accepts_jobs = |server: &&ServerId| self.sites[server.index()].accepts_jobs();
+        if self.assumptions.one_dispatcher {
+            let is_available = |&server: &ServerId| self.sites[server.index()].accepts_jobs();
+            self.servers_starting_with(servers).find(is_available).unwrap_or(servers[0])
+        } else if self.assumptions.clients_go_on {
+            *servers.iter().find(accepts_jobs).unwrap_or(&servers[0])
         } else {
             servers[0]
         }
     }
 
-    /// The server to which its terminal submits this document now.
-    pub(crate) fn server_for_document(&self, id: JobId) -> ServerId {
+    /// Returns the server to which job `id` would be submitted now.
+    pub(crate) fn submission_server(&self, id: JobId) -> ServerId {
         let job = self.faxes.get(id);
         let terminal = job.submitted_for;
-        if !self.assumes.one_dispatcher {
-            let server = self.server_for(terminal);
-            let server = if !self.scenario.failover || self.sites[server.index()].takes_jobs() {
+        if !self.assumptions.one_dispatcher {
+            let server = self.server_for_terminal(terminal);
+            let server = if !self.scenario.failover || self.sites[server.index()].accepts_jobs() {
                 server
             } else {
-                self.stand_ins(server, id).first().copied().unwrap_or(server)
+                self.failover_peers(server, id).first().copied().unwrap_or(server)
             };
-            return self.large_enough(server, id);
+            return self.server_with_capacity(server, id);
         }
-        self.server_in_pool(id)
+        self.pool_submission_server(id)
     }
 
-    /// The peers of a server that take jobs while it does not, in the order in which this job's client or
-    /// caller turns to them: it begins with any of them.
-    pub(crate) fn stand_ins(&self, server: ServerId, id: JobId) -> Vec<ServerId> {
+    /// Returns the peers of `server` that accept jobs, in the order in which the client or caller
+    /// of job `id` tries them. The starting point is random for each job.
+    pub(crate) fn failover_peers(&self, server: ServerId, id: JobId) -> Vec<ServerId> {
         let mut peers = self.peers.of(server);
-        peers.retain(|peer| self.sites[peer.index()].takes_jobs());
+        peers.retain(|peer| self.sites[peer.index()].accepts_jobs());
         if peers.len() > 1 {
-            let first =
-                self.faxes.draws().stand_in.at(u64::from(id.0), 0).below(peers.len() as u32);
+            let first = self
+                .faxes
+                .job_streams()
+                .failover_peer
+                .at(u64::from(id.0), 0)
+                .below(peers.len() as u32);
             peers.rotate_left(first as usize);
         }
         peers
     }
 
-    /// A document waits at its client for this server. When that is down and another runs, the job counts
-    /// as stranded.
-    pub(crate) fn waits_for_server(&mut self, server: ServerId, id: JobId) {
-        let is_stranded = !self.sites[server.index()].takes_jobs()
-            && self.server_for_document(id) == server
-            && !self.stand_ins(server, id).is_empty();
+    /// Marks job `id` as stranded if it waits at its client for a `server` that accepts no jobs
+    /// while a peer does.
+    pub(crate) fn mark_if_stranded(&mut self, server: ServerId, id: JobId) {
+        let is_stranded = !self.sites[server.index()].accepts_jobs()
+            && self.submission_server(id) == server
+            && !self.failover_peers(server, id).is_empty();
         self.faxes.get_mut(id).stranded |= is_stranded;
     }
 
-    /// All servers, these first.
-    pub(crate) fn all_from<'a>(
+    /// Iterates over all servers, starting with `preferred`.
+    pub(crate) fn servers_starting_with<'a>(
         &self,
-        first: &'a [ServerId],
+        preferred: &'a [ServerId],
     ) -> impl Iterator<Item = ServerId> + 'a {
         let others = (0..self.sites.len()).map(ServerId::from);
-        first.iter().copied().chain(others.filter(|server| !first.contains(server)))
+        preferred.iter().copied().chain(others.filter(|server| !preferred.contains(server)))
     }
 
-    /// The server that a terminal asks for this job's image: the one that told it last, as long as that is up.
-    /// Where clients don't know their jobs it is the one that answered the call.
-    pub(crate) fn server_asked(&self, id: JobId) -> ServerId {
+    /// Returns the server from which a terminal fetches the image of job `id`: the one that last
+    /// notified it, while that server is up. If clients do not track jobs, it is the server that
+    /// answered the call.
+    pub(crate) fn retrieval_server(&self, id: JobId) -> ServerId {
         let job = self.faxes.get(id);
-        match job.told_by {
+        match job.notified_by {
             _ if !self.clients_know_jobs() => job.home,
-            Some(server) if !self.assumes.has_queue && self.sites[server.index()].is_up() => server,
-            _ => self.server_for(job.terminal),
+            Some(server) if !self.assumptions.has_queue && self.sites[server.index()].is_up() => {
+                server
+            }
+            _ => self.server_for_terminal(job.terminal),
         }
     }
 
-    /// A facsimile dials: the first server of the number that can answers on a line of its own,
-    /// which the call `token` takes; in an ideal pool any other can as well. When none can, the first
-    /// server of the number is named. Where all of them are down, their callers may turn to others.
+    /// Finds a server to answer the incoming call for job `id`, and seizes one of its lines for
+    /// `call_id`.
     ///
-    /// Each dial goes to the next number: that of the terminal, then the others of the traffic.
-    pub(crate) fn hunt(&mut self, id: JobId, token: u32) -> Result<(ServerId, u32), ServerId> {
+    /// Tries the servers of the dialled hunt group in order, and in an ideal pool all others. If
+    /// the whole group is down, the call may fail over to a peer. Returns the server and line, or
+    /// the group's first server as the error.
+    ///
+    /// Successive dials use successive numbers: the terminal's own, then the others listed for the
+    /// traffic flow.
+    pub(crate) fn hunt(&mut self, id: JobId, call_id: u32) -> Result<(ServerId, u32), ServerId> {
         let mut without_channel = None;
-        let found = self.hunt_by(id, token, &mut without_channel);
+        let found = self.hunt_for_line(id, call_id, &mut without_channel);
         if let (Err(_), Some(server)) = (found, without_channel) {
-            self.turned_away(server, id, false);
+            self.record_blocked_call(server, id, false);
         }
         found
     }
 
-    /// As [`Self::hunt`]; of servers that have a line and no channel it says the last.
-    fn hunt_by(
+    /// Implements [`Self::hunt`]. Sets `without_channel` to the last server that had a line but no
+    /// trunk channel.
+    fn hunt_for_line(
         &mut self,
         id: JobId,
-        token: u32,
+        call_id: u32,
         without_channel: &mut Option<ServerId>,
     ) -> Result<(ServerId, u32), ServerId> {
         let job = self.faxes.get(id);
         let number = self.scenario.number_called(job.flow, job.terminal, job.dials);
         for &server in &number.servers {
-            if let Some(line) = self.answers(server, (id, token), without_channel) {
+            if let Some(line) = self.try_seize_incoming_line(server, (id, call_id), without_channel)
+            {
                 self.faxes.get_mut(id).home = server;
                 return Ok((server, line));
             }
         }
-        if self.assumes.one_dispatcher {
+        if self.assumptions.one_dispatcher {
             for server in (0..self.sites.len()).map(ServerId::from) {
-                if let Some(line) = self.answers(server, (id, token), without_channel) {
+                if let Some(line) =
+                    self.try_seize_incoming_line(server, (id, call_id), without_channel)
+                {
                     self.faxes.get_mut(id).home = server;
                     return Ok((server, line));
                 }
@@ -121,14 +137,15 @@ impl<O: Observer> Simulation<'_, O> {
         if number.servers.iter().any(|&server| self.can_be_called(server)) {
             return Err(first);
         }
-        let mut stand_ins = self.stand_ins(first, id);
-        stand_ins.retain(|&server| self.can_be_called(server));
+        let mut peers = self.failover_peers(first, id);
+        peers.retain(|&server| self.can_be_called(server));
         if !self.scenario.failover {
-            self.faxes.get_mut(id).stranded |= !stand_ins.is_empty();
+            self.faxes.get_mut(id).stranded |= !peers.is_empty();
             return Err(first);
         }
-        for server in stand_ins {
-            if let Some(line) = self.answers(server, (id, token), without_channel) {
+        for server in peers {
+            if let Some(line) = self.try_seize_incoming_line(server, (id, call_id), without_channel)
+            {
                 self.faxes.get_mut(id).home = server;
                 return Ok((server, line));
             }
@@ -136,28 +153,28 @@ impl<O: Observer> Simulation<'_, O> {
         Err(first)
     }
 
-    /// Whether callers find a server at work, though perhaps busy.
+    /// Whether `server` is in service for callers, although its lines may all be busy.
     pub(crate) fn can_be_called(&self, server: ServerId) -> bool {
         let site = &self.sites[server.index()];
-        site.takes_jobs() && site.can_call() && site.lines.in_service() > 0
+        site.accepts_jobs() && site.can_call() && site.lines.in_service() > 0
     }
 
-    /// The line on which a server answers this call, if it can.
-    fn answers(
+    /// Seizes and returns a line of `server` for an incoming call, if the server can take the call.
+    fn try_seize_incoming_line(
         &mut self,
         server: ServerId,
-        (id, token): (JobId, u32),
+        (id, call_id): (JobId, u32),
         without_channel: &mut Option<ServerId>,
     ) -> Option<u32> {
         let site = &self.sites[server.index()];
-        if !site.takes_jobs() || !site.can_call() || !site.lines.take_calls() {
+        if !site.accepts_jobs() || !site.can_call() || !site.lines.take_calls() {
             return None;
         }
-        match self.route(server, Use::Incoming, id) {
-            Route::Free | Route::By(_) => {
-                self.sites[server.index()].lines.seize_from_outside(self.now, token)
+        match self.route_call(server, ChannelUse::Incoming, id) {
+            TrunkRoute::NoTrunk | TrunkRoute::Via(_) => {
+                self.sites[server.index()].lines.seize_from_outside(self.now, call_id)
             }
-            Route::Full | Route::Rejected(_) => {
+            TrunkRoute::Full | TrunkRoute::Rejected(_) => {
                 *without_channel = Some(server);
                 None
             }

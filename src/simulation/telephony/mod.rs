@@ -1,74 +1,74 @@
-//! The telephone network: trunks with their channels, calls, and the facsimiles at the other end.
+//! The telephone network: trunks and their channels, calls, and the facsimiles at the far end.
 //!
-//! How a call goes says `way`, and which step it takes next says `calls`. Who answers is found in `hunting`, which trunk carries a call
-//! in `trunks`, and where one breaks off by chance in `failing`.
+//! `calls` holds the call state machine, and `send_path` the handlers for its normal stages.
+//! `hunting` selects the server that answers, `trunks` the trunk that carries a call, and
+//! `call_drops` the point at which a call drops at random.
 
 mod call_causes;
+pub(crate) mod call_drops;
 pub(crate) mod calls;
 pub(crate) mod dials;
-pub(crate) mod failing;
-pub(crate) mod hours;
 pub(crate) mod hunting;
+pub(crate) mod schedules;
 pub(crate) mod server_calls;
 pub(crate) mod trunks;
 
 use std::ops::{Index, IndexMut};
 
-use super::connections::Connections;
+use super::connections::ConnectionTable;
 use crate::engine::Streams;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::scenario::Scenario;
 use crate::units::Time;
-use calls::{Call, Facsimile};
-use hours::Later;
-use trunks::Trunks;
+use calls::{Call, FacsimileState};
+use schedules::PostponedDials;
+use trunks::TrunkTable;
 
 /// The telephone network with its calls.
 pub(crate) struct Telephony {
-    calls: Connections<Call>,
-    trunks: Trunks,
-    facsimiles: Vec<Facsimile>,
-    /// Documents that are called for later.
-    later: Later,
+    calls: ConnectionTable<Call>,
+    trunks: TrunkTable,
+    facsimiles: Vec<FacsimileState>,
+    postponed: PostponedDials,
 }
 
 impl Telephony {
-    /// The telephone network of a scenario with so many sites, without calls.
-    pub(crate) fn new(scenario: &Scenario, sites: usize, streams: &Streams) -> Self {
-        let facsimiles = scenario.facsimiles.iter().map(|spec| Facsimile::new(spec.lines));
+    /// Creates the idle telephone network of `scenario`.
+    pub(crate) fn new(scenario: &Scenario, site_count: usize, streams: &Streams) -> Self {
+        let facsimiles = scenario.facsimiles.iter().map(|spec| FacsimileState::new(spec.lines));
         Self {
-            calls: Connections::new(sites),
-            trunks: Trunks::new(scenario, streams),
+            calls: ConnectionTable::new(site_count),
+            trunks: TrunkTable::new(scenario, streams),
             facsimiles: facsimiles.collect(),
-            later: Later::default(),
+            postponed: PostponedDials::default(),
         }
     }
 
-    /// The call with this number, if it is not over.
-    pub(crate) fn call(&self, number: u32) -> Option<&Call> {
-        self.calls.get(number)
+    /// Returns the call `id`, unless it has ended.
+    pub(crate) fn call(&self, id: u32) -> Option<&Call> {
+        self.calls.get(id)
     }
 
-    /// The faxes for which this server has a call.
+    /// Returns the jobs for which `server` has a call in progress.
     pub(crate) fn jobs_in_calls(&self, server: ServerId) -> impl Iterator<Item = JobId> {
-        self.calls.of(server).filter_map(|(_, call)| call.about())
+        self.calls.of_server(server).filter_map(|(_, call)| call.try_job())
     }
 
-    /// Whether any fax waits for its hours.
+    /// Whether any fax is waiting for its send window.
     pub(crate) fn has_postponed_dials(&self) -> bool {
-        !self.later.is_empty()
+        !self.postponed.is_empty()
     }
 
-    pub(crate) const fn trunks(&self) -> &Trunks {
+    pub(crate) const fn trunks(&self) -> &TrunkTable {
         &self.trunks
     }
 
-    pub(crate) fn facsimile(&mut self, id: FacsimileId) -> &mut Facsimile {
+    pub(crate) fn facsimile(&mut self, id: FacsimileId) -> &mut FacsimileState {
         &mut self.facsimiles[id.index()]
     }
 
-    pub(crate) fn reset_measures(&mut self, now: Time) {
-        self.trunks.reset_measures(now);
+    pub(crate) fn reset_metrics(&mut self, now: Time) {
+        self.trunks.reset_metrics(now);
     }
 }
 

@@ -1,20 +1,20 @@
-//! Servers by a script: what the driver makes of a server's outputs, and what it tells servers. The
-//! servers' own logic is left out; each test says what they do.
+//! Tests of the simulator with scripted servers. Each test supplies the servers' outputs in place
+//! of a protocol, and checks their effects and the inputs that the servers receive.
 
 mod batches;
 mod clients;
-mod course;
+mod custom_protocols;
+mod destination_queues;
 mod disturbances;
-mod documents;
+mod handovers;
 mod heartbeats;
-mod numbers;
 mod pages;
-mod promises;
-mod registered;
-mod switches;
+mod reservations;
+mod scenario_options;
+mod time_series;
 
 use super::observer::{Observer, TraceEvent};
-use super::{Simulation, Todo};
+use super::{FollowUp, Simulation};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
     DiagnosisReason, HandoverId, HandoverPurpose, HandoverSide, HardenedSettings, Header, Input,
@@ -24,9 +24,9 @@ use crate::scenario::{self, Overrides, Scenario};
 use crate::units::{Octets, Span, Time};
 
 #[test]
-fn a_run_can_go_on_in_another_thread() {
-    fn assert_sent<T: Send>() {}
-    assert_sent::<Simulation<'static, ()>>();
+fn simulation_is_send() {
+    fn assert_send<T: Send>() {}
+    assert_send::<Simulation<'static, ()>>();
 }
 
 /// Three servers on two LANs, a terminal and a facsimile. Job 1 is received, job 2 is sent.
@@ -85,166 +85,169 @@ const S16: ServerId = ServerId(2);
 const PC: TerminalId = TerminalId(0);
 const FAX: FacsimileId = FacsimileId(0);
 
-fn network(set: &[&str]) -> Scenario {
-    with(set, "")
+fn network(overrides: &[&str]) -> Scenario {
+    network_with(overrides, "")
 }
 
-/// The network with tables more.
-fn with(set: &[&str], tables: &str) -> Scenario {
-    let set = set.iter().map(|&path| path.to_owned()).collect();
+/// Parses [`NETWORK`] plus the TOML `tables`, with `overrides` applied.
+fn network_with(overrides: &[&str], tables: &str) -> Scenario {
+    let overrides = overrides.iter().map(|&path| path.to_owned()).collect();
     let text = format!("{NETWORK}\n{tables}");
-    let loaded = scenario::parse("script.toml", &text, &Overrides { seed: None, set });
+    let loaded = scenario::parse("script.toml", &text, &Overrides { seed: None, set: overrides });
     loaded.unwrap_or_else(|problem| panic!("{problem}")).scenario
 }
 
-/// Keeps all that happens.
+/// Records every trace event.
 #[derive(Default)]
-struct Seen(Vec<TraceEvent>);
+struct EventLog(Vec<TraceEvent>);
 
-impl Observer for Seen {
-    fn see(&mut self, _: Time, happening: &TraceEvent) {
-        self.0.push(*happening);
+impl Observer for EventLog {
+    fn see(&mut self, _: Time, event: &TraceEvent) {
+        self.0.push(*event);
     }
 }
 
-/// A run whose servers do what the test says.
-struct Script<'s> {
-    run: Simulation<'s, Seen>,
-    /// What servers have been told since the test last looked.
-    told: Vec<(ServerId, Input)>,
+/// A simulation in which the test plays the role of the servers' nodes.
+struct ScriptedRun<'s> {
+    sim: Simulation<'s, EventLog>,
+    /// The inputs sent to servers since the test last took them.
+    inputs: Vec<(ServerId, Input)>,
 }
 
-impl<'s> Script<'s> {
+impl<'s> ScriptedRun<'s> {
     fn new(scenario: &'s Scenario) -> Self {
         let rules = Rules::Hardened(HardenedSettings::default());
-        let run =
-            Simulation::under(scenario, crate::systems::Rules::Servers(rules), Seen::default());
-        let mut script = Self { run, told: Vec::new() };
-        script.until(10);
-        // The servers' own first heartbeats.
-        script.told.clear();
+        let sim = Simulation::with_rules(
+            scenario,
+            crate::systems::Rules::Servers(rules),
+            EventLog::default(),
+        );
+        let mut script = Self { sim, inputs: Vec::new() };
+        script.run_until(10);
+        // Discard the servers' initial heartbeats.
+        script.inputs.clear();
         script
     }
 
-    /// A server does something.
-    fn does(&mut self, server: ServerId, output: Output) {
-        self.run.perform(server, output);
-        self.settle();
+    /// Executes `output` as if the node of `server` had produced it.
+    fn execute(&mut self, server: ServerId, output: Output) {
+        self.sim.execute_output(server, output);
+        self.run_follow_ups();
     }
 
-    fn settle(&mut self) {
-        while let Some(todo) = self.run.todo.pop_front() {
-            match todo {
-                Todo::Step(server, input) => {
-                    let own = matches!(input, Input::Elapsed(Timer::Heartbeat | Timer::Silence(_)));
-                    if self.run.sites[server.index()].is_up() && !own {
-                        self.told.push((server, input));
+    fn run_follow_ups(&mut self) {
+        while let Some(follow_up) = self.sim.follow_ups.pop_front() {
+            match follow_up {
+                FollowUp::Step(server, input) => {
+                    let is_heartbeat_timer =
+                        matches!(input, Input::Elapsed(Timer::Heartbeat | Timer::Silence(_)));
+                    if self.sim.sites[server.index()].is_up() && !is_heartbeat_timer {
+                        self.inputs.push((server, input));
                     }
                 }
-                other => self.run.do_now(other),
+                other => self.sim.run_follow_up(other),
             }
         }
-        self.run.jobs_leave();
-        for site in &self.run.sites {
+        self.sim.remove_unreferenced_jobs();
+        for site in &self.sim.sites {
             site.station.storage.audit();
-            site.audit_promises();
+            site.audit_reservations();
         }
     }
 
-    /// Goes on to so many seconds after the start.
-    fn until(&mut self, seconds: u64) {
+    /// Runs until `seconds` after the start.
+    fn run_until(&mut self, seconds: u64) {
         let end = Time::ZERO + Span::from_secs(seconds);
-        while self.run.handle_next(end) {
-            self.settle();
+        while self.sim.handle_next_event(end) {
+            self.run_follow_ups();
         }
-        self.run.now = end;
+        self.sim.now = end;
     }
 
-    /// What servers have been told, but for lines that are idle and room that is free.
-    fn told(&mut self) -> Vec<(ServerId, Input)> {
-        let mut told = std::mem::take(&mut self.told);
-        told.retain(|(_, input)| !matches!(input, Input::Usable(_) | Input::Congestion(_)));
-        told
+    /// Takes the recorded inputs, omitting notifications of usable parts and of congestion.
+    fn take_inputs(&mut self) -> Vec<(ServerId, Input)> {
+        let mut inputs = std::mem::take(&mut self.inputs);
+        inputs.retain(|(_, input)| !matches!(input, Input::Usable(_) | Input::Congestion(_)));
+        inputs
     }
 
-    fn fails(&mut self, part: scenario::Part) {
-        self.run.part_fails_once_more(part);
-        self.settle();
+    fn fail(&mut self, part: scenario::Part) {
+        self.sim.fail_part(part);
+        self.run_follow_ups();
     }
 
-    fn works(&mut self, part: scenario::Part) {
-        self.run.part_is_repaired_once(part);
-        self.settle();
+    fn repair(&mut self, part: scenario::Part) {
+        self.sim.repair_part(part);
+        self.run_follow_ups();
     }
 
-    fn held(&self, server: ServerId, job: JobId) -> u64 {
-        self.run.sites[server.index()].station.storage.held(job).get()
+    fn stored_octets(&self, server: ServerId, job: JobId) -> u64 {
+        self.sim.sites[server.index()].station.storage.held(job).get()
     }
 
-    fn whole_at(&self, job: JobId) -> Vec<ServerId> {
-        self.run.faxes.get(job).whole_at.to_vec()
+    fn holders(&self, job: JobId) -> Vec<ServerId> {
+        self.sim.faxes.get(job).holders.to_vec()
     }
 
-    /// Job 1 rings, is answered, and each page that comes is stored and confirmed, but the last
-    /// `but`.
-    fn receives(&mut self, but: u32) {
-        self.until(20);
-        self.does(S14, Output::Answer(RECEIVED));
-        for _ in but..3 {
-            self.page_comes();
-            self.does(S14, Output::Store { job: RECEIVED, confirm: true });
+    /// Answers the call for job 1, then stores and confirms all but the last `pages_left` pages.
+    fn receive_all_but(&mut self, pages_left: u32) {
+        self.run_until(20);
+        self.execute(S14, Output::Answer(RECEIVED));
+        for _ in pages_left..3 {
+            self.await_page();
+            self.execute(S14, Output::Store { job: RECEIVED, confirm: true });
         }
     }
 
-    /// Goes on until a page of job 1 has come.
-    fn page_comes(&mut self) -> bool {
+    /// Runs until a page of job 1 arrives, and returns whether it is the last.
+    fn await_page(&mut self) -> bool {
         for _ in 0..600 {
-            let second = self.run.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
-            self.until(second + 1);
-            let page = self.told.iter().find_map(|(_, input)| match *input {
+            let second = self.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+            self.run_until(second + 1);
+            let page = self.inputs.iter().find_map(|(_, input)| match *input {
                 Input::Page { last, .. } => Some(last),
                 _ => None,
             });
             if let Some(last) = page {
-                self.told.retain(|(_, input)| !matches!(input, Input::Page { .. }));
+                self.inputs.retain(|(_, input)| !matches!(input, Input::Page { .. }));
                 return last;
             }
         }
-        panic!("no page comes: {:?}", self.told);
+        panic!("no page arrived: {:?}", self.inputs);
     }
 
-    /// A server sends a document to a peer.
-    fn sends(
+    /// Makes `from` send the document of `job` to `to`.
+    fn send_document(
         &mut self,
         from: ServerId,
         to: ServerId,
         job: JobId,
         header: (HandoverId, HandoverPurpose),
-        way: Medium,
+        medium: Medium,
     ) {
         let (round, purpose) = header;
         let header = Header { round, purpose, ..Header::of_client(PC) };
         let request = if job == SENT { Request::Send(FAX) } else { Request::Keep(PC) };
         let message = Message::Image { job, request, header };
-        self.does(from, Output::Send { to: Node::Server(to), message, way });
+        self.execute(from, Output::Send { to: Node::Server(to), message, way: medium });
     }
 
-    fn reserves(
+    fn reserve(
         &mut self,
         server: ServerId,
-        asker: ServerId,
+        requester: ServerId,
         job: JobId,
-        about: RequestTopic,
-        room: u64,
+        topic: RequestTopic,
+        space: u64,
     ) {
-        let parts = match about {
+        let parts = match topic {
             RequestTopic::LineUse => Parts::of(&[Part::Line, Part::Unit]),
             RequestTopic::Trouble(_) => Parts::of(&[Part::Storage, Part::Line]),
         };
-        let subject = DiagnosisReason::Peer { asker, about, job, round: 1 };
-        self.does(server, Output::Reserve { parts, subject, room: Octets::new(room) });
-        let second = self.run.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
-        self.until(second + 1);
+        let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round: 1 };
+        self.execute(server, Output::Reserve { parts, subject, room: Octets::new(space) });
+        let second = self.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+        self.run_until(second + 1);
     }
 }
 
@@ -252,8 +255,8 @@ fn arriving(from: ServerId, job: JobId, round: HandoverId) -> Input {
     Input::Arriving { from, job, round }
 }
 
-/// (It is server 14 that hands over.)
-fn ended(peer: ServerId, job: JobId, round: HandoverId, whole: bool) -> Input {
+/// Builds the input that reports the end of a transfer, assuming that server 14 is the sender.
+fn transfer_ended(peer: ServerId, job: JobId, round: HandoverId, is_complete: bool) -> Input {
     let side = if peer == S14 { HandoverSide::Taker } else { HandoverSide::Giver };
-    Input::TransferEnded { peer, job, round, side, whole }
+    Input::TransferEnded { peer, job, round, side, whole: is_complete }
 }

@@ -69,7 +69,8 @@ impl Monitor {
         self.next = now + BETWEEN_SAMPLES;
         self.mark(run);
         let guarantees = run.observer().guarantees;
-        let is_calm = run.is_calm(now) && now.since(run.observer().last_change) > BETWEEN_SAMPLES;
+        let is_calm =
+            run.is_fault_free(now) && now.since(run.observer().last_change) > BETWEEN_SAMPLES;
         if guarantees.restores_copies && run.observer().copies > 1 {
             self.check_losses(run)?;
             verdict(RESTORES_COPIES, self.unrestored(run, now, is_calm))?;
@@ -89,7 +90,7 @@ impl Monitor {
         }
         let fills = |job: &JobFacts<'_>, server: ServerId| {
             let disk = run.scenario().servers.get(server.index()).map(|it| it.storage);
-            disk.is_some_and(|disk| run.size_of(job.id).get() * 4 >= disk.get() * 3)
+            disk.is_some_and(|disk| run.bitmap_size(job.id).get() * 4 >= disk.get() * 3)
         };
         if run.jobs().any(|job| job.whole_at.iter().any(|&server| fills(&job, server))) {
             self.marks.meet(Situation::LargeFax);
@@ -109,7 +110,9 @@ impl Monitor {
                 .is_some_and(|&before| storages_lost - before < watch.copies)
         };
         let is_gone = |job: &JobFacts<'_>| {
-            job.outcome.is_none() && laws::kept::nobody_has(run, job) && !run.is_being_told(job.id)
+            job.outcome.is_none()
+                && laws::kept::nobody_has(run, job)
+                && !run.is_result_in_transit(job.id)
         };
         let gone = run.jobs().filter(is_gone).map(|job| job.id);
         let job = gone.chain(watch.all_lost.iter().copied()).find(must_be_kept);
@@ -139,7 +142,7 @@ impl Monitor {
                 peer != holder
                     && run.are_connected(now, holder, peer)
                     && (peer == owner || run.peers_of(owner).contains(&peer))
-                    && run.has_spare_space(peer, run.size_of(job.id))
+                    && run.has_spare_space(peer, run.bitmap_size(job.id))
             };
             run.peers_of(holder).into_iter().any(could_take).then_some((job.id, false))
         };
@@ -163,8 +166,8 @@ impl Monitor {
         let could_end = |&server: &ServerId| {
             let all = run
                 .jobs()
-                .filter(|job| run.holds(server, job.id))
-                .map(|job| run.size_of(job.id))
+                .filter(|job| run.stores_any_of(server, job.id))
+                .map(|job| run.bitmap_size(job.id))
                 .sum();
             let can_help =
                 |peer: &ServerId| run.has_spare_space(*peer, all) && run.has_spare_line(*peer);
@@ -185,9 +188,9 @@ impl Monitor {
 
     fn starved(&mut self, run: &Run<'_>, now: Time) -> Option<String> {
         let mut waiting = Vec::new();
-        for job in run.jobs().filter(|_| run.are_lans_sound()) {
+        for job in run.jobs().filter(|_| run.are_lans_healthy()) {
             let Some(server) = run
-                .waits_for_resource(job.id)
+                .server_lacking_resource(job.id)
                 .filter(|&it| run.is_responsive(it) && run.has_fast_disk(it))
             else {
                 continue;
@@ -207,7 +210,7 @@ impl Monitor {
             {
                 continue;
             }
-            let octets = run.size_of(job.id);
+            let octets = run.bitmap_size(job.id);
             let has_space = |one: ServerId, peer: ServerId| {
                 run.has_spare_space(peer, octets) && run.are_connected(now, one, peer)
             };
@@ -221,7 +224,7 @@ impl Monitor {
                         // A helper gives no fax back to its owner, nor on to a server that is no peer of the owner.
                         let is_owners_peer = |owner| run.peers_of(owner).contains(&peer);
                         run.has_spare_line(peer)
-                            && run.may_be_dialled(job.id, now)
+                            && run.is_in_send_window(job.id, now)
                             && run.owner_of(job.id).is_none_or(is_owners_peer)
                     } else {
                         job.whole_at.contains(&server) || can_copy(peer) && run.can_call(peer)

@@ -73,7 +73,7 @@ fn judged(
     let mut monitor = Monitor::default();
     let broken =
         caught(|| judge(&mut simulation, &mut monitor, scenario)).and_then(|judged| judged).err();
-    let stops_within_steps = simulation.stopped_within_steps();
+    let stops_within_steps = simulation.mid_step_crashes();
     let mut marks = simulation.observer().marks().with_stops_within_steps(stops_within_steps);
     marks.add_run(&monitor.marks);
     Trial {

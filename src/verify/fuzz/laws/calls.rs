@@ -7,7 +7,7 @@ use crate::verify::wording::times;
 
 pub(super) fn outside_window(run: &Run<'_>, job: &JobFacts<'_>) -> Option<String> {
     let server =
-        run.calls_outside_window(job.id).filter(|_| run.observer().guarantees.send_times)?;
+        run.caller_outside_window(job.id).filter(|_| run.observer().guarantees.send_times)?;
     Some(format!(
         "{} dials job {} before its `send-at` time or outside its `hours`",
         run.name_of(server),

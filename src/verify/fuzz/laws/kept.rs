@@ -14,7 +14,7 @@ pub(super) fn lost(run: &Run<'_>) -> Option<String> {
 
 pub(super) fn broken(run: &Run<'_>, job: &JobFacts<'_>) -> Option<String> {
     let is_gone = job.accepted && job.outcome.is_none() && nobody_has(run, job);
-    (is_gone && !may_lose(run) && !run.is_being_told(job.id))
+    (is_gone && !may_lose(run) && !run.is_result_in_transit(job.id))
         .then(|| format!("job {} was accepted, but no server has it", job.id.0))
 }
 

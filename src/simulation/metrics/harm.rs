@@ -1,4 +1,5 @@
-//! Counts the harm to faxes by its causes, and turns the counts into the findings of a run.
+//! Counts lost, failed, late and duplicated faxes by cause, and turns the counts into the findings
+//! of a run.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -15,41 +16,43 @@ use crate::record::findings::{
 use crate::scenario::Scenario;
 use crate::units::Span;
 
-/// Kind, direction, reason, failed part and full part.
+/// The kind of harm, the direction, the reason, the failed part and the saturated part.
 type HarmKey = (HarmKind, usize, Reason, Option<Part>, Option<Part>);
 
 #[derive(Debug, Default)]
 pub(super) struct HarmCounts {
     harms: BTreeMap<HarmKey, u64>,
-    delays: BTreeMap<Part, Delays>,
-    /// By direction: the time of faxes until they arrived.
-    arrivals: [Causes; 3],
+    delays: BTreeMap<Part, OutageDelays>,
+    /// For each direction, the time until faxes were delivered or stored, by cause.
+    delivery_times: [Causes; 3],
     unread: u64,
     duplicate_results: u64,
 }
 
-/// What the outages of one part cost.
+/// The delays caused by the outages of one part.
 #[derive(Clone, Copy, Debug, Default)]
-struct Delays {
+struct OutageDelays {
+    /// The number of delayed faxes, indexed by direction.
     faxes: [u64; 3],
     seconds: f64,
     lacked_copy: u64,
 }
 
-/// The harm that a fax came to, other than being duplicated, with its immediate reason.
-pub(crate) fn harm_of(
+/// Returns whether a fax was lost, failed or late, with the immediate reason. Does not cover
+/// duplicates.
+pub(crate) fn classify_harm(
     job: &Settlement,
-    reckoning: &Reckoning,
+    breakdown: &Reckoning,
     late_after: Span,
 ) -> Option<(HarmKind, Reason)> {
-    let reason = reckoning.end.map_or(Reason::Protocol, Reason::End);
+    let reason = breakdown.end.map_or(Reason::Protocol, Reason::End);
     match job.outcome {
         Some(Outcome::Lost) => Some((HarmKind::Lost, reason)),
         Some(Outcome::Refused | Outcome::Abandoned) => Some((HarmKind::Failed, reason)),
         Some(Outcome::Delivered) | None => {
-            let spent = reckoning.until_arrival.as_ref().unwrap_or(&reckoning.spent);
-            let is_late = job.arrived + spent.all() > reckoning.due + late_after;
-            let allowed = reckoning.due.since(job.arrived) + late_after;
+            let spent = breakdown.until_arrival.as_ref().unwrap_or(&breakdown.spent);
+            let is_late = job.arrived + spent.all() > breakdown.due + late_after;
+            let allowed = breakdown.due.since(job.arrived) + late_after;
             let cause = || spent.behind_lateness(allowed).main_delay().unwrap_or(Cause::Later);
             is_late.then(|| (HarmKind::Late, Reason::Delay(cause())))
         }
@@ -57,21 +60,21 @@ pub(crate) fn harm_of(
 }
 
 impl HarmCounts {
-    /// A fax has its outcome, or is in flight at the end.
-    pub(super) fn add(&mut self, job: &Settlement, reckoning: &Reckoning, late_after: Span) {
+    /// Counts a fax that is settled, or still in flight at the end of the run.
+    pub(super) fn add(&mut self, job: &Settlement, breakdown: &Reckoning, late_after: Span) {
         let direction = job.direction as usize;
-        if let Some(spent) = &reckoning.until_arrival {
-            self.arrivals[direction].add_time(spent);
+        if let Some(spent) = &breakdown.until_arrival {
+            self.delivery_times[direction].add_time(spent);
             self.unread += u64::from(job.outcome.is_none());
         }
-        if let Some((kind, reason)) = harm_of(job, reckoning, late_after) {
-            let key = (kind, direction, reason, reckoning.failed_part, reckoning.full_part);
+        if let Some((kind, reason)) = classify_harm(job, breakdown, late_after) {
+            let key = (kind, direction, reason, breakdown.failed_part, breakdown.full_part);
             *self.harms.entry(key).or_default() += 1;
         }
-        let delay = reckoning.spent.on(Cause::Down);
-        // The wait of a lost fax has no end.
+        let delay = breakdown.spent.on(Cause::Down);
+        // A lost fax waits forever, so it has no meaningful delay.
         let has_waited = delay >= NOTICED && job.outcome != Some(Outcome::Lost);
-        if let Some(outage) = reckoning.outage.filter(|_| has_waited) {
+        if let Some(outage) = breakdown.outage.filter(|_| has_waited) {
             let delays = self.delays.entry(outage.part).or_default();
             delays.faxes[direction] += 1;
             delays.seconds += delay.as_secs_f64();
@@ -100,26 +103,27 @@ impl HarmCounts {
         scenario: &Scenario,
     ) -> RunFindings {
         let component = |part: Part| scenario.component(part);
-        let harms = self.harms(&component);
+        let harms = self.merged_harms(&component);
         let count = |kind| harms.iter().filter(|it| it.kind == kind).map(|it| it.count).sum();
-        let of_record = FaxCounts::of_record(record);
+        let from_record = FaxCounts::of_record(record);
         let faxes = FaxCounts {
             unread: self.unread,
-            under_way: of_record.under_way - self.unread,
+            under_way: from_record.under_way - self.unread,
             duplicates: count(HarmKind::Duplicated),
             duplicate_results: self.duplicate_results,
             late: count(HarmKind::Late),
-            ..of_record
+            ..from_record
         };
         let outage = |&(part, downtime): &(Part, Downtime)| {
-            let Delays { faxes: delayed, seconds: delay, lacked_copy } =
+            let OutageDelays { faxes: delayed, seconds: delay, lacked_copy } =
                 self.delays.get(&part).copied().unwrap_or_default();
             OutageFinding { component: component(part), downtime, delayed, delay, lacked_copy }
         };
         let mut outages: Vec<_> = downtimes.iter().map(outage).collect();
-        outages.stable_sort_by(|one, other| other.delay.total_cmp(&one.delay));
-        let times = self.times(record);
-        let disks_filled_by = times.first().and_then(|times| disks_filled_by(times, record));
+        outages.stable_sort_by(|a, b| b.delay.total_cmp(&a.delay));
+        let times = self.time_breakdowns(record);
+        let disks_filled_by =
+            times.first().and_then(|times| bottleneck_behind_full_disks(times, record));
         RunFindings {
             faxes,
             late_after: scenario.late_after,
@@ -130,8 +134,8 @@ impl HarmCounts {
         }
     }
 
-    /// Harms that differ only in the part that was full are one finding.
-    fn harms(&self, component: &dyn Fn(Part) -> Component) -> Vec<Harm> {
+    /// Returns the harms, merging those that differ only in the saturated part.
+    fn merged_harms(&self, component: &dyn Fn(Part) -> Component) -> Vec<Harm> {
         let mut harms: Vec<Harm> = Vec::new();
         for (&(kind, direction, reason, failed, full), &count) in &self.harms {
             let (direction, failed) = (Direction::ALL[direction], failed.map(component));
@@ -155,34 +159,37 @@ impl HarmCounts {
         harms
     }
 
-    fn times(&self, record: &Record) -> Vec<TimeBreakdown> {
-        let breakdown = |(direction, arrivals): (Direction, &Causes)| {
-            let causes = Cause::ALL.iter().filter_map(|&it| Some((it, arrivals.mean(it)?)));
+    fn time_breakdowns(&self, record: &Record) -> Vec<TimeBreakdown> {
+        let breakdown = |(direction, delivery_times): (Direction, &Causes)| {
+            let causes = Cause::ALL.iter().filter_map(|&it| Some((it, delivery_times.mean(it)?)));
             let mut causes: Vec<_> = causes.filter(|(_, seconds)| *seconds > 0.0).collect();
-            causes.stable_sort_by(|one, other| other.1.total_cmp(&one.1));
+            causes.stable_sort_by(|a, b| b.1.total_cmp(&a.1));
             let mean = match direction {
-                // The metric also has faxes that were delivered after they had been given up.
+                // Use the recorded metric, which also includes faxes delivered after they were
+                // abandoned.
                 Direction::Outgoing => record.delivery_time.outgoing.mean,
                 _ => causes.iter().map(|(_, seconds)| seconds).sum(),
             };
-            let faxes = arrivals.faxes;
+            let faxes = delivery_times.faxes;
             (!causes.is_empty()).then_some(TimeBreakdown { direction, faxes, mean, causes })
         };
-        Direction::ALL.into_iter().zip(&self.arrivals).filter_map(breakdown).collect()
+        Direction::ALL.into_iter().zip(&self.delivery_times).filter_map(breakdown).collect()
     }
 }
 
-/// A full disk is a symptom if the faxes on it wait for a resource that is saturated for at least as long as others wait for space.
-fn disks_filled_by(times: &TimeBreakdown, record: &Record) -> Option<Cause> {
+/// Returns the bottleneck that causes full disks, if waiting for disk space is the largest delay.
+/// The next largest delay other than calls is the bottleneck if its resource was saturated for at
+/// least the mean wait for space.
+fn bottleneck_behind_full_disks(times: &TimeBreakdown, record: &Record) -> Option<Cause> {
     let [(Cause::Storage, wait), others @ ..] = &times.causes[..] else { return None };
     let (next, _) = others.iter().find(|(cause, _)| *cause != Cause::Call)?;
     let servers = record.servers.iter().filter(|server| server.lines > 0);
-    let saturated = match next {
+    let saturated_fraction = match next {
         Cause::Line => servers.map(|server| server.lines_all_busy).fold(0.0, f64::max),
         Cause::Coding => servers.map(|server| server.imaging_busy).fold(0.0, f64::max),
         Cause::Channel => record.trunks.iter().map(|trunk| trunk.all_busy).fold(0.0, f64::max),
         _ => return None,
     };
-    let measured = record.length.saturating_sub(record.warm_up).as_secs_f64();
-    (saturated * measured >= *wait).then_some(*next)
+    let measured_secs = record.length.saturating_sub(record.warm_up).as_secs_f64();
+    (saturated_fraction * measured_secs >= *wait).then_some(*next)
 }

@@ -1,0 +1,66 @@
+//! Measures availability: the number of servers that are up over time.
+
+use crate::ids::ServerId;
+use crate::network::measure::TimeWeighted;
+use crate::units::Time;
+
+/// Time-weighted statistics of the number of servers that are up.
+#[derive(Debug)]
+pub(super) struct Availability {
+    server_count: u64,
+    servers_up: TimeWeighted,
+    /// For each of the counts 0, 1 and `server_count`, an indicator that is 1 while exactly that
+    /// many servers are up.
+    indicators: [(u64, TimeWeighted); 3],
+    /// The first time that all servers were down, since the last reset.
+    pub(super) first_total_outage: Option<Time>,
+}
+
+impl Availability {
+    /// Starts with all servers up.
+    pub(super) fn new(server_count: usize) -> Self {
+        let server_count = server_count as u64;
+        let indicators = [0, 1, server_count].map(|count| (count, TimeWeighted::default()));
+        let mut availability = Self {
+            server_count,
+            servers_up: TimeWeighted::default(),
+            indicators,
+            first_total_outage: None,
+        };
+        availability.set(Time::ZERO, server_count);
+        availability
+    }
+
+    fn set(&mut self, now: Time, up: u64) {
+        self.servers_up.set(now, up);
+        for (count, indicator) in &mut self.indicators {
+            indicator.set(now, (up == *count).into());
+        }
+        if up == 0 {
+            self.first_total_outage.get_or_insert(now);
+        }
+    }
+
+    /// Records that `server` went down (`delta` is -1) or up (+1). Ignores the shared queue, which
+    /// is not a server.
+    pub(super) fn record_change(&mut self, now: Time, server: ServerId, delta: i64) {
+        if u64::from(server.0) < self.server_count {
+            self.set(now, self.servers_up.level().wrapping_add_signed(delta));
+        }
+    }
+
+    /// Returns the total uptime in server-nanoseconds, then the nanoseconds with no server, one
+    /// server and all servers up.
+    pub(super) fn integrals(&self, now: Time) -> [u128; 4] {
+        let [none_up, one_up, all_up] =
+            self.indicators.each_ref().map(|(_, indicator)| indicator.integral(now));
+        [self.servers_up.integral(now), none_up, one_up, all_up]
+    }
+
+    /// Restarts the measurement at `now`.
+    pub(super) fn reset(&mut self, now: Time) {
+        self.servers_up.reset(now);
+        self.indicators.iter_mut().for_each(|(_, indicator)| indicator.reset(now));
+        self.first_total_outage = (self.servers_up.level() == 0).then_some(now);
+    }
+}

@@ -1,0 +1,162 @@
+//! Documents with several recipients (patent \[0007\]), and the due and expiry times of jobs.
+//!
+//! The sender creates one job per recipient, as a HylaFAX client does. The jobs of a broadcast or
+//! bulletin board are submitted together and share one image. A circulating document is forwarded
+//! by each recipient to the next. The servers are unaware of these services.
+
+use super::jobs::{Circulation, Direction, ImageGroup, Outcome, ReadState, SubmissionState};
+use super::traffic::expires_after;
+use crate::ids::{JobId, ServerId, TerminalId};
+use crate::protocol::{Message, Node};
+use crate::record::causes::End;
+use crate::scenario::{Endpoint, Service};
+use crate::simulation::Simulation;
+use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
+use crate::simulation::lans::sessions::Payload;
+use crate::simulation::observer::{Observer, TraceEvent};
+use crate::units::Time;
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Creates a job for each of `recipients`. Submits all of them, or only the first for a
+    /// circulation.
+    pub(crate) fn submit_to_recipients(
+        &mut self,
+        flow: u32,
+        service: Service,
+        sender: TerminalId,
+        recipients: &[Endpoint],
+        document: usize,
+    ) {
+        let jobs: Vec<JobId> = recipients
+            .iter()
+            .map(|&recipient| match recipient {
+                Endpoint::Terminal(to) => self.new_internal_job(flow, sender, to, document),
+                Endpoint::Facsimile(to) => self.new_outgoing_job(flow, sender, to, document),
+            })
+            .collect();
+        let first = jobs[0];
+        self.sample_pages(first, document, None);
+        let pages = self.faxes.get(first).pages.clone();
+        for (index, &id) in jobs.iter().enumerate() {
+            let job = self.faxes.get_mut(id);
+            job.pages.clone_from(&pages);
+            if service == Service::Circulation {
+                let next = jobs.get(index + 1).copied();
+                job.circulation = Circulation::Forward { next, originator: sender };
+                // Later jobs count as offered when the document is forwarded to them.
+                job.counted &= index == 0;
+            } else {
+                job.image_group = ImageGroup { first, count: jobs.len() as u32 };
+            }
+            if service == Service::Board {
+                job.submitted_for = sender;
+            }
+        }
+        let submitted = if service == Service::Circulation { &jobs[..1] } else { &jobs[..] };
+        for &id in submitted {
+            self.record_arrival(id);
+            self.start_submission(id);
+        }
+    }
+
+    /// Forwards a circulating document from terminal `holder` to the next recipient, once job `id`
+    /// has been delivered or has failed. Also notifies the originator if `was_delivered`.
+    pub(crate) fn advance_circulation(
+        &mut self,
+        id: JobId,
+        holder: TerminalId,
+        was_delivered: bool,
+    ) {
+        let circulation =
+            std::mem::replace(&mut self.faxes.get_mut(id).circulation, Circulation::Inactive);
+        let Circulation::Forward { next, originator } = circulation else { return };
+        if was_delivered && holder != originator {
+            let (from, to) = (Node::Terminal(holder), Node::Terminal(originator));
+            self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(Message::Read(id)));
+        }
+        let Some(next) = next else { return };
+        let job = self.faxes.get(next);
+        let (due, expires) = self.due_and_expiry(job.flow, job.direction, self.now);
+        let (now, counted) = (self.now, self.is_warm_up_over());
+        let job = self.faxes.get_mut(next);
+        job.sender = holder;
+        (job.arrived, job.counted, job.due) = (now, counted, due);
+        job.handling.deferred = due > now;
+        job.expires = expires;
+        if job.direction == Direction::Outgoing {
+            (job.terminal, job.submitted_for) = (holder, holder);
+        }
+        self.record_arrival(next);
+        self.start_submission(next);
+    }
+
+    /// Handles a job's expiry on the client side. The sender abandons the job if no server has
+    /// accepted it, and forwards the document if it circulates. The recipient of an internal fax
+    /// will not request the image if it has not done so yet.
+    pub(crate) fn on_client_expiry(&mut self, id: JobId) {
+        let job = self.faxes.get_mut(id);
+        job.expiry_event = None;
+        let sender = job.sender;
+        let is_unreceived =
+            !job.accepted && !matches!(job.submission(), SubmissionState::ReceivedBy(_));
+        if is_unreceived && job.outcome.is_none() {
+            let from = Node::Terminal(sender);
+            let uploads =
+                self.lans.sessions().documents(id).filter(|(_, transfer)| transfer.from == from);
+            let uploads = uploads.map(|(token, _)| token).collect();
+            self.drop_transfers(uploads);
+            self.set_failure_reason(id, End::Expired);
+            self.settle_as_refused(id);
+            self.release_client_copy(id);
+        }
+        self.advance_circulation(id, sender, false);
+        let job = self.faxes.get_mut(id);
+        let is_unrequested = match job.read_state {
+            ReadState::Unaware => true,
+            ReadState::Requesting { first_request: first_asked, .. } => first_asked.is_none(),
+            ReadState::Expired | ReadState::Done => false,
+        };
+        if job.direction == Direction::Internal && is_unrequested {
+            self.cancel_image_request(id);
+        }
+    }
+
+    /// Handles a job's expiry on the server side: `server` has deleted the document, or what it
+    /// believed to be the document.
+    pub(crate) fn on_server_expiry(&mut self, server: ServerId, id: JobId) {
+        self.emit_for_job(id, TraceEvent::Expired { server, job: id });
+        let is_permanently_down =
+            |holder: &ServerId| self.sites[holder.index()].is_permanently_down;
+        let is_lost = self.faxes.get(id).holders.iter().all(is_permanently_down);
+        self.set_failure_reason(id, End::Expired);
+        self.settle(id, if is_lost { Outcome::Lost } else { Outcome::Abandoned });
+        self.cancel_image_request(id);
+        self.release_client_copy(id);
+    }
+
+    /// Returns the next `send-at` time of traffic source `flow`, or the current time if it has
+    /// none.
+    pub(crate) fn requested_send_time(&self, flow: u32) -> Time {
+        let send_at = self.scenario.traffic[flow as usize].send_at;
+        send_at.map_or(self.now, |moment| moment.next(self.scenario.start, self.now))
+    }
+
+    /// Returns the first time from `earliest` on at which a job of `flow` may be sent, and the time
+    /// at which the job expires.
+    pub(crate) fn due_and_expiry(
+        &self,
+        flow: u32,
+        direction: Direction,
+        earliest: Time,
+    ) -> (Time, Option<Time>) {
+        let spec = &self.scenario.traffic[flow as usize];
+        let lifetime = expires_after(spec, direction);
+        match spec.hours.as_ref().filter(|_| direction == Direction::Outgoing) {
+            None => (earliest, lifetime.map(|lifetime| earliest + lifetime)),
+            Some(hours) => {
+                let due = hours.next(self.scenario.start, earliest);
+                (due, lifetime.map(|lifetime| hours.after(self.scenario.start, due, lifetime)))
+            }
+        }
+    }
+}

@@ -1,0 +1,166 @@
+//! The queue of documents waiting for disk space at a server. When space is freed, only the head of
+//! each session is examined, however long the queue is.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::Bound;
+
+use crate::network::transport::Direction;
+
+/// A document's position in the queue: `(is_from_terminal, priority, sequence number)`, lowest
+/// first. Documents from peers go first because they occupy space on another server.
+pub(crate) type AdmissionRank = (bool, u8, u64);
+
+/// The documents waiting for admission to one server.
+#[derive(Debug, Default)]
+pub(crate) struct AdmissionQueue {
+    /// The waiting transfers of each session, as ranks and tokens in rank order.
+    sessions: BTreeMap<Direction, VecDeque<(AdmissionRank, u32)>>,
+    /// The rank of the first document of each session.
+    heads: BTreeMap<AdmissionRank, Direction>,
+    /// The number of documents ever queued, which breaks ties in order of arrival.
+    queued_count: u64,
+}
+
+impl AdmissionQueue {
+    /// Queues a transfer behind all others with the same priority.
+    pub(crate) fn push(
+        &mut self,
+        session_id: Direction,
+        token: u32,
+        is_from_terminal: bool,
+        priority: u8,
+    ) {
+        self.queued_count += 1;
+        let rank = (is_from_terminal, priority, self.queued_count);
+        let session = self.sessions.entry(session_id).or_default();
+        let index = session.partition_point(|&(other, _)| other < rank);
+        if index == 0 {
+            if let Some(&(old_head, _)) = session.front() {
+                self.heads.remove(&old_head);
+            }
+            self.heads.insert(rank, session_id);
+        }
+        session.insert(index, (rank, token));
+    }
+
+    /// Returns whether the session has a waiting document with `priority` or a more urgent one.
+    pub(crate) fn has_at_least_as_urgent(&self, session_id: Direction, priority: u8) -> bool {
+        let session = self.sessions.get(&session_id);
+        session.is_some_and(|session| session[0].0.1 <= priority)
+    }
+
+    /// Returns the priority of the least urgent submission from a terminal, or 0 if none is
+    /// waiting.
+    pub(crate) fn least_urgent_priority(&self) -> u8 {
+        let tails = self.sessions.values().filter_map(VecDeque::back).map(|&(rank, _)| rank);
+        tails.filter(|rank| rank.0).map(|rank| rank.1).max().unwrap_or_default()
+    }
+
+    /// Returns whether a submission from a terminal is queued ahead of `rank`.
+    pub(crate) fn has_submission_before(&self, rank: AdmissionRank) -> bool {
+        self.heads.range((true, 0, 0)..rank).next().is_some()
+    }
+
+    /// Returns whether any submission from a terminal is waiting.
+    pub(crate) fn has_submissions(&self) -> bool {
+        self.has_submission_before((true, u8::MAX, u64::MAX))
+    }
+
+    /// Returns the tokens of the submissions from terminals, in rank order.
+    pub(crate) fn submissions(&self) -> impl Iterator<Item = u32> {
+        let mut entries: Vec<_> =
+            self.sessions.values().flatten().filter(|(rank, _)| rank.0).collect();
+        entries.sort_unstable();
+        entries.into_iter().map(|&(_, token)| token)
+    }
+
+    /// Returns the rank and token of the first session head after `rank`, or of the very first if
+    /// `rank` is `None`.
+    #[inline]
+    pub(crate) fn next_head(&self, rank: Option<AdmissionRank>) -> Option<(AdmissionRank, u32)> {
+        if self.heads.is_empty() {
+            return None;
+        }
+        let from = rank.map_or(Bound::Unbounded, Bound::Excluded);
+        let (&rank, session_id) = self.heads.range((from, Bound::Unbounded)).next()?;
+        Some((rank, self.sessions[session_id][0].1))
+    }
+
+    /// Removes a transfer if it is queued.
+    pub(crate) fn remove(&mut self, session_id: Direction, token: u32) {
+        let Some(session) = self.sessions.get_mut(&session_id) else { return };
+        let Some(index) = session.iter().position(|&(_, other)| other == token) else { return };
+        let (rank, _) = session.remove(index).expect("the index was just found");
+        if index > 0 {
+            return;
+        }
+        self.heads.remove(&rank);
+        match session.front() {
+            Some(&(rank, _)) => {
+                self.heads.insert(rank, session_id);
+            }
+            None => {
+                self.sessions.remove(&session_id);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PEER: Direction = (1, 0);
+    const PC: Direction = (7, 0);
+    const OTHER_PC: Direction = (8, 0);
+
+    /// Scans the session heads, removing each that `fits`. Returns the tokens visited.
+    fn scan_heads(queue: &mut AdmissionQueue, fits: impl Fn(u32) -> bool) -> Vec<u32> {
+        let (mut visited, mut last) = (Vec::new(), None);
+        while let Some((rank, token)) = queue.next_head(last) {
+            last = Some(rank);
+            visited.push(token);
+            if fits(token) {
+                for session_id in [PEER, PC, OTHER_PC] {
+                    queue.remove(session_id, token);
+                }
+            }
+        }
+        visited
+    }
+
+    #[test]
+    fn peers_go_first_and_sessions_stay_in_order() {
+        let mut queue = AdmissionQueue::default();
+        for token in 10..1_000 {
+            queue.push(PC, token, true, 127);
+        }
+        queue.push(OTHER_PC, 2, true, 127);
+        queue.push(PEER, 1, false, 127);
+        let is_before = |rank| queue.has_submission_before((true, 127, rank));
+        assert!(is_before(991) && !is_before(1));
+        assert_eq!(
+            scan_heads(&mut queue, |_| false),
+            [1, 10, 2],
+            "only the head of each session is visited"
+        );
+        assert_eq!(scan_heads(&mut queue, |token| token < 12), [1, 10, 11, 12, 2]);
+        queue.remove(PC, 13);
+        assert_eq!(scan_heads(&mut queue, |token| token < 14), [12, 14]);
+        assert!(
+            queue.has_at_least_as_urgent(PC, 127) && !queue.has_at_least_as_urgent(OTHER_PC, 127)
+        );
+    }
+
+    #[test]
+    fn urgent_document_overtakes_waiting_documents() {
+        let mut queue = AdmissionQueue::default();
+        for (session, token, priority) in
+            [(PC, 1, 127), (PC, 2, 127), (OTHER_PC, 3, 50), (PC, 4, 1)]
+        {
+            queue.push(session, token, true, priority);
+        }
+        assert!(queue.has_at_least_as_urgent(PC, 1) && !queue.has_at_least_as_urgent(PC, 0));
+        assert_eq!(scan_heads(&mut queue, |token| token != 2), [4, 3, 1, 2]);
+    }
+}

@@ -1,0 +1,517 @@
+//! Batches LAN heartbeats and the timeouts that detect a silent server.
+//!
+//! All peers of a server on one LAN form a group that receives its heartbeat as one message.
+//! Usually a heartbeat only shows that the server is up, so its arrival needs no event and only the
+//! arrival time is recorded. One timeout event replaces the silence timers of the whole group, and
+//! is scheduled only if the next heartbeat is late.
+//!
+//! A heartbeat is delivered only to peers whose state it may change; this module does not depend on
+//! what that change is. While only heartbeats occur, all of them up to the next other event are
+//! processed in one step.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::ops::Range;
+
+use smallvec::{SmallVec, smallvec};
+
+use super::messages::CONTROL_MESSAGE_SIZE;
+use super::sink::LanSink;
+use crate::engine::Key;
+use crate::ids::{LanId, ServerId};
+use crate::ordering::StableSort as _;
+use crate::protocol::{HandoverId, Input, Message, Node, Output, Timer};
+use crate::scenario::Scenario;
+use crate::simulation::observer::Observer;
+use crate::simulation::{SimEvent, Simulation};
+use crate::station;
+use crate::units::{Span, Time};
+
+/// LAN tokens from this value up identify a heartbeat group. Lower tokens identify a transfer.
+const FIRST_GROUP_TOKEN: u32 = 1 << 31;
+
+/// A heartbeat that changes a node's state whenever any other heartbeat would.
+const MAXIMAL_HEARTBEAT: Message = Message::Heartbeat { open_from: HandoverId::MAX };
+
+/// The schedule and delivery state of batched LAN heartbeats.
+#[derive(Debug, Default)]
+pub(crate) struct HeartbeatScheduler {
+    interval: Span,
+    /// Sorted by sender, then by LAN and clock rate.
+    groups: Vec<HeartbeatGroup>,
+    /// The index of each sender's first group, followed by the total number of groups. Empty if
+    /// heartbeats are not batched.
+    group_offsets: Vec<usize>,
+    /// The scheduled rounds, earliest first.
+    rounds: VecDeque<HeartbeatRound>,
+    /// The time of each server's next heartbeat.
+    next_send: Vec<Option<Time>>,
+    /// The heartbeat that a node is sending to its peers in the current step.
+    pub(crate) pending: Option<Message>,
+    /// The number of heartbeats sent to groups so far, used as a sequence number.
+    sent_count: u64,
+    /// The pending [`Event::HeartbeatMissed`] events, as `(deadline, sequence number of the last
+    /// heartbeat received, group index)`. The sequence number orders equal deadlines by when the
+    /// last heartbeat was received.
+    timeouts: BTreeSet<(Time, u64, usize)>,
+}
+
+/// The servers whose next heartbeats are due at the same time.
+#[derive(Debug)]
+struct HeartbeatRound {
+    at: Time,
+    /// May include servers that have stopped since the round was scheduled.
+    servers: SmallVec<[ServerId; 4]>,
+    /// The number of non-heartbeat events handled when the round was scheduled.
+    event_count: u64,
+}
+
+/// The peers of one server that share a LAN and a clock rate, and so receive and miss its
+/// heartbeats at the same time.
+#[derive(Debug)]
+struct HeartbeatGroup {
+    from: ServerId,
+    key: GroupKey,
+    peers: Vec<ServerId>,
+    /// The failure detection timeout, adjusted for the peers' clock rate.
+    timeout: Span,
+    /// The arrival time and sequence number of the last heartbeat received.
+    last_received: (Time, u64),
+    in_flight: Option<InFlightHeartbeat>,
+    timeout_state: TimeoutState,
+    /// The peers to which heartbeats are delivered, or that have their own silence timer.
+    subscribers: BTreeSet<ServerId>,
+}
+
+/// A LAN and the bit pattern of an `f64` clock rate.
+type GroupKey = (LanId, u64);
+
+/// A heartbeat in transit to a group.
+#[derive(Clone, Copy, Debug)]
+struct InFlightHeartbeat {
+    message: Message,
+    sequence: u64,
+    arrival: HeartbeatArrival,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum HeartbeatArrival {
+    /// The heartbeat arrives at this time, without an event.
+    Implicit(Time),
+    /// The heartbeat arrives with this scheduled event.
+    Event(Key),
+    /// The heartbeat is queued in the LAN model, which will report its arrival.
+    Unknown,
+}
+
+/// How the silence timers of a group are represented.
+#[derive(Debug, PartialEq, Eq)]
+enum TimeoutState {
+    /// Each peer has its own timer.
+    PerPeer,
+    /// No event is scheduled: the next heartbeat is expected before the deadline, and any code that
+    /// delays it schedules the timeout.
+    Deferred,
+    /// One event at the deadline replaces the timers of all peers.
+    Scheduled(Key),
+}
+
+impl HeartbeatGroup {
+    const fn has_implicit_arrival(&self) -> bool {
+        matches!(
+            self.in_flight,
+            Some(InFlightHeartbeat { arrival: HeartbeatArrival::Implicit(_), .. })
+        )
+    }
+
+    /// Returns the time at which the peers consider the server silent.
+    fn deadline(&self) -> Time {
+        self.last_received.0 + self.timeout
+    }
+}
+
+impl HeartbeatScheduler {
+    /// Builds the groups from `peers`, which lists the peers of each server. `period` is the
+    /// heartbeat interval and the number of misses that count as silence. If it is `None`,
+    /// heartbeats are sent as ordinary messages.
+    pub(crate) fn new<'p>(
+        scenario: &Scenario,
+        period: Option<(Span, u32)>,
+        peers: impl Iterator<Item = &'p [ServerId]>,
+    ) -> Self {
+        // Disturbances and pauses affect heartbeats individually, which rules out batching.
+        let has_pauses = scenario.faults.iter().any(|it| it.active && it.pauses().is_some());
+        let can_batch = scenario.disturbances.is_empty() && !has_pauses;
+        let Some((interval, misses)) = period.filter(|_| can_batch) else {
+            return Self::default();
+        };
+        let group_key = |peer: &ServerId| {
+            let server = &scenario.servers[peer.index()];
+            (server.lan.id(), server.clock.to_bits())
+        };
+        let (mut groups, mut group_offsets) = (Vec::<HeartbeatGroup>::new(), vec![0]);
+        for (from, peers) in peers.enumerate() {
+            let mut peers = peers.to_vec();
+            peers.stable_sort_by_key(group_key);
+            let chunks = peers.chunk_by(|a, b| group_key(a) == group_key(b));
+            groups.extend(chunks.map(|peers| HeartbeatGroup {
+                from: from.into(),
+                key: group_key(&peers[0]),
+                peers: peers.to_vec(),
+                timeout: adjust_for_clock(
+                    interval * u64::from(misses),
+                    f64::from_bits(group_key(&peers[0]).1),
+                ),
+                last_received: (Time::ZERO, 0),
+                in_flight: None,
+                // Every server sends its first heartbeat at the start of the run.
+                timeout_state: TimeoutState::Deferred,
+                subscribers: BTreeSet::new(),
+            }));
+            // Do not batch this sender's heartbeats if a timeout can expire before the next one is
+            // sent.
+            let first = group_offsets[from];
+            let next_send = adjust_for_clock(interval, scenario.servers[from].clock);
+            if groups[first..].iter().any(|group| group.timeout <= next_send) {
+                groups.truncate(first);
+            }
+            group_offsets.push(groups.len());
+        }
+        let next_send = vec![None; group_offsets.len() - 1];
+        Self { interval, groups, group_offsets, next_send, ..Self::default() }
+    }
+
+    /// Returns the index of the group that a LAN token identifies, or `None` for a transfer's
+    /// token.
+    pub(crate) fn group_for_token(token: u32) -> Option<usize> {
+        token.checked_sub(FIRST_GROUP_TOKEN).map(|index| index as usize)
+    }
+
+    fn groups_of(&self, from: ServerId) -> Range<usize> {
+        let bounds = self.group_offsets.get(from.index()..from.index() + 2);
+        bounds.map_or(0..0, |bounds| bounds[0]..bounds[1])
+    }
+
+    /// Returns the index of the group in which peers with `key` receive the heartbeats of `from`.
+    fn find_group(&self, key: GroupKey, from: ServerId) -> Option<usize> {
+        let range = self.groups_of(from);
+        let offset = self.groups[range.clone()].binary_search_by_key(&key, |it| it.key).ok()?;
+        Some(range.start + offset)
+    }
+
+    /// Returns a group, after recording any implicit arrival up to `now`.
+    fn refresh_group(&mut self, nth: usize, now: Time) -> &mut HeartbeatGroup {
+        let group = &mut self.groups[nth];
+        if let Some(InFlightHeartbeat {
+            sequence: nth,
+            arrival: HeartbeatArrival::Implicit(at),
+            ..
+        }) = group.in_flight
+            && at <= now
+        {
+            group.last_received = (at, nth);
+            group.in_flight = None;
+        }
+        group
+    }
+
+    /// Schedules a server's next heartbeat for `at`. Returns whether this starts a new round, which
+    /// needs its own event.
+    fn schedule(&mut self, from: ServerId, at: Time, event_count: u64) -> bool {
+        self.next_send[from.index()] = Some(at);
+        // Search from the back: the new time is almost always the latest.
+        let earlier = self.rounds.iter().rposition(|round| round.at <= at);
+        match earlier.map(|index| &mut self.rounds[index]) {
+            Some(round) if round.at == at => {
+                round.servers.push(from);
+                round.event_count = event_count;
+                return false;
+            }
+            _ => {
+                let round = HeartbeatRound { at, servers: smallvec![from], event_count };
+                self.rounds.insert(earlier.map_or(0, |index| index + 1), round);
+            }
+        }
+        true
+    }
+
+    pub(crate) fn stop_sending(&mut self, from: ServerId) {
+        if let Some(next) = self.next_send.get_mut(from.index()) {
+            *next = None;
+        }
+    }
+}
+
+/// Returns the simulated time in which a clock running at `clock_rate` measures `span`.
+pub(crate) fn adjust_for_clock(span: Span, clock_rate: f64) -> Span {
+    #[expect(clippy::float_cmp, reason = "an accurate clock has a rate of exactly 1")]
+    if clock_rate == 1.0 { span } else { Span::from_secs_f64(span.as_secs_f64() / clock_rate) }
+}
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Holds back a node's heartbeat if its heartbeats are batched, and returns whether it did. The
+    /// batch is sent after the node has output its last heartbeat.
+    pub(crate) fn try_batch_heartbeat(&mut self, from: ServerId, heartbeat: Message) -> bool {
+        let is_batched = !self.lans.heartbeats.groups_of(from).is_empty();
+        if is_batched {
+            self.lans.heartbeats.pending = Some(heartbeat);
+        }
+        is_batched
+    }
+
+    /// Sends the heartbeats of the earliest scheduled round.
+    pub(crate) fn on_heartbeats_due(&mut self) {
+        let Some(round) = self.lans.heartbeats.rounds.pop_front() else { return };
+        if round.event_count == self.event_count && self.fast_forward_heartbeats(&round) {
+            return;
+        }
+        let HeartbeatRound { at, servers, .. } = round;
+        for from in servers {
+            if self.lans.heartbeats.next_send[from.index()] != Some(at) {
+                continue;
+            }
+            if let Some(message) = self.node(from).heartbeat() {
+                self.send_batched_heartbeats(from, message);
+            } else {
+                // The node no longer predicts its heartbeat, so fire its timer and let it decide
+                // whether to send one.
+                self.lans.heartbeats.stop_sending(from);
+                for index in self.lans.heartbeats.groups_of(from) {
+                    self.lans.heartbeats.refresh_group(index, at);
+                    self.schedule_group_timeout(index);
+                }
+                self.enqueue_input(from, Input::Elapsed(Timer::Heartbeat));
+            }
+            self.run_follow_ups();
+        }
+    }
+
+    /// Processes in one step all repetitions of `round` up to the next other event, and returns
+    /// whether it did. Requires that only heartbeats have occurred since the previous round, so
+    /// that each repetition is identical.
+    fn fast_forward_heartbeats(&mut self, round: &HeartbeatRound) -> bool {
+        let &HeartbeatRound { at, ref servers, event_count } = round;
+        let interval = adjust_for_clock(
+            self.lans.heartbeats.interval,
+            self.sites[servers[0].index()].clock_rate,
+        );
+        let mut is_steady = |from: &ServerId| {
+            adjust_for_clock(self.lans.heartbeats.interval, self.sites[from.index()].clock_rate)
+                == interval
+                && self.lans.heartbeats.next_send[from.index()] == Some(at)
+                && self.lans.heartbeats.groups_of(*from).all(|index| {
+                    let group = self.lans.heartbeats.refresh_group(index, at);
+                    group.in_flight.is_none()
+                        && group.subscribers.is_empty()
+                        && group.timeout_state == TimeoutState::Deferred
+                        && group.last_received.0 + interval >= at
+                })
+        };
+        if self.observer.needs_heartbeats_in_order()
+            || !servers.iter().all(&mut is_steady)
+            || servers.iter().any(|&from| self.node(from).heartbeat().is_none())
+        {
+            return false;
+        }
+        let next = self.queue.next_time_of(|event| !matches!(event, SimEvent::HeartbeatsDue));
+        let idle_time = next.map_or(self.end, |next| next.min(self.end)).since(at);
+        let repeats = idle_time.as_nanos() / interval.as_nanos();
+        if repeats < 2 {
+            return false;
+        }
+        let skipped = Span::from_nanos(interval.as_nanos() * repeats);
+        for &from in servers {
+            for index in self.lans.heartbeats.groups_of(from) {
+                self.lans.heartbeats.sent_count += 1;
+                let group = &mut self.lans.heartbeats.groups[index];
+                group.last_received =
+                    (group.last_received.0 + skipped, self.lans.heartbeats.sent_count);
+                let lans = [self.sites[from.index()].lan, group.key.0];
+                self.lans.model.pass_again(
+                    lans,
+                    CONTROL_MESSAGE_SIZE,
+                    group.peers.len() as u32,
+                    repeats,
+                );
+                (0..repeats).for_each(|_| self.observer.heartbeats(at, from, &group.peers));
+            }
+            self.schedule_heartbeats(from, at + skipped, event_count);
+        }
+        true
+    }
+
+    /// Sends a server's heartbeat to each of its groups and schedules the next one.
+    pub(crate) fn send_batched_heartbeats(&mut self, from: ServerId, message: Message) {
+        let now = self.now;
+        for index in self.lans.heartbeats.groups_of(from) {
+            let group = self.lans.heartbeats.refresh_group(index, now);
+            if group.in_flight.is_some() {
+                // The previous heartbeat is still in transit. Skip this one, so that they do not
+                // pile up on a blocked link.
+                self.schedule_group_timeout(index);
+                continue;
+            }
+            self.observer.heartbeats(now, from, &group.peers);
+            let lans = [self.sites[from.index()].lan, group.key.0];
+            let count = group.peers.len() as u32;
+            let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.follow_ups };
+            let arrival =
+                self.lans.model.pass_alike(now, lans, CONTROL_MESSAGE_SIZE, count, &mut sink);
+            let is_regular =
+                group.subscribers.is_empty() && group.timeout_state == TimeoutState::Deferred;
+            let arrival = match arrival {
+                Some(at) if is_regular && at < group.deadline() => HeartbeatArrival::Implicit(at),
+                Some(at) => {
+                    self.schedule_group_timeout(index);
+                    self.schedule_heartbeat_arrival(index, at)
+                }
+                None => {
+                    self.schedule_group_timeout(index);
+                    let token = FIRST_GROUP_TOKEN + index as u32;
+                    self.with_lans(|model, now, sink| {
+                        model.start_alike(now, token, lans, CONTROL_MESSAGE_SIZE, count, sink);
+                    });
+                    HeartbeatArrival::Unknown
+                }
+            };
+            self.lans.heartbeats.sent_count += 1;
+            let in_flight =
+                InFlightHeartbeat { message, sequence: self.lans.heartbeats.sent_count, arrival };
+            self.lans.heartbeats.groups[index].in_flight = Some(in_flight);
+        }
+        let at = now
+            + adjust_for_clock(self.lans.heartbeats.interval, self.sites[from.index()].clock_rate);
+        self.schedule_heartbeats(from, at, self.event_count);
+    }
+
+    fn schedule_heartbeats(&mut self, from: ServerId, at: Time, event_count: u64) {
+        if self.lans.heartbeats.schedule(from, at, event_count) {
+            self.queue.push(at, SimEvent::HeartbeatsDue);
+        }
+    }
+
+    fn schedule_heartbeat_arrival(&mut self, index: usize, at: Time) -> HeartbeatArrival {
+        let event = SimEvent::HeartbeatReceived { group: index as u32 };
+        HeartbeatArrival::Event(self.queue.push_cancellable(at, event))
+    }
+
+    /// Schedules a group's deferred timeout event, unless a heartbeat is about to arrive
+    /// implicitly. Called when the next heartbeat may be late or needs an event.
+    fn schedule_group_timeout(&mut self, index: usize) {
+        let group = &mut self.lans.heartbeats.groups[index];
+        if group.timeout_state == TimeoutState::Deferred && !group.has_implicit_arrival() {
+            let deadline = group.deadline();
+            // The timers that this event replaces were set earlier, so it runs before other events
+            // due at the same time.
+            group.timeout_state =
+                TimeoutState::Scheduled(self.queue.push_first(deadline, SimEvent::HeartbeatMissed));
+            self.lans.heartbeats.timeouts.insert((deadline, group.last_received.1, index));
+        }
+    }
+
+    /// Handles the arrival of a heartbeat at a group: cancels the timeout and delivers the
+    /// heartbeat to subscribers that still need it.
+    pub(crate) fn on_group_heartbeat(&mut self, index: usize) {
+        let group = &mut self.lans.heartbeats.groups[index];
+        let Some(in_flight) = group.in_flight.take() else { return };
+        let InFlightHeartbeat { message, sequence, .. } = in_flight;
+        if let TimeoutState::Scheduled(key) =
+            std::mem::replace(&mut group.timeout_state, TimeoutState::Deferred)
+        {
+            self.queue.cancel(key);
+            let timeout_entry = (group.deadline(), group.last_received.1, index);
+            self.lans.heartbeats.timeouts.remove(&timeout_entry);
+        }
+        group.last_received = (self.now, sequence);
+        let (from, peers) = (group.from, &group.peers);
+        let subscribers = std::mem::take(&mut group.subscribers);
+        let mut subscribers: Vec<_> = subscribers.into_iter().collect();
+        if subscribers.len() > 1 {
+            // Deliver in the order of the sender's peer list.
+            subscribers.sort_by_cached_key(|to| peers.iter().position(|peer| peer == to));
+        }
+        subscribers.retain(|&to| {
+            let needs_heartbeat =
+                self.sites[to.index()].is_up() && self.node(to).heeds(from, &MAXIMAL_HEARTBEAT);
+            if needs_heartbeat {
+                self.deliver_message(Node::Server(from), Node::Server(to), message);
+            } else {
+                self.execute_output(to, Output::Disarm(Timer::Silence(from)));
+            }
+            needs_heartbeat
+        });
+        self.lans.heartbeats.groups[index].subscribers.extend(subscribers);
+    }
+
+    /// Handles a group's timeout by firing the silence timers that the event replaced.
+    pub(crate) fn on_group_timeout(&mut self) {
+        let Some((_, _, index)) = self.lans.heartbeats.timeouts.pop_first() else { return };
+        let HeartbeatGroup { from, peers, timeout_state, .. } =
+            &mut self.lans.heartbeats.groups[index];
+        *timeout_state = TimeoutState::PerPeer;
+        let timer = Timer::Silence(*from);
+        for server in peers.clone() {
+            let site = &self.sites[server.index()];
+            if site.is_up() && !site.station.volatile.timers.contains_key(&timer) {
+                // Like the group's timeout event, the timer runs before other events due now.
+                let key = self.queue.push_first(self.now, SimEvent::Timer { server, timer });
+                self.dispatch_event(server, station::Event::TimerArmed(timer, key));
+            }
+        }
+    }
+
+    /// Delivers future heartbeats of `from` to `to`, because they may change its state.
+    pub(crate) fn subscribe_to_heartbeats(&mut self, to: ServerId, from: ServerId) {
+        if let Some(index) = self.lans.heartbeats.find_group(self.heartbeat_group_key(to), from) {
+            let group = self.lans.heartbeats.refresh_group(index, self.now);
+            group.subscribers.insert(to);
+            if let Some(InFlightHeartbeat {
+                message,
+                sequence,
+                arrival: HeartbeatArrival::Implicit(at),
+            }) = group.in_flight
+            {
+                let arrival = self.schedule_heartbeat_arrival(index, at);
+                let in_flight = InFlightHeartbeat { message, sequence, arrival };
+                self.lans.heartbeats.groups[index].in_flight = Some(in_flight);
+            }
+        }
+    }
+
+    /// Returns whether the group's timeout can replace a timer that `to` sets for the silence of
+    /// `from`, expiring at `until`.
+    pub(crate) fn is_covered_by_group_timeout(
+        &mut self,
+        to: ServerId,
+        from: ServerId,
+        until: Time,
+    ) -> bool {
+        let index = self.lans.heartbeats.find_group(self.heartbeat_group_key(to), from);
+        index.is_some_and(|index| {
+            let group = self.lans.heartbeats.refresh_group(index, self.now);
+            group.timeout_state != TimeoutState::PerPeer && group.deadline() == until
+        })
+    }
+
+    fn heartbeat_group_key(&self, server: ServerId) -> GroupKey {
+        let site = &self.sites[server.index()];
+        (site.lan, site.clock_rate.to_bits())
+    }
+
+    /// Cancels the scheduled and in-flight heartbeats of a server that has stopped.
+    pub(crate) fn cancel_heartbeats(&mut self, server: ServerId) {
+        self.lans.heartbeats.stop_sending(server);
+        for index in self.lans.heartbeats.groups_of(server) {
+            let in_flight = self.lans.heartbeats.refresh_group(index, self.now).in_flight.take();
+            match in_flight.map(|in_flight| in_flight.arrival) {
+                Some(HeartbeatArrival::Event(arrival)) => {
+                    self.queue.cancel(arrival);
+                }
+                Some(HeartbeatArrival::Unknown) => self.with_lans(|lans, now, sink| {
+                    lans.cancel(now, FIRST_GROUP_TOKEN + index as u32, sink);
+                }),
+                Some(HeartbeatArrival::Implicit(_)) | None => {}
+            }
+            self.schedule_group_timeout(index);
+        }
+    }
+}

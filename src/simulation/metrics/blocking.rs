@@ -1,0 +1,277 @@
+//! Counts the calls that find no free line or channel, over the whole run and in the busy hours.
+//!
+//! A call is counted for its traffic source and for its endpoint, which is the called number or the
+//! calling server. The totals for servers and trunks are summed at the end of the run.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use smallvec::SmallVec;
+
+use super::busy_hours::{ALL_TIME, BusyHourCache, BusyHourFinder, BusyHoursId, BusyIntervals};
+use super::endpoints::EndpointIndex;
+use crate::ids::ServerId;
+use crate::record::events::UnansweredCall;
+use crate::record::{CallCounts, Calls, More};
+use crate::scenario::{Number, Scenario};
+use crate::simulation::observer::{Dial, Finds};
+use crate::units::Time;
+
+/// Counts the call attempts of a run by endpoint and by traffic source.
+#[derive(Clone, Debug)]
+pub(crate) struct BlockingCounter {
+    grouping: Arc<CallGrouping>,
+    endpoints: Vec<CallTally>,
+    traffic: Vec<CallTally>,
+    busy_hour_cache: BusyHourCache,
+}
+
+/// The groups for which calls are reported, and the busy hours of each.
+#[derive(Debug)]
+struct CallGrouping {
+    endpoints: EndpointIndex,
+    busy_intervals: Vec<BusyIntervals>,
+    run: ReportScope,
+    servers: Vec<ReportScope>,
+    trunks: Vec<ReportScope>,
+    /// The busy hours of each traffic source.
+    traffic: Vec<BusyHoursId>,
+}
+
+/// The calls reported for the whole run, a server or a trunk: all of them, and the incoming ones
+/// only.
+#[derive(Debug)]
+struct ReportScope {
+    all: CallGroup,
+    incoming: CallGroup,
+}
+
+/// A set of endpoints whose calls are reported together, and their combined busy hours.
+#[derive(Debug)]
+struct CallGroup {
+    endpoints: Vec<usize>,
+    hours: BusyHoursId,
+}
+
+impl CallGrouping {
+    fn new(scenario: &Scenario) -> Self {
+        let other_numbers = scenario.traffic.iter().map(|traffic| &traffic.other_numbers);
+        let terminals = scenario.terminals.iter().map(|terminal| &terminal.number);
+        let mut numbers: BTreeMap<&[ServerId], usize> = BTreeMap::new();
+        for number in terminals.clone().chain(other_numbers.clone().flatten()) {
+            let next = numbers.len();
+            numbers.entry(&number.servers).or_insert(next);
+        }
+        let endpoint = |number: &Number| numbers[&number.servers[..]];
+        let endpoints = EndpointIndex {
+            terminals: terminals.map(endpoint).collect(),
+            other_numbers: other_numbers
+                .map(|other_numbers| other_numbers.iter().map(endpoint).collect())
+                .collect(),
+            number_count: numbers.len(),
+        };
+        let mut finder = BusyHourFinder::new(scenario, &endpoints);
+        let mut server_endpoints: Vec<_> =
+            (0..scenario.servers.len()).map(|it| vec![endpoints.calling(it.into())]).collect();
+        for (servers, endpoint) in &numbers {
+            servers.iter().for_each(|server| server_endpoints[server.index()].push(*endpoint));
+        }
+        let mut trunk_endpoints = vec![BTreeSet::new(); scenario.trunks.len()];
+        for (server, endpoints) in server_endpoints.iter().enumerate() {
+            for trunk in scenario.trunks_of(server.into()) {
+                trunk_endpoints[trunk.index()].extend(endpoints);
+            }
+        }
+        let mut group = |endpoints: Vec<usize>| CallGroup {
+            hours: finder.for_endpoints(&endpoints),
+            endpoints,
+        };
+        let mut scope = |all: Vec<usize>| {
+            let incoming =
+                all.iter().copied().filter(|endpoint| *endpoint < endpoints.number_count).collect();
+            ReportScope { all: group(all), incoming: group(incoming) }
+        };
+        Self {
+            run: scope((0..endpoints.number_count + scenario.servers.len()).collect()),
+            servers: server_endpoints.into_iter().map(&mut scope).collect(),
+            trunks: trunk_endpoints
+                .into_iter()
+                .map(|endpoints| scope(endpoints.into_iter().collect()))
+                .collect(),
+            traffic: (0..scenario.traffic.len()).map(|it| finder.for_traffic(it)).collect(),
+            busy_intervals: finder.into_intervals(),
+            endpoints,
+        }
+    }
+
+    fn groups(&self) -> impl Iterator<Item = &CallGroup> {
+        let scopes = [&self.run].into_iter().chain(&self.servers).chain(&self.trunks);
+        scopes.flat_map(|scope| [&scope.all, &scope.incoming])
+    }
+}
+
+impl BlockingCounter {
+    pub(crate) fn new(scenario: &Scenario) -> Self {
+        let grouping = CallGrouping::new(scenario);
+        let mut endpoints =
+            vec![CallTally::default(); grouping.endpoints.number_count + scenario.servers.len()];
+        for CallGroup { endpoints: group_endpoints, hours } in grouping.groups() {
+            for endpoint in group_endpoints {
+                endpoints[*endpoint].track(*hours);
+            }
+        }
+        let mut traffic = vec![CallTally::default(); scenario.traffic.len()];
+        traffic.iter_mut().zip(&grouping.traffic).for_each(|(tally, hours)| tally.track(*hours));
+        Self {
+            grouping: Arc::new(grouping),
+            endpoints,
+            traffic,
+            busy_hour_cache: BusyHourCache::default(),
+        }
+    }
+
+    /// Returns a counter with the same groups and all counts at zero.
+    pub(crate) fn fresh(&self) -> Self {
+        let reset = |tallies: &[CallTally]| tallies.iter().map(CallTally::fresh).collect();
+        let grouping = Arc::clone(&self.grouping);
+        Self {
+            grouping,
+            endpoints: reset(&self.endpoints),
+            traffic: reset(&self.traffic),
+            busy_hour_cache: self.busy_hour_cache.clone(),
+        }
+    }
+
+    pub(crate) fn record_dial(&mut self, now: Time, dial: &Dial) {
+        let Self { grouping, endpoints, traffic, busy_hour_cache: active_hours } = self;
+        let active_hours = active_hours.active_at(&grouping.busy_intervals, now);
+        endpoints[grouping.endpoints.for_dial(dial)].add(dial.finds, active_hours);
+        traffic[dial.flow as usize].add(dial.finds, active_hours);
+    }
+
+    /// Records a facsimile's call that did not get through. The call counts for the hour in which
+    /// it was dialled.
+    pub(crate) fn record_unanswered(&mut self, call: &UnansweredCall) {
+        let tally = &mut self.endpoints[self.grouping.endpoints.for_dial(&call.dial)];
+        tally.all.unanswered += 1;
+        for (hours, counts) in &mut tally.busy_hours {
+            counts.unanswered +=
+                u64::from(self.grouping.busy_intervals[*hours].contains(call.dialled));
+        }
+    }
+
+    /// Returns the call metrics of the whole run, of each server and of each traffic source.
+    pub(crate) fn results(&self) -> (More, Vec<More>, Vec<More>) {
+        let scope_metrics = |scope: &ReportScope| {
+            let [calls, incoming_calls] = self.calls(scope, DialCounts::blocked);
+            More { calls, incoming_calls, ..More::default() }
+        };
+        let traffic = self.traffic.iter().zip(&self.grouping.traffic);
+        let traffic = traffic.map(|(tally, hours)| {
+            let calls = sum_tallies([tally], *hours, DialCounts::blocked);
+            More { calls, ..More::default() }
+        });
+        (
+            scope_metrics(&self.grouping.run),
+            self.grouping.servers.iter().map(scope_metrics).collect(),
+            traffic.collect(),
+        )
+    }
+
+    /// Returns the counts of all calls and of incoming calls for each trunk.
+    pub(crate) fn trunk_calls(&self) -> impl Iterator<Item = [Calls; 2]> {
+        self.grouping.trunks.iter().map(|scope| self.calls(scope, |counts| counts.no_channel))
+    }
+
+    fn calls(&self, scope: &ReportScope, count_blocked: fn(&DialCounts) -> u64) -> [Calls; 2] {
+        [&scope.all, &scope.incoming].map(|CallGroup { endpoints, hours }| {
+            sum_tallies(
+                endpoints.iter().map(|endpoint| &self.endpoints[*endpoint]),
+                *hours,
+                count_blocked,
+            )
+        })
+    }
+}
+
+/// The call counts of one endpoint or traffic source.
+#[derive(Clone, Debug, Default)]
+struct CallTally {
+    all: DialCounts,
+    /// Separate counts for the busy hours of each group that includes these calls.
+    busy_hours: SmallVec<[(BusyHoursId, DialCounts); 1]>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct DialCounts {
+    made: u64,
+    no_line: u64,
+    no_channel: u64,
+    far_end_busy: u64,
+    unanswered: u64,
+}
+
+impl DialCounts {
+    fn add(&mut self, outcome: Finds) {
+        self.made += 1;
+        match outcome {
+            Finds::NoLine => self.no_line += 1,
+            Finds::NoChannel => self.no_channel += 1,
+            Finds::Engaged => self.far_end_busy += 1,
+            Finds::Nobody | Finds::Line => {}
+        }
+    }
+
+    fn blocked(&self) -> u64 {
+        self.no_line + self.no_channel
+    }
+}
+
+impl CallTally {
+    /// Starts keeping separate counts for the busy hours `hours`.
+    fn track(&mut self, hours: BusyHoursId) {
+        if hours != ALL_TIME && self.busy_hours.iter().all(|(it, _)| *it != hours) {
+            self.busy_hours.push((hours, DialCounts::default()));
+        }
+    }
+
+    fn fresh(&self) -> Self {
+        let busy_hours = self.busy_hours.iter().map(|(hours, _)| (*hours, DialCounts::default()));
+        Self { all: DialCounts::default(), busy_hours: busy_hours.collect() }
+    }
+
+    fn add(&mut self, outcome: Finds, active_hours: &[bool]) {
+        self.all.add(outcome);
+        for (hours, counts) in &mut self.busy_hours {
+            if active_hours[*hours] {
+                counts.add(outcome);
+            }
+        }
+    }
+
+    fn in_hours(&self, hours: BusyHoursId) -> &DialCounts {
+        let found = self.busy_hours.iter().find(|(it, _)| *it == hours);
+        found.map_or(&self.all, |(_, counts)| counts)
+    }
+}
+
+/// Sums `tallies` over the whole run and over the busy hours `hours`. `count_blocked` selects the
+/// calls that count as blocked.
+fn sum_tallies<'a>(
+    tallies: impl IntoIterator<Item = &'a CallTally>,
+    hours: BusyHoursId,
+    count_blocked: fn(&DialCounts) -> u64,
+) -> Calls {
+    let mut calls = Calls::default();
+    let add = |sum: &mut CallCounts, counts: &DialCounts| {
+        sum.made += counts.made;
+        sum.busy += count_blocked(counts);
+        sum.engaged += counts.far_end_busy;
+        sum.unanswered += counts.unanswered;
+    };
+    for tally in tallies {
+        add(&mut calls.all, &tally.all);
+        add(&mut calls.busiest_hour, tally.in_hours(hours));
+    }
+    calls
+}

@@ -1,0 +1,213 @@
+//! Determines the busy hours of each group of calls from the traffic that the scenario is expected
+//! to offer. Does not depend on the outcome of any call.
+
+use std::collections::BTreeMap;
+
+use super::endpoints::EndpointIndex;
+use crate::ids::TerminalId;
+use crate::ordering::CollectByInsertion as _;
+use crate::scenario::busy_hour::{apart, busiest, steps};
+use crate::scenario::{Arrivals, Direction, Replay, Route, Scenario};
+use crate::units::Time;
+
+/// The index of a set of busy hours.
+pub(crate) type BusyHoursId = usize;
+
+/// The ID for constant traffic, where the whole run counts as the busy hour.
+pub(crate) const ALL_TIME: BusyHoursId = 0;
+
+/// The start and end times of a set of busy hours, in order.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct BusyIntervals(Vec<(Time, Time)>);
+
+impl BusyIntervals {
+    pub(crate) fn contains(&self, instant: Time) -> bool {
+        self.status_at(instant).0
+    }
+
+    /// Returns whether `now` is in a busy hour, and the time at which that next changes.
+    fn status_at(&self, now: Time) -> (bool, Time) {
+        let next = self.0.partition_point(|(_, endpoint)| *endpoint <= now);
+        match self.0.get(next) {
+            Some((begin, endpoint)) if *begin <= now => (true, *endpoint),
+            Some((begin, _)) => (false, *begin),
+            None => (false, Time::MAX),
+        }
+    }
+}
+
+/// Caches which sets of busy hours contain the current time.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct BusyHourCache {
+    valid_until: Time,
+    is_active: Vec<bool>,
+}
+
+impl BusyHourCache {
+    /// Returns, for each set of busy hours, whether it contains `now`. `now` must not decrease
+    /// between calls.
+    pub(crate) fn active_at(&mut self, intervals: &[BusyIntervals], now: Time) -> &[bool] {
+        if now >= self.valid_until {
+            self.valid_until = Time::MAX;
+            self.is_active.clear();
+            for intervals in intervals {
+                let (is_active, until) = intervals.status_at(now);
+                self.is_active.push(is_active);
+                self.valid_until = self.valid_until.min(until);
+            }
+        }
+        &self.is_active
+    }
+}
+
+/// The index of an arrival profile, and the fraction of that profile that applies.
+type WeightedProfile = (usize, f64);
+
+/// Finds and deduplicates the sets of busy hours of a scenario.
+#[derive(Debug)]
+pub(crate) struct BusyHourFinder {
+    steps: Vec<Time>,
+    /// The arrival profiles of time-varying traffic: the expected cumulative number of documents at
+    /// each of `steps`.
+    profiles: Vec<Vec<f64>>,
+    /// The profiles that contribute to each endpoint.
+    by_endpoint: BTreeMap<usize, Vec<WeightedProfile>>,
+    /// The profiles that contribute to each traffic source.
+    by_traffic: Vec<Vec<WeightedProfile>>,
+    /// The ID already assigned to each combination of profile indices and weights (as `f64` bits).
+    ids: BTreeMap<Vec<(usize, u64)>, BusyHoursId>,
+    intervals: Vec<BusyIntervals>,
+}
+
+impl BusyHourFinder {
+    pub(crate) fn new(scenario: &Scenario, endpoints: &EndpointIndex) -> Self {
+        let is_time_varying = scenario.traffic.iter().any(|it| it.active && !it.is_even());
+        let mut finder = Self {
+            steps: if is_time_varying { steps(scenario) } else { Vec::new() },
+            profiles: Vec::new(),
+            by_endpoint: BTreeMap::new(),
+            by_traffic: vec![Vec::new(); scenario.traffic.len()],
+            ids: std::iter::once((Vec::new(), ALL_TIME)).collect_by_insertion(),
+            intervals: vec![BusyIntervals::default()],
+        };
+        for (index, traffic) in scenario.traffic.iter().enumerate() {
+            if !traffic.active || traffic.is_even() {
+                continue;
+            }
+            match &traffic.arrivals {
+                Arrivals::Log(replay) => finder.add_log(index, replay, scenario, endpoints),
+                Arrivals::At { mix, .. }
+                | Arrivals::Poisson { mix, .. }
+                | Arrivals::Renewal { mix, .. }
+                | Arrivals::Sources { mix, .. } => {
+                    let profile = finder.steps.iter().map(|at| traffic.due_until(scenario, *at));
+                    let profile = profile.collect();
+                    let calling = |it: &TerminalId| {
+                        endpoints.calling(scenario.terminals[it.index()].servers[0])
+                    };
+                    let traffic_endpoints: Vec<_> = match &mix.route {
+                        Route::ToFacsimile(from, _) | Route::ToAll(_, from, _) => {
+                            from.iter().map(calling).collect()
+                        }
+                        Route::ToTerminal(_, to) => {
+                            to.iter().map(|it| endpoints.called(*it)).collect()
+                        }
+                        Route::BetweenTerminals(..) => continue,
+                    };
+                    finder.add_profile(index, profile, &traffic_endpoints);
+                }
+            }
+        }
+        finder
+    }
+
+    /// Adds a profile for source `traffic`, split evenly among `endpoints`.
+    fn add_profile(&mut self, traffic: usize, profile: Vec<f64>, endpoints: &[usize]) {
+        let index = self.profiles.len();
+        self.profiles.push(profile);
+        self.by_traffic[traffic].push((index, 1.0));
+        let weight = 1.0 / endpoints.len() as f64;
+        for endpoint in endpoints {
+            self.by_endpoint.entry(*endpoint).or_default().push((index, weight));
+        }
+    }
+
+    /// Adds a separate profile for each endpoint in a call log.
+    fn add_log(
+        &mut self,
+        traffic: usize,
+        replay: &Replay,
+        scenario: &Scenario,
+        endpoints: &EndpointIndex,
+    ) {
+        let mut instants: BTreeMap<usize, Vec<Time>> = BTreeMap::new();
+        for row in &replay.rows {
+            let endpoint = match row.direction {
+                Direction::Outgoing => {
+                    endpoints.calling(scenario.terminals[row.terminal.index()].servers[0])
+                }
+                Direction::Incoming => endpoints.called(row.terminal),
+            };
+            instants.entry(endpoint).or_default().push(row.at);
+        }
+        for (endpoint, instants) in instants {
+            let count_before = |step: &Time| instants.partition_point(|at| at < step) as f64;
+            let profile = self.steps.iter().map(count_before).collect();
+            self.add_profile(traffic, profile, &[endpoint]);
+        }
+    }
+
+    /// Returns the busy hours of a traffic source.
+    pub(crate) fn for_traffic(&mut self, traffic: usize) -> BusyHoursId {
+        let weights = self.by_traffic[traffic].clone();
+        self.find_or_insert(weights)
+    }
+
+    /// Returns the busy hours of the combined traffic at `endpoints`.
+    pub(crate) fn for_endpoints(&mut self, endpoints: &[usize]) -> BusyHoursId {
+        if self.profiles.is_empty() {
+            return ALL_TIME;
+        }
+        let weights = endpoints
+            .iter()
+            .filter_map(|endpoint| self.by_endpoint.get(endpoint))
+            .flatten()
+            .copied();
+        let weights = weights.collect();
+        self.find_or_insert(weights)
+    }
+
+    fn find_or_insert(&mut self, weights: Vec<WeightedProfile>) -> BusyHoursId {
+        let mut sums: BTreeMap<usize, f64> = BTreeMap::new();
+        for (profile, weight) in weights {
+            *sums.entry(profile).or_default() += weight;
+        }
+        // Scaling a single profile does not change its busy hours, so normalize its weight.
+        if let (1, Some(weight)) = (sums.len(), sums.values_mut().next()) {
+            *weight = 1.0;
+        }
+        let key: Vec<_> =
+            sums.iter().map(|(profile, weight)| (*profile, weight.to_bits())).collect();
+        if let Some(id) = self.ids.get(&key) {
+            return *id;
+        }
+        let mut cumulative = vec![0.0; self.steps.len()];
+        for (profile, weight) in &sums {
+            cumulative
+                .iter_mut()
+                .zip(&self.profiles[*profile])
+                .for_each(|(sum, it)| *sum += weight * it);
+        }
+        let intervals = apart(&busiest(&cumulative))
+            .into_iter()
+            .map(|(from, to)| (self.steps[from], self.steps[to]));
+        self.intervals.push(BusyIntervals(intervals.collect()));
+        self.ids.insert(key, self.intervals.len() - 1);
+        self.intervals.len() - 1
+    }
+
+    /// Returns all sets of busy hours found, indexed by [`BusyHoursId`].
+    pub(crate) fn into_intervals(self) -> Vec<BusyIntervals> {
+        self.intervals
+    }
+}

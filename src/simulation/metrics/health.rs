@@ -1,0 +1,167 @@
+//! Queries about what each server could do right now, used by the liveness invariants.
+//!
+//! The answers come from the simulated resources rather than from what the servers believe, and
+//! share no code with the protocols' search for a helper.
+
+use crate::ids::{JobId, Part, ServerId};
+use crate::protocol::Node;
+use crate::record::causes::Cause;
+use crate::scenario::Scenario;
+use crate::simulation::Simulation;
+use crate::simulation::faxes::jobs::Direction;
+use crate::simulation::observer::Observer;
+use crate::simulation::telephony::calls::CallKind;
+use crate::station::Room;
+use crate::units::{Octets, Span, Time};
+
+/// The approximate size of one page as a bitmap.
+const TYPICAL_PAGE_SIZE: Octets = Octets::new(256 * 1024);
+/// A disk that takes this long to write a page is too slow to help: a queue of faxes would take
+/// hours.
+const SLOW_WRITE: Span = Span::from_secs(5);
+
+impl<O: Observer> Simulation<'_, O> {
+    pub(crate) const fn scenario(&self) -> &Scenario {
+        self.scenario
+    }
+
+    pub(crate) fn peers_of(&self, server: ServerId) -> Vec<ServerId> {
+        self.peers.of(server)
+    }
+
+    /// Returns whether `server` is up and not paused.
+    pub(crate) fn is_responsive(&self, server: ServerId) -> bool {
+        self.sites[server.index()].is_responsive()
+    }
+
+    pub(crate) fn is_draining(&self, server: ServerId) -> bool {
+        self.sites[server.index()].active_drains > 0
+    }
+
+    /// Returns whether `server` accepts jobs and could promptly store `octets` more without using
+    /// its reserve.
+    pub(crate) fn has_spare_space(&self, server: ServerId, octets: Octets) -> bool {
+        let storage = self.storage(server);
+        self.sites[server.index()].accepts_jobs()
+            && self.has_fast_disk(server)
+            && storage.works()
+            && storage.room_for(octets) == Room::Plenty
+    }
+
+    /// Returns whether `server` writes documents fast enough not to delay the messages queued
+    /// behind them.
+    pub(crate) fn has_fast_disk(&self, server: ServerId) -> bool {
+        self.sites[server.index()]
+            .storage_rate
+            .is_none_or(|rate| rate.time_for(TYPICAL_PAGE_SIZE) < SLOW_WRITE)
+    }
+
+    /// Returns whether the server's fax unit works.
+    pub(crate) fn can_call(&self, server: ServerId) -> bool {
+        self.sites[server.index()].can_call()
+    }
+
+    /// Returns whether `server` could encode and send a fax for a peer.
+    pub(crate) fn has_spare_line(&self, server: ServerId) -> bool {
+        let site = &self.sites[server.index()];
+        site.can_call()
+            && site.imaging.is_sound()
+            && self.spare_lines(server) > site.own_lines
+            && self.telephony.trunks().first_if_all_down(server).is_none()
+    }
+
+    /// Returns whether all LANs and bridges work and no LAN is congested.
+    pub(crate) fn are_lans_healthy(&self) -> bool {
+        let is_network_part = |part: &Part| matches!(part, Part::Lan(_) | Part::Bridge(_));
+        !self.outages.down().iter().any(is_network_part)
+            && !(0..self.scenario.lans.len()).any(|lan| self.is_congested(lan.into()))
+    }
+
+    /// Returns whether no disturbance affects messages between the two servers at time `at`, and
+    /// their clock rates are close enough for heartbeats to arrive in time.
+    pub(crate) fn are_connected(&self, at: Time, first: ServerId, second: ServerId) -> bool {
+        let ratio = self.sites[first.index()].clock_rate / self.sites[second.index()].clock_rate;
+        if self
+            .assumptions
+            .heartbeat
+            .is_some_and(|(_, misses)| ratio.max(1.0 / ratio) >= f64::from(misses))
+        {
+            return false;
+        }
+        let (first, second) = (Node::Server(first), Node::Server(second));
+        let mut disturbances = self.scenario.disturbances.iter();
+        !disturbances.any(|it| it.is_about(at, first, second) || it.is_about(at, second, first))
+    }
+
+    /// Returns whether everything works at time `at`, except for servers that have stopped
+    /// permanently or are being drained.
+    pub(crate) fn is_fault_free(&self, at: Time) -> bool {
+        let is_exempt = |part: &Part| matches!(*part, Part::Server(id) if self.is_gone_for_good(id) || self.is_draining(id));
+        self.outages.down().iter().all(is_exempt)
+            && self.are_lans_healthy()
+            && self.sites.iter().all(|site| site.slowed_by.is_empty() && site.pause.is_none())
+            && !self
+                .scenario
+                .disturbances
+                .iter()
+                .any(|it| (it.at..it.at + it.r#for + it.by).contains(&at))
+    }
+
+    /// Returns the size of a fax as a bitmap, which is an upper bound on its encoded size.
+    pub(crate) fn bitmap_size(&self, job: JobId) -> Octets {
+        self.faxes.get(job).raw_size(&self.scenario.documents)
+    }
+
+    /// Returns a responsive server that considers itself the job's owner.
+    pub(crate) fn owner_of(&self, job: JobId) -> Option<ServerId> {
+        let mut servers = (0..self.scenario.servers.len()).map(ServerId::from);
+        servers.find(|&server| self.is_responsive(server) && self.node(server).owns(job))
+    }
+
+    /// Returns the peer that `server` relies on for the job's second copy.
+    pub(crate) fn mirror_of(&self, server: ServerId, job: JobId) -> Option<ServerId> {
+        self.node(server).counts_on(job)
+    }
+
+    /// Returns the server at which a client's fax is waiting for a line, a trunk, disk space or a
+    /// second copy.
+    pub(crate) fn server_lacking_resource(&self, job: JobId) -> Option<ServerId> {
+        let job = self.faxes.get(job);
+        let is_waiting = match job.time_account.cause() {
+            Cause::Line | Cause::Storage | Cause::SecondCopy => true,
+            // A server cannot distinguish a call rejected by a full trunk from one that the remote
+            // machine did not accept.
+            Cause::Channel => job.attribution.full.is_none(),
+            Cause::Pause | Cause::Call => matches!(job.attribution.failed, Some(Part::Trunk(_))),
+            _ => false,
+        };
+        let is_from_client = job.direction == Direction::Outgoing
+            || job.direction == Direction::Internal && !job.accepted;
+        (is_waiting && is_from_client && job.outcome.is_none()).then_some(job.attribution.server)
+    }
+
+    /// Returns the server that dialled the job's current call, if it did so before the job's
+    /// `send-at` or outside its `hours`.
+    pub(crate) fn caller_outside_window(&self, job: JobId) -> Option<ServerId> {
+        let call = &self.telephony[self.faxes.get(job).call?];
+        (call.kind == CallKind::Outgoing && !self.is_in_send_window(job, call.dialled_at))
+            .then_some(call.server)
+    }
+
+    /// Returns whether `at` is no earlier than the job's `send-at` and within its `hours`.
+    pub(crate) fn is_in_send_window(&self, job: JobId, at: Time) -> bool {
+        let job = self.faxes.get(job);
+        let hours = self.scenario.traffic[job.flow as usize].hours.as_ref();
+        at >= job.due && hours.is_none_or(|it| it.include(self.scenario.start, at))
+    }
+
+    /// Returns the server handling the job's current call.
+    pub(crate) fn caller_of(&self, job: JobId) -> Option<ServerId> {
+        Some(self.telephony[self.faxes.get(job).call?].server)
+    }
+
+    /// Returns whether any fax is waiting for its send window to open.
+    pub(crate) fn has_postponed_dials(&self) -> bool {
+        self.telephony.has_postponed_dials()
+    }
+}

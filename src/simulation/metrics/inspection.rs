@@ -1,0 +1,217 @@
+//! Read-only access to the true state of the jobs and servers in a running simulation, for
+//! invariant checkers and other inspection.
+
+use crate::engine::Digest;
+use crate::ids::{JobId, LanId, ServerId};
+use crate::protocol::{CallResult, Message, Node, NodeView, Timer};
+use crate::simulation::Simulation;
+use crate::simulation::faxes::jobs;
+use crate::simulation::faxes::jobs::{Circulation, Outcome, SubmissionState};
+use crate::simulation::observer::Observer;
+use crate::simulation::servers::site::Site;
+use crate::simulation::telephony::calls::CallKind;
+use crate::units::{Octets, Time};
+
+/// The true state of a job, independent of what the servers believe.
+#[derive(Clone, Copy, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+pub struct JobFacts<'s> {
+    /// The job's ID.
+    pub id: JobId,
+    /// The outcome, or `None` while the job is in flight.
+    pub outcome: Option<Outcome>,
+    /// Whether the servers have taken responsibility for the job.
+    pub accepted: bool,
+    /// Whether the sending terminal still holds the document.
+    pub is_kept: bool,
+    /// The holders: the servers that store a complete copy.
+    #[doc(alias = "holders")]
+    pub whole_at: &'s [ServerId],
+    /// Whether a handover between servers is in progress.
+    #[doc(alias = "in_handover")]
+    pub moves: bool,
+    /// The number of times the fax has been delivered.
+    pub deliveries: u32,
+    /// The results reported to the client.
+    pub reports: &'s [CallResult],
+    /// Whether the client has been notified of the result or of the document's arrival.
+    pub has_result: bool,
+    /// The next job in a circulation, which is submitted only after this one has been delivered or
+    /// has failed.
+    pub next: Option<JobId>,
+}
+
+impl JobFacts<'_> {
+    fn from_job(job: &jobs::Job) -> JobFacts<'_> {
+        JobFacts {
+            id: job.id,
+            outcome: job.outcome,
+            accepted: job.accepted,
+            is_kept: job.submission() != SubmissionState::Released,
+            whole_at: &job.holders,
+            moves: !job.handovers().is_empty(),
+            deliveries: job.deliveries,
+            reports: &job.reports,
+            has_result: job.has_result,
+            next: match job.circulation {
+                Circulation::Forward { next, .. } => next,
+                Circulation::Inactive => None,
+            },
+        }
+    }
+}
+
+/// The true state of a server or of the shared queue.
+#[derive(Clone, Copy, Debug)]
+pub struct ServerFacts {
+    /// A summary of the protocol node's pending work.
+    pub view: NodeView,
+    /// The disk space in use.
+    pub stored: Octets,
+    /// Whether the server holds a reservation for a peer.
+    #[doc(alias = "has_reservations")]
+    pub sets_aside: bool,
+}
+
+/// The current load of a server or of the shared queue.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ServerLoad {
+    /// The number of busy lines.
+    pub lines_busy: u32,
+    /// The number of documents waiting for a line.
+    pub waiting: u64,
+    /// The disk space in use.
+    pub stored: Octets,
+}
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Returns the time of the last event.
+    pub const fn now(&self) -> Time {
+        self.now
+    }
+
+    /// Returns the observer.
+    pub const fn observer(&self) -> &O {
+        &self.observer
+    }
+
+    /// Returns the number of events handled so far, excluding those that send heartbeats.
+    pub const fn events(&self) -> u64 {
+        self.event_count
+    }
+
+    /// Returns the digest of the run so far.
+    pub const fn digest(&self) -> &Digest {
+        &self.digest
+    }
+
+    /// Returns the name of a server or of the shared queue.
+    pub fn name_of(&self, server: ServerId) -> &str {
+        self.scenario.server_name(server)
+    }
+
+    /// Returns whether the job's result is in transit to its client.
+    pub fn is_result_in_transit(&self, id: JobId) -> bool {
+        let is_result = |message| matches!(message, Message::Result { job, .. } if job == id);
+        self.lans.sessions().iter().any(|transfer| is_result(transfer.message()))
+    }
+
+    /// Returns the number of messages affected by each of the scenario's disturbances.
+    pub fn disturbed(&self) -> &[u32] {
+        self.lans.disturbance_counts()
+    }
+
+    /// Returns how many times a server has crashed in the middle of a step.
+    pub(crate) const fn mid_step_crashes(&self) -> u32 {
+        self.faults.mid_step_crashes()
+    }
+
+    /// Returns the jobs that are still referenced, in order of arrival.
+    pub fn jobs(&self) -> impl Iterator<Item = JobFacts<'_>> {
+        self.faxes.iter().map(JobFacts::from_job)
+    }
+
+    /// Returns the servers in order, followed by the shared queue if there is one.
+    pub fn servers(&self) -> impl Iterator<Item = ServerFacts> {
+        (0..self.sites.len()).map(|index| {
+            let (id, site) = (ServerId::from(index), &self.sites[index]);
+            ServerFacts {
+                view: self.node(id).view_of(id),
+                stored: site.station.storage.used(),
+                sets_aside: !site.station.volatile.promises.is_empty(),
+            }
+        })
+    }
+
+    /// Returns whether `server` stores all or part of the job's document.
+    pub(crate) fn stores_any_of(&self, server: ServerId, job: JobId) -> bool {
+        self.storage(server).held(job) > Octets::ZERO
+    }
+
+    /// Returns the current load of a server or of the shared queue.
+    pub fn levels(&self, server: ServerId) -> ServerLoad {
+        let site = &self.sites[server.index()];
+        ServerLoad {
+            lines_busy: site.lines.busy(),
+            waiting: site.waiting_for_line.level(),
+            stored: site.station.storage.used(),
+        }
+    }
+
+    /// Returns whether the LAN interfaces (61 in the patent) on `lan` detect congestion.
+    pub fn is_congested(&self, lan: LanId) -> bool {
+        self.lans.model().is_congested(lan)
+    }
+
+    /// Returns the server that is calling the job's facsimile without holding the document, if any.
+    /// With a central dispatcher, any server may send a document stored on any other.
+    pub fn calls_without_document(&self, job: JobId) -> Option<ServerId> {
+        let job = self.faxes.get(job);
+        let call = &self.telephony[job.call?];
+        let is_usable_holder =
+            |server: &ServerId| self.assumptions.one_dispatcher || *server == call.server;
+        let has_document = job.holders.iter().any(is_usable_holder);
+        (call.kind == CallKind::Outgoing && !has_document).then_some(call.server)
+    }
+
+    /// Returns whether the job's document is in transit from `from` to `to`, not counting calls
+    /// with a facsimile.
+    pub fn is_moving(&self, job: JobId, from: Node, to: Node) -> bool {
+        if let (Node::Server(from), Node::Server(to)) = (from, to) {
+            let mut jobs = self.faxes.is_alive(job).then(|| self.faxes.get(job)).into_iter();
+            return jobs.any(|job| job.handovers().iter().any(|it| it.from == from && it.to == to));
+        }
+        !self.lans.sessions().documents_between(job, from, to).is_empty()
+    }
+
+    /// Returns whether `server` has stopped permanently.
+    pub fn is_gone_for_good(&self, server: ServerId) -> bool {
+        self.sites[server.index()].is_permanently_down
+    }
+
+    /// Returns the number of disks large enough for the job's submitted document, among the
+    /// terminal's server, its peers and the shared queue. Ignores servers that have stopped
+    /// permanently, and returns 0 if the terminal's server has.
+    pub fn storages_for(&self, id: JobId) -> usize {
+        let server = self.submission_server(id);
+        if self.is_gone_for_good(server) {
+            return 0;
+        }
+        let peers = self.peers.of(server);
+        let is_candidate = |id: ServerId| {
+            id == server || peers.contains(&id) || id.index() >= self.scenario.servers.len()
+        };
+        let octets = self.faxes.get(id).raw_size(&self.scenario.documents);
+        let can_hold =
+            |site: &Site| !site.is_permanently_down && site.station.storage.capacity() >= octets;
+        let sites = self.sites.iter().enumerate();
+        sites.filter(|(id, site)| is_candidate((*id).into()) && can_hold(site)).count()
+    }
+
+    /// Returns the server's timers that refer to a job, each with that job.
+    pub fn timers(&self, server: ServerId) -> impl Iterator<Item = (Timer, JobId)> {
+        let timers = self.sites[server.index()].station.volatile.timers.keys();
+        timers.filter_map(|&timer| Some((timer, timer.job()?)))
+    }
+}

@@ -1,0 +1,220 @@
+//! Counts how many of the offered faxes are delivered within given time limits, measured from when
+//! each may be sent.
+//!
+//! A fax still in flight at the end of the run is right-censored. It counts with the on-time
+//! fraction of the finished faxes that took longer than its current age, so a longer limit never
+//! has a smaller fraction.
+
+use crate::record::metrics::{USUAL_LIMITS, span};
+use crate::record::{InTime, Within};
+use crate::scenario::calendar::{Clock, Moment};
+use crate::scenario::hours::Hours;
+use crate::scenario::{Scenario, Traffic};
+use crate::simulation::faxes::jobs::{Direction, Outcome};
+use crate::simulation::observer::Settlement;
+use crate::units::{Span, Time};
+
+/// Counts on-time deliveries among the jobs that become due in one interval of a run.
+#[derive(Debug)]
+pub(crate) struct OnTimeCounter {
+    start: Clock,
+    /// The `send-at` time and `hours` of each traffic source.
+    deferrals: Vec<(Option<Moment>, Option<Hours>)>,
+    from: Time,
+    until: Time,
+    limits: Vec<Span>,
+    directions: [DirectionCounts; 3],
+}
+
+/// The counts for the jobs of one direction.
+#[derive(Debug, Default)]
+struct DirectionCounts {
+    offered: u64,
+    /// The number of jobs delivered within each limit.
+    on_time: Vec<u64>,
+    /// For recently finished jobs: the time to delivery or failure, and whether the job was
+    /// delivered.
+    samples: Vec<(Span, bool)>,
+    /// The current age of each job still in flight.
+    in_flight_ages: Vec<Span>,
+    /// The longest time from a job's due time to the end of the interval.
+    max_observed: Span,
+}
+
+/// The maximum number of finished jobs kept to estimate the outcome of jobs in flight.
+const MAX_SAMPLES: usize = 1 << 16;
+
+impl OnTimeCounter {
+    /// Creates a counter for a whole run, with the default limits and those that the scenario's
+    /// metrics name.
+    pub(crate) fn new(scenario: &Scenario) -> Self {
+        let expected = scenario.expect.iter().flat_map(|expectation| &expectation.that);
+        let expected = expected.map(|claim| &claim.measure);
+        let named = scenario.study.metrics.iter().flatten().chain(expected);
+        let named = named.filter_map(|name| span(name));
+        let mut limits: Vec<_> = USUAL_LIMITS.into_iter().chain(named).collect();
+        limits.sort_unstable();
+        limits.dedup();
+        let counts =
+            || DirectionCounts { on_time: vec![0; limits.len()], ..DirectionCounts::default() };
+        let deferral = |traffic: &Traffic| (traffic.send_at, traffic.hours.clone());
+        Self {
+            start: scenario.start,
+            deferrals: scenario.traffic.iter().map(deferral).collect(),
+            from: Time::ZERO,
+            until: Time::ZERO + scenario.length,
+            directions: [counts(), counts(), counts()],
+            limits,
+        }
+    }
+
+    /// Counts only jobs that become due between `from` and `until`, and treats `until` as the end
+    /// of the run.
+    pub(crate) fn set_interval(&mut self, from: Time, until: Time) {
+        (self.from, self.until) = (from, until);
+    }
+
+    /// Returns the earliest time at which `job` could be sent.
+    pub(super) fn due_time(&self, job: &Settlement) -> Time {
+        if job.direction != Direction::Outgoing {
+            return job.arrived;
+        }
+        let (send_at, hours) = &self.deferrals[job.flow as usize];
+        let due = send_at.map_or(job.arrived, |moment| moment.next(self.start, job.arrived));
+        hours.as_ref().map_or(due, |hours| hours.next(self.start, due))
+    }
+
+    /// Counts a job that is settled, or still in flight at the end of the interval.
+    pub(crate) fn add(&mut self, now: Time, job: &Settlement) {
+        let due = self.due_time(job);
+        if !(self.from..=self.until).contains(&due) {
+            return;
+        }
+        let is_outgoing = job.direction == Direction::Outgoing;
+        let delivered_at = match job.outcome {
+            Some(Outcome::Delivered) if is_outgoing => Some(now),
+            Some(Outcome::Delivered) => job.stored.or(Some(now)),
+            None if !is_outgoing => job.stored,
+            _ => None,
+        };
+        let counts = &mut self.directions[job.direction as usize];
+        counts.offered += 1;
+        counts.max_observed = counts.max_observed.max(self.until.since(due));
+        // A job may fail before it is due.
+        let duration = delivered_at.unwrap_or(now).max(due).since(due);
+        if delivered_at.is_none() && job.outcome.is_none() {
+            counts.in_flight_ages.push(duration);
+            return;
+        }
+        counts.add_sample(duration, delivered_at.is_some());
+        if delivered_at.is_some() {
+            let first = self.limits.partition_point(|&limit| limit < duration);
+            counts.on_time[first..].iter_mut().for_each(|count| *count += 1);
+        }
+    }
+
+    pub(crate) fn results(&self) -> Vec<Within> {
+        let [outgoing, incoming, internal] =
+            [0, 1, 2].map(|direction| self.directions[direction].estimate_on_time(&self.limits));
+        let limits = self.limits.iter().enumerate();
+        limits
+            .map(|(index, &limit)| Within {
+                limit,
+                outgoing: outgoing[index],
+                incoming: incoming[index],
+                internal: internal[index],
+            })
+            .collect()
+    }
+}
+
+impl DirectionCounts {
+    fn add_sample(&mut self, duration: Span, is_delivered: bool) {
+        if self.samples.len() < MAX_SAMPLES {
+            self.samples.push((duration, is_delivered));
+        } else {
+            self.samples[self.offered as usize % MAX_SAMPLES] = (duration, is_delivered);
+        }
+    }
+
+    /// Returns the offered and on-time counts for each limit, including the estimate for jobs in
+    /// flight. The counts are zero if no job was observed for as long as the limit.
+    fn estimate_on_time(&self, limits: &[Span]) -> Vec<InTime> {
+        let mut elapsed = self.in_flight_ages.clone();
+        elapsed.sort_unstable();
+        // Bucket `i` holds the samples that took longer than exactly `i` of the values in
+        // `elapsed`. Count all samples per bucket, and the on-time ones per limit and bucket.
+        let mut totals = vec![0_u64; elapsed.len() + 1];
+        let mut on_time = vec![totals.clone(); limits.len()];
+        if !elapsed.is_empty() {
+            for &(duration, is_delivered) in &self.samples {
+                let bucket = elapsed.partition_point(|&elapsed| elapsed < duration);
+                totals[bucket] += 1;
+                let first = limits.partition_point(|&limit| limit < duration);
+                let first = if is_delivered { first } else { limits.len() };
+                on_time[first..].iter_mut().for_each(|buckets| buckets[bucket] += 1);
+            }
+        }
+        let per_limit = limits.iter().zip(&self.on_time).zip(&on_time);
+        per_limit
+            .map(|((&limit, &delivered), buckets)| {
+                if self.max_observed < limit {
+                    return InTime::default();
+                }
+                let (mut total_sum, mut on_time_sum, mut expected) = (0, 0, 0.0);
+                for (totals, on_time) in totals.iter().zip(buckets).skip(1).rev() {
+                    (total_sum, on_time_sum) = (total_sum + totals, on_time_sum + on_time);
+                    expected +=
+                        if total_sum > 0 { on_time_sum as f64 / total_sum as f64 } else { 0.0 };
+                }
+                InTime {
+                    offered: self.offered,
+                    delivered: delivered + libm::round(expected) as u64,
+                }
+            })
+            .collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn seconds<const N: usize>(seconds: [u64; N]) -> [Span; N] {
+        seconds.map(Span::from_secs)
+    }
+
+    /// Returns the on-time count for each limit, given finished jobs as `(seconds, is_delivered)`
+    /// and the ages of the jobs in flight.
+    fn on_time_counts(samples: &[(u64, bool)], elapsed: &[u64], limits: &[Span]) -> Vec<u64> {
+        let duration =
+            |&(duration, is_delivered): &(u64, bool)| (Span::from_secs(duration), is_delivered);
+        let count = |&limit: &Span| {
+            samples
+                .iter()
+                .map(duration)
+                .filter(|&(duration, delivered)| delivered && duration <= limit)
+                .count()
+        };
+        let counts = DirectionCounts {
+            offered: (samples.len() + elapsed.len()) as u64,
+            on_time: limits.iter().map(|limit| count(limit) as u64).collect(),
+            samples: samples.iter().map(duration).collect(),
+            in_flight_ages: elapsed.iter().map(|&elapsed| Span::from_secs(elapsed)).collect(),
+            max_observed: Span::from_secs(1_000),
+        };
+        counts.estimate_on_time(limits).into_iter().map(|counts| counts.delivered).collect()
+    }
+
+    #[test]
+    fn in_flight_job_is_estimated_from_slower_finished_jobs() {
+        let limits = seconds([60, 300, 900, 2_000]);
+        // All finished jobs took 2 min, so the job aged 1 min 30 s is expected to as well.
+        assert_eq!(on_time_counts(&[(120, true); 9], &[90], &limits), [0, 10, 10, 0]);
+        // No finished job took longer than 3 min, so a job of that age is not counted as on time.
+        assert_eq!(on_time_counts(&[(120, true); 9], &[180], &limits), [0, 9, 9, 0]);
+        // Half of the finished jobs failed, so two of the four in flight are expected to fail.
+        let samples = [(100, true), (100, true), (200, false), (200, false)];
+        assert_eq!(on_time_counts(&samples, &[10, 20, 30, 40], &limits), [0, 4, 4, 0]);
+    }
+}

@@ -1,0 +1,325 @@
+//! Records the time series of a run.
+//!
+//! Time-weighted metrics are sampled at a fixed number of instants, so memory use is constant and
+//! event handling is unaffected. An observer records the rest, such as outages and takeovers.
+
+use std::collections::BTreeMap;
+
+use crate::ids::ServerId;
+use crate::record::course::{
+    Course, LanCourse, Network, Outage, Remarkable, ServerCourse, TrunkCourse,
+};
+use crate::record::{Record, Results};
+use crate::scenario::{Drain, Scenario};
+use crate::simulation::faxes::jobs::Outcome;
+use crate::simulation::observer::{Observer, Settlement, TraceEvent};
+use crate::simulation::{FinishedRun, Progress, Simulation, measured_simulation};
+use crate::units::Time;
+
+/// The number of intervals in a time series.
+pub(crate) const INTERVAL_COUNT: usize = 360;
+
+/// The maximum number of outages recorded individually.
+const MAX_OUTAGES: usize = 200;
+
+/// The maximum number of example jobs recorded for each outcome.
+const MAX_NOTABLE_JOBS: usize = 5;
+
+/// An observer that records the parts of a time series that cannot be sampled from time-weighted
+/// metrics.
+#[derive(Debug)]
+struct TimeSeriesRecorder<'s> {
+    scenario: &'s Scenario,
+    /// For each server, the number of documents handed over (index 0) and taken over (index 1) in
+    /// each interval.
+    takeovers: Vec<[Vec<u32>; 2]>,
+    /// For each trunk, the number of calls rejected in each interval.
+    rejected_calls: Vec<Vec<u32>>,
+    outages: Vec<Outage>,
+    omitted_outages: u64,
+    /// The ongoing outages by owner and kind of part, as indices into `outages`. An omitted outage
+    /// has `None`.
+    ongoing: BTreeMap<(String, &'static str), Vec<Option<usize>>>,
+    slowest: Vec<Remarkable>,
+    failed: BTreeMap<&'static str, Vec<Remarkable>>,
+}
+
+impl<'s> TimeSeriesRecorder<'s> {
+    fn new(scenario: &'s Scenario) -> Self {
+        let sites = scenario.sites().len();
+        let zeros = || [vec![0; INTERVAL_COUNT], vec![0; INTERVAL_COUNT]];
+        Self {
+            scenario,
+            takeovers: (0..sites).map(|_| zeros()).collect(),
+            rejected_calls: vec![vec![0; INTERVAL_COUNT]; scenario.trunks.len()],
+            outages: Vec::new(),
+            omitted_outages: 0,
+            ongoing: BTreeMap::new(),
+            slowest: Vec::new(),
+            failed: BTreeMap::new(),
+        }
+    }
+
+    /// Returns the index of the interval that contains `now`, or `None` during the warm-up.
+    fn interval_index(&self, now: Time) -> Option<usize> {
+        let Scenario { warm_up, length, .. } = *self.scenario;
+        let elapsed = now.since(Time::ZERO).as_nanos().checked_sub(warm_up.as_nanos())?;
+        let total = length.as_nanos() - warm_up.as_nanos();
+        let index = u128::from(elapsed) * INTERVAL_COUNT as u128 / u128::from(total.max(1));
+        Some((index as usize).min(INTERVAL_COUNT - 1))
+    }
+
+    /// Stores `outage` and returns its index, or `None` if `MAX_OUTAGES` are already stored.
+    fn push_outage(&mut self, outage: Outage) -> Option<usize> {
+        if self.outages.len() == MAX_OUTAGES {
+            self.omitted_outages += 1;
+            return None;
+        }
+        self.outages.push(outage);
+        Some(self.outages.len() - 1)
+    }
+
+    fn on_outage_start(&mut self, now: Time, owner: &str, kind: &'static str) {
+        let owner = owner.to_owned();
+        let key = (owner.clone(), kind);
+        let index = self.push_outage(Outage {
+            of: owner,
+            what: kind,
+            from: now.as_secs_f64(),
+            until: None,
+        });
+        self.ongoing.entry(key).or_default().push(index);
+    }
+
+    fn on_outage_end(&mut self, now: Time, owner: &str, kind: &'static str) {
+        let ongoing =
+            self.ongoing.get_mut(&(owner.to_owned(), kind)).filter(|ongoing| !ongoing.is_empty());
+        if let Some(index) = ongoing.and_then(|ongoing| ongoing.remove(0)) {
+            self.outages[index].until = Some(now.as_secs_f64());
+        }
+    }
+
+    /// Records a drain with its scheduled end, which applies whether or not the server stops.
+    fn on_drain_start(&mut self, now: Time, server: ServerId) {
+        let scenario = self.scenario;
+        let is_this_drain = |drain: &&Drain| drain.server.id() == server && drain.at == now;
+        let end = scenario.drains.iter().find(is_this_drain).map(|drain| now + drain.r#for);
+        let until = end.filter(|end| *end <= Time::ZERO + scenario.length);
+        let owner = scenario.server_name(server).to_owned();
+        let until = until.map(Time::as_secs_f64);
+        self.push_outage(Outage { of: owner, what: "drain", from: now.as_secs_f64(), until });
+    }
+
+    fn on_takeover(&mut self, now: Time, requester: ServerId, helper: ServerId) {
+        if let Some(interval) = self.interval_index(now) {
+            self.takeovers[requester.index()][0][interval] += 1;
+            self.takeovers[helper.index()][1][interval] += 1;
+        }
+    }
+
+    fn on_settled(&mut self, now: Time, settlement: &Settlement) {
+        let outcome = match settlement.outcome {
+            Some(Outcome::Delivered) => "delivered",
+            Some(Outcome::Refused) => "refused",
+            Some(Outcome::Abandoned) => "abandoned",
+            Some(Outcome::Lost) => "lost",
+            None => "in flight",
+        };
+        let job = Remarkable {
+            job: settlement.job.0,
+            outcome,
+            arrived: settlement.arrived.as_secs_f64(),
+            took: now.since(settlement.arrived).as_secs_f64(),
+            story: Vec::new(),
+        };
+        if settlement.outcome == Some(Outcome::Delivered) {
+            let index = self.slowest.partition_point(|slower| slower.took >= job.took);
+            self.slowest.insert(index, job);
+            self.slowest.truncate(MAX_NOTABLE_JOBS);
+        } else {
+            let failed = self.failed.entry(outcome).or_default();
+            if failed.len() < MAX_NOTABLE_JOBS {
+                failed.push(job);
+            }
+        }
+    }
+}
+
+impl Observer for TimeSeriesRecorder<'_> {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        let scenario = self.scenario;
+        match *event {
+            TraceEvent::FaultBegins { part, .. } => {
+                self.on_outage_start(now, part.owner(scenario), part.noun());
+            }
+            TraceEvent::Repaired { part, .. } => {
+                self.on_outage_end(now, part.owner(scenario), part.noun())
+            }
+            TraceEvent::GoesSlow(server) => {
+                self.on_outage_start(now, scenario.server_name(server), "slow imaging");
+            }
+            TraceEvent::SlowNoMore(server) => {
+                self.on_outage_end(now, scenario.server_name(server), "slow imaging");
+            }
+            TraceEvent::DrainBegins(server) => self.on_drain_start(now, server),
+            TraceEvent::Takeover(takeover) => {
+                self.on_takeover(now, takeover.asker, takeover.helper)
+            }
+            TraceEvent::Settled(ref settlement) => self.on_settled(now, settlement),
+            TraceEvent::TurnedAway { trunk, .. } => {
+                if let Some(interval) = self.interval_index(now) {
+                    self.rejected_calls[trunk.index()][interval] += 1;
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+/// The time integrals of the resource metrics up to one instant.
+struct IntegralSnapshot {
+    /// For each server: busy lines, octets stored, and documents waiting for a line.
+    servers: Vec<[u128; 3]>,
+    /// For each LAN: octets carried.
+    lans: Vec<u128>,
+    /// For each trunk: busy channels, and time with all channels busy.
+    trunks: Vec<[u128; 2]>,
+    in_system: u128,
+}
+
+impl IntegralSnapshot {
+    fn capture<O: Observer>(simulation: &Simulation<'_, O>) -> Self {
+        let now = simulation.now;
+        let servers = simulation.sites.iter().map(|site| {
+            let waiting = site.waiting_for_line.integral(now);
+            [site.lines.busy_integral(now), site.occupancy.used.integral(now), waiting]
+        });
+        let lans = 0..simulation.scenario.lans.len();
+        let octets = |lan: usize| simulation.lans.model().octets_carried(lan.into(), now).get();
+        Self {
+            servers: servers.collect(),
+            lans: lans.map(|lan| octets(lan).into()).collect(),
+            trunks: simulation
+                .telephony
+                .trunks()
+                .metrics(now)
+                .map(|it| [it.busy, it.all_busy])
+                .collect(),
+            in_system: simulation.faxes.stats().integrals(now)[0],
+        }
+    }
+}
+
+/// Returns the mean of a metric in each interval between consecutive snapshots.
+fn interval_means(
+    snapshots: &[IntegralSnapshot],
+    interval_nanos: f64,
+    integral: impl Fn(&IntegralSnapshot) -> u128,
+) -> Vec<f64> {
+    snapshots
+        .windows(2)
+        .map(|pair| (integral(&pair[1]) - integral(&pair[0])) as f64 / interval_nanos)
+        .collect()
+}
+
+/// Runs a scenario and returns its record and time series. `observer` receives every event. Returns
+/// `None` if `progress` cancels the run.
+pub fn run_with_time_series(
+    scenario: &Scenario,
+    observer: &mut dyn Observer,
+    progress: Progress,
+) -> Option<(Record, Course)> {
+    let (results, time_series) = results_with_time_series(scenario, observer, progress)?;
+    Some((results.record, time_series))
+}
+
+/// Like [`run_with_time_series`], but returns the full [`Results`].
+pub(crate) fn results_with_time_series(
+    scenario: &Scenario,
+    observer: &mut dyn Observer,
+    progress: Progress,
+) -> Option<(Results, Course)> {
+    let mut recorder = TimeSeriesRecorder::new(scenario);
+    let mut observers = (&mut recorder, observer);
+    let mut run = measured_simulation(scenario, &mut observers);
+    let length = scenario.length.as_nanos() - scenario.warm_up.as_nanos();
+    let mut snapshots = Vec::with_capacity(INTERVAL_COUNT + 1);
+    for interval in 0..=INTERVAL_COUNT {
+        let until = run.end_of_interval(interval, INTERVAL_COUNT);
+        run.run_until(until, progress)?;
+        snapshots.push(IntegralSnapshot::capture(&run));
+    }
+    let FinishedRun { observer: (collector, _), digest, events, parts: resources, .. } =
+        run.finish();
+    let results = collector.results(&resources, scenario, events, &digest);
+    let interval_nanos = length as f64 / INTERVAL_COUNT as f64;
+    let sites = scenario.sites();
+    let server_means = |server: usize, metric: usize| {
+        interval_means(&snapshots, interval_nanos, |snapshot| snapshot.servers[server][metric])
+    };
+    let servers = sites.iter().zip(recorder.takeovers).enumerate();
+    let servers = servers.map(|(server, (spec, [handed_over, helped]))| ServerCourse {
+        name: spec.name.clone(),
+        lines_busy: server_means(server, 0),
+        stored: server_means(server, 1),
+        waiting: server_means(server, 2),
+        handed_over,
+        helped,
+    });
+    let lans = scenario.lans.iter().enumerate().map(|(index, lan)| {
+        // The LAN's capacity in octets per nanosecond.
+        let capacity = lan.rate.get() as f64 / 8e9;
+        let octets = interval_means(&snapshots, interval_nanos, |snapshot| snapshot.lans[index]);
+        LanCourse {
+            name: lan.name.clone(),
+            utilisation: octets.into_iter().map(|octets| octets / capacity).collect(),
+        }
+    });
+    let trunks = scenario.trunks.iter().zip(recorder.rejected_calls).enumerate();
+    let trunk_means = |trunk: usize, metric: usize| {
+        interval_means(&snapshots, interval_nanos, |snapshot| snapshot.trunks[trunk][metric])
+    };
+    let trunks = trunks.map(|(index, (trunk, rejected_calls))| TrunkCourse {
+        name: trunk.name.clone(),
+        channels: trunk.channels,
+        channels_busy: trunk_means(index, 0),
+        full: trunk_means(index, 1),
+        turned_away: rejected_calls,
+    });
+    let trunks = trunks.collect();
+    let failed = recorder.failed.into_values().flatten();
+    let time_series = Course {
+        from: scenario.warm_up.as_secs_f64(),
+        stretch: interval_nanos / 1e9,
+        servers: servers.collect(),
+        lans: lans.collect(),
+        trunks,
+        in_system: interval_means(&snapshots, interval_nanos, |snapshot| snapshot.in_system),
+        outages: recorder.outages,
+        more_outages: recorder.omitted_outages,
+        delivery_times: collector.delivery_times(),
+        remarkable: failed.chain(recorder.slowest).collect(),
+        network: network_topology(scenario),
+    };
+    Some((results, time_series))
+}
+
+fn network_topology(scenario: &Scenario) -> Network {
+    let sites = scenario.sites();
+    let lan_of = |index: usize| crate::ids::LanId::from(index);
+    let lans = scenario.lans.iter().enumerate().map(|(index, lan)| {
+        let servers = sites.iter().filter(|site| site.lan.id() == lan_of(index));
+        let terminals =
+            scenario.terminals.iter().filter(|terminal| terminal.lan.id() == lan_of(index)).count();
+        (lan.name.clone(), servers.map(|server| server.name.clone()).collect(), terminals)
+    });
+    let bridges = scenario.bridges.iter().map(|bridge| {
+        let joins = bridge.joins.iter().map(|lan| scenario.lans[lan.id().index()].name.clone());
+        (bridge.name.clone(), joins.collect())
+    });
+    Network {
+        lans: lans.collect(),
+        bridges: bridges.collect(),
+        facsimiles: scenario.facsimiles.len(),
+    }
+}

@@ -1,0 +1,209 @@
+//! Records the timeline of a run ([`Day`]), using an observer separate from the metrics collector.
+
+use std::collections::BTreeMap;
+
+use super::time_series::INTERVAL_COUNT;
+use crate::ids::{JobId, ServerId};
+use crate::record::causes::{Cause, Reckoning};
+use crate::record::day::{Day, Fate, OnLine, SOON, ServerDay};
+use crate::scenario::Scenario;
+use crate::simulation::faxes::jobs::{Direction, Outcome};
+use crate::simulation::observer::{Caller, Observer, Settlement, TraceEvent};
+use crate::units::Time;
+
+/// The maximum number of calls recorded individually. More would be indistinguishable in a chart.
+const MAX_CALLS: usize = 6_000;
+
+/// An observer that records the timeline of a run.
+#[derive(Debug)]
+pub(crate) struct TimelineRecorder {
+    timeline: Day,
+    start_secs: f64,
+    interval_secs: f64,
+    /// The current number of busy lines of each server.
+    busy_lines: Vec<u32>,
+    /// The original owner of each fax that a peer has taken over.
+    original_owners: BTreeMap<JobId, ServerId>,
+    /// The entry of `original_owners` for the most recently settled job, whose call is reported
+    /// after its settlement.
+    last_settled: Option<(JobId, ServerId)>,
+    /// The start time of each ongoing call between servers, by calling server and job.
+    peer_call_starts: BTreeMap<(ServerId, JobId), f64>,
+}
+
+impl TimelineRecorder {
+    pub(crate) fn new(scenario: &Scenario) -> Self {
+        let start_secs = scenario.warm_up.as_secs_f64();
+        let zeros = vec![0; INTERVAL_COUNT];
+        let server = ServerDay {
+            most_busy: zeros.clone(),
+            for_peers: vec![0.0; INTERVAL_COUNT],
+            in_vain: zeros.clone(),
+            gave_up: zeros,
+        };
+        let sites = scenario.sites().len();
+        Self {
+            start_secs,
+            interval_secs: (scenario.length.as_secs_f64() - start_secs) / INTERVAL_COUNT as f64,
+            timeline: Day {
+                faxes: vec![[0; 4]; INTERVAL_COUNT],
+                servers: vec![server; sites],
+                calls: Some(Vec::new()),
+                ..Day::default()
+            },
+            busy_lines: vec![0; sites],
+            original_owners: BTreeMap::new(),
+            last_settled: None,
+            peer_call_starts: BTreeMap::new(),
+        }
+    }
+
+    /// Returns the timeline, after assigning each call between servers to a line that was idle at
+    /// the time.
+    pub(crate) fn finish(mut self) -> Day {
+        let calls = self.timeline.calls.take();
+        self.timeline.calls = calls.map(|mut calls| {
+            let (mut assigned, unassigned): (Vec<_>, Vec<_>) =
+                calls.drain(..).partition(|call| call.line != UNKNOWN_LINE);
+            for mut call in unassigned {
+                let is_busy = |line: usize| {
+                    let mut on_line =
+                        assigned.iter().filter(|it| (it.server, it.line) == (call.server, line));
+                    on_line.any(|it| it.times[0] < call.times[1] && call.times[0] < it.times[1])
+                };
+                call.line = (0..=assigned.len())
+                    .find(|&line| !is_busy(line))
+                    .expect("there are more candidate lines than calls");
+                assigned.push(call);
+            }
+            assigned
+        });
+        self.timeline
+    }
+
+    fn interval_index(&self, at: f64) -> usize {
+        let last = self.timeline.faxes.len() - 1;
+        (((at - self.start_secs) / self.interval_secs).max(0.0) as usize).min(last)
+    }
+
+    fn record_call(&mut self, call: OnLine) {
+        let [from, until] = call.times.map(|at| at.max(self.start_secs));
+        if call.for_peer {
+            let server = call.server;
+            for interval in self.interval_index(from)..=self.interval_index(until) {
+                let interval_start = self.start_secs + self.interval_secs * interval as f64;
+                let fraction = (until.min(interval_start + self.interval_secs)
+                    - from.max(interval_start))
+                    / self.interval_secs;
+                self.timeline.servers[server].for_peers[interval] += fraction.max(0.0);
+            }
+        }
+        if let Some(calls) = &mut self.timeline.calls {
+            calls.push(OnLine { times: [from, until], ..call });
+            if calls.len() > MAX_CALLS {
+                self.timeline.calls = None;
+            }
+        }
+    }
+
+    fn on_call_start(&mut self, now: f64, caller: Caller) {
+        let interval = self.interval_index(now);
+        for server in [Some(caller.server), caller.peer].into_iter().flatten() {
+            let busy = &mut self.busy_lines[server.index()];
+            *busy += 1;
+            let peak = &mut self.timeline.servers[server.index()].most_busy[interval];
+            *peak = (*peak).max(*busy);
+        }
+        if caller.peer.is_some() {
+            self.peer_call_starts.insert((caller.server, caller.job), now);
+        }
+    }
+
+    fn on_call_end(&mut self, now: f64, caller: Caller) {
+        let started_at = self.peer_call_starts.remove(&(caller.server, caller.job));
+        for server in [Some(caller.server), caller.peer].into_iter().flatten() {
+            let busy = &mut self.busy_lines[server.index()];
+            *busy = busy.saturating_sub(1);
+            if let (Some(started_at), Some(_)) = (started_at, caller.peer) {
+                let (server, times) = (server.index(), [started_at, now]);
+                self.record_call(OnLine { server, line: UNKNOWN_LINE, times, for_peer: true });
+            }
+        }
+    }
+}
+
+/// The placeholder line of a call between servers, whose events do not name a line.
+const UNKNOWN_LINE: usize = usize::MAX;
+
+impl Observer for TimelineRecorder {
+    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &Reckoning) {
+        self.last_settled = self.original_owners.remove(&job.job).map(|owner| (job.job, owner));
+        let is_outgoing = job.direction == Direction::Outgoing;
+        // An incoming or internal fax counts as delivered once a server has stored it.
+        let delivered_at = match job.outcome {
+            Some(Outcome::Delivered) if is_outgoing => Some(now),
+            Some(Outcome::Delivered) => job.stored.or(Some(now)),
+            None if !is_outgoing => job.stored,
+            _ => None,
+        };
+        let fate = match (delivered_at, job.outcome) {
+            (Some(at), _) if at.since(job.arrived).as_secs_f64() <= SOON => Fate::Soon,
+            (Some(_), _) => Fate::Later,
+            (None, Some(_)) => Fate::Failed,
+            (None, None) => Fate::Open,
+        };
+        let interval = self.interval_index(job.arrived.as_secs_f64());
+        self.timeline.faxes[interval][fate as usize] += 1;
+        if !is_outgoing && job.outcome == Some(Outcome::Refused) {
+            let interval = self.interval_index(now.as_secs_f64());
+            self.timeline.servers[job.home.index()].gave_up[interval] += 1;
+        }
+        if job.direction == Direction::Internal || fate == Fate::Open {
+            return;
+        }
+        let delivery_times = &mut self.timeline.took[usize::from(!is_outgoing)];
+        match breakdown.until_arrival.filter(|_| delivered_at.is_some()) {
+            Some(spent) => {
+                let seconds = |index: usize| spent.on(Cause::ALL[index]).as_secs_f64();
+                delivery_times.add(spent.all().as_secs_f64(), std::array::from_fn(seconds));
+            }
+            None => delivery_times.failed += 1,
+        }
+    }
+
+    fn needs_heartbeats_in_order(&self) -> bool {
+        false
+    }
+
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        let at = now.as_secs_f64();
+        match *event {
+            TraceEvent::Dialled(ref dial)
+                if dial.direction == Direction::Incoming && dial.finds.is_busy() =>
+            {
+                let interval = self.interval_index(at);
+                self.timeline.servers[dial.server.index()].in_vain[interval] += 1;
+            }
+            TraceEvent::Takeover(takeover) => {
+                self.original_owners.entry(takeover.job).or_insert(takeover.asker);
+            }
+            TraceEvent::Moved { job, from, .. } => {
+                self.original_owners.entry(job).or_insert(from);
+            }
+            TraceEvent::CallBegins(caller) => self.on_call_start(at, caller),
+            TraceEvent::CallEnds(caller) => self.on_call_end(at, caller),
+            TraceEvent::CallOver(ref ended) => {
+                let last_settled = self.last_settled.filter(|(job, _)| *job == ended.job);
+                let owner =
+                    self.original_owners.get(&ended.job).copied().or(last_settled.map(|it| it.1));
+                self.record_call(OnLine {
+                    server: ended.server.index(),
+                    line: ended.line as usize,
+                    times: [ended.dialled.as_secs_f64(), at],
+                    for_peer: owner.is_some_and(|owner| owner != ended.server),
+                });
+            }
+            _ => {}
+        }
+    }
+}

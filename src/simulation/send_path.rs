@@ -1,0 +1,539 @@
+//! The normal path of an outgoing fax, in order: submission, encoding, dialling, delivery and
+//! result.
+//!
+//! Between these stages, the [`station`] decides what happens next
+//! ([`effects`](super::servers::effects)), and messages and documents cross the LANs
+//! ([`messages`](super::lans::messages)). Incoming faxes share the call handling. Failures are
+//! handled in `submissions`, `calls`, `handover` and `faults`.
+
+use super::faxes::causes::failure_reason_for;
+use super::faxes::jobs::{Circulation, Direction, Outcome, SubmissionState};
+use super::lans::sessions::Payload;
+use super::observer::{Departure, Observer, TraceEvent};
+use super::servers::site;
+use super::telephony::calls::{Call, CallKind, CallStage, FarEndResponse, RemoteEnd};
+use super::telephony::trunks::{ChannelUse, TrunkRoute};
+use super::{SimEvent, Simulation};
+use crate::ids::{self, FacsimileId, JobId, ServerId};
+use crate::network::facsimile::negotiate;
+use crate::network::facsimile::t30::CallTimes;
+use crate::protocol::{CallEnd, CallResult, Header, Input, Medium, Message, Node, Output, Request};
+use crate::record::causes::{Cause, End};
+use crate::record::events::Detail;
+use crate::station;
+use crate::units::{Span, Time};
+
+/// Submission: a terminal uploads its document.
+impl<O: Observer> Simulation<'_, O> {
+    /// Schedules the expiry of job `id` and submits its document for the first time.
+    pub(super) fn start_submission(&mut self, id: JobId) {
+        if let Some(at) = self.faxes.get(id).expires {
+            let key = self.queue.push_cancellable(at, SimEvent::Overdue { job: id });
+            self.faxes.get_mut(id).expiry_event = Some((key, self.faxes.reference(id)));
+        }
+        if self.clients_know_jobs() {
+            self.faxes.set_submission(id, SubmissionState::Pending);
+            self.submit_document(id);
+        } else {
+            self.submit_document(id);
+            self.faxes.get_mut(id).origin_ref = None;
+        }
+    }
+
+    pub(super) fn submit_document(&mut self, id: JobId) {
+        self.submit_document_to(self.submission_server(id), id);
+    }
+
+    /// Uploads the document to `server`, or rejects the job if it could never fit there.
+    pub(super) fn submit_document_to(&mut self, server: ServerId, id: JobId) {
+        let home_server =
+            self.scenario.terminals[self.faxes.get(id).submitted_for.index()].servers[0];
+        let diverted_by =
+            self.part_if_down(ids::Part::Server(home_server)).filter(|_| server != home_server);
+        let job = self.faxes.get_mut(id);
+        (job.home, job.attribution.server) = (server, server);
+        job.attribution.affected_by = diverted_by.or(job.attribution.affected_by);
+        let request = match job.direction {
+            Direction::Internal => Request::Keep(job.terminal),
+            Direction::Outgoing | Direction::Incoming => Request::Send(job.facsimile),
+        };
+        let (terminal, sender, handling) = (job.terminal, job.sender, job.handling);
+        let octets = job.raw_size(&self.scenario.documents);
+        if octets > self.max_document_size(server) {
+            self.set_failure_reason(id, End::TooLarge);
+            self.settle_as_refused(id);
+            return self.release_client_copy(id);
+        }
+        let header = Header { handling, ..Header::of_client(terminal) };
+        let message = Message::Image { job: id, request, header };
+        self.send_document_over_lan(
+            Node::Terminal(sender),
+            server,
+            id,
+            octets,
+            Payload::Document(message),
+        );
+    }
+
+    /// Handles a completed upload from a terminal. Unless clients track jobs, this also accepts the
+    /// job.
+    pub(super) fn on_submission_received(&mut self, server: ServerId, id: JobId) {
+        self.record_complete_copy(server, id);
+        self.dispatch_event(
+            server,
+            station::Event::TransferComplete { document: (id, None), is_encoded: false },
+        );
+        let client_retains = self.clients_know_jobs();
+        let job = self.faxes.get_mut(id);
+        if !client_retains {
+            let is_internal = job.direction == Direction::Internal;
+            self.mark_accepted(server, id);
+            if is_internal {
+                self.on_document_received(id);
+            }
+        } else if job.submission() != SubmissionState::Released {
+            self.faxes.set_submission(id, SubmissionState::ReceivedBy(server));
+            if self.assumptions.copies > 1 {
+                self.set_time_cause_at(server, id, Cause::SecondCopy);
+            }
+        }
+    }
+
+    /// Tells the terminal that `server` has accepted its document. Does nothing unless the terminal
+    /// is waiting for that server to answer its upload.
+    pub(super) fn accept_submission(&mut self, server: ServerId, id: JobId) {
+        if self.faxes.get(id).submission() == SubmissionState::ReceivedBy(server) {
+            if self.faxes.get(id).time_account.cause() == Cause::SecondCopy {
+                self.set_time_cause(id, Cause::Transfer);
+            }
+            self.mark_accepted(server, id);
+            self.release_client_copy(id);
+        }
+    }
+
+    /// Whether a peer of `server` holds a second copy. An unaccepted upload on a stopped peer does
+    /// not count, because the peer discards it on restart.
+    fn has_second_copy(&self, server: ServerId, id: JobId) -> bool {
+        let mirror = self.node(server).counts_on(id);
+        let mut peers = self.faxes.get(id).holders.iter().filter(|&&holder| holder != server);
+        peers.any(|&peer| Some(peer) == mirror || self.sites[peer.index()].is_up())
+    }
+
+    /// Records that the servers have taken responsibility for job `id`.
+    pub(super) fn mark_accepted(&mut self, server: ServerId, id: JobId) {
+        let job = self.faxes.get_mut(id);
+        let is_new = !std::mem::replace(&mut job.accepted, true);
+        let counted = job.counted;
+        let may_lack_copy = self.assumptions.accepts_one_copy && self.assumptions.copies > 1;
+        if is_new && may_lack_copy && !self.has_second_copy(server, id) {
+            self.annotate(id, Detail::OneCopy);
+        }
+        let job = self.faxes.get_mut(id);
+        // Only plain outgoing faxes cancel the client's expiry event; for other jobs, the client
+        // still has work to do on expiry.
+        let is_plain_outgoing =
+            job.direction == Direction::Outgoing && job.circulation == Circulation::Inactive;
+        self.emit_if_counted(counted, TraceEvent::Accepted { server, job: id });
+        if is_plain_outgoing && let Some((key, _)) = self.faxes.get_mut(id).expiry_event.take() {
+            self.queue.cancel(key);
+        }
+    }
+}
+
+/// Encoding: image processing (62 in the patent) converts the bitmap.
+impl<O: Observer> Simulation<'_, O> {
+    pub(super) fn request_encoding(&mut self, server: ServerId, job: JobId) {
+        self.set_time_cause_at(server, job, Cause::Coding);
+        if !self.sites[server.index()].slowed_by.is_empty() {
+            self.faxes.get_mut(job).attribution.affected_by = Some(ids::Part::Imaging(server));
+        }
+        if self.assumptions.one_dispatcher && self.has_shared_image(job) {
+            let is_encoded = self.is_encoded_at(self.holding_server(job).unwrap_or(server), job);
+            self.dispatch_event(server, station::Event::EncodeForPool { job, is_encoded });
+        } else {
+            self.dispatch_event(server, station::Event::Output(&Output::Code(job)));
+        }
+    }
+
+    pub(super) fn start_encoding(&mut self, server: ServerId, job: JobId) {
+        let octets = self.faxes.get(job).imaging_work(self.scenario);
+        let priority = self.faxes.get(job).handling.priority;
+        let site = &mut self.sites[server.index()];
+        let token = site.imaging_jobs.insert(self.faxes.reference(job)) as u32;
+        if let Some(end) = site.imaging.submit_urgent(self.now, token, octets, priority) {
+            site.imaging_event =
+                Some(self.queue.push_cancellable(end, SimEvent::ImagingDone { server }));
+        }
+    }
+
+    pub(super) fn on_imaging_done(&mut self, server: ServerId) {
+        let now = self.now;
+        let site = &mut self.sites[server.index()];
+        let (token, next) = site.imaging.finish(now);
+        site.imaging_event =
+            next.map(|end| self.queue.push_cancellable(end, SimEvent::ImagingDone { server }));
+        let job = site.imaging_jobs.remove(token as usize);
+        let id = job.id();
+        if self.faxes.get(id).direction == Direction::Outgoing {
+            self.replace_bitmap_with_encoded(server, id);
+        }
+        self.dispatch_event(server, station::Event::Encoded(id));
+    }
+
+    /// Starts measuring the wait for the first call, once the document is encoded or in the shared
+    /// queue.
+    pub(super) fn start_dial_wait(&mut self, server: ServerId, id: JobId) {
+        let job = self.faxes.get(id);
+        if job.direction != Direction::Outgoing || job.outcome.is_some() {
+            return;
+        }
+        // A server records its wait for a line when it tries to dial. A central queue never dials,
+        // so record the wait here.
+        if self.assumptions.one_dispatcher || self.is_shared_queue(server) {
+            self.record_line_wait(server, id);
+        }
+        let now = self.now;
+        let job = self.faxes.get_mut(id);
+        job.ready_at = match (job.ready_at, job.fetched_at.take()) {
+            (None, _) => Some(now),
+            (Some(ready), Some(fetched)) => Some(ready + now.since(fetched)),
+            (Some(_), None) => return,
+        };
+        self.faxes.update_waiting(now, true);
+    }
+
+    /// Ends the wait for the first call: the call starts, a server fetches the job from the shared
+    /// queue, or the job ends without a call.
+    pub(super) fn end_dial_wait(&mut self, id: JobId) {
+        let job = self.faxes.get(id);
+        let start_dial_wait = job.ready_at.is_some() && job.fetched_at.is_none();
+        if start_dial_wait && job.dials == 0 && job.outcome.is_none() {
+            self.faxes.update_waiting(self.now, false);
+        }
+    }
+
+    /// Records that a server has fetched the job from the shared queue to encode and send it.
+    pub(super) fn mark_fetched(&mut self, id: JobId) {
+        self.end_dial_wait(id);
+        let job = self.faxes.get_mut(id);
+        if job.ready_at.is_some() && job.dials == 0 {
+            job.fetched_at = Some(self.now);
+        }
+    }
+}
+
+/// Dialling: the server calls the facsimile.
+impl<O: Observer> Simulation<'_, O> {
+    /// Handles a dial that did not take place. If a line was idle, checks the trunks so that a
+    /// blocked call is counted.
+    pub(super) fn on_not_dialled(&mut self, server: ServerId, job: JobId, is_overdue: bool) {
+        let site = &self.sites[server.index()];
+        if !is_overdue && site.can_call() && site.lines.idle() > 0 {
+            self.route_call(server, ChannelUse::Outgoing, job);
+        }
+        self.record_line_wait(server, job);
+    }
+
+    pub(super) fn call_facsimile(&mut self, server: ServerId, job: JobId, to: FacsimileId) {
+        let (call_id, now) = (self.next_call_id(), self.now);
+        let route = self.route_call(server, ChannelUse::Outgoing, job);
+        let line = self.sites[server.index()]
+            .lines
+            .seize_lowest(now, call_id)
+            .expect("the station dials only when a line is idle");
+        self.end_dial_wait(job);
+        self.update_backlog_on_dial(server, job);
+        let fax = self.faxes.get_mut(job);
+        if fax.dials == 0
+            && let Some(encoded_at) = fax.ready_at
+        {
+            let (counted, flow, waited) = (fax.counted, fax.flow, now.since(encoded_at));
+            self.emit_if_counted(counted, TraceEvent::FirstDialled { flow, waited });
+        }
+        let fax = self.faxes.get_mut(job);
+        fax.dials += 1;
+        let dials = fax.dials;
+        let spec = &self.scenario.facsimiles[to.index()];
+        let remote = match route {
+            TrunkRoute::Rejected(end) => RemoteEnd::Rejected(end),
+            _ if self.telephony.facsimile(to).is_off => RemoteEnd::Absent,
+            _ => match self.sample_far_end_response(job, dials, spec) {
+                FarEndResponse::Answer => {
+                    RemoteEnd::Facsimile(to, self.telephony.facsimile(to).seize_line())
+                }
+                FarEndResponse::Busy => RemoteEnd::Facsimile(to, false),
+                FarEndResponse::NoAnswer => RemoteEnd::Absent,
+            },
+        };
+        let capabilities =
+            negotiate(self.sites[server.index()].capabilities, site::facsimile_capabilities(spec));
+        self.start_call(CallKind::Outgoing, Some(job), capabilities, (server, line), remote);
+    }
+
+    pub(super) fn on_call_connected(&mut self, call_id: u32) {
+        let call = &mut self.telephony[call_id];
+        match call.kind {
+            CallKind::Incoming => {
+                let job = call.job();
+                let (server, terminal) = (call.server, self.faxes.get(job).terminal);
+                call.stage = CallStage::Ringing;
+                self.enqueue_input(server, Input::Ringing { job, terminal });
+            }
+            CallKind::Outgoing => {
+                let facsimile = self.faxes.get(call.job()).facsimile;
+                if !self.scenario.facsimiles[facsimile.index()].in_directory {
+                    self.sites[call.server.index()].known_facsimiles.insert(facsimile);
+                }
+                self.start_negotiation(call_id);
+            }
+            CallKind::Handover(_) => self.start_negotiation(call_id),
+            CallKind::Control(_) | CallKind::Heartbeat => {
+                let span = CallTimes::setup_only();
+                call.stage = CallStage::Closing { confirmed_at: Time::MAX };
+                self.schedule_call_step(call_id, span);
+            }
+        }
+    }
+
+    /// Marks the call as answered and starts T.30 phases A and B.
+    pub(super) fn start_negotiation(&mut self, call_id: u32) {
+        let failure = self.sample_drop_point(call_id);
+        let call = &mut self.telephony[call_id];
+        call.answered_at = Some(self.now);
+        call.drop_point = failure;
+        let pages = call.try_job().map_or(0, |job| self.faxes.get(job).page_count());
+        let (span, drops) = call.negotiation_time(pages);
+        call.stage = if drops { CallStage::Dropping } else { CallStage::Negotiating };
+        self.schedule_call_step(call_id, span);
+    }
+}
+
+/// Transmission: the pages are sent and confirmed.
+impl<O: Observer> Simulation<'_, O> {
+    /// Starts the first page. For a fax call, this is when the trace shows the fax departing.
+    pub(super) fn start_first_page(&mut self, call_id: u32) {
+        let call = &self.telephony[call_id];
+        let job = call.job();
+        match call.kind {
+            CallKind::Incoming | CallKind::Outgoing => {
+                let Departure { from, to, way: medium, message, .. } = self.fax_departure(call);
+                self.record_message_sent(from, to, medium, message);
+            }
+            CallKind::Handover(_) => {
+                if let RemoteEnd::Server(to, _) = call.remote {
+                    self.on_handover_arriving(call.server, to, job);
+                }
+            }
+            CallKind::Control(_) | CallKind::Heartbeat => {}
+        }
+        self.start_page_if_available(call_id, Span::ZERO);
+    }
+
+    /// Describes the fax in a call between a server and a facsimile as a message departure.
+    pub(super) fn fax_departure(&self, call: &Call) -> Departure {
+        let (job, server) = (call.job(), Node::Server(call.server));
+        let (terminal, remote) = (self.faxes.get(job).terminal, self.faxes.get(job).facsimile);
+        let header = Header::of_client(terminal);
+        let (from, to, message) = if call.kind == CallKind::Incoming {
+            let request = Request::Keep(terminal);
+            (Node::Facsimile(remote), server, Message::Image { job, request, header })
+        } else {
+            (server, Node::Facsimile(remote), Message::CodedData { job, to: remote, header })
+        };
+        Departure { from, to, way: Medium::Pstn, message, header_only: false }
+    }
+
+    /// Starts the next page after `delay`. A handover call waits instead if its sender has not yet
+    /// received that page.
+    pub(super) fn start_page_if_available(&mut self, call_id: u32, delay: Span) {
+        let call = &self.telephony[call_id];
+        let job = self.faxes.get(call.job());
+        let has_page = job.direction == Direction::Outgoing
+            || call.pages_confirmed < job.pages_received
+            || job.holders.contains(&call.server);
+        if matches!(call.kind, CallKind::Handover(_)) && !has_page {
+            self.telephony[call_id].stage = CallStage::AwaitingNextPage;
+            return self.resume_relay(job.id);
+        }
+        self.transmit_page(call_id, delay);
+    }
+
+    pub(super) fn transmit_page(&mut self, call_id: u32, delay: Span) {
+        let call = &self.telephony[call_id];
+        let (span, drops) = call.page_time(call.times.page(self.page_size(call)));
+        self.telephony[call_id].stage =
+            if drops { CallStage::Dropping } else { CallStage::SendingPage };
+        self.schedule_call_step(call_id, delay + span);
+    }
+
+    /// Handles the arrival of a page at the receiving end of a call.
+    pub(super) fn on_page_transmitted(&mut self, call_id: u32) {
+        let call = &self.telephony[call_id];
+        let (job, server) = (call.job(), call.server);
+        match call.kind {
+            CallKind::Outgoing => {
+                if call.pages_confirmed + 1 == self.faxes.get(job).page_count() {
+                    self.record_delivery(job);
+                }
+                self.send_page_confirmation(call_id);
+            }
+            CallKind::Incoming => {
+                let is_last = call.pages_confirmed + 1 == self.faxes.get(job).page_count();
+                self.telephony[call_id].is_duplicate =
+                    is_last && call.pages_from_earlier_calls == 0 && self.faxes.get(job).has_result;
+                self.await_confirmation(call_id);
+                let octets = self.page_size(&self.telephony[call_id]);
+                self.dispatch_event(
+                    server,
+                    station::Event::PageReceived { job, octets, last: is_last },
+                );
+            }
+            CallKind::Handover(_) => {
+                self.await_confirmation(call_id);
+                self.try_store_handover_page(call_id);
+            }
+            CallKind::Control(_) | CallKind::Heartbeat => {
+                unreachable!("control and heartbeat calls have no pages")
+            }
+        }
+    }
+
+    /// Confirms the current page, then starts the next page or the end of the call.
+    pub(super) fn send_page_confirmation(&mut self, call_id: u32) {
+        self.end_confirmation_wait(call_id);
+        let call = &mut self.telephony[call_id];
+        call.pages_confirmed += 1;
+        let (confirmation, disconnect) = (call.times.confirmation(), call.times.disconnect());
+        let (kind, server, page, job) = (call.kind, call.server, call.pages_confirmed, call.job());
+        let fax = self.faxes.get_mut(job);
+        let is_last = page == fax.page_count();
+        match kind {
+            CallKind::Incoming => {
+                fax.pages_received += 1;
+                self.emit_for_job(job, TraceEvent::Confirmed { server, job, page });
+            }
+            CallKind::Outgoing => {
+                self.emit_for_job(job, TraceEvent::Confirmed { server, job, page })
+            }
+            CallKind::Handover(_) => self.on_handover_page_confirmed(server, job, page),
+            CallKind::Control(_) | CallKind::Heartbeat => {}
+        }
+        if !is_last {
+            return self.start_page_if_available(call_id, confirmation);
+        }
+        if kind == CallKind::Incoming {
+            self.mark_accepted(server, job);
+        }
+        self.telephony[call_id].stage =
+            CallStage::Closing { confirmed_at: self.now + confirmation };
+        self.schedule_call_step(call_id, confirmation + disconnect);
+    }
+}
+
+/// Completion: the call ends and the client is notified.
+impl<O: Observer> Simulation<'_, O> {
+    /// Records that the document has reached its recipient, possibly as a duplicate.
+    pub(super) fn record_delivery(&mut self, id: JobId) {
+        let now = self.now;
+        let job = self.faxes.get_mut(id);
+        job.deliveries += 1;
+        let (counted, direction, is_duplicate) = (job.counted, job.direction, job.deliveries > 1);
+        let latency = now.since(job.arrived);
+        if is_duplicate {
+            self.record_duplicate(id, false);
+        } else {
+            self.emit_if_counted(counted, TraceEvent::Delivered(direction, latency));
+            self.settle(id, Outcome::Delivered);
+        }
+    }
+
+    pub(super) fn end_call(&mut self, call_id: u32, end: CallEnd) {
+        let call = self.close_call(call_id);
+        let Call { kind, server, remote, .. } = call;
+        match (kind, call.try_job(), remote) {
+            (CallKind::Outgoing, Some(job), _) => {
+                self.emit_call_record(&call, end);
+                self.detach_call(call_id, job);
+                self.attribute_call(&call, end);
+                if end == CallEnd::Complete {
+                    self.emit_call_complete(server, job);
+                } else {
+                    let pauses = &self.scenario.servers[server.index()].pauses;
+                    let fax = self.faxes.get_mut(job);
+                    fax.retry_interval = pauses.after(end, fax.dials);
+                    fax.partial_send =
+                        Some((server, call.pages_known_delivered(self.now, fax.page_count())));
+                    self.emit_for_job(job, TraceEvent::CallBroken { server, job, end });
+                }
+                self.enqueue_input(server, Input::CallEnded { job, end });
+            }
+            (CallKind::Incoming, Some(job), _) => {
+                self.emit_call_record(&call, end);
+                if call.is_duplicate && end == CallEnd::Complete {
+                    // T.30 has no document IDs, so the recipient sees this as a second fax.
+                    self.record_duplicate(job, false);
+                }
+                self.on_incoming_call_ended(call_id, &call, end);
+            }
+            (CallKind::Handover(_), Some(job), _) => {
+                self.on_handover_call_ended(call_id, job, end == CallEnd::Complete);
+            }
+            (CallKind::Control(message), _, RemoteEnd::Server(to, _))
+                if end == CallEnd::Complete =>
+            {
+                self.deliver_message(Node::Server(server), Node::Server(to), message);
+            }
+            (CallKind::Heartbeat, _, RemoteEnd::Server(to, _)) => {
+                self.on_heartbeat_call_ended(server, to, end)
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn emit_call_complete(&mut self, server: ServerId, job: JobId) {
+        let job = self.faxes.get(job);
+        let (direction, pages) = (job.direction, job.page_count());
+        self.emit_if_counted(job.counted, TraceEvent::CallComplete { server, direction, pages });
+    }
+
+    /// Handles the arrival of a send result (**m**) at the terminal. A client that tracks jobs
+    /// ignores a repeat of the same result, from any server.
+    pub(super) fn on_result_reported(&mut self, id: JobId, result: CallResult) {
+        let deduplicates = self.clients_know_jobs();
+        let job = self.faxes.get_mut(id);
+        if deduplicates && job.reports.contains(&result) {
+            return;
+        }
+        job.reports.push(result);
+        let (counted, is_duplicate) = (job.counted, job.reports.len() > 1);
+        if is_duplicate {
+            self.record_duplicate(id, true);
+        } else {
+            self.mark_client_notified(id);
+            if result == CallResult::Unknown {
+                self.emit_if_counted(counted, TraceEvent::GivenUp(id));
+            }
+        }
+        if result != CallResult::Sent {
+            self.set_failure_reason(id, failure_reason_for(result));
+            self.settle(id, Outcome::Abandoned);
+        }
+        let sender = self.faxes.get(id).sender;
+        self.advance_circulation(id, sender, result == CallResult::Sent);
+        self.release_client_copy(id);
+        if self.assumptions.result_ends_upload {
+            self.abort_upload(id);
+        }
+    }
+
+    /// Records that the client has learned the result of its job, or of the arrival of a fax.
+    pub(super) fn mark_client_notified(&mut self, id: JobId) {
+        let now = self.now;
+        let job = self.faxes.get_mut(id);
+        if std::mem::replace(&mut job.has_result, true) {
+            return;
+        }
+        let (counted, direction, latency) = (job.counted, job.direction, now.since(job.arrived));
+        self.emit_if_counted(counted, TraceEvent::Result(direction, latency));
+    }
+}

@@ -1,0 +1,263 @@
+//! Applies each [`StationEffect`] of a station to the network models.
+
+use crate::ids::{self, JobId, ServerId};
+use crate::protocol::{Input, Medium, Message, Node, Output, Part, Request};
+use crate::record::causes::Cause;
+use crate::simulation::faxes::jobs::SubmissionState;
+use crate::simulation::lans::sessions::Payload;
+use crate::simulation::observer::{Observer, TraceEvent};
+use crate::simulation::{FollowUp, SimEvent, Simulation, Site};
+use crate::station::{self, DiagnosisRequest, ResourceReadings, StationEffect};
+use crate::units::Octets;
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Applies and pops the effects on the stack from index `first` upwards.
+    #[inline(never)]
+    pub(super) fn apply_effects(&mut self, server: ServerId, first: usize) {
+        for index in first..self.step_state.effects.len() {
+            self.apply_effect(server, index);
+        }
+        self.step_state.effects.truncate(first);
+    }
+
+    /// Matches the effect in place, because a copy would load the fields of all variants.
+    fn apply_effect(&mut self, server: ServerId, index: usize) {
+        match self.step_state.effects[index] {
+            StationEffect::QueueInput(server, input) => {
+                self.enqueue_input(server, input);
+                match input {
+                    Input::Coded(job) => self.start_dial_wait(server, job),
+                    Input::Restarted => {
+                        self.follow_ups.push_back(FollowUp::JournalReplayed(server))
+                    }
+                    _ => {}
+                }
+            }
+            StationEffect::QueueInputFirst(Input::StorageFailed) => {
+                self.notify_storage_failure(server)
+            }
+            StationEffect::QueueInputFirst(input) => self.step_node(server, input),
+            StationEffect::Record(output) => self.record_node_report(server, output),
+            StationEffect::Send { to, message, medium } => {
+                self.send_server_message(server, to, message, medium)
+            }
+            StationEffect::Abort { job, to } => self.abort_handover_to(server, to, job),
+            StationEffect::Accept(job) => self.accept_submission(server, job),
+            StationEffect::Refuse(job) => {
+                self.return_to_client(server, job, SubmissionState::Refused)
+            }
+            StationEffect::ArmTimer(timer, Some(span)) => self.arm_timer(server, timer, span),
+            StationEffect::ArmTimer(timer, None) => self.arm_job_time_timer(server, timer),
+            StationEffect::CancelTimer(key) => _ = self.queue.cancel(key),
+            StationEffect::Diagnose(diagnosis) => self.start_diagnosis(server, diagnosis),
+            StationEffect::Encode(job) => self.start_encoding(server, job),
+
+            StationEffect::UsageChanged(job) => self.sync_with_station(server, job),
+            StationEffect::Reserved { requester, job, parts } => {
+                let lines = &self.sites[server.index()].lines;
+                let is_idle = lines.all_set_aside() <= lines.idle();
+                assert!(is_idle || !parts.has(Part::Line), "only idle lines can be reserved");
+                self.emit_for_job(
+                    job,
+                    TraceEvent::Reserved { server, asker: requester, job, parts },
+                );
+            }
+            StationEffect::Released { requester, job } => {
+                self.emit_for_job(job, TraceEvent::Released { server, asker: requester, job });
+            }
+            StationEffect::Deleted(job) => self.on_copy_removed(server, job),
+            StationEffect::PartialDeleted((job, Some(from))) => {
+                self.restore_store_reservation(server, job, from)
+            }
+            StationEffect::PartialDeleted((job, None)) => self.release_store_space(server, job),
+            StationEffect::Lost(job) => self.on_document_lost_with_disk(server, job),
+            StationEffect::SpaceFreed => self.notify_space_freed(server),
+            StationEffect::SharedStoreFull => self.wait_for_store_space(server),
+
+            StationEffect::Answer(job) => self.answer_call(job),
+            StationEffect::PageStored(job, octets) => self.on_page_stored(server, job, octets),
+            StationEffect::RelayPage(job, octets) => self.relay_page(server, job, octets),
+            StationEffect::HoldCaller(job) => self.report_if_page_held(server, job),
+            StationEffect::Confirm { job, .. } => self.confirm_incoming_page(server, job),
+
+            StationEffect::PlaceCall(job, to) => self.call_facsimile(server, job, to),
+            StationEffect::NotDialled { job, is_overdue } => {
+                self.on_not_dialled(server, job, is_overdue)
+            }
+            StationEffect::QueuedForDestination(job) => {
+                self.set_time_cause_at(server, job, Cause::Number)
+            }
+            StationEffect::Postpone(job) => _ = self.postpone_if_outside_window(server, job),
+            StationEffect::LineFreed => self.offer_idle_line(server),
+            StationEffect::DestinationFreed(to) => {
+                self.follow_ups.push_back(FollowUp::DestinationFree(server, to))
+            }
+            StationEffect::DialNext(server, to) => {
+                self.follow_ups.push_front(FollowUp::DestinationFree(server, to))
+            }
+            StationEffect::HangUp(job) => self.hang_up(server, job),
+            StationEffect::DropAllCalls(end) => self.drop_all_calls(server, end),
+        }
+    }
+
+    fn on_document_lost_with_disk(&mut self, server: ServerId, id: JobId) {
+        self.sites[server.index()].lost_documents.push(self.faxes.reference(id));
+        let job = self.faxes.get_mut(id);
+        let disk = Some(ids::Part::Storage(server));
+        job.attribution.affected_by = disk;
+        if job.holders.iter().all(|&holder| holder == server) {
+            job.attribution.failed = disk;
+        }
+    }
+
+    /// Records an output that only reports a conclusion of the node.
+    fn record_node_report(&mut self, server: ServerId, output: Output) {
+        match output {
+            Output::Expired(job) => self.on_server_expiry(server, job),
+            Output::Gives { job, trouble: shortage } => {
+                self.faxes.get_mut(job).help_request = Some((self.now, shortage));
+            }
+            Output::Unhelped(job) => {
+                self.emit_for_job(job, TraceEvent::Unhelped { asker: server, job })
+            }
+            Output::InDoubt(job) => self.emit_for_job(job, TraceEvent::InDoubt { server, job }),
+            Output::TakenOver(job) => self.emit_for_job(job, TraceEvent::Adopted { server, job }),
+            Output::Reach { peer, way: medium } => {
+                let unreachable_peers = &mut self.sites[server.index()].unreachable_peers;
+                unreachable_peers.retain(|&other| other != peer);
+                unreachable_peers.extend((medium != Some(Medium::Lan)).then_some(peer));
+                let would_answer = self.can_probe_by_call(server, peer);
+                self.observer.see(
+                    self.now,
+                    &TraceEvent::Reach { server, peer, way: medium, answers: would_answer },
+                );
+            }
+            _ => {}
+        }
+    }
+
+    /// Updates the disk and line models from the station's state, and keeps job `id` alive while
+    /// the station has data or reservations for it.
+    fn sync_with_station(&mut self, server: ServerId, id: JobId) {
+        let Site { station, occupancy, lines, job_refs, .. } = &mut self.sites[server.index()];
+        occupancy.follow(self.now, &station.storage);
+        lines.keep(station.volatile.promises.lines());
+        if station.storage.is_about(id) || station.volatile.promises.contains_job(id) {
+            job_refs.entry(id).or_insert_with(|| self.faxes.reference(id));
+        } else {
+            job_refs.remove(&id);
+        }
+    }
+
+    fn start_diagnosis(&mut self, server: ServerId, diagnosis: DiagnosisRequest) {
+        let site = &self.sites[server.index()];
+        let (incarnation, at) = (site.incarnation, self.now + site.diagnosis_time);
+        let job = diagnosis.subject.job().map(|job| self.faxes.reference(job));
+        let diagnosis = self.diagnoses.insert((diagnosis, incarnation, job)) as u32;
+        let event = SimEvent::DiagnosisDone { server, diagnosis };
+        if at == self.now {
+            // Go first, so that a call whose page awaits this diagnosis continues before any other
+            // event.
+            self.queue.push_first(at, event);
+        } else {
+            self.queue.push(at, event);
+        }
+    }
+
+    pub(crate) fn on_diagnosis_done(&mut self, server: ServerId, diagnosis: u32) {
+        let (diagnosis, incarnation, _) = self.diagnoses.remove(diagnosis as usize);
+        let site = &self.sites[server.index()];
+        // Ignore a diagnosis that was started before a crash.
+        if site.incarnation == incarnation {
+            let readings = ResourceReadings {
+                imaging_is_healthy: site.imaging.is_sound(),
+                lines_in_service: site.lines.in_service(),
+                client_only_lines: site.own_lines,
+                withheld_space: Octets::ZERO,
+            };
+            self.dispatch_event(server, station::Event::Diagnosed(diagnosis, readings));
+        }
+    }
+
+    /// Sends `message`: as a document transfer if it carries an image, otherwise as a control
+    /// message.
+    fn send_server_message(&mut self, from: ServerId, to: Node, message: Message, medium: Medium) {
+        match (to, message) {
+            // A document that is not yet encoded cannot be sent over the PSTN.
+            (Node::Server(helper), Message::Image { job, request: Request::Send(_), .. }) => {
+                self.hand_over(from, helper, job, message, Medium::Lan);
+            }
+            (Node::Server(helper), Message::Image { job, .. } | Message::CodedData { job, .. }) => {
+                self.hand_over(from, helper, job, message, medium);
+            }
+            (Node::Terminal(_), Message::Image { job, .. }) => {
+                let octets = self.faxes.get(job).image_size(self.scenario);
+                let from = Node::Server(from);
+                if !(self.clients_know_jobs()
+                    && self.lans.sessions().contains_message(from, to, message))
+                {
+                    self.send_over_lan(from, to, octets, Payload::Document(message));
+                }
+            }
+            (_, Message::Heartbeat { .. })
+                if medium == Medium::Lan && self.try_batch_heartbeat(from, message) => {}
+            (Node::Server(peer), Message::Heartbeat { .. }) => {
+                self.send_heartbeat(from, peer, message, medium);
+            }
+            (Node::Server(peer), Message::State(_))
+                if medium == Medium::Lan && self.try_batch_announcement(from, peer, message) => {}
+            (_, Message::Notice { trouble: shortage, job, .. }) => {
+                self.record_help_request(from, job, shortage);
+                self.send_control_message(from, to, message, medium);
+            }
+            _ => self.send_control_message(from, to, message, medium),
+        }
+    }
+
+    fn send_control_message(&mut self, from: ServerId, to: Node, message: Message, medium: Medium) {
+        let over_pstn = match (medium, to) {
+            (Medium::Pstn, Node::Server(to)) => self.start_control_call(from, to, message),
+            _ => false,
+        };
+        // Drop a retry if the same message is still waiting in a stalled session.
+        let is_duplicate = self.has_session_feedback()
+            && self.lans.sessions().contains_message(Node::Server(from), to, message);
+        if !over_pstn && !is_duplicate {
+            self.send_over_lan(
+                Node::Server(from),
+                to,
+                crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE,
+                Payload::Control(message),
+            );
+        }
+    }
+
+    /// Records which server asks for help and which part it lacks, once for all the notices that it
+    /// sends at one instant.
+    fn record_help_request(&mut self, requester: ServerId, id: JobId, shortage: Part) {
+        let now = self.now;
+        let job = self.faxes.get_mut(id);
+        if job.help_request.is_none_or(|(at, _)| at != now) {
+            let is_first = job.help_request.is_none();
+            job.help_request = Some((now, Some(shortage)));
+            self.emit_for_job(
+                id,
+                TraceEvent::Asked { asker: requester, trouble: shortage, is_first },
+            );
+            self.record_shortage_wait(requester, id, shortage);
+        }
+    }
+
+    /// Updates the job's record after its copy has been removed from the disk of `server`.
+    pub(crate) fn on_copy_removed(&mut self, server: ServerId, id: JobId) {
+        self.release_store_space(server, id);
+        let job = self.faxes.get_mut(id);
+        job.holders.retain(|&mut holder| holder != server);
+        if job.holders.is_empty() && !job.accepted {
+            job.stored_at = None;
+        }
+        if job.receiver == Some(server) {
+            job.pages_stored = 0;
+        }
+    }
+}

@@ -1,0 +1,239 @@
+//! Operations available only to the omniscient dispatcher of the ideal pool: moving documents
+//! between disks instantly and at no cost, storing pages on any server with space, and acting just
+//! before a fault occurs.
+
+use std::cell::Cell;
+
+use crate::ids::{JobId, ServerId};
+use crate::protocol::{HandoverSide, Input, Node, Output, Part};
+use crate::scenario;
+use crate::simulation::Simulation;
+use crate::simulation::faxes::jobs::Direction;
+use crate::simulation::observer::{Observer, TraceEvent};
+use crate::station::Event;
+use crate::units::Octets;
+
+/// Cached bounds that avoid repeated searches for space in a full pool.
+#[derive(Debug)]
+pub(crate) struct PoolSpaceBounds {
+    /// An upper bound on the free space of any server. Reset whenever space is freed.
+    max_free: Cell<Octets>,
+    /// A lower bound on the size of the documents waiting at their terminals.
+    min_waiting: Octets,
+    /// Whether every document waiting at its terminal is queued for its fallback server.
+    all_at_fallback: bool,
+}
+
+impl Default for PoolSpaceBounds {
+    fn default() -> Self {
+        let (max_free, min_waiting) = (Cell::new(Octets::new(u64::MAX)), Octets::ZERO);
+        Self { max_free, min_waiting, all_at_fallback: false }
+    }
+}
+
+impl PoolSpaceBounds {
+    pub(crate) fn on_space_freed(&self) {
+        self.max_free.set(Octets::new(u64::MAX));
+    }
+}
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Returns the server that stores all or part of job `id`.
+    pub(crate) fn holding_server(&self, id: JobId) -> Option<ServerId> {
+        let holds = |site: &crate::simulation::Site| site.station.storage.held(id) > Octets::ZERO;
+        let search_all = || self.sites.iter().position(holds).map(ServerId::from);
+        let job = self.faxes.get(id);
+        let mut candidates = job.receiver.into_iter().chain(job.holders.iter().copied());
+        let found = candidates.find(|server| holds(&self.sites[server.index()]));
+        if job.direction == Direction::Incoming && job.pages_stored == 0 {
+            debug_assert_eq!(found, search_all(), "the shortcut finds the server holding {id:?}");
+            return found;
+        }
+        found.or_else(search_all)
+    }
+
+    /// Returns the first server other than `excluded` that accepts jobs and has space for `octets`
+    /// of job `id`.
+    fn find_space_elsewhere(
+        &self,
+        id: JobId,
+        octets: Octets,
+        excluded: ServerId,
+    ) -> Option<ServerId> {
+        let has_space = |server: ServerId| {
+            let site = &self.sites[server.index()];
+            site.accepts_jobs() && site.station.storage.fits(self.space_needed(server, id, octets))
+        };
+        // The cached bound does not apply to a shared image, for which a server may need to store
+        // only a header.
+        let is_unshared = !self.has_shared_image(id);
+        if is_unshared && octets > self.pool_bounds.max_free.get() {
+            return None;
+        }
+        let mut others = (0..self.sites.len()).map(ServerId::from).filter(|&it| it != excluded);
+        let found = others.find(|&server| has_space(server));
+        if is_unshared && found.is_none() && !has_space(excluded) {
+            self.pool_bounds.max_free.set(octets.saturating_sub(Octets::new(1)));
+        }
+        found
+    }
+
+    /// Returns the server to submit job `id` to: the first with space for it, or else the fallback
+    /// server.
+    pub(crate) fn pool_submission_server(&self, id: JobId) -> ServerId {
+        let job = self.faxes.get(id);
+        let octets = job.raw_size(&self.scenario.documents);
+        let servers = &self.scenario.terminals[job.submitted_for.index()].servers;
+        let has_space = |&server: &ServerId| {
+            let site = &self.sites[server.index()];
+            site.accepts_jobs() && site.station.storage.fits(octets)
+        };
+        let may_fit = octets <= self.pool_bounds.max_free.get();
+        let found = may_fit.then(|| self.servers_starting_with(servers).find(has_space)).flatten();
+        found.unwrap_or_else(|| self.pool_fallback_server(id))
+    }
+
+    /// Returns the first server whose disk could hold job `id` when empty, or else the terminal's
+    /// home server.
+    fn pool_fallback_server(&self, id: JobId) -> ServerId {
+        let job = self.faxes.get(id);
+        let octets = job.raw_size(&self.scenario.documents);
+        let servers = &self.scenario.terminals[job.submitted_for.index()].servers;
+        let is_large_enough = |&server: &ServerId| self.storage(server).capacity() >= octets;
+        self.servers_starting_with(servers).find(is_large_enough).unwrap_or(servers[0])
+    }
+
+    /// Updates the cached bounds for a document that waits at its terminal for space on `server`.
+    pub(crate) fn record_pool_wait(&mut self, server: ServerId, id: JobId) {
+        let is_at_fallback = self.pool_fallback_server(id) == server;
+        let octets = self.faxes.get(id).raw_size(&self.scenario.documents);
+        let bounds = &mut self.pool_bounds;
+        bounds.all_at_fallback &= is_at_fallback;
+        bounds.min_waiting = bounds.min_waiting.min(octets);
+    }
+
+    /// Redirects documents waiting at their terminals to servers that have space.
+    pub(crate) fn redirect_pool_submissions(&mut self) {
+        let sites = self.sites.iter().filter(|site| site.accepts_jobs());
+        let max_free = sites.map(|site| site.station.storage.free()).max().unwrap_or_default();
+        if self.pool_bounds.all_at_fallback && max_free < self.pool_bounds.min_waiting {
+            return;
+        }
+        self.pool_bounds.max_free.set(max_free);
+        let mut min_waiting = Octets::new(u64::MAX);
+        let should_move = |&(job, token): &(JobId, u32)| {
+            min_waiting = min_waiting.min(self.faxes.get(job).raw_size(&self.scenario.documents));
+            self.lans.sessions().get(token).to != Node::Server(self.pool_submission_server(job))
+        };
+        let moving: Vec<(JobId, u32)> =
+            self.lans.sessions().unadmitted_submissions().filter(should_move).collect();
+        self.pool_bounds.min_waiting = min_waiting;
+        self.pool_bounds.all_at_fallback = max_free < min_waiting && moving.is_empty();
+        self.resubmit_queued(moving);
+    }
+
+    /// Moves the data of job `id` from `from` to another server, if one has space.
+    pub(crate) fn move_document(&mut self, id: JobId, from: ServerId) {
+        let octets = self.stored_size(from, id);
+        let to = self.find_space_elsewhere(id, octets, from);
+        if let Some(to) = to {
+            self.relocate_document(id, from, to);
+        }
+        self.notify_move_result(id, from, to);
+    }
+
+    /// Tells the dispatcher where job `id` was moved, or that the move failed if `to` is `None`.
+    fn notify_move_result(&mut self, id: JobId, from: ServerId, to: Option<ServerId>) {
+        let (peer, succeeded) = (to.unwrap_or(from), to.is_some());
+        let side = HandoverSide::Giver;
+        self.enqueue_input(
+            from,
+            Input::TransferEnded { peer, job: id, round: 0, side, whole: succeeded },
+        );
+    }
+
+    /// Moves the data of job `id` from `from` to `to`, where any remaining pages will also be
+    /// stored.
+    fn relocate_document(&mut self, id: JobId, from: ServerId, to: ServerId) {
+        let octets = self.stored_size(from, id);
+        let is_encoded = self.is_encoded_at(from, id);
+        self.dispatch_event(from, Event::Truncated(id, Octets::ZERO));
+        let job = self.faxes.get_mut(id);
+        for holder in &mut job.holders {
+            if *holder == from {
+                *holder = to;
+            }
+        }
+        if job.receiver == Some(from) {
+            job.receiver = Some(to);
+        }
+        if octets == Octets::ZERO {
+            return;
+        }
+        let octets = self.space_needed(to, id, octets);
+        self.dispatch_event(to, Event::ChunkStored(id, octets));
+        self.dispatch_event(to, Event::TransferComplete { document: (id, Some(from)), is_encoded });
+        self.notify_space_freed(from);
+        self.emit_for_job(id, TraceEvent::Moved { job: id, from, to });
+    }
+
+    /// Stores and confirms the pending page of the call at `server`. The page joins the earlier
+    /// pages of its document; if that disk is full, all of them move to one with space. If no disk
+    /// has space, the page keeps waiting.
+    pub(crate) fn store_page_in_pool(&mut self, server: ServerId, id: JobId) {
+        let Some(call) = self.call_awaiting_confirmation(server, id) else { return };
+        let octets = self.page_size(&self.telephony[call]);
+        let mut holder = self.holding_server(id).or(self.faxes.get(id).receiver).unwrap_or(server);
+        let site = &self.sites[holder.index()];
+        if !(site.is_up() && site.station.storage.fits(octets)) {
+            let total = site.station.storage.held(id) + octets;
+            let Some(to) = self.find_space_elsewhere(id, total, holder) else {
+                return self.report_if_page_held(server, id);
+            };
+            self.relocate_document(id, holder, to);
+            self.notify_move_result(id, holder, Some(to));
+            holder = to;
+        }
+        self.dispatch_event(holder, Event::ChunkStored(id, octets));
+        let job = self.faxes.get_mut(id);
+        job.receiver = Some(holder);
+        job.pages_stored += 1;
+        if job.pages_stored == job.page_count() {
+            self.record_complete_copy(holder, id);
+        }
+        self.execute_output(server, Output::Confirm(id));
+    }
+
+    /// Offers the space freed on `server` to submissions and pages waiting anywhere in the pool.
+    pub(crate) fn on_pool_space_freed(&mut self, server: ServerId) {
+        self.redirect_pool_submissions();
+        let is_waiting = |site: &crate::simulation::Site| {
+            site.station.has_pending_page() || site.active_drains > 0
+        };
+        if self.sites.iter().any(is_waiting) {
+            self.enqueue_input(server, Input::Usable(Part::Storage));
+        }
+    }
+
+    /// Offers the dispatcher each idle line of a server that returns to service, as after a repair
+    /// of its fax unit.
+    pub(crate) fn offer_lines_to_dispatcher(&mut self, server: ServerId) {
+        if self.assumptions.one_dispatcher && self.sites[server.index()].can_call() {
+            self.dispatch_event(server, Event::UnitRepaired);
+        }
+    }
+
+    /// In an ideal pool, lets the dispatcher act just before `part` fails.
+    pub(crate) fn anticipate_fault(&mut self, part: scenario::Part) {
+        let (server, part) = match part {
+            scenario::Part::Server(server) => (server, None),
+            scenario::Part::Storage(server) => (server, Some(Part::Storage)),
+            scenario::Part::Imaging(server) => (server, Some(Part::Imaging)),
+            _ => return,
+        };
+        if self.assumptions.one_dispatcher {
+            self.step_dispatcher_before_fault(server, part);
+            self.run_follow_ups();
+        }
+    }
+}

@@ -1,0 +1,124 @@
+//! Images shared by several jobs, as in a broadcast. Only a header is sent to a server that already
+//! has the image, and the image is encoded in a format that all its recipients support.
+
+use crate::ids::{JobId, ServerId};
+use crate::network::facsimile::{Coding, negotiate};
+use crate::protocol::Node;
+use crate::simulation::Simulation;
+use crate::simulation::faxes::jobs::Direction;
+use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
+use crate::simulation::observer::Observer;
+use crate::station::{Event, Storage};
+use crate::units::Octets;
+
+impl<O: Observer> Simulation<'_, O> {
+    pub(crate) fn has_shared_image(&self, id: JobId) -> bool {
+        self.faxes.get(id).image_group.count > 1
+    }
+
+    /// Returns the ID of the image of job `id`: that of the first job sharing it, usually `id`
+    /// itself.
+    fn image_id(&self, id: JobId) -> JobId {
+        self.faxes.get(id).image_group.first
+    }
+
+    pub(crate) fn storage(&self, server: ServerId) -> &Storage {
+        &self.sites[server.index()].station.storage
+    }
+
+    /// Returns the size of job `id` on the disk of `server`, including its image, or zero if it is
+    /// not stored there.
+    pub(crate) fn stored_size(&self, server: ServerId, id: JobId) -> Octets {
+        self.storage(server).size(self.image_id(id), id)
+    }
+
+    /// Whether sending the header of job `id` is enough, because `to` already has the image in a
+    /// suitable form or `from` is sending it.
+    pub(crate) fn needs_only_header(
+        &self,
+        from: Node,
+        to: ServerId,
+        id: JobId,
+        is_encoded: bool,
+    ) -> bool {
+        let is_sending_image = |leg: JobId| {
+            self.lans.sessions().documents(leg).any(|(_, transfer)| {
+                (transfer.from, transfer.to) == (from, Node::Server(to))
+                    && transfer.carries_image(is_encoded)
+            })
+        };
+        let mut other_legs = self.faxes.get(id).image_group.ids().filter(|&leg| leg != id);
+        self.has_shared_image(id)
+            && if self.storage(to).has_image(self.image_id(id)) {
+                self.has_usable_image(to, id, is_encoded)
+            } else {
+                other_legs.any(is_sending_image)
+            }
+    }
+
+    /// Whether `server` has the image that a header-only transfer of job `id` needs, in a form that
+    /// suits `is_encoded`.
+    pub(crate) fn has_usable_image(&self, server: ServerId, id: JobId, is_encoded: bool) -> bool {
+        self.storage(server).finds_image(self.image_id(id), id, is_encoded)
+    }
+
+    /// Returns the disk space that a document of size `octets` needs on `server`, which may already
+    /// have its image.
+    pub(crate) fn space_needed(&self, server: ServerId, id: JobId, octets: Octets) -> Octets {
+        if self.has_usable_image(server, id, false) {
+            octets.min(CONTROL_MESSAGE_SIZE)
+        } else {
+            octets
+        }
+    }
+
+    /// Whether `server` stores the shared image of job `id` in encoded form.
+    pub(crate) fn is_encoded_at(&self, server: ServerId, id: JobId) -> bool {
+        self.storage(server).is_coded(self.image_id(id))
+    }
+
+    /// Returns the best encoding for the job's recipient if its capabilities are known from the
+    /// directory or an earlier call, and MH otherwise.
+    fn recipient_encoding(&self, server: ServerId, job: JobId) -> Coding {
+        let facsimile = self.faxes.get(job).facsimile;
+        let spec = &self.scenario.facsimiles[facsimile.index()];
+        let site = &self.sites[server.index()];
+        let is_known = spec.in_directory || site.known_facsimiles.contains(&facsimile);
+        if is_known {
+            negotiate(site.capabilities, super::site::facsimile_capabilities(spec)).coding
+        } else {
+            Coding::Mh
+        }
+    }
+
+    /// Returns an encoding supported by the recipients of all jobs that share the image of job
+    /// `id`.
+    fn common_encoding(&self, server: ServerId, id: JobId) -> Coding {
+        let legs = self.faxes.get(id).image_group.ids().filter(|&leg| {
+            self.faxes.is_alive(leg) && self.faxes.get(leg).direction == Direction::Outgoing
+        });
+        legs.map(|leg| self.recipient_encoding(server, leg)).min().unwrap_or(Coding::Mh)
+    }
+
+    /// Replaces the stored bitmap of job `id` with the encoded form that the server `encoder`
+    /// produced.
+    pub(crate) fn replace_bitmap_with_encoded(&mut self, encoder: ServerId, id: JobId) {
+        let server = if self.assumptions.one_dispatcher {
+            self.holding_server(id).unwrap_or(encoder)
+        } else {
+            encoder
+        };
+        let (storage, legs) = (self.storage(server), self.faxes.get(id).image_group);
+        if !storage.has(storage.keeper(legs.first, id)) {
+            return;
+        }
+        let encoding = self.common_encoding(encoder, id);
+        for leg in legs.ids() {
+            if self.faxes.is_alive(leg) && self.faxes.get(leg).direction == Direction::Outgoing {
+                self.faxes.get_mut(leg).coding = encoding;
+            }
+        }
+        let size = self.faxes.get(id).encoded_size(&self.scenario.documents);
+        self.dispatch_event(server, Event::ImageReplaced(id, size));
+    }
+}

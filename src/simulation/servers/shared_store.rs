@@ -1,0 +1,98 @@
+//! Space reservations in the store of the shared queue. A server forwards everything it receives
+//! from clients and callers to the store, so it reserves space there first.
+//!
+//! Otherwise a server full of documents for the store, and a store full of documents for that
+//! server, could wait for each other forever. (Store-and-forward deadlock: Merlin and Schweitzer,
+//! IEEE Trans. Commun. 28(3), 1980.)
+
+use crate::ids::{JobId, ServerId};
+use crate::simulation::observer::Observer;
+use crate::simulation::{FollowUp, Simulation};
+use crate::station::Event;
+use crate::units::Octets;
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Returns the shared store in which `server` must reserve space, if there is one.
+    pub(super) fn shared_store_of(&self, server: ServerId) -> Option<ServerId> {
+        let store = self.scenario.queue_id();
+        (self.assumptions.has_queue && self.has_session_feedback() && server != store)
+            .then_some(store)
+    }
+
+    /// Returns whether the store has space for `octets`. If not, registers `server` as waiting for
+    /// space.
+    fn check_store_space(&mut self, server: ServerId, octets: Octets) -> bool {
+        let fits =
+            self.shared_store_of(server).is_none_or(|store| self.storage(store).fits(octets));
+        if !fits {
+            self.wait_for_store_space(server);
+        }
+        fits
+    }
+
+    /// Registers `server` to be notified when the store has space.
+    pub(super) fn wait_for_store_space(&mut self, server: ServerId) {
+        let waiters = &mut self.sites[self.scenario.queue_id().index()].store_waiters;
+        if !waiters.contains(&server) {
+            waiters.push(server);
+        }
+    }
+
+    /// Stores `octets` of a terminal's upload if both `server` and the shared store have space.
+    /// Returns whether they did.
+    pub(crate) fn try_store_submission(
+        &mut self,
+        server: ServerId,
+        job: JobId,
+        octets: Octets,
+    ) -> bool {
+        let is_stored = self.storage(server).takes((job, None), octets)
+            && self.check_store_space(server, octets)
+            && self.try_store(server, job, None, octets);
+        if is_stored {
+            self.reserve_store_space(server, job, octets);
+        }
+        is_stored
+    }
+
+    /// Reserves space in the store for another `octets` of `job` that `server` has received.
+    pub(crate) fn reserve_store_space(&mut self, server: ServerId, job: JobId, octets: Octets) {
+        if let Some(store) = self.shared_store_of(server) {
+            self.dispatch_event(store, Event::ReserveStoreSpace(job, server, octets));
+        }
+    }
+
+    /// Releases the reservation for `job` once `server` no longer holds it: the store either has
+    /// the document or never will.
+    pub(crate) fn release_store_space(&mut self, server: ServerId, job: JobId) {
+        if let Some(store) = self.shared_store_of(server)
+            && self.storage(server).held(job) == Octets::ZERO
+        {
+            self.dispatch_event(store, Event::ReleaseStoreSpace(job, server));
+        }
+    }
+
+    /// Reserves space again for the next attempt after a transfer from `server` to `store` has
+    /// failed.
+    pub(crate) fn restore_store_reservation(
+        &mut self,
+        store: ServerId,
+        job: JobId,
+        server: ServerId,
+    ) {
+        let octets = self.storage(server).held(job);
+        if self.shared_store_of(server) == Some(store) && self.storage(store).fits(octets) {
+            self.reserve_store_space(server, job, octets);
+        }
+    }
+
+    /// Lets the servers waiting for space in `store` retry. The order rotates, so that each gets to
+    /// be first.
+    pub(crate) fn wake_store_waiters(&mut self, store: ServerId) {
+        let mut waiters = std::mem::take(&mut self.sites[store.index()].store_waiters);
+        if !waiters.is_empty() {
+            waiters.rotate_left(1);
+            self.follow_ups.extend(waiters.into_iter().map(FollowUp::SpaceFreed));
+        }
+    }
+}

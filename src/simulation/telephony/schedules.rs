@@ -1,0 +1,170 @@
+//! Daily schedules: the send windows of faxes, and the operating hours of facsimiles.
+
+use std::collections::BTreeMap;
+
+use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::protocol::{CallEnd, Input, Output};
+use crate::record::causes::Cause;
+use crate::scenario::{self, Scenario};
+use crate::simulation::faxes::jobs::Job;
+use crate::simulation::faxes::references::JobRef;
+use crate::simulation::observer::Observer;
+use crate::simulation::{SimEvent, Simulation};
+use crate::station;
+use crate::units::Time;
+
+/// Dials postponed until their send window opens. Two servers may each have one for the same job.
+#[derive(Debug, Default)]
+pub(crate) struct PostponedDials {
+    /// Ordered by the opening time of the window, then by priority.
+    queue: BTreeMap<(Time, u8, JobId, ServerId), JobRef>,
+    /// The opening time for each job and server.
+    opens_at: BTreeMap<(JobId, ServerId), Time>,
+}
+
+impl PostponedDials {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.opens_at.is_empty()
+    }
+}
+
+/// Returns when the send window of `job` next opens, or `None` if it may be sent now.
+pub(crate) fn next_window(scenario: &Scenario, job: &Job, now: Time) -> Option<Time> {
+    let next = scenario.traffic[job.flow as usize].hours.as_ref()?.next(scenario.start, now);
+    (next > now).then_some(next)
+}
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Postpones the dial of job `id` if its send window is closed, and returns whether it did. A
+    /// postponed dial occupies no line.
+    pub(crate) fn postpone_if_outside_window(&mut self, server: ServerId, id: JobId) -> bool {
+        let job = self.faxes.get(id);
+        let Some(at) = next_window(self.scenario, job, self.now) else { return false };
+        let postponed = &mut self.telephony.postponed;
+        let first = postponed.queue.range((at, 0, JobId(0), ServerId(0))..).next();
+        if first.is_none_or(|(key, _)| key.0 != at) {
+            self.queue.push(at, SimEvent::SendWindowOpens);
+        }
+        postponed.queue.insert((at, job.handling.priority, id, server), self.faxes.reference(id));
+        postponed.opens_at.insert((id, server), at);
+        self.set_time_cause_at(server, id, Cause::Later);
+        self.dispatch_event(server, station::Event::Postponed(id));
+        true
+    }
+
+    /// Dials the postponed faxes whose window has opened, most urgent first.
+    pub(crate) fn on_send_window_open(&mut self) {
+        while let Some(entry) =
+            self.telephony.postponed.queue.first_entry().filter(|it| it.key().0 <= self.now)
+        {
+            let ((.., id, server), _) = entry.remove_entry();
+            self.telephony.postponed.opens_at.remove(&(id, server));
+            let to = self.faxes.get(id).facsimile;
+            self.execute_output(server, Output::Dial { job: id, to });
+        }
+    }
+
+    /// Removes the postponed dial of job `id` at `server`. Returns whether there was one.
+    fn remove_postponed_dial(&mut self, server: ServerId, id: JobId) -> bool {
+        let Some(at) = self.telephony.postponed.opens_at.remove(&(id, server)) else {
+            return false;
+        };
+        let priority = self.faxes.get(id).handling.priority;
+        self.telephony.postponed.queue.remove(&(at, priority, id, server));
+        true
+    }
+
+    /// Cancels the postponed dial of job `id` at `server`, if any, and reports it to the node as a
+    /// call that ended with `end`. In an ideal pool, the dial may be at any server.
+    pub(crate) fn cancel_postponed_dial(&mut self, server: ServerId, id: JobId, end: CallEnd) {
+        let first = self.telephony.postponed.opens_at.range((id, ServerId(0))..).next();
+        let server = match first {
+            Some((&(job, waiting_server), _)) if job == id && self.assumptions.one_dispatcher => {
+                waiting_server
+            }
+            _ => server,
+        };
+        if self.remove_postponed_dial(server, id) {
+            self.enqueue_input(server, Input::CallEnded { job: id, end });
+        }
+    }
+
+    /// Returns the jobs with a postponed dial at `server`, in dialling order.
+    fn postponed_jobs(&self, server: ServerId) -> Vec<JobId> {
+        let keys = self.telephony.postponed.queue.keys();
+        keys.filter(|key| key.3 == server).map(|key| key.2).collect()
+    }
+
+    /// Returns or cancels all postponed dials of a server that can no longer call.
+    pub(crate) fn cancel_all_postponed_dials(&mut self, server: ServerId, end: CallEnd) {
+        self.return_postponed_dials(server);
+        for id in self.postponed_jobs(server) {
+            self.cancel_postponed_dial(server, id, end);
+        }
+    }
+
+    /// Returns the postponed dials of `server` to its node, if the protocol takes dials back.
+    pub(crate) fn return_postponed_dials(&mut self, server: ServerId) {
+        if self.assumptions.takes_back_dials {
+            for id in self.postponed_jobs(server) {
+                self.remove_postponed_dial(server, id);
+                self.dispatch_event(server, station::Event::DialReturned(id));
+            }
+        }
+    }
+
+    /// Switches off the facsimiles that start outside their operating hours, and schedules each
+    /// facsimile's next toggle.
+    pub(crate) fn schedule_facsimile_hours(&mut self) {
+        for facsimile in 0..self.telephony.facsimiles.len() {
+            let id = FacsimileId::from(facsimile);
+            if let Some(hours) = &self.scenario.facsimiles[facsimile].hours {
+                if !hours.include(self.scenario.start, self.now) {
+                    self.switch_off(scenario::Part::Facsimile(id));
+                }
+                self.schedule_facsimile_toggle(id);
+            }
+        }
+    }
+
+    fn schedule_facsimile_toggle(&mut self, id: FacsimileId) {
+        let Some(hours) = &self.scenario.facsimiles[id.index()].hours else { return };
+        let start = self.scenario.start;
+        let at = if hours.include(start, self.now) {
+            hours.end(start, self.now)
+        } else {
+            Some(hours.next(start, self.now))
+        };
+        if let Some(at) = at {
+            self.queue.push(at, SimEvent::FacsimileToggle { facsimile: id });
+        }
+    }
+
+    /// Switches facsimile `id` on or off at the start or end of its operating hours.
+    pub(crate) fn on_facsimile_toggle(&mut self, id: FacsimileId) {
+        let part = scenario::Part::Facsimile(id);
+        let hours = self.scenario.facsimiles[id.index()].hours.as_ref();
+        if hours.is_none_or(|hours| hours.include(self.scenario.start, self.now)) {
+            self.switch_on(part);
+        } else {
+            self.switch_off(part);
+        }
+        self.schedule_facsimile_toggle(id);
+    }
+
+    /// Switches facsimile `id` on, which starts its waiting faxes, or off, which drops its calls.
+    pub(crate) fn set_facsimile_on(&mut self, id: FacsimileId, is_on: bool) {
+        self.telephony.facsimiles[id.index()].is_off = !is_on;
+        if is_on {
+            let facsimile = &mut self.telephony.facsimiles[id.index()];
+            let ready_count = facsimile.waiting.len().min(facsimile.idle_lines as usize);
+            for job in facsimile.waiting.drain(..ready_count) {
+                self.queue.push(self.now, SimEvent::Redial { job });
+            }
+            return;
+        }
+        for call in self.telephony.calls.ids_where(|call| call.occupies_facsimile(id)) {
+            self.drop_call(call, CallEnd::Broken);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+//! Tests that protocols registered by downstream code run exactly like built-in ones.
+
+use super::{network, network_with};
+use crate::scenario::Scenario;
+use crate::simulation::Simulation;
+use crate::systems::{Rules, wrapped};
+
+const SERVER_FAULT: &str = r#"
+[[faults]]
+part = "server14"
+at = "20 s"
+repair-after = "1 min"
+"#;
+
+fn digest(scenario: &Scenario, rules: Rules) -> String {
+    let run = Simulation::with_rules(scenario, rules, ())
+        .run(&mut |_| true)
+        .expect("the run was not cancelled");
+    assert!(run.events > 10, "the run has enough events to compare");
+    format!("{:?} {:?}", run.digest, run.ledger)
+}
+
+#[test]
+fn wrapped_protocol_runs_like_the_built_in_one() {
+    for rules in ["shared-queue", "ideal-pool"] {
+        for scenario in [
+            network(&[&format!("rules={rules}")]),
+            network_with(&[&format!("rules={rules}")], SERVER_FAULT),
+        ] {
+            let built_in = scenario.rules_of(rules).unwrap();
+            assert_eq!(
+                digest(&scenario, wrapped(built_in)),
+                digest(&scenario, built_in),
+                "{rules}"
+            );
+        }
+    }
+}

@@ -1,0 +1,30 @@
+//! Tests of faxes queued for a number that the server is already calling.
+
+use super::{FAX, S14, SENT, ScriptedRun, network_with};
+use crate::ids::JobId;
+use crate::protocol::{CallEnd, Input, Output, Part};
+
+/// A second fax to the same number, which expires after 20 s.
+const EXPIRING: JobId = JobId(3);
+const TRAFFIC: &str = r#"
+[[traffic]]
+from = "pc52"
+to = "fax57"
+documents = "letter"
+at = "10 s"
+expires-after = "20 s"
+"#;
+
+#[test]
+fn line_is_offered_again_after_skipping_an_expired_fax() {
+    let scenario = network_with(&["facsimiles.fax57.lines=1"], TRAFFIC);
+    let mut script = ScriptedRun::new(&scenario);
+    script.run_until(40);
+    script.execute(S14, Output::Dial { job: SENT, to: FAX });
+    script.execute(S14, Output::Dial { job: EXPIRING, to: FAX });
+    script.inputs.clear();
+    script.run_until(300);
+    let end = (S14, Input::CallEnded { job: EXPIRING, end: CallEnd::NotDialled });
+    let next_input = script.inputs.iter().skip_while(|input| **input != end).nth(1);
+    assert_eq!(next_input, Some(&(S14, Input::Usable(Part::Line))), "{:?}", script.inputs);
+}

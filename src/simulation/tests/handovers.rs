@@ -1,0 +1,201 @@
+//! Tests of document transfers between servers, including concurrent transfers of one job.
+
+use super::*;
+/// Returns a run at 300 s in which server 14 holds all of job 1.
+fn script_with_document(scenario: &Scenario) -> ScriptedRun<'_> {
+    let mut script = ScriptedRun::new(scenario);
+    script.receive_all_but(0);
+    script.run_until(300);
+    assert_eq!(script.holders(RECEIVED), [S14]);
+    script.inputs.clear();
+    script
+}
+
+#[test]
+fn mirroring_and_handover_run_concurrently() {
+    let scenario = network(&["lan11.rate=100 kbit/s"]);
+    let mut script = script_with_document(&scenario);
+    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Mirror), Medium::Lan);
+    script.send_document(S14, S16, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
+    assert_eq!(script.sim.faxes.get(RECEIVED).handovers().len(), 2);
+    assert_eq!(
+        script.take_inputs(),
+        [(S15, arriving(S14, RECEIVED, 1)), (S16, arriving(S14, RECEIVED, 2)),]
+    );
+    script.run_until(400);
+    let inputs = script.take_inputs();
+    assert!(inputs.contains(&(S14, transfer_ended(S15, RECEIVED, 1, true))));
+    assert!(inputs.contains(&(S14, transfer_ended(S16, RECEIVED, 2, true))));
+    assert_eq!(script.stored_octets(S15, RECEIVED), script.stored_octets(S14, RECEIVED));
+    let mirrored = TraceEvent::Mirrored { from: S14, to: S15, job: RECEIVED };
+    assert!(script.sim.observer.0.contains(&mirrored));
+}
+
+#[test]
+fn aborting_one_transfer_leaves_the_other_running() {
+    let scenario = network(&["lan11.rate=10 kbit/s"]);
+    let mut script = script_with_document(&scenario);
+    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Mirror), Medium::Lan);
+    script.send_document(S14, S16, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
+    script.inputs.clear();
+    script.execute(S14, Output::Abort { job: RECEIVED, to: S16 });
+    assert_eq!(
+        script.take_inputs(),
+        [
+            (S14, transfer_ended(S16, RECEIVED, 2, false)),
+            (S16, transfer_ended(S14, RECEIVED, 2, false)),
+        ]
+    );
+    assert_eq!(script.sim.sites[2].station.storage.used().get(), 0);
+    script.run_until(900);
+    assert_eq!(script.holders(RECEIVED), [S14, S15]);
+}
+
+#[test]
+fn stored_copy_survives_an_aborted_newer_transfer() {
+    let scenario = network(&["lan11.rate=10 kbit/s"]);
+    let mut script = script_with_document(&scenario);
+    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Mirror), Medium::Lan);
+    script.run_until(900);
+    let octets = script.stored_octets(S15, RECEIVED);
+    script.send_document(S14, S15, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
+    assert_eq!(
+        script.sim.sites[1].station.storage.used().get(),
+        2 * octets,
+        "both copies use space"
+    );
+    script.execute(S14, Output::Abort { job: RECEIVED, to: S15 });
+    assert_eq!(script.sim.sites[1].station.storage.used().get(), octets);
+    assert_eq!(script.holders(RECEIVED), [S14, S15]);
+    script.send_document(S14, S15, RECEIVED, (3, HandoverPurpose::Help), Medium::Lan);
+    script.run_until(1_800);
+    assert_eq!(
+        script.sim.sites[1].station.storage.used().get(),
+        octets,
+        "the new copy replaces the old one"
+    );
+}
+
+#[test]
+fn stopped_server_refuses_a_transfer_immediately() {
+    let scenario = network(&[]);
+    let mut script = script_with_document(&scenario);
+    script.fail(scenario::Part::Server(S15));
+    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Pstn);
+    assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, RECEIVED, 1, false))]);
+    assert!(script.sim.faxes.get(RECEIVED).handovers().is_empty());
+}
+
+#[test]
+fn crash_aborts_transfers_and_notifies_the_surviving_end() {
+    let scenario = network(&["lan11.rate=10 kbit/s"]);
+    let mut script = script_with_document(&scenario);
+    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
+    script.send_document(S14, S16, RECEIVED, (2, HandoverPurpose::Mirror), Medium::Lan);
+    script.inputs.clear();
+    script.fail(scenario::Part::Server(S15));
+    assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, RECEIVED, 1, false))]);
+    script.fail(scenario::Part::Server(S14));
+    assert_eq!(script.take_inputs(), [(S16, transfer_ended(S14, RECEIVED, 2, false))]);
+}
+
+#[test]
+fn document_lost_in_a_disk_failure_is_not_sent() {
+    let scenario = network(&[]);
+    let mut script = script_with_document(&scenario);
+    let _reference = script.sim.faxes.reference(RECEIVED);
+    script.fail(scenario::Part::Storage(S14));
+    script.inputs.clear();
+    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
+    assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, RECEIVED, 1, false))]);
+}
+
+#[test]
+fn oversized_document_is_refused_and_others_wait_for_space() {
+    let scenario = network(&[
+        "server15.storage=16 KiB",
+        "server15.low-water=1 KiB",
+        "server16.storage=64 KiB",
+        "server16.low-water=1 KiB",
+    ]);
+    let mut script = script_with_document(&scenario);
+    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
+    assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, RECEIVED, 1, false))]);
+    script.reserve(S16, S15, SENT, RequestTopic::Trouble(Part::Storage), 1 << 14);
+    script.inputs.clear();
+    script.send_document(S14, S16, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
+    script.run_until(400);
+    assert_eq!(script.take_inputs(), [], "the document waits for space");
+    script.execute(S16, Output::Free { asker: S15, job: SENT });
+    script.run_until(500);
+    assert_eq!(script.holders(RECEIVED), [S14, S16]);
+}
+
+#[test]
+fn job_is_lost_with_its_last_copy() {
+    let scenario = network(&[]);
+    let mut script = script_with_document(&scenario);
+    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Mirror), Medium::Lan);
+    script.run_until(400);
+    script.fail(scenario::Part::Storage(S14));
+    assert!(!script.sim.faxes.get(RECEIVED).has_no_copy(), "the second copy is complete");
+    script.fail(scenario::Part::Storage(S15));
+    let settled = script.sim.observer.0.iter().any(|event| {
+        matches!(event, TraceEvent::Settled(end) if end.job == RECEIVED
+            && end.outcome == Some(crate::simulation::Outcome::Lost))
+    });
+    assert!(settled);
+}
+
+#[test]
+fn handover_call_drops_when_the_helper_fails() {
+    let scenario = network(&[]);
+    let mut script = script_with_document(&scenario);
+    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Pstn);
+    script.run_until(330);
+    assert_eq!(script.take_inputs(), [(S15, arriving(S14, RECEIVED, 1))]);
+    assert!(script.sim.sites[1].lines.busy() == 1);
+    script.fail(scenario::Part::Unit(S15));
+    let inputs = script.take_inputs();
+    assert!(inputs.contains(&(S14, transfer_ended(S15, RECEIVED, 1, false))), "{inputs:?}");
+    assert!(inputs.contains(&(S15, transfer_ended(S14, RECEIVED, 1, false))), "{inputs:?}");
+    assert!(script.sim.sites[1].station.storage.used().get() == 0);
+}
+
+#[test]
+fn peer_document_is_admitted_before_a_terminal_submission() {
+    let scenario = network(&[]);
+    let mut script = ScriptedRun::new(&scenario);
+    script.run_until(20);
+    let capacity_kib = script.stored_octets(S14, SENT) / 1024 + 1;
+    let terminal = "[terminals.pc53]\nlan = \"lan12\"\nserver = \"server16\"\n\
+                    [[traffic]]\nfrom = \"pc53\"\nto = \"fax57\"\ndocuments = \"letter\"\nat = \"400 s\"";
+    let storage = format!("server16.storage={capacity_kib} KiB");
+    let scenario = network_with(&[&storage, "server16.low-water=1 KiB"], terminal);
+    let mut script = script_with_document(&scenario);
+    script.reserve(S16, S15, SENT, RequestTopic::Trouble(Part::Storage), 1 << 14);
+    script.run_until(410);
+    assert_eq!(script.stored_octets(S16, JobId(3)), 0, "the submission does not fit");
+    script.reserve(S16, S14, SENT, RequestTopic::Trouble(Part::Storage), (capacity_kib - 40) << 10);
+    script.send_document(S14, S16, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
+    assert_eq!(script.stored_octets(S16, RECEIVED), 0, "the handover does not fit");
+    script.execute(S16, Output::Free { asker: S15, job: SENT });
+    script.execute(S16, Output::Free { asker: S14, job: SENT });
+    script.run_until(500);
+    assert_eq!(script.holders(RECEIVED), [S14, S16]);
+    assert_eq!(script.stored_octets(S16, JobId(3)), 0, "the handover took the freed space");
+}
+
+/// An ideal pool moves documents between disks. The source server must not keep the job alive.
+#[test]
+fn moved_job_is_removed_with_its_last_copy() {
+    let scenario = network(&[]);
+    let mut script = ScriptedRun::new(&scenario);
+    script.run_until(20);
+    script.execute(S14, Output::Accept(SENT));
+    script.sim.move_document(SENT, S14);
+    script.run_follow_ups();
+    assert_eq!(script.holders(SENT), [S15]);
+    script.execute(S15, Output::Discard(SENT));
+    assert!(!script.sim.faxes.is_alive(SENT));
+}

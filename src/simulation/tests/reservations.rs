@@ -1,0 +1,149 @@
+//! Tests of reservations: lines and disk space held for one job of a peer until they are used or
+//! released.
+
+use super::*;
+use crate::protocol::{CallEnd, DiagnosisResult};
+
+fn take_findings(script: &mut ScriptedRun) -> DiagnosisResult {
+    let found = script.take_inputs().into_iter().find_map(|(_, input)| match input {
+        Input::Diagnosed { findings, .. } => Some(findings),
+        _ => None,
+    });
+    found.expect("a diagnosis has finished")
+}
+
+const LINE: RequestTopic = RequestTopic::Trouble(Part::Line);
+
+#[test]
+fn reserved_resources_are_unavailable_to_other_jobs() {
+    let scenario =
+        network(&["server15.lines=1", "server15.storage=1 MiB", "server15.low-water=1 KiB"]);
+    let mut script = ScriptedRun::new(&scenario);
+    script.reserve(S15, S14, SENT, LINE, 700_000);
+    let first = take_findings(&mut script);
+    assert!(first.unusable.is_empty());
+    assert_eq!((first.free.lines, first.free.memory.get()), (1, 1 << 20));
+    script.reserve(S15, S14, RECEIVED, LINE, 700_000);
+    let second = take_findings(&mut script);
+    assert_eq!(second.unusable, Parts::of(&[Part::Storage, Part::Line]));
+    assert_eq!((second.free.lines, second.free.memory.get()), (0, (1 << 20) - 700_000));
+    let diagnose =
+        Output::Diagnose { parts: Parts::of(&[Part::Line]), subject: DiagnosisReason::Job(SENT) };
+    script.execute(S15, diagnose);
+    script.run_until(20);
+    assert!(
+        take_findings(&mut script).unusable.has(Part::Line),
+        "the line is unavailable to local jobs too"
+    );
+    let is_reservation = |event: &&TraceEvent| matches!(event, TraceEvent::Reserved { .. });
+    assert_eq!(script.sim.observer.0.iter().filter(is_reservation).count(), 1);
+}
+
+#[test]
+fn reservation_is_all_or_nothing() {
+    let scenario = network(&["server15.storage=1 MiB"]);
+    let mut script = ScriptedRun::new(&scenario);
+    script.reserve(S15, S14, SENT, LINE, 2_000_000);
+    assert_eq!(take_findings(&mut script).unusable, Parts::of(&[Part::Storage]));
+    assert_eq!(script.sim.sites[1].lines.spare(), 2);
+}
+
+#[test]
+fn new_reservation_replaces_the_previous_one() {
+    let scenario =
+        network(&["server15.lines=1", "server15.storage=1 MiB", "server15.low-water=1 KiB"]);
+    let mut script = ScriptedRun::new(&scenario);
+    for _ in 0..2 {
+        script.reserve(S15, S14, SENT, LINE, 700_000);
+        assert!(take_findings(&mut script).unusable.is_empty());
+    }
+    assert_eq!(script.sim.sites[1].station.storage.free().get(), (1 << 20) - 700_000);
+}
+
+#[test]
+fn release_frees_resources_and_notifies_the_node() {
+    let scenario = network(&["server15.lines=1"]);
+    let mut script = ScriptedRun::new(&scenario);
+    script.reserve(S15, S14, SENT, LINE, 700_000);
+    script.inputs.clear();
+    script.execute(S15, Output::Free { asker: S14, job: SENT });
+    assert_eq!(script.inputs, [(S15, Input::Usable(Part::Line))]);
+    assert_eq!(script.sim.sites[1].lines.spare(), 1);
+    assert_eq!(script.sim.sites[1].station.storage.free(), scenario.servers[1].storage);
+    script.inputs.clear();
+    script.execute(S15, Output::Free { asker: S14, job: SENT });
+    assert_eq!(script.inputs, [], "a second release has no effect");
+}
+
+#[test]
+fn crash_ends_every_reservation() {
+    let scenario = network(&[]);
+    let mut script = ScriptedRun::new(&scenario);
+    script.reserve(S15, S14, SENT, LINE, 700_000);
+    script.reserve(S15, S14, SENT, RequestTopic::LineUse, 0);
+    assert_eq!(script.sim.sites[1].lines.spare(), 0);
+    script.fail(scenario::Part::Server(S15));
+    assert_eq!(script.sim.sites[1].lines.spare(), 2);
+    assert_eq!(script.sim.sites[1].station.storage.free(), scenario.servers[1].storage);
+}
+
+#[test]
+fn disk_failure_ends_only_space_reservations() {
+    let scenario = network(&[]);
+    let mut script = ScriptedRun::new(&scenario);
+    script.reserve(S15, S14, SENT, LINE, 700_000);
+    script.fail(scenario::Part::Storage(S15));
+    script.repair(scenario::Part::Storage(S15));
+    assert_eq!(script.sim.sites[1].lines.spare(), 1);
+    assert_eq!(script.sim.sites[1].station.storage.free(), scenario.servers[1].storage);
+}
+
+#[test]
+fn reserved_line_is_used_only_to_dial_its_job() {
+    let scenario = network(&["server15.lines=1"]);
+    let mut script = ScriptedRun::new(&scenario);
+    script.reserve(S15, S14, SENT, LINE, 0);
+    script.inputs.clear();
+    script.execute(S15, Output::Dial { job: RECEIVED, to: FAX });
+    let not_dialled = Input::CallEnded { job: RECEIVED, end: CallEnd::NotDialled };
+    assert_eq!(script.take_inputs(), [(S15, not_dialled)]);
+    script.execute(S15, Output::Dial { job: SENT, to: FAX });
+    assert_eq!(script.take_inputs(), []);
+    assert_eq!((script.sim.sites[1].lines.busy(), script.sim.sites[1].lines.spare()), (1, 0));
+    assert!(script.sim.sites[1].station.volatile.promises.is_empty());
+}
+
+#[test]
+fn handover_call_uses_its_reserved_line() {
+    let scenario = network(&["server15.lines=1"]);
+    let mut script = ScriptedRun::new(&scenario);
+    script.receive_all_but(0);
+    script.run_until(300);
+    script.reserve(S15, S14, RECEIVED, RequestTopic::LineUse, 0);
+    assert!(script.sim.sites[1].lines.spare() == 0);
+    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Pstn);
+    assert_eq!(script.sim.sites[1].lines.busy(), 1);
+    script.inputs.clear();
+    script.run_until(600);
+    let inputs = script.take_inputs();
+    assert_eq!(inputs[0], (S15, arriving(S14, RECEIVED, 1)));
+    assert_eq!(inputs[1], (S14, transfer_ended(S15, RECEIVED, 1, true)));
+    assert!(matches!(inputs[2], (S15, Input::Received { .. })));
+    assert_eq!(script.holders(RECEIVED), [S14, S15]);
+}
+
+#[test]
+fn document_uses_its_reserved_space() {
+    let scenario = network(&["server15.storage=600 KiB", "server15.low-water=1 KiB"]);
+    let mut script = ScriptedRun::new(&scenario);
+    script.receive_all_but(0);
+    script.run_until(300);
+    let octets = script.stored_octets(S14, RECEIVED);
+    script.reserve(S15, S14, RECEIVED, LINE, octets);
+    script.reserve(S15, S14, SENT, LINE, 600 * 1024 - octets - 2_000);
+    script.send_document(S14, S16, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
+    script.send_document(S14, S15, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
+    script.run_until(320);
+    assert_eq!(script.holders(RECEIVED), [S14, S15, S16]);
+    assert_eq!(script.sim.sites[1].station.storage.free().get(), 2_000);
+}

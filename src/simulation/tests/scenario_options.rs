@@ -1,0 +1,220 @@
+//! Tests of the scenario options that exist for comparison with queueing theory: holding times,
+//! ideal LANs, arrival processes, repair crews and reserved lines. These are full runs with real
+//! protocols.
+
+use super::super::observer::{Observer, TraceEvent};
+use crate::record::Record;
+use crate::scenario::{self, Overrides, Scenario};
+use crate::simulation;
+use crate::units::Time;
+
+const OFFICE: &str = r#"
+length = "1 h"
+setup-time = "4 s"
+[lans.lan]
+ideal = true
+[servers.s0]
+lan = "lan"
+imaging-rate = "1000 Gbit/s"
+diagnosis-time = "0 s"
+[servers.s1]
+lan = "lan"
+imaging-rate = "1000 Gbit/s"
+diagnosis-time = "0 s"
+[terminals.pc]
+lan = "lan"
+server = "s0"
+read-after = "0 s"
+[facsimiles.fax]
+lines = 100
+[documents.call]
+pages = ["itu1", "itu4"]
+holding-time = "60 s"
+"#;
+
+pub(super) const OUTGOING: &str =
+    "[[traffic]]\nname = \"out\"\nfrom = \"pc\"\nto = \"fax\"\ndocuments = \"call\"\n";
+const INCOMING: &str =
+    "[[traffic]]\nname = \"in\"\nfrom = \"fax\"\nto = \"pc\"\ndocuments = \"call\"\n";
+
+pub(super) fn office_scenario(tables: &str, overrides: &[&str]) -> Scenario {
+    let overrides = overrides.iter().map(|&option| option.to_owned()).collect();
+    let text = format!("{OFFICE}{tables}");
+    let loaded = scenario::parse("office.toml", &text, &Overrides { seed: None, set: overrides });
+    loaded.unwrap_or_else(|problem| panic!("{problem}")).scenario
+}
+
+fn run_office(tables: &str, overrides: &[&str]) -> Record {
+    let scenario = office_scenario(tables, overrides);
+    let run = simulation::run(&scenario, &mut (), &mut |_| true);
+    run.expect("the run was not cancelled").record(&scenario)
+}
+
+fn assert_near(value: f64, expected: f64) {
+    assert!((value - expected).abs() < 1e-4, "{value} is not {expected}");
+}
+
+/// Records the second at which each job is offered.
+#[derive(Default)]
+struct ArrivalTimes(Vec<u64>);
+
+impl Observer for ArrivalTimes {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        if matches!(event, TraceEvent::Offered { .. }) {
+            self.0.push(now.since(Time::ZERO).as_nanos() / 1_000_000_000);
+        }
+    }
+}
+
+/// Returns the arrival times, in seconds, of the traffic described by `source`.
+fn arrival_times(source: &str, overrides: &[&str]) -> Vec<u64> {
+    let scenario = office_scenario(&format!("{OUTGOING}{source}"), overrides);
+    let mut arrivals = ArrivalTimes::default();
+    simulation::run(&scenario, &mut arrivals, &mut |_| true).expect("the run was not cancelled");
+    arrivals.0
+}
+
+#[test]
+fn call_occupies_its_line_for_the_holding_time_including_dialling() {
+    for traffic in [OUTGOING, INCOMING] {
+        let record = run_office(&format!("{traffic}at = \"10 s\"\n"), &[]);
+        assert_eq!(record.jobs().delivered, 1);
+        assert_near(record.servers[0].lines_busy_mean, 60.0 / 3_600.0);
+    }
+    let short = run_office(&format!("{OUTGOING}at = \"10 s\"\n"), &["call.holding-time=1 s"]);
+    assert_near(short.servers[0].lines_busy_mean, 1.0 / 3_600.0);
+    let sampled = run_office(
+        &format!("{OUTGOING}at = \"10 s\"\n"),
+        &["call.holding-time={ uniform = [\"9 s\", \"9 s\"] }"],
+    );
+    assert_near(sampled.servers[0].lines_busy_mean, 9.0 / 3_600.0);
+}
+
+#[test]
+fn busy_call_occupies_the_line_only_during_setup() {
+    let overrides = ["fax.busy=1", "s0.dials=1"];
+    let record = run_office(&format!("{OUTGOING}at = \"10 s\"\n"), &overrides);
+    assert_near(record.servers[0].lines_busy_mean, 4.0 / 3_600.0);
+}
+
+#[test]
+fn ideal_lan_takes_no_time_unless_it_is_down() {
+    let source = format!("{OUTGOING}at = \"10 s\"\n");
+    assert_near(run_office(&source, &[]).mean_outgoing_delivery_time(), 60.0);
+    let slow = run_office(&source, &["lan.ideal=false", "lan.rate=1 Mbit/s"])
+        .mean_outgoing_delivery_time();
+    assert!(slow > 64.0, "{slow}");
+    let fault = "[[faults]]\npart = \"lan\"\nat = \"5 s\"\nrepair-after = \"1 min\"\n";
+    assert_near(
+        run_office(&format!("{source}{fault}"), &[]).mean_outgoing_delivery_time(),
+        55.0 + 60.0,
+    );
+}
+
+impl Record {
+    fn mean_outgoing_delivery_time(&self) -> f64 {
+        self.delivery_time.outgoing.mean
+    }
+}
+
+#[test]
+fn arrivals_follow_interval_batch_size_and_limit() {
+    let overrides = ["length=2 min"];
+    assert_eq!(arrival_times("interval = \"30 s\"\n", &overrides), [30, 60, 90, 120]);
+    assert_eq!(arrival_times("interval = \"30 s\"\nat-most = 2\n", &overrides), [30, 60]);
+    assert_eq!(arrival_times("interval = \"50 s\"\nbatch = 2\n", &overrides), [50, 50, 100, 100]);
+    assert_eq!(
+        arrival_times("at = [\"9 s\", \"99 s\"]\nbatch = 2\nat-most = 3\n", &overrides),
+        [9, 9, 99]
+    );
+}
+
+#[test]
+fn finite_source_has_one_document_in_flight() {
+    // Two senders and one line: the second document waits for the first call.
+    let overrides = ["length=200 s", "rules=conventional"];
+    let arrivals = arrival_times("sources = 2\nthink-time = \"30 s\"\n", &overrides);
+    assert_eq!(arrivals, [30, 30, 120, 180]);
+}
+
+#[test]
+fn caller_redials_with_the_configured_probability() {
+    let source = format!("{INCOMING}at = [\"10 s\", \"20 s\"]\nredial-after = \"1 min\"\n");
+    let redials = run_office(&source, &[]);
+    assert_eq!((redials.jobs().delivered, redials.blocked), (2, 0));
+    let gives_up = run_office(&source, &["in.redial-chance=0"]);
+    assert_eq!((gives_up.jobs().delivered, gives_up.blocked), (1, 1));
+}
+
+#[test]
+fn single_crew_repairs_parts_sequentially() {
+    let fault = "[[faults]]\npart = \"s0\"\nat = \"10 min\"\nrepair-after = \"6 min\"\n";
+    let faults = format!("{fault}{}", fault.replace("s0", "s1"));
+    let parallel = run_office(&faults, &[]);
+    assert_near(parallel.servers_up.none, 0.1);
+    assert_near(parallel.servers_up_mean, 2.0 - 0.2);
+    assert_near(parallel.under_repair_mean, 0.2);
+    let sequential = run_office(&faults, &["repair-crews=1"]);
+    assert_near(sequential.servers_up.none, 0.1);
+    assert_near(sequential.servers_up.one, 0.1);
+    assert_near(sequential.servers_up.all, 0.8);
+    assert_near(sequential.under_repair_mean, 0.2);
+    assert_near(sequential.down_time.mean, 9.0 * 60.0);
+    assert_near(sequential.servers[1].running, 0.8);
+    assert_near(sequential.first_outage.expect("both are down"), 600.0);
+}
+
+#[test]
+fn server_keeps_lines_for_its_own_clients() {
+    let source = format!("{OUTGOING}at = [\"10 s\", \"11 s\", \"12 s\"]\n");
+    let overrides = |own_lines| {
+        ["rules=seed".to_owned(), "s1.lines=2".to_owned(), format!("s1.own-lines={own_lines}")]
+    };
+    let helped = |own_lines: u32| {
+        let overrides = overrides(own_lines);
+        let record = run_office(&source, &overrides.each_ref().map(String::as_str));
+        record.servers[1].helped
+    };
+    assert_eq!([0, 1, 2].map(helped), [2, 1, 0]);
+}
+
+#[test]
+fn full_queue_overflows_to_a_peer_and_then_blocks() {
+    // The five faxes get the home line, the peer's line, the home queue slot, the peer's queue
+    // slot, and nothing.
+    let source = format!("{OUTGOING}at = [\"1 s\", \"2 s\", \"3 s\", \"4 s\", \"5 s\"]\n");
+    let overrides = ["rules=seed", "s0.waiting-room=1", "s1.waiting-room=1"];
+    let record = run_office(&source, &overrides);
+    assert_eq!((record.blocked, record.servers[1].helped, record.waited), (1, 2, 2));
+    assert_eq!(record.servers.iter().map(|it| it.sent).collect::<Vec<_>>(), [2, 2]);
+    assert_near(record.servers[1].waiting_mean.expect("the peer has a queue"), 58.0 / 3_600.0);
+    assert_near(record.wait.mean, (58.0 + 58.0) / 4.0);
+}
+
+#[test]
+fn documents_join_the_shortest_queue() {
+    let source = format!("{OUTGOING}at = [\"1 s\", \"2 s\", \"3 s\", \"4 s\"]\n");
+    let helped = |waits_at: &str| {
+        let overrides = format!("settings.seed.waits-at={waits_at}");
+        run_office(&source, &["rules=seed", &overrides]).servers[1].helped
+    };
+    assert_eq!((helped("home"), helped("shortest-queue")), (1, 2));
+}
+
+#[test]
+fn crash_is_detected_by_missed_heartbeats() {
+    let fault = "[[faults]]\npart = \"s1\"\nat = \"601 s\"\nrepair-after = \"5 min\"\n";
+    let record = run_office(fault, &["rules=hardened"]);
+    assert_eq!(record.detection_time.count, 1);
+    // The last heartbeat arrives at 600 s, and detection takes three missed heartbeats.
+    assert_near(record.detection_time.mean, 14.0);
+}
+
+#[test]
+fn first_disk_shortage_is_recorded() {
+    let source = format!("{OUTGOING}at = \"10 min\"\nbatch = 2\n");
+    let overrides = ["s0.storage=1 GiB", "s0.low-water=1048000 KiB"];
+    let record = run_office(&source, &overrides);
+    assert_near(record.servers[0].storage_first_short.expect("the disk ran low"), 600.0);
+    assert!(run_office(&source, &["s0.storage=1 GiB"]).servers[0].storage_first_short.is_none());
+}
