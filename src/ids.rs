@@ -1,5 +1,5 @@
-//! Identities of the parts and jobs of a fax network: small integers, given out in the order of
-//! the scenario (parts) or of arrival (jobs). Nothing here knows what a part does.
+//! IDs of the parts and jobs of a fax network: small integers, assigned in scenario order (parts)
+//! or in order of arrival (jobs). Numbers in parentheses are the patent's reference numerals.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +10,7 @@ macro_rules! id {
         pub struct $name(pub u32);
 
         impl $name {
-            /// As an index into the list of its kind.
+            /// Returns the ID as an index.
             pub const fn index(self) -> usize {
                 self.0 as usize
             }
@@ -18,55 +18,57 @@ macro_rules! id {
 
         impl From<usize> for $name {
             fn from(index: usize) -> Self {
-                Self(u32::try_from(index).expect("fewer than 2^32 parts of a kind"))
+                Self(u32::try_from(index).expect("the index fits in 32 bits"))
             }
         }
     };
 }
 
 id! {
-    /// A FAX server (14, 15, 16, 58).
+    /// Identifies a fax server (14, 15, 16, 58).
     ServerId
 }
 id! {
-    /// A client of a FAX server: a PC or workstation (52 to 55).
+    /// Identifies a client of a fax server: a PC or workstation (52 to 55).
     TerminalId
 }
 id! {
-    /// A facsimile, or a group of like ones, on the public line (57).
+    /// Identifies a remote fax machine, or a group of identical ones, on the PSTN (57).
     FacsimileId
 }
 id! {
-    /// A LAN (11, 12, 51).
+    /// Identifies a LAN (11, 12, 51).
     LanId
 }
 id! {
-    /// A bridge or router (13).
+    /// Identifies a bridge or router (13).
     BridgeId
 }
 id! {
-    /// A trunk: channels to the public network that servers share.
+    /// Identifies a trunk: a group of PSTN channels that servers share.
     TrunkId
 }
 id! {
-    /// A job: one document on its way, numbered from 1 in order of arrival.
+    /// Identifies a job, which is one fax. Jobs are numbered from 1 in order of arrival.
     JobId
 }
 
 /// A part of the network that can fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Part {
-    /// The FAX communication control (63) of a server.
+    /// A server's fax board (the patent's FAX communication control, 63).
+    #[doc(alias = "fax_board")]
     Unit(ServerId),
-    /// Lines of a server: the lowest that are in service.
+    /// A server's telephone lines. A fault hits the lowest-numbered lines that are in service.
     Line(ServerId),
-    /// The next line of a server that ends a call: it stays busy.
+    /// A line stuck off-hook: the next line of the server to end a call stays busy.
+    #[doc(alias = "stuck_line")]
     Hook(ServerId),
-    /// The storage (64) of a server, or of the queue.
+    /// The disk (64) of a server or of the shared queue.
     Storage(ServerId),
-    /// The image processing (62) of a server.
+    /// A server's image processor (62).
     Imaging(ServerId),
-    /// A whole server, or the queue, whose identity follows those of the servers.
+    /// A whole server, or the shared queue, whose ID follows the last server's.
     Server(ServerId),
     /// A LAN.
     Lan(LanId),
@@ -74,12 +76,12 @@ pub enum Part {
     Bridge(BridgeId),
     /// A trunk.
     Trunk(TrunkId),
-    /// A facsimile, or a group of like ones.
+    /// A remote fax machine, or a group of identical ones.
     Facsimile(FacsimileId),
 }
 
 impl Part {
-    /// The server that it is of, if it is a server's.
+    /// Returns the server that this part belongs to, if any.
     pub const fn server(self) -> Option<ServerId> {
         match self {
             Self::Unit(id)
@@ -92,7 +94,7 @@ impl Part {
         }
     }
 
-    /// What kind of part it is.
+    /// Returns the word for this kind of part, for use in messages.
     pub const fn noun(self) -> &'static str {
         match self {
             Self::Unit(_) => "unit",

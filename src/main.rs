@@ -1,12 +1,12 @@
-//! The program: one result to one exit code.
+//! The `faxsim` executable: runs the command-line interface and turns its result into an exit code.
 
 use std::process::ExitCode;
 
-/// Threads of a search drop what others have made, all the time.
+/// Search threads constantly free memory that other threads allocated, which mimalloc handles well.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    // On Windows nobody else makes files of `*.csv`.
+    // Windows shells do not expand globs such as `*.csv`, so `wild` does it.
     ExitCode::from(faxsim::cli::main(wild::args_os()).code())
 }

@@ -1,43 +1,43 @@
-//! Settings of protocols, each described once. The macro [`settings`] makes a struct from one table; its defaults,
-//! what files may say, the schema, `explain` and the reference all follow from that. Knows no protocol.
+//! Declares protocol settings in one place. The [`settings`] macro generates a struct from a table
+//! of fields. The defaults, the validation of scenario files, the schema, `explain` and the
+//! reference all derive from that table.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// Settings that are described.
-pub(crate) trait Described: Default + Serialize + DeserializeOwned {
-    /// What they are settings of, in a sentence.
-    const ABOUT: &'static str;
+/// A settings struct that can describe its own fields.
+pub(crate) trait DescribedSettings: Default + Serialize + DeserializeOwned {
+    /// A one-sentence description of the struct as a whole.
+    const DESCRIPTION: &'static str;
 
-    /// Each of them.
-    fn settings() -> Vec<Setting>;
+    /// Returns a description of each setting.
+    fn settings() -> Vec<SettingInfo>;
 }
 
-/// A setting.
-pub(crate) struct Setting {
-    /// Its name as Rust spells it.
+/// Describes one setting.
+pub(crate) struct SettingInfo {
+    /// The name of the Rust field.
     pub(crate) field: &'static str,
-    /// What it means.
-    pub(crate) about: &'static str,
-    /// What it may be.
-    pub(crate) kind: Kind,
+    /// The setting's documentation, as shown to users.
+    pub(crate) description: &'static str,
+    pub(crate) kind: SettingKind,
 }
 
-/// What a setting may be.
+/// The type and the allowed values of a setting.
 #[derive(Clone)]
-pub(crate) enum Kind {
-    /// A time from this one to that one, as files write them.
+pub(crate) enum SettingKind {
+    /// A duration between a minimum and a maximum, both written as in a scenario file.
     Time(&'static str, &'static str),
-    /// A whole number from this one to that one.
-    Whole(u32, u32),
-    /// True or false.
-    Truth,
-    /// One of these names.
+    /// An integer between a minimum and a maximum, inclusive.
+    Integer(u32, u32),
+    Bool,
+    /// One of the listed names.
     OneOf(Vec<&'static str>),
 }
 
-/// Makes a struct with [`Described`] from `field: Type = default, Kind;`, each with a doc comment that goes to whoever
-/// writes a scenario as well. Fields after `with` are no settings of a file's.
+/// Generates a struct that implements [`DescribedSettings`] from rows of the form
+/// `field: Type = default, kind;`. Each row's doc comment is also shown to scenario authors. Fields
+/// in the `with` block cannot be set from a file.
 macro_rules! settings {
     ($(#[doc = $about:literal])* $vis:vis struct $name:ident {
         $($(#[doc = $doc:literal])* $field:ident: $type:ty = $default:expr, $kind:expr;)*
@@ -60,14 +60,14 @@ macro_rules! settings {
             }
         }
 
-        impl $crate::settings::Described for $name {
-            const ABOUT: &'static str = concat!($($about),*).trim_ascii();
+        impl $crate::settings::DescribedSettings for $name {
+            const DESCRIPTION: &'static str = concat!($($about),*).trim_ascii();
 
-            fn settings() -> Vec<$crate::settings::Setting> {
-                use $crate::settings::{Kind::*, Setting};
-                vec![$(Setting {
+            fn settings() -> Vec<$crate::settings::SettingInfo> {
+                use $crate::settings::{SettingKind::*, SettingInfo};
+                vec![$(SettingInfo {
                     field: stringify!($field),
-                    about: concat!($($doc),*).trim_ascii(),
+                    description: concat!($($doc),*).trim_ascii(),
                     kind: $kind,
                 },)*]
             }

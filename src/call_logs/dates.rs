@@ -113,7 +113,7 @@ impl Stamp {
             5 if (30_000..80_000).contains(&number) => {
                 let share: f64 = format!("0.{rest}").parse().ok()?;
                 let seconds = number as f64 * 86_400.0 + (share * 86_400.0).round();
-                Some(Self::Plain(Date::of(1899, 12, 30)? + Span::from_secs(seconds as u64)))
+                Some(Self::Plain(Date::from_ymd(1899, 12, 30)? + Span::from_secs(seconds as u64)))
             }
             10 => Some(Self::Epoch(number)),
             13 => Some(Self::Epoch(number / 1_000)),
@@ -144,7 +144,7 @@ impl Stamp {
     /// stamp says so. `None` if there is no such date, and for the first days of 1970, which stand
     /// for a missing date.
     pub(super) fn date(self, day_first: bool) -> Option<(Date, Option<i32>)> {
-        let epoch = Date::of(1970, 1, 1)?;
+        let epoch = Date::from_ymd(1970, 1, 1)?;
         let (date, zone) = match self {
             Self::Written(written) => (written.date(day_first)?, written.zone),
             Self::Plain(date) => (date, None),
@@ -293,7 +293,7 @@ impl Written {
     pub(crate) fn date(self, day_first: bool) -> Option<Date> {
         let Self { year, day, month, is_open, time, .. } = self;
         let (day, month) = if is_open && !day_first { (month, day) } else { (day, month) };
-        Date::of(year, month, day).map(|date| date + time.unwrap_or_default())
+        Date::from_ymd(year, month, day).map(|date| date + time.unwrap_or_default())
     }
 }
 
@@ -367,7 +367,7 @@ mod tests {
 
     #[test]
     fn common_forms_are_one_date() {
-        let expected = Date::of(2026, 3, 24).unwrap() + Span::from_secs(15 * 3_600 + 5 * 60);
+        let expected = Date::from_ymd(2026, 3, 24).unwrap() + Span::from_secs(15 * 3_600 + 5 * 60);
         for text in [
             "2026-03-24 15:05",
             "2026-03-24T15:05:00Z",
@@ -388,10 +388,10 @@ mod tests {
             assert_eq!(date, Some(expected), "{text}");
             assert!(!written.is_open(), "{text}");
         }
-        assert_eq!(certain("2026-03-24"), Date::of(2026, 3, 24));
+        assert_eq!(certain("2026-03-24"), Date::from_ymd(2026, 3, 24));
         assert_eq!(
             certain("12.1.2026 12:10 AM"),
-            Some(Date::of(2026, 1, 12).unwrap() + Span::from_secs(600))
+            Some(Date::from_ymd(2026, 1, 12).unwrap() + Span::from_secs(600))
         );
     }
 

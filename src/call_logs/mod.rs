@@ -282,7 +282,7 @@ impl CallLog {
     fn date_the_undated(&mut self, mut is_dated: Vec<bool>) -> Result<(), Wrong> {
         let calls = &mut self.calls;
         for year in [2001, 1970] {
-            let of = |year| Date::of(year, 1, 1).expect("a year begins");
+            let of = |year| Date::from_ymd(year, 1, 1).expect("a year begins");
             let (day, year) = (of(year)..of(year) + DAY, of(year)..of(year + 1));
             let mut dated = calls.iter().zip(&is_dated).filter(|(_, is_dated)| **is_dated);
             let has_others = dated.clone().any(|(it, _)| !year.contains(&it.date));

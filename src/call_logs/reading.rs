@@ -77,7 +77,7 @@ pub(super) struct SiteClock(TimeZone);
 impl SiteClock {
     /// Converts a date from UTC.
     pub(super) fn shows(&self, date: Date) -> Date {
-        let epoch = Date::of(1970, 1, 1).expect("a year begins");
+        let epoch = Date::from_ymd(1970, 1, 1).expect("a year begins");
         let seconds = date.since(epoch).as_nanos() / Span::from_secs(1).as_nanos();
         let ahead =
             self.0.find_local_time_type(seconds.cast_signed()).map_or(0, LocalTimeType::ut_offset);

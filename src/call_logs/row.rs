@@ -164,7 +164,7 @@ impl<'l> Reader<'l> {
         let day_first = reading.day_first.or_else(|| dates::day_first(&dates));
         if let (None, Some((text, written, line))) = (day_first, first_open) {
             let [one, other] = [true, false]
-                .map(|day_first| written.date(day_first).map_or(String::new(), Date::day));
+                .map(|day_first| written.date(day_first).map_or(String::new(), Date::format_day));
             let message = format!(
                 "`{text}` could be {one} or {other}, and no other date settles the order; set `date-order` to \
                  `day-first` or `month-first`"

@@ -111,7 +111,7 @@ fn asterisk(more: usize) -> String {
 }
 
 fn cisco() -> String {
-    let epoch = Date::of(1970, 1, 1).expect("a date");
+    let epoch = Date::from_ymd(1970, 1, 1).expect("a date");
     let seconds = |date: Date| date.since(epoch).as_nanos() / 1_000_000_000;
     let header = "\"cdrRecordType\",\"dateTimeOrigination\",\"origIpAddr\",\"callingPartyNumber\",\"origCause_value\",\
                   \"destSpan\",\"originalCalledPartyNumber\",\"finalCalledPartyNumber\",\"destCause_value\",\

@@ -18,7 +18,10 @@ use crate::station::Reservations;
 use crate::station::Storage;
 use crate::station::TransferKey;
 use crate::station::VolatileState;
+use crate::units::Erlangs;
+use crate::units::EventRate;
 use crate::units::Octets;
+use crate::units::Span;
 
 #[doc(hidden)]
 impl<O: Observer> Simulation<'_, O> {
@@ -182,5 +185,13 @@ impl Reservations {
     #[deprecated = "renamed to `reserved_space`"]
     pub fn room(&self) -> Octets {
         self.reserved_space()
+    }
+}
+
+#[doc(hidden)]
+impl Erlangs {
+    #[deprecated = "renamed to `call_rate`"]
+    pub fn of_calls_lasting(self, mean: Span) -> EventRate {
+        self.call_rate(mean)
     }
 }

@@ -55,6 +55,10 @@ pub(crate) mod systems {
     pub use crate::systems::DispatcherAction as Act;
 }
 
+pub(crate) mod units_text {
+    pub use crate::units::text::format_range as range_in_words;
+}
+
 pub(crate) mod verify_world {
     pub use crate::verify::world::PageState as Page;
     pub use crate::verify::world::TransferKey as Tie;

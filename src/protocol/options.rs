@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::settings::Kind;
+use crate::settings::SettingKind;
 
 /// The server at which a fax queues when none of the servers asked has an idle line.
 #[derive(
@@ -20,8 +20,8 @@ pub enum WaitsAt {
 
 impl WaitsAt {
     /// Returns the setting's type, which lists the names accepted in scenario files.
-    pub(super) fn kind() -> Kind {
-        Kind::OneOf(vec!["home", "shortest-queue"])
+    pub(super) fn kind() -> SettingKind {
+        SettingKind::OneOf(vec!["home", "shortest-queue"])
     }
 }
 
@@ -37,8 +37,8 @@ pub enum WhenCongested {
 
 impl WhenCongested {
     /// Returns the setting's type, which lists the names accepted in scenario files.
-    pub(super) fn kind() -> Kind {
-        Kind::OneOf(vec!["image", "everything"])
+    pub(super) fn kind() -> SettingKind {
+        SettingKind::OneOf(vec!["image", "everything"])
     }
 }
 

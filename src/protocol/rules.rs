@@ -46,7 +46,7 @@ settings! {
         /// Queue length threshold for load sharing. A fax that finds no idle line queues locally, without asking peers,
         /// while the local queue is shorter than this. A peer whose queue is shorter than this takes over a fax even if
         /// it has no idle line.
-        waiting_threshold: u32 = 0, Whole(0, 1_000_000);
+        waiting_threshold: u32 = 0, Integer(0, 1_000_000);
     } with {
         /// The selection strategy, which is part of the policy name.
         choose: SelectionStrategy = SelectionStrategy::FirstOffer;

@@ -9,7 +9,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::str::FromStr;
 
-use crate::units::text::{BLANKS, QuantityError};
+use crate::units::text::{QuantityError, UNIT_SEPARATORS};
 use crate::units::{Span, Time};
 
 /// The days of a week in order.
@@ -159,7 +159,7 @@ impl FromStr for Moment {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        if text.starts_with(|c: char| c.is_ascii_alphabetic()) && text.contains(BLANKS) {
+        if text.starts_with(|c: char| c.is_ascii_alphabetic()) && text.contains(UNIT_SEPARATORS) {
             return text.parse().map(Self::Weekly);
         }
         if text.contains(':') {
@@ -177,7 +177,7 @@ impl FromStr for Clock {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let example = "such as \"Mon 08:00\"";
-        let Some((weekday, time)) = text.split_once(BLANKS) else {
+        let Some((weekday, time)) = text.split_once(UNIT_SEPARATORS) else {
             return Err(format!("expected a weekday and a time of day, {example}"));
         };
         let day = self::weekday(weekday).map_err(|message| format!("{message}, {example}"))?;

@@ -259,8 +259,8 @@ fn instant(text: &str, date: Option<Written>, day_first: Option<bool>) -> Result
         return moment.map(At::Moment);
     };
     if date.is_open() && day_first.is_none() {
-        let either =
-            [true, false].map(|day_first| date.date(day_first).map_or(String::new(), Date::day));
+        let either = [true, false]
+            .map(|day_first| date.date(day_first).map_or(String::new(), Date::format_day));
         let [one, other] = either;
         return Err(format!("`{text}` could be {one} or {other}; write dates in the form {one}"));
     }

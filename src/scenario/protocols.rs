@@ -1,5 +1,6 @@
-//! Settings of protocols as sections of a file. Those of shipped ones are described by [`Described`]; of those that a
-//! program adds, their keys, defaults and kinds of values are those of their serde type. Knows no key itself.
+//! Settings of protocols as sections of a file. Those of shipped ones are described by
+//! [`DescribedSettings`]; of those that a program adds, their keys, defaults and kinds of values
+//! are those of their serde type. Knows no key itself.
 
 use serde_json::{Map, Value as Json, json};
 
@@ -9,7 +10,7 @@ use super::section::{Content, Description, Key, Presence, Section};
 use super::shape::{Shape, boolean, choice, quantity, whole};
 use super::tree::{Node, Table, Value};
 use super::words::spelling;
-use crate::settings::{Described, Kind, Setting};
+use crate::settings::{DescribedSettings, SettingInfo, SettingKind};
 use crate::systems::{self, Entry, Rules};
 use crate::units::Span;
 
@@ -26,12 +27,12 @@ fn presence(usual: Option<&Json>) -> Presence {
     }
 }
 
-impl<S: Described> Section for S {
+impl<S: DescribedSettings> Section for S {
     type Output = S;
 
     fn description() -> Description {
         let usual = serde_json::to_value(S::default()).expect("settings are values with names");
-        let key = |Setting { field, about, kind }: Setting| Key {
+        let key = |SettingInfo { field, description: about, kind }: SettingInfo| Key {
             name: spelling(field),
             about: about.to_owned(),
             presence: presence(usual.get(spelling(field))),
@@ -40,7 +41,7 @@ impl<S: Described> Section for S {
             content: Content::Value,
         };
         Description {
-            about: S::ABOUT.to_owned(),
+            about: S::DESCRIPTION.to_owned(),
             keys: S::settings().into_iter().map(key).collect(),
         }
     }
@@ -50,7 +51,7 @@ impl<S: Described> Section for S {
         let fields: Vec<_> = settings.iter().map(|it| it.field).collect();
         reader.only_these_keys(table, &fields)?;
         let mut given = Map::new();
-        for Setting { field, kind, .. } in settings {
+        for SettingInfo { field, kind, .. } in settings {
             if let Some(value) = reader.optional(table, field, &kind)? {
                 given.insert(spelling(field), value);
             }
@@ -61,14 +62,14 @@ impl<S: Described> Section for S {
 }
 
 /// What a setting may be, as files write it.
-impl Shape for Kind {
+impl Shape for SettingKind {
     type Output = Json;
 
     fn schema(&self) -> Json {
         match self {
             Self::Time(low, high) => quantity::<Span>(low, high).schema(),
-            Self::Whole(low, high) => whole(*low, *high).schema(),
-            Self::Truth => boolean().schema(),
+            Self::Integer(low, high) => whole(*low, *high).schema(),
+            Self::Bool => boolean().schema(),
             Self::OneOf(names) => json!({ "enum": names }),
         }
     }
@@ -76,8 +77,8 @@ impl Shape for Kind {
     fn wanted(&self) -> String {
         match self {
             Self::Time(low, high) => quantity::<Span>(low, high).wanted(),
-            Self::Whole(low, high) => whole(*low, *high).wanted(),
-            Self::Truth => boolean().wanted(),
+            Self::Integer(low, high) => whole(*low, *high).wanted(),
+            Self::Bool => boolean().wanted(),
             Self::OneOf(names) => one_of(names).wanted(),
         }
     }
@@ -87,8 +88,8 @@ impl Shape for Kind {
             Self::Time(low, high) => {
                 quantity::<Span>(low, high).read(node, reader)?.to_string().into()
             }
-            Self::Whole(low, high) => whole(*low, *high).read(node, reader)?.into(),
-            Self::Truth => boolean().read(node, reader)?.into(),
+            Self::Integer(low, high) => whole(*low, *high).read(node, reader)?.into(),
+            Self::Bool => boolean().read(node, reader)?.into(),
             Self::OneOf(names) => one_of(names).read(node, reader)?.into(),
         })
     }

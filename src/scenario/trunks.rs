@@ -155,7 +155,7 @@ impl TrunkSpec {
         if self.other_traffic.iter().all(|calls| calls.load == Erlangs::ZERO) {
             return None;
         }
-        let rate = |calls: &OtherCalls| calls.load.of_calls_lasting(self.other_call_time);
+        let rate = |calls: &OtherCalls| calls.load.call_rate(self.other_call_time);
         let stage = |calls| Stage { at: OtherCalls::first(calls, start), rate: rate(calls) };
         let mut stages: Vec<_> = self.other_traffic.iter().map(stage).collect();
         stages.stable_sort_by_key(|stage| stage.at);

@@ -1,4 +1,5 @@
-//! Days on the calendar and times of day, as HylaFAX writes them: "03/30/08 03:09". Knows no time zones.
+//! Calendar dates with a time of day, formatted as in HylaFAX logs: "03/30/08 03:09". Time zones
+//! are not supported.
 
 use std::fmt;
 use std::ops::{Add, Sub};
@@ -8,7 +9,7 @@ use chrono::{Datelike as _, NaiveDate, NaiveDateTime, TimeDelta, Timelike as _};
 
 use super::{NANOS_PER_SECOND, Span};
 
-/// A second on the calendar, by the clock on the wall.
+/// A local date and time, with a resolution of one second.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Date(NaiveDateTime);
 
@@ -16,70 +17,71 @@ pub struct Date(NaiveDateTime);
 const FORMAT: &str = "%m/%d/%y %H:%M";
 
 impl Date {
-    /// 1 January 2001, 00:00, a Monday: the date of a Monday of which none is known.
+    /// Monday, 1 January 2001, 00:00: the reference date when only the weekday is known.
     pub const MONDAY: Self =
         Self(NaiveDate::from_ymd_opt(2001, 1, 1).unwrap().and_hms_opt(0, 0, 0).unwrap());
 
-    /// The beginning of a day, if there is such a one.
-    pub(crate) fn of(year: i32, month: u32, day: u32) -> Option<Self> {
+    /// Returns midnight at the start of the given day, or `None` if the date is invalid.
+    pub(crate) fn from_ymd(year: i32, month: u32, day: u32) -> Option<Self> {
         NaiveDate::from_ymd_opt(year, month, day)?.and_hms_opt(0, 0, 0).map(Self)
     }
 
-    /// The day as `YYYY-MM-DD`.
-    pub(crate) fn day(self) -> String {
+    /// Formats the date as `YYYY-MM-DD`.
+    pub(crate) fn format_day(self) -> String {
         self.0.format("%Y-%m-%d").to_string()
     }
 
-    /// In a form of `strftime`.
+    /// Formats the date with a `strftime` pattern.
     #[cfg(test)]
-    pub(crate) fn format(self, form: &str) -> String {
-        self.0.format(form).to_string()
+    pub(crate) fn format(self, pattern: &str) -> String {
+        self.0.format(pattern).to_string()
     }
 
-    /// The day with hours and minutes.
-    pub(crate) fn minute(self) -> String {
+    /// Formats the date as `YYYY-MM-DD HH:MM`.
+    pub(crate) fn format_to_minute(self) -> String {
         self.0.format("%Y-%m-%d %H:%M").to_string()
     }
 
-    /// How long since Monday 00:00, less than a week.
+    /// Returns the time since the most recent Monday 00:00.
     pub fn since_monday(self) -> Span {
         let days = u64::from(self.0.weekday().num_days_from_monday());
         Span::from_secs(days * 86_400 + u64::from(self.0.num_seconds_from_midnight()))
     }
 
-    /// Weekday and time of day, as in "Tue 09:30", with seconds only when there are some.
+    /// Formats the weekday and time of day, as in "Tue 09:30". Seconds are included only if they
+    /// are not zero.
     pub fn time_of_week(self) -> String {
         let format = if self.0.second() == 0 { "%a %H:%M" } else { "%a %H:%M:%S" };
         self.0.format(format).to_string()
     }
 
-    /// The span from `earlier` to here; zero when `earlier` is later.
+    /// Returns the duration from `earlier` to `self`, or zero if `earlier` is later.
     pub fn since(self, earlier: Self) -> Span {
         Span::from_secs((self.0 - earlier.0).num_seconds().max(0).cast_unsigned())
     }
 }
 
-fn seconds(span: Span) -> TimeDelta {
+fn whole_seconds(span: Span) -> TimeDelta {
     TimeDelta::seconds((span.as_nanos() / NANOS_PER_SECOND).cast_signed())
 }
 
-/// Whole seconds later.
+/// Adds the duration, truncated to whole seconds.
 impl Add<Span> for Date {
     type Output = Self;
     fn add(self, span: Span) -> Self {
-        Self(self.0 + seconds(span))
+        Self(self.0 + whole_seconds(span))
     }
 }
 
-/// Whole seconds earlier.
+/// Subtracts the duration, truncated to whole seconds.
 impl Sub<Span> for Date {
     type Output = Self;
     fn sub(self, span: Span) -> Self {
-        Self(self.0 - seconds(span))
+        Self(self.0 - whole_seconds(span))
     }
 }
 
-/// As `MM/DD/YY HH:MM`; seconds are left out.
+/// Formats the date as `MM/DD/YY HH:MM`, without seconds.
 impl fmt::Display for Date {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.0.format(FORMAT))
@@ -89,10 +91,10 @@ impl fmt::Display for Date {
 impl FromStr for Date {
     type Err = String;
 
-    /// Reads `MM/DD/YY HH:MM`.
+    /// Parses `MM/DD/YY HH:MM`.
     fn from_str(text: &str) -> Result<Self, String> {
-        let read = NaiveDateTime::parse_from_str(text, FORMAT);
-        read.map(Self).map_err(|_| {
+        let parsed = NaiveDateTime::parse_from_str(text, FORMAT);
+        parsed.map(Self).map_err(|_| {
             format!("`{text}` is not a date; expected MM/DD/YY HH:MM, as in 03/30/08 03:09")
         })
     }
@@ -108,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn dates_are_those_of_the_calendar() {
+    fn date_arithmetic_follows_the_calendar() {
         assert_eq!(date("01/01/01 00:00"), Date::MONDAY);
         assert_eq!(date("03/01/00 00:00").since(date("02/29/00 00:00")), Span::from_secs(86_400));
         assert_eq!(
@@ -122,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_date_is_refused() {
+    fn invalid_dates_are_rejected() {
         for text in [
             "",
             "03/30/08",
@@ -141,13 +143,13 @@ mod tests {
 
     proptest! {
         #[test]
-        fn dates_are_printed_and_read_back(minutes in 0..100 * 365 * 24 * 60_u64) {
+        fn dates_round_trip_through_text(minutes in 0..100 * 365 * 24 * 60_u64) {
             let date = date("01/01/70 00:00") + Span::from_secs(minutes * 60);
             prop_assert_eq!(date.to_string().parse(), Ok(date));
         }
 
         #[test]
-        fn reading_never_panics(text in "\\PC{0,16}") {
+        fn parsing_never_panics(text in "\\PC{0,16}") {
             let _ = text.parse::<Date>();
         }
     }

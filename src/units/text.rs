@@ -1,9 +1,8 @@
-//! How quantities are written: a decimal number, a space and a unit ("1.5 s", "64 KiB",
-//! "10 Mbit/s", "20 /h"). A span of time may have several parts ("1 min 30 s").
+//! Parses and formats quantities as a decimal number, a space and a unit ("1.5 s", "64 KiB", "10
+//! Mbit/s", "20 /h"). A duration may have several parts ("1 min 30 s").
 //!
-//! Reading is exact: what doesn't come to a whole number of the base unit is refused, never
-//! rounded. Printing gives the shortest exact form. Knows the spellings, never what a quantity
-//! is for.
+//! Parsing is exact: a value that is not a whole number of the base unit is rejected, never
+//! rounded. Formatting gives the shortest exact form.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -16,28 +15,34 @@ use serde::{Serialize, Serializer};
 use super::{BitRate, Date, Erlangs, EventRate, Octets, Span};
 use crate::ordering::StableSort as _;
 
-/// The most decimals that are read or printed: with them and the largest unit, sums stay within
-/// 128 bits.
-const DECIMALS: usize = 24;
+#[doc(hidden)]
+pub use crate::compat::units_text::*;
 
-/// What may stand between a number and its unit: a blank, and those at which no line breaks, as word processors write them.
-pub(crate) const BLANKS: [char; 4] = [' ', '\u{a0}', '\u{2009}', '\u{202f}'];
+/// The maximum number of decimals parsed or printed. With this limit, arithmetic stays within 128
+/// bits even for the largest unit.
+const MAX_DECIMALS: usize = 24;
 
-/// A regular expression for one of them.
-pub(crate) const BLANK_PATTERN: &str = "[ \u{a0}\u{2009}\u{202f}]";
+/// The characters allowed between a number and its unit: a space, and the no-break and thin spaces
+/// that word processors insert.
+pub(crate) const UNIT_SEPARATORS: [char; 4] = [' ', '\u{a0}', '\u{2009}', '\u{202f}'];
+
+/// A regular expression that matches one of [`UNIT_SEPARATORS`].
+pub(crate) const SEPARATOR_PATTERN: &str = "[ \u{a0}\u{2009}\u{202f}]";
 
 /// A quantity that is written as a decimal number and a unit.
 pub trait Quantity: Copy + Ord + fmt::Display + FromStr<Err = QuantityError> {
-    /// What it measures, for messages: "a span of time".
+    /// The name of the quantity in error messages, such as "a duration".
+    #[doc(alias = "DESCRIPTION")]
     const WHAT: &'static str;
-    /// A right spelling, for messages.
+    /// A valid example for error messages.
     const EXAMPLE: &'static str;
-    /// Units as (spelling, size in the base unit). Where two units print a value equally short,
-    /// the later one is chosen; zero is printed in the first one.
+    /// The units, as (symbol, size in base units). If two units print a value equally briefly, the
+    /// later one is used. Zero is printed in the first unit.
     const UNITS: &'static [(&'static str, u64)];
-    /// The spelling that a number without a unit most likely meant.
+    /// The unit to suggest when a number has none.
+    #[doc(alias = "SUGGESTED_UNIT")]
     const USUAL: &'static str;
-    /// Whether it may be written in parts, such as "1 min 30 s".
+    /// Whether a value may be written in several parts, such as "1 min 30 s".
     const IN_PARTS: bool = false;
 }
 
@@ -99,70 +104,72 @@ impl Quantity for Erlangs {
     const USUAL: &'static str = "erlang";
 }
 
-/// Why a text is not a quantity.
+/// An error from parsing a quantity.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum QuantityError {
-    /// It doesn't begin with a decimal number.
+    /// The text does not begin with a decimal number.
     NoNumber,
-    /// It is this number alone.
+    /// The number, given here, has no unit.
     NoUnit(String),
-    /// It ends in this, which is not a unit of its kind.
+    /// The unit, given here, is not valid for this quantity.
     WrongUnit(String),
-    /// It is less than nothing.
+    /// The value is negative.
     Negative,
-    /// It is not a whole number of the base unit.
+    /// The value is not a whole number of the base unit.
     TooFine,
-    /// It doesn't fit into 64 bits.
+    /// The value does not fit into 64 bits.
     TooLarge,
 }
 
 impl QuantityError {
-    /// What was wrong with the text and what would be right, for a quantity of kind `Q`.
+    /// Returns a message that describes the error and shows a valid value of `Q`.
     pub fn explain<Q: Quantity>(&self) -> String {
-        let what = Q::WHAT;
+        let quantity = Q::WHAT;
         let example = Q::EXAMPLE;
         match self {
             Self::NoNumber => {
-                format!("expected {what}: a number and a unit, such as \"{example}\"")
+                format!("expected {quantity}: a number and a unit, such as \"{example}\"")
             }
-            Self::NoUnit(number) if Q::USUAL == Span::USUAL && since_1970(number).is_some() => {
-                let date = since_1970(number).unwrap_or_default();
+            Self::NoUnit(number)
+                if Q::USUAL == Span::USUAL && format_unix_timestamp(number).is_some() =>
+            {
+                let date = format_unix_timestamp(number).unwrap_or_default();
                 format!(
                     "the number {number} has no unit; as a Unix timestamp it would be {date}; \
-                     expected {what} such as \"{example}\", or a date where dates are allowed"
+                     expected {quantity} such as \"{example}\", or a date where dates are allowed"
                 )
             }
             Self::NoUnit(number) => {
                 format!(
-                    "the number {number} has no unit; expected {what} such as \"{number} {}\"",
+                    "the number {number} has no unit; expected {quantity} such as \"{number} {}\"",
                     Q::USUAL
                 )
             }
             Self::WrongUnit(unit) => {
                 let units = units_by_size::<Q>().join(", ");
                 format!(
-                    "`{unit}` is not a valid unit for {what}; use one of {units}, as in \
+                    "`{unit}` is not a valid unit for {quantity}; use one of {units}, as in \
                      \"{example}\""
                 )
             }
             Self::Negative => {
-                format!("{what} cannot be negative; use a value such as \"{example}\"")
+                format!("{quantity} cannot be negative; use a value such as \"{example}\"")
             }
             Self::TooFine => format!(
-                "this value is too precise for {what}; use fewer decimals, as in \"{example}\""
+                "this value is too precise for {quantity}; use fewer decimals, as in \"{example}\""
             ),
             Self::TooLarge => {
-                format!("this value is too large for {what}; use a value such as \"{example}\"")
+                format!("this value is too large for {quantity}; use a value such as \"{example}\"")
             }
         }
     }
 }
 
-/// The date that is so many seconds after the beginning of 1970, if it is one that a clock of this century has shown.
-fn since_1970(number: &str) -> Option<String> {
+/// Formats `number` as a date if it is a plausible Unix timestamp, between 2001 and 2096.
+fn format_unix_timestamp(number: &str) -> Option<String> {
     let seconds =
         number.parse().ok().filter(|seconds| (1_000_000_000..4_000_000_000).contains(seconds))?;
-    Some((Date::of(1970, 1, 1)? + Span::from_secs(seconds)).minute())
+    Some((Date::from_ymd(1970, 1, 1)? + Span::from_secs(seconds)).format_to_minute())
 }
 
 impl fmt::Display for QuantityError {
@@ -180,28 +187,28 @@ impl fmt::Display for QuantityError {
 
 impl std::error::Error for QuantityError {}
 
-/// A regular expression for the spellings of a quantity.
+/// Returns a regular expression that matches the text form of `Q`.
 pub fn pattern<Q: Quantity>() -> String {
     let units = units_by_size::<Q>().join("|");
-    let part = format!(r"[0-9]+(\.[0-9]+)?{BLANK_PATTERN}?({units})");
-    if Q::IN_PARTS { format!("^{part}({BLANK_PATTERN}{part})*$") } else { format!("^{part}$") }
+    let part = format!(r"[0-9]+(\.[0-9]+)?{SEPARATOR_PATTERN}?({units})");
+    if Q::IN_PARTS { format!("^{part}({SEPARATOR_PATTERN}{part})*$") } else { format!("^{part}$") }
 }
 
-/// The spellings of the units, the smallest unit first.
+/// Returns the unit symbols, smallest unit first.
 fn units_by_size<Q: Quantity>() -> Vec<&'static str> {
     let mut units = Q::UNITS.to_vec();
     units.stable_sort_by_key(|(_, size)| *size);
     units.into_iter().map(|(unit, _)| unit).collect()
 }
 
-/// `range` in words, for messages: "from 1 s to 365 d".
-pub fn range_in_words<Q: Quantity>(range: &RangeInclusive<Q>) -> String {
+/// Formats `range` for messages, as in "from 1 s to 365 d".
+pub fn format_range<Q: Quantity>(range: &RangeInclusive<Q>) -> String {
     format!("from {} to {}", range.start(), range.end())
 }
 
-/// Reads `text` into base units of `Q`.
+/// Parses `text` into base units of `Q`.
 fn parse<Q: Quantity>(text: &str) -> Result<u64, QuantityError> {
-    let text = &*text.replace(BLANKS, " ");
+    let text = &*text.replace(UNIT_SEPARATORS, " ");
     let (text, negative) = match text.strip_prefix('-') {
         Some(rest) => (rest, true),
         None => (text, false),
@@ -209,23 +216,23 @@ fn parse<Q: Quantity>(text: &str) -> Result<u64, QuantityError> {
     let mut base = 0_u64;
     let mut rest = Some(text);
     while let Some(text) = rest {
-        let begins = |&(place, _): &(usize, &str)| {
-            text[place + 1..].starts_with(|c: char| c.is_ascii_digit())
+        let starts_next_part = |&(index, _): &(usize, &str)| {
+            text[index + 1..].starts_with(|c: char| c.is_ascii_digit())
         };
-        let next = text.match_indices(' ').find(begins).filter(|_| Q::IN_PARTS);
-        let part = next.map_or(text, |(place, _)| &text[..place]);
+        let next = text.match_indices(' ').find(starts_next_part).filter(|_| Q::IN_PARTS);
+        let part = next.map_or(text, |(index, _)| &text[..index]);
         base = base.checked_add(parse_part::<Q>(part)?).ok_or(QuantityError::TooLarge)?;
-        rest = next.map(|(place, _)| &text[place + 1..]);
+        rest = next.map(|(index, _)| &text[index + 1..]);
     }
     if negative && base > 0 { Err(QuantityError::Negative) } else { Ok(base) }
 }
 
-/// Reads a number with its unit.
+/// Parses one number and its unit into base units.
 fn parse_part<Q: Quantity>(text: &str) -> Result<u64, QuantityError> {
     let end = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
     let (number, rest) = text.split_at(end);
-    let (whole, decimals) = number.split_once('.').unwrap_or((number, "0"));
-    if whole.is_empty() || decimals.is_empty() || decimals.contains('.') {
+    let (integer_part, decimals) = number.split_once('.').unwrap_or((number, "0"));
+    if integer_part.is_empty() || decimals.is_empty() || decimals.contains('.') {
         return Err(QuantityError::NoNumber);
     }
     let unit = rest.strip_prefix(' ').unwrap_or(rest);
@@ -235,45 +242,47 @@ fn parse_part<Q: Quantity>(text: &str) -> Result<u64, QuantityError> {
     let Some(&(_, size)) = Q::UNITS.iter().find(|(name, _)| *name == unit) else {
         return Err(QuantityError::WrongUnit(unit.to_owned()));
     };
-    in_base_units(whole, decimals.trim_end_matches('0'), size)
+    to_base_units(integer_part, decimals.trim_end_matches('0'), size)
 }
 
-/// `whole.decimals` times `size`, exactly.
-fn in_base_units(whole: &str, decimals: &str, size: u64) -> Result<u64, QuantityError> {
-    if decimals.len() > DECIMALS {
+/// Returns the decimal number `integer_part.decimals` multiplied by `size`, exactly.
+fn to_base_units(integer_part: &str, decimals: &str, size: u64) -> Result<u64, QuantityError> {
+    if decimals.len() > MAX_DECIMALS {
         return Err(QuantityError::TooFine);
     }
-    let whole: u64 = whole.parse().map_err(|_| QuantityError::TooLarge)?;
-    let tenths = decimals.bytes().fold(0, |sum, digit| sum * 10 + u128::from(digit - b'0'));
+    let integer_part: u64 = integer_part.parse().map_err(|_| QuantityError::TooLarge)?;
+    let numerator = decimals.bytes().fold(0, |sum, digit| sum * 10 + u128::from(digit - b'0'));
     let scale = 10_u128.pow(decimals.len() as u32);
-    if !(tenths * u128::from(size)).is_multiple_of(scale) {
+    if !(numerator * u128::from(size)).is_multiple_of(scale) {
         return Err(QuantityError::TooFine);
     }
-    let base = u128::from(whole) * u128::from(size) + tenths * u128::from(size) / scale;
+    let base = u128::from(integer_part) * u128::from(size) + numerator * u128::from(size) / scale;
     u64::try_from(base).map_err(|_| QuantityError::TooLarge)
 }
 
-/// `base` base units as a decimal number of units of `size`, when that comes to an end.
-fn in_units(base: u64, size: u64) -> Option<String> {
+/// Formats `base / size` as a decimal number, or returns `None` if it has too many decimals to be
+/// exact.
+fn format_in_unit(base: u64, size: u64) -> Option<String> {
     let mut text = (base / size).to_string();
-    let mut rest = u128::from(base % size);
-    if rest > 0 {
+    let mut remainder = u128::from(base % size);
+    if remainder > 0 {
         text.push('.');
     }
-    for _ in 0..DECIMALS {
-        if rest == 0 {
+    for _ in 0..MAX_DECIMALS {
+        if remainder == 0 {
             return Some(text);
         }
-        rest *= 10;
-        text.push(char::from(b'0' + (rest / u128::from(size)) as u8));
-        rest %= u128::from(size);
+        remainder *= 10;
+        text.push(char::from(b'0' + (remainder / u128::from(size)) as u8));
+        remainder %= u128::from(size);
     }
     None
 }
 
-/// Writes `base` base units of `Q` with the fewest digits that are exact.
+/// Writes `base` base units of `Q` in the shortest exact form.
 fn write<Q: Quantity>(base: u64, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    let forms = Q::UNITS.iter().filter_map(|&(unit, size)| Some((in_units(base, size)?, unit)));
+    let forms =
+        Q::UNITS.iter().filter_map(|&(unit, size)| Some((format_in_unit(base, size)?, unit)));
     let (number, unit) = forms
         .enumerate()
         .min_by_key(|(rank, (number, _))| {
@@ -309,16 +318,16 @@ macro_rules! written {
 
         impl<'de> Deserialize<'de> for $quantity {
             fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                deserializer.deserialize_str(Text(PhantomData))
+                deserializer.deserialize_str(QuantityVisitor(PhantomData))
             }
         }
     )*};
 }
 
-/// Reads a quantity from text.
-struct Text<Q>(PhantomData<Q>);
+/// Deserializes a quantity from a string.
+struct QuantityVisitor<Q>(PhantomData<Q>);
 
-impl<Q: Quantity> Visitor<'_> for Text<Q> {
+impl<Q: Quantity> Visitor<'_> for QuantityVisitor<Q> {
     type Value = Q;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -338,7 +347,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn spellings_are_read_exactly() {
+    fn quantities_are_parsed_exactly() {
         assert_eq!("30 s".parse(), Ok(Span::from_secs(30)));
         assert_eq!("1.5 min".parse(), Ok(Span::from_secs(90)));
         assert_eq!("0.000000001 s".parse(), Ok(Span::from_nanos(1)));
@@ -354,26 +363,26 @@ mod tests {
     }
 
     #[test]
-    fn any_blank_stands_between_number_and_unit() {
-        for blank in BLANKS {
-            let text = format!("1{blank}h{blank}30{blank}min");
+    fn every_separator_is_accepted_between_number_and_unit() {
+        for separator in UNIT_SEPARATORS {
+            let text = format!("1{separator}h{separator}30{separator}min");
             assert_eq!(text.parse(), Ok(Span::from_secs(5_400)), "{text:?}");
         }
     }
 
     #[test]
-    fn seconds_since_1970_are_no_span() {
-        let said = |number: &str| QuantityError::NoUnit(number.to_owned()).explain::<Span>();
+    fn unix_timestamp_given_as_duration_gets_a_hint() {
+        let message = |number: &str| QuantityError::NoUnit(number.to_owned()).explain::<Span>();
         let date = "the number 1772460300 has no unit; as a Unix timestamp it would be 2026-03-02 \
              14:05; ";
-        assert!(said("1772460300").starts_with(date), "{}", said("1772460300"));
-        assert!(said("30").ends_with("such as \"30 s\""));
+        assert!(message("1772460300").starts_with(date), "{}", message("1772460300"));
+        assert!(message("30").ends_with("such as \"30 s\""));
         let octets = QuantityError::NoUnit("1772460300".to_owned()).explain::<Octets>();
         assert!(octets.ends_with("such as \"1772460300 KiB\""), "{octets}");
     }
 
     #[test]
-    fn wrong_spellings_say_what_is_wrong() {
+    fn invalid_text_gives_the_matching_error() {
         let error = |text: &str| text.parse::<Span>().unwrap_err();
         for text in ["", "s", "soon", ".5 s", "1. s", "1.2.3 s", "+5 s", "inf s", "NaN s", " 5 s"] {
             assert_eq!(error(text), QuantityError::NoNumber, "{text}");
@@ -419,7 +428,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_printed_reads_back(base: u64) {
+        fn quantities_round_trip_through_text(base: u64) {
             prop_assert_eq!(Span(base).to_string().parse(), Ok(Span(base)));
             prop_assert_eq!(Octets(base).to_string().parse(), Ok(Octets(base)));
             prop_assert_eq!(BitRate(base).to_string().parse(), Ok(BitRate(base)));
@@ -427,7 +436,7 @@ mod tests {
         }
 
         #[test]
-        fn any_text_is_read_or_refused(text in "[-0-9. a-zKM/]{0,30}|([0-9.]{1,3} ?(s|min|h|ms) ?){1,3}") {
+        fn any_text_is_rejected_or_round_trips(text in "[-0-9. a-zKM/]{0,30}|([0-9.]{1,3} ?(s|min|h|ms) ?){1,3}") {
             if let Ok(span) = text.parse::<Span>() {
                 prop_assert_eq!(span.to_string().parse(), Ok(span));
             }

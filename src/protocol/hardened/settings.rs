@@ -27,7 +27,7 @@ macro_rules! hardened_settings {
                 /// Whether faxes queued for a line take turns asking the peers. The next fax asks as soon as a peer has
                 /// been found or has sent a fax; apart from that, the whole queue asks about as often as ten faxes
                 /// would. If false, each fax asks independently, every `ask-again-after`.
-                ask_in_turn: bool = false, Truth;
+                ask_in_turn: bool = false, Bool;
                 /// Load balancing when no server has an idle line: a fax queues at its own server (`home`) or at the
                 /// server with the shortest queue (`shortest-queue`). A custom selection strategy that uses `waiting`
                 /// replaces queue length as the criterion, and also rates the fax's own server.
@@ -40,10 +40,10 @@ macro_rules! hardened_settings {
                 heartbeat: Span = Span::from_secs(5), Time("10 ms", "1 d");
                 /// Number of consecutive missed heartbeats after which the LAN path to a peer is considered down
                 /// (failure detection for failover).
-                misses: u32 = 3, Whole(1, 1_000);
+                misses: u32 = 3, Integer(1, 1_000);
                 /// Redundancy: the number of disks that must hold a fax before it is accepted. 1, or 2 for replication
                 /// to a mirror on a peer.
-                copies: u32 = 1, Whole(1, 2);
+                copies: u32 = 1, Integer(1, 2);
                 $($later)*
                 /// Delivery guarantee for a fax in doubt, which the remote fax machine may or may not have received:
                 /// resend it and risk a duplicate (`at-least-once`), or do not and risk that it is never delivered
@@ -73,7 +73,7 @@ hardened_settings! {
         /// With `copies = 2`: whether a server whose peers are all down accepts faxes without redundancy, and
         /// replicates them when a peer is up again. The metric `accepted_with_one_copy` counts these faxes. If false,
         /// the server accepts no faxes until a peer is up.
-        accept_one_copy: bool = false, Truth;
+        accept_one_copy: bool = false, Bool;
     }
 }
 

@@ -32,7 +32,7 @@ settings! {
         heartbeat: Span = Span::from_secs(5), Time("10 ms", "1 d");
         /// Number of consecutive missed heartbeats after which the queue reassigns the faxes that a server was sending
         /// (failover).
-        misses: u32 = 3, Whole(1, 1_000);
+        misses: u32 = 3, Integer(1, 1_000);
         /// Retry interval for a server that could not reach the queue. Also how long the queue reserves a fax for the
         /// other servers after one server could not handle it.
         retry_after: Span = Span::from_secs(30), Time("1 s", "1 d");

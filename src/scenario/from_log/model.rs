@@ -48,7 +48,7 @@ impl SiteLog {
         draft.comment(&format!(
             "A model of a fax site, fitted to its call log from {} to {} (faxes: {}, calls: {}). It contains \
              rates and distributions, not the log's records. `faxsim explain` prints every key with its value.",
-            first.day(), last.day(), self.faxes.len(), self.log.calls.len(),
+            first.format_day(), last.format_day(), self.faxes.len(), self.log.calls.len(),
         ));
         let (start, length) = match self.hours {
             WEEK.. => (Clock::default(), "7 d".to_owned()),

@@ -8,7 +8,7 @@ use crate::scenario::calendar::{Clock, Moment, TIME_PATTERN, WEEKDAY_PATTERN};
 use crate::scenario::problem::{Place, Problem};
 use crate::scenario::reader::Reader;
 use crate::scenario::tree::{Node, Value};
-use crate::units::text::{BLANK_PATTERN, Quantity, QuantityError, pattern};
+use crate::units::text::{Quantity, QuantityError, SEPARATOR_PATTERN, pattern};
 use crate::units::{Span, Time};
 
 /// The latest instant that can be written, from the start.
@@ -26,7 +26,7 @@ impl Shape for ClockTime {
     type Output = Clock;
 
     fn schema(&self) -> Json {
-        json!({ "type": "string", "pattern": format!("^{WEEKDAY_PATTERN}{BLANK_PATTERN}{TIME_PATTERN}$") })
+        json!({ "type": "string", "pattern": format!("^{WEEKDAY_PATTERN}{SEPARATOR_PATTERN}{TIME_PATTERN}$") })
     }
 
     fn wanted(&self) -> String {
@@ -55,7 +55,7 @@ impl Shape for Written {
     type Output = Moment;
 
     fn schema(&self) -> Json {
-        let clock = format!("^({WEEKDAY_PATTERN}{BLANK_PATTERN})?{TIME_PATTERN}$");
+        let clock = format!("^({WEEKDAY_PATTERN}{SEPARATOR_PATTERN})?{TIME_PATTERN}$");
         json!({ "type": "string", "pattern": format!("{}|{clock}", pattern::<Span>()) })
     }
 

@@ -8,7 +8,7 @@ use super::Shape;
 use crate::scenario::problem::Problem;
 use crate::scenario::reader::Reader;
 use crate::scenario::tree::{Node, Value};
-use crate::units::text::{Quantity, QuantityError, pattern, range_in_words};
+use crate::units::text::{Quantity, QuantityError, format_range, pattern};
 
 /// A whole number between two bounds.
 pub(in crate::scenario) fn whole<T: Copy + Into<i128>>(low: T, high: T) -> Whole<T> {
@@ -170,11 +170,9 @@ impl<Q: Quantity> Shape for WithUnit<Q> {
         };
         match text.parse::<Q>() {
             Ok(value) if self.range.contains(&value) => Ok(value),
-            Ok(_) => problem(format!(
-                "out of range; expected {} {}",
-                Q::WHAT,
-                range_in_words(&self.range)
-            )),
+            Ok(_) => {
+                problem(format!("out of range; expected {} {}", Q::WHAT, format_range(&self.range)))
+            }
             Err(error) => problem(error.explain::<Q>()),
         }
     }

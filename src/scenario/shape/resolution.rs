@@ -7,7 +7,7 @@ use crate::scenario::problem::Problem;
 use crate::scenario::reader::Reader;
 use crate::scenario::tree::{Node, Value};
 use crate::units::DotsPerInch;
-use crate::units::text::BLANK_PATTERN;
+use crate::units::text::SEPARATOR_PATTERN;
 
 /// Dots to an inch, the same across and down or not.
 pub(in crate::scenario) fn dots_per_inch() -> Dots {
@@ -21,7 +21,7 @@ impl Shape for Dots {
     type Output = DotsPerInch;
 
     fn schema(&self) -> Json {
-        json!({ "type": "string", "pattern": format!("^[0-9]+(x[0-9]+)?{BLANK_PATTERN}?dpi$") })
+        json!({ "type": "string", "pattern": format!("^[0-9]+(x[0-9]+)?{SEPARATOR_PATTERN}?dpi$") })
     }
 
     fn wanted(&self) -> String {
