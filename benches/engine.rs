@@ -10,7 +10,7 @@ use std::hint::black_box;
 
 use cpu_time::CpuTime;
 use criterion::{Criterion, Throughput};
-use faxsim::engine::{Digest, Distribution, Grain, Key, Queue, Streams};
+use faxsim::engine::{Digest, DigestLevel, Distribution, EventKey, EventQueue, RandomStreams};
 use faxsim::units::{Span, Time};
 use station::{Agenda, ByHand, Call, Station};
 
@@ -28,7 +28,7 @@ impl Delays {
     const COUNT: usize = 1 << 16;
 
     fn new() -> Self {
-        let mut stream = Streams::new(1, 0).stream("delays");
+        let mut stream = RandomStreams::new(1, 0).stream("delays");
         let law = Distribution::Exponential { mean: 1.0 };
         let spans =
             (0..Self::COUNT).map(|_| Span::from_secs_f64(law.sample(&mut stream))).collect();
@@ -46,7 +46,7 @@ fn hold(criterion: &mut Criterion<CpuTime>) {
     let mut group = criterion.benchmark_group("hold");
     for pending in [100, 10_000, 1_000_000] {
         let mut delays = Delays::new();
-        let mut queue: Queue<Event> = Queue::new();
+        let mut queue: EventQueue<Event> = EventQueue::new();
         for _ in 0..pending {
             queue.push(Time::ZERO + delays.draw(), [0; 4]);
         }
@@ -67,9 +67,9 @@ fn timer_set_anew(criterion: &mut Criterion<CpuTime>) {
     let mut group = criterion.benchmark_group("hold, and a timer set anew");
     for pending in [100_u32, 10_000] {
         let mut delays = Delays::new();
-        let mut queue: Queue<Event> = Queue::new();
+        let mut queue: EventQueue<Event> = EventQueue::new();
         let timeout = Span::from_secs(30);
-        let mut timers: Vec<Key> = Vec::new();
+        let mut timers: Vec<EventKey> = Vec::new();
         for index in 0..pending {
             queue.push(Time::ZERO + delays.draw(), [index; 4]);
             timers.push(queue.push_cancellable(Time::ZERO + timeout, [index; 4]));
@@ -97,7 +97,7 @@ fn on<A: Agenda>(events: u64) -> (u32, Time) {
 /// An event comes at one of a thousand places and goes on to another after a while (PHOLD), in a loop as one
 /// would write it by hand.
 fn hold_by_hand(criterion: &mut Criterion<CpuTime>) {
-    let mut stream = Streams::new(1, 0).stream("hold");
+    let mut stream = RandomStreams::new(1, 0).stream("hold");
     let law = Distribution::Exponential { mean: 1.0 };
     let mut heap: BinaryHeap<_> =
         (0..1_000_u32).map(|place| Reverse((Time::ZERO, place))).collect();
@@ -114,15 +114,16 @@ fn station(criterion: &mut Criterion<CpuTime>) {
     const EVENTS: u64 = 100_000;
     let mut group = criterion.benchmark_group("station");
     group.throughput(Throughput::Elements(EVENTS));
-    assert_eq!(on::<Queue<Call>>(EVENTS), on::<ByHand>(EVENTS), "the same station");
-    group.bench_function("M/M/10 at 0.8", |bencher| bencher.iter(|| on::<Queue<Call>>(EVENTS)));
+    assert_eq!(on::<EventQueue<Call>>(EVENTS), on::<ByHand>(EVENTS), "the same station");
+    group
+        .bench_function("M/M/10 at 0.8", |bencher| bencher.iter(|| on::<EventQueue<Call>>(EVENTS)));
     group.bench_function("the same by hand", |bencher| bencher.iter(|| on::<ByHand>(EVENTS)));
     group.finish();
 }
 
 fn samplers(criterion: &mut Criterion<CpuTime>) {
     let mut group = criterion.benchmark_group("draw");
-    let streams = Streams::new(1993, 0);
+    let streams = RandomStreams::new(1993, 0);
     let mut stream = streams.stream("draws");
     group.bench_function("64 bits", |bencher| bencher.iter(|| stream.next_u64()));
     group.bench_function("one of 10", |bencher| {
@@ -154,7 +155,7 @@ fn samplers(criterion: &mut Criterion<CpuTime>) {
 fn digest(criterion: &mut Criterion<CpuTime>) {
     let mut digest = Digest::EMPTY;
     criterion.bench_function("digest/fold", |bencher| {
-        bencher.iter(|| digest.fold(Grain::Timing, black_box(1993)));
+        bencher.iter(|| digest.fold(DigestLevel::Timing, black_box(1993)));
     });
     black_box(digest);
 }

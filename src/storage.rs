@@ -8,7 +8,7 @@ use std::hash::{Hash, Hasher};
 
 use smallvec::SmallVec;
 
-use crate::engine::Lookup;
+use crate::engine::FastMap;
 use crate::ids::{JobId, ServerId};
 use crate::ordering::CollectByInsertion as _;
 use crate::units::Octets;
@@ -49,7 +49,7 @@ pub struct Storage {
 
 /// The size of each document. A run may have very many, a search has few in each of very many storages.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Documents(Lookup<JobId, Octets>);
+struct Documents(FastMap<JobId, Octets>);
 
 impl Documents {
     fn jobs(&self) -> SmallVec<[JobId; 8]> {

@@ -1,18 +1,18 @@
 //! The statistics layer against what is known of it: how often t intervals hold the true mean, and by how
 //! much means of runs scatter. The queues are plain loops here, not the simulator.
 
-use faxsim::engine::{Stream, Streams};
+use faxsim::engine::{RandomStream, RandomStreams};
 use faxsim::statistics::interval;
 use faxsim::statistics::moments::Moments;
 use faxsim::statistics::succession::Succession;
 
-fn exponential(stream: &mut Stream, mean: f64) -> f64 {
+fn exponential(stream: &mut RandomStream, mean: f64) -> f64 {
     -mean * libm::log(stream.unit_open())
 }
 
 /// The average delay of the first 25 customers of an M/M/1 queue that begins empty, with 1 customer and
 /// 10/9 services a unit of time (Lindley's recursion).
-fn delay_of_25(stream: &mut Stream) -> f64 {
+fn delay_of_25(stream: &mut RandomStream) -> f64 {
     let (mut delay, mut sum) = (0.0_f64, 0.0);
     for _ in 1..25 {
         let service = exponential(stream, 0.9);
@@ -24,12 +24,12 @@ fn delay_of_25(stream: &mut Stream) -> f64 {
 
 /// The share of `studies` of so many replications each whose interval at this level holds the true mean.
 fn coverage(
-    stream: &mut Stream,
+    stream: &mut RandomStream,
     studies: u32,
     replications: usize,
     level: f64,
     truth: f64,
-    value: impl Fn(&mut Stream) -> f64,
+    value: impl Fn(&mut RandomStream) -> f64,
 ) -> f64 {
     let mut hits = 0;
     for _ in 0..studies {
@@ -60,7 +60,8 @@ fn intervals_of_a_skewed_delay_hold_it_as_often_as_is_known() {
         (0.95, 40, 0.9355),
     ];
     for (level, replications, known) in table {
-        let mut stream = Streams::new(1, replications).stream(&format!("coverage at {level}"));
+        let mut stream =
+            RandomStreams::new(1, replications).stream(&format!("coverage at {level}"));
         let count = replications as usize;
         let seen = coverage(&mut stream, STUDIES, count, level, 2.124_489_346_53, delay_of_25);
         let near = four_errors(known, STUDIES);
@@ -72,7 +73,7 @@ fn intervals_of_a_skewed_delay_hold_it_as_often_as_is_known() {
 /// busy and go away: a birth-death process that begins empty, each job served in a unit of time on average,
 /// by so many lines; without loss where `places` are more than ever come.
 fn birth_death(
-    stream: &mut Stream,
+    stream: &mut RandomStream,
     arrivals: f64,
     lines: u32,
     places: u32,
@@ -102,13 +103,13 @@ fn birth_death(
 fn intervals_of_a_loss_system_hold_what_they_say() {
     const STUDIES: u32 = 200;
     let window = [20.0, 1_020.0];
-    let share = |stream: &mut Stream| birth_death(stream, 3.0, 5, 5, window).1;
-    let busy = |stream: &mut Stream| birth_death(stream, 3.0, 5, 5, window).0;
+    let share = |stream: &mut RandomStream| birth_death(stream, 3.0, 5, 5, window).1;
+    let busy = |stream: &mut RandomStream| birth_death(stream, 3.0, 5, 5, window).0;
     // Of 4,000 studies computed elsewhere 94.8 % and 95.5 % did.
-    let mut stream = Streams::new(2, 0).stream("blocked");
+    let mut stream = RandomStreams::new(2, 0).stream("blocked");
     let seen = coverage(&mut stream, STUDIES, 20, 0.95, 0.110_054_347_826, share);
     assert!((seen - 0.948).abs() < four_errors(0.948, STUDIES), "{seen}");
-    let mut stream = Streams::new(2, 0).stream("busy");
+    let mut stream = RandomStreams::new(2, 0).stream("busy");
     let seen = coverage(&mut stream, STUDIES, 20, 0.95, 2.669_836_956_52, busy);
     assert!((seen - 0.955).abs() < four_errors(0.955, STUDIES), "{seen}");
 }
@@ -118,7 +119,7 @@ fn means_over_time_scatter_as_they_are_known_to() {
     const RUNS: u32 = 300;
     // The asymptotic variance of an M/M/1 queue's mean over time, by its load: exact.
     for (load, length, known) in [(0.5, 4_000.0, 24.0), (0.8, 20_000.0, 1_800.0)] {
-        let mut stream = Streams::new(3, 0).stream(&format!("load {load}"));
+        let mut stream = RandomStreams::new(3, 0).stream(&format!("load {load}"));
         let window = [200.0, 200.0 + length];
         let runs = (0..RUNS).map(|_| birth_death(&mut stream, load, 1, u32::MAX, window).0);
         let means: Moments = runs.collect();
@@ -133,7 +134,7 @@ fn means_over_time_scatter_as_they_are_known_to() {
 /// value is so much of the last one, and new for the rest.
 fn hanging_together(share: f64) -> (f64, f64) {
     const ROWS: u32 = 1_000;
-    let mut stream = Streams::new(4, 0).stream(&format!("rows at {share}"));
+    let mut stream = RandomStreams::new(4, 0).stream(&format!("rows at {share}"));
     let (mut told, mut sum) = (0, 0.0);
     for _ in 0..ROWS {
         let (mut succession, mut moments) = (Succession::default(), Moments::default());

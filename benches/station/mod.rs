@@ -5,7 +5,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use faxsim::engine::{Distribution, Queue, Stream, Streams};
+use faxsim::engine::{Distribution, EventQueue, RandomStream, RandomStreams};
 use faxsim::units::{Span, Time};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,7 +20,7 @@ pub(crate) trait Agenda: Default {
     fn next(&mut self) -> (Time, Call);
 }
 
-impl Agenda for Queue<Call> {
+impl Agenda for EventQueue<Call> {
     fn put(&mut self, at: Time, call: Call) {
         self.push(at, call);
     }
@@ -51,8 +51,8 @@ impl Agenda for ByHand {
 
 pub(crate) struct Station<A> {
     agenda: A,
-    arrivals: Stream,
-    holding: Stream,
+    arrivals: RandomStream,
+    holding: RandomStream,
     between_arrivals: Distribution,
     holding_time: Distribution,
     free_lines: u32,
@@ -61,7 +61,7 @@ pub(crate) struct Station<A> {
 
 impl<A: Agenda> Station<A> {
     pub(crate) fn new() -> Self {
-        let streams = Streams::new(1993, 0);
+        let streams = RandomStreams::new(1993, 0);
         let mut agenda = A::default();
         agenda.put(Time::ZERO, Call::Arrives);
         Self {

@@ -7,6 +7,15 @@
 
 mod methods;
 
+pub(crate) mod engine {
+    pub use crate::engine::DigestLevel as Grain;
+    pub use crate::engine::EventKey as Key;
+    pub use crate::engine::EventQueue as Queue;
+    pub use crate::engine::RandomStream as Stream;
+    pub use crate::engine::RandomStreams as Streams;
+    pub use crate::engine::choose_weighted as by_weight;
+}
+
 pub(crate) mod protocol {
     pub use crate::protocol::ClusterLayout as Layout;
     pub use crate::protocol::CustomPolicy as Policy;

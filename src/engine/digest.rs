@@ -1,34 +1,35 @@
-//! The digest of a run: four 64-bit numbers that tell whether two runs did the same, and if not,
-//! at what grain they parted. It must never know what the folded numbers mean.
+//! The digest of a run: four 64-bit hashes that show whether two runs behaved identically and, if
+//! not, at which level of detail they diverged.
 
 use std::fmt;
 
-/// What a folded number tells of. From coarse to fine: a change that leaves the outcome as it was
-/// may still change messages, timing or draws.
+/// A level of detail at which runs are compared, from coarse to fine. A change that preserves job
+/// outcomes may still alter messages, timing or random draws.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Grain {
-    /// What became of each job.
+pub enum DigestLevel {
+    /// The outcome of each job.
     Outcome,
-    /// Which messages went between whom, in order.
+    /// The messages with their senders and receivers, in order.
     Messages,
     /// Every event and its time.
     Timing,
-    /// What was drawn by chance.
+    /// The random numbers drawn.
     Draws,
 }
 
-/// Four folds, one for each [`Grain`]; each depends on the numbers folded into it and their order.
+/// Four running hashes, one for each [`DigestLevel`]. Each depends on the values folded into it and
+/// on their order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Digest([u64; 4]);
 
 /// 2^64 divided by the golden ratio, odd: spreads a number's bits upwards (Knuth, TAOCP 6.4).
-const GOLDEN: u64 = 0x9E37_79B9_7F4A_7C15;
+const GOLDEN_RATIO_MULTIPLIER: u64 = 0x9E37_79B9_7F4A_7C15;
 
 /// The first multiplier of `MurmurHash3`'s 64-bit finaliser, odd (Appleby).
-const MURMUR: u64 = 0xFF51_AFD7_ED55_8CCD;
+const MURMUR_MULTIPLIER: u64 = 0xFF51_AFD7_ED55_8CCD;
 
 impl Digest {
-    /// The digest of nothing: the first 64-bit words of pi's fraction, one for each grain.
+    /// The initial digest: the first four 64-bit words of the fractional part of pi.
     pub const EMPTY: Self = Self([
         0x243F_6A88_85A3_08D3,
         0x1319_8A2E_0370_7344,
@@ -36,26 +37,28 @@ impl Digest {
         0x082E_FA98_EC4E_6C89,
     ]);
 
-    /// Folds `value` into one grain. For a given state, different values give different states.
+    /// Mixes `value` into the hash for `level`. From a given state, different values give different
+    /// states.
     #[inline]
-    pub fn fold(&mut self, grain: Grain, value: u64) {
-        // Both steps can be undone, so no information is lost but by the state's 64 bits. The
-        // rotation brings the well-mixed upper bits down before the next product.
-        let spread = value.wrapping_mul(GOLDEN);
-        let word = &mut self.0[grain as usize];
-        *word = (*word ^ spread ^ (spread >> 32)).rotate_left(27).wrapping_mul(MURMUR);
+    pub fn fold(&mut self, level: DigestLevel, value: u64) {
+        // Both steps are invertible, so only the 64-bit width of the state loses information. The
+        // rotation moves the well-mixed upper bits down before the next multiplication.
+        let mixed = value.wrapping_mul(GOLDEN_RATIO_MULTIPLIER);
+        let word = &mut self.0[level as usize];
+        *word = (*word ^ mixed ^ (mixed >> 32)).rotate_left(27).wrapping_mul(MURMUR_MULTIPLIER);
     }
 
-    /// Sixteen bits of all grains: they tell most digests apart.
+    /// Returns a 16-bit hash of all four levels, which is enough to distinguish most digests.
     pub const fn short(&self) -> u16 {
         let [outcome, messages, timing, draws] = self.0;
-        let all = outcome ^ messages.rotate_left(1) ^ timing.rotate_left(2) ^ draws.rotate_left(3);
-        (all ^ (all >> 16) ^ (all >> 32) ^ (all >> 48)) as u16
+        let combined =
+            outcome ^ messages.rotate_left(1) ^ timing.rotate_left(2) ^ draws.rotate_left(3);
+        (combined ^ (combined >> 16) ^ (combined >> 32) ^ (combined >> 48)) as u16
     }
 
-    /// The fold of one grain.
-    pub const fn get(&self, grain: Grain) -> u64 {
-        self.0[grain as usize]
+    /// Returns the hash for `level`.
+    pub const fn get(&self, level: DigestLevel) -> u64 {
+        self.0[level as usize]
     }
 }
 
@@ -79,34 +82,35 @@ mod tests {
 
     use super::*;
 
-    const GRAINS: [Grain; 4] = [Grain::Outcome, Grain::Messages, Grain::Timing, Grain::Draws];
+    const LEVELS: [DigestLevel; 4] =
+        [DigestLevel::Outcome, DigestLevel::Messages, DigestLevel::Timing, DigestLevel::Draws];
 
-    fn folded(values: &[u64]) -> Digest {
+    fn digest_of(values: &[u64]) -> Digest {
         let mut digest = Digest::default();
         for &value in values {
-            digest.fold(Grain::Timing, value);
+            digest.fold(DigestLevel::Timing, value);
         }
         digest
     }
 
     #[test]
-    fn a_fold_changes_its_own_grain_only() {
-        for grain in GRAINS {
+    fn fold_changes_only_the_given_level() {
+        for level in LEVELS {
             let mut digest = Digest::default();
-            digest.fold(grain, 7);
-            for other in GRAINS {
+            digest.fold(level, 7);
+            for other in LEVELS {
                 let changed = digest.get(other) != Digest::EMPTY.get(other);
-                assert_eq!(changed, other == grain, "{other:?} after a fold into {grain:?}");
+                assert_eq!(changed, other == level, "{other:?} after a fold into {level:?}");
             }
         }
     }
 
     #[test]
-    fn the_bits_of_version_1_stay() {
+    fn digest_matches_version_1_golden_values() {
         let mut digest = Digest::default();
-        for (number, grain) in (1..).zip(GRAINS) {
-            digest.fold(grain, number);
-            digest.fold(grain, 0);
+        for (number, level) in (1..).zip(LEVELS) {
+            digest.fold(level, number);
+            digest.fold(level, 0);
         }
         assert_eq!(
             digest.to_string(),
@@ -116,10 +120,10 @@ mod tests {
     }
 
     #[test]
-    fn neighbouring_numbers_spread_over_half_the_bits() {
+    fn one_input_bit_flips_about_half_the_output_bits() {
         let mut flipped = 0;
         for bit in 0..64 {
-            let difference = folded(&[1 << bit, 0, 0]).0[2] ^ folded(&[0, 0, 0]).0[2];
+            let difference = digest_of(&[1 << bit, 0, 0]).0[2] ^ digest_of(&[0, 0, 0]).0[2];
             flipped += difference.count_ones();
         }
         assert!((28 * 64..36 * 64).contains(&flipped), "{flipped} of 4096 bits flipped");
@@ -128,19 +132,19 @@ mod tests {
     proptest! {
         #[test]
         fn order_matters(
-            before in prop::collection::vec(any::<u64>(), 0..8),
-            (one, other) in any::<(u64, u64)>().prop_filter("different", |(a, b)| a != b),
+            prefix in prop::collection::vec(any::<u64>(), 0..8),
+            (first, second) in any::<(u64, u64)>().prop_filter("different", |(a, b)| a != b),
         ) {
-            let (mut there, mut back) = (before.clone(), before);
-            there.extend([one, other]);
-            back.extend([other, one]);
-            prop_assert_ne!(folded(&there), folded(&back));
+            let (mut original, mut swapped) = (prefix.clone(), prefix);
+            original.extend([first, second]);
+            swapped.extend([second, first]);
+            prop_assert_ne!(digest_of(&original), digest_of(&swapped));
         }
 
         #[test]
         fn length_matters(values in prop::collection::vec(0_u64..2, 0..8)) {
             let longer: Vec<u64> = values.iter().copied().chain([0]).collect();
-            prop_assert_ne!(folded(&values), folded(&longer));
+            prop_assert_ne!(digest_of(&values), digest_of(&longer));
         }
     }
 }

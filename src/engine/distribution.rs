@@ -1,37 +1,38 @@
-//! Probability distributions of lengths of time and of counts.
+//! Probability distributions of durations and counts.
 //!
-//! All are sampled by inversion over `libm`, so that a draw has the same bits on every machine and
-//! is monotonic in the number drawn. Values are in base units: seconds, or a bare count. This file
-//! must never know what is measured.
+//! All are sampled by inverse transform using `libm`, so a sample is bit-identical on every machine
+//! and monotonic in the underlying uniform number. Values are in base units: seconds, or a plain
+//! count.
 
 use super::normal;
-use super::streams::Stream;
+use super::streams::RandomStream;
 
 /// A distribution of non-negative values in base units (seconds or counts).
 #[derive(Clone, Debug, PartialEq)]
 pub enum Distribution {
-    /// Always this value; draws nothing.
+    /// A fixed value. Consumes no random numbers.
     Constant(f64),
-    /// Evenly between two values.
+    /// Uniform between two bounds.
     Uniform {
-        /// The least value.
+        /// The lower bound.
         low: f64,
-        /// The greatest value.
+        /// The upper bound.
         high: f64,
     },
-    /// Without memory: times between calls of a Poisson stream.
+    /// Exponential (memoryless), as for the interarrival times of a Poisson process.
     Exponential {
         /// The mean.
         mean: f64,
     },
-    /// The sum of `stages` exponential parts of equal mean; draws one number for each.
+    /// The sum of `stages` exponential variables of equal mean. Consumes one random number per
+    /// stage.
     Erlang {
-        /// How many parts, 1 to 1,000.
+        /// The number of stages, from 1 to 1,000.
         stages: u32,
         /// The mean of the sum.
         mean: f64,
     },
-    /// One of two exponential times, which contribute equally to the mean; draws two numbers.
+    /// A mixture of two exponential distributions with balanced means. Consumes two random numbers.
     Hyperexponential {
         /// The mean.
         mean: f64,
@@ -45,31 +46,34 @@ pub enum Distribution {
         /// The coefficient of variation: standard deviation divided by mean, at most 1,000.
         cv: f64,
     },
-    /// Times to failure: failures get rarer with age below shape 1, more frequent above it.
+    /// Weibull, for times to failure. The failure rate falls with age if `shape` is below 1, and
+    /// rises if it is above 1.
     Weibull {
-        /// The exponent, from 0.01 to 1,000.
+        /// The shape parameter, from 0.01 to 1,000.
         shape: f64,
         /// The mean.
         mean: f64,
     },
-    /// A count of at least 1: tries until the first success.
+    /// The number of trials up to and including the first success.
     Geometric {
         /// The mean, at least 1.
         mean: f64,
     },
-    /// One of these values, each as often as its weight.
+    /// A discrete distribution: each value has a probability proportional to its weight.
     Empirical {
         /// Pairs of (value, weight); weights need not add up to 1.
         values: Vec<(f64, f64)>,
     },
 }
 
-/// The least number drawn is 2^-53, so the product of 16 stays above 2^-848 and does not underflow.
+/// The smallest uniform sample is 2^-53, so a product of 16 is at least 2^-848 and does not
+/// underflow.
 const STAGES_PER_LOGARITHM: u32 = 16;
 
 impl Distribution {
-    /// Draws a value. Parameters are as their fields say; `scenario` reads no others.
-    pub fn sample(&self, stream: &mut Stream) -> f64 {
+    /// Samples a value. The parameters must be in their documented ranges, which the `scenario`
+    /// parser enforces.
+    pub fn sample(&self, stream: &mut RandomStream) -> f64 {
         match *self {
             Self::Constant(value) => value,
             Self::Uniform { low, high } => low + (high - low) * stream.unit_open(),
@@ -78,11 +82,13 @@ impl Distribution {
                 -mean / f64::from(stages) * log_product(stages, stream)
             }
             Self::Hyperexponential { mean, cv } => {
-                // Balanced means: each branch gives half of the mean (Tijms, Stochastic Models, 1994, B).
-                let squared = cv * cv;
-                let often = f64::midpoint(1.0, ((squared - 1.0) / (squared + 1.0)).sqrt());
-                let branch = if stream.unit_open() < often { often } else { 1.0 - often };
-                -mean / (2.0 * branch) * libm::log(stream.unit_open())
+                // Balanced means: each branch gives half of the mean (Tijms, Stochastic Models,
+                // 1994, B).
+                let cv_squared = cv * cv;
+                let p_common = f64::midpoint(1.0, ((cv_squared - 1.0) / (cv_squared + 1.0)).sqrt());
+                let p_branch =
+                    if stream.unit_open() < p_common { p_common } else { 1.0 - p_common };
+                -mean / (2.0 * p_branch) * libm::log(stream.unit_open())
             }
             Self::Lognormal { mean, cv } => {
                 let variance = libm::log1p(cv * cv);
@@ -96,7 +102,7 @@ impl Distribution {
             Self::Geometric { mean } => {
                 1.0 + (libm::log(stream.unit_open()) / libm::log1p(-1.0 / mean)).floor()
             }
-            Self::Empirical { ref values } => by_weight(values, stream),
+            Self::Empirical { ref values } => choose_weighted(values, stream),
         }
     }
 
@@ -119,13 +125,14 @@ impl Distribution {
     }
 }
 
-fn log_product(stages: u32, stream: &mut Stream) -> f64 {
+/// Returns the logarithm of the product of `stages` uniform samples.
+fn log_product(stages: u32, stream: &mut RandomStream) -> f64 {
     let mut sum = 0.0;
-    let mut left = stages;
-    while left > 0 {
-        let factors = left.min(STAGES_PER_LOGARITHM);
+    let mut remaining = stages;
+    while remaining > 0 {
+        let factors = remaining.min(STAGES_PER_LOGARITHM);
         sum += libm::log((0..factors).fold(1.0, |product, _| product * stream.unit_open()));
-        left -= factors;
+        remaining -= factors;
     }
     sum
 }
@@ -134,22 +141,28 @@ fn total_weight<T>(values: &[(T, f64)]) -> f64 {
     values.iter().map(|(_, weight)| weight).sum()
 }
 
-/// One of these values, each as often as its weight, of which at least one is above zero.
-pub fn by_weight<T: Copy>(values: &[(T, f64)], stream: &mut Stream) -> T {
-    at_share(values, stream.unit_open())
+/// Picks one of `values` with a probability proportional to its weight. At least one weight must be
+/// positive.
+pub fn choose_weighted<T: Copy>(values: &[(T, f64)], stream: &mut RandomStream) -> T {
+    weighted_quantile(values, stream.unit_open())
 }
 
-/// The value that stands at this share, below 1, of all weights.
-fn at_share<T: Copy>(values: &[(T, f64)], share: f64) -> T {
-    let mut rest = share * total_weight(values);
+/// Returns the value at which the cumulative weight exceeds `fraction` (below 1) of the total.
+fn weighted_quantile<T: Copy>(values: &[(T, f64)], fraction: f64) -> T {
+    let mut remaining = fraction * total_weight(values);
     for &(value, weight) in values {
-        if rest < weight {
+        if remaining < weight {
             return value;
         }
-        rest -= weight;
+        remaining -= weight;
     }
-    // Rounding may leave a small rest. It goes to the last value that has a weight.
-    values.iter().rev().find(|(_, weight)| *weight > 0.0).expect("a weight above zero").0
+    // Rounding may leave a small remainder, which goes to the last value with a positive weight.
+    values
+        .iter()
+        .rev()
+        .find(|(_, weight)| *weight > 0.0)
+        .expect("at least one weight is positive")
+        .0
 }
 
 #[cfg(test)]

@@ -1,19 +1,23 @@
-//! The engine of a discrete-event simulation: the clock and its event queue, named streams of
-//! random numbers, distributions to draw from, and the digest by which two runs are compared.
+//! The discrete-event engine: the clock and event queue, named random number streams, probability
+//! distributions, and the digest used to compare two runs.
 //!
-//! It must never know a word of fax: events are any small value, streams have any name. One run is
-//! a pure function of its model and seed, since events have one order (time, then insertion) and
-//! every draw comes from a stream that nothing else can shift.
+//! The engine is independent of the fax domain: an event is any small value, and a stream can have
+//! any name. A run is a pure function of its model and seed, because events are totally ordered (by
+//! time, then by insertion) and every random number comes from a stream that draws elsewhere cannot
+//! shift.
 
 mod digest;
 mod distribution;
-mod lookup;
+mod fast_map;
 mod normal;
 mod queue;
 mod streams;
 
-pub use digest::{Digest, Grain};
-pub use distribution::{Distribution, by_weight};
-pub(crate) use lookup::Lookup;
-pub use queue::{Key, Queue};
-pub use streams::{KeyedStreams, Stream, Streams};
+pub use digest::{Digest, DigestLevel};
+pub use distribution::{Distribution, choose_weighted};
+pub(crate) use fast_map::FastMap;
+pub use queue::{EventKey, EventQueue};
+pub use streams::{KeyedStreams, RandomStream, RandomStreams};
+
+#[doc(hidden)]
+pub use crate::compat::engine::*;

@@ -1,17 +1,17 @@
-//! The event queue and the clock. Events come out by (time, insertion number), except that some
-//! come first in their instant.
+//! The event queue and the simulation clock. Events are popped in order of time and then of
+//! insertion, except that priority events precede all others at the same time.
 //!
-//! A radix heap (Ahuja, Mehlhorn, Orlin, Tarjan 1990) over the nanoseconds of simulated time. It
-//! asks for one promise that a simulation keeps anyway: nothing is scheduled in the past. This
-//! file must never know what an event means.
+//! The queue is a radix heap (Ahuja, Mehlhorn, Orlin, Tarjan 1990) keyed by nanoseconds of
+//! simulated time. It therefore requires that no event is scheduled in the past.
 
 use std::collections::VecDeque;
 
 use crate::units::Time;
 
-/// The handle of an event that can be cancelled. A key stays harmless when its event is over.
+/// A handle for cancelling an event. Using it after the event has fired or been cancelled has no
+/// effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Key {
+pub struct EventKey {
     slot: u32,
     generation: u32,
 }
@@ -19,53 +19,55 @@ pub struct Key {
 /// The slot of an entry that can't be cancelled.
 const NO_SLOT: u32 = u32::MAX;
 
-/// Fewer dead entries than this are never worth a sweep.
-const SWEEP_FLOOR: usize = 64;
+/// The number of cancelled entries below which a sweep is not worth its cost.
+const MIN_DEAD_FOR_SWEEP: usize = 64;
 
-/// One bucket for each place at which a time can first differ from `now`.
+/// One bucket for each bit position that can be the highest in which a time differs from `now`.
 const BUCKETS: usize = 64;
 
 #[derive(Clone, Copy, Debug)]
 struct Entry<E> {
     at: u64,
-    key: Key,
-    comes_first: bool,
+    key: EventKey,
+    has_priority: bool,
     event: E,
 }
 
-/// Pending events, and the present time, which is that of the last event taken out. Events are
-/// ordered by time and, at equal times, by insertion. But those that [come first](Self::push_first)
-/// are before all others of their instant.
+/// The pending events and the current time, which is the time of the last event popped. Events are
+/// ordered by time and, at equal times, by insertion, except that [priority
+/// events](Self::push_first) precede all others at the same time.
 ///
-/// `push` and its like and `pop_until` take amortised constant time (an entry moves down at
-/// most 64 buckets, in practice two or three); `cancel` takes constant time. Once the buckets have
-/// grown to what a run needs, nothing is allocated.
+/// The `push` methods and `pop_until` take amortised constant time (an entry moves down at most 64
+/// buckets, in practice two or three); `cancel` takes constant time. Once the buckets have grown to
+/// their working size, nothing is allocated.
 ///
-/// # Why equal times keep their order
+/// # Why events at equal times keep their order
 ///
-/// An entry is in the bucket of the highest bit in which its time differs from `now`. So at any
-/// moment all entries of one time are in one bucket. Each bucket is a list to which pushes append.
-/// A bucket that is spread over lower ones is read from front to back, and the lower ones are empty
-/// when that begins. Thus two entries of one time never pass each other.
+/// An entry is in the bucket of the highest bit in which its time differs from `now`, so all
+/// entries with the same time are always in the same bucket. Pushes append to a bucket. When a
+/// bucket is redistributed, it is read from front to back, and the lower buckets that receive its
+/// entries start out empty. Two entries with the same time therefore never overtake each other.
 #[derive(Clone, Debug)]
-pub struct Queue<E> {
+pub struct EventQueue<E> {
     now: u64,
-    /// Entries for `now` itself: those that come first, and the others.
+    /// Entries due at `now`: priority entries at index 0, all others at index 1.
     due: [VecDeque<Entry<E>>; 2],
-    /// `later[b]` holds the entries whose time first differs from `now` in bit `b`.
+    /// `later[b]` holds the entries for which `b` is the highest bit in which their time differs
+    /// from `now`.
     later: [Vec<Entry<E>>; BUCKETS],
     /// Bit `b` is set when `later[b]` is not empty.
     occupied: u64,
-    /// The generation that each slot is in: an entry or key of another generation is over.
+    /// The current generation of each slot. An entry or key with another generation is stale.
     generations: Vec<u32>,
     free_slots: Vec<u32>,
+    /// The number of pending entries that have not been cancelled.
     live: usize,
-    /// Cancelled entries that still stand in `due` or `later`.
+    /// The number of cancelled entries still stored in `due` or `later`.
     dead: usize,
 }
 
-impl<E: Copy> Queue<E> {
-    /// An empty queue at time zero.
+impl<E: Copy> EventQueue<E> {
+    /// Creates an empty queue at time zero.
     pub fn new() -> Self {
         Self {
             now: 0,
@@ -79,68 +81,67 @@ impl<E: Copy> Queue<E> {
         }
     }
 
-    /// The time of the last event taken out; zero before the first.
+    /// Returns the time of the last event popped, or zero before the first.
     pub const fn now(&self) -> Time {
         Time::from_nanos(self.now)
     }
 
-    /// How many events are pending; cancelled ones don't count.
+    /// Returns the number of pending events, excluding cancelled ones.
     pub const fn len(&self) -> usize {
         self.live
     }
 
-    /// Whether nothing is pending.
+    /// Returns whether no event is pending.
     pub const fn is_empty(&self) -> bool {
         self.live == 0
     }
 
-    /// Schedules `event` for the instant `at`. Panics when `at` is in the past: the model's error.
+    /// Schedules `event` at time `at`. Panics if `at` is in the past, which is a bug in the model.
     pub fn push(&mut self, at: Time, event: E) {
-        self.insert(at, Key { slot: NO_SLOT, generation: 0 }, false, event);
+        self.insert(at, EventKey { slot: NO_SLOT, generation: 0 }, false, event);
     }
 
-    /// As [`push`](Self::push), and gives the key by which the event can be cancelled.
-    pub fn push_cancellable(&mut self, at: Time, event: E) -> Key {
+    /// Like [`push`](Self::push), but returns a key for cancelling the event.
+    pub fn push_cancellable(&mut self, at: Time, event: E) -> EventKey {
         let key = self.new_key();
         self.insert(at, key, false, event);
         key
     }
 
-    /// As [`push_cancellable`](Self::push_cancellable), for an event that comes first in its
-    /// instant: before all events that were pushed in another way, even if they were pushed
-    /// earlier.
-    pub fn push_first(&mut self, at: Time, event: E) -> Key {
+    /// Like [`push_cancellable`](Self::push_cancellable), but schedules a priority event: it
+    /// precedes all non-priority events at the same time, even those pushed earlier.
+    pub fn push_first(&mut self, at: Time, event: E) -> EventKey {
         let key = self.new_key();
         self.insert(at, key, true, event);
         key
     }
 
-    fn new_key(&mut self) -> Key {
+    fn new_key(&mut self) -> EventKey {
         let slot = self.free_slots.pop().unwrap_or_else(|| {
             let slot = u32::try_from(self.generations.len()).expect("fewer than 2^32 slots");
             assert!(slot != NO_SLOT, "too many cancellable events pending");
             self.generations.push(0);
             slot
         });
-        Key { slot, generation: self.generations[slot as usize] }
+        EventKey { slot, generation: self.generations[slot as usize] }
     }
 
-    /// Cancels the event of `key`, which then never comes out. Tells whether it was still pending.
-    pub fn cancel(&mut self, key: Key) -> bool {
+    /// Cancels the event identified by `key`. Returns whether the event was still pending.
+    pub fn cancel(&mut self, key: EventKey) -> bool {
         if self.generations[key.slot as usize] != key.generation {
             return false;
         }
-        self.end_generation(key.slot);
+        self.release_slot(key.slot);
         self.live -= 1;
         self.dead += 1;
-        if self.dead > self.live && self.dead >= SWEEP_FLOOR {
+        if self.dead > self.live && self.dead >= MIN_DEAD_FOR_SWEEP {
             self.sweep();
         }
         true
     }
 
-    /// Takes out the earliest event if it is at or before `limit`, and makes its time the present.
-    /// Without such an event the present stays as it was.
+    /// Pops the earliest event if it is due at or before `limit`, and advances the clock to its
+    /// time. Otherwise leaves the clock unchanged.
     pub fn pop_until(&mut self, limit: Time) -> Option<(Time, E)> {
         let limit = limit.as_nanos();
         if limit < self.now {
@@ -150,7 +151,7 @@ impl<E: Copy> Queue<E> {
             let [first, others] = &mut self.due;
             while let Some(entry) = first.pop_front().or_else(|| others.pop_front()) {
                 if is_live(&self.generations, &entry) {
-                    return Some(self.take(&entry));
+                    return Some(self.finish_pop(&entry));
                 }
                 self.dead -= 1;
             }
@@ -158,13 +159,13 @@ impl<E: Copy> Queue<E> {
                 return None;
             }
             let bucket = self.occupied.trailing_zeros() as usize;
-            let Some(first) = self.earliest(bucket) else { continue };
+            let Some(first) = self.prune_and_find_earliest(bucket) else { continue };
             let entry = self.later[bucket][first];
             if entry.at > limit {
                 return None;
             }
-            // An entry that is alone in its bucket leaves nothing to spread. With few pending
-            // events most are.
+            // Fast path: a bucket with a single entry needs no redistribution. This is the common
+            // case when few events are pending.
             if self.later[bucket].len() == 1 {
                 self.later[bucket].clear();
                 self.occupied &= !(1 << bucket);
@@ -172,16 +173,17 @@ impl<E: Copy> Queue<E> {
             } else {
                 self.advance(bucket, first);
             }
-            return Some(self.take(&entry));
+            return Some(self.finish_pop(&entry));
         }
     }
 
-    /// When the earliest event is due for which `counts` is true. May look at all pending events,
-    /// so it is not for use at every event.
-    pub(crate) fn next_time_of(&self, counts: impl Fn(&E) -> bool) -> Option<Time> {
+    /// Returns the time of the earliest event that satisfies `predicate`. May scan all pending
+    /// events, so avoid calling it for every event.
+    pub(crate) fn next_time_matching(&self, predicate: impl Fn(&E) -> bool) -> Option<Time> {
         let earliest = |entries: &mut dyn Iterator<Item = &Entry<E>>| {
-            let those = entries.filter(|it| is_live(&self.generations, it) && counts(&it.event));
-            those.map(|entry| entry.at).min()
+            let matching =
+                entries.filter(|it| is_live(&self.generations, it) && predicate(&it.event));
+            matching.map(|entry| entry.at).min()
         };
         let due = earliest(&mut self.due.iter().flatten());
         // Times in a lower bucket are earlier.
@@ -189,9 +191,9 @@ impl<E: Copy> Queue<E> {
             .map(Time::from_nanos)
     }
 
-    /// Drops the dead entries of a bucket. Returns the index of the entry that comes out first of
-    /// those left.
-    fn earliest(&mut self, bucket: usize) -> Option<usize> {
+    /// Drops the cancelled entries of `bucket`. Returns the index of the remaining entry that must
+    /// be popped first.
+    fn prune_and_find_earliest(&mut self, bucket: usize) -> Option<usize> {
         let (entries, generations) = (&mut self.later[bucket], &self.generations);
         if self.dead > 0 {
             // Most buckets have one entry.
@@ -202,38 +204,38 @@ impl<E: Copy> Queue<E> {
                 entries.clear();
                 self.dead -= 1;
             } else {
-                let before = entries.len();
+                let len_before = entries.len();
                 entries.retain(|entry| is_live(generations, entry));
-                self.dead -= before - entries.len();
+                self.dead -= len_before - entries.len();
             }
         }
         let Some(&(mut earliest)) = entries.first() else {
             self.occupied &= !(1 << bucket);
             return None;
         };
-        let mut first = 0;
+        let mut earliest_index = 0;
         for (index, entry) in entries.iter().enumerate().skip(1) {
-            // Of equal ones, the first to be pushed.
+            // On a tie, the entry that was pushed first wins.
             if entry.at < earliest.at
-                || (entry.at == earliest.at && entry.comes_first && !earliest.comes_first)
+                || (entry.at == earliest.at && entry.has_priority && !earliest.has_priority)
             {
-                (earliest, first) = (*entry, index);
+                (earliest, earliest_index) = (*entry, index);
             }
         }
-        Some(first)
+        Some(earliest_index)
     }
 
-    fn insert(&mut self, at: Time, key: Key, comes_first: bool, event: E) {
+    fn insert(&mut self, at: Time, key: EventKey, has_priority: bool, event: E) {
         let at = at.as_nanos();
         assert!(at >= self.now, "event at {at} ns is in the past: it is already {} ns", self.now);
-        self.place(Entry { at, key, comes_first, event });
+        self.push_entry(Entry { at, key, has_priority, event });
         self.live += 1;
     }
 
-    fn place(&mut self, entry: Entry<E>) {
+    fn push_entry(&mut self, entry: Entry<E>) {
         let difference = entry.at ^ self.now;
         if difference == 0 {
-            self.due[usize::from(!entry.comes_first)].push_back(entry);
+            self.due[usize::from(!entry.has_priority)].push_back(entry);
         } else {
             let bucket = difference.ilog2() as usize;
             self.later[bucket].push(entry);
@@ -241,35 +243,36 @@ impl<E: Copy> Queue<E> {
         }
     }
 
-    /// Takes out the entry at index `first` of the lowest occupied bucket, which is the earliest of
-    /// all. Makes its time the present and spreads the rest of the bucket. Entries in higher
-    /// buckets stay where they are: their times first differ from the old and from the new present
-    /// in the same bit.
-    fn advance(&mut self, bucket: usize, first: usize) {
+    /// Removes the earliest pending entry, which is at `earliest_index` in the lowest occupied
+    /// bucket. Advances the clock to its time and redistributes the rest of the bucket. Entries in
+    /// higher buckets stay where they are: their times differ from the old and the new `now` in the
+    /// same highest bit.
+    fn advance(&mut self, bucket: usize, earliest_index: usize) {
         self.occupied &= !(1 << bucket);
         let mut entries = std::mem::take(&mut self.later[bucket]);
-        self.now = entries[first].at;
+        self.now = entries[earliest_index].at;
         for (index, &entry) in entries.iter().enumerate() {
-            if index != first {
-                self.place(entry);
+            if index != earliest_index {
+                self.push_entry(entry);
             }
         }
-        // All went to lower buckets; the emptied list keeps its room for the next time.
+        // All entries moved to lower buckets. Put the empty `Vec` back to reuse its capacity.
         entries.clear();
         self.later[bucket] = entries;
     }
 
-    fn take(&mut self, entry: &Entry<E>) -> (Time, E) {
+    /// Invalidates the key of a popped entry and returns the entry's time and event.
+    fn finish_pop(&mut self, entry: &Entry<E>) -> (Time, E) {
         if entry.key.slot != NO_SLOT {
-            self.end_generation(entry.key.slot);
+            self.release_slot(entry.key.slot);
         }
         self.live -= 1;
         (Time::from_nanos(entry.at), entry.event)
     }
 
-    /// Makes all keys of the slot stale. A slot that has used up its generations is retired, so
-    /// that no old key is ever taken for a new one.
-    fn end_generation(&mut self, slot: u32) {
+    /// Makes all keys of `slot` stale. A slot that has used up its generations is retired, so that
+    /// an old key is never mistaken for a new one.
+    fn release_slot(&mut self, slot: u32) {
         let generation = &mut self.generations[slot as usize];
         *generation += 1;
         if *generation < u32::MAX {
@@ -277,23 +280,23 @@ impl<E: Copy> Queue<E> {
         }
     }
 
-    /// Drops all dead entries. This runs when more than half of the entries are dead, so that each
-    /// cancellation pays for a look at two entries.
+    /// Drops all cancelled entries. Runs only when more than half of the entries are cancelled, so
+    /// the amortised cost is two entries visited per cancellation.
     fn sweep(&mut self) {
         for due in &mut self.due {
-            let before = due.len();
+            let len_before = due.len();
             due.retain(|entry| is_live(&self.generations, entry));
-            self.dead -= before - due.len();
+            self.dead -= len_before - due.len();
         }
         let mut unswept = self.occupied;
         while unswept != 0 {
-            self.earliest(unswept.trailing_zeros() as usize);
+            self.prune_and_find_earliest(unswept.trailing_zeros() as usize);
             unswept &= unswept - 1;
         }
     }
 }
 
-impl<E: Copy> Default for Queue<E> {
+impl<E: Copy> Default for EventQueue<E> {
     fn default() -> Self {
         Self::new()
     }

@@ -1,65 +1,66 @@
-//! Named streams of random numbers.
+//! Named random number streams.
 //!
-//! Each purpose of each part draws from a stream of its own, whose key comes from (seed,
-//! replication, name) and from nothing else. So a draw added in one place shifts no other, and two
-//! policies meet the same arrivals and faults (common random numbers). This file must never know
-//! what is drawn for what.
+//! Each component has a separate stream for each purpose, whose key depends only on (seed,
+//! replication, name). Adding a draw to one stream therefore shifts no other, and two policies see
+//! the same arrivals and faults (common random numbers).
 
 use std::convert::Infallible;
 
 use rand::{Rng, SeedableRng, TryRng};
 use rand_chacha::ChaCha8Rng;
 
-use super::digest::{Digest, Grain};
+use super::digest::{Digest, DigestLevel};
 
-/// Keeps these keys apart from any other use of BLAKE3; the version changes with the derivation.
-const CONTEXT: &str = "faxsim stream v1";
+/// The BLAKE3 context string for domain separation. Bump the version whenever the key derivation
+/// changes.
+const KEY_DERIVATION_CONTEXT: &str = "faxsim stream v1";
 
-/// Each attempt for an item has room for 2 to the power of so many words of 32 bits.
-const WORDS_PER_ATTEMPT: u32 = 32;
+/// Base-2 logarithm of the number of 32-bit words reserved for each attempt at an item.
+const LOG2_WORDS_PER_ATTEMPT: u32 = 32;
 
-/// The source of all streams of one run.
+/// The factory for all random streams of one run.
 #[derive(Clone, Copy, Debug)]
-pub struct Streams {
+pub struct RandomStreams {
     seed: u64,
     replication: u32,
 }
 
-/// A purpose whose draws belong to items (jobs): whoever asks, in whatever order and on whatever
-/// part, gets the same draws for an item.
+/// A family of streams indexed by item (such as a job). An item gets the same random numbers
+/// regardless of which component requests them, and in what order.
 #[derive(Clone, Debug)]
 pub struct KeyedStreams {
     key: [u8; 32],
 }
 
-/// One stream of random numbers: `ChaCha` with 8 rounds, the same bits on every machine.
+/// One stream of random numbers: `ChaCha` with 8 rounds, bit-identical on every machine.
 ///
-/// It is a generator of the crate [`rand`](https://docs.rs/rand/0.10), so it works with everything that draws from
-/// one, such as the distributions of `rand_distr`. A run's own quantities come from
-/// [`Distribution`](super::Distribution), which has the same bits on every machine, too.
+/// It implements the generator traits of [`rand`](https://docs.rs/rand/0.10), so it works with that
+/// ecosystem, such as the distributions of `rand_distr`. The simulator itself samples from
+/// [`Distribution`](super::Distribution), which is also bit-identical on every machine.
 #[derive(Clone, Debug)]
-pub struct Stream {
+pub struct RandomStream {
     generator: ChaCha8Rng,
 }
 
-impl Streams {
-    /// The streams of one replication under a base seed.
+impl RandomStreams {
+    /// Creates the streams for one replication of a base seed.
     pub const fn new(seed: u64, replication: u32) -> Self {
         Self { seed, replication }
     }
 
-    /// The stream of this name, from its beginning.
-    pub fn stream(&self, name: &str) -> Stream {
-        Stream { generator: ChaCha8Rng::from_seed(self.key(b'n', name)) }
+    /// Returns the stream called `name`, positioned at its start.
+    pub fn stream(&self, name: &str) -> RandomStream {
+        RandomStream { generator: ChaCha8Rng::from_seed(self.derive_key(b'n', name)) }
     }
 
-    /// The streams of this name for items; they share no draw with [`stream`](Self::stream).
+    /// Returns the per-item streams called `name`. They are independent of the
+    /// [`stream`](Self::stream) of the same name.
     pub fn keyed(&self, name: &str) -> KeyedStreams {
-        KeyedStreams { key: self.key(b'k', name) }
+        KeyedStreams { key: self.derive_key(b'k', name) }
     }
 
-    fn key(&self, kind: u8, name: &str) -> [u8; 32] {
-        let mut hasher = blake3::Hasher::new_derive_key(CONTEXT);
+    fn derive_key(&self, kind: u8, name: &str) -> [u8; 32] {
+        let mut hasher = blake3::Hasher::new_derive_key(KEY_DERIVATION_CONTEXT);
         hasher.update(&[kind]);
         hasher.update(&self.seed.to_le_bytes());
         hasher.update(&self.replication.to_le_bytes());
@@ -70,64 +71,66 @@ impl Streams {
 }
 
 impl KeyedStreams {
-    /// The draws for attempt `attempt` at `item`, from their beginning.
-    pub fn at(&self, item: u64, attempt: u32) -> Stream {
+    /// Returns the stream for the given `attempt` at `item`, positioned at its start.
+    pub fn at(&self, item: u64, attempt: u32) -> RandomStream {
         let mut generator = ChaCha8Rng::from_seed(self.key);
         generator.set_stream(item);
-        generator.set_word_pos(u128::from(attempt) << WORDS_PER_ATTEMPT);
-        Stream { generator }
+        generator.set_word_pos(u128::from(attempt) << LOG2_WORDS_PER_ATTEMPT);
+        RandomStream { generator }
     }
 }
 
-impl Stream {
-    /// The next 64 random bits.
+impl RandomStream {
+    /// Returns the next 64 random bits.
     #[inline]
     pub fn next_u64(&mut self) -> u64 {
         self.generator.next_u64()
     }
 
-    /// A number above 0 and below 1: an odd multiple of 2^-53, all equally likely, so that the
-    /// mean is exactly one half and a logarithm of it or of its complement is finite.
+    /// Returns a uniform sample from the open interval (0, 1). The result is an odd multiple of
+    /// 2^-53, so the mean is exactly one half, and the logarithms of the sample and of its
+    /// complement are finite.
     #[inline]
     pub fn unit_open(&mut self) -> f64 {
         const UNIT: f64 = 1.0 / (1_u64 << 53) as f64;
         ((self.next_u64() >> 11) | 1) as f64 * UNIT
     }
 
-    /// A number from 0 to `n - 1`, all exactly equally likely; panics when `n` is 0. By
-    /// multiplication with rejection (Lemire 2019).
+    /// Returns an unbiased uniform integer in `0..n`, by multiplication with rejection (Lemire
+    /// 2019). Panics if `n` is 0.
     pub fn below(&mut self, n: u32) -> u32 {
         assert!(n > 0, "a choice among nothing");
         let n = u64::from(n);
         let mut product = u128::from(self.next_u64()) * u128::from(n);
         if (product as u64) < n {
-            // 2^64 mod n of the draws are too many to share out evenly; they are drawn anew.
-            let rejected = n.wrapping_neg() % n;
-            while (product as u64) < rejected {
+            // Reject 2^64 mod n of the possible draws, so that the rest divide evenly among the n
+            // results.
+            let threshold = n.wrapping_neg() % n;
+            while (product as u64) < threshold {
                 product = u128::from(self.next_u64()) * u128::from(n);
             }
         }
         (product >> 64) as u32
     }
 
-    /// Whether anything was drawn from its beginning.
+    /// Returns whether the stream has advanced past position zero.
     pub fn has_drawn(&self) -> bool {
         self.generator.get_word_pos() > 0
     }
 
-    /// Folds what this stream has given so far into the digest of `Grain::Draws`. The key, the
-    /// item and how far the stream has been read determine every draw, so they are folded once in
-    /// place of each draw: by the owner at the end of the run, or after an item's draws.
+    /// Folds the stream's state into `digest` at level [`DigestLevel::Draws`]. The key, the item
+    /// and the position determine every draw so far, so they are folded once instead of each draw.
+    /// Call this at the end of the run, or after an item's last draw.
     pub fn fold_into(&self, digest: &mut Digest) {
         let key = self.generator.get_seed();
-        let name = key.first_chunk().expect("a key has 32 octets");
-        digest.fold(Grain::Draws, u64::from_le_bytes(*name));
-        digest.fold(Grain::Draws, self.generator.get_stream());
-        digest.fold(Grain::Draws, self.generator.get_word_pos() as u64);
+        let key_prefix = key.first_chunk().expect("a key has 32 bytes");
+        digest.fold(DigestLevel::Draws, u64::from_le_bytes(*key_prefix));
+        digest.fold(DigestLevel::Draws, self.generator.get_stream());
+        digest.fold(DigestLevel::Draws, self.generator.get_word_pos() as u64);
     }
 }
 
-impl TryRng for Stream {
+impl TryRng for RandomStream {
     type Error = Infallible;
 
     #[inline]
@@ -141,8 +144,8 @@ impl TryRng for Stream {
     }
 
     #[inline]
-    fn try_fill_bytes(&mut self, octets: &mut [u8]) -> Result<(), Infallible> {
-        self.generator.try_fill_bytes(octets)
+    fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), Infallible> {
+        self.generator.try_fill_bytes(bytes)
     }
 }
 
@@ -154,20 +157,20 @@ mod tests {
 
     use super::*;
 
-    fn first<const N: usize>(mut stream: Stream) -> [u64; N] {
+    fn first_draws<const N: usize>(mut stream: RandomStream) -> [u64; N] {
         std::array::from_fn(|_| stream.next_u64())
     }
 
     #[test]
-    fn the_bits_of_version_1_stay() {
-        let streams = Streams::new(1993, 7);
+    fn streams_match_version_1_golden_values() {
+        let streams = RandomStreams::new(1993, 7);
         let draws: [[u64; 2]; 6] = [
-            first(streams.stream("arrivals")),
-            first(streams.stream("")),
-            first(Streams::new(0, 0).stream("arrivals")),
-            first(streams.keyed("pages").at(12, 0)),
-            first(streams.keyed("pages").at(12, 3)),
-            first(streams.keyed("pages").at(u64::MAX, u32::MAX)),
+            first_draws(streams.stream("arrivals")),
+            first_draws(streams.stream("")),
+            first_draws(RandomStreams::new(0, 0).stream("arrivals")),
+            first_draws(streams.keyed("pages").at(12, 0)),
+            first_draws(streams.keyed("pages").at(12, 3)),
+            first_draws(streams.keyed("pages").at(u64::MAX, u32::MAX)),
         ];
         assert_eq!(
             draws.as_flattened(),
@@ -187,20 +190,20 @@ mod tests {
             ]
         );
         let mut stream = streams.stream("units");
-        let units: [u64; 2] = std::array::from_fn(|_| stream.unit_open().to_bits());
-        assert_eq!(units, [0x3FEF_3C0E_9EB8_0D8D, 0x3FDD_27A6_1D61_6DE2]);
-        let below: [u32; 8] = std::array::from_fn(|_| stream.below(10));
-        assert_eq!(below, [8, 7, 8, 1, 9, 7, 2, 4]);
+        let uniform_bits: [u64; 2] = std::array::from_fn(|_| stream.unit_open().to_bits());
+        assert_eq!(uniform_bits, [0x3FEF_3C0E_9EB8_0D8D, 0x3FDD_27A6_1D61_6DE2]);
+        let integers: [u32; 8] = std::array::from_fn(|_| stream.below(10));
+        assert_eq!(integers, [8, 7, 8, 1, 9, 7, 2, 4]);
     }
 
     #[test]
-    fn a_stream_is_a_generator_for_the_crate_rand() {
-        let stream = || Streams::new(3, 0).stream("dice");
-        let mut octets = [0; 8];
-        stream().fill_bytes(&mut octets);
-        assert_eq!(u64::from_le_bytes(octets), stream().next_u64());
+    fn stream_works_as_a_rand_generator() {
+        let stream = || RandomStreams::new(3, 0).stream("dice");
+        let mut bytes = [0; 8];
+        stream().fill_bytes(&mut bytes);
+        assert_eq!(u64::from_le_bytes(bytes), stream().next_u64());
         assert_eq!(stream().next_u32(), stream().next_u64() as u32);
-        let die = Uniform::new_inclusive(1, 6).expect("a range");
+        let die = Uniform::new_inclusive(1, 6).expect("the range is valid");
         let mut faces: Vec<u32> = stream().sample_iter(die).take(100).collect();
         faces.sort_unstable();
         faces.dedup();
@@ -208,41 +211,45 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_depends_on_seed_replication_kind_and_name_alone() {
-        let all: [[u64; 4]; 7] = [
-            first(Streams::new(1, 2).stream("a")),
-            first(Streams::new(2, 2).stream("a")),
-            first(Streams::new(1, 1).stream("a")),
-            first(Streams::new(1, 2).stream("ab")),
-            first(Streams::new(1, 2).keyed("a").at(0, 0)),
-            first(Streams::new(1, 2).keyed("a").at(0, 1)),
-            first(Streams::new(1, 2).keyed("a").at(1, 0)),
+    fn stream_depends_only_on_seed_replication_kind_and_name() {
+        let prefixes: [[u64; 4]; 7] = [
+            first_draws(RandomStreams::new(1, 2).stream("a")),
+            first_draws(RandomStreams::new(2, 2).stream("a")),
+            first_draws(RandomStreams::new(1, 1).stream("a")),
+            first_draws(RandomStreams::new(1, 2).stream("ab")),
+            first_draws(RandomStreams::new(1, 2).keyed("a").at(0, 0)),
+            first_draws(RandomStreams::new(1, 2).keyed("a").at(0, 1)),
+            first_draws(RandomStreams::new(1, 2).keyed("a").at(1, 0)),
         ];
-        for (index, one) in all.iter().enumerate() {
-            assert!(!all[..index].contains(one), "stream {index} is that of another");
+        for (index, prefix) in prefixes.iter().enumerate() {
+            assert!(
+                !prefixes[..index].contains(prefix),
+                "stream {index} duplicates an earlier stream"
+            );
         }
-        let streams = Streams::new(1, 2);
+        let streams = RandomStreams::new(1, 2);
         let mut added = streams.stream("added later");
         added.next_u64();
-        assert_eq!(first(streams.stream("a")), all[0]);
+        assert_eq!(first_draws(streams.stream("a")), prefixes[0]);
     }
 
     #[test]
-    fn an_item_gets_the_same_draws_in_whatever_order_it_is_asked_for() {
-        let pages = Streams::new(5, 0).keyed("pages");
-        let forwards: Vec<[u64; 70]> = (0..4).map(|item| first(pages.at(item, 1))).collect();
-        let backwards: Vec<[u64; 70]> = (0..4).rev().map(|item| first(pages.at(item, 1))).collect();
+    fn item_draws_do_not_depend_on_request_order() {
+        let pages = RandomStreams::new(5, 0).keyed("pages");
+        let forwards: Vec<[u64; 70]> = (0..4).map(|item| first_draws(pages.at(item, 1))).collect();
+        let backwards: Vec<[u64; 70]> =
+            (0..4).rev().map(|item| first_draws(pages.at(item, 1))).collect();
         assert!(forwards.iter().eq(backwards.iter().rev()));
     }
 
     #[test]
-    fn the_digest_tells_how_far_which_stream_was_read() {
-        let digest_of = |stream: &Stream| {
+    fn digest_depends_on_stream_identity_and_position() {
+        let digest_of = |stream: &RandomStream| {
             let mut digest = Digest::EMPTY;
             stream.fold_into(&mut digest);
-            digest.get(Grain::Draws)
+            digest.get(DigestLevel::Draws)
         };
-        let streams = Streams::new(1, 0);
+        let streams = RandomStreams::new(1, 0);
         let mut digests = vec![digest_of(&streams.stream("b"))];
         let pages = streams.keyed("pages");
         digests.extend([pages.at(1, 0), pages.at(0, 1)].iter().map(digest_of));
@@ -251,21 +258,21 @@ mod tests {
             digests.push(digest_of(&stream));
             stream.next_u64();
         }
-        let many = digests.len();
+        let count = digests.len();
         digests.sort_unstable();
         digests.dedup();
-        assert_eq!(digests.len(), many);
+        assert_eq!(digests.len(), count);
     }
 
     #[test]
-    fn units_have_the_mean_and_variance_of_the_uniform_law() {
+    fn unit_open_has_uniform_mean_and_variance() {
         const DRAWS: u32 = 100_000;
-        let mut stream = Streams::new(11, 0).stream("units");
+        let mut stream = RandomStreams::new(11, 0).stream("units");
         let (mut sum, mut squares) = (0.0, 0.0);
         for _ in 0..DRAWS {
-            let unit = stream.unit_open() - 0.5;
-            sum += unit;
-            squares += unit * unit;
+            let deviation = stream.unit_open() - 0.5;
+            sum += deviation;
+            squares += deviation * deviation;
         }
         // The mean has standard error sqrt(1/12/n); the mean square sqrt(1/180/n).
         let draws = f64::from(DRAWS);
@@ -274,35 +281,35 @@ mod tests {
     }
 
     #[test]
-    fn below_is_even() {
+    fn below_is_uniform() {
         const DRAWS: u32 = 70_000;
         let mut counts = [0_u32; 7];
-        let mut stream = Streams::new(12, 0).stream("below");
+        let mut stream = RandomStreams::new(12, 0).stream("below");
         (0..DRAWS).for_each(|_| counts[stream.below(7) as usize] += 1);
         let expected = f64::from(DRAWS) / 7.0;
         let squares: f64 = counts
             .iter()
             .map(|&n| {
-                let excess = f64::from(n) - expected;
-                excess * excess
+                let deviation = f64::from(n) - expected;
+                deviation * deviation
             })
             .sum();
-        // The 99.9 % point of the chi-squared law with 6 degrees of freedom is 22.46.
+        // The 99.9th percentile of the chi-squared distribution with 6 degrees of freedom is 22.46.
         assert!(squares / expected < 22.46, "{counts:?}");
     }
 
     #[test]
     #[should_panic(expected = "a choice among nothing")]
-    fn below_zero_is_refused() {
-        Streams::new(0, 0).stream("x").below(0);
+    fn below_zero_panics() {
+        RandomStreams::new(0, 0).stream("x").below(0);
     }
 
     proptest! {
         #[test]
-        fn units_and_choices_stay_in_range(seed: u64, item: u64, attempt: u32, n in 1_u32..) {
-            let mut stream = Streams::new(seed, 0).keyed("x").at(item, attempt);
-            let unit = stream.unit_open();
-            prop_assert!(0.0 < unit && unit < 1.0);
+        fn unit_open_and_below_stay_in_range(seed: u64, item: u64, attempt: u32, n in 1_u32..) {
+            let mut stream = RandomStreams::new(seed, 0).keyed("x").at(item, attempt);
+            let sample = stream.unit_open();
+            prop_assert!(0.0 < sample && sample < 1.0);
             prop_assert!(stream.below(n) < n);
         }
     }

@@ -5,7 +5,7 @@
 
 use smallvec::SmallVec;
 
-use crate::engine::Lookup;
+use crate::engine::FastMap;
 
 /// Names one direction of a session: the sender and the receiver, as the driver numbers them.
 pub type Direction = (u32, u32);
@@ -14,7 +14,7 @@ pub type Direction = (u32, u32);
 #[derive(Debug, Default)]
 pub struct Transport {
     /// Directions that have a token. Between many servers that is a few of many thousands.
-    directions: Lookup<Direction, Queue>,
+    directions: FastMap<Direction, Queue>,
 }
 
 #[derive(Debug, Default)]

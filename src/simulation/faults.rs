@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use super::availability::Availability;
 use super::observer::{Observer, Step, TraceEvent, is_crash_point};
 use super::{FollowUp, SimEvent, Simulation};
-use crate::engine::{Distribution, Stream, Streams};
+use crate::engine::{Distribution, RandomStream, RandomStreams};
 use crate::ids::{JobId, LanId, ServerId};
 use crate::network::facsimile::Coding;
 use crate::network::measure::TimeWeighted;
@@ -33,7 +33,7 @@ pub(super) struct Faults {
 }
 
 impl Faults {
-    pub(super) fn new(scenario: &Scenario, streams: &Streams) -> Self {
+    pub(super) fn new(scenario: &Scenario, streams: &RandomStreams) -> Self {
         let stream = |name: &str| streams.stream(&format!("fault {name}"));
         let states = scenario
             .faults
@@ -51,7 +51,7 @@ impl Faults {
     }
 
     /// Returns the random stream of each fault.
-    pub(super) fn streams(&self) -> impl Iterator<Item = &Stream> {
+    pub(super) fn streams(&self) -> impl Iterator<Item = &RandomStream> {
         self.states.iter().map(|fault| &fault.stream)
     }
 
@@ -81,7 +81,7 @@ impl Faults {
 
 /// The run-time state of one of the scenario's faults.
 struct FaultState {
-    stream: Stream,
+    stream: RandomStream,
     /// The lines taken out by each occurrence of the fault, in repair order.
     failed_lines: VecDeque<Vec<u32>>,
 }
@@ -122,7 +122,7 @@ struct RepairCrews {
     waiting: VecDeque<(u32, Span)>,
 }
 
-fn sample_exponential(mean: Span, stream: &mut Stream) -> Span {
+fn sample_exponential(mean: Span, stream: &mut RandomStream) -> Span {
     let distribution = Distribution::Exponential { mean: mean.as_secs_f64() };
     Span::from_secs_f64(distribution.sample(stream))
 }

@@ -51,7 +51,7 @@ pub use observer::{
     CallOver, Caller, Departure, Dial, Finds, Observer, Settlement, Step, Takeover, TraceEvent,
 };
 
-use crate::engine::{Digest, Grain, Queue, Streams};
+use crate::engine::{Digest, DigestLevel, EventQueue, RandomStreams};
 use crate::ids::{FacsimileId, JobId, LanId, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Coding, negotiate};
 use crate::network::lan::LanEvent;
@@ -162,7 +162,7 @@ pub struct Simulation<'s, O> {
     now: Time,
     /// The time limit passed to the latest [`Self::advance`].
     end: Time,
-    queue: Queue<SimEvent>,
+    queue: EventQueue<SimEvent>,
     follow_ups: VecDeque<FollowUp>,
     /// The servers, followed by the shared queue if there is one.
     sites: Vec<Site>,
@@ -235,7 +235,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
     }
 
     fn with_rules(scenario: &'s Scenario, rules: Rules, observer: O) -> Self {
-        let streams = Streams::new(scenario.seed, 0);
+        let streams = RandomStreams::new(scenario.seed, 0);
         let specs = scenario.sites();
         let peers = Peers::new(scenario);
         let setups = servers::site::node_setups(scenario, &rules, &peers);
@@ -259,7 +259,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             assumptions: rules.assumptions(),
             now: Time::ZERO,
             end: Time::ZERO,
-            queue: Queue::new(),
+            queue: EventQueue::new(),
             follow_ups: VecDeque::new(),
             peers,
             step_state: StepState::new(scenario, &streams, observer.follows_steps()),
@@ -358,7 +358,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
         // The number of heartbeat events depends on the observer, so they are neither counted nor
         // hashed.
         if !matches!(event, SimEvent::HeartbeatsDue) {
-            self.digest.fold(Grain::Timing, now.as_nanos());
+            self.digest.fold(DigestLevel::Timing, now.as_nanos());
             self.event_count += 1;
         }
         self.handle_event(event);

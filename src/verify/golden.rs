@@ -12,17 +12,17 @@ use serde::Deserialize;
 pub(crate) use account::{Account, Seen, Witness};
 pub(crate) use file::Kept;
 
-use crate::engine::{Digest, Grain};
+use crate::engine::{Digest, DigestLevel};
 use crate::record::Record;
 use crate::simulation::{Observer, TraceEvent};
 use crate::units::Time;
 
 /// The grains by their names, from coarse to fine.
-const GRAINS: [(&str, Grain); 4] = [
-    ("outcome", Grain::Outcome),
-    ("messages", Grain::Messages),
-    ("timing", Grain::Timing),
-    ("draws", Grain::Draws),
+const GRAINS: [(&str, DigestLevel); 4] = [
+    ("outcome", DigestLevel::Outcome),
+    ("messages", DigestLevel::Messages),
+    ("timing", DigestLevel::Timing),
+    ("draws", DigestLevel::Draws),
 ];
 
 /// The most checkpoints of a run.
@@ -214,7 +214,7 @@ mod tests {
     fn run(events: u64, other: Option<u64>) -> (Golden, Checkpoints) {
         let (mut digest, mut checkpoints) = (Digest::default(), Checkpoints::default());
         for event in 1..=events {
-            digest.fold(Grain::Timing, if other == Some(event) { 0 } else { event });
+            digest.fold(DigestLevel::Timing, if other == Some(event) { 0 } else { event });
             checkpoints.after_event(Time::from_nanos(event), event, &digest);
         }
         (Golden::new(&digest, events, &checkpoints), checkpoints)

@@ -8,7 +8,7 @@ use super::invariants::{self, Violation};
 use super::log::{Line, Start, Taken};
 use super::walk::{self, Weather};
 use super::world::{Action, World};
-use crate::engine::Streams;
+use crate::engine::RandomStreams;
 use crate::ids::ServerId;
 use crate::protocol::{Input, Output};
 
@@ -187,7 +187,7 @@ impl Replay {
         lines: &mut Vec<Line>,
         watch: &mut impl Watch,
     ) -> Result<(), Violation> {
-        let mut chance = Streams::new(tail.seed, 0).stream("tail");
+        let mut chance = RandomStreams::new(tail.seed, 0).stream("tail");
         let mut budget = start.setting.budget;
         for _ in 0..tail.steps {
             self.world.allow(budget);

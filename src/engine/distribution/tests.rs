@@ -1,17 +1,17 @@
-//! Tests of the distributions: moments, shapes, golden bits.
+//! Tests of the distributions: moments, goodness of fit and golden values.
 
 use proptest::prelude::*;
 
 use super::*;
-use crate::engine::streams::Streams;
+use crate::engine::streams::RandomStreams;
 
 const SAMPLES: u32 = 200_000;
 
-/// Name, distribution, mean, variance.
-fn known_laws() -> Vec<(&'static str, Distribution, f64, f64)> {
+/// Returns test cases as (name, distribution, mean, variance).
+fn known_distributions() -> Vec<(&'static str, Distribution, f64, f64)> {
     let weibull_variance = |shape: f64, mean: f64| {
-        let first = libm::tgamma(1.0 + 1.0 / shape);
-        mean * mean * (libm::tgamma(1.0 + 2.0 / shape) / (first * first) - 1.0)
+        let unit_scale_mean = libm::tgamma(1.0 + 1.0 / shape);
+        mean * mean * (libm::tgamma(1.0 + 2.0 / shape) / (unit_scale_mean * unit_scale_mean) - 1.0)
     };
     vec![
         ("constant", Distribution::Constant(2.5), 2.5, 0.0),
@@ -51,30 +51,36 @@ fn known_laws() -> Vec<(&'static str, Distribution, f64, f64)> {
 }
 
 #[test]
-fn means_and_variances_are_those_of_the_law() {
+fn sample_means_and_variances_match_theory() {
     let draws = f64::from(SAMPLES);
-    for (name, law, mean, variance) in known_laws() {
-        assert!((law.mean() - mean).abs() < 1e-12, "{name}");
-        let mut stream = Streams::new(1993, 0).stream(name);
-        let (mut first, mut second, mut fourth) = (0.0, 0.0, 0.0);
+    for (name, distribution, mean, variance) in known_distributions() {
+        assert!((distribution.mean() - mean).abs() < 1e-12, "{name}");
+        let mut stream = RandomStreams::new(1993, 0).stream(name);
+        let (mut first_moment, mut second_moment, mut fourth_moment) = (0.0, 0.0, 0.0);
         for _ in 0..SAMPLES {
-            let excess = law.sample(&mut stream) - mean;
-            let square = excess * excess;
-            first += excess / draws;
-            second += square / draws;
-            fourth += square * square / draws;
+            let deviation = distribution.sample(&mut stream) - mean;
+            let square = deviation * deviation;
+            first_moment += deviation / draws;
+            second_moment += square / draws;
+            fourth_moment += square * square / draws;
         }
-        let error = (variance / draws).sqrt();
-        assert!(first.abs() <= 4.0 * error, "{name}: mean off by {first}, error {error}");
-        let error = ((fourth - second * second).max(0.0) / draws).sqrt();
-        let off = second - variance;
-        assert!(off.abs() <= 4.0 * error, "{name}: variance off by {off}, error {error}");
+        let std_error = (variance / draws).sqrt();
+        assert!(
+            first_moment.abs() <= 4.0 * std_error,
+            "{name}: mean off by {first_moment}, error {std_error}"
+        );
+        let std_error = ((fourth_moment - second_moment * second_moment).max(0.0) / draws).sqrt();
+        let variance_error = second_moment - variance;
+        assert!(
+            variance_error.abs() <= 4.0 * std_error,
+            "{name}: variance off by {variance_error}, error {std_error}"
+        );
     }
 }
 
-/// The law's distribution function at its own quantile is uniform: Kolmogorov's test.
+/// Kolmogorov-Smirnov test: applying a distribution's CDF to its own samples gives uniform values.
 #[test]
-fn the_whole_shape_is_that_of_the_law() {
+fn samples_pass_kolmogorov_smirnov_test() {
     const DRAWS: usize = 20_000;
     let lognormal = |x: f64| {
         let variance = libm::log1p(0.25);
@@ -89,35 +95,36 @@ fn the_whole_shape_is_that_of_the_law() {
         let stage = x / 2.0;
         1.0 - libm::exp(-stage) * (1.0 + stage + stage * stage / 2.0)
     };
-    let laws: [(Distribution, &dyn Fn(f64) -> f64); 4] = [
+    let distributions: [(Distribution, &dyn Fn(f64) -> f64); 4] = [
         (Distribution::Exponential { mean: 3.0 }, &|x| 1.0 - libm::exp(-x / 3.0)),
         (Distribution::Lognormal { mean: 5.0, cv: 0.5 }, &lognormal),
         (Distribution::Weibull { shape: 1.5, mean: 3.0 }, &weibull),
         (Distribution::Erlang { stages: 3, mean: 6.0 }, &erlang),
     ];
-    for (law, function) in laws {
-        let mut stream = Streams::new(4, 0).stream("shape");
-        let mut units: Vec<f64> = (0..DRAWS).map(|_| function(law.sample(&mut stream))).collect();
-        units.sort_by(f64::total_cmp);
+    for (distribution, cdf) in distributions {
+        let mut stream = RandomStreams::new(4, 0).stream("shape");
+        let mut cdf_values: Vec<f64> =
+            (0..DRAWS).map(|_| cdf(distribution.sample(&mut stream))).collect();
+        cdf_values.sort_by(f64::total_cmp);
         let draws = DRAWS as f64;
-        let distance = units
+        let distance = cdf_values
             .iter()
             .enumerate()
-            .map(|(rank, unit)| (unit - (rank as f64 + 0.5) / draws).abs() + 0.5 / draws)
+            .map(|(rank, value)| (value - (rank as f64 + 0.5) / draws).abs() + 0.5 / draws)
             .fold(0.0, f64::max);
-        // The 99.9 % point of Kolmogorov's law is 1.95.
-        assert!(distance * draws.sqrt() < 1.95, "{law:?} is off by {distance}");
+        // The 99.9th percentile of the Kolmogorov distribution is 1.95.
+        assert!(distance * draws.sqrt() < 1.95, "{distribution:?} is off by {distance}");
     }
 }
 
 #[test]
-fn the_bits_of_version_1_stay() {
-    let bits: Vec<(&str, u64)> = known_laws()
+fn samples_match_version_1_golden_values() {
+    let bits: Vec<(&str, u64)> = known_distributions()
         .iter()
-        .map(|(name, law, ..)| {
-            let mut stream = Streams::new(1993, 7).stream("golden");
-            law.sample(&mut stream);
-            (*name, law.sample(&mut stream).to_bits())
+        .map(|(name, distribution, ..)| {
+            let mut stream = RandomStreams::new(1993, 7).stream("golden");
+            distribution.sample(&mut stream);
+            (*name, distribution.sample(&mut stream).to_bits())
         })
         .collect();
     let golden = [
@@ -139,23 +146,23 @@ fn the_bits_of_version_1_stay() {
 }
 
 #[test]
-fn an_erlang_of_a_thousand_stages_does_not_underflow() {
-    let law = Distribution::Erlang { stages: 1000, mean: 1.0 };
-    let value = law.sample(&mut Streams::new(1, 0).stream("many"));
+fn erlang_with_1000_stages_does_not_underflow() {
+    let distribution = Distribution::Erlang { stages: 1000, mean: 1.0 };
+    let value = distribution.sample(&mut RandomStreams::new(1, 0).stream("many"));
     // The standard deviation is 0.032.
     assert!((0.8..1.2).contains(&value), "{value}");
 }
 
 #[test]
-fn what_has_no_weight_is_never_drawn() {
-    // A rest that rounding leaves never goes to a value without a weight.
-    let most = 1.0 - f64::EPSILON / 2.0;
-    assert_eq!(at_share(&[(1, 0.3), (2, 0.7), (3, 0.0)], most), 2);
+fn zero_weight_value_is_never_chosen() {
+    // The remainder left by rounding must not go to the value with weight zero.
+    let just_below_one = 1.0 - f64::EPSILON / 2.0;
+    assert_eq!(weighted_quantile(&[(1, 0.3), (2, 0.7), (3, 0.0)], just_below_one), 2);
 }
 
 proptest! {
     #[test]
-    fn a_valid_law_draws_finite_values_that_are_not_negative(
+    fn samples_are_finite_and_non_negative(
         seed: u64,
         mean in 1e-6_f64..1e9,
         cv in 0.0_f64..=1000.0,
@@ -163,7 +170,7 @@ proptest! {
         stages in 1_u32..=1000,
         weights in prop::collection::vec((0.0_f64..1e9, 1e-3_f64..1e9), 1..5),
     ) {
-        let laws = [
+        let distributions = [
             Distribution::Constant(mean),
             Distribution::Uniform { low: mean, high: 2.0 * mean },
             Distribution::Exponential { mean },
@@ -173,11 +180,11 @@ proptest! {
             Distribution::Geometric { mean: 1.0 + mean },
             Distribution::Empirical { values: weights },
         ];
-        for law in laws {
-            let value = law.sample(&mut Streams::new(seed, 0).stream("x"));
-            prop_assert!(value >= 0.0 && value.is_finite(), "{:?} gave {}", law, value);
-            let least = if matches!(law, Distribution::Geometric { .. }) { 1.0 } else { 0.0 };
-            prop_assert!(value >= least);
+        for distribution in distributions {
+            let value = distribution.sample(&mut RandomStreams::new(seed, 0).stream("x"));
+            prop_assert!(value >= 0.0 && value.is_finite(), "{:?} gave {}", distribution, value);
+            let min_value = if matches!(distribution, Distribution::Geometric { .. }) { 1.0 } else { 0.0 };
+            prop_assert!(value >= min_value);
         }
     }
 }

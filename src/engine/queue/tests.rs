@@ -19,7 +19,7 @@ enum Operation {
     PushFirst {
         delay: u64,
     },
-    /// Of the keys ever given out, the one at this index modulo their number.
+    /// Cancels the key at `index`, modulo the number of keys issued so far.
     Cancel {
         index: usize,
     },
@@ -28,7 +28,7 @@ enum Operation {
     },
 }
 
-/// Mostly few different delays, so that times are often equal; some of every magnitude.
+/// Generates delays of every magnitude, many of them tiny so that times often coincide.
 fn delay() -> impl Strategy<Value = u64> {
     prop_oneof![0_u64..4, (0_u32..63).prop_map(|bit| 1 << bit), 0_u64..1_000_000]
 }
@@ -43,52 +43,53 @@ fn operation() -> impl Strategy<Value = Operation> {
     ]
 }
 
-/// Time, whether the event doesn't come first, and insertion number.
-type Position = (u64, bool, u64);
+/// (time, whether the event lacks priority, insertion number)
+type SortKey = (u64, bool, u64);
 
-/// The queue beside a sorted set of places, which is right by inspection.
+/// The queue under test, paired with a sorted set that serves as the reference implementation.
 #[derive(Default)]
-struct Pair {
-    queue: Queue<u64>,
-    oracle: BTreeSet<Position>,
-    keys: Vec<(Key, Position)>,
+struct CheckedQueue {
+    queue: EventQueue<u64>,
+    oracle: BTreeSet<SortKey>,
+    keys: Vec<(EventKey, SortKey)>,
     now: u64,
     inserted: u64,
 }
 
-impl Pair {
-    fn expect(&mut self, delay: u64, comes_first: bool) -> (Time, u64, Position) {
-        let place = (self.now.saturating_add(delay), !comes_first, self.inserted);
-        self.oracle.insert(place);
+impl CheckedQueue {
+    /// Adds an event to the oracle. Returns its time, insertion number and sort key.
+    fn push_to_oracle(&mut self, delay: u64, has_priority: bool) -> (Time, u64, SortKey) {
+        let sort_key = (self.now.saturating_add(delay), !has_priority, self.inserted);
+        self.oracle.insert(sort_key);
         self.inserted += 1;
-        (at(place.0), place.2, place)
+        (at(sort_key.0), sort_key.2, sort_key)
     }
 
     fn apply(&mut self, operation: &Operation) {
         match *operation {
             Operation::Push { delay } => {
-                let (time, number, _) = self.expect(delay, false);
+                let (time, number, _) = self.push_to_oracle(delay, false);
                 self.queue.push(time, number);
             }
             Operation::PushCancellable { delay } => {
-                let (time, number, place) = self.expect(delay, false);
-                self.keys.push((self.queue.push_cancellable(time, number), place));
+                let (time, number, sort_key) = self.push_to_oracle(delay, false);
+                self.keys.push((self.queue.push_cancellable(time, number), sort_key));
             }
             Operation::PushFirst { delay } => {
-                let (time, number, place) = self.expect(delay, true);
-                self.keys.push((self.queue.push_first(time, number), place));
+                let (time, number, sort_key) = self.push_to_oracle(delay, true);
+                self.keys.push((self.queue.push_first(time, number), sort_key));
             }
             Operation::Cancel { index } if !self.keys.is_empty() => {
-                let (key, place) = self.keys[index % self.keys.len()];
-                assert_eq!(self.queue.cancel(key), self.oracle.remove(&place));
+                let (key, sort_key) = self.keys[index % self.keys.len()];
+                assert_eq!(self.queue.cancel(key), self.oracle.remove(&sort_key));
             }
             Operation::Cancel { .. } => {}
             Operation::Pop { horizon } => {
                 let limit = self.now.saturating_add(horizon);
                 let expected = self.oracle.first().copied().filter(|&(time, ..)| time <= limit);
-                if let Some(place) = expected {
-                    self.oracle.remove(&place);
-                    self.now = place.0;
+                if let Some(sort_key) = expected {
+                    self.oracle.remove(&sort_key);
+                    self.now = sort_key.0;
                 }
                 let popped = self.queue.pop_until(at(limit));
                 let expected = expected.map(|(time, _, number)| (time, number));
@@ -100,29 +101,29 @@ impl Pair {
         assert_eq!(self.queue.is_empty(), self.oracle.is_empty());
         let next_odd = self.oracle.iter().find(|(_, _, number)| number % 2 == 1);
         let next_odd = next_odd.map(|&(time, ..)| at(time));
-        assert_eq!(self.queue.next_time_of(|number| number % 2 == 1), next_odd);
+        assert_eq!(self.queue.next_time_matching(|number| number % 2 == 1), next_odd);
     }
 }
 
 proptest! {
     #[test]
-    fn does_what_a_sorted_set_does(
+    fn queue_behaves_like_a_sorted_set(
         operations in prop::collection::vec(operation(), 1..400),
     ) {
-        let mut pair = Pair::default();
+        let mut checked = CheckedQueue::default();
         for operation in &operations {
-            pair.apply(operation);
+            checked.apply(operation);
         }
-        while !pair.oracle.is_empty() {
-            pair.apply(&Operation::Pop { horizon: u64::MAX });
+        while !checked.oracle.is_empty() {
+            checked.apply(&Operation::Pop { horizon: u64::MAX });
         }
-        prop_assert_eq!(pair.queue.pop_until(Time::MAX), None);
+        prop_assert_eq!(checked.queue.pop_until(Time::MAX), None);
     }
 }
 
 #[test]
-fn equal_times_come_out_in_order_of_insertion() {
-    let mut queue = Queue::new();
+fn equal_times_pop_in_insertion_order() {
+    let mut queue = EventQueue::new();
     queue.push(at(1_000), 0);
     queue.push(at(10), 100);
     queue.push(at(1_000), 1);
@@ -137,8 +138,8 @@ fn equal_times_come_out_in_order_of_insertion() {
 }
 
 #[test]
-fn nothing_before_the_limit_leaves_the_present_and_earlier_pushes_legal() {
-    let mut queue = Queue::new();
+fn unsuccessful_pop_does_not_advance_the_clock() {
+    let mut queue = EventQueue::new();
     let key = queue.push_cancellable(at(50), 'x');
     queue.push(at(100), 'c');
     queue.cancel(key);
@@ -149,21 +150,21 @@ fn nothing_before_the_limit_leaves_the_present_and_earlier_pushes_legal() {
     let out: Vec<char> =
         std::iter::from_fn(|| queue.pop_until(at(100))).map(|(_, event)| event).collect();
     assert_eq!(out, ['a', 'b', 'c']);
-    assert_eq!(queue.pop_until(at(7)), None, "a limit in the past takes nothing");
+    assert_eq!(queue.pop_until(at(7)), None, "a limit in the past pops nothing");
 }
 
 #[test]
 #[should_panic(expected = "event at 9 ns is in the past: it is already 10 ns")]
-fn an_event_in_the_past_is_refused() {
-    let mut queue = Queue::new();
+fn scheduling_in_the_past_panics() {
+    let mut queue = EventQueue::new();
     queue.push(at(10), ());
     queue.pop_until(Time::MAX);
     queue.push(at(9), ());
 }
 
 #[test]
-fn a_key_is_over_when_its_event_has_fired_or_was_cancelled() {
-    let mut queue = Queue::new();
+fn key_is_stale_after_event_fires_or_is_cancelled() {
+    let mut queue = EventQueue::new();
     let fired = queue.push_cancellable(at(1), 'a');
     queue.pop_until(Time::MAX);
     assert!(!queue.cancel(fired));
@@ -177,8 +178,8 @@ fn a_key_is_over_when_its_event_has_fired_or_was_cancelled() {
 }
 
 #[test]
-fn a_slot_that_has_used_up_its_generations_is_retired() {
-    let mut queue = Queue::new();
+fn slot_with_exhausted_generations_is_retired() {
+    let mut queue = EventQueue::new();
     let first = queue.push_cancellable(at(1), ());
     queue.cancel(first);
     queue.generations[0] = u32::MAX - 1;
@@ -188,21 +189,21 @@ fn a_slot_that_has_used_up_its_generations_is_retired() {
 }
 
 #[test]
-fn a_million_timers_set_and_cancelled_take_no_room() {
-    let mut queue = Queue::new();
+fn cancelled_timers_do_not_accumulate_memory() {
+    let mut queue = EventQueue::new();
     for number in 0..1_000_000_u64 {
         queue.push(at(queue.now().as_nanos() + 10), number);
         let key = queue.push_cancellable(at(queue.now().as_nanos() + 1_000_000_000), number);
         assert!(queue.cancel(key));
         assert!(queue.pop_until(Time::MAX).is_some());
     }
-    let room = queue.due[1].capacity() + queue.later.iter().map(Vec::capacity).sum::<usize>();
-    assert!(room <= 64 * SWEEP_FLOOR, "{room} entries for one pending event");
+    let capacity = queue.due[1].capacity() + queue.later.iter().map(Vec::capacity).sum::<usize>();
+    assert!(capacity <= 64 * MIN_DEAD_FOR_SWEEP, "{capacity} entries for one pending event");
     assert!(queue.generations.len() <= 1);
-    assert!(queue.is_empty() && queue.dead < SWEEP_FLOOR);
+    assert!(queue.is_empty() && queue.dead < MIN_DEAD_FOR_SWEEP);
 }
 
 #[test]
-fn a_key_is_eight_octets() {
-    assert_eq!(size_of::<Key>(), 8);
+fn key_is_eight_bytes() {
+    assert_eq!(size_of::<EventKey>(), 8);
 }

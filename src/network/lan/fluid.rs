@@ -29,7 +29,7 @@ use super::lane::Lane;
 use super::paths::Paths;
 use super::sharing::{Resource, octets, work};
 use super::{BridgeConfig, LanConfig, LanEvent, Path, Sink};
-use crate::engine::Lookup;
+use crate::engine::FastMap;
 use crate::ids::{BridgeId, LanId, Part};
 use crate::units::{BitRate, Octets, Span, Time};
 
@@ -61,7 +61,7 @@ pub struct Fluid<K> {
     /// Resources whose shares may have changed.
     touched: Vec<u32>,
     /// The lane of each transfer that is in one.
-    lane_of: Lookup<u32, u32>,
+    lane_of: FastMap<u32, u32>,
     /// How many transfers were ever put into a lane.
     started: u64,
     /// Those that have just ended: number, token, lane.
@@ -135,7 +135,7 @@ impl<K: Copy> Fluid<K> {
             ends_at: vec![None; paths.len()],
             // No monitor has seen its LAN yet.
             touched: (0..resources.len() as u32).collect(),
-            lane_of: Lookup::default(),
+            lane_of: FastMap::default(),
             started: 0,
             ended: Vec::new(),
             resources,

@@ -12,7 +12,7 @@ use smallvec::SmallVec;
 use super::attribution::Attribution;
 use super::causes::initial_cause;
 use super::references::{JobRef, JobRefCounts};
-use crate::engine::Key;
+use crate::engine::EventKey;
 use crate::ids::{self, FacsimileId, JobId, ServerId, TerminalId};
 use crate::network::facsimile::Coding;
 use crate::network::page::PageSizes;
@@ -45,7 +45,7 @@ pub(crate) struct Job {
     pub(crate) image_group: ImageGroup,
     pub(crate) circulation: Circulation,
     /// The scheduled event at which the client treats the job as expired.
-    pub(crate) expiry_event: Option<(Key, JobRef)>,
+    pub(crate) expiry_event: Option<(EventKey, JobRef)>,
     /// Keeps the job alive on behalf of its originator: a terminal until the servers accept the
     /// job, or a caller until it gets through or gives up.
     pub(crate) origin_ref: Option<JobRef>,
@@ -192,7 +192,7 @@ pub(crate) enum ReadState {
     Unaware,
     /// The terminal requests the image when `event` fires. `first_request` is the time of its first
     /// request, if it has made one.
-    Requesting { event: (Key, JobRef), first_request: Option<Time> },
+    Requesting { event: (EventKey, JobRef), first_request: Option<Time> },
     /// The document has expired, and the terminal no longer requests it.
     Expired,
     /// The terminal has the image.

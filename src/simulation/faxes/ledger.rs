@@ -3,7 +3,7 @@
 
 use super::causes::initial_cause;
 use super::jobs::{Direction, Job, Outcome};
-use crate::engine::Grain;
+use crate::engine::DigestLevel;
 use crate::ids::{JobId, ServerId};
 use crate::network::measure::TimeWeighted;
 use crate::protocol::CallResult;
@@ -175,7 +175,7 @@ impl<O: Observer> Simulation<'_, O> {
         job.outcome = Some(outcome);
         let (settlement, breakdown) =
             (settlement(job), latency_breakdown(job, self.now, self.scenario.late_after));
-        self.digest.fold(Grain::Outcome, u64::from(id.0) << 8 | outcome as u64);
+        self.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | outcome as u64);
         self.emit_if_counted(counted, TraceEvent::Settled(settlement));
         if counted {
             self.observer.reckon(self.now, &settlement, &breakdown);
@@ -184,7 +184,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Records a duplicate delivery, or a duplicate result report if `is_result` is set.
     pub(crate) fn record_duplicate(&mut self, id: JobId, is_result: bool) {
-        self.digest.fold(Grain::Outcome, u64::from(id.0) << 8 | 0xff);
+        self.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | 0xff);
         self.emit_for_job(id, TraceEvent::Doubled(id));
         let job = self.faxes.get(id);
         let (direction, during) = (job.direction, self.suspected_part(job));

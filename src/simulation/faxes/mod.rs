@@ -22,7 +22,7 @@ pub(crate) mod traffic;
 
 use std::ops::{Deref, DerefMut};
 
-use crate::engine::{KeyedStreams, Stream, Streams};
+use crate::engine::{KeyedStreams, RandomStream, RandomStreams};
 use crate::scenario::Scenario;
 use crate::units::Time;
 use jobs::JobTable;
@@ -52,7 +52,7 @@ pub(crate) struct JobStreams {
 }
 
 impl Faxes {
-    pub(crate) fn new(scenario: &Scenario, streams: &Streams) -> Self {
+    pub(crate) fn new(scenario: &Scenario, streams: &RandomStreams) -> Self {
         let flow = |name: &str| FlowState::new(streams.stream(&format!("traffic {name}")));
         Self {
             jobs: JobTable::default(),
@@ -84,7 +84,7 @@ impl Faxes {
     }
 
     /// Returns the random stream of each traffic source.
-    pub(crate) fn traffic_streams(&self) -> impl Iterator<Item = &Stream> {
+    pub(crate) fn traffic_streams(&self) -> impl Iterator<Item = &RandomStream> {
         self.flows.iter().map(|flow| &flow.stream)
     }
 

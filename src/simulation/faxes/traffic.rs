@@ -2,7 +2,7 @@
 //! facsimiles.
 
 use super::jobs::{Direction, NewJob};
-use crate::engine::{Distribution, Stream, by_weight};
+use crate::engine::{Distribution, RandomStream, choose_weighted};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{JobOptions, Output};
 use crate::scenario::{self, Arrivals, Endpoint, LogRow, Mix, Route, Service, Stage, Traffic};
@@ -12,7 +12,7 @@ use crate::units::{Span, Time};
 
 /// The state of one traffic source.
 pub(crate) struct FlowState {
-    pub(crate) stream: Stream,
+    pub(crate) stream: RandomStream,
     /// The number of arrival events so far. Each generates a batch of documents.
     arrivals: usize,
     /// The number of documents generated so far.
@@ -20,7 +20,7 @@ pub(crate) struct FlowState {
 }
 
 impl FlowState {
-    pub(crate) const fn new(stream: Stream) -> Self {
+    pub(crate) const fn new(stream: RandomStream) -> Self {
         Self { stream, arrivals: 0, documents: 0 }
     }
 }
@@ -45,7 +45,7 @@ pub(crate) fn next_poisson_arrival(
     load: f64,
     stages: &[Stage],
     period: Option<Span>,
-    stream: &mut Stream,
+    stream: &mut RandomStream,
 ) -> Option<Time> {
     let mut hazard = -libm::log(stream.unit_open());
     if stages.iter().all(|stage| stage.rate.per_second() * load == 0.0) {
@@ -75,7 +75,7 @@ pub(crate) fn next_poisson_arrival(
     }
 }
 
-fn sample_uniform<T: Copy>(choices: &[T], stream: &mut Stream) -> T {
+fn sample_uniform<T: Copy>(choices: &[T], stream: &mut RandomStream) -> T {
     if choices.len() == 1 {
         choices[0]
     } else {
@@ -92,12 +92,12 @@ pub(crate) fn expires_after(spec: &Traffic, direction: Direction) -> Option<Span
     }
 }
 
-fn sample_weighted(choices: &[(usize, f64)], stream: &mut Stream) -> usize {
-    if choices.len() == 1 { choices[0].0 } else { by_weight(choices, stream) }
+fn sample_weighted(choices: &[(usize, f64)], stream: &mut RandomStream) -> usize {
+    if choices.len() == 1 { choices[0].0 } else { choose_weighted(choices, stream) }
 }
 
 /// Samples the endpoints and the document type of a new job.
-fn sample_mix<'a>(mix: &'a Mix, stream: &mut Stream) -> (JobEndpoints<'a>, usize) {
+fn sample_mix<'a>(mix: &'a Mix, stream: &mut RandomStream) -> (JobEndpoints<'a>, usize) {
     let endpoints = match &mix.route {
         Route::ToFacsimile(from, to) => {
             JobEndpoints::Outgoing(sample_uniform(from, stream), sample_uniform(to, stream))

@@ -89,7 +89,7 @@ impl<O: Observer> Simulation<'_, O> {
         if is_disturbed || !self.follow_ups.is_empty() {
             return self.now;
         }
-        let next = self.queue.next_time_of(|event| match *event {
+        let next = self.queue.next_time_matching(|event| match *event {
             SimEvent::AnnouncementReceived { .. } | SimEvent::Arrival { .. } => false,
             SimEvent::Timer { server, timer: Timer::State } => server == from,
             SimEvent::DiagnosisDone { server, diagnosis } => {

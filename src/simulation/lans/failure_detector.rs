@@ -16,7 +16,7 @@ use smallvec::{SmallVec, smallvec};
 
 use super::messages::CONTROL_MESSAGE_SIZE;
 use super::sink::LanSink;
-use crate::engine::Key;
+use crate::engine::EventKey;
 use crate::ids::{LanId, ServerId};
 use crate::ordering::StableSort as _;
 use crate::protocol::{HandoverId, Input, Message, Node, Output, Timer};
@@ -98,7 +98,7 @@ enum HeartbeatArrival {
     /// The heartbeat arrives at this time, without an event.
     Implicit(Time),
     /// The heartbeat arrives with this scheduled event.
-    Event(Key),
+    Event(EventKey),
     /// The heartbeat is queued in the LAN model, which will report its arrival.
     Unknown,
 }
@@ -112,7 +112,7 @@ enum TimeoutState {
     /// delays it schedules the timeout.
     Deferred,
     /// One event at the deadline replaces the timers of all peers.
-    Scheduled(Key),
+    Scheduled(EventKey),
 }
 
 impl HeartbeatGroup {
@@ -312,7 +312,7 @@ impl<O: Observer> Simulation<'_, O> {
         {
             return false;
         }
-        let next = self.queue.next_time_of(|event| !matches!(event, SimEvent::HeartbeatsDue));
+        let next = self.queue.next_time_matching(|event| !matches!(event, SimEvent::HeartbeatsDue));
         let idle_time = next.map_or(self.end, |next| next.min(self.end)).since(at);
         let repeats = idle_time.as_nanos() / interval.as_nanos();
         if repeats < 2 {

@@ -10,7 +10,7 @@ use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Request};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::SubmissionState;
 use crate::simulation::observer::{Departure, Observer, TraceEvent};
-use crate::simulation::{FollowUp, Grain, SimEvent, Simulation};
+use crate::simulation::{DigestLevel, FollowUp, SimEvent, Simulation};
 use crate::station;
 use crate::units::Octets;
 
@@ -289,8 +289,8 @@ impl<O: Observer> Simulation<'_, O> {
             Node::Facsimile(facsimile) => 2 << 16 | u64::from(facsimile.0),
         };
         let header = node_bits(from) << 40 | node_bits(to) << 16 | (medium as u64) << 8;
-        self.digest.fold(Grain::Messages, header | message.letter() as u64);
-        self.digest.fold(Grain::Messages, message.job().map_or(0, |job| u64::from(job.0)));
+        self.digest.fold(DigestLevel::Messages, header | message.letter() as u64);
+        self.digest.fold(DigestLevel::Messages, message.job().map_or(0, |job| u64::from(job.0)));
         self.observer.see(self.now, &TraceEvent::Departure(departure));
     }
 

@@ -20,7 +20,7 @@ use super::Simulation;
 use super::faxes::references::JobRef;
 use super::observer::Observer;
 use super::servers::site::{self, Site};
-use crate::engine::Key;
+use crate::engine::EventKey;
 use crate::ids::ServerId;
 use crate::network::lan::fluid::Fluid;
 use crate::scenario::Scenario;
@@ -33,7 +33,7 @@ use sink::LanSink;
 
 /// The LANs and the messages in transit on them.
 pub(crate) struct Lans {
-    model: Fluid<Key>,
+    model: Fluid<EventKey>,
     /// The servers on each LAN.
     servers: Vec<Vec<ServerId>>,
     sessions: Sessions,
@@ -64,7 +64,7 @@ impl Lans {
     }
 
     /// Returns the fluid model that carries the traffic, for reading its state and metrics.
-    pub(crate) const fn model(&self) -> &Fluid<Key> {
+    pub(crate) const fn model(&self) -> &Fluid<EventKey> {
         &self.model
     }
 
@@ -89,7 +89,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Calls `action` with the LAN model, the current time and a sink for the model's events.
     pub(crate) fn with_lans(
         &mut self,
-        action: impl FnOnce(&mut Fluid<Key>, Time, &mut LanSink<'_>),
+        action: impl FnOnce(&mut Fluid<EventKey>, Time, &mut LanSink<'_>),
     ) {
         let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.follow_ups };
         action(&mut self.lans.model, self.now, &mut sink);

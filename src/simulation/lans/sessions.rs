@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use smallvec::SmallVec;
 
-use crate::engine::{Key, Lookup};
+use crate::engine::{EventKey, FastMap};
 use crate::ids::{JobId, ServerId};
 use crate::network::transport::{Direction, Transport};
 use crate::ordering::StableSort as _;
@@ -37,7 +37,7 @@ pub(crate) struct Transfer {
     /// Whether other transfers were in the session when this one was admitted.
     was_queued: bool,
     /// The event at which the receiver finishes writing the transfer to disk.
-    write_event: Option<Key>,
+    write_event: Option<EventKey>,
 }
 
 impl Transfer {
@@ -140,7 +140,7 @@ pub(crate) struct Sessions {
     /// The number of identical messages in each session, counting only transfers that had to queue.
     queued: HashMap<(Direction, Message), u32>,
     /// The tokens of the transfers that carry each job's document.
-    documents: Lookup<JobId, SmallVec<[u32; 2]>>,
+    documents: FastMap<JobId, SmallVec<[u32; 2]>>,
     /// The job and token of each submission that its server has not admitted.
     unadmitted: BTreeSet<(JobId, u32)>,
     /// The number of transfers ever created.
@@ -154,7 +154,7 @@ impl Sessions {
             transfers: ConnectionTable::new(server_count),
             transport: Transport::default(),
             queued: HashMap::new(),
-            documents: Lookup::default(),
+            documents: FastMap::default(),
             unadmitted: BTreeSet::new(),
             created_count: 0,
         }
@@ -236,7 +236,7 @@ impl Sessions {
         Some(token)
     }
 
-    pub(crate) fn set_write_event(&mut self, token: u32, event: Key) {
+    pub(crate) fn set_write_event(&mut self, token: u32, event: EventKey) {
         self.transfers[token].write_event = Some(event);
     }
 
@@ -249,7 +249,7 @@ impl Sessions {
 
     /// Takes a transfer out of its session, if it is admitted. Returns whether it was in transit,
     /// and its pending write event.
-    pub(crate) fn detach(&mut self, token: u32) -> (bool, Option<Key>) {
+    pub(crate) fn detach(&mut self, token: u32) -> (bool, Option<EventKey>) {
         let was_sent = self.transport.remove(self.transfers[token].session_id, token);
         self.decrement_queued(token);
         let transfer = &mut self.transfers[token];

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use crate::engine::{Key, Queue};
+use crate::engine::{EventKey, EventQueue};
 use crate::ids::LanId;
 use crate::network::lan::{LanEvent, Sink};
 use crate::simulation::{FollowUp, SimEvent};
@@ -10,18 +10,18 @@ use crate::units::Time;
 
 /// Forwards the LAN model's timers and notifications to the simulation's queues.
 pub(crate) struct LanSink<'a> {
-    pub(super) queue: &'a mut Queue<SimEvent>,
+    pub(super) queue: &'a mut EventQueue<SimEvent>,
     pub(super) todo: &'a mut VecDeque<FollowUp>,
 }
 
 impl Sink for LanSink<'_> {
-    type Key = Key;
+    type Key = EventKey;
 
-    fn at(&mut self, at: Time, event: LanEvent) -> Key {
+    fn at(&mut self, at: Time, event: LanEvent) -> EventKey {
         self.queue.push_cancellable(at, SimEvent::Lan(event))
     }
 
-    fn cancel(&mut self, key: Key) {
+    fn cancel(&mut self, key: EventKey) {
         self.queue.cancel(key);
     }
 

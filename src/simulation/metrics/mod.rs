@@ -21,7 +21,7 @@ use std::collections::BTreeMap;
 use super::faxes::jobs::{Direction, Outcome};
 use super::observer::{Observer, Settlement, TraceEvent};
 use super::{FinishedRun, Simulation};
-use crate::engine::{Digest, Grain};
+use crate::engine::{Digest, DigestLevel};
 use crate::ids::{self, ServerId};
 use crate::protocol::{Medium, Message, Part};
 use crate::record::causes::{Cause, Causes, End, Reckoning};
@@ -493,7 +493,8 @@ const fn medium_label(way: Medium) -> &'static str {
 }
 
 fn digest_values(digest: &Digest) -> [u64; 4] {
-    [Grain::Outcome, Grain::Messages, Grain::Timing, Grain::Draws].map(|grain| digest.get(grain))
+    [DigestLevel::Outcome, DigestLevel::Messages, DigestLevel::Timing, DigestLevel::Draws]
+        .map(|grain| digest.get(grain))
 }
 
 impl FinishedRun<MetricsCollector> {

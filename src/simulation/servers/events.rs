@@ -1,7 +1,7 @@
 //! Dispatches events to stations, and implements the environment that a station sees.
 
 use super::site::Site;
-use crate::engine::{Key, Stream, Streams};
+use crate::engine::{EventKey, RandomStream, RandomStreams};
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::imaging::Imaging;
 use crate::network::pstn::TrunkGroup;
@@ -22,20 +22,20 @@ use crate::units::{Octets, Time};
 /// Output buffers and random streams for stepping the stations.
 pub(crate) struct StepState {
     /// One random stream for each site.
-    choice_streams: Vec<Stream>,
+    choice_streams: Vec<RandomStream>,
     /// The random choices of the last step, or `None` if the observer does not follow steps.
     recorded_choices: Option<Vec<u32>>,
     /// The actions of the last step.
     acts: Vec<DispatcherAction>,
     /// A stack, because an effect can trigger another event, whose effects are applied before the
     /// next one.
-    pub(super) effects: Vec<StationEffect<Key>>,
+    pub(super) effects: Vec<StationEffect<EventKey>>,
     /// In an ideal pool, the station that currently holds the dispatcher.
     dispatcher_host: ServerId,
 }
 
 impl StepState {
-    pub(crate) fn new(scenario: &Scenario, streams: &Streams, record_choices: bool) -> Self {
+    pub(crate) fn new(scenario: &Scenario, streams: &RandomStreams, record_choices: bool) -> Self {
         let choice_streams = |name: &str| streams.stream(&format!("choices {name}"));
         let choice_streams =
             scenario.sites().iter().map(|spec| choice_streams(&spec.name)).collect();
@@ -55,7 +55,7 @@ impl StepState {
     }
 
     /// Returns the random streams that have been used.
-    pub(crate) fn streams(&self) -> impl Iterator<Item = &Stream> {
+    pub(crate) fn streams(&self) -> impl Iterator<Item = &RandomStream> {
         self.choice_streams.iter().filter(|stream| stream.has_drawn())
     }
 }
@@ -67,7 +67,7 @@ impl<O: Observer> Simulation<'_, O> {
         reason = "callers pass a known variant, so inlining leaves a single match arm"
     )]
     #[inline(always)]
-    pub(crate) fn dispatch_event(&mut self, server: ServerId, event: Event<'_, Key>) {
+    pub(crate) fn dispatch_event(&mut self, server: ServerId, event: Event<'_, EventKey>) {
         if self.assumptions.one_dispatcher {
             self.move_dispatcher_to(server);
         }
@@ -194,13 +194,13 @@ struct SimEnvironment<'a> {
 }
 
 impl Environment for SimEnvironment<'_> {
-    type TimerKey = Key;
+    type TimerKey = EventKey;
     type JobHandle = JobRef;
     const HEADER_SIZE: Octets = CONTROL_MESSAGE_SIZE;
     const SIZE_ROUNDING: Octets = Octets::ZERO;
 
     #[inline]
-    fn push_effect(&mut self, effect: StationEffect<Key>) {
+    fn push_effect(&mut self, effect: StationEffect<EventKey>) {
         self.step_state.effects.push(effect);
     }
 

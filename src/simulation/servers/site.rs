@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use slab::Slab;
 
-use crate::engine::{Key, Lookup};
+use crate::engine::{EventKey, FastMap};
 use crate::ids::{FacsimileId, JobId, LanId, ServerId};
 use crate::network::facsimile::{Capabilities, Coding};
 use crate::network::imaging::Imaging;
@@ -28,16 +28,16 @@ use crate::units::{BitRate, Octets, Span, Time};
 #[derive(Debug)]
 pub(crate) struct Site {
     pub(crate) lan: LanId,
-    pub(crate) station: Station<Key, JobRef>,
+    pub(crate) station: Station<EventKey, JobRef>,
     pub(crate) occupancy: Occupancy,
     /// The largest disk capacity among the server's peers.
     pub(crate) max_peer_capacity: Octets,
     pub(crate) imaging: Imaging,
-    pub(crate) imaging_event: Option<Key>,
+    pub(crate) imaging_event: Option<EventKey>,
     /// The jobs in image processing, indexed by token.
     pub(crate) imaging_jobs: Slab<JobRef>,
     /// Keeps alive the jobs for which the station has data or reservations.
-    pub(crate) job_refs: Lookup<JobId, JobRef>,
+    pub(crate) job_refs: FastMap<JobId, JobRef>,
     pub(crate) lines: TrunkGroup,
     pub(crate) capabilities: Capabilities,
     pub(crate) diagnosis_time: Span,
@@ -100,7 +100,7 @@ impl Site {
             imaging: Imaging::new(spec.imaging_rate),
             imaging_event: None,
             imaging_jobs: Slab::new(),
-            job_refs: Lookup::default(),
+            job_refs: FastMap::default(),
             lines: TrunkGroup::new(spec.lines),
             capabilities: server_capabilities(spec),
             diagnosis_time: spec.diagnosis_time,

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 
 use super::call_drops::DropPoint;
 use super::trunks::{ChannelGrant, ChannelUse};
-use crate::engine::Key;
+use crate::engine::EventKey;
 use crate::ids::{FacsimileId, JobId, Part, ServerId};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, Session, negotiate};
@@ -50,8 +50,8 @@ pub(crate) struct Call {
     /// Whether the call carries a complete document that the recipient already has from an earlier
     /// call.
     pub(crate) is_duplicate: bool,
-    stage_event: Option<Key>,
-    pub(crate) confirmation_timeout: Option<Key>,
+    stage_event: Option<EventKey>,
+    pub(crate) confirmation_timeout: Option<EventKey>,
     /// Whether the observer has been told that the current page's confirmation is being withheld.
     pub(crate) hold_reported: bool,
     /// The failed part that blocked or dropped the call.

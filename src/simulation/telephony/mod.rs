@@ -16,7 +16,7 @@ pub(crate) mod trunks;
 use std::ops::{Index, IndexMut};
 
 use super::connections::ConnectionTable;
-use crate::engine::Streams;
+use crate::engine::RandomStreams;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::scenario::Scenario;
 use crate::units::Time;
@@ -34,7 +34,7 @@ pub(crate) struct Telephony {
 
 impl Telephony {
     /// Creates the idle telephone network of `scenario`.
-    pub(crate) fn new(scenario: &Scenario, site_count: usize, streams: &Streams) -> Self {
+    pub(crate) fn new(scenario: &Scenario, site_count: usize, streams: &RandomStreams) -> Self {
         let facsimiles = scenario.facsimiles.iter().map(|spec| FacsimileState::new(spec.lines));
         Self {
             calls: ConnectionTable::new(site_count),

@@ -3,7 +3,7 @@
 
 use smallvec::SmallVec;
 
-use crate::engine::{Distribution, Stream, Streams};
+use crate::engine::{Distribution, RandomStream, RandomStreams};
 use crate::ids::{JobId, ServerId, TrunkId};
 use crate::network::measure::TimeWeighted;
 use crate::protocol::{CallEnd, Input, Output, Part};
@@ -85,7 +85,7 @@ struct Trunk {
 struct BackgroundCalls {
     stages: Vec<Stage>,
     period: Option<Span>,
-    stream: Stream,
+    stream: RandomStream,
 }
 
 /// The usage statistics of a trunk.
@@ -131,7 +131,7 @@ impl Trunk {
 }
 
 impl TrunkTable {
-    pub(crate) fn new(scenario: &Scenario, streams: &Streams) -> Self {
+    pub(crate) fn new(scenario: &Scenario, streams: &RandomStreams) -> Self {
         let servers = || (0..scenario.servers.len()).map(ServerId::from);
         let uses_trunk = |server, trunk| scenario.trunks_of(server).any(|it| it == trunk);
         let trunks = scenario.trunks.iter().enumerate().map(|(index, spec)| Trunk {

@@ -31,12 +31,12 @@ fn heartbeat_is_not_traced_as_a_departure() {
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
     let (before, digest) =
-        (heartbeat_count(&script), script.sim.digest.get(crate::engine::Grain::Messages));
+        (heartbeat_count(&script), script.sim.digest.get(crate::engine::DigestLevel::Messages));
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
     script.run_until(21);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
     assert_eq!(heartbeat_count(&script), before + 1);
-    assert_eq!(script.sim.digest.get(crate::engine::Grain::Messages), digest);
+    assert_eq!(script.sim.digest.get(crate::engine::DigestLevel::Messages), digest);
     let is_departure = |event: &&TraceEvent| matches!(event, TraceEvent::Departure(_));
     assert_eq!(script.sim.observer.0.iter().filter(is_departure).count(), 0);
 }

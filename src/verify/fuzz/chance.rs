@@ -7,7 +7,7 @@ use super::edits::{all_are_peers, for_survivors, milliseconds, names, seconds, s
 use super::plan::{Action, Kind, Network, Plan};
 use super::random::Dice;
 use super::{situations, trial};
-use crate::engine::Streams;
+use crate::engine::RandomStreams;
 use crate::scenario::{Problem, Scenario};
 use crate::systems::Rules;
 use crate::units::{Span, Time};
@@ -101,7 +101,7 @@ impl Trouble {
 /// The plan that this seed draws for a network.
 pub fn plan(network: &Network, seed: u64) -> Plan {
     let scenario = &network.scenario;
-    let mut dice = Dice(Streams::new(seed, 0).stream("plan"));
+    let mut dice = Dice(RandomStreams::new(seed, 0).stream("plan"));
     let window = dice.one_of(&WINDOWS);
     let mut draw = Draw { scenario, begin: 0, window, dice };
     let mut actions = draw.numbers();
@@ -119,7 +119,7 @@ pub fn plan(network: &Network, seed: u64) -> Plan {
 /// In some runs servers have fewer peers than there are other servers, if the scenario leaves that
 /// open.
 fn neighbours(scenario: &Scenario, seed: u64) -> Option<Action> {
-    let mut dice = Dice(Streams::new(seed, 0).stream("neighbours"));
+    let mut dice = Dice(RandomStreams::new(seed, 0).stream("neighbours"));
     let is_free = scenario.servers.iter().all(|server| server.peers.is_none());
     let most = (scenario.servers.len() as u32).saturating_sub(2) / 2;
     (is_free && most > 0 && dice.chance(0.3))
@@ -128,7 +128,7 @@ fn neighbours(scenario: &Scenario, seed: u64) -> Option<Action> {
 
 /// In some runs documents that wait for a line ask the peers in turn.
 fn turns(scenario: &Scenario, seed: u64) -> Option<Action> {
-    let mut dice = Dice(Streams::new(seed, 0).stream("turns"));
+    let mut dice = Dice(RandomStreams::new(seed, 0).stream("turns"));
     dice.chance(0.5).then(|| setting(scenario, "ask-in-turn", true))?
 }
 
@@ -141,13 +141,13 @@ fn resuming(scenario: &Scenario) -> impl Iterator<Item = Action> {
 
 /// In some runs documents wait for a line at the server with the shortest queue.
 fn queues(scenario: &Scenario, seed: u64) -> Option<Action> {
-    let mut dice = Dice(Streams::new(seed, 0).stream("queues"));
+    let mut dice = Dice(RandomStreams::new(seed, 0).stream("queues"));
     dice.chance(0.3).then(|| setting(scenario, "waits-at", "shortest-queue"))?
 }
 
 /// In some runs servers stop in the middle of what they do, if the rules are made for lost messages.
 fn stops_within_steps(scenario: &Scenario, seed: u64) -> Vec<Action> {
-    let mut dice = Dice(Streams::new(seed, 0).stream("stops within steps"));
+    let mut dice = Dice(RandomStreams::new(seed, 0).stream("stops within steps"));
     let rules = scenario.rules_of(scenario.rules);
     let expects_losses = rules.is_some_and(|rules| rules.assumptions().expects_losses);
     if !(expects_losses && dice.chance(0.3)) {
@@ -171,7 +171,7 @@ pub fn tail(network: &Network, plan: &mut Plan, seed: u64, count: u32) -> Result
     let calm = trial::calm_from(&network.with(plan)?);
     plan.length = plan.length.max(calm.since(Time::ZERO) + LENGTH);
     let begin = calm.as_nanos() / 1_000_000;
-    let dice = Dice(Streams::new(seed, 0).stream("tail"));
+    let dice = Dice(RandomStreams::new(seed, 0).stream("tail"));
     let scenario = &network.scenario;
     let mut draw = Draw { scenario, begin, window: WINDOWS[1], dice };
     let rules = scenario.rules_of(scenario.rules);

@@ -1,9 +1,9 @@
 //! Random sampling for the generators of plans.
 
-use crate::engine::Stream;
+use crate::engine::RandomStream;
 
 /// The random draws for one run.
-pub(super) struct Dice(pub(super) Stream);
+pub(super) struct Dice(pub(super) RandomStream);
 
 impl Dice {
     pub(super) fn chance(&mut self, share: f64) -> bool {

@@ -6,7 +6,7 @@ use toml::Value;
 use super::edits::{all_are_peers, for_survivors, names, seconds, setting};
 use super::plan::{Action, Kind};
 use super::random::Dice;
-use crate::engine::Streams;
+use crate::engine::RandomStreams;
 use crate::scenario::Scenario;
 
 const HOUR: f64 = 3_600.0;
@@ -34,7 +34,7 @@ const SITUATIONS: [(&str, f64, Situation); 11] = [
 
 /// Adds situations to the actions of a plan that does everything else within `window` seconds.
 pub(super) fn add(scenario: &Scenario, seed: u64, window: u32, actions: &mut Vec<Action>) {
-    let streams = Streams::new(seed, 0);
+    let streams = RandomStreams::new(seed, 0);
     let rules = scenario.rules_of(scenario.rules);
     let mut draw = Draw {
         scenario,

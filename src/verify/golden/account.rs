@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::{Checkpoints, Difference, Golden};
-use crate::engine::{Digest, Grain};
+use crate::engine::{Digest, DigestLevel};
 use crate::ordering::CollectByInsertion as _;
 use crate::record::Results;
 use crate::record::metrics::Value;
@@ -145,7 +145,7 @@ impl<'s> Witness<'s> {
         Seen { account, checkpoints, version_1: Golden::of(&results.record) }
     }
 
-    fn note(&mut self, at: Time, grain: Grain, what: fmt::Arguments<'_>) {
+    fn note(&mut self, at: Time, grain: DigestLevel, what: fmt::Arguments<'_>) {
         let millis = at.as_nanos() / 1_000_000;
         let line = format!("{:5}.{:03}  {what}", millis / 1_000, millis % 1_000);
         self.digest.fold(grain, line.len() as u64);
@@ -169,9 +169,13 @@ impl Observer for Witness<'_> {
                 let letter = letters::line(self.scenario, departure);
                 match departure.message.job() {
                     Some(job) => {
-                        self.note(at, Grain::Messages, format_args!("{letter}  job {}", job.0));
+                        self.note(
+                            at,
+                            DigestLevel::Messages,
+                            format_args!("{letter}  job {}", job.0),
+                        );
                     }
-                    None => self.note(at, Grain::Messages, format_args!("{letter}")),
+                    None => self.note(at, DigestLevel::Messages, format_args!("{letter}")),
                 }
             }
             TraceEvent::Settled(Settlement { job, outcome, .. }) => {
@@ -182,10 +186,10 @@ impl Observer for Witness<'_> {
                     Some(Outcome::Lost) => "lost",
                     None => "in flight",
                 };
-                self.note(at, Grain::Outcome, format_args!("job {} {outcome}", job.0));
+                self.note(at, DigestLevel::Outcome, format_args!("job {} {outcome}", job.0));
             }
             TraceEvent::Doubled(job) => {
-                self.note(at, Grain::Outcome, format_args!("job {} doubled", job.0));
+                self.note(at, DigestLevel::Outcome, format_args!("job {} doubled", job.0));
             }
             _ => {}
         }

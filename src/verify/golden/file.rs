@@ -12,7 +12,7 @@ use serde::Deserialize;
 
 use super::account::{Account, Seen};
 use super::{GRAINS, Golden, head};
-use crate::engine::{Digest, Grain};
+use crate::engine::{Digest, DigestLevel};
 
 /// The most lines that a file has as plain text. More are packed.
 const PLAIN: usize = 400;
@@ -126,7 +126,8 @@ impl Account {
             }
             _ => return Err("expected exactly one of `text` and `packed`".to_owned()),
         };
-        let [timing, draws] = [Grain::Timing, Grain::Draws].map(|grain| Digest::EMPTY.get(grain));
+        let [timing, draws] =
+            [DigestLevel::Timing, DigestLevel::Draws].map(|grain| Digest::EMPTY.get(grain));
         let [timing, draws] = [timing, draws].map(|digest| format!("{digest:x}"));
         let digests = [&*file.outcome, &*file.messages, &*timing, &*draws];
         let (every, checkpoints) = (file.every.unwrap_or(1), file.checkpoints.unwrap_or_default());
