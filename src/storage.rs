@@ -1,7 +1,8 @@
-//! The storage (64) as its server accounts for it: documents by job, those that are still coming in, and room that is set
-//! aside for them. An image that several documents share is stored once.
+//! Space accounting for a server's disk (64 in the patent): stored documents by job, documents
+//! still being received, and space reserved for them. An image shared by several documents is
+//! stored once.
 //!
-//! It counts octets and keeps no content. It must never know what a server does when room is low.
+//! Only sizes are tracked, never content.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
@@ -13,9 +14,9 @@ use crate::ids::{JobId, ServerId};
 use crate::ordering::CollectByInsertion as _;
 use crate::units::Octets;
 
-/// How much room a storage has.
+/// How much free space a disk has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Room {
+pub enum SpaceLevel {
     /// More than the low-water mark is free.
     Plenty,
     /// The low-water mark or less is free.
@@ -24,351 +25,373 @@ pub enum Room {
     None,
 }
 
-/// A document that is coming in: its job, and the server that sends it; `None` if a terminal does.
-pub type Incoming = (JobId, Option<ServerId>);
+/// Identifies a document being received: its job, and the sending server (`None` if a terminal
+/// sends it).
+pub type IncomingKey = (JobId, Option<ServerId>);
 
-/// The storage (64) of one server.
+/// The space accounting of one server's disk (64 in the patent).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Storage {
     capacity: Octets,
     low_water: Octets,
-    documents: Documents,
-    /// Documents that are not complete yet. An earlier document of the same job stays until they
-    /// are.
-    incoming: BTreeMap<Incoming, Octets>,
-    /// Room for documents of which nothing, or not all, has come yet.
-    set_aside: BTreeMap<(JobId, ServerId), Octets>,
-    /// Images that several documents share, by the first job of these.
-    images: BTreeMap<JobId, Image>,
-    /// Octets in documents, whole or coming in.
+    documents: DocumentSizes,
+    /// The bytes received so far of each incomplete document. An earlier document of the same job
+    /// is kept until the new one is complete.
+    incoming: BTreeMap<IncomingKey, Octets>,
+    /// Space reserved for data that has not arrived yet, by job and sending server.
+    reservations: BTreeMap<(JobId, ServerId), Octets>,
+    /// Shared images, each identified by the first job that has the image.
+    images: BTreeMap<JobId, SharedImage>,
+    /// Bytes used by documents, complete or incoming.
     used: Octets,
-    /// The sum of what is set aside.
-    all_set_aside: Octets,
+    /// The sum of `reservations`.
+    total_reserved: Octets,
     failed: bool,
 }
 
-/// The size of each document. A run may have very many, a search has few in each of very many storages.
+/// The size of each document. This must suit both a simulation, where one disk can hold very many
+/// documents, and a state-space search, where very many disks hold a few each.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Documents(FastMap<JobId, Octets>);
+struct DocumentSizes(FastMap<JobId, Octets>);
 
-impl Documents {
-    fn jobs(&self) -> SmallVec<[JobId; 8]> {
+impl DocumentSizes {
+    fn sorted_jobs(&self) -> SmallVec<[JobId; 8]> {
         let mut jobs: SmallVec<_> = self.0.keys().copied().collect();
         jobs.sort_unstable();
         jobs
     }
 }
 
-impl Hash for Documents {
+impl Hash for DocumentSizes {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        for job in self.jobs() {
+        for job in self.sorted_jobs() {
             (job, self.0[&job]).hash(state);
         }
     }
 }
 
-/// A shared image. One of its documents keeps it, and of the others there is a header each.
+/// An image shared by several documents. It is stored with the document of `holder`; each of
+/// `sharers` stores only a header.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Image {
-    keeper: JobId,
-    others: BTreeSet<JobId>,
-    is_coded: bool,
+struct SharedImage {
+    holder: JobId,
+    sharers: BTreeSet<JobId>,
+    is_encoded: bool,
 }
 
 impl Storage {
-    /// An empty storage of `capacity` in which room is low when `low_water` or less is free.
+    /// Creates an empty disk of size `capacity`. Space counts as low when `low_water` or less is
+    /// free.
     pub fn new(capacity: Octets, low_water: Octets) -> Self {
         Self {
             capacity,
             low_water,
-            documents: Documents::default(),
+            documents: DocumentSizes::default(),
             incoming: BTreeMap::new(),
-            set_aside: BTreeMap::new(),
+            reservations: BTreeMap::new(),
             images: BTreeMap::new(),
             used: Octets::ZERO,
-            all_set_aside: Octets::ZERO,
+            total_reserved: Octets::ZERO,
             failed: false,
         }
     }
 
-    /// Its size.
+    /// Returns the size of the disk.
     pub const fn capacity(&self) -> Octets {
         self.capacity
     }
 
-    /// Whether it works.
-    pub const fn works(&self) -> bool {
+    /// Returns whether the disk is working.
+    pub const fn is_up(&self) -> bool {
         !self.failed
     }
 
-    /// Octets that anybody can still store; none when it has failed.
+    /// Returns the space that is neither used nor reserved, or zero if the disk has failed.
     pub fn free(&self) -> Octets {
-        if self.failed { Octets::ZERO } else { self.capacity - self.used - self.all_set_aside }
+        if self.failed { Octets::ZERO } else { self.capacity - self.used - self.total_reserved }
     }
 
-    /// Octets stored.
+    /// Returns the bytes stored.
     pub const fn used(&self) -> Octets {
         self.used
     }
 
-    /// Whether documents leave the low-water mark or less.
-    pub fn is_short(&self) -> bool {
+    /// Returns whether the unused space, ignoring reservations, is at or below the low-water mark.
+    pub fn is_low_on_space(&self) -> bool {
         self.capacity - self.used <= self.low_water
     }
 
-    /// Octets stored for `job`; zero when there is no document of it.
-    pub fn held(&self, job: JobId) -> Octets {
+    /// Returns the bytes stored for `job`, or zero if it has no document here.
+    pub fn stored_size(&self, job: JobId) -> Octets {
         self.documents.0.get(&job).copied().unwrap_or_default()
     }
 
-    /// Whether there is a document of `job`, or a part of one.
+    /// Returns whether a document of `job`, or part of one, is stored.
     pub fn has(&self, job: JobId) -> bool {
         self.documents.0.contains_key(&job)
     }
 
-    /// Whether there is anything of a document of `job`, or anything comes.
-    pub fn is_about(&self, job: JobId) -> bool {
-        let comes = || {
+    /// Returns whether a document of `job` is stored, even in part, or is being received.
+    pub fn has_or_is_receiving(&self, job: JobId) -> bool {
+        let is_receiving = || {
             let mut incoming = self.incoming.range((job, None)..=(job, Some(ServerId(u32::MAX))));
             incoming.next().is_some()
         };
-        self.has(job) || !self.incoming.is_empty() && comes()
+        self.has(job) || !self.incoming.is_empty() && is_receiving()
     }
 
-    /// The jobs of which there is a document, or a part of one, lowest first.
+    /// Returns the jobs that have a document, or part of one, in ascending order.
     pub fn jobs(&self) -> impl Iterator<Item = JobId> {
-        self.documents.jobs().into_iter()
+        self.documents.sorted_jobs().into_iter()
     }
 
-    /// Whether `octets` more can be stored.
+    /// Returns whether `octets` more bytes can be stored.
     pub fn fits(&self, octets: Octets) -> bool {
         !self.failed && octets <= self.free()
     }
 
-    /// Whether the document of `job` can be [replaced](Self::replace) by one of `octets`.
+    /// Returns whether the document of `job` can be [replaced](Self::replace) by one of size
+    /// `octets`.
     pub fn fits_in_place(&self, job: JobId, octets: Octets) -> bool {
-        !self.failed && octets <= self.free() + self.held(job)
+        !self.failed && octets <= self.free() + self.stored_size(job)
     }
 
-    /// The room that would be left with a pending page of `octets` stored.
-    pub fn room_for(&self, octets: Octets) -> Room {
+    /// Returns the space level that would result from storing `octets` more bytes.
+    pub fn space_level_after(&self, octets: Octets) -> SpaceLevel {
         let free = self.free();
         if octets > free || free == Octets::ZERO {
-            Room::None
+            SpaceLevel::None
         } else if free - octets <= self.low_water {
-            Room::Low
+            SpaceLevel::Low
         } else {
-            Room::Plenty
+            SpaceLevel::Plenty
         }
     }
 
-    /// The document of `job` grows by `octets`, or begins with them; panics when they don't fit.
+    /// Grows the document of `job` by `octets`, creating it if necessary. Panics if the bytes do
+    /// not fit.
     pub fn add(&mut self, job: JobId, octets: Octets) {
         assert!(self.fits(octets), "no room for {octets:?} of {job:?}");
         *self.documents.0.entry(job).or_default() += octets;
         self.used += octets;
     }
 
-    /// The document of `job` has `octets` from now on; panics when they don't fit.
+    /// Sets the size of the document of `job` to `octets`. Panics if it does not fit.
     pub fn replace(&mut self, job: JobId, octets: Octets) {
-        let held = self.documents.0.entry(job).or_default();
-        self.used -= std::mem::replace(held, octets);
-        let fits = !self.failed && octets + self.used + self.all_set_aside <= self.capacity;
+        let size = self.documents.0.entry(job).or_default();
+        self.used -= std::mem::replace(size, octets);
+        let fits = !self.failed && octets + self.used + self.total_reserved <= self.capacity;
         assert!(fits, "no room for {octets:?} of {job:?}");
         self.used += octets;
     }
 
-    /// The document of `job` is deleted; returns its octets, zero when there is none.
+    /// Deletes the document of `job` and returns its size, or zero if there is none.
     pub fn remove(&mut self, job: JobId) -> Octets {
         let octets = self.documents.0.remove(&job).unwrap_or_default();
         self.used -= octets;
         octets
     }
 
-    /// Sets `octets` aside for the document of `job` that `from` may send, in addition to what is
-    /// set aside for it already; panics when they don't fit.
-    pub fn set_aside(&mut self, job: JobId, from: ServerId, octets: Octets) {
-        assert!(self.fits(octets), "no room to set {octets:?} aside for {job:?}");
-        *self.set_aside.entry((job, from)).or_default() += octets;
-        self.all_set_aside += octets;
+    /// Reserves `octets` for the document of `job` that `from` may send, in addition to any
+    /// existing reservation. Panics if the space is not available.
+    pub fn reserve(&mut self, job: JobId, from: ServerId, octets: Octets) {
+        assert!(self.fits(octets), "no space to reserve {octets:?} for {job:?}");
+        *self.reservations.entry((job, from)).or_default() += octets;
+        self.total_reserved += octets;
     }
 
-    /// Octets set aside for the document of `job` that `from` may send.
-    pub fn held_ready(&self, job: JobId, from: ServerId) -> Octets {
-        self.set_aside.get(&(job, from)).copied().unwrap_or_default()
+    /// Returns the space reserved for the document of `job` that `from` may send.
+    pub fn reserved_for(&self, job: JobId, from: ServerId) -> Octets {
+        self.reservations.get(&(job, from)).copied().unwrap_or_default()
     }
 
-    /// What is set aside for the document of `job` that `from` may send is free again; returns its
-    /// octets.
-    pub fn give_back(&mut self, job: JobId, from: ServerId) -> Octets {
-        let octets = self.set_aside.remove(&(job, from)).unwrap_or_default();
-        self.all_set_aside -= octets;
+    /// Releases the reservation for the document of `job` that `from` may send, and returns its
+    /// size.
+    pub fn release_reservation(&mut self, job: JobId, from: ServerId) -> Octets {
+        let octets = self.reservations.remove(&(job, from)).unwrap_or_default();
+        self.total_reserved -= octets;
         octets
     }
 
-    /// Whether this document is coming in.
-    pub(crate) fn is_coming(&self, document: Incoming) -> bool {
+    pub(crate) fn is_receiving(&self, document: IncomingKey) -> bool {
         self.incoming.contains_key(&document)
     }
 
-    /// Octets that have come of a document; zero when none comes.
-    pub fn come(&self, document: Incoming) -> Octets {
+    /// Returns the bytes of `document` received so far, or zero if it is not being received.
+    pub fn received_size(&self, document: IncomingKey) -> Octets {
         self.incoming.get(&document).copied().unwrap_or_default()
     }
 
-    /// Whether `octets` more of a document that is coming in can be stored, into what is set aside
-    /// for it or beyond that.
-    pub fn takes(&self, (job, from): Incoming, octets: Octets) -> bool {
-        let ready = from.map_or(Octets::ZERO, |from| self.held_ready(job, from));
-        !self.failed && octets <= self.free() + ready
+    /// Returns whether `octets` more bytes of an incoming document fit into its reservation plus
+    /// the free space.
+    pub fn fits_incoming(&self, (job, from): IncomingKey, octets: Octets) -> bool {
+        let reserved = from.map_or(Octets::ZERO, |from| self.reserved_for(job, from));
+        !self.failed && octets <= self.free() + reserved
     }
 
-    /// `octets` more of a document have come in; they use up what is set aside for it first. Panics
-    /// when they don't fit.
-    pub fn comes(&mut self, document: Incoming, octets: Octets) {
-        assert!(self.takes(document, octets), "no room for {octets:?} of {document:?}");
+    /// Stores `octets` more bytes of an incoming document, using up its reservation first. Panics
+    /// if they do not fit.
+    pub fn append_incoming(&mut self, document: IncomingKey, octets: Octets) {
+        assert!(self.fits_incoming(document, octets), "no room for {octets:?} of {document:?}");
         let (job, from) = document;
         if let Some(from) = from {
-            let left = self.give_back(job, from).saturating_sub(octets);
-            if left > Octets::ZERO {
-                self.set_aside.insert((job, from), left);
-                self.all_set_aside += left;
+            let remaining = self.release_reservation(job, from).saturating_sub(octets);
+            if remaining > Octets::ZERO {
+                self.reservations.insert((job, from), remaining);
+                self.total_reserved += remaining;
             }
         }
         *self.incoming.entry(document).or_default() += octets;
         self.used += octets;
     }
 
-    /// A document is complete, and replaces what was stored for its job. Room that is still set
-    /// aside for it becomes free.
-    pub fn is_whole(&mut self, document: Incoming) {
+    /// Completes an incoming document, which replaces anything stored for its job. Releases the
+    /// rest of its reservation.
+    pub fn complete_incoming(&mut self, document: IncomingKey) {
         let (job, from) = document;
-        let octets = self.broke_off(document);
+        let octets = self.abort_incoming(document);
         if let Some(from) = from {
-            self.give_back(job, from);
+            self.release_reservation(job, from);
         }
         self.replace(job, octets);
     }
 
-    /// A document will not come in whole; returns the octets that had come.
-    pub fn broke_off(&mut self, document: Incoming) -> Octets {
+    /// Discards a partly received document and returns the number of bytes that had arrived.
+    pub fn abort_incoming(&mut self, document: IncomingKey) -> Octets {
         let octets = self.incoming.remove(&document).unwrap_or_default();
         self.used -= octets;
         octets
     }
 
-    /// It fails and loses every document and promise; returns the jobs of its documents, lowest
-    /// first. What was coming in must have broken off before.
+    /// Marks the disk as failed, losing all documents and reservations. Returns the jobs of the
+    /// lost documents in ascending order. All incoming documents must have been aborted first.
     pub fn fail(&mut self) -> Vec<JobId> {
-        assert!(self.incoming.is_empty(), "nothing comes into a storage that fails");
+        assert!(
+            self.incoming.is_empty(),
+            "incoming documents must be aborted before the disk fails"
+        );
         let empty = Self { failed: true, ..Self::new(self.capacity, self.low_water) };
-        std::mem::replace(self, empty).documents.jobs().into_vec()
+        std::mem::replace(self, empty).documents.sorted_jobs().into_vec()
     }
 
-    /// It works again, empty if it had failed.
+    /// Marks the disk as working. A disk that had failed is empty.
     pub const fn repair(&mut self) {
         self.failed = false;
     }
 
-    /// The same storage, where servers have other names.
+    /// Returns a copy in which every server ID is mapped through `rename`.
     #[must_use]
-    pub fn renamed(&self, name: &impl Fn(ServerId) -> ServerId) -> Self {
-        let incoming = self.incoming.iter().map(|(&(job, from), &it)| ((job, from.map(name)), it));
-        let set_aside = self.set_aside.iter().map(|(&(job, from), &it)| ((job, name(from)), it));
-        let (incoming, set_aside) =
-            (incoming.collect_by_insertion(), set_aside.collect_by_insertion());
-        Self { incoming, set_aside, ..self.clone() }
+    pub fn renamed(&self, rename: &impl Fn(ServerId) -> ServerId) -> Self {
+        let incoming =
+            self.incoming.iter().map(|(&(job, from), &size)| ((job, from.map(rename)), size));
+        let reservations =
+            self.reservations.iter().map(|(&(job, from), &size)| ((job, rename(from)), size));
+        let (incoming, reservations) =
+            (incoming.collect_by_insertion(), reservations.collect_by_insertion());
+        Self { incoming, reservations, ..self.clone() }
     }
 
-    /// Panics unless the documents account for every octet in use, and these and what is set aside
-    /// fit.
+    /// Checks the accounting. Panics unless the documents and reservations add up to their totals
+    /// and fit on the disk.
     pub fn audit(&self) {
         let documents: Octets = self.documents.0.values().copied().sum();
         let stored: Octets = self.incoming.values().copied().sum::<Octets>() + documents;
-        assert_eq!(stored, self.used, "octets in documents and octets in use");
-        let set_aside: Octets = self.set_aside.values().copied().sum();
-        assert_eq!(set_aside, self.all_set_aside, "octets set aside by document and in all");
-        let taken = stored + set_aside;
-        assert!(taken <= self.capacity, "more stored or set aside than the storage holds");
+        assert_eq!(stored, self.used, "document sizes must add up to the used space");
+        let reserved: Octets = self.reservations.values().copied().sum();
+        assert_eq!(reserved, self.total_reserved, "reservations must add up to their total");
+        let committed = stored + reserved;
+        assert!(committed <= self.capacity, "used and reserved space exceed the capacity");
     }
 }
 
-/// Images that several documents share, as those of a broadcast do. Each has the name of the first job with it.
+/// Images shared by several documents, such as those of a broadcast. An image is identified by the
+/// first job that has it.
 impl Storage {
-    /// The document with which the image of `job` is stored: as a rule itself.
-    pub fn keeper(&self, image: JobId, job: JobId) -> JobId {
-        self.images.get(&image).map_or(job, |image| image.keeper)
+    /// Returns the job whose document stores `image`, or `job` itself if there is no such shared
+    /// image here.
+    pub fn image_holder(&self, image: JobId, job: JobId) -> JobId {
+        self.images.get(&image).map_or(job, |image| image.holder)
     }
 
-    /// The size of a document with its image; zero when there is none.
+    /// Returns the size of the document of `job` including its image, or zero if there is no such
+    /// document.
     pub fn size(&self, image: JobId, job: JobId) -> Octets {
         if self.documents.0.contains_key(&job) {
-            self.held(self.keeper(image, job))
+            self.stored_size(self.image_holder(image, job))
         } else {
             Octets::ZERO
         }
     }
 
-    /// Whether a document that comes as a header, coded or not, finds its image.
-    pub fn finds_image(&self, image: JobId, job: JobId, coded: bool) -> bool {
-        let fits = |image: &Image| image.keeper != job && (image.is_coded || !coded);
-        self.images.get(&image).is_some_and(fits)
+    /// Returns whether another job's document stores `image`, so that `job` can arrive as a header
+    /// only. If `needs_encoded`, the stored image must be encoded.
+    pub fn can_reuse_image(&self, image: JobId, job: JobId, needs_encoded: bool) -> bool {
+        let is_usable =
+            |image: &SharedImage| image.holder != job && (image.is_encoded || !needs_encoded);
+        self.images.get(&image).is_some_and(is_usable)
     }
 
-    /// Whether the image is here at all, in whatever form.
+    /// Returns whether `image` is stored, as a bitmap or encoded.
     pub fn has_image(&self, image: JobId) -> bool {
         self.images.contains_key(&image)
     }
 
-    /// Whether the image is here in its coded form.
-    pub fn is_coded(&self, image: JobId) -> bool {
-        self.images.get(&image).is_some_and(|image| image.is_coded)
+    /// Returns whether `image` is stored in encoded form.
+    pub fn is_encoded(&self, image: JobId) -> bool {
+        self.images.get(&image).is_some_and(|image| image.is_encoded)
     }
 
-    /// The image has been coded, if it is here.
-    pub fn codes(&mut self, image: JobId) {
+    /// Marks `image` as encoded, if it is stored.
+    pub fn mark_encoded(&mut self, image: JobId) {
         if let Some(image) = self.images.get_mut(&image) {
-            image.is_coded = true;
+            image.is_encoded = true;
         }
     }
 
-    /// The document of `job` is whole. If its image is here already, of this one only the `header` stays; says whether that
-    /// has freed room.
-    pub fn shares(&mut self, image: JobId, job: JobId, is_coded: bool, header: Octets) -> bool {
-        let new = || Image { keeper: job, others: BTreeSet::new(), is_coded };
-        let shared = self.images.entry(image).or_insert_with(new);
-        let keeper = shared.keeper;
-        if keeper == job {
+    /// Registers the complete document of `job` as a user of `image`. If the image is already
+    /// stored, shrinks the document to its `header`. Returns whether that freed any space.
+    pub fn share_image(
+        &mut self,
+        image: JobId,
+        job: JobId,
+        is_encoded: bool,
+        header: Octets,
+    ) -> bool {
+        let new_image = || SharedImage { holder: job, sharers: BTreeSet::new(), is_encoded };
+        let shared = self.images.entry(image).or_insert_with(new_image);
+        let holder = shared.holder;
+        if holder == job {
             return false;
         }
-        shared.others.insert(job);
-        let is_first_coded = is_coded && !shared.is_coded;
-        let octets = self.held(job);
+        shared.sharers.insert(job);
+        let is_first_encoded = is_encoded && !shared.is_encoded;
+        let octets = self.stored_size(job);
         if octets <= header {
             return false;
         }
         self.replace(job, header);
-        if is_first_coded {
-            // The coded form takes the bitmap's place.
-            self.codes(image);
-            self.replace(keeper, octets);
+        if is_first_encoded {
+            // The encoded form replaces the bitmap.
+            self.mark_encoded(image);
+            self.replace(holder, octets);
         }
         true
     }
 
-    /// The document of `job` is about to be deleted: the image, if it keeps one, goes to another that shares it.
-    pub fn leaves(&mut self, image: JobId, job: JobId, header: Octets) {
+    /// Unregisters the document of `job` before it is deleted. If that document stores `image`, the
+    /// image moves to another document that shares it.
+    pub fn unshare_image(&mut self, image: JobId, job: JobId, header: Octets) {
         let Some(shared) = self.images.get_mut(&image) else { return };
-        if shared.keeper != job {
-            shared.others.remove(&job);
+        if shared.holder != job {
+            shared.sharers.remove(&job);
             return;
         }
-        match shared.others.pop_first() {
-            Some(heir) => {
-                shared.keeper = heir;
-                let octets = self.held(job);
+        match shared.sharers.pop_first() {
+            Some(new_holder) => {
+                shared.holder = new_holder;
+                let octets = self.stored_size(job);
                 self.replace(job, header);
-                self.replace(heir, octets);
+                self.replace(new_holder, octets);
             }
             None => {
                 self.images.remove(&image);

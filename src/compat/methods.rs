@@ -10,11 +10,12 @@ use crate::protocol::RequestTopic;
 use crate::simulation::Observer;
 use crate::simulation::Simulation;
 use crate::station::DestinationQueues;
-use crate::station::Incoming;
+use crate::station::IncomingKey;
 use crate::station::PageState;
 use crate::station::PendingEncodings;
 use crate::station::Reservation;
 use crate::station::Reservations;
+use crate::station::SpaceLevel;
 use crate::station::Storage;
 use crate::station::TransferKey;
 use crate::station::VolatileState;
@@ -81,12 +82,12 @@ impl<K> VolatileState<K> {
     }
 
     #[deprecated = "renamed to `receive_chunk`"]
-    pub fn comes(&mut self, storage: &mut Storage, document: Incoming, octets: Octets) {
+    pub fn comes(&mut self, storage: &mut Storage, document: IncomingKey, octets: Octets) {
         self.receive_chunk(storage, document, octets)
     }
 
     #[deprecated = "renamed to `complete_transfer`"]
-    pub fn is_whole(&mut self, storage: &mut Storage, document: Incoming) {
+    pub fn is_whole(&mut self, storage: &mut Storage, document: IncomingKey) {
         self.complete_transfer(storage, document)
     }
 }
@@ -185,6 +186,104 @@ impl Reservations {
     #[deprecated = "renamed to `reserved_space`"]
     pub fn room(&self) -> Octets {
         self.reserved_space()
+    }
+}
+
+#[doc(hidden)]
+impl Storage {
+    #[deprecated = "renamed to `is_up`"]
+    pub const fn works(&self) -> bool {
+        self.is_up()
+    }
+
+    #[deprecated = "renamed to `is_low_on_space`"]
+    pub fn is_short(&self) -> bool {
+        self.is_low_on_space()
+    }
+
+    #[deprecated = "renamed to `stored_size`"]
+    pub fn held(&self, job: JobId) -> Octets {
+        self.stored_size(job)
+    }
+
+    #[deprecated = "renamed to `has_or_is_receiving`"]
+    pub fn is_about(&self, job: JobId) -> bool {
+        self.has_or_is_receiving(job)
+    }
+
+    #[deprecated = "renamed to `space_level_after`"]
+    pub fn room_for(&self, octets: Octets) -> SpaceLevel {
+        self.space_level_after(octets)
+    }
+
+    #[deprecated = "renamed to `reserve`"]
+    pub fn set_aside(&mut self, job: JobId, from: ServerId, octets: Octets) {
+        self.reserve(job, from, octets)
+    }
+
+    #[deprecated = "renamed to `reserved_for`"]
+    pub fn held_ready(&self, job: JobId, from: ServerId) -> Octets {
+        self.reserved_for(job, from)
+    }
+
+    #[deprecated = "renamed to `release_reservation`"]
+    pub fn give_back(&mut self, job: JobId, from: ServerId) -> Octets {
+        self.release_reservation(job, from)
+    }
+
+    #[deprecated = "renamed to `received_size`"]
+    pub fn come(&self, document: IncomingKey) -> Octets {
+        self.received_size(document)
+    }
+
+    #[deprecated = "renamed to `fits_incoming`"]
+    pub fn takes(&self, (job, from): IncomingKey, octets: Octets) -> bool {
+        self.fits_incoming((job, from), octets)
+    }
+
+    #[deprecated = "renamed to `append_incoming`"]
+    pub fn comes(&mut self, document: IncomingKey, octets: Octets) {
+        self.append_incoming(document, octets)
+    }
+
+    #[deprecated = "renamed to `complete_incoming`"]
+    pub fn is_whole(&mut self, document: IncomingKey) {
+        self.complete_incoming(document)
+    }
+
+    #[deprecated = "renamed to `abort_incoming`"]
+    pub fn broke_off(&mut self, document: IncomingKey) -> Octets {
+        self.abort_incoming(document)
+    }
+
+    #[deprecated = "renamed to `image_holder`"]
+    pub fn keeper(&self, image: JobId, job: JobId) -> JobId {
+        self.image_holder(image, job)
+    }
+
+    #[deprecated = "renamed to `can_reuse_image`"]
+    pub fn finds_image(&self, image: JobId, job: JobId, coded: bool) -> bool {
+        self.can_reuse_image(image, job, coded)
+    }
+
+    #[deprecated = "renamed to `is_encoded`"]
+    pub fn is_coded(&self, image: JobId) -> bool {
+        self.is_encoded(image)
+    }
+
+    #[deprecated = "renamed to `mark_encoded`"]
+    pub fn codes(&mut self, image: JobId) {
+        self.mark_encoded(image)
+    }
+
+    #[deprecated = "renamed to `share_image`"]
+    pub fn shares(&mut self, image: JobId, job: JobId, is_coded: bool, header: Octets) -> bool {
+        self.share_image(image, job, is_coded, header)
+    }
+
+    #[deprecated = "renamed to `unshare_image`"]
+    pub fn leaves(&mut self, image: JobId, job: JobId, header: Octets) {
+        self.unshare_image(image, job, header)
     }
 }
 

@@ -16,6 +16,11 @@ pub(crate) mod engine {
     pub use crate::engine::choose_weighted as by_weight;
 }
 
+pub(crate) mod network_storage {
+    pub use crate::network::storage::IncomingKey as Incoming;
+    pub use crate::network::storage::SpaceLevel as Room;
+}
+
 pub(crate) mod protocol {
     pub use crate::protocol::ClusterLayout as Layout;
     pub use crate::protocol::CustomPolicy as Policy;
@@ -50,11 +55,13 @@ pub(crate) mod simulation {
 
 pub(crate) mod station {
     pub use crate::station::DestinationQueues as Numbers;
+    pub use crate::station::IncomingKey as Incoming;
     pub use crate::station::PageState as Page;
     pub use crate::station::PendingEncodings as Coding;
     pub use crate::station::Reservation as Promise;
     pub use crate::station::Reservations as Promises;
     pub use crate::station::ResourceStatus as Look;
+    pub use crate::station::SpaceLevel as Room;
     pub use crate::station::TransferKey as Tie;
     pub use crate::station::VolatileState as Memory;
     pub use crate::station::restart_inputs as told_after_start;

@@ -5,8 +5,11 @@ use std::ops::Deref;
 use super::measure::TimeWeighted;
 use crate::ids::{JobId, ServerId};
 use crate::storage;
-pub use crate::storage::{Incoming, Room};
+pub use crate::storage::{IncomingKey, SpaceLevel};
 use crate::units::{Octets, Time};
+
+#[doc(hidden)]
+pub use crate::compat::network_storage::*;
 
 /// The storage (64) of one server.
 #[derive(Clone, Debug)]
@@ -33,7 +36,7 @@ impl Occupancy {
             return;
         }
         self.used.set(now, storage.used().get());
-        let short = storage.is_short();
+        let short = storage.is_low_on_space();
         if self.short.level() != u64::from(short) {
             self.short.set(now, short.into());
         }
@@ -88,19 +91,19 @@ impl Storage {
         self.change(now, |it| it.remove(job))
     }
 
-    /// As [`storage::Storage::comes`].
-    pub fn comes(&mut self, now: Time, document: Incoming, octets: Octets) {
-        self.change(now, |it| it.comes(document, octets));
+    /// As [`storage::Storage::append_incoming`].
+    pub fn comes(&mut self, now: Time, document: IncomingKey, octets: Octets) {
+        self.change(now, |it| it.append_incoming(document, octets));
     }
 
-    /// As [`storage::Storage::is_whole`].
-    pub fn is_whole(&mut self, now: Time, document: Incoming) {
-        self.change(now, |it| it.is_whole(document));
+    /// As [`storage::Storage::complete_incoming`].
+    pub fn is_whole(&mut self, now: Time, document: IncomingKey) {
+        self.change(now, |it| it.complete_incoming(document));
     }
 
-    /// As [`storage::Storage::broke_off`].
-    pub fn broke_off(&mut self, now: Time, document: Incoming) -> Octets {
-        self.change(now, |it| it.broke_off(document))
+    /// As [`storage::Storage::abort_incoming`].
+    pub fn broke_off(&mut self, now: Time, document: IncomingKey) -> Octets {
+        self.change(now, |it| it.abort_incoming(document))
     }
 
     /// As [`storage::Storage::fail`].
@@ -110,12 +113,12 @@ impl Storage {
 
     /// As [`storage::Storage::set_aside`].
     pub fn set_aside(&mut self, job: JobId, from: ServerId, octets: Octets) {
-        self.documents.set_aside(job, from, octets);
+        self.documents.reserve(job, from, octets);
     }
 
-    /// As [`storage::Storage::give_back`].
+    /// As [`storage::Storage::release_reservation`].
     pub fn give_back(&mut self, job: JobId, from: ServerId) -> Octets {
-        self.documents.give_back(job, from)
+        self.documents.release_reservation(job, from)
     }
 
     /// As [`storage::Storage::repair`].

@@ -2,8 +2,8 @@
 //! and reserves the parts that a peer requests.
 
 use super::{
-    DiagnosisRequest, Environment, EventContext, Reservation, ResourceReadings, Room, ServerState,
-    StationEffect,
+    DiagnosisRequest, Environment, EventContext, Reservation, ResourceReadings, ServerState,
+    SpaceLevel, StationEffect,
 };
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{
@@ -119,11 +119,13 @@ impl<W: Environment> EventContext<'_, W> {
         let ServerState { storage, volatile, unit_works, .. } = &*self.state;
         let wanted =
             reserve.map(|space_level| space_level.saturating_sub(W::SIZE_ROUNDING)).or(page);
-        let space_level = storage.room_for(wanted.unwrap_or_default() + readings.withheld_space);
+        let space_level =
+            storage.space_level_after(wanted.unwrap_or_default() + readings.withheld_space);
         let stored_size = |job| storage.size(self.env.document(job).image, job);
         let status = ResourceStatus {
-            storage_is_short: space_level != Room::Plenty,
-            fits: fits_shared_store && (!parts.has(Part::Storage) || space_level != Room::None),
+            storage_is_short: space_level != SpaceLevel::Plenty,
+            fits: fits_shared_store
+                && (!parts.has(Part::Storage) || space_level != SpaceLevel::None),
             unit_works: *unit_works,
             imaging_works: readings.imaging_is_healthy,
             idle_lines: volatile.reservable_lines(self.spare_lines()),

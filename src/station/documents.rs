@@ -1,12 +1,12 @@
 //! Adds documents to the storage (64 in the patent) and removes them.
 
-use super::{DocumentInfo, Environment, EventContext, Incoming, ServerState, StationEffect};
+use super::{DocumentInfo, Environment, EventContext, IncomingKey, ServerState, StationEffect};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Input, Part};
 use crate::units::Octets;
 
 impl<W: Environment> EventContext<'_, W> {
-    pub(super) fn on_chunk_received(&mut self, document: Incoming, octets: Octets) {
+    pub(super) fn on_chunk_received(&mut self, document: IncomingKey, octets: Octets) {
         let ServerState { volatile, storage, .. } = self.state;
         volatile.receive_chunk(storage, document, octets);
         self.emit(StationEffect::UsageChanged(document.0));
@@ -21,11 +21,11 @@ impl<W: Environment> EventContext<'_, W> {
     /// Replaces the job's stored data with the completed document. If the document's image is
     /// already stored, only its header is kept.
     #[inline]
-    pub(super) fn on_transfer_complete(&mut self, document: Incoming, is_encoded: bool) {
+    pub(super) fn on_transfer_complete(&mut self, document: IncomingKey, is_encoded: bool) {
         let (job, _) = document;
         let DocumentInfo { image, is_shared, .. } = self.env.document(job);
         let ServerState { volatile, storage, .. } = self.state;
-        if storage.is_coming(document) {
+        if storage.is_receiving(document) {
             let free_before = storage.free();
             volatile.complete_transfer(storage, document);
             self.env.push_effect(StationEffect::UsageChanged(job));
@@ -33,14 +33,14 @@ impl<W: Environment> EventContext<'_, W> {
                 self.env.push_effect(StationEffect::SpaceFreed);
             }
         }
-        if is_shared && storage.shares(image, job, is_encoded, W::HEADER_SIZE) {
+        if is_shared && storage.share_image(image, job, is_encoded, W::HEADER_SIZE) {
             self.emit(StationEffect::UsageChanged(job));
             self.emit(StationEffect::SpaceFreed);
         }
     }
 
-    pub(super) fn on_transfer_aborted(&mut self, document: Incoming) {
-        let received = self.state.storage.broke_off(document);
+    pub(super) fn on_transfer_aborted(&mut self, document: IncomingKey) {
+        let received = self.state.storage.abort_incoming(document);
         self.emit(StationEffect::UsageChanged(document.0));
         if received > Octets::ZERO {
             self.emit(StationEffect::PartialDeleted(document));
@@ -62,14 +62,14 @@ impl<W: Environment> EventContext<'_, W> {
         if octets > Octets::ZERO {
             storage.replace(job, octets);
         } else {
-            storage.leaves(self.env.document(job).image, job, W::HEADER_SIZE);
+            storage.unshare_image(self.env.document(job).image, job, W::HEADER_SIZE);
             storage.remove(job);
         }
         self.emit(StationEffect::UsageChanged(job));
     }
 
     pub(super) fn release_store_space(&mut self, job: JobId, from: ServerId) {
-        if self.state.storage.give_back(job, from) > Octets::ZERO {
+        if self.state.storage.release_reservation(job, from) > Octets::ZERO {
             self.emit(StationEffect::SpaceFreed);
         }
     }

@@ -63,7 +63,7 @@ impl<W: Environment> EventContext<'_, W> {
         if !self.env.imaging_works() {
             self.notify_node(Input::CodingFailed(job));
         } else if shares_encoding
-            && is_encoded.unwrap_or_else(|| self.state.storage.is_coded(image))
+            && is_encoded.unwrap_or_else(|| self.state.storage.is_encoded(image))
         {
             self.notify_node(Input::Coded(job));
         } else if !shares_encoding
@@ -75,8 +75,8 @@ impl<W: Environment> EventContext<'_, W> {
 
     pub(super) fn on_image_replaced(&mut self, job: JobId, octets: Octets) {
         let (image, storage) = (self.env.document(job).image, &mut self.state.storage);
-        let image_owner = storage.keeper(image, job);
-        storage.codes(image);
+        let image_owner = storage.image_holder(image, job);
+        storage.mark_encoded(image);
         if storage.has(image_owner) && storage.fits_in_place(image_owner, octets) {
             storage.replace(image_owner, octets);
             self.emit(StationEffect::UsageChanged(image_owner));

@@ -1,7 +1,7 @@
 //! The interface of a station: the events it handles, the effects it emits, and the queries it
 //! makes of its environment.
 
-use super::Incoming;
+use super::IncomingKey;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{
     CallEnd, DiagnosisReason, DispatcherAction, Input, Medium, Message, Node, Output, Part, Parts,
@@ -26,16 +26,16 @@ pub(crate) enum Event<'a, K = ()> {
 
     /// A chunk of a document has arrived. The document counts as stored only once it is complete.
     /// The storage must have space for the chunk.
-    ChunkReceived(Incoming, Octets),
+    ChunkReceived(IncomingKey, Octets),
     /// A chunk of a document has arrived and counts as stored immediately. The storage must have
     /// space for the chunk.
     ChunkStored(JobId, Octets),
     TransferComplete {
-        document: Incoming,
+        document: IncomingKey,
         is_encoded: bool,
     },
     /// An incoming transfer has ended before the document was complete.
-    TransferAborted(Incoming),
+    TransferAborted(IncomingKey),
     /// A stored document is cut to the given size. The rest will be sent again, or has moved to
     /// another storage.
     Truncated(JobId, Octets),
@@ -152,7 +152,7 @@ pub(crate) enum StationEffect<K = ()> {
     /// The document has been deleted.
     Deleted(JobId),
     /// The received part of an incomplete document has been deleted.
-    PartialDeleted(Incoming),
+    PartialDeleted(IncomingKey),
     /// The document was lost when the storage failed.
     Lost(JobId),
     /// Space has been freed, so documents waiting for admission may enter.

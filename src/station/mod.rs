@@ -37,7 +37,7 @@ mod volatile;
 use std::collections::BTreeMap;
 use std::ops::Deref;
 
-pub use crate::storage::{Incoming, Room, Storage};
+pub use crate::storage::{IncomingKey, SpaceLevel, Storage};
 pub use destinations::DestinationQueues;
 pub use diagnosis::ResourceStatus;
 pub use encoding::PendingEncodings;
@@ -167,7 +167,7 @@ impl<K, H> Station<K, H> {
             Event::TransferAborted(document) => context.on_transfer_aborted(document),
             Event::Truncated(job, octets) => context.truncate(job, octets),
             Event::ReserveStoreSpace(job, from, octets) => {
-                context.state.storage.set_aside(job, from, octets)
+                context.state.storage.reserve(job, from, octets)
             }
             Event::ReleaseStoreSpace(job, from) => context.release_store_space(job, from),
             Event::SpaceAvailable => context.on_space_available(),

@@ -103,7 +103,7 @@ impl Reservations {
     /// Releases the space of all these reservations in `storage`.
     pub fn release_space(&self, storage: &mut Storage) {
         for &(job, requester) in self.by_job.keys() {
-            storage.give_back(job, requester);
+            storage.release_reservation(job, requester);
         }
     }
 

@@ -316,7 +316,7 @@ fn shared_image_is_stored_and_encoded_once() {
         [JOB, OTHER_JOB].map(Input::Coded).map(queued_input)
     );
     fixture.execute(Output::Discard(JOB));
-    assert_eq!(fixture.station.storage.held(OTHER_JOB), Octets::new(5));
+    assert_eq!(fixture.station.storage.stored_size(OTHER_JOB), Octets::new(5));
     assert_eq!(fixture.execute(Output::Code(OTHER_JOB)), [queued_input(Input::Coded(OTHER_JOB))]);
 }
 

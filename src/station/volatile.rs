@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Incoming, Reservation, Reservations, Storage};
+use super::{IncomingKey, Reservation, Reservations, Storage};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Mutant, RequestTopic, Timer};
 use crate::units::Octets;
@@ -61,7 +61,7 @@ impl<K> VolatileState<K> {
     ) -> Reservation {
         let previous = self.promises.change(requester, job, |reservation| reservation.renew(topic));
         if previous.room > Octets::ZERO {
-            storage.give_back(job, requester);
+            storage.release_reservation(job, requester);
         }
         previous
     }
@@ -75,7 +75,7 @@ impl<K> VolatileState<K> {
         (space, line): (Octets, bool),
     ) {
         if space > Octets::ZERO {
-            storage.set_aside(job, requester, space);
+            storage.reserve(job, requester, space);
         }
         self.promises.change(requester, job, |reservation| reservation.add(topic, space, line));
     }
@@ -86,26 +86,26 @@ impl<K> VolatileState<K> {
         storage: &mut Storage,
         (requester, job): (ServerId, JobId),
     ) -> Reservation {
-        storage.give_back(job, requester);
+        storage.release_reservation(job, requester);
         self.promises.change(requester, job, std::mem::take)
     }
 
     /// Records that another `octets` of `document` have arrived. The data uses up the document's
     /// reserved space first.
-    pub fn receive_chunk(&mut self, storage: &mut Storage, document: Incoming, octets: Octets) {
-        storage.comes(document, octets);
+    pub fn receive_chunk(&mut self, storage: &mut Storage, document: IncomingKey, octets: Octets) {
+        storage.append_incoming(document, octets);
         self.sync_reserved_space(storage, document);
     }
 
     /// Records that `document` has arrived completely and needs no more space.
-    pub fn complete_transfer(&mut self, storage: &mut Storage, document: Incoming) {
-        storage.is_whole(document);
+    pub fn complete_transfer(&mut self, storage: &mut Storage, document: IncomingKey) {
+        storage.complete_incoming(document);
         self.sync_reserved_space(storage, document);
     }
 
-    fn sync_reserved_space(&mut self, storage: &Storage, (job, from): Incoming) {
+    fn sync_reserved_space(&mut self, storage: &Storage, (job, from): IncomingKey) {
         if let Some(from) = from {
-            let remaining = storage.held_ready(job, from);
+            let remaining = storage.reserved_for(job, from);
             self.promises.change(from, job, |reservation| {
                 reservation.room = reservation.room.min(remaining)
             });

@@ -9,7 +9,7 @@ use crate::record::events::Detail;
 use crate::simulation::lans::sessions::Transfer;
 use crate::simulation::observer::Observer;
 use crate::simulation::{SimEvent, Simulation};
-use crate::station::Room;
+use crate::station::SpaceLevel;
 use crate::units::{Octets, Span};
 
 /// How often a server tries to refer waiting clients. Referral is not immediate, because encoding
@@ -82,7 +82,8 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns whether `server` can store `octets` more without using its reserve.
     fn has_space(&self, server: ServerId, octets: Octets) -> bool {
-        self.storage(server).works() && self.storage(server).room_for(octets) == Room::Plenty
+        self.storage(server).is_up()
+            && self.storage(server).space_level_after(octets) == SpaceLevel::Plenty
     }
 
     /// Returns whether `peer` accepts jobs and `server` receives its heartbeats.

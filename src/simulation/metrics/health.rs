@@ -11,7 +11,7 @@ use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::Observer;
 use crate::simulation::telephony::calls::CallKind;
-use crate::station::Room;
+use crate::station::SpaceLevel;
 use crate::units::{Octets, Span, Time};
 
 /// The approximate size of one page as a bitmap.
@@ -44,8 +44,8 @@ impl<O: Observer> Simulation<'_, O> {
         let storage = self.storage(server);
         self.sites[server.index()].accepts_jobs()
             && self.has_fast_disk(server)
-            && storage.works()
-            && storage.room_for(octets) == Room::Plenty
+            && storage.is_up()
+            && storage.space_level_after(octets) == SpaceLevel::Plenty
     }
 
     /// Returns whether `server` writes documents fast enough not to delay the messages queued

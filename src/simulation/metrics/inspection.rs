@@ -146,7 +146,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns whether `server` stores all or part of the job's document.
     pub(crate) fn stores_any_of(&self, server: ServerId, job: JobId) -> bool {
-        self.storage(server).held(job) > Octets::ZERO
+        self.storage(server).stored_size(job) > Octets::ZERO
     }
 
     /// Returns the current load of a server or of the shared queue.

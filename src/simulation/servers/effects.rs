@@ -142,7 +142,7 @@ impl<O: Observer> Simulation<'_, O> {
         let Site { station, occupancy, lines, job_refs, .. } = &mut self.sites[server.index()];
         occupancy.follow(self.now, &station.storage);
         lines.keep(station.volatile.promises.lines());
-        if station.storage.is_about(id) || station.volatile.promises.contains_job(id) {
+        if station.storage.has_or_is_receiving(id) || station.volatile.promises.contains_job(id) {
             job_refs.entry(id).or_insert_with(|| self.faxes.reference(id));
         } else {
             job_refs.remove(&id);

@@ -233,7 +233,7 @@ impl<O: Observer> Simulation<'_, O> {
     ) -> bool {
         let (fits, event) = if self.has_session_feedback() {
             (
-                self.storage(server).takes((id, from), octets),
+                self.storage(server).fits_incoming((id, from), octets),
                 Event::ChunkReceived((id, from), octets),
             )
         } else {

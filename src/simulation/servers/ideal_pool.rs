@@ -40,7 +40,8 @@ impl PoolSpaceBounds {
 impl<O: Observer> Simulation<'_, O> {
     /// Returns the server that stores all or part of job `id`.
     pub(crate) fn holding_server(&self, id: JobId) -> Option<ServerId> {
-        let holds = |site: &crate::simulation::Site| site.station.storage.held(id) > Octets::ZERO;
+        let holds =
+            |site: &crate::simulation::Site| site.station.storage.stored_size(id) > Octets::ZERO;
         let search_all = || self.sites.iter().position(holds).map(ServerId::from);
         let job = self.faxes.get(id);
         let mut candidates = job.receiver.into_iter().chain(job.holders.iter().copied());
@@ -186,7 +187,7 @@ impl<O: Observer> Simulation<'_, O> {
         let mut holder = self.holding_server(id).or(self.faxes.get(id).receiver).unwrap_or(server);
         let site = &self.sites[holder.index()];
         if !(site.is_up() && site.station.storage.fits(octets)) {
-            let total = site.station.storage.held(id) + octets;
+            let total = site.station.storage.stored_size(id) + octets;
             let Some(to) = self.find_space_elsewhere(id, total, holder) else {
                 return self.report_if_page_held(server, id);
             };

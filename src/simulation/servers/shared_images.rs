@@ -59,7 +59,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Whether `server` has the image that a header-only transfer of job `id` needs, in a form that
     /// suits `is_encoded`.
     pub(crate) fn has_usable_image(&self, server: ServerId, id: JobId, is_encoded: bool) -> bool {
-        self.storage(server).finds_image(self.image_id(id), id, is_encoded)
+        self.storage(server).can_reuse_image(self.image_id(id), id, is_encoded)
     }
 
     /// Returns the disk space that a document of size `octets` needs on `server`, which may already
@@ -74,7 +74,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Whether `server` stores the shared image of job `id` in encoded form.
     pub(crate) fn is_encoded_at(&self, server: ServerId, id: JobId) -> bool {
-        self.storage(server).is_coded(self.image_id(id))
+        self.storage(server).is_encoded(self.image_id(id))
     }
 
     /// Returns the best encoding for the job's recipient if its capabilities are known from the
@@ -109,7 +109,7 @@ impl<O: Observer> Simulation<'_, O> {
             encoder
         };
         let (storage, legs) = (self.storage(server), self.faxes.get(id).image_group);
-        if !storage.has(storage.keeper(legs.first, id)) {
+        if !storage.has(storage.image_holder(legs.first, id)) {
             return;
         }
         let encoding = self.common_encoding(encoder, id);

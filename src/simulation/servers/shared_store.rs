@@ -46,7 +46,7 @@ impl<O: Observer> Simulation<'_, O> {
         job: JobId,
         octets: Octets,
     ) -> bool {
-        let is_stored = self.storage(server).takes((job, None), octets)
+        let is_stored = self.storage(server).fits_incoming((job, None), octets)
             && self.check_store_space(server, octets)
             && self.try_store(server, job, None, octets);
         if is_stored {
@@ -66,7 +66,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// the document or never will.
     pub(crate) fn release_store_space(&mut self, server: ServerId, job: JobId) {
         if let Some(store) = self.shared_store_of(server)
-            && self.storage(server).held(job) == Octets::ZERO
+            && self.storage(server).stored_size(job) == Octets::ZERO
         {
             self.dispatch_event(store, Event::ReleaseStoreSpace(job, server));
         }
@@ -80,7 +80,7 @@ impl<O: Observer> Simulation<'_, O> {
         job: JobId,
         server: ServerId,
     ) {
-        let octets = self.storage(server).held(job);
+        let octets = self.storage(server).stored_size(job);
         if self.shared_store_of(server) == Some(store) && self.storage(store).fits(octets) {
             self.reserve_store_space(server, job, octets);
         }

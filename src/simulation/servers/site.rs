@@ -165,7 +165,7 @@ impl Site {
         for (requester, job, reservation) in reservations.all() {
             assert_eq!(
                 reservation.room,
-                self.station.storage.held_ready(job, requester),
+                self.station.storage.reserved_for(job, requester),
                 "reserved space matches"
             );
         }

@@ -182,7 +182,7 @@ impl<'s> ScriptedRun<'s> {
     }
 
     fn stored_octets(&self, server: ServerId, job: JobId) -> u64 {
-        self.sim.sites[server.index()].station.storage.held(job).get()
+        self.sim.sites[server.index()].station.storage.stored_size(job).get()
     }
 
     fn holders(&self, job: JobId) -> Vec<ServerId> {

@@ -385,7 +385,7 @@ impl System {
             Runs::Up => {
                 site.station.unit_works
                     && site.imaging_works
-                    && site.station.storage.works()
+                    && site.station.storage.is_up()
                     && !site.congested
                     && !site.draining
             }

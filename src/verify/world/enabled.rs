@@ -6,7 +6,7 @@ use super::{
 };
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, RequestTopic};
-use crate::station::Incoming;
+use crate::station::IncomingKey;
 use crate::units::Octets;
 
 /// The parts that can fail. A line that fails is a call that breaks.
@@ -209,7 +209,7 @@ impl World {
     fn works(&self, id: ServerId, part: Part) -> Option<bool> {
         let site = Some(self.site(id)).filter(|site| site.state != State::Gone)?;
         match part {
-            Part::Storage => Some(site.station.storage.works()),
+            Part::Storage => Some(site.station.storage.is_up()),
             Part::Unit => Some(site.station.unit_works),
             Part::Imaging => Some(site.imaging_works),
             Part::Line => None,
@@ -225,7 +225,8 @@ impl World {
 
     fn can_arrive(&self, id: JobId) -> bool {
         let Some(Client::Sends(to)) = self.job(id).sender() else { return false };
-        let more = size(self.job(id).pages).saturating_sub(self.site(to).station.storage.held(id));
+        let more =
+            size(self.job(id).pages).saturating_sub(self.site(to).station.storage.stored_size(id));
         self.has_room(to, (id, None), self.room_needed(to, id, false)) && self.store_has_room(more)
     }
 
@@ -268,7 +269,7 @@ impl World {
     }
 
     /// Whether a server has room for so much more of a document that comes in.
-    fn has_room(&self, at: ServerId, document: Incoming, octets: Octets) -> bool {
+    fn has_room(&self, at: ServerId, document: IncomingKey, octets: Octets) -> bool {
         let site = self.site(at);
         let (job, from) = document;
         let for_others = match from {
@@ -277,13 +278,13 @@ impl World {
             }
             _ => Octets::ZERO,
         };
-        site.is_up() && site.station.storage.takes(document, octets + for_others)
+        site.is_up() && site.station.storage.fits_incoming(document, octets + for_others)
     }
 
     /// What a document takes at a server, which may have its image: coded or not.
     pub(super) fn room_needed(&self, at: ServerId, id: JobId, coded: bool) -> Octets {
         let job = self.job(id);
-        let is_there = self.site(at).station.storage.finds_image(job.image, id, coded);
+        let is_there = self.site(at).station.storage.can_reuse_image(job.image, id, coded);
         if is_there { Octets::ZERO } else { size(job.pages) }
     }
 
@@ -291,7 +292,7 @@ impl World {
     pub(super) fn missing(&self, transfer: &Transfer, pages: u32) -> Octets {
         let TransferKey { from, to, job, .. } = transfer.tie;
         let needed = self.room_needed(to, job, transfer.is_coded()).min(size(pages));
-        needed.saturating_sub(self.site(to).station.storage.come((job, Some(from))))
+        needed.saturating_sub(self.site(to).station.storage.received_size((job, Some(from))))
     }
 
     fn takes(&self, transfer: &Transfer, pages: u32) -> bool {

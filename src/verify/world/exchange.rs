@@ -85,7 +85,7 @@ impl World {
     fn load(&self, id: ServerId) -> impl Ord {
         let site = self.site(id);
         let view = site.logic().view();
-        let parts = [site.station.unit_works, site.imaging_works, site.station.storage.works()];
+        let parts = [site.station.unit_works, site.imaging_works, site.station.storage.is_up()];
         let counts = [
             view.jobs,
             view.helping,

@@ -409,7 +409,7 @@ impl World {
         let begun =
             |t: &Transfer| t.begun && (t.tie.from, t.tie.to, t.tie.job) == (server, store, job);
         let has_it = self.site(store).station.storage.has(job) || self.transfers.iter().any(begun);
-        if has_it { Octets::ZERO } else { self.site(server).station.storage.held(job) }
+        if has_it { Octets::ZERO } else { self.site(server).station.storage.stored_size(job) }
     }
 
     /// Whether the store, where there is one, has so much room more.
