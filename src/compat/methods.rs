@@ -4,7 +4,19 @@ use smallvec::SmallVec;
 
 use crate::ids::FacsimileId;
 use crate::ids::JobId;
+use crate::ids::LanId;
 use crate::ids::ServerId;
+use crate::network::facsimile::Coding;
+use crate::network::facsimile::t30::CallTimes;
+use crate::network::gauge::TimeWeighted;
+use crate::network::imaging::ImageProcessor;
+use crate::network::lan::LanEventSink;
+use crate::network::lan::fluid::FluidNetwork;
+use crate::network::page::PageSizes;
+use crate::network::pstn::TrunkGroup;
+use crate::network::storage::MeteredStorage;
+use crate::network::transport::Direction;
+use crate::network::transport::Transport;
 use crate::protocol::Input;
 use crate::protocol::RequestTopic;
 use crate::simulation::Observer;
@@ -23,6 +35,157 @@ use crate::units::Erlangs;
 use crate::units::EventRate;
 use crate::units::Octets;
 use crate::units::Span;
+use crate::units::Time;
+
+#[doc(hidden)]
+impl CallTimes {
+    #[deprecated = "renamed to `with_fixed_duration`"]
+    #[must_use]
+    pub fn lasting(self, given: Span) -> Self {
+        self.with_fixed_duration(given)
+    }
+
+    #[deprecated = "renamed to `has_fixed_duration`"]
+    pub const fn are_given(self) -> bool {
+        self.has_fixed_duration()
+    }
+}
+
+#[doc(hidden)]
+impl ImageProcessor {
+    #[deprecated = "renamed to `is_healthy`"]
+    pub fn is_sound(&self) -> bool {
+        self.is_healthy()
+    }
+}
+
+#[doc(hidden)]
+impl<K: Copy> FluidNetwork<K> {
+    #[deprecated = "renamed to `start_batch`"]
+    pub fn start_alike(
+        &mut self,
+        now: Time,
+        token: u32,
+        [from, to]: [LanId; 2],
+        octets: Octets,
+        count: u32,
+        sink: &mut impl LanEventSink<Key = K>,
+    ) {
+        self.start_batch(now, token, [from, to], octets, count, sink)
+    }
+
+    #[deprecated = "renamed to `transmit_batch`"]
+    pub fn pass_alike(
+        &mut self,
+        now: Time,
+        [from, to]: [LanId; 2],
+        octets: Octets,
+        count: u32,
+        sink: &mut impl LanEventSink<Key = K>,
+    ) -> Option<Time> {
+        self.transmit_batch(now, [from, to], octets, count, sink)
+    }
+}
+
+#[doc(hidden)]
+impl TimeWeighted {
+    #[deprecated = "renamed to `peak`"]
+    pub const fn most(&self) -> u64 {
+        self.peak()
+    }
+}
+
+#[doc(hidden)]
+impl PageSizes {
+    #[deprecated = "renamed to `encoded`"]
+    pub const fn coded(&self, coding: Coding) -> Octets {
+        self.encoded(coding)
+    }
+}
+
+#[doc(hidden)]
+impl TrunkGroup {
+    #[deprecated = "renamed to `seize_reserved`"]
+    pub fn seize_set_aside(&mut self, now: Time, token: u32) -> Option<u32> {
+        self.seize_reserved(now, token)
+    }
+
+    #[deprecated = "renamed to `reserve`"]
+    pub const fn set_aside(&mut self) -> bool {
+        self.reserve()
+    }
+
+    #[deprecated = "renamed to `release_reservation`"]
+    pub fn give_back(&mut self) {
+        self.release_reservation()
+    }
+
+    #[deprecated = "renamed to `reserved`"]
+    pub const fn all_set_aside(&self) -> u32 {
+        self.reserved()
+    }
+
+    #[deprecated = "renamed to `peak_busy`"]
+    pub const fn most_busy(&self) -> u32 {
+        self.peak_busy()
+    }
+}
+
+#[doc(hidden)]
+impl MeteredStorage {
+    #[deprecated = "renamed to `append_incoming`"]
+    pub fn comes(&mut self, now: Time, document: IncomingKey, octets: Octets) {
+        self.append_incoming(now, document, octets)
+    }
+
+    #[deprecated = "renamed to `complete_incoming`"]
+    pub fn is_whole(&mut self, now: Time, document: IncomingKey) {
+        self.complete_incoming(now, document)
+    }
+
+    #[deprecated = "renamed to `abort_incoming`"]
+    pub fn broke_off(&mut self, now: Time, document: IncomingKey) -> Octets {
+        self.abort_incoming(now, document)
+    }
+
+    #[deprecated = "renamed to `reserve`"]
+    pub fn set_aside(&mut self, job: JobId, from: ServerId, octets: Octets) {
+        self.reserve(job, from, octets)
+    }
+
+    #[deprecated = "renamed to `release_reservation`"]
+    pub fn give_back(&mut self, job: JobId, from: ServerId) -> Octets {
+        self.release_reservation(job, from)
+    }
+
+    #[deprecated = "renamed to `low_space_integral`"]
+    pub fn short_integral(&self, now: Time) -> u128 {
+        self.low_space_integral(now)
+    }
+
+    #[deprecated = "renamed to `first_low_at`"]
+    pub const fn first_short(&self) -> Option<Time> {
+        self.first_low_at()
+    }
+
+    #[deprecated = "renamed to `peak_used`"]
+    pub const fn most_used(&self) -> Octets {
+        self.peak_used()
+    }
+}
+
+#[doc(hidden)]
+impl Transport {
+    #[deprecated = "renamed to `mark_sent`"]
+    pub fn sending(&mut self, direction: Direction) {
+        self.mark_sent(direction)
+    }
+
+    #[deprecated = "renamed to `mark_arrived`"]
+    pub fn arrived(&mut self, direction: Direction) {
+        self.mark_arrived(direction)
+    }
+}
 
 #[doc(hidden)]
 impl<O: Observer> Simulation<'_, O> {

@@ -16,8 +16,31 @@ pub(crate) mod engine {
     pub use crate::engine::choose_weighted as by_weight;
 }
 
+pub(crate) mod network {
+    pub use crate::network::gauge as measure;
+}
+
+pub(crate) mod network_imaging {
+    pub use crate::network::imaging::ImageProcessor as Imaging;
+}
+
+pub(crate) mod network_lan {
+    pub use crate::network::lan::LanEventSink as Sink;
+    pub use crate::network::lan::LanPath as Path;
+}
+
+pub(crate) mod network_lan_fluid {
+    pub use crate::network::lan::fluid::FluidNetwork as Fluid;
+    pub use crate::network::lan::fluid::MAX_SEGMENT_SIZE as ONE_SEGMENT;
+}
+
+pub(crate) mod network_pstn {
+    pub use crate::network::pstn::LineState as Line;
+}
+
 pub(crate) mod network_storage {
     pub use crate::network::storage::IncomingKey as Incoming;
+    pub use crate::network::storage::MeteredStorage as Storage;
     pub use crate::network::storage::SpaceLevel as Room;
 }
 

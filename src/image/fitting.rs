@@ -25,7 +25,7 @@ pub(super) fn fitted(bitmap: Bitmap, density: Option<Density>) -> Option<Page> {
         None => bitmap.width() == WIDTH && bitmap.height() < 1_450,
     };
     let resolution = if is_standard { Resolution::Standard } else { Resolution::Fine };
-    let (across, down) = resolution.pels();
+    let (across, down) = resolution.pels_per_100_inches();
     // Many programs write 200 for 203.2.
     let is_near = |own: u64, of: u64| own.abs_diff(of) * 20 <= of;
     let is_page = density.is_none_or(|own| is_near(own.across, across) && is_near(own.down, down));

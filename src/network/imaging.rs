@@ -1,37 +1,41 @@
-//! The imaging processor (62) of one server: turns pages into bitmaps, one after the other.
+//! Models a server's image processor (62 in the patent), which renders pages to bitmaps one at a
+//! time.
 //!
-//! It takes tokens with a length and gives them back in the same order. It must never know what
-//! is imaged or why.
+//! A task is an opaque token with a bitmap size. Tasks of equal priority finish in the order of
+//! submission.
 
 use std::collections::VecDeque;
 
-use super::measure::TimeWeighted;
+use super::gauge::TimeWeighted;
 use crate::units::{BitRate, Octets, Span, Time};
 
-/// The imaging processor (62) of one server.
+#[doc(hidden)]
+pub use crate::compat::network_imaging::*;
+
+/// A server's image processor (62 in the patent).
 ///
-/// Where a method returns a time, the work at the head ends then: the driver calls
-/// [`finish`](Self::finish) at that time, unless the processor [fails](Self::fail) before or
-/// another method returns another time.
+/// When a method returns a time, that is when the current task ends. The caller must call
+/// [`finish`](Self::finish) at that time, unless the processor [fails](Self::fail) first or a later
+/// call returns a new time.
 #[derive(Clone, Debug)]
-pub struct Imaging {
-    /// The rate of a sound processor.
-    sound: BitRate,
+pub struct ImageProcessor {
+    /// The rate when the processor is not degraded.
+    nominal_rate: BitRate,
     rate: BitRate,
-    /// Token, bitmap and priority of each piece of work. The first is being worked on, unless the
+    /// The (token, bitmap size, priority) of each task. The first task is in progress, unless the
     /// processor has failed.
     queue: VecDeque<(u32, Octets, u8)>,
-    /// When the work at the head ends.
+    /// The time at which the current task ends.
     end: Time,
     failed: bool,
     busy: TimeWeighted,
 }
 
-impl Imaging {
-    /// Idle; `rate` is in bits of bitmap a second, one for each pel.
+impl ImageProcessor {
+    /// Creates an idle processor. `rate` is in bitmap bits (one per pel) per second.
     pub fn new(rate: BitRate) -> Self {
         Self {
-            sound: rate,
+            nominal_rate: rate,
             rate,
             queue: VecDeque::new(),
             end: Time::ZERO,
@@ -40,14 +44,15 @@ impl Imaging {
         }
     }
 
-    /// Queues work for `token`, with a bitmap of `octets`. Returns its end if it begins at once.
-    /// While the processor has failed, work waits for the repair.
+    /// Queues the task `token`, whose bitmap has the size `octets`. Returns the task's end time if
+    /// it starts at once. While the processor is down, tasks wait for the repair.
     pub fn submit(&mut self, now: Time, token: u32, octets: Octets) -> Option<Time> {
-        self.submit_urgent(now, token, octets, u8::MAX)
+        self.submit_with_priority(now, token, octets, u8::MAX)
     }
 
-    /// As [`submit`](Self::submit), but ahead of all waiting work with a higher priority number.
-    pub(crate) fn submit_urgent(
+    /// Like [`submit`](Self::submit), but queues the task ahead of all waiting tasks with a larger
+    /// (less urgent) priority number.
+    pub(crate) fn submit_with_priority(
         &mut self,
         now: Time,
         token: u32,
@@ -55,72 +60,72 @@ impl Imaging {
         priority: u8,
     ) -> Option<Time> {
         let waiting = self.queue.iter().skip(1).rev();
-        let behind = waiting.take_while(|&&(.., other)| other > priority).count();
-        self.queue.insert(self.queue.len() - behind, (token, octets, priority));
-        if self.queue.len() == 1 { self.begin(now) } else { None }
+        let overtaken = waiting.take_while(|&&(.., other)| other > priority).count();
+        self.queue.insert(self.queue.len() - overtaken, (token, octets, priority));
+        if self.queue.len() == 1 { self.start_next(now) } else { None }
     }
 
-    /// The work at the head has ended: returns its token, and the end of the next.
+    /// Completes the current task. Returns its token and the end time of the next task, if any.
     ///
-    /// Panics when nothing is being worked on.
+    /// Panics if no task is in progress.
     pub fn finish(&mut self, now: Time) -> (u32, Option<Time>) {
-        assert!(!self.failed, "an imaging processor that has failed finishes nothing");
+        assert!(!self.failed, "a failed image processor cannot finish a task");
         let (token, ..) = self.queue.pop_front().expect("work to finish");
-        (token, self.begin(now))
+        (token, self.start_next(now))
     }
 
-    /// It fails: returns the tokens of all work lost, in the order of the queue.
+    /// Marks the processor as failed and drops all tasks. Returns their tokens in queue order.
     pub fn fail(&mut self, now: Time) -> Vec<u32> {
         self.failed = true;
         self.busy.set(now, 0);
         self.queue.drain(..).map(|(token, ..)| token).collect()
     }
 
-    /// It works again; returns the end of the first work that waited for that. Changes nothing
-    /// when it has not failed.
+    /// Repairs the processor and returns the end time of the first waiting task, if any. Does
+    /// nothing if the processor has not failed.
     pub fn repair(&mut self, now: Time) -> Option<Time> {
         if !self.failed {
             return None;
         }
         self.failed = false;
-        self.begin(now)
+        self.start_next(now)
     }
 
-    /// Works at this share of its rate from now on (more than 0, at most 1). Returns the new end of
-    /// the work under way.
-    pub fn slow_to(&mut self, now: Time, share: f64) -> Option<Time> {
-        let before = u128::from(self.rate.get());
-        self.rate = BitRate::new(((self.sound.get() as f64 * share) as u64).max(1));
+    /// Sets the rate to `fraction` (above 0, at most 1) of the nominal rate. Returns the new end
+    /// time of the current task, if any.
+    pub fn slow_to(&mut self, now: Time, fraction: f64) -> Option<Time> {
+        let old_rate = u128::from(self.rate.get());
+        self.rate = BitRate::new(((self.nominal_rate.get() as f64 * fraction) as u64).max(1));
         if self.failed || self.queue.is_empty() {
             return None;
         }
-        let left = u128::from(self.end.since(now).as_nanos()) * before;
-        let left = left.div_ceil(u128::from(self.rate.get()));
-        self.end = now + Span::from_nanos(u64::try_from(left).unwrap_or(u64::MAX));
+        let remaining = u128::from(self.end.since(now).as_nanos()) * old_rate;
+        let remaining = remaining.div_ceil(u128::from(self.rate.get()));
+        self.end = now + Span::from_nanos(u64::try_from(remaining).unwrap_or(u64::MAX));
         Some(self.end)
     }
 
-    /// Whether it has failed.
+    /// Returns whether the processor has failed.
     pub const fn is_failed(&self) -> bool {
         self.failed
     }
 
-    /// Whether it works, at its full rate.
-    pub fn is_sound(&self) -> bool {
-        !self.failed && self.rate == self.sound
+    /// Returns whether the processor is up and running at its full rate.
+    pub fn is_healthy(&self) -> bool {
+        !self.failed && self.rate == self.nominal_rate
     }
 
-    /// Nanoseconds at work since the measures were reset.
+    /// Returns the busy time in nanoseconds since the metrics were last reset.
     pub fn busy_integral(&self, now: Time) -> u128 {
         self.busy.integral(now)
     }
 
-    /// Measures anew from `now` on.
+    /// Restarts the metrics at `now`.
     pub fn reset_measures(&mut self, now: Time) {
         self.busy.reset(now);
     }
 
-    fn begin(&mut self, now: Time) -> Option<Time> {
+    fn start_next(&mut self, now: Time) -> Option<Time> {
         let first = if self.failed { None } else { self.queue.front() };
         self.busy.set(now, first.is_some().into());
         let octets = first?.1;
@@ -133,9 +138,9 @@ impl Imaging {
 mod tests {
     use super::*;
 
-    /// 8 bits a nanosecond: as many nanoseconds as octets.
-    fn imaging() -> Imaging {
-        Imaging::new(BitRate::new(8_000_000_000))
+    /// Returns a processor that takes one nanosecond per byte.
+    fn imaging() -> ImageProcessor {
+        ImageProcessor::new(BitRate::new(8_000_000_000))
     }
 
     fn at(nanos: u64) -> Time {
@@ -143,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn work_is_done_one_after_the_other() {
+    fn tasks_run_in_submission_order() {
         let mut imaging = imaging();
         assert_eq!(imaging.submit(at(5), 1, Octets::new(10)), Some(at(15)));
         assert_eq!(imaging.submit(at(6), 2, Octets::new(20)), None);
@@ -156,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failure_loses_the_queue_and_later_work_waits_for_the_repair() {
+    fn failure_drops_queue_and_new_tasks_wait_for_repair() {
         let mut imaging = imaging();
         imaging.submit(at(0), 1, Octets::new(10));
         imaging.submit(at(0), 2, Octets::new(10));
@@ -171,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn a_repair_without_work_begins_nothing() {
+    fn repair_with_empty_queue_starts_nothing() {
         let mut imaging = imaging();
         assert!(imaging.fail(at(1)).is_empty());
         assert_eq!(imaging.repair(at(2)), None);
@@ -179,21 +184,21 @@ mod tests {
     }
 
     #[test]
-    fn work_under_way_goes_on_at_the_new_rate() {
+    fn current_task_continues_at_the_new_rate() {
         let mut imaging = imaging();
         assert_eq!(imaging.slow_to(at(0), 0.5), None, "nothing to do");
         assert_eq!(imaging.submit(at(0), 1, Octets::new(10)), Some(at(20)));
         assert_eq!(imaging.slow_to(at(10), 0.25), Some(at(30)), "half is left");
-        assert!(!imaging.is_sound() && !imaging.is_failed());
+        assert!(!imaging.is_healthy() && !imaging.is_failed());
         assert_eq!(imaging.submit(at(11), 2, Octets::new(10)), None);
         assert_eq!(imaging.slow_to(at(22), 1.0), Some(at(24)));
-        assert!(imaging.is_sound());
+        assert!(imaging.is_healthy());
         assert_eq!(imaging.finish(at(24)), (1, Some(at(34))));
         assert_eq!(imaging.busy_integral(at(34)), 34);
     }
 
     #[test]
-    fn a_slow_processor_that_fails_is_slow_after_its_repair() {
+    fn slowdown_persists_across_failure_and_repair() {
         let mut imaging = imaging();
         imaging.submit(at(0), 1, Octets::new(10));
         imaging.slow_to(at(0), 0.5);
@@ -201,19 +206,19 @@ mod tests {
         assert_eq!(imaging.slow_to(at(5), 0.1), None);
         assert_eq!(imaging.submit(at(6), 2, Octets::new(1)), None);
         assert_eq!(imaging.repair(at(8)), Some(at(18)));
-        assert!(!imaging.is_sound());
+        assert!(!imaging.is_healthy());
     }
 
     #[test]
-    fn the_slowest_processor_still_works() {
-        let mut imaging = Imaging::new(BitRate::new(1_000));
+    fn rate_never_drops_to_zero() {
+        let mut imaging = ImageProcessor::new(BitRate::new(1_000));
         imaging.slow_to(at(0), 1e-300);
         assert!(imaging.submit(at(0), 1, Octets::new(1)).is_some());
         assert_eq!(imaging.slow_to(at(0), 1.0), Some(at(8_000_000)));
     }
 
     #[test]
-    fn measures_start_anew_with_a_reset() {
+    fn reset_clears_busy_time() {
         let mut imaging = imaging();
         imaging.submit(at(0), 1, Octets::new(10));
         imaging.reset_measures(at(6));
@@ -223,7 +228,7 @@ mod tests {
 
     #[test]
     #[should_panic(expected = "work to finish")]
-    fn nothing_is_finished_that_was_not_begun() {
+    fn finish_without_a_task_panics() {
         imaging().finish(at(1));
     }
 }

@@ -1,15 +1,18 @@
-//! The physical world of a fax network as models: LANs and bridges, TCP sessions, public lines,
-//! facsimiles and how long their calls take, pages, storage, image processing.
+//! Models of the physical fax network: LANs and bridges, TCP sessions, PSTN lines, fax machines and
+//! call durations, pages, disks and image processing.
 //!
-//! Every model is driven from outside: the driver owns the clock and says what happens when; the
-//! model answers with what follows and when. None of them knows what a server decides or says: a
-//! model carries a token and a length, never a message.
+//! The models are passive. The simulation that drives them owns the clock and reports each event
+//! with its time; the model returns what happens next and when. Models do not depend on the
+//! servers' protocol: they carry opaque tokens and sizes, never messages.
 
 pub mod facsimile;
+pub mod gauge;
 pub mod imaging;
 pub mod lan;
-pub mod measure;
 pub mod page;
 pub mod pstn;
 pub mod storage;
 pub mod transport;
+
+#[doc(hidden)]
+pub use crate::compat::network::*;

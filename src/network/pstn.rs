@@ -1,315 +1,327 @@
-//! Lines to the public telephone network (PSTN): the trunk group of a server, or of a facsimile.
+//! Models the lines that connect a server or a remote fax machine to the public telephone network
+//! (PSTN).
 //!
-//! A line carries one call or none, is stuck after a call, or is out of service. Lines may be set
-//! aside: so many idle lines are kept for the calls that they were promised to. It must never know
-//! who calls whom.
+//! A line is idle, busy with one call, stuck after a call, hung, or out of service. Lines can be
+//! reserved for expected calls. A reservation holds back one idle line, but not a particular one.
 
 use crate::units::Time;
 
+#[doc(hidden)]
+pub use crate::compat::network_pstn::*;
+
 /// The state of one line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Line {
+pub enum LineState {
     /// Free for a call.
     Idle,
-    /// Carries the call of this token.
+    /// Carries the call with this token.
     Busy(u32),
-    /// Carries no call, but the last one has not been cleared.
+    /// Stuck off-hook: the line carries no call, but the last call was never cleared.
     Stuck,
-    /// Has failed.
+    /// The line has failed.
     OutOfService,
-    /// Takes calls from outside and lets them ring: its modem hangs.
+    /// The line's modem is hung: incoming calls are still routed to the line, but ring unanswered.
     Hangs,
 }
 
-/// A group of lines of which a call takes the lowest idle one.
+/// A group of lines with linear hunting: a call takes the lowest-numbered idle line.
 #[derive(Clone, Debug)]
 pub struct TrunkGroup {
-    lines: Vec<Line>,
-    /// One bit a line, set while it is idle.
-    idle: Vec<u64>,
+    lines: Vec<LineState>,
+    /// One bit per line, set while the line is idle.
+    idle_mask: Vec<u64>,
     in_service: u32,
     stuck: u32,
-    /// How many lines are set aside. Fewer may be idle, since lines can fail.
-    set_aside: u32,
-    /// Busy lines whose modem hangs: they let their call ring, and will do so with the next.
+    /// The number of reservations. It can exceed the number of idle lines, because lines can fail.
+    reserved: u32,
+    /// Hung lines on which a call is ringing. They count as busy, and return to
+    /// [`LineState::Hangs`] when the call ends.
     ringing: Vec<u32>,
     busy: u32,
-    measured: Measured,
+    usage: LineUsage,
 }
 
-/// How many lines were busy for how long, since the measures were reset.
+/// Statistics of the number of busy lines, since the metrics were last reset.
 #[derive(Clone, Debug, Default)]
-struct Measured {
-    /// The most at once.
-    most: u32,
-    /// When their number changed last.
-    changed: Time,
-    /// Nanoseconds in which no line was busy.
-    none: u64,
-    /// Nanoseconds in which all lines were busy.
-    all: u64,
-    /// The integral of the busy lines over time.
+struct LineUsage {
+    /// The largest number of lines busy at once.
+    peak: u32,
+    /// The time at which the number of busy lines last changed.
+    changed_at: Time,
+    /// Nanoseconds during which no line was busy.
+    none_busy_nanos: u64,
+    /// Nanoseconds during which all lines were busy.
+    all_busy_nanos: u64,
+    /// The time integral of the number of busy lines.
     integral: u128,
-    /// The integral of their square over time.
-    squared: u128,
+    /// The time integral of the square of that number.
+    squared_integral: u128,
 }
 
 impl TrunkGroup {
-    /// A group of `lines` idle lines, numbered from 0.
+    /// Creates a group of `lines` idle lines, numbered from 0.
     pub fn new(lines: u32) -> Self {
         let mut group = Self {
-            lines: vec![Line::Idle; lines as usize],
-            idle: vec![0; lines.div_ceil(u64::BITS) as usize],
+            lines: vec![LineState::Idle; lines as usize],
+            idle_mask: vec![0; lines.div_ceil(u64::BITS) as usize],
             in_service: lines,
             stuck: 0,
-            set_aside: 0,
+            reserved: 0,
             ringing: Vec::new(),
             busy: 0,
-            measured: Measured::default(),
+            usage: LineUsage::default(),
         };
         (0..lines).for_each(|line| group.set_idle(line, true));
         group
     }
 
-    /// The call `token` takes the lowest idle line; returns its number, nothing when all lines
-    /// are busy, set aside or out of service.
+    /// Assigns the lowest idle line to the call `token` and returns the line's number. Returns
+    /// `None` if all lines are busy, reserved or out of service.
     pub fn seize(&mut self, now: Time, token: u32) -> Option<u32> {
         if self.spare() > 0 { self.seize_lowest(now, token) } else { None }
     }
 
-    /// Whether a call from outside finds a line that isn't busy.
-    pub(crate) fn take_calls(&self) -> bool {
-        self.spare() > 0 || self.first_that_hangs().is_some()
+    /// Returns whether an incoming call would find a line that is not busy. A hung line counts.
+    pub(crate) fn can_take_incoming_call(&self) -> bool {
+        self.spare() > 0 || self.lowest_hung().is_some()
     }
 
-    /// As [`seize`](Self::seize), by a call from outside: the exchange hands it to the lowest line that isn't busy, whether
-    /// its modem hangs or not.
-    pub(crate) fn seize_from_outside(&mut self, now: Time, token: u32) -> Option<u32> {
-        let hangs = self.first_that_hangs();
+    /// Like [`seize`](Self::seize), but for an incoming call. The exchange routes the call to the
+    /// lowest line that is not busy, even if that line's modem is hung.
+    pub(crate) fn seize_incoming(&mut self, now: Time, token: u32) -> Option<u32> {
+        let hung = self.lowest_hung();
         let idle = self.lowest_idle().filter(|_| self.spare() > 0);
-        let Some(line) = hangs.filter(|&line| idle.is_none_or(|idle| line < idle)) else {
+        let Some(line) = hung.filter(|&line| idle.is_none_or(|idle| line < idle)) else {
             return self.seize(now, token);
         };
-        self.lines[line as usize] = Line::Busy(token);
+        self.lines[line as usize] = LineState::Busy(token);
         self.ringing.push(line);
         self.set_busy(now, self.busy + 1);
         Some(line)
     }
 
-    /// Whether this line lets its call ring.
-    pub(crate) fn hangs(&self, line: u32) -> bool {
+    /// Returns whether `line` is hung and has a call ringing on it.
+    pub(crate) fn is_ringing_unanswered(&self, line: u32) -> bool {
         self.ringing.contains(&line)
     }
 
-    fn first_that_hangs(&self) -> Option<u32> {
-        // Nearly always all lines work.
+    fn lowest_hung(&self) -> Option<u32> {
+        // Fast path for the usual case that all lines are in service.
         if self.in_service as usize == self.lines.len() {
             return None;
         }
-        self.lines.iter().position(|&line| line == Line::Hangs).map(|line| line as u32)
+        self.lines.iter().position(|&line| line == LineState::Hangs).map(|line| line as u32)
     }
 
-    /// `line` has failed, but still takes calls from outside and lets them ring.
+    /// Marks the failed `line` as hung: it still receives incoming calls, but never answers them.
     pub(crate) fn hang_line(&mut self, line: u32) {
-        self.lines[line as usize] = Line::Hangs;
+        self.lines[line as usize] = LineState::Hangs;
     }
 
-    /// As [`seize`](Self::seize), by a call for which a line has been set aside.
-    pub fn seize_set_aside(&mut self, now: Time, token: u32) -> Option<u32> {
-        self.give_back();
+    /// Like [`seize`](Self::seize), but for a call that holds a reservation, which this uses up.
+    pub fn seize_reserved(&mut self, now: Time, token: u32) -> Option<u32> {
+        self.release_reservation();
         self.seize_lowest(now, token)
     }
 
-    /// As [`seize`](Self::seize), whatever is set aside.
+    /// Like [`seize`](Self::seize), but ignores reservations.
     pub(crate) fn seize_lowest(&mut self, now: Time, token: u32) -> Option<u32> {
         let line = self.lowest_idle()?;
         self.set_idle(line, false);
-        self.lines[line as usize] = Line::Busy(token);
+        self.lines[line as usize] = LineState::Busy(token);
         self.set_busy(now, self.busy + 1);
         Some(line)
     }
 
     fn lowest_idle(&self) -> Option<u32> {
-        let word = self.idle.iter().position(|&word| word != 0)?;
-        Some(word as u32 * u64::BITS + self.idle[word].trailing_zeros())
+        let word = self.idle_mask.iter().position(|&word| word != 0)?;
+        Some(word as u32 * u64::BITS + self.idle_mask[word].trailing_zeros())
     }
 
-    /// Sets an idle line aside, if there is one that is not set aside yet. Returns whether there
-    /// was.
-    pub const fn set_aside(&mut self) -> bool {
-        let can = self.spare() > 0;
-        self.set_aside += can as u32;
-        can
+    /// Reserves a line if an unreserved idle line exists. Returns whether it did.
+    pub const fn reserve(&mut self) -> bool {
+        let has_spare = self.spare() > 0;
+        self.reserved += has_spare as u32;
+        has_spare
     }
 
-    /// So many lines are set aside from now on.
-    pub(crate) const fn keep(&mut self, lines: u32) {
-        self.set_aside = lines;
+    /// Sets the number of reserved lines.
+    pub(crate) const fn set_reserved(&mut self, lines: u32) {
+        self.reserved = lines;
     }
 
-    /// A line that was set aside is for everybody again; panics when none was.
-    pub fn give_back(&mut self) {
-        assert!(self.set_aside > 0, "a line that was set aside");
-        self.set_aside -= 1;
+    /// Releases one reservation. Panics if there is none.
+    pub fn release_reservation(&mut self) {
+        assert!(self.reserved > 0, "a line that was set aside");
+        self.reserved -= 1;
     }
 
-    /// The call `token` on `line` ends; panics when the line does not carry it.
+    /// Ends the call `token` on `line`. Panics if the line does not carry that call.
     pub fn release(&mut self, now: Time, line: u32, token: u32) {
-        if let Some(place) = self.ringing.iter().position(|&it| it == line) {
-            self.ringing.swap_remove(place);
-            return self.end_call(now, line, token, Line::Hangs);
+        if let Some(index) = self.ringing.iter().position(|&it| it == line) {
+            self.ringing.swap_remove(index);
+            return self.end_call(now, line, token, LineState::Hangs);
         }
-        self.end_call(now, line, token, Line::Idle);
+        self.end_call(now, line, token, LineState::Idle);
         self.set_idle(line, true);
     }
 
-    /// The call `token` on `line` ends, but the line stays stuck; panics when the line does not
-    /// carry it.
+    /// Ends the call `token` on `line`, but leaves the line stuck. Panics if the line does not
+    /// carry that call.
     pub fn stick(&mut self, now: Time, line: u32, token: u32) {
-        self.end_call(now, line, token, Line::Stuck);
+        self.end_call(now, line, token, LineState::Stuck);
         self.stuck += 1;
     }
 
-    /// `line` is idle again after it was stuck. Changes nothing when it is not.
+    /// Makes a stuck `line` idle. Does nothing if the line is not stuck.
     pub fn unstick(&mut self, line: u32) {
-        if self.line(line) == Line::Stuck {
-            self.lines[line as usize] = Line::Idle;
+        if self.line(line) == LineState::Stuck {
+            self.lines[line as usize] = LineState::Idle;
             self.stuck -= 1;
             self.set_idle(line, true);
         }
     }
 
     fn set_busy(&mut self, now: Time, busy: u32) {
-        self.measured = self.measured_until(now);
-        self.measured.most = self.measured.most.max(busy);
+        self.usage = self.usage_until(now);
+        self.usage.peak = self.usage.peak.max(busy);
         self.busy = busy;
     }
 
-    fn measured_until(&self, now: Time) -> Measured {
-        let passed = now.since(self.measured.changed).as_nanos();
+    fn usage_until(&self, now: Time) -> LineUsage {
+        let elapsed = now.since(self.usage.changed_at).as_nanos();
         let busy = u64::from(self.busy);
-        let Measured { most, none, all, integral, squared, .. } = self.measured;
-        Measured {
-            most,
-            changed: now,
-            none: if busy == 0 { none + passed } else { none },
-            all: if busy == self.lines.len() as u64 { all + passed } else { all },
-            integral: integral + u128::from(busy) * u128::from(passed),
-            squared: squared + u128::from(busy * busy) * u128::from(passed),
+        let LineUsage { peak, none_busy_nanos, all_busy_nanos, integral, squared_integral, .. } =
+            self.usage;
+        LineUsage {
+            peak,
+            changed_at: now,
+            none_busy_nanos: if busy == 0 { none_busy_nanos + elapsed } else { none_busy_nanos },
+            all_busy_nanos: if busy == self.lines.len() as u64 {
+                all_busy_nanos + elapsed
+            } else {
+                all_busy_nanos
+            },
+            integral: integral + u128::from(busy) * u128::from(elapsed),
+            squared_integral: squared_integral + u128::from(busy * busy) * u128::from(elapsed),
         }
     }
 
-    fn end_call(&mut self, now: Time, line: u32, token: u32, after: Line) {
-        assert_eq!(self.line(line), Line::Busy(token), "the call released on line {line}");
-        self.lines[line as usize] = after;
+    fn end_call(&mut self, now: Time, line: u32, token: u32, new_state: LineState) {
+        assert_eq!(self.line(line), LineState::Busy(token), "the call released on line {line}");
+        self.lines[line as usize] = new_state;
         self.set_busy(now, self.busy - 1);
     }
 
-    /// `line` fails; returns the call that it breaks. Changes nothing when it is out of service.
+    /// Takes `line` out of service and returns the token of the dropped call, if any. Does nothing
+    /// if the line is already out of service.
     pub fn fail_line(&mut self, now: Time, line: u32) -> Option<u32> {
-        let before = self.line(line);
-        if before == Line::OutOfService {
+        let old_state = self.line(line);
+        if old_state == LineState::OutOfService {
             return None;
         }
-        self.lines[line as usize] = Line::OutOfService;
+        self.lines[line as usize] = LineState::OutOfService;
         self.in_service -= 1;
         self.set_idle(line, false);
-        match before {
-            Line::Busy(token) => {
+        match old_state {
+            LineState::Busy(token) => {
                 self.set_busy(now, self.busy - 1);
                 Some(token)
             }
-            Line::Stuck => {
+            LineState::Stuck => {
                 self.stuck -= 1;
                 None
             }
-            Line::Idle | Line::OutOfService | Line::Hangs => None,
+            LineState::Idle | LineState::OutOfService | LineState::Hangs => None,
         }
     }
 
-    /// `line` is idle again after a failure. Changes nothing when it is in service.
+    /// Returns a failed `line` to service. Does nothing if the line is in service.
     pub fn repair_line(&mut self, line: u32) {
-        if let Some(place) = self.ringing.iter().position(|&it| it == line) {
-            // The line works again when its ringing call is over.
-            self.ringing.swap_remove(place);
+        if let Some(index) = self.ringing.iter().position(|&it| it == line) {
+            // The line becomes idle when its ringing call ends.
+            self.ringing.swap_remove(index);
             self.in_service += 1;
-        } else if matches!(self.line(line), Line::OutOfService | Line::Hangs) {
-            self.lines[line as usize] = Line::Idle;
+        } else if matches!(self.line(line), LineState::OutOfService | LineState::Hangs) {
+            self.lines[line as usize] = LineState::Idle;
             self.in_service += 1;
             self.set_idle(line, true);
         }
     }
 
-    /// The state of `line`.
-    pub fn line(&self, line: u32) -> Line {
+    /// Returns the state of `line`.
+    pub fn line(&self, line: u32) -> LineState {
         self.lines[line as usize]
     }
 
-    /// The lowest line that is not out of service.
+    /// Returns the lowest line that is neither out of service nor hung.
     pub fn lowest_in_service(&self) -> Option<u32> {
         let is_in_service = |&line: &u32| {
-            !matches!(self.line(line), Line::OutOfService | Line::Hangs) && !self.hangs(line)
+            !matches!(self.line(line), LineState::OutOfService | LineState::Hangs)
+                && !self.is_ringing_unanswered(line)
         };
         (0..self.lines.len() as u32).find(is_in_service)
     }
 
-    /// How many lines are idle.
+    /// Returns the number of idle lines.
     pub const fn idle(&self) -> u32 {
         self.in_service + self.ringing.len() as u32 - self.stuck - self.busy()
     }
 
-    /// How many lines are idle and not set aside.
+    /// Returns the number of idle lines that are not reserved.
     pub const fn spare(&self) -> u32 {
-        self.idle().saturating_sub(self.set_aside)
+        self.idle().saturating_sub(self.reserved)
     }
 
-    /// How many lines are set aside.
-    pub const fn all_set_aside(&self) -> u32 {
-        self.set_aside
+    /// Returns the number of reserved lines.
+    pub const fn reserved(&self) -> u32 {
+        self.reserved
     }
 
-    /// How many lines carry a call.
+    /// Returns the number of lines that carry a call.
     pub const fn busy(&self) -> u32 {
         self.busy
     }
 
-    /// How many lines are not out of service.
+    /// Returns the number of lines in service.
     pub const fn in_service(&self) -> u32 {
         self.in_service
     }
 
-    /// Busy lines, integrated over time: line-nanoseconds since the measures were reset.
+    /// Returns the time integral of the number of busy lines since the metrics were last reset, in
+    /// line-nanoseconds.
     pub fn busy_integral(&self, now: Time) -> u128 {
-        self.measured_until(now).integral
+        self.usage_until(now).integral
     }
 
-    /// The square of the busy lines, integrated over time since the measures were reset.
+    /// Returns the time integral of the squared number of busy lines since the metrics were last
+    /// reset.
     pub fn busy_squared_integral(&self, now: Time) -> u128 {
-        self.measured_until(now).squared
+        self.usage_until(now).squared_integral
     }
 
-    /// Nanoseconds since the measures were reset in which no line was busy.
+    /// Returns the nanoseconds during which no line was busy, since the metrics were last reset.
     pub fn none_busy_integral(&self, now: Time) -> u128 {
-        self.measured_until(now).none.into()
+        self.usage_until(now).none_busy_nanos.into()
     }
 
-    /// Nanoseconds since the measures were reset in which all lines were busy.
+    /// Returns the nanoseconds during which all lines were busy, since the metrics were last reset.
     pub fn all_busy_integral(&self, now: Time) -> u128 {
-        self.measured_until(now).all.into()
+        self.usage_until(now).all_busy_nanos.into()
     }
 
-    /// The most lines busy at once since the measures were reset.
-    pub const fn most_busy(&self) -> u32 {
-        self.measured.most
+    /// Returns the largest number of lines busy at once since the metrics were last reset.
+    pub const fn peak_busy(&self) -> u32 {
+        self.usage.peak
     }
 
-    /// Measures anew from `now` on.
+    /// Restarts the metrics at `now`.
     pub fn reset_measures(&mut self, now: Time) {
-        self.measured = Measured { most: self.busy, changed: now, ..Measured::default() };
+        self.usage = LineUsage { peak: self.busy, changed_at: now, ..LineUsage::default() };
     }
 
     fn set_idle(&mut self, line: u32, idle: bool) {
-        let word = &mut self.idle[(line / u64::BITS) as usize];
+        let word = &mut self.idle_mask[(line / u64::BITS) as usize];
         let bit = 1 << (line % u64::BITS);
         if idle {
             *word |= bit;

@@ -1,8 +1,8 @@
-//! The storage (64) of one server, [as its server accounts for it](storage::Storage), with measures over time.
+//! Wraps a server's [disk space accounting](storage::Storage) and records its occupancy over time.
 
 use std::ops::Deref;
 
-use super::measure::TimeWeighted;
+use super::gauge::TimeWeighted;
 use crate::ids::{JobId, ServerId};
 use crate::storage;
 pub use crate::storage::{IncomingKey, SpaceLevel};
@@ -11,142 +11,143 @@ use crate::units::{Octets, Time};
 #[doc(hidden)]
 pub use crate::compat::network_storage::*;
 
-/// The storage (64) of one server.
+/// A server's disk (64 in the patent), with occupancy metrics.
 #[derive(Clone, Debug)]
-pub struct Storage {
-    documents: storage::Storage,
+pub struct MeteredStorage {
+    inner: storage::Storage,
     occupancy: Occupancy,
 }
 
-/// How full a storage is over time, since the measures were reset.
+/// Disk occupancy over time, since the metrics were last reset.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Occupancy {
-    /// Octets in documents, whole or coming in.
+    /// Bytes used by documents, complete or incoming.
     pub(crate) used: TimeWeighted,
-    /// 1 while documents leave the low-water mark or less.
-    pub(crate) short: TimeWeighted,
-    /// When documents first left the low-water mark or less.
-    pub(crate) first_short: Option<Time>,
+    /// 1 while the unused space is at or below the low-water mark, otherwise 0.
+    pub(crate) low_space: TimeWeighted,
+    /// The first time at which the unused space was at or below the low-water mark.
+    pub(crate) first_low_at: Option<Time>,
 }
 
 impl Occupancy {
-    /// The storage may have changed.
-    pub(crate) fn follow(&mut self, now: Time, storage: &storage::Storage) {
+    /// Records the state of `storage` at `now`. Call this after anything that may have changed it.
+    pub(crate) fn update(&mut self, now: Time, storage: &storage::Storage) {
         if self.used.level() == storage.used().get() {
             return;
         }
         self.used.set(now, storage.used().get());
-        let short = storage.is_low_on_space();
-        if self.short.level() != u64::from(short) {
-            self.short.set(now, short.into());
+        let is_low = storage.is_low_on_space();
+        if self.low_space.level() != u64::from(is_low) {
+            self.low_space.set(now, is_low.into());
         }
-        if short {
-            self.first_short.get_or_insert(now);
+        if is_low {
+            self.first_low_at.get_or_insert(now);
         }
     }
 
     pub(crate) fn reset(&mut self, now: Time) {
         self.used.reset(now);
-        self.short.reset(now);
-        self.first_short = (self.short.level() > 0).then_some(now);
+        self.low_space.reset(now);
+        self.first_low_at = (self.low_space.level() > 0).then_some(now);
     }
 }
 
-impl Deref for Storage {
+impl Deref for MeteredStorage {
     type Target = storage::Storage;
 
     fn deref(&self) -> &storage::Storage {
-        &self.documents
+        &self.inner
     }
 }
 
-impl Storage {
-    /// An empty storage of `capacity` in which room is low when `low_water` or less is free.
+impl MeteredStorage {
+    /// Creates an empty disk of size `capacity`. Space counts as low when `low_water` or less is
+    /// free.
     pub fn new(capacity: Octets, low_water: Octets) -> Self {
-        Self {
-            documents: storage::Storage::new(capacity, low_water),
-            occupancy: Occupancy::default(),
-        }
+        Self { inner: storage::Storage::new(capacity, low_water), occupancy: Occupancy::default() }
     }
 
-    /// Changes what is stored, at this time.
-    fn change<R>(&mut self, now: Time, change: impl FnOnce(&mut storage::Storage) -> R) -> R {
-        let result = change(&mut self.documents);
-        self.occupancy.follow(now, &self.documents);
+    /// Applies a change to the disk and records the resulting occupancy at `now`.
+    fn modify<R>(&mut self, now: Time, change: impl FnOnce(&mut storage::Storage) -> R) -> R {
+        let result = change(&mut self.inner);
+        self.occupancy.update(now, &self.inner);
         result
     }
 
-    /// As [`storage::Storage::add`].
+    /// See [`storage::Storage::add`].
     pub fn add(&mut self, now: Time, job: JobId, octets: Octets) {
-        self.change(now, |it| it.add(job, octets));
+        self.modify(now, |it| it.add(job, octets));
     }
 
-    /// As [`storage::Storage::replace`].
+    /// See [`storage::Storage::replace`].
     pub fn replace(&mut self, now: Time, job: JobId, octets: Octets) {
-        self.change(now, |it| it.replace(job, octets));
+        self.modify(now, |it| it.replace(job, octets));
     }
 
-    /// As [`storage::Storage::remove`].
+    /// See [`storage::Storage::remove`].
     pub fn remove(&mut self, now: Time, job: JobId) -> Octets {
-        self.change(now, |it| it.remove(job))
+        self.modify(now, |it| it.remove(job))
     }
 
-    /// As [`storage::Storage::append_incoming`].
-    pub fn comes(&mut self, now: Time, document: IncomingKey, octets: Octets) {
-        self.change(now, |it| it.append_incoming(document, octets));
+    /// See [`storage::Storage::append_incoming`].
+    pub fn append_incoming(&mut self, now: Time, document: IncomingKey, octets: Octets) {
+        self.modify(now, |it| it.append_incoming(document, octets));
     }
 
-    /// As [`storage::Storage::complete_incoming`].
-    pub fn is_whole(&mut self, now: Time, document: IncomingKey) {
-        self.change(now, |it| it.complete_incoming(document));
+    /// See [`storage::Storage::complete_incoming`].
+    pub fn complete_incoming(&mut self, now: Time, document: IncomingKey) {
+        self.modify(now, |it| it.complete_incoming(document));
     }
 
-    /// As [`storage::Storage::abort_incoming`].
-    pub fn broke_off(&mut self, now: Time, document: IncomingKey) -> Octets {
-        self.change(now, |it| it.abort_incoming(document))
+    /// See [`storage::Storage::abort_incoming`].
+    pub fn abort_incoming(&mut self, now: Time, document: IncomingKey) -> Octets {
+        self.modify(now, |it| it.abort_incoming(document))
     }
 
-    /// As [`storage::Storage::fail`].
+    /// See [`storage::Storage::fail`].
     pub fn fail(&mut self, now: Time) -> Vec<JobId> {
-        self.change(now, storage::Storage::fail)
+        self.modify(now, storage::Storage::fail)
     }
 
-    /// As [`storage::Storage::set_aside`].
-    pub fn set_aside(&mut self, job: JobId, from: ServerId, octets: Octets) {
-        self.documents.reserve(job, from, octets);
+    /// See [`storage::Storage::set_aside`].
+    pub fn reserve(&mut self, job: JobId, from: ServerId, octets: Octets) {
+        self.inner.reserve(job, from, octets);
     }
 
-    /// As [`storage::Storage::release_reservation`].
-    pub fn give_back(&mut self, job: JobId, from: ServerId) -> Octets {
-        self.documents.release_reservation(job, from)
+    /// See [`storage::Storage::release_reservation`].
+    pub fn release_reservation(&mut self, job: JobId, from: ServerId) -> Octets {
+        self.inner.release_reservation(job, from)
     }
 
-    /// As [`storage::Storage::repair`].
+    /// See [`storage::Storage::repair`].
     pub const fn repair(&mut self) {
-        self.documents.repair();
+        self.inner.repair();
     }
 
-    /// Octets stored, integrated over time: octet-nanoseconds since the measures were reset.
+    /// Returns the time integral of the bytes stored since the metrics were last reset, in
+    /// byte-nanoseconds.
     pub fn used_integral(&self, now: Time) -> u128 {
         self.occupancy.used.integral(now)
     }
 
-    /// Nanoseconds since the measures were reset in which documents left the low-water mark or less.
-    pub fn short_integral(&self, now: Time) -> u128 {
-        self.occupancy.short.integral(now)
+    /// Returns the nanoseconds during which the unused space was at or below the low-water mark,
+    /// since the metrics were last reset.
+    pub fn low_space_integral(&self, now: Time) -> u128 {
+        self.occupancy.low_space.integral(now)
     }
 
-    /// When documents first left the low-water mark or less since the measures were reset.
-    pub const fn first_short(&self) -> Option<Time> {
-        self.occupancy.first_short
+    /// Returns the first time since the metrics were last reset at which the unused space was at or
+    /// below the low-water mark.
+    pub const fn first_low_at(&self) -> Option<Time> {
+        self.occupancy.first_low_at
     }
 
-    /// The most octets stored at once since the measures were reset.
-    pub const fn most_used(&self) -> Octets {
-        Octets::new(self.occupancy.used.most())
+    /// Returns the largest number of bytes stored since the metrics were last reset.
+    pub const fn peak_used(&self) -> Octets {
+        Octets::new(self.occupancy.used.peak())
     }
 
-    /// Measures anew from `now` on.
+    /// Restarts the metrics at `now`.
     pub fn reset_measures(&mut self, now: Time) {
         self.occupancy.reset(now);
     }
@@ -158,8 +159,8 @@ mod tests {
 
     const JOB: JobId = JobId(1);
 
-    fn storage() -> Storage {
-        Storage::new(Octets::new(100), Octets::new(20))
+    fn storage() -> MeteredStorage {
+        MeteredStorage::new(Octets::new(100), Octets::new(20))
     }
 
     #[test]
@@ -168,26 +169,26 @@ mod tests {
         storage.add(Time::from_nanos(10), JOB, Octets::new(50));
         storage.replace(Time::from_nanos(20), JOB, Octets::new(5));
         assert_eq!(storage.used_integral(Time::from_nanos(30)), 550);
-        assert_eq!(storage.most_used(), Octets::new(50));
+        assert_eq!(storage.peak_used(), Octets::new(50));
         storage.reset_measures(Time::from_nanos(30));
         storage.remove(Time::from_nanos(32), JOB);
         assert_eq!(storage.used_integral(Time::from_nanos(40)), 10);
-        assert_eq!(storage.most_used(), Octets::new(5));
+        assert_eq!(storage.peak_used(), Octets::new(5));
     }
 
     #[test]
-    fn the_time_is_measured_in_which_little_is_left() {
-        let mut storage = Storage::new(Octets::new(100), Octets::new(50));
-        assert_eq!(storage.first_short(), None);
+    fn time_at_low_space_is_measured() {
+        let mut storage = MeteredStorage::new(Octets::new(100), Octets::new(50));
+        assert_eq!(storage.first_low_at(), None);
         storage.add(Time::from_nanos(10), JOB, Octets::new(49));
         storage.replace(Time::from_nanos(15), JOB, Octets::new(50));
         storage.replace(Time::from_nanos(20), JOB, Octets::new(5));
         storage.replace(Time::from_nanos(25), JOB, Octets::new(60));
-        assert_eq!(storage.first_short(), Some(Time::from_nanos(15)));
-        assert_eq!(storage.short_integral(Time::from_nanos(30)), 10);
+        assert_eq!(storage.first_low_at(), Some(Time::from_nanos(15)));
+        assert_eq!(storage.low_space_integral(Time::from_nanos(30)), 10);
         storage.reset_measures(Time::from_nanos(30));
-        assert_eq!(storage.first_short(), Some(Time::from_nanos(30)));
+        assert_eq!(storage.first_low_at(), Some(Time::from_nanos(30)));
         storage.remove(Time::from_nanos(32), JOB);
-        assert_eq!(storage.short_integral(Time::from_nanos(40)), 2);
+        assert_eq!(storage.low_space_integral(Time::from_nanos(40)), 2);
     }
 }

@@ -1,107 +1,114 @@
-//! TCP sessions between servers, and between terminals and servers, connected beforehand with one
-//! port for each peer (the patent \[0022\]): what is put into a session leaves it in order, one after
-//! the other, so a short message waits behind a long document. Sessions carry tokens; they never
-//! know what a token means or which network is below.
+//! Models the TCP sessions between servers, and between terminals and servers. Sessions are
+//! connected in advance, with one port per peer (patent \[0022\]).
+//!
+//! A session sends its messages in order, one at a time, so a short message waits behind a long
+//! document. Messages are opaque tokens, and sessions do not depend on the underlying network.
 
 use smallvec::SmallVec;
 
 use crate::engine::FastMap;
 
-/// Names one direction of a session: the sender and the receiver, as the driver numbers them.
+/// One direction of a session, as (sender, receiver). The simulation assigns the endpoint numbers.
 pub type Direction = (u32, u32);
 
-/// Every session of the network.
+/// The send queues of all sessions in the network.
 #[derive(Debug, Default)]
 pub struct Transport {
-    /// Directions that have a token. Between many servers that is a few of many thousands.
-    directions: FastMap<Direction, Queue>,
+    /// The non-empty queues only. With many servers, these are a few among many thousands.
+    queues: FastMap<Direction, SendQueue>,
 }
 
 #[derive(Debug, Default)]
-struct Queue {
-    /// Tokens in order. The first `gone` of them have left the queue.
+struct SendQueue {
+    /// The tokens in order. Those before index `head` have already left the queue.
     tokens: SmallVec<[u32; 4]>,
-    gone: usize,
-    /// The first that is left is on the network.
-    sending: bool,
+    head: usize,
+    /// Whether the token at `head` is in flight.
+    is_sending: bool,
 }
 
-impl Queue {
-    fn left(&self) -> &[u32] {
-        &self.tokens[self.gone..]
+impl SendQueue {
+    fn pending(&self) -> &[u32] {
+        &self.tokens[self.head..]
     }
 
-    /// Removes the first token. The others move up only now and then, so that the cost doesn't grow
-    /// with the queue.
+    /// Removes the first token. The rest are shifted only occasionally, so the amortised cost is
+    /// constant.
     fn pop(&mut self) {
-        self.gone += 1;
-        if 2 * self.gone >= self.tokens.len() {
-            self.tokens.drain(..self.gone);
-            self.gone = 0;
+        self.head += 1;
+        if 2 * self.head >= self.tokens.len() {
+            self.tokens.drain(..self.head);
+            self.head = 0;
         }
     }
 }
 
 impl Transport {
-    /// Puts `token` at the end of the queue.
+    /// Appends `token` to the queue.
     pub fn put(&mut self, direction: Direction, token: u32) {
-        self.directions.entry(direction).or_default().tokens.push(token);
+        self.queues.entry(direction).or_default().tokens.push(token);
     }
 
-    /// Puts `token` before the tokens at the end of the queue for which `is_such` is true, but
-    /// never at the front.
-    pub(crate) fn put_before(
+    /// Inserts `token` ahead of the trailing tokens for which `can_overtake` is true, but never
+    /// ahead of the first token.
+    pub(crate) fn put_ahead_of(
         &mut self,
         direction: Direction,
         token: u32,
-        is_such: impl Fn(u32) -> bool,
+        can_overtake: impl Fn(u32) -> bool,
     ) {
-        let queue = self.directions.entry(direction).or_default();
-        let behind = queue.left().iter().skip(1).rev().take_while(|&&other| is_such(other)).count();
-        queue.tokens.insert(queue.tokens.len() - behind, token);
+        let queue = self.queues.entry(direction).or_default();
+        let overtaken =
+            queue.pending().iter().skip(1).rev().take_while(|&&other| can_overtake(other)).count();
+        queue.tokens.insert(queue.tokens.len() - overtaken, token);
     }
 
-    /// What is in the queue, in order.
+    /// Returns the queued tokens in order.
     pub fn tokens(&self, direction: Direction) -> &[u32] {
-        self.directions.get(&direction).map_or(&[], Queue::left)
+        self.queues.get(&direction).map_or(&[], SendQueue::pending)
     }
 
-    /// The token that may be sent next: the first, unless it is on the network already.
+    /// Returns the token that can be sent next: the first one, unless it is already in flight.
     pub fn ready(&self, direction: Direction) -> Option<u32> {
-        let queue = self.directions.get(&direction)?;
-        if queue.sending { None } else { queue.left().first().copied() }
+        let queue = self.queues.get(&direction)?;
+        if queue.is_sending { None } else { queue.pending().first().copied() }
     }
 
-    /// The first token has gone out onto the network.
-    pub fn sending(&mut self, direction: Direction) {
-        let queue = self.directions.get_mut(&direction).expect("a session that has a token");
-        assert!(!queue.sending && !queue.left().is_empty(), "one at a time, and there is one");
-        queue.sending = true;
+    /// Marks the first token as in flight.
+    pub fn mark_sent(&mut self, direction: Direction) {
+        let queue = self.queues.get_mut(&direction).expect("the session has a queued token");
+        assert!(
+            !queue.is_sending && !queue.pending().is_empty(),
+            "a token must be queued and none in flight"
+        );
+        queue.is_sending = true;
     }
 
-    /// The first token has arrived: it leaves the queue.
-    pub fn arrived(&mut self, direction: Direction) {
-        let queue = self.directions.get_mut(&direction).expect("a session that has a token");
-        assert!(queue.sending, "only what was sent can arrive");
-        queue.sending = false;
+    /// Removes the first token, which has arrived.
+    pub fn mark_arrived(&mut self, direction: Direction) {
+        let queue = self.queues.get_mut(&direction).expect("the session has a queued token");
+        assert!(queue.is_sending, "a token must be in flight");
+        queue.is_sending = false;
         queue.pop();
         if queue.tokens.is_empty() {
-            self.directions.remove(&direction);
+            self.queues.remove(&direction);
         }
     }
 
-    /// Takes back a token wherever it stands; true when it was on the network.
+    /// Removes `token` from anywhere in the queue. Returns whether it was in flight.
     pub fn remove(&mut self, direction: Direction, token: u32) -> bool {
-        let Some(queue) = self.directions.get_mut(&direction) else { return false };
-        let Some(at) = queue.left().iter().position(|&other| other == token) else { return false };
-        let was_sent = at == 0 && std::mem::take(&mut queue.sending);
-        if at == 0 {
+        let Some(queue) = self.queues.get_mut(&direction) else { return false };
+        let Some(index) = queue.pending().iter().position(|&other| other == token) else {
+            return false;
+        };
+        let was_sent = index == 0 && std::mem::take(&mut queue.is_sending);
+        if index == 0 {
             queue.pop();
         } else {
-            queue.tokens.remove(queue.gone + at);
+            queue.tokens.remove(queue.head + index);
         }
         if queue.tokens.is_empty() {
-            self.directions.remove(&direction);
+            self.queues.remove(&direction);
         }
         was_sent
     }
@@ -118,23 +125,23 @@ mod tests {
         transport.put(direction, 10);
         transport.put(direction, 11);
         assert_eq!(transport.ready(direction), Some(10));
-        transport.sending(direction);
+        transport.mark_sent(direction);
         assert_eq!(transport.ready(direction), None);
-        transport.arrived(direction);
+        transport.mark_arrived(direction);
         assert_eq!(transport.ready(direction), Some(11));
-        assert_eq!(transport.ready((2, 1)), None, "the other direction is a queue of its own");
+        assert_eq!(transport.ready((2, 1)), None, "each direction has its own queue");
     }
 
     #[test]
-    fn a_token_that_is_taken_back_frees_the_session() {
+    fn removing_the_in_flight_token_frees_the_session() {
         let mut transport = Transport::default();
         let direction = (1, 2);
         for token in [10, 11, 12] {
             transport.put(direction, token);
         }
-        transport.sending(direction);
-        assert!(!transport.remove(direction, 11), "it had not left yet");
-        assert!(transport.remove(direction, 10), "it was on the network");
+        transport.mark_sent(direction);
+        assert!(!transport.remove(direction, 11), "token 11 was not in flight");
+        assert!(transport.remove(direction, 10), "token 10 was in flight");
         assert_eq!(transport.ready(direction), Some(12));
     }
 }

@@ -73,7 +73,7 @@ pub(crate) fn page_calls(path: &Path) -> Result<Option<PageCalls>, Problem> {
     let pages: Vec<_> = pages.iter().map(FilePage::new).collect();
     let modems = [Modem::V17At14400, Modem::V29At9600];
     let row = |(name, resolution), coding: Coding| {
-        let sizes: Vec<_> = pages.iter().map(|page| page.at(resolution).coded(coding)).collect();
+        let sizes: Vec<_> = pages.iter().map(|page| page.at(resolution).encoded(coding)).collect();
         let times = modems.map(|modem| {
             // MMR can't do without error correction, and facsimiles that have it have MMR, too.
             let times = CallTimes::new(Capabilities { modem, ecm: coding == Coding::Mmr, coding });

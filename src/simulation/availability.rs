@@ -1,7 +1,7 @@
 //! Measures availability: the number of servers that are up over time.
 
 use crate::ids::ServerId;
-use crate::network::measure::TimeWeighted;
+use crate::network::gauge::TimeWeighted;
 use crate::units::Time;
 
 /// Time-weighted statistics of the number of servers that are up.

@@ -8,7 +8,7 @@ use super::{FollowUp, SimEvent, Simulation};
 use crate::engine::{Distribution, RandomStream, RandomStreams};
 use crate::ids::{JobId, LanId, ServerId};
 use crate::network::facsimile::Coding;
-use crate::network::measure::TimeWeighted;
+use crate::network::gauge::TimeWeighted;
 use crate::protocol::{CallEnd, Input, Part};
 use crate::record::findings::PartState;
 use crate::scenario::{self, Scenario, When};
@@ -449,7 +449,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Notifies the node if image processing is working at full speed again.
     fn notify_if_imaging_healthy(&mut self, server: ServerId) {
-        if self.sites[server.index()].imaging.is_sound() {
+        if self.sites[server.index()].imaging.is_healthy() {
             self.enqueue_input(server, Input::Usable(Part::Imaging));
         }
     }

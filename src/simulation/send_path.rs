@@ -160,7 +160,7 @@ impl<O: Observer> Simulation<'_, O> {
         let priority = self.faxes.get(job).handling.priority;
         let site = &mut self.sites[server.index()];
         let token = site.imaging_jobs.insert(self.faxes.reference(job)) as u32;
-        if let Some(end) = site.imaging.submit_urgent(self.now, token, octets, priority) {
+        if let Some(end) = site.imaging.submit_with_priority(self.now, token, octets, priority) {
             site.imaging_event =
                 Some(self.queue.push_cancellable(end, SimEvent::ImagingDone { server }));
         }

@@ -178,8 +178,8 @@ fn a_sample_says_whose_it_is() {
     let (sizes, charts) = (sample(1, 1).sizes(), ["itu2", "itu4"]);
     let [least, most] = charts.map(|name| charts::lookup(name, Resolution::Fine).unwrap());
     for coding in Coding::ALL {
-        let size = sizes.coded(coding);
-        assert!(least.coded(coding) < size && size < most.coded(coding), "{coding}: {size}");
+        let size = sizes.encoded(coding);
+        assert!(least.encoded(coding) < size && size < most.encoded(coding), "{coding}: {size}");
     }
 }
 

@@ -1,6 +1,4 @@
-//! What a Group 3 facsimile can do, and what two of them agree on.
-//!
-//! It must never know why a call is made or what its pages show.
+//! Capabilities of Group 3 fax machines, and their negotiation at the start of a call.
 
 mod session;
 pub mod t30;
@@ -11,7 +9,7 @@ pub use session::Session;
 
 use crate::units::BitRate;
 
-/// A way to send a page: modulation and rate. The order is that of fallback, fastest first.
+/// A modulation and bit rate for page data. Variants are in fallback order, fastest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Modem {
     /// V.17 at 14,400 bit/s.
@@ -28,14 +26,14 @@ pub enum Modem {
     V29At7200,
     /// V.27ter at 4,800 bit/s.
     V27terAt4800,
-    /// V.27ter at 2,400 bit/s, which every Group 3 facsimile can do (T.30 §5.3.6.2).
+    /// V.27ter at 2,400 bit/s, which every Group 3 fax machine supports (T.30 §5.3.6.2).
     V27terAt2400,
 }
 
-/// How the lines of a page are coded, from the least to the most compact way.
+/// The encoding (compression scheme) of a page's scan lines, from least to most compact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Coding {
-    /// Modified Huffman, one-dimensional, which every Group 3 facsimile can do (T.4 §4.1).
+    /// Modified Huffman, one-dimensional, which every Group 3 fax machine supports (T.4 §4.1).
     Mh,
     /// Modified READ, two-dimensional (T.4 §4.2).
     Mr,
@@ -43,19 +41,19 @@ pub enum Coding {
     Mmr,
 }
 
-/// What a facsimile can do at best; or, once negotiated, what a call does.
+/// The best settings that a fax machine supports or, after negotiation, the settings of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Capabilities {
-    /// The fastest way to send.
+    /// The fastest modulation and bit rate.
     pub modem: Modem,
     /// Whether error correction mode is used (T.30 Annex A).
     pub ecm: bool,
-    /// The most compact coding.
+    /// The most compact encoding.
     pub coding: Coding,
 }
 
 impl Modem {
-    /// All, fastest first.
+    /// All variants, fastest first.
     pub const ALL: [Self; 8] = [
         Self::V17At14400,
         Self::V17At12000,
@@ -67,7 +65,7 @@ impl Modem {
         Self::V27terAt2400,
     ];
 
-    /// The rate at which a page is sent.
+    /// Returns the bit rate of page data.
     pub const fn rate(self) -> BitRate {
         BitRate::new(match self {
             Self::V17At14400 => 14_400,
@@ -79,7 +77,7 @@ impl Modem {
         })
     }
 
-    /// Its name: rate and modulation, "14400 V.17".
+    /// Returns the rate and modulation as text, such as "14400 V.17".
     pub const fn name(self) -> &'static str {
         match self {
             Self::V17At14400 => "14400 V.17",
@@ -97,18 +95,18 @@ impl Modem {
         matches!(self, Self::V17At14400 | Self::V17At12000 | Self::V17At9600 | Self::V17At7200)
     }
 
-    /// Whether a facsimile whose fastest way is `self` can use `way` as well: every slower one,
-    /// but V.17 only if it has V.17 at all.
-    fn includes(self, way: Self) -> bool {
-        self <= way && (self.is_v17() || !way.is_v17())
+    /// Returns whether a machine whose fastest modem is `self` also supports `modem`. It supports
+    /// every slower one, except that V.17 rates require `self` to be V.17.
+    fn supports(self, modem: Self) -> bool {
+        self <= modem && (self.is_v17() || !modem.is_v17())
     }
 }
 
 impl Coding {
-    /// All, least compact first.
+    /// All variants, least compact first.
     pub const ALL: [Self; 3] = [Self::Mh, Self::Mr, Self::Mmr];
 
-    /// Its name: "MH", "MR" or "MMR".
+    /// Returns "MH", "MR" or "MMR".
     pub const fn name(self) -> &'static str {
         match self {
             Self::Mh => "MH",
@@ -118,14 +116,18 @@ impl Coding {
     }
 }
 
-/// What a call between two facsimiles does: the fastest way that both have, error correction if
-/// both have it, and the most compact coding that both have and that error correction allows.
-pub fn negotiate(one: Capabilities, other: Capabilities) -> Capabilities {
-    let both = |way: &Modem| one.modem.includes(*way) && other.modem.includes(*way);
-    let modem = Modem::ALL.into_iter().find(both).expect("all have V.27ter at 2,400 bit/s");
-    let ecm = one.ecm && other.ecm;
-    let closest = if ecm { Coding::Mmr } else { Coding::Mr };
-    let coding = one.coding.min(other.coding).min(closest);
+/// Returns the settings of a call between two fax machines: the fastest common modem, error
+/// correction if both support it, and the most compact common encoding (MMR only with error
+/// correction).
+pub fn negotiate(first: Capabilities, second: Capabilities) -> Capabilities {
+    let is_common = |modem: &Modem| first.modem.supports(*modem) && second.modem.supports(*modem);
+    let modem = Modem::ALL
+        .into_iter()
+        .find(is_common)
+        .expect("every machine supports V.27ter at 2,400 bit/s");
+    let ecm = first.ecm && second.ecm;
+    let best_allowed = if ecm { Coding::Mmr } else { Coding::Mr };
+    let coding = first.coding.min(second.coding).min(best_allowed);
     Capabilities { modem, ecm, coding }
 }
 
@@ -158,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn modems_are_named_by_their_rates() {
+    fn modem_name_starts_with_its_rate() {
         for modem in Modem::ALL {
             let rate: u64 = modem.name().split(' ').next().unwrap().parse().unwrap();
             assert_eq!(modem.rate().get(), rate);
@@ -166,22 +168,22 @@ mod tests {
     }
 
     #[test]
-    fn an_old_facsimile_and_a_new_one_do_what_the_old_one_can() {
+    fn negotiation_falls_back_to_the_older_machine() {
         let old = Capabilities { modem: Modem::V29At9600, ecm: false, coding: Coding::Mh };
         let new = Capabilities { modem: Modem::V17At14400, ecm: true, coding: Coding::Mmr };
         assert_eq!(negotiate(old, new), old);
     }
 
     #[test]
-    fn without_error_correction_there_is_no_mmr() {
+    fn mmr_requires_error_correction() {
         let new = Capabilities { modem: Modem::V17At14400, ecm: true, coding: Coding::Mmr };
-        let plain = Capabilities { ecm: false, ..new };
+        let without_ecm = Capabilities { ecm: false, ..new };
         assert_eq!(negotiate(new, new).coding, Coding::Mmr);
-        assert_eq!(negotiate(new, plain).coding, Coding::Mr);
+        assert_eq!(negotiate(new, without_ecm).coding, Coding::Mr);
     }
 
     #[test]
-    fn a_facsimile_without_v17_is_never_sent_v17() {
+    fn v17_requires_support_on_both_sides() {
         let slow = Capabilities { modem: Modem::V17At7200, ecm: false, coding: Coding::Mh };
         let v29 = Capabilities { modem: Modem::V29At9600, ..slow };
         assert_eq!(negotiate(slow, v29).modem, Modem::V29At7200);
@@ -189,16 +191,16 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_agreed_is_within_both_and_the_same_from_either_side(
-            one in capabilities(),
-            other in capabilities(),
+        fn negotiation_is_symmetric_and_within_both_capabilities(
+            first in capabilities(),
+            second in capabilities(),
         ) {
-            let agreed = negotiate(one, other);
-            prop_assert_eq!(agreed, negotiate(other, one));
-            prop_assert_eq!(agreed, negotiate(agreed, one), "agreeing again changes nothing");
-            prop_assert!(agreed.modem >= one.modem && agreed.modem >= other.modem);
-            prop_assert!(agreed.coding <= one.coding && agreed.coding <= other.coding);
-            prop_assert_eq!(agreed.ecm, one.ecm && other.ecm);
+            let agreed = negotiate(first, second);
+            prop_assert_eq!(agreed, negotiate(second, first));
+            prop_assert_eq!(agreed, negotiate(agreed, first), "negotiation is idempotent");
+            prop_assert!(agreed.modem >= first.modem && agreed.modem >= second.modem);
+            prop_assert!(agreed.coding <= first.coding && agreed.coding <= second.coding);
+            prop_assert_eq!(agreed.ecm, first.ecm && second.ecm);
             prop_assert!(agreed.ecm || agreed.coding != Coding::Mmr);
         }
     }

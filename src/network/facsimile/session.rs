@@ -1,22 +1,22 @@
-//! What was agreed for a call, as it is written down: the octets of T.30's command DCS, and the number
-//! in which HylaFAX packs the same. It must never know who reads them.
+//! Encodes the negotiated parameters of a call, as a T.30 DCS frame and in HylaFAX's packed integer
+//! format.
 
 use super::{Capabilities, Coding, Modem};
 use crate::network::page::Resolution;
 
-/// What was agreed for a call, and how its pages were scanned. The models know pages of 215 mm by
-/// 297 mm (1,728 pels a line, A4) and lines without fill (a minimum scan line time of 0 ms).
+/// The negotiated parameters of a call, and the resolution of its pages. The models assume A4 pages
+/// (215 mm by 297 mm, 1,728 pels per line) and no fill bits (a minimum scan line time of 0 ms).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Session {
-    /// What both sides do.
+    /// The negotiated settings.
     pub capabilities: Capabilities,
-    /// How the pages were scanned.
+    /// The resolution at which the pages were scanned.
     pub resolution: Resolution,
 }
 
 impl Session {
-    /// The octets of DCS in hexadecimal, the first bit of T.30's table 2 foremost, with spaces between:
-    /// three, and with error correction four.
+    /// Returns the DCS octets in hexadecimal, separated by spaces: three, or four with error
+    /// correction. Bit 1 of T.30's table 2 is the most significant bit of the first octet.
     pub fn dcs(self) -> String {
         let Capabilities { modem, ecm, coding } = self.capabilities;
         // Bits 11 to 14.
@@ -37,15 +37,15 @@ impl Session {
         let third = 0b111 << 1 | u8::from(ecm);
         // Bit 27: error correction; bit 31: T.6 coding.
         let fourth = 1_u8 << 5 | u8::from(coding == Coding::Mmr) << 1;
-        let three = format!("00 {second:02X} {third:02X}");
-        if ecm { format!("{three} {fourth:02X}") } else { three }
+        let basic_octets = format!("00 {second:02X} {third:02X}");
+        if ecm { format!("{basic_octets} {fourth:02X}") } else { basic_octets }
     }
 
-    /// HylaFAX's session parameters: from the lowest bit on, three bits for the vertical resolution, six
-    /// for the signalling rate (four, and two that are not used), three for the page width, two for its
-    /// length, two for the data format, one for error correction, one for binary file transfer, three
-    /// for the minimum scan line time, and the version 1 (`Class2Params::encode` of HylaFAX 4.3 and
-    /// later; `xferfaxstats` takes them apart in this way).
+    /// Returns the session parameters as HylaFAX packs them. From the lowest bit up: three bits for
+    /// the vertical resolution, six for the signalling rate (two of them unused), three for the
+    /// page width, two for the page length, two for the data format, one for error correction, one
+    /// for binary file transfer, three for the minimum scan line time, and then the version, 1. See
+    /// `Class2Params::encode` in HylaFAX 4.3 and later; `xferfaxstats` decodes this layout.
     pub fn params(self) -> u32 {
         let Capabilities { modem, ecm, coding } = self.capabilities;
         let rate = match modem.rate().get() {
@@ -74,21 +74,22 @@ mod tests {
         Session { capabilities: Capabilities { modem, ecm, coding }, resolution }
     }
 
-    /// By T.30's table 2, bit by bit.
+    /// The expected values were derived bit by bit from T.30's table 2.
     #[test]
-    fn dcs_is_as_in_the_recommendation() {
+    fn dcs_matches_t30_table_2() {
         let old = session(Modem::V29At9600, false, Coding::Mh, Resolution::Standard);
         assert_eq!(old.dcs(), "00 60 0E");
         let new = session(Modem::V17At14400, true, Coding::Mmr, Resolution::Fine);
         assert_eq!(new.dcs(), "00 46 0F 22");
-        let between = session(Modem::V17At7200, true, Coding::Mr, Resolution::Standard);
-        assert_eq!(between.dcs(), "00 75 0F 20");
+        let intermediate = session(Modem::V17At7200, true, Coding::Mr, Resolution::Standard);
+        assert_eq!(intermediate.dcs(), "00 75 0F 20");
     }
 
-    /// 2211880 and 3416105 stand in the log under `tests/fixtures/`: the one is 14,400 bit/s, MMR, error
-    /// correction; the other 14,400 bit/s, MH, fine, a page of any length and lines of at least 20 ms.
+    /// Both values come from the log in `tests/fixtures/`. 2211880 is 14,400 bit/s, MMR and error
+    /// correction. 3416105 is 14,400 bit/s, MH, fine resolution, unlimited page length and a
+    /// minimum scan line time of 20 ms.
     #[test]
-    fn parameters_are_packed_as_hylafax_packs_them() {
+    fn params_match_hylafax_encoding() {
         let new = session(Modem::V17At14400, true, Coding::Mmr, Resolution::Standard);
         assert_eq!(new.params(), 2_211_880);
         let fine = session(Modem::V17At14400, false, Coding::Mh, Resolution::Fine);

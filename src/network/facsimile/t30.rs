@@ -1,23 +1,23 @@
-//! How long the parts of a Group 3 call take (T.30): a sum of constants and of pages at a rate.
+//! Durations of the phases of a Group 3 call (T.30): constant overheads plus page data at the
+//! negotiated rate.
 //!
-//! The constants were measured on two spandsp 0.0.6 stacks linked by their audio over an
-//! error-free channel. These stacks keep to the legal minima (CED of 2.6 s, 32 preamble flags), so
-//! the times are close to those of the fastest Group 3 call there is. Time zero is the moment of
-//! answer. This file must never know what a page shows, nor what happens when a call fails.
+//! The constants were measured between two spandsp 0.0.6 stacks whose audio was connected by an
+//! error-free channel. These stacks use the minimum times that T.30 allows (CED of 2.6 s, 32
+//! preamble flags), so the durations are close to those of the fastest possible Group 3 call. Time
+//! zero is the moment of answer.
 
 use super::{Capabilities, Coding, Modem};
 use crate::units::{Octets, Span};
 
 /// Answer tone, identification and capabilities of the called side: CED, CSI, DIS.
 const ANSWER: Span = Span::from_millis(4_788);
-/// Identification of the calling side and its choice: TSI, DCS.
-const CHOICE: Span = Span::from_millis(1_961);
-/// The same when DCS chooses error correction and so is longer.
-const CHOICE_WITH_ECM: Span = Span::from_millis(1_992);
+/// Identification of the calling side and the settings it selects: TSI, DCS.
+const SELECT_MODE: Span = Span::from_millis(1_961);
+/// TSI and DCS with error correction, which makes DCS longer.
+const SELECT_MODE_WITH_ECM: Span = Span::from_millis(1_992);
 /// Confirmation to receive: CFR.
-const READY: Span = Span::from_millis(1_119);
-/// End of procedure or multi-page signal: EOP, MPS. Measured alike for a call's last page and for
-/// the others.
+const CONFIRM_TO_RECEIVE: Span = Span::from_millis(1_119);
+/// End of procedure or multi-page signal: EOP, MPS. The measured time is the same for both.
 const POST_MESSAGE: Span = Span::from_millis(1_115);
 /// Partial page signal, which replaces EOP and MPS with error correction: PPS.
 const PARTIAL_PAGE: Span = Span::from_millis(1_226);
@@ -27,87 +27,91 @@ const CONFIRMATION: Span = Span::from_millis(1_150);
 const DISCONNECT: Span = Span::from_millis(1_178);
 
 /// How long a sender waits for a response: T4 of an automatic unit (T.30 §5.4, 3 s +-15 %).
-const RESPONSE_WAIT: Span = Span::from_secs(3);
-/// How often a command is sent before the sender gives up (T.30 §5.4).
-const COMMAND_TRIES: u64 = 3;
+const T4_TIMEOUT: Span = Span::from_secs(3);
+/// How many times a command is sent before the sender gives up (T.30 §5.4).
+const MAX_COMMAND_ATTEMPTS: u64 = 3;
 /// How long a busy receiver may hold the sender by RNR: T5 (T.30 §A.5.4.1, 60 s +-5 s).
-const BUSY_WAIT: Span = Span::from_secs(60);
+const T5_TIMEOUT: Span = Span::from_secs(60);
 
-/// Octets of page data in a frame, as a sender chooses by DCS (T.4 Annex A).
+/// Octets of page data per frame, the size that the sender selects in DCS (T.4 Annex A).
 const FRAME_OCTETS: u64 = 256;
-/// Frames in a block: the most that one partial page signal can report on (T.4 Annex A).
+/// Frames per block: the maximum that one partial page signal can cover (T.4 Annex A).
 const BLOCK_FRAMES: u64 = 256;
-/// Bits of a frame on the line: 256 octets, and address, control, FCF, number, FCS and flag.
+/// Bits per frame on the line: 256 data octets plus address, control, FCF, frame number, FCS and
+/// flag.
 const FRAME_BITS: u64 = 2_104;
 
-/// The durations of one call's parts under what was negotiated for it.
+/// The durations of a call's phases, for its negotiated settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CallTimes {
     capabilities: Capabilities,
-    /// The length of the call from its answer, if it is given and not computed.
-    given: Option<Span>,
-    /// How many pages share the given time evenly; 0 if all of it comes before the first page.
-    sharing: u32,
+    /// The duration of the call from the answer, if it is prescribed instead of computed.
+    fixed_duration: Option<Span>,
+    /// The number of pages over which `fixed_duration` is spread evenly, or 0 if all of it elapses
+    /// before the first page.
+    page_count: u32,
 }
 
 impl CallTimes {
-    /// The times of a call that does this. Panics on MMR without error correction, which T.30
-    /// does not allow and [`negotiate`](super::negotiate) never gives.
+    /// Creates the timing of a call with the negotiated `capabilities`. Panics on MMR without error
+    /// correction, which T.30 does not allow and [`negotiate`](super::negotiate) never returns.
     pub fn new(capabilities: Capabilities) -> Self {
         assert!(
             capabilities.ecm || capabilities.coding != Coding::Mmr,
             "MMR needs error correction mode"
         );
-        Self { capabilities, given: None, sharing: 0 }
+        Self { capabilities, fixed_duration: None, page_count: 0 }
     }
 
-    /// The times of a call whose length from its answer is given, whatever it sends. All of that
-    /// time comes before the first page. After it, only a receiver that holds the call takes time.
+    /// Fixes the call's duration from the answer, regardless of what is sent. The whole duration
+    /// elapses before the first page; after that, the call takes longer only if the receiver holds
+    /// it.
     #[must_use]
-    pub fn lasting(self, given: Span) -> Self {
-        Self { given: Some(given), ..self }
+    pub fn with_fixed_duration(self, fixed_duration: Span) -> Self {
+        Self { fixed_duration: Some(fixed_duration), ..self }
     }
 
-    /// The times of a call whose pages, so many, share the given time evenly.
+    /// Spreads the fixed duration evenly over `pages` pages.
     #[must_use]
-    pub(crate) fn shared_by(self, pages: u32) -> Self {
-        Self { sharing: pages, ..self }
+    pub(crate) fn spread_over_pages(self, pages: u32) -> Self {
+        Self { page_count: pages, ..self }
     }
 
-    /// The time that the call was [given](Self::lasting), where all of it comes before the first page.
-    pub(crate) fn before_all_pages(self) -> Option<Span> {
-        self.given.filter(|_| self.sharing == 0)
+    /// Returns the [fixed duration](Self::with_fixed_duration) if all of it elapses before the
+    /// first page.
+    pub(crate) fn upfront_duration(self) -> Option<Span> {
+        self.fixed_duration.filter(|_| self.page_count == 0)
     }
 
-    /// Whether it takes the time that it was [given](Self::lasting).
-    pub const fn are_given(self) -> bool {
-        self.given.is_some()
+    /// Returns whether the call has a [fixed duration](Self::with_fixed_duration).
+    pub const fn has_fixed_duration(self) -> bool {
+        self.fixed_duration.is_some()
     }
 
-    /// What the call does.
+    /// Returns the negotiated settings.
     pub const fn capabilities(self) -> Capabilities {
         self.capabilities
     }
 
-    /// From the answer to the beginning of the first page: CED, CSI, DIS; TSI, DCS; training and
-    /// TCF; CFR.
+    /// Returns the time from the answer to the start of the first page: CED, CSI, DIS; TSI, DCS;
+    /// training and TCF; CFR.
     pub fn before_first_page(self) -> Span {
-        if let Some(given) = self.given {
-            return if self.sharing == 0 { given } else { Span::ZERO };
+        if let Some(fixed_duration) = self.fixed_duration {
+            return if self.page_count == 0 { fixed_duration } else { Span::ZERO };
         }
-        let choice = if self.capabilities.ecm { CHOICE_WITH_ECM } else { CHOICE };
-        ANSWER + choice + training(self.capabilities.modem) + READY
+        let select_mode = if self.capabilities.ecm { SELECT_MODE_WITH_ECM } else { SELECT_MODE };
+        ANSWER + select_mode + training(self.capabilities.modem) + CONFIRM_TO_RECEIVE
     }
 
-    /// From the beginning of a page of `octets` as sent (line ends, fill and return to control
-    /// included) until its post-message command has been received.
+    /// Returns the time from the start of a page until its post-message command has been received.
+    /// `octets` is the size as sent, including EOL codes, fill and RTC.
     ///
-    /// With error correction a page of more than 65,536 octets goes in several blocks; the earlier
-    /// ones' confirmations are included, the last one's is not.
+    /// With error correction, a page of more than 65,536 octets is sent in several blocks. The time
+    /// includes the confirmations of all blocks but the last.
     pub fn page(self, octets: Octets) -> Span {
-        if let Some(given) = self.given {
+        if let Some(fixed_duration) = self.fixed_duration {
             return Span::from_nanos(
-                given.as_nanos().checked_div(self.sharing.into()).unwrap_or(0),
+                fixed_duration.as_nanos().checked_div(self.page_count.into()).unwrap_or(0),
             );
         }
         let modem = self.capabilities.modem;
@@ -117,43 +121,44 @@ impl CallTimes {
         let frames = octets.get().div_ceil(FRAME_OCTETS);
         let blocks = frames.div_ceil(BLOCK_FRAMES).max(1);
         (block_overhead(modem) + PARTIAL_PAGE) * blocks
-            + self.frame() * frames
+            + self.frame_time() * frames
             + CONFIRMATION * (blocks - 1)
     }
 
-    /// From the post-message command's reception until its confirmation has been received: MCF.
+    /// Returns the time from receiving the post-message command until its confirmation (MCF) has
+    /// been received.
     pub fn confirmation(self) -> Span {
-        if self.given.is_some() { Span::ZERO } else { CONFIRMATION }
+        if self.fixed_duration.is_some() { Span::ZERO } else { CONFIRMATION }
     }
 
-    /// From the last confirmation until the called side has heard DCN.
+    /// Returns the time from the last confirmation until the called side has received DCN.
     pub fn disconnect(self) -> Span {
-        if self.given.is_some() { Span::ZERO } else { DISCONNECT }
+        if self.fixed_duration.is_some() { Span::ZERO } else { DISCONNECT }
     }
 
-    /// From the answer to the end of a call between two servers that carries a control message
-    /// and no page: CED, CSI, DIS; TSI and a frame in the place of DCS; CFR; DCN.
+    /// Returns the time from the answer to the end of a server-to-server call that carries a
+    /// control message and no page: CED, CSI, DIS; TSI and a frame in place of DCS; CFR; DCN.
     pub fn setup_only() -> Span {
-        ANSWER + CHOICE + READY + DISCONNECT
+        ANSWER + SELECT_MODE + CONFIRM_TO_RECEIVE + DISCONNECT
     }
 
-    /// How long a receiver without room can delay its confirmation before the sender gives up,
-    /// from the reception of the post-message command.
+    /// Returns how long a receiver that is out of disk space can delay its confirmation before the
+    /// sender gives up, counted from receiving the post-message command.
     ///
-    /// With error correction it answers RNR until T5 is over: 60 s (T.30 §A.5.4.1). Without, it
-    /// can only be silent: the sender sends its command three times and waits T4 = 3 s after each
-    /// (T.30 §5.4), which makes three waits and two repetitions: 11.23 s.
+    /// With error correction, the receiver answers RNR until T5 expires: 60 s (T.30 §A.5.4.1).
+    /// Without it, the receiver can only stay silent. The sender then sends its command three times
+    /// and waits T4 = 3 s after each (T.30 §5.4); three waits and two repetitions take 11.23 s.
     pub fn longest_hold(self) -> Span {
         if self.capabilities.ecm {
-            BUSY_WAIT
+            T5_TIMEOUT
         } else {
-            RESPONSE_WAIT * COMMAND_TRIES + POST_MESSAGE * (COMMAND_TRIES - 1)
+            T4_TIMEOUT * MAX_COMMAND_ATTEMPTS + POST_MESSAGE * (MAX_COMMAND_ATTEMPTS - 1)
         }
     }
 
-    /// One frame on the line with the zeros that HDLC inserts after five ones (ISO 3309). How
-    /// many depends on the data: the shares were measured on ITU-T charts 1 and 2.
-    fn frame(self) -> Span {
+    /// Returns the time for one frame, including HDLC bit stuffing (ISO 3309). The stuffing
+    /// overhead depends on the data; these ratios were measured on ITU-T test charts 1 and 2.
+    fn frame_time(self) -> Span {
         let stuffed_per_10_000 = match self.capabilities.coding {
             Coding::Mh => 10_120,
             Coding::Mr => 10_175,
@@ -164,8 +169,8 @@ impl CallTimes {
     }
 }
 
-/// Training and TCF of 1.5 s. Measured at 14,400, at 9,600 by V.29, at 4,800 and at 2,400 bit/s;
-/// each modulation's other rates train alike.
+/// Returns the time for training and the 1.5 s TCF. Measured at 14,400, 9,600 (V.29), 4,800 and
+/// 2,400 bit/s; the other rates of a modulation have the same training time.
 const fn training(modem: Modem) -> Span {
     Span::from_millis(match modem {
         Modem::V17At14400 | Modem::V17At12000 | Modem::V17At9600 | Modem::V17At7200 => 3_041,
@@ -175,9 +180,10 @@ const fn training(modem: Modem) -> Span {
     })
 }
 
-/// What a page takes beyond its octets and command without error correction: training and turns.
-/// All are measured except 9,600 by V.17, which is interpolated between its neighbours (the one
-/// call that fell back to it took 24 ms more).
+/// Returns the overhead of a page without error correction, beyond its data and post-message
+/// command: training and line turnarounds. All values are measured except V.17 at 9,600 bit/s,
+/// which is interpolated between its neighbours (the only call that fell back to it took 24 ms
+/// longer).
 const fn page_overhead(modem: Modem) -> Span {
     Span::from_millis(match modem {
         Modem::V17At14400 => 320,
@@ -190,8 +196,9 @@ const fn page_overhead(modem: Modem) -> Span {
     })
 }
 
-/// What a block takes beyond its frames and command with error correction: training, flags, RCP
-/// and turns. Measured as in [`training`]; the other rates are taken to be alike.
+/// Returns the overhead of an error correction block, beyond its frames and command: training,
+/// flags, RCP and line turnarounds. Measured at the same rates as [`training`]; the other rates are
+/// assumed to be the same.
 const fn block_overhead(modem: Modem) -> Span {
     Span::from_millis(match modem {
         Modem::V17At14400 | Modem::V17At12000 | Modem::V17At9600 | Modem::V17At7200 => 500,
@@ -207,25 +214,30 @@ mod tests {
 
     use super::*;
 
-    const MEASURED: &str = include_str!("../../../tests/fixtures/t30_calls.csv");
+    const MEASURED_CALLS: &str = include_str!("../../../tests/fixtures/t30_calls.csv");
 
-    fn plain(modem: Modem) -> CallTimes {
+    fn times_without_ecm(modem: Modem) -> CallTimes {
         CallTimes::new(Capabilities { modem, ecm: false, coding: Coding::Mh })
     }
 
-    /// Whether `model` is within `per_10_000` of the measured seconds.
-    fn assert_close(model: Span, measured: &str, per_10_000: u64, call: &csv::StringRecord) {
+    /// Asserts that `model` is within `tolerance_per_10_000` of `measured`, which is in seconds.
+    fn assert_close(
+        model: Span,
+        measured: &str,
+        tolerance_per_10_000: u64,
+        call: &csv::StringRecord,
+    ) {
         let measured = Span::from_secs_f64(measured.parse().unwrap());
         let difference = model.as_nanos().abs_diff(measured.as_nanos());
         assert!(
-            difference * 10_000 <= measured.as_nanos() * per_10_000,
+            difference * 10_000 <= measured.as_nanos() * tolerance_per_10_000,
             "{model:?} for {measured:?} in {call:?}"
         );
     }
 
     #[test]
-    fn all_180_measured_calls_are_met() {
-        let mut reader = csv::Reader::from_reader(MEASURED.as_bytes());
+    fn model_matches_all_180_measured_calls() {
+        let mut reader = csv::Reader::from_reader(MEASURED_CALLS.as_bytes());
         let headers = reader.headers().unwrap().clone();
         let mut calls = 0;
         for call in reader.records() {
@@ -248,21 +260,22 @@ mod tests {
                 .collect();
             assert_eq!(pages.len().to_string(), field("pages"));
             let pages = pages.iter().map(|&octets| times.page(octets) + times.confirmation());
-            let whole = pages.fold(times.before_first_page(), |sum, page| sum + page);
-            let whole = whole + times.disconnect();
-            let confirmed = whole.saturating_sub(times.disconnect());
-            let per_10_000 = if ecm { 80 } else { 10 };
-            assert_close(whole, field("call_end_s"), per_10_000, &call);
-            assert_close(confirmed, field("last_mcf_end_s"), per_10_000, &call);
+            let total = pages.fold(times.before_first_page(), |sum, page| sum + page);
+            let total = total + times.disconnect();
+            let confirmed = total.saturating_sub(times.disconnect());
+            let tolerance_per_10_000 = if ecm { 80 } else { 10 };
+            assert_close(total, field("call_end_s"), tolerance_per_10_000, &call);
+            assert_close(confirmed, field("last_mcf_end_s"), tolerance_per_10_000, &call);
             calls += 1;
         }
         assert_eq!(calls, 180);
     }
 
-    /// Calls that fell back to these rates after failed trainings: seconds from CFR to MCF of
-    /// ITU-T chart 1, standard resolution, MH. Measured as all the rest.
+    /// The values are milliseconds from CFR to MCF for ITU-T chart 1 (standard resolution, MH), in
+    /// calls that fell back to each rate after failed training. They were measured in the same
+    /// setup as the constants.
     #[test]
-    fn rates_of_fallback_are_met_within_25_ms() {
+    fn model_matches_fallback_rates_within_25_ms() {
         let measured_millis = [
             (Modem::V17At14400, 12_992),
             (Modem::V17At12000, 15_073),
@@ -272,7 +285,7 @@ mod tests {
             (Modem::V29At7200, 23_492),
         ];
         for (modem, millis) in measured_millis {
-            let times = plain(modem);
+            let times = times_without_ecm(modem);
             let model = times.page(Octets::new(18_738)) + times.confirmation();
             let difference = model.as_nanos().abs_diff(Span::from_millis(millis).as_nanos());
             assert!(difference <= 25_000_000, "{modem}: {model:?}, not {millis} ms");
@@ -280,31 +293,31 @@ mod tests {
     }
 
     #[test]
-    fn a_control_call_is_answer_choice_confirmation_and_disconnect() {
+    fn control_call_takes_only_setup_and_disconnect_time() {
         assert_eq!(CallTimes::setup_only(), Span::from_millis(9_046));
     }
 
     #[test]
-    fn a_receiver_can_hold_longer_with_error_correction() {
+    fn receiver_can_hold_longer_with_error_correction() {
         let ecm = Capabilities { modem: Modem::V17At14400, ecm: true, coding: Coding::Mmr };
         assert_eq!(CallTimes::new(ecm).longest_hold(), Span::from_secs(60));
-        assert_eq!(plain(Modem::V17At14400).longest_hold(), Span::from_millis(11_230));
+        assert_eq!(times_without_ecm(Modem::V17At14400).longest_hold(), Span::from_millis(11_230));
     }
 
     #[test]
     #[should_panic(expected = "MMR needs error correction mode")]
-    fn mmr_without_error_correction_is_refused() {
+    fn mmr_without_error_correction_panics() {
         CallTimes::new(Capabilities { modem: Modem::V29At9600, ecm: false, coding: Coding::Mmr });
     }
 
     #[test]
-    fn a_page_of_more_than_one_block_confirms_the_earlier_ones() {
+    fn multi_block_page_includes_confirmations_of_earlier_blocks() {
         let ecm = Capabilities { modem: Modem::V17At14400, ecm: true, coding: Coding::Mh };
         let times = CallTimes::new(ecm);
         let block = times.page(Octets::new(65_536));
-        let more = times.page(Octets::new(65_537));
-        let rest = times.page(Octets::new(1));
-        assert_eq!(more, block + times.confirmation() + rest);
+        let two_blocks = times.page(Octets::new(65_537));
+        let one_byte_block = times.page(Octets::new(1));
+        assert_eq!(two_blocks, block + times.confirmation() + one_byte_block);
     }
 
     proptest! {
@@ -313,11 +326,11 @@ mod tests {
             modem in prop::sample::select(Modem::ALL.to_vec()),
             ecm: bool,
             octets in 0_u64..1_000_000,
-            more in 0_u64..1_000_000,
+            extra in 0_u64..1_000_000,
         ) {
             let times = CallTimes::new(Capabilities { modem, ecm, coding: Coding::Mr });
             let page = times.page(Octets::new(octets));
-            prop_assert!(times.page(Octets::new(octets + more)) >= page);
+            prop_assert!(times.page(Octets::new(octets + extra)) >= page);
         }
     }
 }

@@ -1,16 +1,17 @@
-//! When a LAN interface (61) calls its LAN congested: hysteresis in level and in time.
+//! Congestion detection by a LAN interface (61 in the patent), with hysteresis in both level and
+//! time.
 //!
-//! The measured quantity is the rate that a new transfer would get. It is constant between changes,
-//! so one timer for each LAN is exact. This file knows nothing of why the rate changes.
+//! The monitored quantity is the rate that a new transfer would get. That rate is constant between
+//! changes, so one timer per LAN gives exact results.
 
-use super::{LanConfig, LanEvent, Sink};
+use super::{LanConfig, LanEvent, LanEventSink};
 use crate::ids::LanId;
-use crate::network::measure::TimeWeighted;
+use crate::network::gauge::TimeWeighted;
 use crate::units::{Span, Time};
 
-/// Watches one LAN.
+/// Tracks whether one LAN is congested.
 #[derive(Clone, Debug)]
-pub(super) struct Monitor<K> {
+pub(super) struct CongestionMonitor<K> {
     lan: LanId,
     congested_below: u64,
     clear_above: u64,
@@ -20,12 +21,12 @@ pub(super) struct Monitor<K> {
     congested: TimeWeighted,
 }
 
-impl<K: Copy> Monitor<K> {
-    /// Finds `lan` clear until it is shown otherwise.
+impl<K: Copy> CongestionMonitor<K> {
+    /// Creates a monitor that initially considers `lan` uncongested.
     pub(super) fn new(lan: LanId, config: &LanConfig) -> Self {
         assert!(
             config.congested_below <= config.clear_above,
-            "a LAN may not be clear at a rate at which it is congested"
+            "`congested_below` must not exceed `clear_above`"
         );
         let rate = config.rate.get() as f64;
         Self {
@@ -39,19 +40,19 @@ impl<K: Copy> Monitor<K> {
         }
     }
 
-    /// From `now` on a new transfer would get `offer` bits a second.
-    pub(super) fn observe(&mut self, now: Time, offer: u64, sink: &mut impl Sink<Key = K>) {
-        let (turning, after) = if self.is_congested() {
-            (offer > self.clear_above, self.clear_after)
+    /// Records that from `now` on a new transfer would get `rate` bits per second.
+    pub(super) fn observe(&mut self, now: Time, rate: u64, sink: &mut impl LanEventSink<Key = K>) {
+        let (is_past_threshold, hold_time) = if self.is_congested() {
+            (rate > self.clear_above, self.clear_after)
         } else {
-            (offer < self.congested_below, self.congested_after)
+            (rate < self.congested_below, self.congested_after)
         };
         match self.timer {
-            None if turning && after == Span::ZERO => self.turn(now, sink),
-            None if turning => {
-                self.timer = Some(sink.at(now + after, LanEvent::Congestion(self.lan)));
+            None if is_past_threshold && hold_time == Span::ZERO => self.toggle(now, sink),
+            None if is_past_threshold => {
+                self.timer = Some(sink.at(now + hold_time, LanEvent::Congestion(self.lan)));
             }
-            Some(key) if !turning => {
+            Some(key) if !is_past_threshold => {
                 sink.cancel(key);
                 self.timer = None;
             }
@@ -59,25 +60,24 @@ impl<K: Copy> Monitor<K> {
         }
     }
 
-    /// The rate has been beyond the threshold for long enough.
-    pub(super) fn turn(&mut self, now: Time, sink: &mut impl Sink<Key = K>) {
+    /// Flips the congestion state, once the rate has been beyond the threshold for long enough.
+    pub(super) fn toggle(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
         self.timer = None;
         let congested = !self.is_congested();
         self.congested.set(now, congested.into());
         sink.congestion(self.lan, congested);
     }
 
-    /// Whether it calls the LAN congested.
     pub(super) const fn is_congested(&self) -> bool {
         self.congested.level() == 1
     }
 
-    /// How long it has called the LAN congested since the measures were reset.
+    /// Returns the total time in the congested state since the metrics were last reset.
     pub(super) fn time_congested(&self, now: Time) -> Span {
         Span::from_nanos(self.congested.integral(now) as u64)
     }
 
-    /// Measures anew from `now` on.
+    /// Restarts the metrics at `now`.
     pub(super) fn reset_measures(&mut self, now: Time) {
         self.congested.reset(now);
     }

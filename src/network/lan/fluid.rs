@@ -1,21 +1,24 @@
-//! All LANs and bridges of a network as one fluid: transfers share rates, and no frame is seen.
+//! A fluid-flow model of all LANs and bridges: transfers share bandwidth, and individual frames are
+//! not simulated.
 //!
-//! A transfer crosses the LANs and bridges of its path at once. Each of them gives every transfer
-//! that crosses it an equal part of its capacity, and the transfer runs at the smallest of its
-//! parts. These are equal shares, not max-min shares: if a slow bridge holds a transfer back,
-//! nobody gets what it leaves unused on a fast LAN. TCP connections that have not found the spare
-//! rate behave like that. It also keeps a change cheap, which affects only the lanes that cross the
-//! same LANs and bridges. A lane holds all transfers on one path, which run at one rate.
+//! A transfer occupies all LANs and bridges on its path at once. Each of them divides its capacity
+//! equally among the transfers that cross it, and a transfer runs at the smallest of its shares.
+//! These are equal shares, not max-min shares: if a slow bridge limits a transfer, the bandwidth
+//! that it leaves unused on a fast LAN is not redistributed. TCP connections that have not yet
+//! probed for the spare bandwidth behave like that. It also keeps updates cheap, because a change
+//! affects only the paths that cross the same LANs and bridges. All transfers on one path run at
+//! the same rate and form a flow group.
 //!
-//! Messages of one TCP segment do not take part in the sharing: they take the path's delay and
-//! their own length at the rate that a new transfer would get on each hop. A shorter one may
-//! overtake a longer one.
+//! Short messages, which fit in one TCP segment, do not take part in the sharing. They take the
+//! path's delay plus their transmission time on each hop, at the rate that a new transfer would get
+//! there. A shorter message may overtake a longer one.
 //!
-//! A transfer whose path is down stalls and goes on later, as a TCP connection does. Meanwhile it
-//! takes no part of the hops that are up. A short message waits for its path. Once a transfer has
-//! been carried and only its delay is left, it arrives whatever happens.
+//! A transfer whose path is down stalls and resumes later, as a TCP connection does. While stalled,
+//! it uses no bandwidth on the hops that are up. A short message waits until its path is up. Once a
+//! transfer has been transmitted and only its propagation delay remains, no failure can stop its
+//! arrival.
 //!
-//! The model knows tokens and lengths, never messages; it must never know who sends or why.
+//! The model carries opaque tokens and sizes, never message contents.
 
 #[cfg(test)]
 mod tests;
@@ -24,130 +27,138 @@ use std::collections::BTreeSet;
 
 use slab::Slab;
 
-use super::congestion::Monitor;
-use super::lane::Lane;
-use super::paths::Paths;
-use super::sharing::{Resource, octets, work};
-use super::{BridgeConfig, LanConfig, LanEvent, Path, Sink};
+use super::congestion::CongestionMonitor;
+use super::flow_group::FlowGroup;
+use super::paths::PathTable;
+use super::sharing::{SharedResource, octets_to_work, work_to_octets};
+use super::{BridgeConfig, LanConfig, LanEvent, LanEventSink, LanPath};
 use crate::engine::FastMap;
 use crate::ids::{BridgeId, LanId, Part};
 use crate::units::{BitRate, Octets, Span, Time};
 
-/// The longest message that goes in one TCP segment on Ethernet: an MTU of 1,500 octets less the
-/// headers of IP (RFC 791 §3.1) and TCP (RFC 793 §3.1).
-pub const ONE_SEGMENT: Octets = Octets::new(1_460);
+#[doc(hidden)]
+pub use crate::compat::network_lan_fluid::*;
 
-/// Part of a LAN's rate that other stations always leave over.
-const ALWAYS_LEFT: u64 = 1_000;
+/// The longest message that fits in one TCP segment on Ethernet: an MTU of 1,500 bytes minus the IP
+/// (RFC 791 §3.1) and TCP (RFC 793 §3.1) headers.
+pub const MAX_SEGMENT_SIZE: Octets = Octets::new(1_460);
 
-/// The LANs and bridges of a network; `K` names a pending event of the driver's.
+/// Background traffic always leaves at least a LAN's rate divided by this number.
+const MIN_CAPACITY_DIVISOR: u64 = 1_000;
+
+/// The LANs and bridges of a network. `K` is the simulation's handle for a scheduled event.
 ///
-/// Times given to it never go back. A token names one transfer at a time.
+/// The times passed to its methods must not decrease. A token identifies one transfer at a time.
 #[derive(Clone, Debug)]
-pub struct Fluid<K> {
-    wires: Vec<Wire>,
-    monitors: Vec<Monitor<K>>,
+pub struct FluidNetwork<K> {
+    lan_rates: Vec<LanRates>,
+    monitors: Vec<CongestionMonitor<K>>,
     /// LANs, then bridges.
-    resources: Vec<Resource>,
-    paths: Paths,
-    /// The transfers that share or stall, by the place of their path.
-    lanes: Vec<Lane>,
-    /// For each resource, the lanes with transfers that cross it.
-    crossing: Vec<Vec<u32>>,
-    /// When the next transfer of each lane ends, sorted by time. Lanes that stall are left out.
-    ends: BTreeSet<(Time, u32)>,
-    /// The entries of `ends`, by lane.
-    ends_at: Vec<Option<Time>>,
-    /// Resources whose shares may have changed.
-    touched: Vec<u32>,
-    /// The lane of each transfer that is in one.
-    lane_of: FastMap<u32, u32>,
-    /// How many transfers were ever put into a lane.
-    started: u64,
-    /// Those that have just ended: number, token, lane.
+    resources: Vec<SharedResource>,
+    paths: PathTable,
+    /// The running or stalled transfers, grouped by path and indexed by path index.
+    groups: Vec<FlowGroup>,
+    /// For each resource, the non-empty groups that cross it.
+    groups_by_resource: Vec<Vec<u32>>,
+    /// The time at which each group's next transfer ends, as (time, group). Stalled groups have no
+    /// entry.
+    group_ends: BTreeSet<(Time, u32)>,
+    /// The times in `group_ends`, indexed by group.
+    end_by_group: Vec<Option<Time>>,
+    /// The resources whose shares may have changed.
+    dirty: Vec<u32>,
+    /// The group of each running or stalled transfer.
+    group_by_token: FastMap<u32, u32>,
+    /// The sequence number for the next transfer that joins a group.
+    next_sequence: u64,
+    /// Scratch buffer for transfers that have just ended, as (sequence number, token, group).
     ended: Vec<(u64, u32, u32)>,
-    /// Short messages whose path is down, in the order they were started.
-    waiting: Vec<Short>,
-    /// Transfers and messages that only have their delay left.
-    on_the_way: Slab<OnTheWay<K>>,
+    /// Short messages whose path is down, in the order in which they were started.
+    waiting: Vec<ShortMessage>,
+    /// Transfers and messages with only their propagation delay left.
+    in_flight: Slab<InFlight<K>>,
+    /// The time and handle of the scheduled [`LanEvent::Completion`].
     completion: Option<(Time, K)>,
 }
 
-/// The rates of a LAN in bits a second.
+/// The rates of a LAN in bits per second.
 #[derive(Clone, Copy, Debug)]
-struct Wire {
+struct LanRates {
     ideal: bool,
     rate: u64,
     payload: u64,
 }
 
-/// A message of one segment, or any on an ideal LAN, which takes no time there.
+/// A message that fits in one segment, or a message of any size on an ideal LAN, where it takes no
+/// time.
 #[derive(Clone, Copy, Debug)]
-struct Short {
+struct ShortMessage {
     token: u32,
     path: u32,
     octets: Octets,
-    /// How many equal messages travel together.
+    /// The number of identical messages that travel together.
     count: u32,
     ideal: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct OnTheWay<K> {
+struct InFlight<K> {
     token: u32,
     key: K,
 }
 
-impl Wire {
+impl LanRates {
     fn new(config: &LanConfig) -> Self {
         let efficiency = config.efficiency;
-        assert!(efficiency > 0.0 && efficiency <= 1.0, "efficiency {efficiency} of a LAN");
+        assert!(efficiency > 0.0 && efficiency <= 1.0, "invalid LAN efficiency {efficiency}");
         let rate = config.rate.get();
         let payload = (rate as f64 * efficiency).round() as u64;
         Self { ideal: config.ideal, rate, payload }
     }
 
-    /// What other stations leave of the payload when they use `fraction` of the rate.
-    fn left_by(self, fraction: f64) -> u64 {
-        let others = (self.rate as f64 * fraction).round() as u64;
-        let least = self.payload.min(self.rate / ALWAYS_LEFT);
-        self.payload.saturating_sub(others).max(least)
+    /// Returns the payload rate that remains when background traffic uses `fraction` of the wire
+    /// rate.
+    fn available_payload(self, fraction: f64) -> u64 {
+        let background = (self.rate as f64 * fraction).round() as u64;
+        let min_payload = self.payload.min(self.rate / MIN_CAPACITY_DIVISOR);
+        self.payload.saturating_sub(background).max(min_payload)
     }
 }
 
-impl<K: Copy> Fluid<K> {
-    /// All up, clear and idle; LANs and bridges are numbered in the order given.
+impl<K: Copy> FluidNetwork<K> {
+    /// Creates a network in which everything is up, uncongested and idle. LANs and bridges are
+    /// numbered in the order given.
     ///
-    /// Panics when an efficiency is not in (0, 1], when a LAN would be clear at a rate at which it
-    /// is congested, and when a bridge joins a LAN that does not exist.
+    /// Panics if an efficiency is not in (0, 1], if a LAN's `congested_below` exceeds its
+    /// `clear_above`, or if a bridge joins a LAN that does not exist.
     pub fn new(lans: &[LanConfig], bridges: &[BridgeConfig]) -> Self {
-        let wires: Vec<Wire> = lans.iter().map(Wire::new).collect();
-        let monitor = |(place, config)| Monitor::new(LanId::from(place), config);
-        let capacities = wires.iter().map(|wire| wire.payload);
+        let lan_rates: Vec<LanRates> = lans.iter().map(LanRates::new).collect();
+        let monitor = |(index, config)| CongestionMonitor::new(LanId::from(index), config);
+        let capacities = lan_rates.iter().map(|rates| rates.payload);
         let capacities = capacities.chain(bridges.iter().map(|bridge| bridge.rate.get()));
-        let resources: Vec<Resource> = capacities.map(Resource::new).collect();
-        let paths = Paths::new(lans, bridges);
+        let resources: Vec<SharedResource> = capacities.map(SharedResource::new).collect();
+        let paths = PathTable::new(lans, bridges);
         Self {
             monitors: lans.iter().enumerate().map(monitor).collect(),
-            lanes: vec![Lane::default(); paths.len()],
-            crossing: vec![Vec::new(); resources.len()],
-            ends: BTreeSet::new(),
-            ends_at: vec![None; paths.len()],
-            // No monitor has seen its LAN yet.
-            touched: (0..resources.len() as u32).collect(),
-            lane_of: FastMap::default(),
-            started: 0,
+            groups: vec![FlowGroup::default(); paths.len()],
+            groups_by_resource: vec![Vec::new(); resources.len()],
+            group_ends: BTreeSet::new(),
+            end_by_group: vec![None; paths.len()],
+            // Start dirty, so that each congestion monitor gets an initial observation.
+            dirty: (0..resources.len() as u32).collect(),
+            group_by_token: FastMap::default(),
+            next_sequence: 0,
             ended: Vec::new(),
             resources,
             paths,
-            wires,
+            lan_rates,
             waiting: Vec::new(),
-            on_the_way: Slab::new(),
+            in_flight: Slab::new(),
             completion: None,
         }
     }
 
-    /// Sends `octets` from a station on `from` to one on `to`; panics when there is no path.
+    /// Starts sending `octets` from a host on `from` to a host on `to`. Panics if there is no path.
     pub fn start(
         &mut self,
         now: Time,
@@ -155,83 +166,98 @@ impl<K: Copy> Fluid<K> {
         from: LanId,
         to: LanId,
         octets: Octets,
-        sink: &mut impl Sink<Key = K>,
+        sink: &mut impl LanEventSink<Key = K>,
     ) {
-        if octets <= ONE_SEGMENT || self.wires[from.index()].ideal {
-            self.start_alike(now, token, [from, to], octets, 1, sink);
+        if octets <= MAX_SEGMENT_SIZE || self.lan_rates[from.index()].ideal {
+            self.start_batch(now, token, [from, to], octets, 1, sink);
         } else {
-            let path = self.paths.place(from, to);
-            self.end_due(now, sink);
-            self.enter_lane(now, token, path, octets);
-            self.share_out(now, sink);
+            let path = self.paths.index_of(from, to);
+            self.complete_due_transfers(now, sink);
+            self.add_to_group(now, token, path, octets);
+            self.rebalance(now, sink);
         }
     }
 
-    /// Sends `count` equal messages of one segment from a station on one LAN to as many stations on
-    /// another or the same. They arrive together, and `token` names them all.
-    pub fn start_alike(
+    /// Sends `count` identical single-segment messages from a host on `from` to `count` hosts on
+    /// `to`, which may be the same LAN. They arrive together, under one `token`.
+    pub fn start_batch(
         &mut self,
         now: Time,
         token: u32,
         [from, to]: [LanId; 2],
         octets: Octets,
         count: u32,
-        sink: &mut impl Sink<Key = K>,
+        sink: &mut impl LanEventSink<Key = K>,
     ) {
-        if let Some(at) = self.pass_alike(now, [from, to], octets, count, sink) {
-            send_on(&mut self.on_the_way, at, token, sink);
+        if let Some(at) = self.transmit_batch(now, [from, to], octets, count, sink) {
+            schedule_arrival(&mut self.in_flight, at, token, sink);
         } else {
-            let path = self.paths.place(from, to);
-            let ideal = self.wires[from.index()].ideal;
-            self.waiting.push(Short { token, path, octets, count, ideal });
+            let path = self.paths.index_of(from, to);
+            let ideal = self.lan_rates[from.index()].ideal;
+            self.waiting.push(ShortMessage { token, path, octets, count, ideal });
         }
     }
 
-    /// As [`Self::start_alike`], but leaves the arrival to the driver, and returns when that is.
-    /// `None` if the path is down: the messages are not sent.
-    pub fn pass_alike(
+    /// Like [`Self::start_batch`], but returns the arrival time instead of scheduling the arrival.
+    /// Returns `None`, and sends nothing, if the path is down.
+    pub fn transmit_batch(
         &mut self,
         now: Time,
         [from, to]: [LanId; 2],
         octets: Octets,
         count: u32,
-        sink: &mut impl Sink<Key = K>,
+        sink: &mut impl LanEventSink<Key = K>,
     ) -> Option<Time> {
         if self.completion.is_some_and(|(at, _)| at <= now) {
-            self.end_due(now, sink);
-            self.share_out(now, sink);
+            self.complete_due_transfers(now, sink);
+            self.rebalance(now, sink);
         }
-        let path = self.paths.get(self.paths.place(from, to));
-        pass_short(octets, count, self.wires[from.index()].ideal, now, path, &mut self.resources)
+        let path = self.paths.get(self.paths.index_of(from, to));
+        transmit_short_messages(
+            octets,
+            count,
+            self.lan_rates[from.index()].ideal,
+            now,
+            path,
+            &mut self.resources,
+        )
     }
 
-    /// When a message of one segment would arrive if it left now; `None` if its path is down.
-    pub(crate) fn arrival_of_short(
+    /// Returns when a single-segment message sent at `now` would arrive, or `None` if its path is
+    /// down.
+    pub(crate) fn short_message_arrival(
         &self,
         now: Time,
         [from, to]: [LanId; 2],
         octets: Octets,
     ) -> Option<Time> {
-        let path = self.paths.get(self.paths.place(from, to));
-        arrival_of_short(octets, self.wires[from.index()].ideal, now, path, &self.resources)
+        let path = self.paths.get(self.paths.index_of(from, to));
+        short_message_arrival(
+            octets,
+            self.lan_rates[from.index()].ideal,
+            now,
+            path,
+            &self.resources,
+        )
     }
 
-    /// Sends the messages of a [`Self::pass_alike`] `times` more, and counts them at once.
-    pub(crate) fn pass_again(
+    /// Adds the traffic of `repeats` repetitions of a [`Self::transmit_batch`] call to the
+    /// counters.
+    pub(crate) fn count_repeated_batch(
         &mut self,
         [from, to]: [LanId; 2],
         octets: Octets,
         count: u32,
-        times: u64,
+        repeats: u64,
     ) {
-        let path = self.paths.get(self.paths.place(from, to));
+        let path = self.paths.get(self.paths.index_of(from, to));
         for &hop in &path.hops {
             self.resources[hop as usize]
-                .carry(work(octets) * u128::from(count) * u128::from(times));
+                .add_carried(octets_to_work(octets) * u128::from(count) * u128::from(repeats));
         }
     }
 
-    /// Takes back one of the equal messages that `token` names, unless they have left.
+    /// Removes one message from the batch `token`, unless the batch has already been sent.
     #[deprecated(note = "messages alike leave together")]
     pub fn one_less(&mut self, token: u32) {
         if let Some(message) = self.waiting.iter_mut().find(|message| message.token == token) {
@@ -239,337 +265,360 @@ impl<K: Copy> Fluid<K> {
         }
     }
 
-    /// Drops the transfer `token` in whatever state it is; says whether there was one.
-    pub fn cancel(&mut self, now: Time, token: u32, sink: &mut impl Sink<Key = K>) -> bool {
-        self.end_due(now, sink);
+    /// Cancels the transfer `token`, whatever its state. Returns whether it existed.
+    pub fn cancel(&mut self, now: Time, token: u32, sink: &mut impl LanEventSink<Key = K>) -> bool {
+        self.complete_due_transfers(now, sink);
         let dropped = self.drop_transfer(now, token)
             || self.drop_waiting(token)
-            || self.drop_on_the_way(token, sink);
-        self.share_out(now, sink);
+            || self.drop_in_flight(token, sink);
+        self.rebalance(now, sink);
         dropped
     }
 
-    /// Other stations use `fraction` of the rate of `lan` from now on; they always leave a
-    /// thousandth of it.
+    /// Sets the background traffic on `lan` to `fraction` of its rate. Background traffic always
+    /// leaves a thousandth of the rate.
     pub fn set_other_traffic(
         &mut self,
         now: Time,
         lan: LanId,
         fraction: f64,
-        sink: &mut impl Sink<Key = K>,
+        sink: &mut impl LanEventSink<Key = K>,
     ) {
-        if self.wires[lan.index()].ideal {
+        if self.lan_rates[lan.index()].ideal {
             return;
         }
-        self.end_due(now, sink);
-        let left = self.wires[lan.index()].left_by(fraction);
-        self.resources[lan.index()].set_capacity(left);
-        self.touched.push(lan.0);
-        self.share_out(now, sink);
+        self.complete_due_transfers(now, sink);
+        let available = self.lan_rates[lan.index()].available_payload(fraction);
+        self.resources[lan.index()].set_capacity(available);
+        self.dirty.push(lan.0);
+        self.rebalance(now, sink);
     }
 
-    /// A LAN fails or is repaired.
-    pub fn set_lan_up(&mut self, now: Time, lan: LanId, up: bool, sink: &mut impl Sink<Key = K>) {
+    /// Marks a LAN as up or down.
+    pub fn set_lan_up(
+        &mut self,
+        now: Time,
+        lan: LanId,
+        up: bool,
+        sink: &mut impl LanEventSink<Key = K>,
+    ) {
         self.set_up(now, lan.index(), up, sink);
     }
 
-    /// A bridge fails or is repaired.
+    /// Marks a bridge as up or down.
     pub fn set_bridge_up(
         &mut self,
         now: Time,
         bridge: BridgeId,
         up: bool,
-        sink: &mut impl Sink<Key = K>,
+        sink: &mut impl LanEventSink<Key = K>,
     ) {
-        self.set_up(now, self.wires.len() + bridge.index(), up, sink);
+        self.set_up(now, self.lan_rates.len() + bridge.index(), up, sink);
     }
 
-    /// Takes an event that it has asked for.
-    pub fn handle(&mut self, now: Time, event: LanEvent, sink: &mut impl Sink<Key = K>) {
+    /// Handles an event that the model scheduled earlier.
+    pub fn handle(&mut self, now: Time, event: LanEvent, sink: &mut impl LanEventSink<Key = K>) {
         match event {
             LanEvent::Completion => {
                 self.completion = None;
-                self.end_due(now, sink);
-                self.share_out(now, sink);
+                self.complete_due_transfers(now, sink);
+                self.rebalance(now, sink);
             }
-            LanEvent::Arrival(place) => {
-                let arrival = self.on_the_way.remove(place as usize);
+            LanEvent::Arrival(slot) => {
+                let arrival = self.in_flight.remove(slot as usize);
                 sink.arrived(arrival.token);
             }
-            LanEvent::Congestion(lan) => self.monitors[lan.index()].turn(now, sink),
+            LanEvent::Congestion(lan) => self.monitors[lan.index()].toggle(now, sink),
         }
     }
 
-    /// Whether the LAN interfaces (61) on `lan` find it congested.
+    /// Returns whether the LAN interfaces (61 in the patent) on `lan` consider it congested.
     pub fn is_congested(&self, lan: LanId) -> bool {
         self.monitors[lan.index()].is_congested()
     }
 
-    /// The first LAN or bridge that is down on the path between two LANs.
+    /// Returns the first LAN or bridge that is down on the path from `from` to `to`.
     pub(crate) fn failed_hop(&self, from: LanId, to: LanId) -> Option<Part> {
-        let path = self.paths.find(self.paths.place(from, to))?;
+        let path = self.paths.find(self.paths.index_of(from, to))?;
         let mut hops = path.hops.iter().map(|&hop| hop as usize);
         let hop = hops.find(|&hop| !self.resources[hop].is_up())?;
-        Some(match hop.checked_sub(self.wires.len()) {
+        Some(match hop.checked_sub(self.lan_rates.len()) {
             Some(bridge) => Part::Bridge(bridge.into()),
             None => Part::Lan(hop.into()),
         })
     }
 
-    /// How long `lan` has been congested, until `now`.
+    /// Returns the total time for which `lan` has been congested, up to `now`.
     pub fn time_congested(&self, lan: LanId, now: Time) -> Span {
         self.monitors[lan.index()].time_congested(now)
     }
 
-    /// Octets of payload that `lan` has carried until `now`, rounded down. A short message counts
-    /// at once when it is sent.
+    /// Returns the payload bytes that `lan` has carried up to `now`, rounded down. A short message
+    /// counts in full as soon as it is sent.
     pub fn octets_carried(&self, lan: LanId, now: Time) -> Octets {
         self.carried(lan.index(), now)
     }
 
-    /// Octets of payload that `bridge` has carried until `now`, as
-    /// [`octets_carried`](Self::octets_carried).
+    /// Like [`octets_carried`](Self::octets_carried), but for `bridge`.
     pub fn octets_carried_by_bridge(&self, bridge: BridgeId, now: Time) -> Octets {
-        self.carried(self.wires.len() + bridge.index(), now)
+        self.carried(self.lan_rates.len() + bridge.index(), now)
     }
 
-    /// Measures anew from `now` on.
+    /// Restarts the metrics at `now`.
     pub fn reset_measures(&mut self, now: Time) {
-        for place in 0..self.lanes.len() as u32 {
-            self.run_lane(place, now);
+        for group in 0..self.groups.len() as u32 {
+            self.advance_group(group, now);
         }
-        self.resources.iter_mut().for_each(Resource::forget);
+        self.resources.iter_mut().for_each(SharedResource::reset_carried);
         self.monitors.iter_mut().for_each(|monitor| monitor.reset_measures(now));
     }
 
-    fn set_up(&mut self, now: Time, place: usize, up: bool, sink: &mut impl Sink<Key = K>) {
-        self.end_due(now, sink);
-        let crossing = std::mem::take(&mut self.crossing[place]);
-        for &lane in &crossing {
-            leave(self.paths.get(lane), self.lanes[lane as usize].len(), &mut self.resources);
+    fn set_up(
+        &mut self,
+        now: Time,
+        resource: usize,
+        up: bool,
+        sink: &mut impl LanEventSink<Key = K>,
+    ) {
+        self.complete_due_transfers(now, sink);
+        let groups = std::mem::take(&mut self.groups_by_resource[resource]);
+        for &group in &groups {
+            release_shares(
+                self.paths.get(group),
+                self.groups[group as usize].len(),
+                &mut self.resources,
+            );
         }
-        self.resources[place].set_up(up);
-        self.touched.push(place as u32);
-        for &lane in &crossing {
-            let path = self.paths.get(lane);
-            join(path, self.lanes[lane as usize].len(), &mut self.resources);
-            self.touched.extend(&path.hops);
+        self.resources[resource].set_up(up);
+        self.dirty.push(resource as u32);
+        for &group in &groups {
+            let path = self.paths.get(group);
+            claim_shares(path, self.groups[group as usize].len(), &mut self.resources);
+            self.dirty.extend(&path.hops);
         }
-        self.crossing[place] = crossing;
-        self.share_out(now, sink);
-        let Self { waiting, paths, resources, on_the_way, .. } = self;
-        waiting.retain(|&Short { token, path, octets, count, ideal }| {
-            let arrival = pass_short(octets, count, ideal, now, paths.get(path), resources);
+        self.groups_by_resource[resource] = groups;
+        self.rebalance(now, sink);
+        let Self { waiting, paths, resources, in_flight, .. } = self;
+        waiting.retain(|&ShortMessage { token, path, octets, count, ideal }| {
+            let arrival =
+                transmit_short_messages(octets, count, ideal, now, paths.get(path), resources);
             if let Some(at) = arrival {
-                send_on(on_the_way, at, token, sink);
+                schedule_arrival(in_flight, at, token, sink);
             }
             arrival.is_none()
         });
     }
 
-    fn carried(&self, place: usize, now: Time) -> Octets {
-        let crossing = self.crossing[place].iter();
-        let lately = crossing.map(|&lane| self.lanes[lane as usize].progress(now));
-        octets(self.resources[place].carried() + lately.sum::<u128>())
+    fn carried(&self, resource: usize, now: Time) -> Octets {
+        let groups = self.groups_by_resource[resource].iter();
+        let in_progress = groups.map(|&group| self.groups[group as usize].progress(now));
+        work_to_octets(self.resources[resource].carried() + in_progress.sum::<u128>())
     }
 
-    /// Runs the transfers of a lane until `now` at the rate that has held since its last change.
-    fn run_lane(&mut self, lane: u32, now: Time) {
-        if self.lanes[lane as usize].is_empty() {
+    /// Advances the transfers of `group` to `now`, at the rate that has held since its last change.
+    fn advance_group(&mut self, group: u32, now: Time) {
+        if self.groups[group as usize].is_empty() {
             return;
         }
-        let done = self.lanes[lane as usize].run(now);
-        for &hop in &self.paths.get(lane).hops {
-            self.resources[hop as usize].carry(done);
+        let progress = self.groups[group as usize].advance(now);
+        for &hop in &self.paths.get(group).hops {
+            self.resources[hop as usize].add_carried(progress);
         }
     }
 
-    /// A transfer begins; its rate is given with the next [`Self::share_out`].
-    fn enter_lane(&mut self, now: Time, token: u32, path: u32, octets: Octets) {
-        self.run_lane(path, now);
-        let lane = &mut self.lanes[path as usize];
-        let way = self.paths.get(path);
-        if lane.is_empty() {
-            lane.run(now);
-            lane.set_rate(0);
-            way.hops.iter().for_each(|&hop| self.crossing[hop as usize].push(path));
+    /// Adds a transfer to the group of its path. The transfer gets its rate in the next
+    /// [`Self::rebalance`].
+    fn add_to_group(&mut self, now: Time, token: u32, path_index: u32, octets: Octets) {
+        self.advance_group(path_index, now);
+        let group = &mut self.groups[path_index as usize];
+        let path = self.paths.get(path_index);
+        if group.is_empty() {
+            group.advance(now);
+            group.set_rate(0);
+            path.hops
+                .iter()
+                .for_each(|&hop| self.groups_by_resource[hop as usize].push(path_index));
         }
-        lane.start(token, self.started, octets);
-        self.started += 1;
-        self.lane_of.insert(token, path);
-        join(way, 1, &mut self.resources);
-        self.touched.extend(&way.hops);
+        group.start(token, self.next_sequence, octets);
+        self.next_sequence += 1;
+        self.group_by_token.insert(token, path_index);
+        claim_shares(path, 1, &mut self.resources);
+        self.dirty.extend(&path.hops);
     }
 
-    /// A transfer has left its lane.
-    fn has_left_lane(&mut self, token: u32, path: u32) {
-        self.lane_of.remove(&token);
-        let way = self.paths.get(path);
-        leave(way, 1, &mut self.resources);
-        self.touched.extend(&way.hops);
-        if self.lanes[path as usize].is_empty() {
-            for &hop in &way.hops {
-                self.crossing[hop as usize].retain(|&lane| lane != path);
+    /// Releases the bandwidth of a transfer that has been removed from its group.
+    fn on_transfer_removed(&mut self, token: u32, path_index: u32) {
+        self.group_by_token.remove(&token);
+        let path = self.paths.get(path_index);
+        release_shares(path, 1, &mut self.resources);
+        self.dirty.extend(&path.hops);
+        if self.groups[path_index as usize].is_empty() {
+            for &hop in &path.hops {
+                self.groups_by_resource[hop as usize].retain(|&group| group != path_index);
             }
-            self.set_end(path, None);
+            self.set_end(path_index, None);
         }
     }
 
-    /// Lets transfers that are done go on to their receivers, in the order in which they were
+    /// Schedules the arrivals of all fully transmitted transfers, in the order in which they were
     /// started.
-    fn end_due(&mut self, now: Time, sink: &mut impl Sink<Key = K>) {
+    fn complete_due_transfers(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
         let mut ended = std::mem::take(&mut self.ended);
-        while let Some(&(at, lane)) = self.ends.first()
+        while let Some(&(at, group)) = self.group_ends.first()
             && at <= now
         {
-            self.set_end(lane, None);
-            self.run_lane(lane, now);
-            while let Some(one) = self.lanes[lane as usize].pop_done() {
-                ended.push((one.number, one.token, lane));
+            self.set_end(group, None);
+            self.advance_group(group, now);
+            while let Some(transfer) = self.groups[group as usize].pop_done() {
+                ended.push((transfer.sequence, transfer.token, group));
             }
         }
         ended.sort_unstable();
-        for (_, token, lane) in ended.drain(..) {
-            self.has_left_lane(token, lane);
-            send_on(&mut self.on_the_way, now + self.paths.get(lane).delay(), token, sink);
+        for (_, token, group) in ended.drain(..) {
+            self.on_transfer_removed(token, group);
+            schedule_arrival(&mut self.in_flight, now + self.paths.get(group).delay(), token, sink);
         }
         self.ended = ended;
     }
 
-    /// Updates the rates of all lanes that cross a touched resource, then the next completion and
-    /// the congestion monitors.
-    fn share_out(&mut self, now: Time, sink: &mut impl Sink<Key = K>) {
-        let mut touched = std::mem::take(&mut self.touched);
-        touched.sort_unstable();
-        touched.dedup();
-        for &place in &touched {
-            for index in 0..self.crossing[place as usize].len() {
-                self.set_pace(self.crossing[place as usize][index], now);
+    /// Updates the rates of all groups that cross a dirty resource, then the next completion event
+    /// and the congestion monitors.
+    fn rebalance(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
+        let mut dirty = std::mem::take(&mut self.dirty);
+        dirty.sort_unstable();
+        dirty.dedup();
+        for &resource in &dirty {
+            for index in 0..self.groups_by_resource[resource as usize].len() {
+                self.update_rate(self.groups_by_resource[resource as usize][index], now);
             }
         }
-        let next = self.ends.first().map(|&(at, _)| at);
+        let next = self.group_ends.first().map(|&(at, _)| at);
         if self.completion.map(|(at, _)| at) != next {
             if let Some((_, key)) = self.completion {
                 sink.cancel(key);
             }
             self.completion = next.map(|at| (at, sink.at(at, LanEvent::Completion)));
         }
-        for &place in touched.iter().take_while(|&&place| (place as usize) < self.wires.len()) {
-            let offer = self.resources[place as usize].offer();
-            self.monitors[place as usize].observe(now, offer, sink);
+        for &resource in
+            dirty.iter().take_while(|&&resource| (resource as usize) < self.lan_rates.len())
+        {
+            let new_transfer_rate = self.resources[resource as usize].new_transfer_rate();
+            self.monitors[resource as usize].observe(now, new_transfer_rate, sink);
         }
-        touched.clear();
-        self.touched = touched;
+        dirty.clear();
+        self.dirty = dirty;
     }
 
-    /// Sets the rate of a lane, and when its next transfer ends.
-    fn set_pace(&mut self, lane: u32, now: Time) {
-        let shares = self.paths.get(lane).hops.iter();
+    /// Recomputes the rate of `group` and the time at which its next transfer ends.
+    fn update_rate(&mut self, group: u32, now: Time) {
+        let shares = self.paths.get(group).hops.iter();
         let shares = shares.map(|&hop| self.resources[hop as usize].share());
-        let rate = shares.min().expect("a path has a LAN");
-        if rate != self.lanes[lane as usize].rate() {
-            self.run_lane(lane, now);
-            self.lanes[lane as usize].set_rate(rate);
+        let rate = shares.min().expect("a path has at least one hop");
+        if rate != self.groups[group as usize].rate() {
+            self.advance_group(group, now);
+            self.groups[group as usize].set_rate(rate);
         }
-        self.set_end(lane, self.lanes[lane as usize].next_end());
+        self.set_end(group, self.groups[group as usize].next_end());
     }
 
-    fn set_end(&mut self, lane: u32, end: Option<Time>) {
-        let former = std::mem::replace(&mut self.ends_at[lane as usize], end);
-        if former == end {
+    fn set_end(&mut self, group: u32, end: Option<Time>) {
+        let previous = std::mem::replace(&mut self.end_by_group[group as usize], end);
+        if previous == end {
             return;
         }
-        if let Some(at) = former {
-            self.ends.remove(&(at, lane));
+        if let Some(at) = previous {
+            self.group_ends.remove(&(at, group));
         }
         if let Some(at) = end {
-            self.ends.insert((at, lane));
+            self.group_ends.insert((at, group));
         }
     }
 
     fn drop_transfer(&mut self, now: Time, token: u32) -> bool {
-        let Some(&lane) = self.lane_of.get(&token) else { return false };
-        self.run_lane(lane, now);
-        self.lanes[lane as usize].remove(token);
-        self.has_left_lane(token, lane);
+        let Some(&group) = self.group_by_token.get(&token) else { return false };
+        self.advance_group(group, now);
+        self.groups[group as usize].remove(token);
+        self.on_transfer_removed(token, group);
         true
     }
 
     fn drop_waiting(&mut self, token: u32) -> bool {
-        let before = self.waiting.len();
+        let len_before = self.waiting.len();
         self.waiting.retain(|message| message.token != token);
-        self.waiting.len() < before
+        self.waiting.len() < len_before
     }
 
-    fn drop_on_the_way(&mut self, token: u32, sink: &mut impl Sink<Key = K>) -> bool {
-        let found = self.on_the_way.iter().find(|(_, one)| one.token == token);
-        let Some((place, &OnTheWay { key, .. })) = found else {
+    fn drop_in_flight(&mut self, token: u32, sink: &mut impl LanEventSink<Key = K>) -> bool {
+        let found = self.in_flight.iter().find(|(_, entry)| entry.token == token);
+        let Some((slot, &InFlight { key, .. })) = found else {
             return false;
         };
         sink.cancel(key);
-        self.on_the_way.remove(place);
+        self.in_flight.remove(slot);
         true
     }
 }
 
-fn is_up(path: &Path, resources: &[Resource]) -> bool {
+fn is_up(path: &LanPath, resources: &[SharedResource]) -> bool {
     path.hops.iter().all(|&hop| resources[hop as usize].is_up())
 }
 
-/// So many transfers take their part of the hops on `path`, unless they stall.
-fn join(path: &Path, transfers: u64, resources: &mut [Resource]) {
+/// Adds `count` transfers to each hop of `path`, unless the path is down.
+fn claim_shares(path: &LanPath, count: u64, resources: &mut [SharedResource]) {
     if is_up(path, resources) {
-        path.hops.iter().for_each(|&hop| resources[hop as usize].join(transfers));
+        path.hops.iter().for_each(|&hop| resources[hop as usize].add_transfers(count));
     }
 }
 
-/// So many transfers give their part of the hops on `path` back, unless they stall.
-fn leave(path: &Path, transfers: u64, resources: &mut [Resource]) {
+/// Removes `count` transfers from each hop of `path`, unless the path is down.
+fn release_shares(path: &LanPath, count: u64, resources: &mut [SharedResource]) {
     if is_up(path, resources) {
-        path.hops.iter().for_each(|&hop| resources[hop as usize].leave(transfers));
+        path.hops.iter().for_each(|&hop| resources[hop as usize].remove_transfers(count));
     }
 }
 
-/// When a short message that takes `path` now, hop by hop, would arrive; `None` if the path is down.
-fn arrival_of_short(
+/// Returns when a short message sent over `path` at `now` would arrive, or `None` if the path is
+/// down. The message is stored and forwarded at each hop.
+fn short_message_arrival(
     octets: Octets,
     ideal: bool,
     now: Time,
-    path: &Path,
-    resources: &[Resource],
+    path: &LanPath,
+    resources: &[SharedResource],
 ) -> Option<Time> {
     if !is_up(path, resources) {
         return None;
     }
-    let offers = path.hops.iter().map(|&hop| BitRate::new(resources[hop as usize].offer()));
-    let duration = offers.fold(path.delay(), |sum, offer| sum + offer.time_for(octets));
+    let rates =
+        path.hops.iter().map(|&hop| BitRate::new(resources[hop as usize].new_transfer_rate()));
+    let duration = rates.fold(path.delay(), |sum, rate| sum + rate.time_for(octets));
     Some(if ideal { now } else { now + duration })
 }
 
-/// Carries `count` short messages over `path`. Returns when they arrive; `None` if the path is down.
-fn pass_short(
+/// Transmits `count` short messages over `path`. Returns their arrival time, or `None` if the path
+/// is down.
+fn transmit_short_messages(
     octets: Octets,
     count: u32,
     ideal: bool,
     now: Time,
-    path: &Path,
-    resources: &mut [Resource],
+    path: &LanPath,
+    resources: &mut [SharedResource],
 ) -> Option<Time> {
-    let arrival = arrival_of_short(octets, ideal, now, path, resources)?;
+    let arrival = short_message_arrival(octets, ideal, now, path, resources)?;
     for &hop in &path.hops {
-        resources[hop as usize].carry(work(octets) * u128::from(count));
+        resources[hop as usize].add_carried(octets_to_work(octets) * u128::from(count));
     }
     Some(arrival)
 }
 
-/// Asks for the arrival of `token` at `at`.
-fn send_on<K: Copy>(
-    on_the_way: &mut Slab<OnTheWay<K>>,
+fn schedule_arrival<K: Copy>(
+    in_flight: &mut Slab<InFlight<K>>,
     at: Time,
     token: u32,
-    sink: &mut impl Sink<Key = K>,
+    sink: &mut impl LanEventSink<Key = K>,
 ) {
-    let place = on_the_way.vacant_entry();
-    let key = sink.at(at, LanEvent::Arrival(place.key() as u32));
-    place.insert(OnTheWay { token, key });
+    let entry = in_flight.vacant_entry();
+    let key = sink.at(at, LanEvent::Arrival(entry.key() as u32));
+    entry.insert(InFlight { token, key });
 }

@@ -1,78 +1,84 @@
-//! LANs (11, 12, 51) and the bridges (13) between them.
+//! Models of LANs (11, 12, 51 in the patent) and the bridges (13) between them.
 //!
-//! This module describes them and their interface to the driver: [`LanConfig`], [`BridgeConfig`],
-//! the events that they ask for and the [`Sink`] that takes them. A LAN carries tokens with a
-//! length; it must never know what a token means.
+//! This module defines their configuration ([`LanConfig`], [`BridgeConfig`]) and their interface to
+//! the simulation: the events that they schedule, and the [`LanEventSink`] that receives their
+//! output. A LAN carries opaque tokens with a size.
 
 mod congestion;
+mod flow_group;
 pub mod fluid;
-mod lane;
 mod paths;
 mod sharing;
 
-pub use paths::Path;
+pub use paths::LanPath;
 
 use crate::ids::LanId;
 use crate::units::{BitRate, Span, Time};
 
-/// A LAN as a scenario describes it.
+#[doc(hidden)]
+pub use crate::compat::network_lan::*;
+
+/// The configuration of a LAN.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LanConfig {
-    /// Whether everything arrives at once. The other fields then mean nothing.
+    /// Whether all messages arrive instantly. If so, the other fields are ignored.
     pub ideal: bool,
-    /// Bits a second on the wire.
+    /// The bit rate on the wire.
     pub rate: BitRate,
-    /// Share of `rate` that is left for payload, above 0 and at most 1.
+    /// The fraction of `rate` available for payload, above 0 and at most 1.
     pub efficiency: f64,
-    /// From a station to any other on this LAN, one way.
+    /// The one-way delay between any two hosts on this LAN.
     pub delay: Span,
-    /// Congested below this fraction of `rate` for a new transfer.
+    /// The LAN becomes congested when a new transfer would get less than this fraction of `rate`.
     pub congested_below: f64,
-    /// Clear again above this fraction of `rate` for a new transfer; not under
-    /// `congested_below`.
+    /// Congestion clears when a new transfer would get more than this fraction of `rate`. Must be
+    /// at least `congested_below`.
     pub clear_above: f64,
-    /// How long it must stay below before the LAN counts as congested.
+    /// How long the rate must stay below `congested_below` before the LAN counts as congested.
     pub congested_after: Span,
-    /// How long it must stay above before the LAN counts as clear.
+    /// How long the rate must stay above `clear_above` before the congestion counts as cleared.
     pub clear_after: Span,
 }
 
-/// A bridge or router as a scenario describes it.
+/// The configuration of a bridge or router.
 #[derive(Clone, Debug, PartialEq)]
 pub struct BridgeConfig {
-    /// The LANs it joins, two or more.
+    /// The LANs that the bridge connects, two or more.
     pub joins: Vec<LanId>,
-    /// Bits of payload a second that it can forward.
+    /// The forwarding capacity, in payload bits per second.
     pub rate: BitRate,
-    /// From one of its LANs to another, one way.
+    /// The one-way delay across the bridge.
     pub delay: Span,
 }
 
-/// What a LAN model asks to be told at a later time.
+/// An event that the LAN model schedules for itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LanEvent {
-    /// The next of the running transfers has put its last bit on the wire.
+    /// The earliest running transfer has put its last bit on the wire.
     Completion,
-    /// The transfer or message at this place of the model's list reaches its receiver.
+    /// The transfer or message in this slot of the model's in-flight list reaches its receiver.
     Arrival(u32),
-    /// This LAN has been below or above its threshold of congestion for long enough.
+    /// The LAN has been beyond its congestion threshold long enough to change state.
     Congestion(LanId),
 }
 
-/// Where a LAN model puts what follows from an input.
-pub trait Sink {
-    /// Names a pending event, so that it can be cancelled.
+/// Receives the output of the LAN model: events to schedule, arrivals and congestion changes.
+pub trait LanEventSink {
+    /// A handle for cancelling a scheduled event.
     type Key: Copy;
 
-    /// Asks for `event` at `at`; events of one instant come in the order they were asked for.
+    /// Schedules `event` at time `at`. Events at the same time must be delivered in the order in
+    /// which they were scheduled.
+    #[doc(alias = "schedule")]
     fn at(&mut self, at: Time, event: LanEvent) -> Self::Key;
 
-    /// Takes back an event that has not come yet.
+    /// Cancels a pending event.
     fn cancel(&mut self, key: Self::Key);
 
-    /// The transfer `token` has reached its receiver, whole.
+    /// Reports that the transfer `token` has completely reached its receiver.
     fn arrived(&mut self, token: u32);
 
-    /// The LAN interfaces (61) on `lan` find it congested, or clear again.
+    /// Reports that the LAN interfaces (61 in the patent) on `lan` have detected the start or end
+    /// of congestion.
     fn congestion(&mut self, lan: LanId, congested: bool);
 }

@@ -1,7 +1,6 @@
-//! The way from every LAN to every other over bridges, found once.
+//! Precomputed paths between all pairs of LANs.
 //!
-//! Routes are static: a path keeps its bridges when one of them is down. This file knows nothing
-//! of loads, faults or time.
+//! Routing is static: a path does not change when one of its bridges is down.
 
 use std::collections::VecDeque;
 
@@ -9,16 +8,16 @@ use super::{BridgeConfig, LanConfig};
 use crate::ids::{BridgeId, LanId};
 use crate::units::Span;
 
-/// The way from one LAN to another: LANs and bridges in turn, both ends included.
+/// The path from one LAN to another: alternating LANs and bridges, including both ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Path {
-    /// Places in the model's list of LANs and then bridges.
+pub struct LanPath {
+    /// Indices into the model's resources, which list the LANs first and then the bridges.
     pub(super) hops: Box<[u32]>,
     delay: Span,
 }
 
-impl Path {
-    /// From the sender to the receiver, one way: the sum over the LANs and bridges on the way.
+impl LanPath {
+    /// Returns the one-way delay: the sum of the delays of all LANs and bridges on the path.
     pub const fn delay(&self) -> Span {
         self.delay
     }
@@ -26,97 +25,104 @@ impl Path {
 
 /// The paths between all LANs.
 #[derive(Clone, Debug)]
-pub(super) struct Paths {
-    lans: usize,
-    between: Vec<Option<Path>>,
+pub(super) struct PathTable {
+    lan_count: usize,
+    by_pair: Vec<Option<LanPath>>,
 }
 
-impl Paths {
-    /// Finds the path with the fewest bridges between every two LANs; among equals the one whose
-    /// first bridge, then LAN, then bridge (and so on) has the lowest id.
+impl PathTable {
+    /// Finds the path with the fewest bridges between each pair of LANs. Ties go to the path whose
+    /// first bridge, then LAN, then bridge (and so on) has the lowest ID.
     pub(super) fn new(lans: &[LanConfig], bridges: &[BridgeConfig]) -> Self {
-        let mut between = Vec::with_capacity(lans.len() * lans.len());
-        let in_order = |bridge: &BridgeConfig| {
+        let mut by_pair = Vec::with_capacity(lans.len() * lans.len());
+        let sorted_lans = |bridge: &BridgeConfig| {
             let mut joins = bridge.joins.clone();
             joins.sort_unstable();
             joins
         };
-        let joined: Vec<_> = bridges.iter().map(in_order).collect();
+        let lans_by_bridge: Vec<_> = bridges.iter().map(sorted_lans).collect();
         for from in 0..lans.len() {
-            let came_by = search(LanId::from(from), lans.len(), &joined);
-            between.extend((0..lans.len()).map(|to| trace(from, to, &came_by, lans, bridges)));
+            let predecessors = breadth_first_search(LanId::from(from), lans.len(), &lans_by_bridge);
+            by_pair.extend(
+                (0..lans.len()).map(|to| reconstruct_path(from, to, &predecessors, lans, bridges)),
+            );
         }
-        Self { lans: lans.len(), between }
+        Self { lan_count: lans.len(), by_pair }
     }
 
-    /// How many places there are.
+    /// Returns the number of path indices, one for each ordered pair of LANs.
     pub(super) fn len(&self) -> usize {
-        self.between.len()
+        self.by_pair.len()
     }
 
-    /// The place of the path from `from` to `to`, for [`get`](Self::get).
-    pub(super) fn place(&self, from: LanId, to: LanId) -> u32 {
-        assert!(from.index() < self.lans && to.index() < self.lans, "no such LAN");
-        (from.index() * self.lans + to.index()) as u32
+    /// Returns the index of the path from `from` to `to`, for use with [`get`](Self::get).
+    pub(super) fn index_of(&self, from: LanId, to: LanId) -> u32 {
+        assert!(from.index() < self.lan_count && to.index() < self.lan_count, "no such LAN");
+        (from.index() * self.lan_count + to.index()) as u32
     }
 
-    /// The path in `place`, if one exists.
-    pub(super) fn find(&self, place: u32) -> Option<&Path> {
-        self.between[place as usize].as_ref()
+    /// Returns the path at `index`, or `None` if the two LANs are not connected.
+    pub(super) fn find(&self, index: u32) -> Option<&LanPath> {
+        self.by_pair[index as usize].as_ref()
     }
 
-    /// The path in `place`, which must exist.
-    pub(super) fn get(&self, place: u32) -> &Path {
-        self.find(place).expect("a path between these LANs")
+    /// Returns the path at `index`. Panics if the two LANs are not connected.
+    pub(super) fn get(&self, index: u32) -> &LanPath {
+        self.find(index).expect("a path between these LANs")
     }
 }
 
-/// The bridge and the LAN before it by which a LAN was first reached.
-type CameBy = Vec<Option<(BridgeId, LanId)>>;
+/// For each LAN, the bridge and the previous LAN through which the search first reached it.
+type Predecessors = Vec<Option<(BridgeId, LanId)>>;
 
-/// Breadth first from `from`, bridges and LANs in the order of their ids; `joined` by each bridge.
-fn search(from: LanId, lans: usize, joined: &[Vec<LanId>]) -> CameBy {
-    let mut came_by: CameBy = vec![None; lans];
+/// Searches from `from`, visiting bridges and LANs in ID order. `bridged_lans` holds the sorted
+/// LANs of each bridge.
+fn breadth_first_search(
+    from: LanId,
+    lan_count: usize,
+    bridged_lans: &[Vec<LanId>],
+) -> Predecessors {
+    let mut predecessors: Predecessors = vec![None; lan_count];
     let mut frontier = VecDeque::from([from]);
-    let mut is_crossed = vec![false; joined.len()];
+    let mut is_crossed = vec![false; bridged_lans.len()];
     while let Some(lan) = frontier.pop_front() {
-        for (bridge, joined) in joined.iter().enumerate() {
+        for (bridge, bridged_lans) in bridged_lans.iter().enumerate() {
             // A bridge that was crossed has already led to all its LANs.
-            if is_crossed[bridge] || joined.binary_search(&lan).is_err() {
+            if is_crossed[bridge] || bridged_lans.binary_search(&lan).is_err() {
                 continue;
             }
             is_crossed[bridge] = true;
-            for &next in joined {
-                if next != from && came_by[next.index()].is_none() {
-                    came_by[next.index()] = Some((BridgeId::from(bridge), lan));
+            for &next in bridged_lans {
+                if next != from && predecessors[next.index()].is_none() {
+                    predecessors[next.index()] = Some((BridgeId::from(bridge), lan));
                     frontier.push_back(next);
                 }
             }
         }
     }
-    came_by
+    predecessors
 }
 
-/// Follows `came_by` back from `to`.
-fn trace(
+/// Builds the path by following `predecessors` back from `to`.
+fn reconstruct_path(
     from: usize,
     to: usize,
-    came_by: &CameBy,
+    predecessors: &Predecessors,
     lans: &[LanConfig],
     bridges: &[BridgeConfig],
-) -> Option<Path> {
+) -> Option<LanPath> {
     let mut lan = LanId::from(to);
     let mut hops = vec![lan.0];
     let mut delay = lans[to].delay;
     while lan.index() != from {
-        let (bridge, before) = came_by[lan.index()]?;
-        hops.extend([lans.len() as u32 + bridge.0, before.0]);
+        let (bridge, previous) = predecessors[lan.index()]?;
+        hops.extend([lans.len() as u32 + bridge.0, previous.0]);
         delay += bridges[bridge.index()].delay;
-        delay += lans[before.index()].delay;
-        lan = before;
+        delay += lans[previous.index()].delay;
+        lan = previous;
     }
     hops.reverse();
-    Some(Path { hops: hops.into_boxed_slice(), delay })
+    Some(LanPath { hops: hops.into_boxed_slice(), delay })
 }
 
 #[cfg(test)]
@@ -145,14 +151,14 @@ mod tests {
         }
     }
 
-    fn hops(paths: &Paths, from: u32, to: u32) -> Option<&[u32]> {
-        paths.find(paths.place(LanId(from), LanId(to))).map(|path| &*path.hops)
+    fn hops(paths: &PathTable, from: u32, to: u32) -> Option<&[u32]> {
+        paths.find(paths.index_of(LanId(from), LanId(to))).map(|path| &*path.hops)
     }
 
     #[test]
-    fn a_path_within_a_lan_is_that_lan() {
-        let paths = Paths::new(&[lan(1), lan(2)], &[bridge(&[0, 1])]);
-        let path = paths.get(paths.place(LanId(1), LanId(1)));
+    fn path_within_one_lan_has_one_hop() {
+        let paths = PathTable::new(&[lan(1), lan(2)], &[bridge(&[0, 1])]);
+        let path = paths.get(paths.index_of(LanId(1), LanId(1)));
         assert_eq!(&*path.hops, [1]);
         assert_eq!(path.delay(), Span::from_millis(2));
     }
@@ -160,32 +166,32 @@ mod tests {
     #[test]
     fn delays_of_lans_and_bridges_add_up() {
         let lans = [lan(1), lan(2), lan(4)];
-        let paths = Paths::new(&lans, &[bridge(&[0, 1]), bridge(&[1, 2])]);
-        let path = paths.get(paths.place(LanId(0), LanId(2)));
+        let paths = PathTable::new(&lans, &[bridge(&[0, 1]), bridge(&[1, 2])]);
+        let path = paths.get(paths.index_of(LanId(0), LanId(2)));
         assert_eq!(&*path.hops, [0, 3, 1, 4, 2]);
         assert_eq!(path.delay(), Span::from_millis(207));
     }
 
     #[test]
-    fn fewest_bridges_win_and_then_the_lowest_ids() {
+    fn path_prefers_fewest_bridges_then_lowest_ids() {
         let lans = [lan(1), lan(1), lan(1), lan(1)];
-        // A square 0-1-3-2-0, and a second bridge beside 0-1.
+        // A square 0-1-3-2-0, with a second bridge parallel to 0-1.
         let square = [bridge(&[2, 0]), bridge(&[3, 2]), bridge(&[0, 1]), bridge(&[1, 3])];
-        let paths = Paths::new(&lans, &[&square[..], &[bridge(&[1, 0])]].concat());
+        let paths = PathTable::new(&lans, &[&square[..], &[bridge(&[1, 0])]].concat());
         assert_eq!(hops(&paths, 0, 3), Some(&[0, 4, 2, 5, 3][..]));
         assert_eq!(hops(&paths, 0, 1), Some(&[0, 6, 1][..]));
     }
 
     #[test]
-    fn a_bridge_may_join_more_than_two_lans() {
-        let paths = Paths::new(&[lan(1), lan(1), lan(1)], &[bridge(&[2, 1, 0])]);
+    fn bridge_can_join_more_than_two_lans() {
+        let paths = PathTable::new(&[lan(1), lan(1), lan(1)], &[bridge(&[2, 1, 0])]);
         assert_eq!(hops(&paths, 2, 0), Some(&[2, 3, 0][..]));
         assert_eq!(hops(&paths, 0, 1), Some(&[0, 3, 1][..]));
     }
 
     #[test]
-    fn lans_that_no_bridge_joins_have_no_path() {
-        let paths = Paths::new(&[lan(1), lan(1), lan(1)], &[bridge(&[0, 1])]);
+    fn unconnected_lans_have_no_path() {
+        let paths = PathTable::new(&[lan(1), lan(1), lan(1)], &[bridge(&[0, 1])]);
         assert_eq!(hops(&paths, 0, 2), None);
         assert_eq!(hops(&paths, 2, 1), None);
     }

@@ -1,100 +1,102 @@
-//! How the capacity of a LAN or bridge is shared.
+//! Divides the bandwidth of a LAN or bridge equally among its transfers.
 //!
-//! Work is counted in billionths of a bit: bits a second times nanoseconds, exactly. This file
-//! knows nothing of paths, delays or events.
+//! Work is measured in billionths of a bit (bits per second times nanoseconds), which keeps the
+//! arithmetic exact.
 
 use crate::units::{NANOS_PER_SECOND, Octets};
 
-/// Work to carry `octets`.
-pub(super) fn work(octets: Octets) -> u128 {
+pub(super) fn octets_to_work(octets: Octets) -> u128 {
     u128::from(octets.get()) * 8 * u128::from(NANOS_PER_SECOND)
 }
 
-/// Whole octets in `work`.
-pub(super) fn octets(work: u128) -> Octets {
+/// Converts `work` to bytes, rounding down.
+pub(super) fn work_to_octets(work: u128) -> Octets {
     Octets::new((work / (8 * u128::from(NANOS_PER_SECOND))) as u64)
 }
 
-/// What transfers share: a LAN or a bridge.
+/// A LAN or bridge whose bandwidth is shared by transfers.
 #[derive(Clone, Debug)]
-pub(super) struct Resource {
+pub(super) struct SharedResource {
     capacity: u64,
     up: bool,
-    crossing: u64,
+    transfer_count: u64,
     share: u64,
-    offer: u64,
+    new_transfer_rate: u64,
     carried: u128,
 }
 
-impl Resource {
-    /// Up, crossed by nothing, with `capacity` bits a second for transfers.
+impl SharedResource {
+    /// Creates an idle resource that is up and has `capacity` bits per second for transfers.
     pub(super) fn new(capacity: u64) -> Self {
-        let offer = capacity.max(1);
-        Self { capacity, up: true, crossing: 0, share: offer, offer, carried: 0 }
+        let new_transfer_rate = capacity.max(1);
+        Self {
+            capacity,
+            up: true,
+            transfer_count: 0,
+            share: new_transfer_rate,
+            new_transfer_rate,
+            carried: 0,
+        }
     }
 
-    /// Whether it carries anything.
     pub(super) const fn is_up(&self) -> bool {
         self.up
     }
 
-    /// Bits a second for each transfer that crosses it now; 0 when it is down.
+    /// Returns the bits per second that each current transfer gets, or 0 if the resource is down.
     pub(super) const fn share(&self) -> u64 {
         self.share
     }
 
-    /// Bits a second that one more transfer would get; 0 when it is down.
-    pub(super) const fn offer(&self) -> u64 {
-        self.offer
+    /// Returns the bits per second that an additional transfer would get, or 0 if the resource is
+    /// down.
+    pub(super) const fn new_transfer_rate(&self) -> u64 {
+        self.new_transfer_rate
     }
 
-    /// Work it has carried since the last [`forget`](Self::forget).
+    /// Returns the work carried since the last [`reset_carried`](Self::reset_carried).
     pub(super) const fn carried(&self) -> u128 {
         self.carried
     }
 
-    /// It has carried `work` more.
-    pub(super) const fn carry(&mut self, work: u128) {
+    pub(super) const fn add_carried(&mut self, work: u128) {
         self.carried += work;
     }
 
-    /// Counts what it carries from 0 again.
-    pub(super) const fn forget(&mut self) {
+    pub(super) const fn reset_carried(&mut self) {
         self.carried = 0;
     }
 
-    /// Has `capacity` bits a second for transfers from now on.
+    /// Sets the capacity available to transfers, in bits per second.
     pub(super) fn set_capacity(&mut self, capacity: u64) {
         self.capacity = capacity;
-        self.share_out();
+        self.update_rates();
     }
 
-    /// Comes up or goes down.
     pub(super) fn set_up(&mut self, up: bool) {
         self.up = up;
-        self.share_out();
+        self.update_rates();
     }
 
-    /// So many transfers more cross it.
-    pub(super) fn join(&mut self, transfers: u64) {
-        self.crossing += transfers;
-        self.share_out();
+    pub(super) fn add_transfers(&mut self, count: u64) {
+        self.transfer_count += count;
+        self.update_rates();
     }
 
-    /// So many transfers less cross it.
-    pub(super) fn leave(&mut self, transfers: u64) {
-        self.crossing -= transfers;
-        self.share_out();
+    pub(super) fn remove_transfers(&mut self, count: u64) {
+        self.transfer_count -= count;
+        self.update_rates();
     }
 
-    /// While it is up nobody gets less than one bit a second: a crowd can't stop it for ever.
-    fn share_out(&mut self) {
+    /// While the resource is up, each transfer gets at least 1 bit/s, so overload cannot stall it
+    /// forever.
+    fn update_rates(&mut self) {
         if self.up {
-            self.share = (self.capacity / self.crossing.max(1)).max(1);
-            self.offer = (self.capacity / (self.crossing + 1)).max(1);
+            self.share = (self.capacity / self.transfer_count.max(1)).max(1);
+            self.new_transfer_rate = (self.capacity / (self.transfer_count + 1)).max(1);
         } else {
             self.share = 0;
-            self.offer = 0;
+            self.new_transfer_rate = 0;
         }
     }
 }
@@ -104,29 +106,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn shares_are_equal_and_an_offer_counts_one_more() {
-        let mut lan = Resource::new(900);
-        assert_eq!((lan.share(), lan.offer()), (900, 900));
-        lan.join(2);
-        assert_eq!((lan.share(), lan.offer()), (450, 300));
-        lan.leave(1);
-        assert_eq!((lan.share(), lan.offer()), (900, 450));
+    fn capacity_is_divided_equally_among_transfers() {
+        let mut lan = SharedResource::new(900);
+        assert_eq!((lan.share(), lan.new_transfer_rate()), (900, 900));
+        lan.add_transfers(2);
+        assert_eq!((lan.share(), lan.new_transfer_rate()), (450, 300));
+        lan.remove_transfers(1);
+        assert_eq!((lan.share(), lan.new_transfer_rate()), (900, 450));
     }
 
     #[test]
-    fn what_is_down_gives_nothing_and_remembers_its_capacity() {
-        let mut lan = Resource::new(900);
+    fn down_resource_has_zero_rate_and_keeps_its_capacity() {
+        let mut lan = SharedResource::new(900);
         lan.set_up(false);
         lan.set_capacity(600);
-        assert_eq!((lan.share(), lan.offer()), (0, 0));
+        assert_eq!((lan.share(), lan.new_transfer_rate()), (0, 0));
         lan.set_up(true);
-        assert_eq!((lan.share(), lan.offer()), (600, 600));
+        assert_eq!((lan.share(), lan.new_transfer_rate()), (600, 600));
     }
 
     #[test]
-    fn a_crowd_gets_a_bit_a_second_each() {
-        let mut lan = Resource::new(2);
-        lan.join(3);
-        assert_eq!((lan.share(), lan.offer()), (1, 1));
+    fn rate_is_at_least_one_bit_per_second() {
+        let mut lan = SharedResource::new(2);
+        lan.add_transfers(3);
+        assert_eq!((lan.share(), lan.new_transfer_rate()), (1, 1));
     }
 }

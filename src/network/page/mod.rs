@@ -1,6 +1,4 @@
-//! Pages as facsimile sees them: how many octets each is as a bitmap and under each coding.
-//!
-//! It must never know what a page shows, nor when or to whom it is sent.
+//! Page sizes: the number of bytes in a page as a bitmap and under each encoding.
 
 pub mod charts;
 mod scaling;
@@ -8,31 +6,32 @@ mod scaling;
 use super::facsimile::Coding;
 use crate::units::Octets;
 
-/// How closely a page is scanned, at 8 pels a millimetre across (T.4 §2).
+/// The vertical resolution of a page. The horizontal resolution is always 8 pels per millimetre
+/// (T.4 §2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Resolution {
-    /// 3.85 lines a millimetre.
+    /// 3.85 lines per millimetre.
     Standard,
-    /// 7.7 lines a millimetre.
+    /// 7.7 lines per millimetre.
     Fine,
 }
 
-/// The octets of one page, as a bitmap and as sent under each coding.
+/// The size of one page, as a bitmap and as sent under each encoding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct PageSizes {
-    /// The bitmap: a bit for each pel.
+    /// The uncompressed bitmap, with one bit per pel.
     pub raw: Octets,
-    /// Modified Huffman, line ends and return to control included.
+    /// Modified Huffman, including EOL codes and RTC (return to control).
     pub mh: Octets,
-    /// Modified READ, line ends and return to control included.
+    /// Modified READ, including EOL codes and RTC (return to control).
     pub mr: Octets,
-    /// Modified modified READ (T.6), end of block included.
+    /// Modified modified READ (T.6), including the end-of-block code.
     pub mmr: Octets,
 }
 
 impl PageSizes {
-    /// The octets sent under this coding.
-    pub const fn coded(&self, coding: Coding) -> Octets {
+    /// Returns the size of the page under `coding`.
+    pub const fn encoded(&self, coding: Coding) -> Octets {
         match coding {
             Coding::Mh => self.mh,
             Coding::Mr => self.mr,
@@ -46,9 +45,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_coding_has_its_own_size() {
+    fn encoded_selects_the_size_for_each_coding() {
         let octets = Octets::new;
         let page = PageSizes { raw: octets(4), mh: octets(3), mr: octets(2), mmr: octets(1) };
-        assert_eq!(Coding::ALL.map(|coding| page.coded(coding).get()), [3, 2, 1]);
+        assert_eq!(Coding::ALL.map(|coding| page.encoded(coding).get()), [3, 2, 1]);
     }
 }

@@ -1,23 +1,23 @@
-//! Scaling by image processing (62): how large a received bitmap is at the resolution of the display
-//! or printer that it is for (the patent \[0007\]).
+//! Computes the size of a received bitmap after the image processor (62) has scaled it to the
+//! resolution of a display or printer (patent \[0007\]).
 //!
-//! Only sizes are scaled: as a bitmap has a bit for each pel, its octets grow as the pels of an area
-//! do. This file knows no pel and no page.
+//! Only sizes are scaled. A bitmap has one bit per pel, so its size is proportional to the number
+//! of pels per unit area.
 
 use super::Resolution;
 use crate::units::{DotsPerInch, Octets};
 
 impl Resolution {
-    /// Size of a bitmap of this resolution when it is scaled to so many dots: rounded up, so that no
-    /// bitmap becomes nothing.
+    /// Returns the size of a `bitmap` of this resolution after scaling it to `to`. Rounds up, so
+    /// that a non-empty bitmap never becomes empty.
     pub fn scale(self, bitmap: Octets, to: DotsPerInch) -> Octets {
-        let hundredths = |dots| u64::from(dots) * HUNDREDTHS;
-        scale(bitmap, self.pels(), (hundredths(to.across()), hundredths(to.down())))
+        let density = |dots| u64::from(dots) * DENSITY_SCALE;
+        scale(bitmap, self.pels_per_100_inches(), (density(to.across()), density(to.down())))
     }
 
-    /// Hundredths of pels to an inch, across and down: 8 pels a millimetre, and 3.85 or 7.7 lines
-    /// (T.4 §2).
-    pub(crate) const fn pels(self) -> (u64, u64) {
+    /// Returns the (horizontal, vertical) pel density. It corresponds to 8 pels per millimetre, and
+    /// 3.85 or 7.7 lines per millimetre (T.4 §2).
+    pub(crate) const fn pels_per_100_inches(self) -> (u64, u64) {
         match self {
             Self::Standard => (20_320, 9_779),
             Self::Fine => (20_320, 19_558),
@@ -25,8 +25,8 @@ impl Resolution {
     }
 }
 
-/// Pels to 25.4 mm are counted in hundredths, which makes those of a facsimile whole numbers.
-const HUNDREDTHS: u64 = 100;
+/// Densities are counted in pels per 100 inches, which makes the fax resolutions whole numbers.
+const DENSITY_SCALE: u64 = 100;
 
 fn scale(bitmap: Octets, from: (u64, u64), to: (u64, u64)) -> Octets {
     let area = |(across, down)| u128::from(across) * u128::from(down);
@@ -41,18 +41,19 @@ mod tests {
     use super::*;
     use crate::network::page::charts;
 
-    fn dots(text: &str) -> DotsPerInch {
+    fn dpi(text: &str) -> DotsPerInch {
         text.parse().unwrap()
     }
 
     #[test]
-    fn a_chart_is_as_large_as_its_area_has_dots() {
+    fn scaled_chart_size_matches_its_area_in_dots() {
         let standard = charts::lookup("itu1", Resolution::Standard).unwrap().raw;
         let fine = charts::lookup("itu1", Resolution::Fine).unwrap().raw;
-        // 216 mm by 308.57 mm: 612.3 by 874.7 dots of a display, 2,551.2 by 3,644.5 of a printer.
-        assert_eq!(Resolution::Standard.scale(standard, dots("72 dpi")), Octets::new(66_945));
-        assert_eq!(Resolution::Fine.scale(fine, dots("72 dpi")), Octets::new(66_945));
-        assert_eq!(Resolution::Fine.scale(fine, dots("300 dpi")), Octets::new(1_162_237));
+        // 216 mm by 308.57 mm is 612.3 by 874.7 dots at 72 dpi, and 2,551.2 by 3,644.5 dots at 300
+        // dpi.
+        assert_eq!(Resolution::Standard.scale(standard, dpi("72 dpi")), Octets::new(66_945));
+        assert_eq!(Resolution::Fine.scale(fine, dpi("72 dpi")), Octets::new(66_945));
+        assert_eq!(Resolution::Fine.scale(fine, dpi("300 dpi")), Octets::new(1_162_237));
     }
 
     fn resolution() -> impl Strategy<Value = Resolution> {
@@ -61,32 +62,32 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_bitmap_stays_what_it_is_at_its_own_resolution(octets in 1..1_u64 << 40, of in resolution()) {
+        fn scaling_to_the_same_resolution_keeps_the_size(octets in 1..1_u64 << 40, source in resolution()) {
             let bitmap = Octets::new(octets);
-            prop_assert_eq!(scale(bitmap, of.pels(), of.pels()), bitmap);
+            prop_assert_eq!(scale(bitmap, source.pels_per_100_inches(), source.pels_per_100_inches()), bitmap);
         }
 
         #[test]
-        fn more_dots_or_more_bitmap_are_never_less_and_never_nothing(
+        fn scaled_size_is_monotonic_and_never_zero(
             octets in 1..1_u64 << 30,
-            more in 0..1_000_u64,
+            extra in 0..1_000_u64,
             (across, down) in (1..=DotsPerInch::MAX, 1..=DotsPerInch::MAX),
             (wider, longer) in (1..=DotsPerInch::MAX, 1..=DotsPerInch::MAX),
             from in resolution(),
         ) {
             let coarse = DotsPerInch::new(across, down).unwrap();
-            let close = DotsPerInch::new(across.max(wider), down.max(longer)).unwrap();
+            let dense = DotsPerInch::new(across.max(wider), down.max(longer)).unwrap();
             let bitmap = Octets::new(octets);
             let scaled = from.scale(bitmap, coarse);
             prop_assert!(scaled >= Octets::new(1));
-            prop_assert!(from.scale(bitmap, close) >= scaled);
-            prop_assert!(from.scale(Octets::new(octets + more), coarse) >= scaled);
+            prop_assert!(from.scale(bitmap, dense) >= scaled);
+            prop_assert!(from.scale(Octets::new(octets + extra), coarse) >= scaled);
         }
 
         #[test]
-        fn scaling_up_and_down_again_loses_nothing(octets in 1..1_u64 << 30, of in resolution()) {
+        fn scaling_up_and_down_again_loses_nothing(octets in 1..1_u64 << 30, source in resolution()) {
             let (bitmap, larger) = (Octets::new(octets), (60_000, 60_000));
-            let back = scale(scale(bitmap, of.pels(), larger), larger, of.pels());
+            let back = scale(scale(bitmap, source.pels_per_100_inches(), larger), larger, source.pels_per_100_inches());
             prop_assert!(back >= bitmap && back.get() <= bitmap.get() + 1);
         }
     }

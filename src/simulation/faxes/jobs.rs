@@ -309,7 +309,7 @@ impl Job {
     }
 
     pub(crate) fn encoded_page_size(&self, documents: &[Named<DocumentSpec>], page: u32) -> Octets {
-        self.page_sizes(documents, page).coded(self.coding)
+        self.page_sizes(documents, page).encoded(self.coding)
     }
 }
 

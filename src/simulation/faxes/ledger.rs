@@ -5,7 +5,7 @@ use super::causes::initial_cause;
 use super::jobs::{Direction, Job, Outcome};
 use crate::engine::DigestLevel;
 use crate::ids::{JobId, ServerId};
-use crate::network::measure::TimeWeighted;
+use crate::network::gauge::TimeWeighted;
 use crate::protocol::CallResult;
 use crate::record::causes::{Account, Reckoning};
 use crate::record::events::{Annotation, Detail};

@@ -60,13 +60,13 @@ impl<O: Observer> Simulation<'_, O> {
             AnnouncementBatch { from, at: now, message, quiet_until, arrivals: Vec::new() }
         });
         let lans = [from, to].map(|server| self.sites[server.index()].lan);
-        let arrival = self.lans.model.arrival_of_short(now, lans, CONTROL_MESSAGE_SIZE);
+        let arrival = self.lans.model.short_message_arrival(now, lans, CONTROL_MESSAGE_SIZE);
         let arrival = arrival.filter(|&at| {
             at < batch.quiet_until && !self.lans.sessions.is_in_use(sender, receiver, &message)
         });
         if let Some(at) = arrival {
             let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.follow_ups };
-            self.lans.model.pass_alike(now, lans, CONTROL_MESSAGE_SIZE, 1, &mut sink);
+            self.lans.model.transmit_batch(now, lans, CONTROL_MESSAGE_SIZE, 1, &mut sink);
             self.record_message_sent(sender, receiver, Medium::Lan, message);
             let in_transit = &mut self.lans.announcements.in_transit;
             if let Some(&(_, key)) = batch.arrivals.iter().find(|arrival| arrival.0 == at) {

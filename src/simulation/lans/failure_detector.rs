@@ -326,7 +326,7 @@ impl<O: Observer> Simulation<'_, O> {
                 group.last_received =
                     (group.last_received.0 + skipped, self.lans.heartbeats.sent_count);
                 let lans = [self.sites[from.index()].lan, group.key.0];
-                self.lans.model.pass_again(
+                self.lans.model.count_repeated_batch(
                     lans,
                     CONTROL_MESSAGE_SIZE,
                     group.peers.len() as u32,
@@ -355,7 +355,7 @@ impl<O: Observer> Simulation<'_, O> {
             let count = group.peers.len() as u32;
             let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.follow_ups };
             let arrival =
-                self.lans.model.pass_alike(now, lans, CONTROL_MESSAGE_SIZE, count, &mut sink);
+                self.lans.model.transmit_batch(now, lans, CONTROL_MESSAGE_SIZE, count, &mut sink);
             let is_regular =
                 group.subscribers.is_empty() && group.timeout_state == TimeoutState::Deferred;
             let arrival = match arrival {
@@ -368,7 +368,7 @@ impl<O: Observer> Simulation<'_, O> {
                     self.schedule_group_timeout(index);
                     let token = FIRST_GROUP_TOKEN + index as u32;
                     self.with_lans(|model, now, sink| {
-                        model.start_alike(now, token, lans, CONTROL_MESSAGE_SIZE, count, sink);
+                        model.start_batch(now, token, lans, CONTROL_MESSAGE_SIZE, count, sink);
                     });
                     HeartbeatArrival::Unknown
                 }

@@ -22,7 +22,7 @@ use super::observer::Observer;
 use super::servers::site::{self, Site};
 use crate::engine::EventKey;
 use crate::ids::ServerId;
-use crate::network::lan::fluid::Fluid;
+use crate::network::lan::fluid::FluidNetwork;
 use crate::scenario::Scenario;
 use crate::units::Time;
 use announcements::Announcements;
@@ -33,7 +33,7 @@ use sink::LanSink;
 
 /// The LANs and the messages in transit on them.
 pub(crate) struct Lans {
-    model: Fluid<EventKey>,
+    model: FluidNetwork<EventKey>,
     /// The servers on each LAN.
     servers: Vec<Vec<ServerId>>,
     sessions: Sessions,
@@ -53,7 +53,7 @@ impl Lans {
             servers[site.lan.index()].push(ServerId::from(server));
         }
         Self {
-            model: Fluid::new(&lans, &bridges),
+            model: FluidNetwork::new(&lans, &bridges),
             servers,
             sessions: Sessions::new(sites.len()),
             heartbeats,
@@ -64,7 +64,7 @@ impl Lans {
     }
 
     /// Returns the fluid model that carries the traffic, for reading its state and metrics.
-    pub(crate) const fn model(&self) -> &Fluid<EventKey> {
+    pub(crate) const fn model(&self) -> &FluidNetwork<EventKey> {
         &self.model
     }
 
@@ -89,7 +89,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Calls `action` with the LAN model, the current time and a sink for the model's events.
     pub(crate) fn with_lans(
         &mut self,
-        action: impl FnOnce(&mut Fluid<EventKey>, Time, &mut LanSink<'_>),
+        action: impl FnOnce(&mut FluidNetwork<EventKey>, Time, &mut LanSink<'_>),
     ) {
         let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.follow_ups };
         action(&mut self.lans.model, self.now, &mut sink);

@@ -226,13 +226,13 @@ impl Sessions {
         }
         let priority = self.transfers[token].priority();
         let is_less_urgent = |other: u32| self.transfers[other].priority() > priority;
-        self.transport.put_before(session_id, token, is_less_urgent);
+        self.transport.put_ahead_of(session_id, token, is_less_urgent);
     }
 
     /// Marks the session's next transfer as in transit and returns its token, if one can start now.
     pub(crate) fn send_next(&mut self, session_id: Direction) -> Option<u32> {
         let token = self.transport.ready(session_id)?;
-        self.transport.sending(session_id);
+        self.transport.mark_sent(session_id);
         Some(token)
     }
 
@@ -242,7 +242,7 @@ impl Sessions {
 
     /// Removes and returns a transfer that has been delivered.
     pub(crate) fn complete(&mut self, token: u32) -> Transfer {
-        self.transport.arrived(self.transfers[token].session_id);
+        self.transport.mark_arrived(self.transfers[token].session_id);
         self.decrement_queued(token);
         self.remove(token)
     }

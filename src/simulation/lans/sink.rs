@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use crate::engine::{EventKey, EventQueue};
 use crate::ids::LanId;
-use crate::network::lan::{LanEvent, Sink};
+use crate::network::lan::{LanEvent, LanEventSink};
 use crate::simulation::{FollowUp, SimEvent};
 use crate::units::Time;
 
@@ -14,7 +14,7 @@ pub(crate) struct LanSink<'a> {
     pub(super) todo: &'a mut VecDeque<FollowUp>,
 }
 
-impl Sink for LanSink<'_> {
+impl LanEventSink for LanSink<'_> {
     type Key = EventKey;
 
     fn at(&mut self, at: Time, event: LanEvent) -> EventKey {

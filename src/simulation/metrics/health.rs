@@ -65,7 +65,7 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn has_spare_line(&self, server: ServerId) -> bool {
         let site = &self.sites[server.index()];
         site.can_call()
-            && site.imaging.is_sound()
+            && site.imaging.is_healthy()
             && self.spare_lines(server) > site.own_lines
             && self.telephony.trunks().first_if_all_down(server).is_none()
     }

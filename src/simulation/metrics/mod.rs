@@ -377,7 +377,7 @@ impl ResourceMetrics {
         let mean = |integral: u128| integral as f64 / duration.as_nanos() as f64;
         let servers = simulation.sites.iter().map(|site| ServerResourceMetrics {
             lines_busy_mean: mean(site.lines.busy_integral(now)),
-            lines_busy_max: site.lines.most_busy(),
+            lines_busy_max: site.lines.peak_busy(),
             lines_busy_variance: {
                 let busy = mean(site.lines.busy_integral(now));
                 mean(site.lines.busy_squared_integral(now)) - busy * busy
@@ -387,11 +387,11 @@ impl ResourceMetrics {
             waiting_mean: (simulation.node(ServerId(0)).waiting_for_line())
                 .map(|_| mean(site.waiting_for_line.integral(now))),
             availability: mean(site.uptime.integral(now)),
-            storage_short: mean(site.occupancy.short.integral(now)),
-            storage_first_short: (site.occupancy.first_short)
+            storage_short: mean(site.occupancy.low_space.integral(now)),
+            storage_first_short: (site.occupancy.first_low_at)
                 .map(|at| at.since(start).as_secs_f64()),
             storage_mean: mean(site.occupancy.used.integral(now)),
-            storage_max: Octets::new(site.occupancy.used.most()),
+            storage_max: Octets::new(site.occupancy.used.peak()),
             imaging_busy: mean(site.imaging.busy_integral(now)),
         });
         let lans = simulation.scenario.lans.iter().enumerate().map(|(index, lan)| {

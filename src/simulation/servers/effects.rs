@@ -55,7 +55,7 @@ impl<O: Observer> Simulation<'_, O> {
             StationEffect::UsageChanged(job) => self.sync_with_station(server, job),
             StationEffect::Reserved { requester, job, parts } => {
                 let lines = &self.sites[server.index()].lines;
-                let is_idle = lines.all_set_aside() <= lines.idle();
+                let is_idle = lines.reserved() <= lines.idle();
                 assert!(is_idle || !parts.has(Part::Line), "only idle lines can be reserved");
                 self.emit_for_job(
                     job,
@@ -140,8 +140,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// the station has data or reservations for it.
     fn sync_with_station(&mut self, server: ServerId, id: JobId) {
         let Site { station, occupancy, lines, job_refs, .. } = &mut self.sites[server.index()];
-        occupancy.follow(self.now, &station.storage);
-        lines.keep(station.volatile.promises.lines());
+        occupancy.update(self.now, &station.storage);
+        lines.set_reserved(station.volatile.promises.lines());
         if station.storage.has_or_is_receiving(id) || station.volatile.promises.contains_job(id) {
             job_refs.entry(id).or_insert_with(|| self.faxes.reference(id));
         } else {
@@ -170,7 +170,7 @@ impl<O: Observer> Simulation<'_, O> {
         // Ignore a diagnosis that was started before a crash.
         if site.incarnation == incarnation {
             let readings = ResourceReadings {
-                imaging_is_healthy: site.imaging.is_sound(),
+                imaging_is_healthy: site.imaging.is_healthy(),
                 lines_in_service: site.lines.in_service(),
                 client_only_lines: site.own_lines,
                 withheld_space: Octets::ZERO,

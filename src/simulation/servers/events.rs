@@ -3,7 +3,7 @@
 use super::site::Site;
 use crate::engine::{EventKey, RandomStream, RandomStreams};
 use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::network::imaging::Imaging;
+use crate::network::imaging::ImageProcessor;
 use crate::network::pstn::TrunkGroup;
 use crate::protocol::{Assumptions, DiagnosisReason, DispatcherAction, Input, Output, Part, Timer};
 use crate::scenario::Scenario;
@@ -188,7 +188,7 @@ struct SimEnvironment<'a> {
     faxes: &'a Faxes,
     telephony: &'a Telephony,
     lines: &'a TrunkGroup,
-    imaging: &'a Imaging,
+    imaging: &'a ImageProcessor,
     store_space: Option<Octets>,
     step_state: &'a mut StepState,
 }

@@ -16,7 +16,7 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn page_size(&self, call: &Call) -> Octets {
         let page =
             self.faxes.get(call.job()).page_sizes(&self.scenario.documents, call.pages_confirmed);
-        page.coded(call.encoding)
+        page.encoded(call.encoding)
     }
 
     /// Makes the sender wait for the confirmation of the current page, and starts its timeout.

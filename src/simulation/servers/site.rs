@@ -8,9 +8,9 @@ use slab::Slab;
 use crate::engine::{EventKey, FastMap};
 use crate::ids::{FacsimileId, JobId, LanId, ServerId};
 use crate::network::facsimile::{Capabilities, Coding};
-use crate::network::imaging::Imaging;
+use crate::network::gauge::TimeWeighted;
+use crate::network::imaging::ImageProcessor;
 use crate::network::lan::{BridgeConfig, LanConfig};
-use crate::network::measure::TimeWeighted;
 use crate::network::pstn::TrunkGroup;
 use crate::network::storage::Occupancy;
 use crate::protocol::{Mutant, RetryPolicy, ServerSetup};
@@ -32,7 +32,7 @@ pub(crate) struct Site {
     pub(crate) occupancy: Occupancy,
     /// The largest disk capacity among the server's peers.
     pub(crate) max_peer_capacity: Octets,
-    pub(crate) imaging: Imaging,
+    pub(crate) imaging: ImageProcessor,
     pub(crate) imaging_event: Option<EventKey>,
     /// The jobs in image processing, indexed by token.
     pub(crate) imaging_jobs: Slab<JobRef>,
@@ -97,7 +97,7 @@ impl Site {
             station: Station::new(node, Storage::new(spec.storage, spec.low_water), mutant),
             occupancy: Occupancy::default(),
             max_peer_capacity: Octets::ZERO,
-            imaging: Imaging::new(spec.imaging_rate),
+            imaging: ImageProcessor::new(spec.imaging_rate),
             imaging_event: None,
             imaging_jobs: Slab::new(),
             job_refs: FastMap::default(),
@@ -160,7 +160,7 @@ impl Site {
     /// Panics unless the reserved lines and disk space match the station's reservations.
     pub(crate) fn audit_reservations(&self) {
         let reservations = &self.station.volatile.promises;
-        let reserved_lines = self.lines.all_set_aside();
+        let reserved_lines = self.lines.reserved();
         assert_eq!(reservations.lines(), reserved_lines, "reserved lines match");
         for (requester, job, reservation) in reservations.all() {
             assert_eq!(

@@ -160,7 +160,8 @@ impl<O: Observer> Simulation<'_, O> {
             };
             return (obstacle, failed);
         };
-        let has_line = |server: &&ServerId| self.sites[server.index()].lines.take_calls();
+        let has_line =
+            |server: &&ServerId| self.sites[server.index()].lines.can_take_incoming_call();
         let obstacle = match working.clone().find(has_line) {
             Some(&server) => Obstacle::Channels(self.telephony.trunks().first_working(server)),
             None => Obstacle::Lines(working.clone().nth(1).is_none().then_some(server)),

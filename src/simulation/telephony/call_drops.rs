@@ -31,7 +31,7 @@ impl Call {
             Some(point @ DropPoint { page: None, .. }) => (point.offset_in(span), true),
             // With a fixed holding time, the whole call is modelled as time before the first page.
             Some(DropPoint { page: Some(page), fraction })
-                if self.times.before_all_pages().is_some() =>
+                if self.times.upfront_duration().is_some() =>
             {
                 let sent = f64::from(page - self.pages_confirmed) + fraction;
                 let remaining = f64::from(pages - self.pages_confirmed);
@@ -55,7 +55,7 @@ impl Call {
     /// Returns how many of the document's `pages` the sender knows to be delivered if the call ends
     /// at `now`.
     pub(crate) fn pages_known_delivered(&self, now: Time, pages: u32) -> u32 {
-        let (answered_at, holding_time) = (self.answered_at, self.times.before_all_pages());
+        let (answered_at, holding_time) = (self.answered_at, self.times.upfront_duration());
         match (self.stage, self.drop_point, answered_at.zip(holding_time)) {
             (CallStage::Closing { .. }, ..) => self.pages_confirmed.min(pages - 1),
             (CallStage::Dropping, Some(DropPoint { page, .. }), _) => {

@@ -10,7 +10,7 @@ use crate::engine::EventKey;
 use crate::ids::{FacsimileId, JobId, Part, ServerId};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, Session, negotiate};
-use crate::network::pstn::Line;
+use crate::network::pstn::LineState;
 use crate::protocol::{CallEnd, HandoverPurpose, Input, Message};
 use crate::record::causes::Cause;
 use crate::record::events::{Detail, Obstacle};
@@ -201,7 +201,9 @@ impl<O: Observer> Simulation<'_, O> {
                 (CallStage::BusyTone, setup_time)
             }
             // The server's modem on this line is hung.
-            RemoteEnd::Facsimile(..) if self.sites[server.index()].lines.hangs(line) => {
+            RemoteEnd::Facsimile(..)
+                if self.sites[server.index()].lines.is_ringing_unanswered(line) =>
+            {
                 (CallStage::Unanswered, setup_time + T0)
             }
             _ => (CallStage::Connecting, setup_time),
@@ -222,11 +224,11 @@ impl<O: Observer> Simulation<'_, O> {
         let encoding = job.map_or(encoding, |job| self.faxes.get(job).coding.min(encoding));
         let mut times = CallTimes::new(Capabilities { coding: encoding, ..capabilities });
         if let (Some(total), Some(job)) = (holding_time, job) {
-            times = times.lasting(Span::from_nanos(total.as_nanos() - span.as_nanos()));
+            times = times.with_fixed_duration(Span::from_nanos(total.as_nanos() - span.as_nanos()));
             // A sender that resumes needs to know which pages got through, so divide the time among
             // the pages.
             if kind == CallKind::Incoming && self.caller_can_resume(job) {
-                times = times.shared_by(self.faxes.get(job).page_count() - pages_confirmed);
+                times = times.spread_over_pages(self.faxes.get(job).page_count() - pages_confirmed);
             }
         }
         let channels = match remote {
@@ -266,7 +268,7 @@ impl<O: Observer> Simulation<'_, O> {
             self.faxes.get_mut(job).call = Some(call);
             self.emit_dial(job, server, remote.dial_outcome());
             self.attribute_dial(call);
-            if times.before_all_pages().is_some() {
+            if times.upfront_duration().is_some() {
                 self.annotate(job, Detail::TimedCall(self.fax_departure(&self.telephony[call])));
             }
         }
@@ -543,7 +545,8 @@ impl<O: Observer> Simulation<'_, O> {
     fn release_line(&mut self, server: ServerId, line: u32, call: u32) {
         let site = &self.sites[server.index()];
         // A line that failed during its call does not become idle.
-        if site.lines.line(line) != Line::Busy(call) || self.try_stick_line(server, line, call) {
+        if site.lines.line(line) != LineState::Busy(call) || self.try_stick_line(server, line, call)
+        {
             return;
         }
         self.sites[server.index()].lines.release(self.now, line, call);

@@ -167,12 +167,12 @@ impl<O: Observer> Simulation<'_, O> {
         without_channel: &mut Option<ServerId>,
     ) -> Option<u32> {
         let site = &self.sites[server.index()];
-        if !site.accepts_jobs() || !site.can_call() || !site.lines.take_calls() {
+        if !site.accepts_jobs() || !site.can_call() || !site.lines.can_take_incoming_call() {
             return None;
         }
         match self.route_call(server, ChannelUse::Incoming, id) {
             TrunkRoute::NoTrunk | TrunkRoute::Via(_) => {
-                self.sites[server.index()].lines.seize_from_outside(self.now, call_id)
+                self.sites[server.index()].lines.seize_incoming(self.now, call_id)
             }
             TrunkRoute::Full | TrunkRoute::Rejected(_) => {
                 *without_channel = Some(server);

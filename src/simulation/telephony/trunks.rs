@@ -5,7 +5,7 @@ use smallvec::SmallVec;
 
 use crate::engine::{Distribution, RandomStream, RandomStreams};
 use crate::ids::{JobId, ServerId, TrunkId};
-use crate::network::measure::TimeWeighted;
+use crate::network::gauge::TimeWeighted;
 use crate::protocol::{CallEnd, Input, Output, Part};
 use crate::scenario::{Scenario, Stage, WhenFull};
 use crate::simulation::faxes::traffic::next_poisson_arrival;
@@ -263,7 +263,7 @@ impl TrunkTable {
     pub(crate) fn metrics(&self, now: Time) -> impl Iterator<Item = TrunkMetrics> {
         self.trunks.iter().map(move |trunk| TrunkMetrics {
             busy: trunk.busy.integral(now),
-            peak: trunk.busy.most(),
+            peak: trunk.busy.peak(),
             all_busy: trunk.all_busy.integral(now),
             blocked: trunk.blocked,
         })

@@ -1,4 +1,4 @@
-//! Tests of the fluid with a small event queue of their own.
+//! Tests of the fluid LAN model, driven by a minimal event queue.
 
 mod properties;
 
@@ -6,29 +6,31 @@ use std::collections::BTreeMap;
 
 use super::*;
 
-type Key = (Time, u64);
+type TestKey = (Time, u64);
 
-/// A driver: pending events in order, and what the model has said.
+/// Holds the pending events in order, and records the model's output.
 #[derive(Default)]
-struct Driver {
-    pending: BTreeMap<Key, LanEvent>,
-    asked: u64,
+struct TestDriver {
+    pending: BTreeMap<TestKey, LanEvent>,
+    scheduled_count: u64,
     now: Time,
+    /// (time in nanoseconds, token)
     arrivals: Vec<(u64, u32)>,
-    turns: Vec<(u64, u32, bool)>,
+    /// (time in nanoseconds, LAN, whether it is congested)
+    congestion_changes: Vec<(u64, u32, bool)>,
 }
 
-impl Sink for Driver {
-    type Key = Key;
+impl LanEventSink for TestDriver {
+    type Key = TestKey;
 
-    fn at(&mut self, at: Time, event: LanEvent) -> Key {
+    fn at(&mut self, at: Time, event: LanEvent) -> TestKey {
         assert!(at >= self.now);
-        self.asked += 1;
-        self.pending.insert((at, self.asked), event);
-        (at, self.asked)
+        self.scheduled_count += 1;
+        self.pending.insert((at, self.scheduled_count), event);
+        (at, self.scheduled_count)
     }
 
-    fn cancel(&mut self, key: Key) {
+    fn cancel(&mut self, key: TestKey) {
         assert!(self.pending.remove(&key).is_some(), "only a pending event is cancelled");
     }
 
@@ -37,14 +39,14 @@ impl Sink for Driver {
     }
 
     fn congestion(&mut self, lan: LanId, congested: bool) {
-        self.turns.push((self.now.as_nanos(), lan.0, congested));
+        self.congestion_changes.push((self.now.as_nanos(), lan.0, congested));
     }
 }
 
 /// A network with its driver.
-struct Bench {
-    fluid: Fluid<Key>,
-    driver: Driver,
+struct Harness {
+    fluid: FluidNetwork<TestKey>,
+    driver: TestDriver,
 }
 
 const MS: u64 = 1_000_000;
@@ -53,7 +55,7 @@ const A: LanId = LanId(0);
 const B: LanId = LanId(1);
 const BRIDGE: BridgeId = BridgeId(0);
 
-/// 8 Mbit/s of payload, so that a megaoctet takes a second; 1 ms of delay.
+/// Returns a LAN with 8 Mbit/s of payload, so that a megabyte takes one second, and 1 ms of delay.
 fn lan() -> LanConfig {
     LanConfig {
         ideal: false,
@@ -67,21 +69,21 @@ fn lan() -> LanConfig {
     }
 }
 
-/// Joins A and B at 800 kbit/s with 10 ms of delay.
+/// Returns a bridge between A and B, with 800 kbit/s and 10 ms of delay.
 fn bridge() -> BridgeConfig {
     BridgeConfig { joins: vec![A, B], rate: BitRate::new(800_000), delay: Span::from_millis(10) }
 }
 
-impl Bench {
+impl Harness {
     fn new(lans: &[LanConfig], bridges: &[BridgeConfig]) -> Self {
-        Self { fluid: Fluid::new(lans, bridges), driver: Driver::default() }
+        Self { fluid: FluidNetwork::new(lans, bridges), driver: TestDriver::default() }
     }
 
     fn two_lans() -> Self {
         Self::new(&[lan(), lan()], &[bridge()])
     }
 
-    /// Handles every event up to and at `nanos`.
+    /// Handles all events up to and including time `nanos`.
     fn run_until(&mut self, nanos: u64) {
         while let Some((&(at, order), &event)) = self.driver.pending.first_key_value() {
             if at.as_nanos() > nanos {
@@ -103,15 +105,15 @@ impl Bench {
         self.fluid.cancel(self.driver.now, token, &mut self.driver)
     }
 
-    fn others(&mut self, lan: LanId, fraction: f64) {
+    fn set_background(&mut self, lan: LanId, fraction: f64) {
         self.fluid.set_other_traffic(self.driver.now, lan, fraction, &mut self.driver);
     }
 
-    fn lan_up(&mut self, lan: LanId, up: bool) {
+    fn set_lan_up(&mut self, lan: LanId, up: bool) {
         self.fluid.set_lan_up(self.driver.now, lan, up, &mut self.driver);
     }
 
-    fn bridge_up(&mut self, up: bool) {
+    fn set_bridge_up(&mut self, up: bool) {
         self.fluid.set_bridge_up(self.driver.now, BRIDGE, up, &mut self.driver);
     }
 
@@ -121,236 +123,238 @@ impl Bench {
 }
 
 #[test]
-fn an_event_is_small() {
+fn lan_event_fits_in_eight_bytes() {
     assert!(size_of::<LanEvent>() <= 8);
 }
 
 #[test]
-fn one_transfer_takes_its_octets_at_the_payload_rate_and_the_delay() {
-    let mut bench = Bench::two_lans();
-    bench.start(7, A, A, 1_000_000);
-    bench.run_until(500 * MS);
-    assert_eq!(bench.carried(A), 500_000);
-    bench.run_until(10 * SECOND);
-    assert_eq!(bench.driver.arrivals, [(SECOND + MS, 7)]);
-    assert_eq!((bench.carried(A), bench.carried(B)), (1_000_000, 0));
+fn single_transfer_takes_transmission_time_plus_delay() {
+    let mut harness = Harness::two_lans();
+    harness.start(7, A, A, 1_000_000);
+    harness.run_until(500 * MS);
+    assert_eq!(harness.carried(A), 500_000);
+    harness.run_until(10 * SECOND);
+    assert_eq!(harness.driver.arrivals, [(SECOND + MS, 7)]);
+    assert_eq!((harness.carried(A), harness.carried(B)), (1_000_000, 0));
 }
 
 #[test]
-fn two_transfers_share_and_the_second_has_all_when_the_first_is_done() {
-    let mut bench = Bench::two_lans();
-    bench.start(1, A, A, 1_000_000);
-    bench.start(2, A, A, 1_500_000);
-    bench.run_until(10 * SECOND);
-    assert_eq!(bench.driver.arrivals, [(2 * SECOND + MS, 1), (2 * SECOND + 500 * MS + MS, 2)]);
+fn two_transfers_share_bandwidth_until_one_ends() {
+    let mut harness = Harness::two_lans();
+    harness.start(1, A, A, 1_000_000);
+    harness.start(2, A, A, 1_500_000);
+    harness.run_until(10 * SECOND);
+    assert_eq!(harness.driver.arrivals, [(2 * SECOND + MS, 1), (2 * SECOND + 500 * MS + MS, 2)]);
 }
 
 #[test]
-fn transfers_that_end_together_arrive_in_the_order_they_were_started() {
-    let mut bench = Bench::two_lans();
+fn simultaneous_completions_arrive_in_start_order() {
+    let mut harness = Harness::two_lans();
     for token in [5, 3, 9, 1, 2] {
-        bench.start(token, A, A, 100_000);
+        harness.start(token, A, A, 100_000);
     }
-    bench.cancel(3);
-    bench.run_until(10 * SECOND);
+    harness.cancel(3);
+    harness.run_until(10 * SECOND);
     let at = 400 * MS + MS;
-    assert_eq!(bench.driver.arrivals, [(at, 5), (at, 9), (at, 1), (at, 2)]);
+    assert_eq!(harness.driver.arrivals, [(at, 5), (at, 9), (at, 1), (at, 2)]);
 }
 
 #[test]
-fn a_slow_bridge_sets_the_pace_and_what_it_leaves_unused_goes_to_nobody() {
-    let mut bench = Bench::two_lans();
-    bench.start(1, A, B, 100_000);
-    bench.start(2, A, A, 500_000);
-    bench.run_until(10 * SECOND);
-    let across = SECOND + 12 * MS;
-    assert_eq!(bench.driver.arrivals, [(SECOND + MS, 2), (across, 1)]);
-    let carried = bench.fluid.octets_carried_by_bridge(BRIDGE, bench.driver.now);
+fn bandwidth_unused_behind_slow_bridge_is_not_redistributed() {
+    let mut harness = Harness::two_lans();
+    harness.start(1, A, B, 100_000);
+    harness.start(2, A, A, 500_000);
+    harness.run_until(10 * SECOND);
+    let bridged_arrival = SECOND + 12 * MS;
+    assert_eq!(harness.driver.arrivals, [(SECOND + MS, 2), (bridged_arrival, 1)]);
+    let carried = harness.fluid.octets_carried_by_bridge(BRIDGE, harness.driver.now);
     assert_eq!(carried, Octets::new(100_000));
-    assert_eq!((bench.carried(A), bench.carried(B)), (600_000, 100_000));
+    assert_eq!((harness.carried(A), harness.carried(B)), (600_000, 100_000));
 }
 
 #[test]
-fn a_short_message_takes_the_rate_of_a_new_transfer_on_each_hop() {
-    let mut bench = Bench::two_lans();
-    bench.start(1, A, B, 1_000);
-    bench.run_until(SECOND);
+fn short_message_gets_new_transfer_rate_on_each_hop() {
+    let mut harness = Harness::two_lans();
+    harness.start(1, A, B, 1_000);
+    harness.run_until(SECOND);
     // 1 ms at 8 Mbit/s twice, 10 ms at 800 kbit/s, 12 ms of delay.
-    assert_eq!(bench.driver.arrivals, [(24 * MS, 1)]);
-    bench.start(2, A, A, 1_000_000);
-    bench.start(3, A, A, 1_000);
-    bench.run_until(3 * SECOND);
-    assert_eq!(bench.driver.arrivals[1..], [(SECOND + 3 * MS, 3), (2 * SECOND + MS, 2)]);
-    assert_eq!((bench.carried(A), bench.carried(B)), (1_002_000, 1_000));
+    assert_eq!(harness.driver.arrivals, [(24 * MS, 1)]);
+    harness.start(2, A, A, 1_000_000);
+    harness.start(3, A, A, 1_000);
+    harness.run_until(3 * SECOND);
+    assert_eq!(harness.driver.arrivals[1..], [(SECOND + 3 * MS, 3), (2 * SECOND + MS, 2)]);
+    assert_eq!((harness.carried(A), harness.carried(B)), (1_002_000, 1_000));
 }
 
 #[test]
-fn a_short_message_at_the_end_of_a_transfer_finds_the_lan_free() {
-    let mut bench = Bench::two_lans();
-    bench.start(1, A, A, 1_000_000);
-    bench.run_until(SECOND - 1);
-    bench.driver.now = Time::from_nanos(SECOND);
-    bench.start(2, A, A, 1_000);
-    bench.run_until(3 * SECOND);
-    assert_eq!(bench.driver.arrivals, [(SECOND + MS, 1), (SECOND + 2 * MS, 2)]);
+fn short_message_sent_as_transfer_ends_gets_full_rate() {
+    let mut harness = Harness::two_lans();
+    harness.start(1, A, A, 1_000_000);
+    harness.run_until(SECOND - 1);
+    harness.driver.now = Time::from_nanos(SECOND);
+    harness.start(2, A, A, 1_000);
+    harness.run_until(3 * SECOND);
+    assert_eq!(harness.driver.arrivals, [(SECOND + MS, 1), (SECOND + 2 * MS, 2)]);
 }
 
 #[test]
-fn an_empty_message_takes_the_delay() {
-    let mut bench = Bench::two_lans();
-    bench.start(1, A, A, 0);
-    bench.run_until(SECOND);
-    assert_eq!(bench.driver.arrivals, [(MS, 1)]);
+fn empty_message_takes_only_the_delay() {
+    let mut harness = Harness::two_lans();
+    harness.start(1, A, A, 0);
+    harness.run_until(SECOND);
+    assert_eq!(harness.driver.arrivals, [(MS, 1)]);
 }
 
 #[test]
-fn other_traffic_leaves_the_rest_of_the_payload_and_at_least_a_thousandth() {
-    let mut bench = Bench::two_lans();
-    bench.others(A, 0.4);
-    bench.start(1, A, A, 500_000);
-    bench.run_until(500 * MS);
-    bench.others(A, 1.0);
-    bench.run_until(100 * SECOND);
+fn background_traffic_leaves_at_least_a_thousandth() {
+    let mut harness = Harness::two_lans();
+    harness.set_background(A, 0.4);
+    harness.start(1, A, A, 500_000);
+    harness.run_until(500 * MS);
+    harness.set_background(A, 1.0);
+    harness.run_until(100 * SECOND);
     // Half is carried in 0.5 s at 4 Mbit/s; the rest, 2 Mbit, at 10 kbit/s.
-    assert_eq!(bench.carried(A), 250_000 + 99_500 * 1_250 / 1_000);
-    bench.others(A, 0.0);
-    bench.run_until(1_000 * SECOND);
-    assert_eq!(bench.driver.arrivals.len(), 1);
+    assert_eq!(harness.carried(A), 250_000 + 99_500 * 1_250 / 1_000);
+    harness.set_background(A, 0.0);
+    harness.run_until(1_000 * SECOND);
+    assert_eq!(harness.driver.arrivals.len(), 1);
 }
 
 #[test]
-fn what_is_down_stalls_and_goes_on() {
-    let mut bench = Bench::two_lans();
-    bench.start(1, A, B, 100_000);
-    bench.run_until(400 * MS);
-    bench.bridge_up(false);
-    bench.run_until(5 * SECOND);
-    bench.lan_up(B, false);
-    bench.bridge_up(true);
-    bench.run_until(6 * SECOND);
-    bench.lan_up(B, true);
-    bench.run_until(10 * SECOND);
-    assert_eq!(bench.driver.arrivals, [(6 * SECOND + 612 * MS, 1)]);
+fn transfer_stalls_during_outage_and_resumes() {
+    let mut harness = Harness::two_lans();
+    harness.start(1, A, B, 100_000);
+    harness.run_until(400 * MS);
+    harness.set_bridge_up(false);
+    harness.run_until(5 * SECOND);
+    harness.set_lan_up(B, false);
+    harness.set_bridge_up(true);
+    harness.run_until(6 * SECOND);
+    harness.set_lan_up(B, true);
+    harness.run_until(10 * SECOND);
+    assert_eq!(harness.driver.arrivals, [(6 * SECOND + 612 * MS, 1)]);
 }
 
 #[test]
-fn a_stalled_transfer_takes_no_part_of_what_is_up() {
-    let mut bench = Bench::two_lans();
-    bench.bridge_up(false);
-    bench.start(1, A, B, 100_000);
-    bench.start(2, A, A, 1_000_000);
-    assert!(bench.cancel(1));
-    bench.start(3, A, B, 100_000);
-    bench.run_until(SECOND + MS);
-    assert_eq!(bench.driver.arrivals, [(SECOND + MS, 2)]);
-    bench.bridge_up(true);
-    bench.run_until(10 * SECOND);
-    assert_eq!(bench.driver.arrivals[1..], [(2 * SECOND + 13 * MS, 3)]);
+fn stalled_transfer_uses_no_bandwidth() {
+    let mut harness = Harness::two_lans();
+    harness.set_bridge_up(false);
+    harness.start(1, A, B, 100_000);
+    harness.start(2, A, A, 1_000_000);
+    assert!(harness.cancel(1));
+    harness.start(3, A, B, 100_000);
+    harness.run_until(SECOND + MS);
+    assert_eq!(harness.driver.arrivals, [(SECOND + MS, 2)]);
+    harness.set_bridge_up(true);
+    harness.run_until(10 * SECOND);
+    assert_eq!(harness.driver.arrivals[1..], [(2 * SECOND + 13 * MS, 3)]);
 }
 
 #[test]
-fn short_messages_wait_for_their_path_and_what_is_carried_arrives() {
-    let mut bench = Bench::two_lans();
-    bench.start(1, A, A, 1_000);
-    bench.lan_up(A, false);
-    bench.start(2, A, A, 1_000);
-    bench.start(3, B, B, 1_000);
-    bench.start(4, A, B, 1_000);
-    bench.run_until(SECOND);
-    assert_eq!(bench.driver.arrivals, [(2 * MS, 1), (2 * MS, 3)]);
-    bench.lan_up(A, true);
-    bench.run_until(2 * SECOND);
-    assert_eq!(bench.driver.arrivals[2..], [(SECOND + 2 * MS, 2), (SECOND + 24 * MS, 4)]);
+fn outage_delays_new_short_messages_but_not_those_in_flight() {
+    let mut harness = Harness::two_lans();
+    harness.start(1, A, A, 1_000);
+    harness.set_lan_up(A, false);
+    harness.start(2, A, A, 1_000);
+    harness.start(3, B, B, 1_000);
+    harness.start(4, A, B, 1_000);
+    harness.run_until(SECOND);
+    assert_eq!(harness.driver.arrivals, [(2 * MS, 1), (2 * MS, 3)]);
+    harness.set_lan_up(A, true);
+    harness.run_until(2 * SECOND);
+    assert_eq!(harness.driver.arrivals[2..], [(SECOND + 2 * MS, 2), (SECOND + 24 * MS, 4)]);
 }
 
 #[test]
-fn a_transfer_can_be_cancelled_in_every_state() {
-    let mut bench = Bench::two_lans();
-    bench.start(1, A, A, 1_000_000);
-    bench.start(2, A, A, 1_000_000);
-    bench.start(3, A, A, 1_000);
-    bench.bridge_up(false);
-    bench.start(4, A, B, 1_000);
-    bench.run_until(MS);
+fn transfer_can_be_cancelled_in_every_state() {
+    let mut harness = Harness::two_lans();
+    harness.start(1, A, A, 1_000_000);
+    harness.start(2, A, A, 1_000_000);
+    harness.start(3, A, A, 1_000);
+    harness.set_bridge_up(false);
+    harness.start(4, A, B, 1_000);
+    harness.run_until(MS);
     for token in [2, 3, 4] {
-        assert!(bench.cancel(token));
-        assert!(!bench.cancel(token));
+        assert!(harness.cancel(token));
+        assert!(!harness.cancel(token));
     }
-    bench.bridge_up(true);
-    // 1 ms shared, then alone: it is carried at 1.0005 s.
-    bench.run_until(SECOND + MS);
-    assert!(bench.cancel(1));
-    bench.run_until(10 * SECOND);
-    assert_eq!(bench.driver.arrivals, []);
-    assert!(bench.driver.pending.is_empty());
+    harness.set_bridge_up(true);
+    // Transfer 1 shares the LAN for 1 ms and then runs alone, so it is fully transmitted at 1.0005
+    // s.
+    harness.run_until(SECOND + MS);
+    assert!(harness.cancel(1));
+    harness.run_until(10 * SECOND);
+    assert_eq!(harness.driver.arrivals, []);
+    assert!(harness.driver.pending.is_empty());
 }
 
 #[test]
-fn congestion_needs_its_level_and_its_time() {
-    let mut bench = Bench::two_lans();
-    // New transfers would get 8 Mbit/s / (n + 1); congested under 2, clear over 4.
+fn congestion_has_hysteresis_in_level_and_time() {
+    let mut harness = Harness::two_lans();
+    // With n transfers, a new one would get 8 Mbit/s / (n + 1). The LAN is congested below 2 Mbit/s
+    // and clear above 4 Mbit/s.
     for token in 1..=3 {
-        bench.start(token, A, A, 10_000_000);
+        harness.start(token, A, A, 10_000_000);
     }
-    bench.run_until(200 * MS);
-    assert!(bench.driver.pending.len() == 1, "2 Mbit/s is not below 2 Mbit/s");
-    bench.start(4, A, A, 10_000_000);
-    bench.run_until(299 * MS);
-    bench.cancel(4);
-    bench.start(5, A, A, 10_000_000);
-    bench.run_until(398 * MS);
-    assert!(!bench.fluid.is_congested(A), "the time below starts anew");
-    bench.run_until(400 * MS);
-    assert_eq!(bench.driver.turns, [(399 * MS, 0, true)]);
-    bench.cancel(5);
-    bench.cancel(3);
-    bench.cancel(2);
-    bench.run_until(SECOND);
-    assert!(bench.fluid.is_congested(A), "4 Mbit/s is not above 4 Mbit/s");
-    bench.cancel(1);
-    bench.run_until(2 * SECOND);
-    assert_eq!(bench.driver.turns[1..], [(1_300 * MS, 0, false)]);
-    assert!(!bench.fluid.is_congested(A));
-    assert_eq!(bench.fluid.time_congested(A, bench.driver.now), Span::from_millis(901));
+    harness.run_until(200 * MS);
+    assert!(harness.driver.pending.len() == 1, "2 Mbit/s is not below 2 Mbit/s");
+    harness.start(4, A, A, 10_000_000);
+    harness.run_until(299 * MS);
+    harness.cancel(4);
+    harness.start(5, A, A, 10_000_000);
+    harness.run_until(398 * MS);
+    assert!(!harness.fluid.is_congested(A), "the congestion timer restarts");
+    harness.run_until(400 * MS);
+    assert_eq!(harness.driver.congestion_changes, [(399 * MS, 0, true)]);
+    harness.cancel(5);
+    harness.cancel(3);
+    harness.cancel(2);
+    harness.run_until(SECOND);
+    assert!(harness.fluid.is_congested(A), "4 Mbit/s is not above 4 Mbit/s");
+    harness.cancel(1);
+    harness.run_until(2 * SECOND);
+    assert_eq!(harness.driver.congestion_changes[1..], [(1_300 * MS, 0, false)]);
+    assert!(!harness.fluid.is_congested(A));
+    assert_eq!(harness.fluid.time_congested(A, harness.driver.now), Span::from_millis(901));
 }
 
 #[test]
-fn congestion_without_delay_is_said_at_once() {
-    let prompt = LanConfig { congested_after: Span::ZERO, clear_after: Span::ZERO, ..lan() };
-    let mut bench = Bench::new(&[lan(), prompt], &[]);
-    bench.others(B, 0.7);
-    assert_eq!(bench.driver.turns, [(0, 1, true)]);
-    bench.others(B, 0.3);
-    assert_eq!(bench.driver.turns[1..], [(0, 1, false)]);
-    assert!(bench.driver.pending.is_empty());
+fn congestion_with_zero_delay_is_reported_immediately() {
+    let without_delay = LanConfig { congested_after: Span::ZERO, clear_after: Span::ZERO, ..lan() };
+    let mut harness = Harness::new(&[lan(), without_delay], &[]);
+    harness.set_background(B, 0.7);
+    assert_eq!(harness.driver.congestion_changes, [(0, 1, true)]);
+    harness.set_background(B, 0.3);
+    assert_eq!(harness.driver.congestion_changes[1..], [(0, 1, false)]);
+    assert!(harness.driver.pending.is_empty());
 }
 
 #[test]
-fn a_lan_that_is_down_is_congested() {
-    let mut bench = Bench::two_lans();
-    bench.lan_up(B, false);
-    bench.run_until(SECOND);
-    bench.lan_up(B, true);
-    bench.run_until(2 * SECOND);
-    assert_eq!(bench.driver.turns, [(100 * MS, 1, true), (1_300 * MS, 1, false)]);
+fn down_lan_counts_as_congested() {
+    let mut harness = Harness::two_lans();
+    harness.set_lan_up(B, false);
+    harness.run_until(SECOND);
+    harness.set_lan_up(B, true);
+    harness.run_until(2 * SECOND);
+    assert_eq!(harness.driver.congestion_changes, [(100 * MS, 1, true), (1_300 * MS, 1, false)]);
 }
 
 #[test]
-fn measures_start_anew_with_a_reset() {
-    let mut bench = Bench::two_lans();
-    bench.others(A, 0.7);
-    bench.start(1, A, A, 125_000);
-    bench.run_until(600 * MS);
-    bench.fluid.reset_measures(bench.driver.now);
-    assert_eq!(bench.carried(A), 0);
-    bench.run_until(2 * SECOND);
-    assert_eq!(bench.carried(A), 50_000);
-    assert_eq!(bench.fluid.time_congested(A, bench.driver.now), Span::from_millis(1_400));
-    assert_eq!(bench.driver.arrivals, [(SECOND + MS, 1)]);
+fn reset_clears_metrics() {
+    let mut harness = Harness::two_lans();
+    harness.set_background(A, 0.7);
+    harness.start(1, A, A, 125_000);
+    harness.run_until(600 * MS);
+    harness.fluid.reset_measures(harness.driver.now);
+    assert_eq!(harness.carried(A), 0);
+    harness.run_until(2 * SECOND);
+    assert_eq!(harness.carried(A), 50_000);
+    assert_eq!(harness.fluid.time_congested(A, harness.driver.now), Span::from_millis(1_400));
+    assert_eq!(harness.driver.arrivals, [(SECOND + MS, 1)]);
 }
 
 #[test]
 #[should_panic(expected = "a path between these LANs")]
-fn nothing_starts_without_a_path() {
-    Bench::new(&[lan(), lan()], &[]).start(1, A, B, 5_000);
+fn start_without_a_path_panics() {
+    Harness::new(&[lan(), lan()], &[]).start(1, A, B, 5_000);
 }

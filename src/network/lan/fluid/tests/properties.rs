@@ -1,5 +1,5 @@
-//! Laws of the fluid that hold for every history: nothing lost, nothing doubled, and no trace of
-//! how often its state is brought up to date.
+//! Property tests of the fluid LAN model: no transfer is lost or duplicated, and the results do not
+//! depend on how often the state is updated.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use super::*;
 enum Step {
     Start { from: u32, to: u32, octets: u64 },
     Cancel(u32),
-    Others(u32, f64),
+    Background(u32, f64),
     LanUp(u32, bool),
     BridgeUp(bool),
 }
@@ -24,7 +24,7 @@ fn step(with_cancel: bool) -> impl Strategy<Value = Step> {
         2 => (0..3u32, 0..3_000u64)
             .prop_map(|(lan, octets)| Step::Start { from: lan, to: 2, octets }),
         u32::from(with_cancel) * 3 => (0..40u32).prop_map(Step::Cancel),
-        1 => (0..3u32, 0.0..1.1f64).prop_map(|(lan, fraction)| Step::Others(lan, fraction)),
+        1 => (0..3u32, 0.0..1.1f64).prop_map(|(lan, fraction)| Step::Background(lan, fraction)),
         1 => (0..3u32, any::<bool>()).prop_map(|(lan, up)| Step::LanUp(lan, up)),
         1 => any::<bool>().prop_map(Step::BridgeUp),
     ]
@@ -34,85 +34,87 @@ fn history(with_cancel: bool) -> impl Strategy<Value = Vec<(u64, Step)>> {
     prop::collection::vec((0..400 * MS, step(with_cancel)), 1..40)
 }
 
-/// What became of a random history.
-struct Played {
-    bench: Bench,
+/// The final state after running a history.
+struct RunResult {
+    harness: Harness,
+    /// The (source LAN, destination LAN, bytes) of each transfer, by token.
     started: BTreeMap<u32, (u32, u32, u64)>,
     cancelled: Vec<u32>,
 }
 
-/// Plays `history` on three LANs in a row, repairs everything, and runs to the end. With `nudge`
-/// every state is brought up to date twice as often.
-fn play(history: &[(u64, Step)], nudge: bool) -> Played {
-    let second = BridgeConfig { joins: vec![B, LanId(2)], ..bridge() };
-    let bench = Bench::new(&[lan(), lan(), lan()], &[bridge(), second]);
-    let mut played = Played { bench, started: BTreeMap::new(), cancelled: Vec::new() };
-    let bench = &mut played.bench;
+/// Runs `history` on a chain of three LANs, repairs everything, and runs to completion. With
+/// `extra_updates`, the model's state is also updated halfway between steps.
+fn run_history(history: &[(u64, Step)], extra_updates: bool) -> RunResult {
+    let second_bridge = BridgeConfig { joins: vec![B, LanId(2)], ..bridge() };
+    let harness = Harness::new(&[lan(), lan(), lan()], &[bridge(), second_bridge]);
+    let mut result = RunResult { harness, started: BTreeMap::new(), cancelled: Vec::new() };
+    let harness = &mut result.harness;
     for (token, (pause, step)) in (0..).zip(history) {
-        let before = bench.driver.now.as_nanos();
-        if nudge {
-            bench.run_until(before + pause / 2);
-            bench.cancel(u32::MAX);
+        let start = harness.driver.now.as_nanos();
+        if extra_updates {
+            harness.run_until(start + pause / 2);
+            // Cancelling an unknown token only brings the model's state up to date.
+            harness.cancel(u32::MAX);
         }
-        bench.run_until(before + pause);
+        harness.run_until(start + pause);
         match *step {
             Step::Start { from, to, octets } => {
-                bench.start(token, LanId(from), LanId(to), octets);
-                played.started.insert(token, (from, to, octets));
+                harness.start(token, LanId(from), LanId(to), octets);
+                result.started.insert(token, (from, to, octets));
             }
             Step::Cancel(token) => {
-                if bench.cancel(token) {
-                    played.cancelled.push(token);
+                if harness.cancel(token) {
+                    result.cancelled.push(token);
                 }
             }
-            Step::Others(lan, fraction) => bench.others(LanId(lan), fraction),
-            Step::LanUp(lan, up) => bench.lan_up(LanId(lan), up),
-            Step::BridgeUp(up) => bench.bridge_up(up),
+            Step::Background(lan, fraction) => harness.set_background(LanId(lan), fraction),
+            Step::LanUp(lan, up) => harness.set_lan_up(LanId(lan), up),
+            Step::BridgeUp(up) => harness.set_bridge_up(up),
         }
     }
     for lan in [A, B, LanId(2)] {
-        bench.lan_up(lan, true);
-        bench.others(lan, 0.0);
+        harness.set_lan_up(lan, true);
+        harness.set_background(lan, 0.0);
     }
-    bench.bridge_up(true);
-    bench.run_until(10_000 * SECOND);
-    played
+    harness.set_bridge_up(true);
+    harness.run_until(10_000 * SECOND);
+    result
 }
 
 proptest! {
     #[test]
-    fn every_octet_that_is_started_arrives_once(history in history(false)) {
-        let played = play(&history, false);
+    fn every_byte_sent_arrives_exactly_once(history in history(false)) {
+        let result = run_history(&history, false);
         let mut arrived: Vec<u32> =
-            played.bench.driver.arrivals.iter().map(|&(_, token)| token).collect();
+            result.harness.driver.arrivals.iter().map(|&(_, token)| token).collect();
         arrived.sort_unstable();
-        prop_assert_eq!(&arrived, &played.started.keys().copied().collect::<Vec<_>>());
+        prop_assert_eq!(&arrived, &result.started.keys().copied().collect::<Vec<_>>());
         for lan in 0..3 {
-            let crossing = played.started.values().filter(|&&(from, to, _)| {
+            let crossing = result.started.values().filter(|&&(from, to, _)| {
                 (from.min(to)..=from.max(to)).contains(&lan)
             });
             let octets: u64 = crossing.map(|&(_, _, octets)| octets).sum();
-            prop_assert_eq!(played.bench.carried(LanId(lan)), octets);
+            prop_assert_eq!(result.harness.carried(LanId(lan)), octets);
         }
-        prop_assert!(played.bench.driver.pending.is_empty());
+        prop_assert!(result.harness.driver.pending.is_empty());
     }
 
     #[test]
-    fn what_is_not_cancelled_arrives_and_nothing_else(history in history(true)) {
-        let played = play(&history, false);
+    fn transfer_arrives_if_and_only_if_not_cancelled(history in history(true)) {
+        let result = run_history(&history, false);
         let mut accounted: Vec<u32> =
-            played.bench.driver.arrivals.iter().map(|&(_, token)| token).collect();
-        accounted.extend(&played.cancelled);
+            result.harness.driver.arrivals.iter().map(|&(_, token)| token).collect();
+        accounted.extend(&result.cancelled);
         accounted.sort_unstable();
-        prop_assert_eq!(accounted, played.started.keys().copied().collect::<Vec<_>>());
-        prop_assert!(played.bench.driver.pending.is_empty());
-        prop_assert!(played.bench.fluid.on_the_way.is_empty());
+        prop_assert_eq!(accounted, result.started.keys().copied().collect::<Vec<_>>());
+        prop_assert!(result.harness.driver.pending.is_empty());
+        prop_assert!(result.harness.fluid.in_flight.is_empty());
     }
 
     #[test]
-    fn bringing_the_state_up_to_date_changes_nothing(history in history(true)) {
-        let (once, often) = (play(&history, false).bench, play(&history, true).bench);
-        prop_assert_eq!(once.driver.arrivals, often.driver.arrivals);
-        prop_assert_eq!(once.driver.turns, often.driver.turns);
+    fn extra_state_updates_do_not_change_results(history in history(true)) {
+        let (normal, updated_often) = (run_history(&history, false).harness, run_history(&history, true).harness);
+        prop_assert_eq!(normal.driver.arrivals, updated_often.driver.arrivals);
+        prop_assert_eq!(normal.driver.congestion_changes, updated_often.driver.congestion_changes);
     }
 }

@@ -1,7 +1,7 @@
-//! A level that changes in steps, and its integral over time: lines busy, octets stored.
+//! A time-weighted gauge: a level that changes in steps, such as busy lines or bytes stored, and
+//! its integral over time.
 //!
-//! Sums are exact integers, so that measures are the same on every machine. This file knows
-//! nothing of what the level stands for.
+//! Sums are exact integers, so metrics are identical on every machine.
 
 use crate::units::Time;
 
@@ -10,41 +10,41 @@ use crate::units::Time;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TimeWeighted {
     level: u64,
-    most: u64,
-    changed: Time,
+    peak: u64,
+    changed_at: Time,
     integral: u128,
 }
 
 impl TimeWeighted {
-    /// From `now` on the level is `level`.
+    /// Sets the level from `now` on.
     pub fn set(&mut self, now: Time, level: u64) {
         self.integral = self.integral(now);
-        self.changed = now;
+        self.changed_at = now;
         self.level = level;
-        self.most = self.most.max(level);
+        self.peak = self.peak.max(level);
     }
 
-    /// The level as it is.
+    /// Returns the current level.
     pub const fn level(&self) -> u64 {
         self.level
     }
 
-    /// The highest level since the last reset.
-    pub const fn most(&self) -> u64 {
-        self.most
+    /// Returns the highest level since the last reset.
+    pub const fn peak(&self) -> u64 {
+        self.peak
     }
 
-    /// The integral from the last reset to `now`: level times nanoseconds.
+    /// Returns the integral from the last reset to `now`, in level times nanoseconds.
     pub fn integral(&self, now: Time) -> u128 {
-        let elapsed = now.since(self.changed).as_nanos();
+        let elapsed = now.since(self.changed_at).as_nanos();
         self.integral + u128::from(self.level) * u128::from(elapsed)
     }
 
-    /// Measures anew from `now` on; the level stays.
+    /// Restarts the integral and the peak at `now`, keeping the current level.
     pub fn reset(&mut self, now: Time) {
         self.integral = 0;
-        self.changed = now;
-        self.most = self.level;
+        self.changed_at = now;
+        self.peak = self.level;
     }
 }
 
@@ -53,21 +53,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_integral_is_the_area_under_the_steps() {
+    fn integral_is_the_area_under_the_steps() {
         let mut lines = TimeWeighted::default();
         lines.set(Time::from_nanos(10), 3);
         lines.set(Time::from_nanos(14), 1);
         assert_eq!(lines.integral(Time::from_nanos(20)), 3 * 4 + 6);
-        assert_eq!((lines.level(), lines.most()), (1, 3));
+        assert_eq!((lines.level(), lines.peak()), (1, 3));
     }
 
     #[test]
-    fn a_reset_keeps_the_level_and_forgets_the_past() {
+    fn reset_keeps_level_and_clears_history() {
         let mut lines = TimeWeighted::default();
         lines.set(Time::ZERO, 5);
         lines.set(Time::from_nanos(7), 2);
         lines.reset(Time::from_nanos(9));
         assert_eq!(lines.integral(Time::from_nanos(12)), 6);
-        assert_eq!((lines.level(), lines.most()), (2, 2));
+        assert_eq!((lines.level(), lines.peak()), (2, 2));
     }
 }
