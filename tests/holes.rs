@@ -9,7 +9,7 @@ use std::{fs, thread};
 
 use faxsim::experiment::{Effort, Row, Sample, Source, Variation, study};
 use faxsim::scenario::{self, Overrides, Scenario};
-use faxsim::statistics::interval::LEVEL;
+use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
 
 const PATH: &str = "scenarios/study/holes.toml";
 
@@ -85,7 +85,7 @@ impl Found {
         }
         let runs = self.runs(rules, metric).zip(self.runs(rules, OFFERED));
         let of_1000 = runs.map(|(count, offered)| Some(1_000.0 * count / offered)).collect();
-        let mean = Sample(of_1000).mean(LEVEL).expect("there are runs");
+        let mean = Sample(of_1000).mean(DEFAULT_CONFIDENCE).expect("there are runs");
         let reach = mean.interval.expect("there are several").high - mean.value;
         format!("{:.1} ± {reach:.1}", mean.value)
     }

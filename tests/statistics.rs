@@ -2,9 +2,9 @@
 //! much means of runs scatter. The queues are plain loops here, not the simulator.
 
 use faxsim::engine::{RandomStream, RandomStreams};
+use faxsim::statistics::autocorrelation::SuccessiveDifferences;
 use faxsim::statistics::interval;
 use faxsim::statistics::moments::Moments;
-use faxsim::statistics::succession::Succession;
 
 fn exponential(stream: &mut RandomStream, mean: f64) -> f64 {
     -mean * libm::log(stream.unit_open())
@@ -137,7 +137,7 @@ fn hanging_together(share: f64) -> (f64, f64) {
     let mut stream = RandomStreams::new(4, 0).stream(&format!("rows at {share}"));
     let (mut told, mut sum) = (0, 0.0);
     for _ in 0..ROWS {
-        let (mut succession, mut moments) = (Succession::default(), Moments::default());
+        let (mut succession, mut moments) = (SuccessiveDifferences::default(), Moments::default());
         let mut value = 0.0;
         for _ in 0..60 {
             value = share * value + stream.unit_open() - 0.5;

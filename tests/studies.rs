@@ -9,7 +9,7 @@ use std::{fs, thread};
 use super::pages;
 use faxsim::experiment::{Effort, Row, Source, Variation, study};
 use faxsim::report::words;
-use faxsim::statistics::interval::{LEVEL, Mean};
+use faxsim::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 
 /// The sets of rules that are compared.
 const RULES: [&str; 8] = [
@@ -87,8 +87,9 @@ impl Table {
         let _ = writeln!(out, "|---|---|{}", "---:|".repeat(COLUMNS.len()));
         for Row { variation, rules, samples } in self.rows(&text) {
             let cells = samples.iter().zip(COLUMNS);
-            let cells: Vec<_> =
-                cells.map(|(sample, (.., words))| cell(sample.mean(LEVEL), words)).collect();
+            let cells: Vec<_> = cells
+                .map(|(sample, (.., words))| cell(sample.mean(DEFAULT_CONFIDENCE), words))
+                .collect();
             let policy = if rules == "seed" { "patent" } else { &*rules };
             let _ = writeln!(out, "| {variation} | `{policy}` | {} |", cells.join(" | "));
         }
@@ -96,7 +97,7 @@ impl Table {
     }
 }
 
-fn cell(mean: Option<Mean>, words: Words) -> String {
+fn cell(mean: Option<MeanEstimate>, words: Words) -> String {
     let Some(mean) = mean else { return "none".to_owned() };
     let reach = mean.interval.map(|interval| format!(" ± {}", words(interval.high - mean.value)));
     words(mean.value) + &reach.unwrap_or_default()

@@ -7,9 +7,9 @@ use std::thread;
 
 use faxsim::experiment::design::{Design, Unit};
 use faxsim::experiment::{Source, Variation, in_order};
-use faxsim::statistics::interval::LEVEL;
+use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
 use faxsim::statistics::moments::Moments;
-use faxsim::statistics::verdict::{Verdict, difference};
+use faxsim::statistics::significance::{PairedVerdict, difference};
 
 /// Two servers that help each other, with full reach: how many lines are busy in all is the same random
 /// process under every rule by which a helper is picked, and so is what is blocked.
@@ -33,9 +33,9 @@ fn values(design: &Design, seeds: std::ops::Range<u32>) -> Vec<f64> {
 }
 
 /// What comes of comparing so many pairs.
-fn verdict(one: &[f64], other: &[f64]) -> Verdict {
+fn verdict(one: &[f64], other: &[f64]) -> PairedVerdict {
     let differences: Moments = one.iter().zip(other).map(|(one, other)| one - other).collect();
-    difference(&differences, LEVEL, 1).expect("there are pairs").verdict
+    difference(&differences, DEFAULT_CONFIDENCE, 1).expect("there are pairs").verdict
 }
 
 #[test]
@@ -49,8 +49,9 @@ fn equal_rules_are_told_apart_in_one_of_twenty_studies() {
     let one = values(&by_chance, 1..STUDIES * PAIRS + 1);
     let other = values(&by_order, STUDIES * PAIRS + 1..2 * STUDIES * PAIRS + 1);
     let pairs = one.chunks(PAIRS as usize).zip(other.chunks(PAIRS as usize));
-    let told_apart =
-        pairs.filter(|(one, other)| matches!(verdict(one, other), Verdict::More | Verdict::Less));
+    let told_apart = pairs.filter(|(one, other)| {
+        matches!(verdict(one, other), PairedVerdict::More | PairedVerdict::Less)
+    });
     let told_apart = told_apart.count();
     // 50 are to be expected; a binomial leaves 29 to 72 with three in a thousand outside.
     assert!((29..=72).contains(&told_apart), "{told_apart} of {STUDIES}");
@@ -65,5 +66,5 @@ fn a_difference_of_two_percent_is_found() {
         [&plenty[..], &longer].map(|set| design(set, &["conventional"], "in_system.mean"));
     let one = values(&one, 1..41);
     let longer = values(&longer, 41..81);
-    assert_eq!(verdict(&longer, &one), Verdict::More);
+    assert_eq!(verdict(&longer, &one), PairedVerdict::More);
 }

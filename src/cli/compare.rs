@@ -26,7 +26,7 @@ use crate::report::page::FILE;
 use crate::report::words;
 use crate::report::{comparison, json};
 use crate::scenario::{Axis, Combine, Constraint, Loaded, Overrides, Scenario, Study};
-use crate::statistics::interval::LEVEL;
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::origin::{self, Origin};
 use crate::study_store::shard::Shard;
 use crate::units::Span;
@@ -210,7 +210,7 @@ impl Compare {
         }
         let (findings, made) = work.all(&stopping)?;
         let (plan, revision) = (&design.plan, work.journal.revision());
-        let found: Vec<_> = findings.all(LEVEL).collect();
+        let found: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
         if found.iter().all(|finding| finding.mean.is_none()) {
             return Err(Failure::new(Exit::Vacuous, "these metrics have no value in any run"));
         }
@@ -251,7 +251,7 @@ impl Compare {
             }
         }
         screen::print(&text)?;
-        if stopping.is_met(&findings, LEVEL) {
+        if stopping.is_met(&findings, DEFAULT_CONFIDENCE) {
             return Ok(());
         }
         let message = format_args!(

@@ -11,7 +11,7 @@ use super::study::{check_revisions, output, units};
 use super::{examples, screen, spelling};
 use crate::experiment::findings::Findings;
 use crate::report::comparison;
-use crate::statistics::interval::LEVEL;
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::journal::Journal;
 use crate::study_store::origin::Origin;
 use crate::study_store::revisions;
@@ -84,7 +84,7 @@ impl Merge {
         for unit in units {
             findings.add(unit.variation as usize, &journal.outcome(unit)?);
         }
-        let found: Vec<_> = findings.all(LEVEL).collect();
+        let found: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
         output::write_tables(folder, &plan, &mut journal, &made, &found)?;
         if self.report {
             output::write_report(

@@ -31,6 +31,7 @@ use crate::station::SpaceLevel;
 use crate::station::Storage;
 use crate::station::TransferKey;
 use crate::station::VolatileState;
+use crate::statistics::autocorrelation::SuccessiveDifferences;
 use crate::units::Erlangs;
 use crate::units::EventRate;
 use crate::units::Octets;
@@ -349,6 +350,14 @@ impl Reservations {
     #[deprecated = "renamed to `reserved_space`"]
     pub fn room(&self) -> Octets {
         self.reserved_space()
+    }
+}
+
+#[doc(hidden)]
+impl SuccessiveDifferences {
+    #[deprecated = "renamed to `end_sequence`"]
+    pub const fn ends(&mut self) {
+        self.end_sequence()
     }
 }
 

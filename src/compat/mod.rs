@@ -90,6 +90,39 @@ pub(crate) mod station {
     pub use crate::station::restart_inputs as told_after_start;
 }
 
+pub(crate) mod statistics {
+    pub use crate::statistics::autocorrelation as succession;
+    pub use crate::statistics::significance as verdict;
+}
+
+pub(crate) mod statistics_autocorrelation {
+    pub use crate::statistics::autocorrelation::SuccessiveDifferences as Succession;
+}
+
+pub(crate) mod statistics_binomial {
+    pub use crate::statistics::binomial::max_chance_failures as most_by_chance;
+}
+
+pub(crate) mod statistics_erlang {
+    pub use crate::statistics::erlang::min_lines as least;
+}
+
+pub(crate) mod statistics_interval {
+    pub use crate::statistics::interval::DEFAULT_CONFIDENCE as LEVEL;
+    pub use crate::statistics::interval::MeanEstimate as Mean;
+    pub use crate::statistics::interval::mean_from_moments as of_moments;
+}
+
+pub(crate) mod statistics_quantiles {
+    pub use crate::statistics::quantiles::MAX_EXACT_VALUES as EXACT;
+    pub use crate::statistics::quantiles::MAX_RELATIVE_ERROR as WIDTH;
+    pub use crate::statistics::quantiles::QuantileSketch as Sample;
+}
+
+pub(crate) mod statistics_significance {
+    pub use crate::statistics::significance::PairedVerdict as Verdict;
+}
+
 pub(crate) mod systems {
     pub use crate::systems::DispatcherAction as Act;
 }

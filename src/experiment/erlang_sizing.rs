@@ -86,7 +86,7 @@ impl ErlangTarget {
     /// The fewest lines per server with which the traffic of all groups together meets the target.
     pub(crate) fn required(self, groups: &[LineGroup]) -> Option<u32> {
         let total: f64 = groups.iter().map(|group| group.erlangs).sum();
-        erlang::least(MAX_LINES, |lines| {
+        erlang::min_lines(MAX_LINES, |lines| {
             let weighted = |group: &LineGroup| {
                 let lines = lines.saturating_mul(group.servers).saturating_add(group.fixed_lines);
                 group.erlangs / total * self.quantity.value(lines, group.erlangs)

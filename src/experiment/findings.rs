@@ -2,10 +2,10 @@
 //! number. Knows no files and no screens.
 
 use crate::record::study::{Finding, Outcome, Plan};
+use crate::statistics::autocorrelation::SuccessiveDifferences;
 use crate::statistics::interval;
 use crate::statistics::moments::Moments;
-use crate::statistics::succession::Succession;
-use crate::statistics::verdict;
+use crate::statistics::significance;
 
 /// What is known so far.
 #[derive(Clone, Debug)]
@@ -21,7 +21,7 @@ struct Cell {
     /// From the baseline.
     difference: Moments,
     /// Of one batch to the next of its run.
-    succession: Succession,
+    succession: SuccessiveDifferences,
 }
 
 impl Findings {
@@ -62,7 +62,7 @@ impl Findings {
             }
         }
         for cell in of_variation {
-            cell.succession.ends();
+            cell.succession.end_sequence();
         }
     }
 
@@ -86,9 +86,9 @@ impl Findings {
         let family = self.plan.comparisons();
         Finding {
             at,
-            mean: interval::of_moments(&cell.value, level),
+            mean: interval::mean_from_moments(&cell.value, level),
             difference: (under != *baseline)
-                .then(|| verdict::difference(&cell.difference, level, family))
+                .then(|| significance::difference(&cell.difference, level, family))
                 .flatten(),
             correlation: cell.succession.correlation(&cell.value, level, self.cells.len()),
         }
@@ -99,7 +99,7 @@ impl Findings {
 mod tests {
     use super::*;
     use crate::record::study::{Measured, Variation};
-    use crate::statistics::interval::LEVEL;
+    use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
     #[test]
     fn only_replications_that_have_both_are_compared() {
@@ -127,7 +127,7 @@ mod tests {
         for (one, other) in pairs {
             findings.add(0, &vec![vec![one], vec![other]]);
         }
-        let found: Vec<_> = findings.all(LEVEL).collect();
+        let found: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
         assert_eq!(found.iter().map(|it| it.at).collect::<Vec<_>>(), [[0, 0, 0], [0, 1, 0]]);
         assert_eq!([0, 1].map(|it| found[it].mean.unwrap().count), [4, 4]);
         // What both share, as much as it differs between replications, is out of the interval.

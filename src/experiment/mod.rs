@@ -27,7 +27,7 @@ pub use error::Trouble;
 pub use source::Source;
 
 pub use crate::record::study::Variation;
-use crate::statistics::interval::{self, Mean};
+use crate::statistics::interval::{self, MeanEstimate};
 
 /// How much is run, and by how many at once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,7 +47,7 @@ pub struct Sample(pub Vec<Option<f64>>);
 
 impl Sample {
     /// The mean of those replications that have a value, with its interval; `None` if none has.
-    pub fn mean(&self, level: f64) -> Option<Mean> {
+    pub fn mean(&self, level: f64) -> Option<MeanEstimate> {
         interval::mean(&self.0.iter().copied().flatten().collect::<Vec<_>>(), level)
     }
 }
@@ -98,7 +98,7 @@ pub fn study(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::statistics::interval::LEVEL;
+    use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
     const OFFICE: Source<'_> = Source {
         name: "office.toml",
@@ -169,11 +169,18 @@ mod tests {
         // The same seeds bring the same jobs; only those who know peers are helped.
         assert_eq!(together.samples[0], alone.samples[0]);
         assert_eq!(alone.samples[1], Sample(vec![Some(0.0); 3]));
-        let taken_over = together.samples[1].mean(LEVEL).unwrap();
+        let taken_over = together.samples[1].mean(DEFAULT_CONFIDENCE).unwrap();
         assert!(taken_over.value > 0.0 && taken_over.interval.is_some());
         assert_eq!(together.samples[1].0.len(), 3);
-        assert_eq!(together.samples[2].mean(LEVEL), together.samples[1].mean(LEVEL));
-        assert_eq!(together.samples[3].mean(LEVEL), None, "nothing is received, so nothing read");
+        assert_eq!(
+            together.samples[2].mean(DEFAULT_CONFIDENCE),
+            together.samples[1].mean(DEFAULT_CONFIDENCE)
+        );
+        assert_eq!(
+            together.samples[3].mean(DEFAULT_CONFIDENCE),
+            None,
+            "nothing is received, so nothing read"
+        );
     }
 
     #[test]
@@ -193,7 +200,7 @@ mod tests {
     #[test]
     fn a_replication_without_a_value_is_left_out() {
         let one = Sample(vec![Some(1.0), None, Some(3.0), Some(5.0)]);
-        let mean = |mean: Option<Mean>| mean.map(|mean| (mean.count, mean.value));
-        assert_eq!(mean(one.mean(LEVEL)), Some((3, 3.0)));
+        let mean = |mean: Option<MeanEstimate>| mean.map(|mean| (mean.count, mean.value));
+        assert_eq!(mean(one.mean(DEFAULT_CONFIDENCE)), Some((3, 3.0)));
     }
 }

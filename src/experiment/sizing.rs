@@ -6,9 +6,9 @@ use std::ops::Range;
 use super::stopping::FEWEST;
 use crate::record::sizing::Met;
 use crate::scenario::{Claim, Comparison};
-use crate::statistics::interval::LEVEL;
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::statistics::moments::Moments;
-use crate::statistics::verdict::{self, Difference, Verdict};
+use crate::statistics::significance::{self, Difference, PairedVerdict};
 
 /// A search among values of which each serves the target at least as well as the ones before it.
 #[derive(Clone, Debug)]
@@ -114,8 +114,8 @@ impl Search {
     pub fn judge(&self, above: &Moments, wants_less: bool) -> Met {
         let found = self.difference(above);
         match (found.map(|Difference { verdict, .. }| verdict), wants_less) {
-            (Some(Verdict::Less), true) | (Some(Verdict::More), false) => Met::Yes,
-            (Some(Verdict::More), true) | (Some(Verdict::Less), false) => Met::No,
+            (Some(PairedVerdict::Less), true) | (Some(PairedVerdict::More), false) => Met::Yes,
+            (Some(PairedVerdict::More), true) | (Some(PairedVerdict::Less), false) => Met::No,
             _ => Met::Undecided,
         }
     }
@@ -128,7 +128,11 @@ impl Search {
 
     fn difference(&self, values: &Moments) -> Option<Difference> {
         let tries = 2 * self.count.ilog2() as usize + 3;
-        verdict::difference(values, LEVEL, tries * self.looks().count() * self.questions)
+        significance::difference(
+            values,
+            DEFAULT_CONFIDENCE,
+            tries * self.looks().count() * self.questions,
+        )
     }
 }
 

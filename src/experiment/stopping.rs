@@ -1,7 +1,7 @@
 //! When enough replications have been made: a number of them, or as many as a relative precision needs.
 
 use super::findings::Findings;
-use crate::statistics::interval::Mean;
+use crate::statistics::interval::MeanEstimate;
 
 /// The relative precision that is wanted of a metric's mean.
 #[derive(Clone, Debug, PartialEq)]
@@ -61,7 +61,7 @@ fn is_precise(findings: &Findings, variation: usize, wanted: &Precision, level: 
 }
 
 /// The interval's half-width as a share of the mean's size; `None` without an interval.
-fn relative_half_width(mean: &Mean) -> Option<f64> {
+fn relative_half_width(mean: &MeanEstimate) -> Option<f64> {
     let half = mean.interval?.high - mean.value;
     Some(if half == 0.0 { 0.0 } else { half / mean.value.abs() })
 }

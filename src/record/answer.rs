@@ -5,7 +5,7 @@ use super::causes::Cause;
 use super::findings::Component;
 use super::sizing::Met;
 use super::window::Window;
-use crate::statistics::interval::Mean;
+use crate::statistics::interval::MeanEstimate;
 use crate::units::{Span, Time};
 
 /// What is different in a situation.
@@ -195,7 +195,7 @@ pub(crate) struct Held {
     pub(crate) target: Target,
     /// Whether any traffic that it is about is offered.
     pub(crate) applies: bool,
-    pub(crate) mean: Option<Mean>,
+    pub(crate) mean: Option<MeanEstimate>,
     pub(crate) met: Met,
     /// Only a mean within this distance of the limit is undecided.
     pub(crate) margin: Option<f64>,

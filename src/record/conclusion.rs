@@ -5,7 +5,7 @@ use super::metrics::Better;
 use super::study::{Finding, Plan};
 use crate::ordering::StableSort as _;
 use crate::statistics::interval::Interval;
-use crate::statistics::verdict::Verdict;
+use crate::statistics::significance::PairedVerdict;
 
 /// A policy that no real server could follow. It is never recommended.
 pub(crate) const BOUND: &str = "ideal-pool";
@@ -69,7 +69,7 @@ impl<'a> Table<'a> {
     /// Whether it is significantly better than the baseline, or significantly worse.
     pub(crate) fn is_better(&self, finding: &Finding) -> Option<bool> {
         let is_more =
-            finding.difference.filter(|_| is_significant(finding))?.verdict == Verdict::More;
+            finding.difference.filter(|_| is_significant(finding))?.verdict == PairedVerdict::More;
         Some(is_more == (self.plan.metrics[finding.at[2]].better? == Better::More))
     }
 
@@ -182,7 +182,7 @@ impl<'a> Table<'a> {
             significant.stable_sort_by_key(|at| (self.rank(at[2]), at[0] != worst_variation));
             return Comparison::Different(significant);
         }
-        if others().all(|it| it.difference.is_none_or(|it| it.verdict == Verdict::Same)) {
+        if others().all(|it| it.difference.is_none_or(|it| it.verdict == PairedVerdict::Same)) {
             return Comparison::Identical;
         }
         let needed = others().filter_map(|it| Some((it.at[2], replications_needed(it)?)));
@@ -206,7 +206,9 @@ pub(crate) fn harm(metric: &str) -> Option<usize> {
 
 /// Whether it differs significantly from the baseline.
 pub(crate) fn is_significant(finding: &Finding) -> bool {
-    finding.difference.is_some_and(|it| matches!(it.verdict, Verdict::More | Verdict::Less))
+    finding
+        .difference
+        .is_some_and(|it| matches!(it.verdict, PairedVerdict::More | PairedVerdict::Less))
 }
 
 /// The replications with which a difference of the observed size would be significant: an interval is half as wide with four times

@@ -1,7 +1,7 @@
 //! The search for the least value that meets a target: what was tried, and what theory and rules of
 //! thumb say. Nothing here knows how runs are made.
 
-use crate::statistics::interval::Mean;
+use crate::statistics::interval::MeanEstimate;
 use crate::units::Span;
 
 /// A search, and what came of it.
@@ -58,7 +58,7 @@ pub struct Tried {
     /// The server whose stop is worst for the target, where one stops.
     pub without: Option<String>,
     /// The measure's mean over the runs in which there was something to take it from.
-    pub mean: Option<Mean>,
+    pub mean: Option<MeanEstimate>,
     /// Whether it meets the target.
     pub met: Met,
 }

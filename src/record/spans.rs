@@ -1,13 +1,13 @@
 //! Collects the spans of a run, and gives their statistics.
 
 use super::{ByDirection, Times};
-use crate::statistics::quantiles::Sample;
+use crate::statistics::quantiles::QuantileSketch;
 use crate::units::Span;
 
 /// Spans, in nanoseconds.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Spans {
-    sample: Sample,
+    sample: QuantileSketch,
     total: u128,
     longest: Span,
     /// The sum of the squares, in seconds.

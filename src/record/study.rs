@@ -1,9 +1,9 @@
 //! A study: what is compared in it, and what was found. Nothing here knows how runs are made.
 
 use super::metrics::Better;
-use crate::statistics::interval::Mean;
-use crate::statistics::succession::Correlation;
-use crate::statistics::verdict::Difference;
+use crate::statistics::autocorrelation::Correlation;
+use crate::statistics::interval::MeanEstimate;
+use crate::statistics::significance::Difference;
 
 /// What is different in some runs from what the scenario file says.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -129,7 +129,7 @@ pub struct Finding {
     /// The places of the variation, the rules and the metric in the plan.
     pub at: [usize; 3],
     /// The mean over those replications in which there was something to take a value from.
-    pub mean: Option<Mean>,
+    pub mean: Option<MeanEstimate>,
     /// The mean difference from the baseline, over the replications that have a value under both;
     /// `None` for the baseline itself.
     pub difference: Option<Difference>,

@@ -9,7 +9,7 @@ use crate::ordering::StableSort as _;
 use crate::record::conclusion::{BOUND, Comparison, Conclusion, Place, Table};
 use crate::record::metrics::{self, Better};
 use crate::record::study::{Finding, Measured, Plan};
-use crate::statistics::interval::{Interval, LEVEL};
+use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 
 /// So many values are listed in a sentence, at most.
 const MAX_LISTED: usize = 5;
@@ -213,7 +213,7 @@ impl<'a> Found<'a> {
                 high: low.abs().max(high.abs()),
             });
             let name = if unit.name == "%" { " percentage points".to_owned() } else { unit.name() };
-            let level = LEVEL * 100.0;
+            let level = DEFAULT_CONFIDENCE * 100.0;
             said.push(format!(
                 "The difference is significant: {word} of {ends}{name}, with {level} % confidence."
             ));

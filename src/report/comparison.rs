@@ -15,8 +15,8 @@ pub use crate::record::conclusion::same_everywhere;
 use crate::record::metrics::{Better, of_whom};
 use crate::record::revision::REVISION;
 use crate::record::study::{Finding, Measured, Outcome, Plan};
-use crate::statistics::interval::{Interval, LEVEL};
-use crate::statistics::verdict::Verdict;
+use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
+use crate::statistics::significance::PairedVerdict;
 
 /// What tables say of a metric that has the same value under both rules in each of the runs.
 const SAME: &str = "identical in every run";
@@ -25,14 +25,14 @@ const SAME: &str = "identical in every run";
 const SHOWN: [&str; 5] = ["better", "worse", "higher", "lower", "not significant"];
 
 /// As [`words`], for people.
-pub(super) fn shown_verdict(verdict: Verdict, better: Option<Better>) -> &'static str {
+pub(super) fn shown_verdict(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
     let stored = words(verdict, better);
     ALL_WORDS.iter().position(|it| *it == stored).map_or(stored, |at| SHOWN[at])
 }
 
 /// As [`words`], in tables.
-fn words_in_tables(verdict: Verdict, better: Option<Better>) -> &'static str {
-    if verdict == Verdict::Same { SAME } else { shown_verdict(verdict, better) }
+fn words_in_tables(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
+    if verdict == PairedVerdict::Same { SAME } else { shown_verdict(verdict, better) }
 }
 
 /// All that can be said of a difference.
@@ -169,7 +169,7 @@ fn score(plan: &Plan, found: &[Finding]) -> String {
 
 /// How to read intervals and differences.
 fn legend() -> String {
-    let percent = LEVEL * 100.0;
+    let percent = DEFAULT_CONFIDENCE * 100.0;
     format!(
         "± is the half-width of a {percent} % confidence interval: individual for means, joint for differences \
          (Bonferroni).\nDifferences are paired: in each replication, all policies get the same traffic, pages and faults.\n"
@@ -342,9 +342,9 @@ mod tests {
 
     #[test]
     fn what_users_want_is_better() {
-        assert_eq!(words(Verdict::Less, Some(Better::Less)), "better");
-        assert_eq!(words(Verdict::Less, Some(Better::More)), "worse");
-        assert_eq!(words(Verdict::More, None), "more");
-        assert_eq!(words(Verdict::NotToldApart, Some(Better::More)), "not told apart");
+        assert_eq!(words(PairedVerdict::Less, Some(Better::Less)), "better");
+        assert_eq!(words(PairedVerdict::Less, Some(Better::More)), "worse");
+        assert_eq!(words(PairedVerdict::More, None), "more");
+        assert_eq!(words(PairedVerdict::NotToldApart, Some(Better::More)), "not told apart");
     }
 }

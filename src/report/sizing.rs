@@ -8,7 +8,7 @@ use super::comparison::estimate;
 use super::tables::plain;
 use super::words;
 use crate::record::sizing::{Met, Others, Outage, Sizing, Tried};
-use crate::statistics::interval::{Interval, LEVEL};
+use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 
 /// Ends the name of a method that treats the lines of all servers as one group.
 pub(crate) const POOLED: &str = "all servers pooled";
@@ -46,7 +46,7 @@ pub(crate) fn text_with(sizing: &Sizing, warnings: &str, beside: &str) -> String
 fn answer(sizing: &Sizing) -> String {
     let bold = Style::new().bold();
     let Sizing { target, path, answer, undecided, misses, .. } = sizing;
-    let sure = format!("{} % confidence", LEVEL * 100.0);
+    let sure = format!("{} % confidence", DEFAULT_CONFIDENCE * 100.0);
     let Some(value) = answer else {
         return format!("{bold}No value of {path} was shown to meet{bold:#} {target}.\n");
     };

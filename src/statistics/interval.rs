@@ -1,14 +1,17 @@
-//! Confidence intervals of the mean of independent replications. They are for reports and are rounded
-//! when printed: the last bit may differ between platforms. Never knows what was measured.
+//! Confidence intervals for the mean of independent replications. Their last bit may differ between
+//! platforms, so they are used only in reports, where they are rounded.
 
 use statrs::distribution::{ContinuousCDF, StudentsT};
 
 use super::moments::Moments;
 
-/// The level of confidence where nobody asks for another one.
-pub const LEVEL: f64 = 0.95;
+#[doc(hidden)]
+pub use crate::compat::statistics_interval::*;
 
-/// From one value to another, both included.
+/// The default confidence level.
+pub const DEFAULT_CONFIDENCE: f64 = 0.95;
+
+/// A closed interval.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Interval {
     /// The lower end.
@@ -17,43 +20,47 @@ pub struct Interval {
     pub high: f64,
 }
 
-/// What a sample of independent replications says of the mean that they share.
+/// An estimate of the mean from a sample of independent replications.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Mean {
-    /// How many replications.
+pub struct MeanEstimate {
+    /// The number of replications.
     pub count: usize,
-    /// Their mean.
+    /// The sample mean.
     pub value: f64,
-    /// Where the true mean is, at the level asked for; `None` for a single replication, which says
-    /// nothing about that.
+    /// The confidence interval of the true mean, or `None` for a single replication.
     pub interval: Option<Interval>,
 }
 
-/// The mean of a sample with its two-sided Student t interval; `None` of nothing.
-pub fn mean(sample: &[f64], level: f64) -> Option<Mean> {
-    of_moments(&sample.iter().copied().collect(), level)
+/// Returns the mean of `sample` with its two-sided Student's t interval, or `None` if the sample is
+/// empty.
+pub fn mean(sample: &[f64], confidence: f64) -> Option<MeanEstimate> {
+    mean_from_moments(&sample.iter().copied().collect(), confidence)
 }
 
-/// As [`mean`], for a sample with these moments.
-pub fn of_moments(sample: &Moments, level: f64) -> Option<Mean> {
+/// Like [`mean`], but for a sample given by its moments.
+pub fn mean_from_moments(sample: &Moments, confidence: f64) -> Option<MeanEstimate> {
     let value = sample.mean()?;
-    let interval = sample.standard_error().map(|error| {
-        let reach = t_quantile((sample.count() - 1) as f64, level) * error;
-        Interval { low: value - reach, high: value + reach }
+    let interval = sample.standard_error().map(|std_error| {
+        let half_width = t_quantile((sample.count() - 1) as f64, confidence) * std_error;
+        Interval { low: value - half_width, high: value + half_width }
     });
-    Some(Mean { count: sample.count() as usize, value, interval })
+    Some(MeanEstimate { count: sample.count() as usize, value, interval })
 }
 
-/// How many standard errors a two-sided interval reaches to either side.
-fn t_quantile(freedom: f64, level: f64) -> f64 {
-    let law = StudentsT::new(0.0, 1.0, freedom).expect("at least one degree of freedom");
-    law.inverse_cdf(upper_tail(level))
+/// Returns the half-width of a two-sided t interval, in standard errors.
+fn t_quantile(degrees_of_freedom: f64, confidence: f64) -> f64 {
+    let distribution =
+        StudentsT::new(0.0, 1.0, degrees_of_freedom).expect("at least one degree of freedom");
+    distribution.inverse_cdf(upper_end_probability(confidence))
 }
 
-/// The probability below the upper end of a two-sided interval.
-fn upper_tail(level: f64) -> f64 {
-    assert!(0.0 < level && level < 1.0, "a level of confidence is between 0 and 1, not {level}");
-    f64::midpoint(1.0, level)
+/// Returns the cumulative probability at the upper end of a two-sided interval.
+fn upper_end_probability(confidence: f64) -> f64 {
+    assert!(
+        0.0 < confidence && confidence < 1.0,
+        "the confidence level must be between 0 and 1, not {confidence}"
+    );
+    f64::midpoint(1.0, confidence)
 }
 
 #[cfg(test)]
@@ -63,12 +70,12 @@ mod tests {
     use super::*;
 
     #[track_caller]
-    fn assert_near(value: f64, expected: f64, within: f64) {
-        assert!((value - expected).abs() <= within, "{value} is not {expected}");
+    fn assert_near(value: f64, expected: f64, tolerance: f64) {
+        assert!((value - expected).abs() <= tolerance, "{value} is not {expected}");
     }
 
     #[test]
-    fn t_quantiles_are_those_of_the_tables() {
+    fn t_quantiles_match_tables() {
         let table = [
             (1.0, 0.95, 12.706),
             (2.0, 0.95, 4.303),
@@ -79,15 +86,16 @@ mod tests {
             (9.0, 0.90, 1.833),
             (9.0, 0.99, 3.250),
         ];
-        for (freedom, level, expected) in table {
-            assert_near(t_quantile(freedom, level), expected, 0.000_5);
+        for (degrees_of_freedom, confidence, expected) in table {
+            assert_near(t_quantile(degrees_of_freedom, confidence), expected, 0.000_5);
         }
     }
 
     #[test]
-    fn a_mean_with_its_interval() {
-        // Sum of squares 10, so a standard error of sqrt(10 / 4 / 5); t is 2.776 at 4 degrees.
-        let mean = mean(&[1.0, 2.0, 3.0, 4.0, 5.0], LEVEL).unwrap();
+    fn mean_and_interval_match_hand_calculation() {
+        // The sum of squared deviations is 10, so the standard error is sqrt(10 / 4 / 5). With 4
+        // degrees of freedom, t is 2.776.
+        let mean = mean(&[1.0, 2.0, 3.0, 4.0, 5.0], DEFAULT_CONFIDENCE).unwrap();
         assert_eq!((mean.count, mean.value), (5, 3.0));
         let interval = mean.interval.unwrap();
         assert_near(interval.low, 3.0 - 2.776 * 0.5_f64.sqrt(), 0.001);
@@ -97,26 +105,29 @@ mod tests {
     #[test]
     fn equal_values_have_an_interval_of_width_zero() {
         let expected =
-            Mean { count: 3, value: 0.1, interval: Some(Interval { low: 0.1, high: 0.1 }) };
-        assert_eq!(mean(&[0.1; 3], LEVEL), Some(expected));
+            MeanEstimate { count: 3, value: 0.1, interval: Some(Interval { low: 0.1, high: 0.1 }) };
+        assert_eq!(mean(&[0.1; 3], DEFAULT_CONFIDENCE), Some(expected));
     }
 
     #[test]
     fn one_replication_has_a_mean_and_no_interval() {
-        assert_eq!(mean(&[7.0], LEVEL), Some(Mean { count: 1, value: 7.0, interval: None }));
-        assert_eq!(mean(&[], LEVEL), None);
+        assert_eq!(
+            mean(&[7.0], DEFAULT_CONFIDENCE),
+            Some(MeanEstimate { count: 1, value: 7.0, interval: None })
+        );
+        assert_eq!(mean(&[], DEFAULT_CONFIDENCE), None);
     }
 
     proptest! {
         #[test]
-        fn a_higher_level_reaches_further(
+        fn higher_confidence_gives_a_wider_interval(
             sample in prop::collection::vec(-1e6_f64..1e6, 2..20),
         ) {
-            let width = |level| {
-                let Interval { low, high } = mean(&sample, level).unwrap().interval.unwrap();
+            let width = |confidence| {
+                let Interval { low, high } = mean(&sample, confidence).unwrap().interval.unwrap();
                 high - low
             };
-            prop_assert!(width(0.99) >= width(LEVEL) && width(LEVEL) >= width(0.5));
+            prop_assert!(width(0.99) >= width(DEFAULT_CONFIDENCE) && width(DEFAULT_CONFIDENCE) >= width(0.5));
         }
     }
 }

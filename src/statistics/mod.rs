@@ -1,11 +1,14 @@
-//! Estimators: what a sample says. Nothing here knows where numbers come from.
+//! Statistical estimators, tests and queueing formulas. Independent of the simulation.
 
+pub mod autocorrelation;
 pub mod binomial;
 pub mod erlang;
 pub mod fairness;
 pub mod interval;
 pub mod moments;
 pub mod quantiles;
-pub mod succession;
-pub mod verdict;
+pub mod significance;
 pub mod warm_up;
+
+#[doc(hidden)]
+pub use crate::compat::statistics::*;

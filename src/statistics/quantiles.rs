@@ -1,114 +1,121 @@
-//! Quantiles of a growing sample, in bounded memory. They are exact for as many numbers as most
-//! runs have, and approximate for more.
+//! Quantiles of a growing sample, in bounded memory. They are exact up to a sample size that covers
+//! most runs, and approximated by a logarithmic histogram beyond it.
 
 use std::collections::BTreeMap;
 
-/// Numbers that are kept one by one. When there are more, all go into buckets.
-pub const EXACT: usize = 1 << 17;
+#[doc(hidden)]
+pub use crate::compat::statistics_quantiles::*;
 
-/// Leading bits of a number that say into which bucket it goes.
-const BITS: u32 = 13;
+/// The number of values that are stored individually. Beyond that, all values go into buckets.
+pub const MAX_EXACT_VALUES: usize = 1 << 17;
 
-/// The width of a bucket, as a share of the numbers in it. A quantile of more than [`EXACT`]
-/// numbers may be off by as much.
-pub const WIDTH: f64 = 1.0 / (1 << (BITS - 1)) as f64;
+/// The number of leading significant bits that determine a value's bucket.
+const SIGNIFICANT_BITS: u32 = 13;
 
-/// A sample of whole numbers.
+/// The width of a bucket relative to its values. This bounds the relative error of a quantile when
+/// there are more than [`MAX_EXACT_VALUES`] values.
+pub const MAX_RELATIVE_ERROR: f64 = 1.0 / (1 << (SIGNIFICANT_BITS - 1)) as f64;
+
+/// Collects integer values and estimates their quantiles.
 #[derive(Clone, Debug, Default)]
-pub struct Sample {
-    single: Vec<u64>,
+pub struct QuantileSketch {
+    exact_values: Vec<u64>,
     buckets: BTreeMap<u64, Bucket>,
 }
 
-/// Numbers that are near one another.
+/// A summary of the values in one narrow range.
 #[derive(Clone, Copy, Debug)]
 struct Bucket {
     count: u64,
-    least: u64,
-    most: u64,
+    min: u64,
+    max: u64,
 }
 
-impl Sample {
-    /// How many numbers there are.
+impl QuantileSketch {
+    /// Returns the number of values.
     pub fn count(&self) -> u64 {
-        self.single.len() as u64 + self.buckets.values().map(|bucket| bucket.count).sum::<u64>()
+        self.exact_values.len() as u64
+            + self.buckets.values().map(|bucket| bucket.count).sum::<u64>()
     }
 
-    /// One number more.
-    pub fn add(&mut self, number: u64) {
-        if self.single.len() == EXACT {
-            self.sum_up();
+    /// Adds a value.
+    pub fn add(&mut self, value: u64) {
+        if self.exact_values.len() == MAX_EXACT_VALUES {
+            self.flush_to_buckets();
         }
-        self.single.push(number);
+        self.exact_values.push(value);
     }
 
-    /// All numbers of another sample.
+    /// Adds all values of `other`.
     pub fn add_all(&mut self, other: &Self) {
-        for (&place, bucket) in &other.buckets {
-            self.put(place, *bucket);
+        for (&key, bucket) in &other.buckets {
+            self.merge_bucket(key, *bucket);
         }
-        other.single.iter().for_each(|&number| self.add(number));
+        other.exact_values.iter().for_each(|&value| self.add(value));
     }
 
-    /// Moves single numbers into buckets. They are sorted before, so that each bucket is looked up
-    /// only once.
-    fn sum_up(&mut self) {
-        let mut numbers = std::mem::take(&mut self.single);
-        numbers.sort_unstable();
-        for alike in numbers.chunk_by(|&one, &next| place(one) == place(next)) {
-            let (least, most) = (alike[0], alike[alike.len() - 1]);
-            self.put(place(least), Bucket { count: alike.len() as u64, least, most });
+    /// Moves the individually stored values into buckets. Sorts them first, so that each bucket is
+    /// looked up only once.
+    fn flush_to_buckets(&mut self) {
+        let mut values = std::mem::take(&mut self.exact_values);
+        values.sort_unstable();
+        for chunk in values.chunk_by(|&a, &b| bucket_key(a) == bucket_key(b)) {
+            let (min, max) = (chunk[0], chunk[chunk.len() - 1]);
+            self.merge_bucket(bucket_key(min), Bucket { count: chunk.len() as u64, min, max });
         }
-        numbers.clear();
-        self.single = numbers;
+        values.clear();
+        self.exact_values = values;
     }
 
-    fn put(&mut self, place: u64, more: Bucket) {
-        let bucket = self.buckets.entry(place).or_insert(Bucket { count: 0, ..more });
-        bucket.count += more.count;
-        bucket.least = bucket.least.min(more.least);
-        bucket.most = bucket.most.max(more.most);
+    fn merge_bucket(&mut self, key: u64, other: Bucket) {
+        let bucket = self.buckets.entry(key).or_insert(Bucket { count: 0, ..other });
+        bucket.count += other.count;
+        bucket.min = bucket.min.min(other.min);
+        bucket.max = bucket.max.max(other.max);
     }
 
-    /// The quantile for each share, which is in hundredths of a per cent: the least number that at
-    /// least this share of all numbers doesn't exceed. 0 without numbers.
-    pub fn quantiles<const N: usize>(&self, shares: [u32; N]) -> [u64; N] {
+    /// Returns the quantile at each level in `basis_points` (hundredths of a percent): the smallest
+    /// value such that at least that fraction of all values is less than or equal to it. Returns
+    /// zeros for an empty sample.
+    pub fn quantiles<const N: usize>(&self, basis_points: [u32; N]) -> [u64; N] {
         let count = self.count();
-        let rank = |share: u32| (u128::from(count) * u128::from(share)).div_ceil(10_000) as u64;
-        let mut all = self.clone();
-        if all.buckets.is_empty() {
-            all.single.sort_unstable();
-            return shares.map(|share| {
-                let place = rank(share).saturating_sub(1);
-                all.single.get(place as usize).copied().unwrap_or_default()
+        let rank = |level: u32| (u128::from(count) * u128::from(level)).div_ceil(10_000) as u64;
+        let mut sketch = self.clone();
+        if sketch.buckets.is_empty() {
+            sketch.exact_values.sort_unstable();
+            return basis_points.map(|level| {
+                let index = rank(level).saturating_sub(1);
+                sketch.exact_values.get(index as usize).copied().unwrap_or_default()
             });
         }
-        all.sum_up();
-        shares.map(|share| {
-            let mut before = rank(share).max(1) - 1;
-            let holds_it = |bucket: &&Bucket| {
-                let holds_it = before < bucket.count;
-                before -= if holds_it { 0 } else { bucket.count };
-                holds_it
+        sketch.flush_to_buckets();
+        basis_points.map(|level| {
+            let mut offset = rank(level).max(1) - 1;
+            let contains_rank = |bucket: &&Bucket| {
+                let contains_rank = offset < bucket.count;
+                offset -= if contains_rank { 0 } else { bucket.count };
+                contains_rank
             };
-            let bucket = all.buckets.values().find(holds_it).expect("no rank is beyond the last");
-            bucket.at(before)
+            let bucket =
+                sketch.buckets.values().find(contains_rank).expect("the rank is at most the count");
+            bucket.interpolate(offset)
         })
     }
 }
 
-/// The place of a number's bucket among all.
-fn place(number: u64) -> u64 {
-    let excess = (u64::BITS - number.leading_zeros()).saturating_sub(BITS);
-    (u64::from(excess) << BITS) + (number >> excess)
+/// Returns the key of the bucket for `value`. Keys are ordered like the values.
+fn bucket_key(value: u64) -> u64 {
+    let dropped_bits = (u64::BITS - value.leading_zeros()).saturating_sub(SIGNIFICANT_BITS);
+    (u64::from(dropped_bits) << SIGNIFICANT_BITS) + (value >> dropped_bits)
 }
 
 impl Bucket {
-    /// The number with so many before it in the bucket, as if they were evenly spread.
-    fn at(&self, before: u64) -> u64 {
+    /// Estimates the value at position `offset` in the bucket, assuming that its values are evenly
+    /// spaced.
+    fn interpolate(&self, offset: u64) -> u64 {
         let steps = u128::from(self.count - 1).max(1);
-        let above = u128::from(self.most - self.least) * u128::from(before) / steps;
-        self.least + above as u64
+        let above_min = u128::from(self.max - self.min) * u128::from(offset) / steps;
+        self.min + above_min as u64
     }
 }
 
@@ -116,50 +123,53 @@ impl Bucket {
 mod tests {
     use super::*;
 
-    fn sample(numbers: impl IntoIterator<Item = u64>) -> Sample {
-        let mut sample = Sample::default();
-        numbers.into_iter().for_each(|number| sample.add(number));
-        sample
+    fn sketch_of(values: impl IntoIterator<Item = u64>) -> QuantileSketch {
+        let mut sketch = QuantileSketch::default();
+        values.into_iter().for_each(|value| sketch.add(value));
+        sketch
     }
 
-    /// Numbers up to 10^12 in no order.
+    /// Returns `count` pseudo-random values of up to 10^12.
     fn scattered(count: usize) -> impl Iterator<Item = u64> {
-        (1..=count as u64).map(|number| number * 999_999_937 % 1_000_000_000_039)
+        (1..=count as u64).map(|value| value * 999_999_937 % 1_000_000_000_039)
     }
 
     #[test]
-    fn quantiles_of_few_are_numbers_of_the_sample() {
-        let ten = sample((1..=10).rev());
+    fn small_sample_quantiles_are_exact() {
+        let ten = sketch_of((1..=10).rev());
         assert_eq!(
             ten.quantiles([0, 1, 1_000, 1_001, 5_000, 9_500, 10_000]),
             [1, 1, 1, 2, 5, 10, 10]
         );
-        assert_eq!(sample([]).quantiles([5_000]), [0]);
-        let mut sorted: Vec<_> = scattered(EXACT).collect();
+        assert_eq!(sketch_of([]).quantiles([5_000]), [0]);
+        let mut sorted: Vec<_> = scattered(MAX_EXACT_VALUES).collect();
         sorted.sort_unstable();
         assert_eq!(
-            sample(scattered(EXACT)).quantiles([9_500]),
-            [sorted[(EXACT * 95).div_ceil(100) - 1]]
+            sketch_of(scattered(MAX_EXACT_VALUES)).quantiles([9_500]),
+            [sorted[(MAX_EXACT_VALUES * 95).div_ceil(100) - 1]]
         );
     }
 
     #[test]
-    fn quantiles_of_many_are_near_and_those_of_equal_numbers_exact() {
-        let count = 2 * EXACT + 7;
-        let all = sample(scattered(count));
-        let mut halves = sample(scattered(count).take(EXACT + 1));
-        halves.add_all(&sample(scattered(count).skip(EXACT + 1)));
+    fn large_sample_quantiles_are_close_and_exact_for_equal_values() {
+        let count = 2 * MAX_EXACT_VALUES + 7;
+        let combined = sketch_of(scattered(count));
+        let mut merged = sketch_of(scattered(count).take(MAX_EXACT_VALUES + 1));
+        merged.add_all(&sketch_of(scattered(count).skip(MAX_EXACT_VALUES + 1)));
         let mut sorted: Vec<_> = scattered(count).collect();
         sorted.sort_unstable();
-        for share in [1, 100, 5_000, 9_500, 9_999, 10_000] {
-            let exact = sorted[(count * share).div_ceil(10_000) - 1] as f64;
-            for sample in [&all, &halves] {
-                let [near] = sample.quantiles([share as u32]);
-                assert!((near as f64 - exact).abs() <= exact * WIDTH, "{near} is not {exact}");
+        for basis_points in [1, 100, 5_000, 9_500, 9_999, 10_000] {
+            let exact = sorted[(count * basis_points).div_ceil(10_000) - 1] as f64;
+            for sketch in [&combined, &merged] {
+                let [estimate] = sketch.quantiles([basis_points as u32]);
+                assert!(
+                    (estimate as f64 - exact).abs() <= exact * MAX_RELATIVE_ERROR,
+                    "{estimate} is not {exact}"
+                );
             }
         }
-        assert_eq!((all.count(), halves.count()), (count as u64, count as u64));
-        let equal = sample(std::iter::repeat_n(30_000_000_000, count));
+        assert_eq!((combined.count(), merged.count()), (count as u64, count as u64));
+        let equal = sketch_of(std::iter::repeat_n(30_000_000_000, count));
         assert_eq!(equal.quantiles([5_000, 9_900]), [30_000_000_000; 2]);
     }
 }

@@ -1,50 +1,52 @@
-//! How many observations at the beginning of a run still show how it began.
+//! Detects the warm-up period: the initial observations that are biased by a run's starting state.
 
-/// Observations that are averaged before they are looked at.
-const BATCH: usize = 5;
+/// The number of observations averaged in each batch.
+const BATCH_SIZE: usize = 5;
 
-/// Fewer averages tell nothing.
-const FEWEST: usize = 10;
+/// The fewest batches that allow an estimate.
+const MIN_BATCHES: usize = 10;
 
-/// How many observations to leave out at the beginning, by the rule MSER-5 (White, Cobb and Spratt
-/// 2000, Proceedings of the Winter Simulation Conference, 755-760). The rule averages observations
-/// in batches of five. It leaves out as many batches as make the standard error of the mean of the
-/// others the least, as if these were independent. It never leaves out more than half: the error of
-/// the last few batches is small by chance, or because all are alike. `None` if even half may not
-/// be enough, and for fewer than ten batches.
+/// Returns the number of initial observations to discard, by the MSER-5 rule (White, Cobb and
+/// Spratt 2000, Proceedings of the Winter Simulation Conference, 755-760).
+///
+/// The rule averages the observations in batches of five. It discards the number of batches that
+/// minimises the standard error of the mean of the rest, treating them as independent. It never
+/// discards more than half, because the error of the last few batches can be small by chance, or
+/// because they are all equal. Returns `None` if even half may not be enough, or if there are fewer
+/// than ten batches.
 pub fn mser5(observations: &[f64]) -> Option<usize> {
     let means: Vec<f64> = observations
-        .chunks_exact(BATCH)
-        .map(|batch| batch.iter().sum::<f64>() / BATCH as f64)
+        .chunks_exact(BATCH_SIZE)
+        .map(|batch| batch.iter().sum::<f64>() / BATCH_SIZE as f64)
         .collect();
-    // From the end, so that each step adds one mean.
+    // Iterate backwards, so that each step adds one batch mean to the sums.
     let (mut sum, mut squares) = (0.0, 0.0);
-    let mut least = None;
+    let mut best = None;
     let shift = means.last()?;
-    for (left_out, mean) in means.iter().enumerate().rev() {
+    for (discarded, mean) in means.iter().enumerate().rev() {
         let value = mean - shift;
         sum += value;
         squares += value * value;
-        let count = (means.len() - left_out) as f64;
-        if left_out <= means.len() / 2 {
+        let count = (means.len() - discarded) as f64;
+        if discarded <= means.len() / 2 {
             let error = (squares - sum * sum / count) / (count * count);
-            if least.is_none_or(|(_, known)| error <= known) {
-                least = Some((left_out, error));
+            if best.is_none_or(|(_, best_error)| error <= best_error) {
+                best = Some((discarded, error));
             }
         }
     }
-    let (left_out, _) = least.filter(|_| means.len() >= FEWEST)?;
-    (left_out < means.len() / 2).then_some(left_out * BATCH)
+    let (discarded, _) = best.filter(|_| means.len() >= MIN_BATCHES)?;
+    (discarded < means.len() / 2).then_some(discarded * BATCH_SIZE)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// Noise between -0.5 and 0.5, always the same.
+    /// Returns deterministic noise between -0.5 and 0.5.
     fn noise(count: usize) -> impl Iterator<Item = f64> {
-        (0..count as u64).map(|it| {
-            let mixed = (it + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+        (0..count as u64).map(|index| {
+            let mixed = (index + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
             ((mixed ^ (mixed >> 29)).wrapping_mul(0xbf58_476d_1ce4_e5b9) >> 40) as f64
                 / (1_u64 << 24) as f64
                 - 0.5
@@ -52,38 +54,39 @@ mod tests {
     }
 
     #[test]
-    fn a_beginning_that_is_different_is_left_out() {
-        let begins = |above: f64| -> Vec<f64> {
-            let bias = (0..1_000).map(|it| if it < 100 { above } else { 0.0 });
+    fn initial_bias_is_discarded() {
+        let with_initial_bias = |offset: f64| -> Vec<f64> {
+            let bias = (0..1_000).map(|index| if index < 100 { offset } else { 0.0 });
             noise(1_000).zip(bias).map(|(noise, bias)| noise + bias).collect()
         };
-        for above in [10.0, -10.0] {
-            let left_out = mser5(&begins(above)).unwrap();
-            assert!((100..=150).contains(&left_out), "{left_out}");
+        for offset in [10.0, -10.0] {
+            let discarded = mser5(&with_initial_bias(offset)).unwrap();
+            assert!((100..=150).contains(&discarded), "{discarded}");
         }
-        let slowly: Vec<_> = noise(1_000)
+        let decaying: Vec<_> = noise(1_000)
             .zip(0..)
             .map(|(noise, at)| noise + 10.0 * libm::pow(0.97, f64::from(at)))
             .collect();
-        let left_out = mser5(&slowly).unwrap();
-        assert!((60..250).contains(&left_out), "{left_out}");
+        let discarded = mser5(&decaying).unwrap();
+        assert!((60..250).contains(&discarded), "{discarded}");
     }
 
     #[test]
-    fn what_has_no_beginning_is_kept() {
+    fn stationary_series_is_mostly_kept() {
         let steady: Vec<_> = noise(1_000).collect();
         assert!(mser5(&steady).unwrap() < 300);
         assert_eq!(mser5(&[3.0; 100]), Some(0));
-        // As the delivery times of a network in which next to nothing ever waits.
-        let alike: Vec<_> = (0..1_000).map(|at| if at % 97 == 3 { 9.0 } else { 3.0 }).collect();
-        assert!(mser5(&alike).unwrap() < 100);
+        // This resembles the delivery times of a network with almost no queueing.
+        let nearly_constant: Vec<_> =
+            (0..1_000).map(|at| if at % 97 == 3 { 9.0 } else { 3.0 }).collect();
+        assert!(mser5(&nearly_constant).unwrap() < 100);
     }
 
     #[test]
-    fn too_few_tell_nothing() {
+    fn short_or_trending_series_gives_no_estimate() {
         assert_eq!(mser5(&[]), None);
         assert_eq!(mser5(&[1.0; 49]), None);
-        let grows: Vec<_> = (0..500).map(f64::from).collect();
-        assert_eq!(mser5(&grows), None);
+        let trending: Vec<_> = (0..500).map(f64::from).collect();
+        assert_eq!(mser5(&trending), None);
     }
 }

@@ -13,7 +13,7 @@ use crate::record::verdict::{Check, Exact, Verdict};
 use crate::report::busy_calls::Calls;
 use crate::report::words::{self, quoted};
 use crate::scenario::{Claim, Comparison, Problem};
-use crate::statistics::interval::{Interval, Mean};
+use crate::statistics::interval::{Interval, MeanEstimate};
 use crate::verify::expect::{self, Agreement};
 
 /// How a check came out.
@@ -206,7 +206,7 @@ fn claim<'r>(
             fax = Some((about.variant, of_worst, job));
         }
     }
-    let exact = judgement.mean.and_then(|Mean { value: mean, interval, .. }| {
+    let exact = judgement.mean.and_then(|MeanEstimate { value: mean, interval, .. }| {
         let Interval { low, high } = interval?;
         Some(Exact { value: that.limit, mean, low, high, allowance })
     });
@@ -259,7 +259,7 @@ fn messages<'r>(
     Ok(Found { fax, ..Found::new(verdict, seen, report) })
 }
 
-fn mean_in_words(that: &Claim, Mean { value, interval, .. }: Mean) -> String {
+fn mean_in_words(that: &Claim, MeanEstimate { value, interval, .. }: MeanEstimate) -> String {
     let (amount, level): (fn(&Claim, f64) -> String, _) = match that.comparison {
         Comparison::Agrees => (precise, 99),
         _ => (amount, 95),

@@ -5,9 +5,9 @@ use crate::record::Record;
 use crate::record::metrics::{self, Value};
 use crate::record::verdict::Verdict;
 use crate::scenario::{Claim, Comparison};
-use crate::statistics::binomial::most_by_chance;
-use crate::statistics::interval::{self, Interval, LEVEL, Mean};
-use crate::statistics::quantiles::{EXACT, WIDTH};
+use crate::statistics::binomial::max_chance_failures;
+use crate::statistics::interval::{self, DEFAULT_CONFIDENCE, Interval, MeanEstimate};
+use crate::statistics::quantiles::{MAX_EXACT_VALUES, MAX_RELATIVE_ERROR};
 
 /// A claim, judged.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -15,7 +15,7 @@ pub struct Judgement {
     /// Whether it is met.
     pub verdict: Verdict,
     /// The mean over the runs that have a value; of one run, its value.
-    pub mean: Option<Mean>,
+    pub mean: Option<MeanEstimate>,
     /// The run that is farthest on the wrong side: its seed and value.
     pub worst: Option<(u64, f64)>,
     /// How the mean compares with an exact value, where the claim names one.
@@ -47,7 +47,7 @@ const RISK: f64 = 0.01;
 /// How many of so many exact values may be [missed](Agreement::Missed). If all are right and
 /// independent, there are more with a probability of 0.01 at most.
 pub fn misses_allowed(values: usize) -> usize {
-    most_by_chance(values, 1.0 - AGREEMENT_LEVEL, RISK)
+    max_chance_failures(values, 1.0 - AGREEMENT_LEVEL, RISK)
 }
 
 /// How far the interval of a mean may reach to either side of an exact value. The default is 1 % of
@@ -69,14 +69,14 @@ pub fn agree(
     let sample: Vec<_> = values.iter().filter_map(|&(_, value)| value).collect();
     let mean = interval::mean(&sample, AGREEMENT_LEVEL);
     let off = allowance * claim.limit;
-    let lies_in = |mean: Option<Mean>| {
+    let lies_in = |mean: Option<MeanEstimate>| {
         mean.and_then(|mean| mean.interval)
             .is_some_and(|it| it.low - off <= claim.limit && claim.limit <= it.high + off)
     };
     let too_wide = |it: Interval| width.is_some_and(|width| (it.high - it.low) / 2.0 > width);
     let (verdict, agreement) = match mean {
         None => (Verdict::Vacuous, None),
-        Some(Mean { interval: None, .. }) => (Verdict::Undecided, None),
+        Some(MeanEstimate { interval: None, .. }) => (Verdict::Undecided, None),
         _ if lies_in(mean) => (Verdict::Passed, Some(Agreement::Inside)),
         _ if lies_in(interval::mean(&sample, FAR_LEVEL)) => {
             (Verdict::Failed, Some(Agreement::Missed))
@@ -104,8 +104,8 @@ pub(crate) fn value_among(claim: &Claim, values: &[Value]) -> Option<f64> {
     // A percentile of very many spans is known only approximately. One that is as close to the
     // limit as that counts as the limit.
     let is_percentile = [".p50", ".p95", ".p99"].iter().any(|end| claim.measure.ends_with(end));
-    let is_near = is_percentile && offered > Some(EXACT as f64);
-    let is_limit = is_near && (value - claim.limit).abs() <= claim.limit * WIDTH;
+    let is_near = is_percentile && offered > Some(MAX_EXACT_VALUES as f64);
+    let is_limit = is_near && (value - claim.limit).abs() <= claim.limit * MAX_RELATIVE_ERROR;
     Some(if is_limit { claim.limit } else { value })
 }
 
@@ -114,20 +114,20 @@ pub fn judge(claim: &Claim, is_about_mean: bool, values: &[(u64, Option<f64>)]) 
     let seen: Vec<_> =
         values.iter().filter_map(|&(seed, value)| value.map(|value| (seed, value))).collect();
     let sample: Vec<_> = seen.iter().map(|&(_, value)| value).collect();
-    let mean = interval::mean(&sample, LEVEL);
+    let mean = interval::mean(&sample, DEFAULT_CONFIDENCE);
     let verdict = match mean {
         None => Verdict::Vacuous,
-        Some(Mean { value, .. }) if !is_about_mean => {
+        Some(MeanEstimate { value, .. }) if !is_about_mean => {
             let met = claim.comparison.holds(value, claim.limit);
             if met { Verdict::Passed } else { Verdict::Failed }
         }
         // No measure can be negative, so that a mean is 0 only if every value is.
-        Some(Mean { value, .. }) if claim.limit == 0.0 && value > 0.0 => {
+        Some(MeanEstimate { value, .. }) if claim.limit == 0.0 && value > 0.0 => {
             let met = claim.comparison.holds(value, 0.0);
             if met { Verdict::Passed } else { Verdict::Failed }
         }
-        Some(Mean { interval: None, .. }) => Verdict::Undecided,
-        Some(Mean { interval: Some(interval), .. }) => side(claim, interval),
+        Some(MeanEstimate { interval: None, .. }) => Verdict::Undecided,
+        Some(MeanEstimate { interval: Some(interval), .. }) => side(claim, interval),
     };
     let wrongness = |value: f64| match claim.comparison {
         Comparison::Less | Comparison::AtMost => value,

@@ -9,7 +9,7 @@ use crate::experiment::sizing::Search;
 use crate::record::sizing::{Met, Tried};
 use crate::record::window::Probe;
 use crate::scenario::Claim;
-use crate::statistics::interval::{self, LEVEL};
+use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
 
 /// What says which share of the documents is taken over.
 pub(super) const TAKEOVERS: [&str; 2] = ["offered", "takeovers"];
@@ -82,7 +82,10 @@ impl<'a> Trial<'a> {
                 target: claim.to_string(),
                 unit: claim.unit,
                 without: self.cases[case].without.clone(),
-                mean: interval::of_moments(&self.sampled.moments(case, check), LEVEL),
+                mean: interval::mean_from_moments(
+                    &self.sampled.moments(case, check),
+                    DEFAULT_CONFIDENCE,
+                ),
                 met: self.sampled.verdict_of(case, check),
             })
         };

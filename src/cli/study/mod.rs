@@ -22,7 +22,7 @@ use crate::experiment::stopping::Stopping;
 use crate::experiment::{Trouble, workers};
 use crate::record::revision::REVISION;
 use crate::scenario::Loaded;
-use crate::statistics::interval::LEVEL;
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::journal::{Journal, heads, is_journal};
 use crate::study_store::origin::{Origin, is_read_only};
 use crate::study_store::results;
@@ -218,7 +218,9 @@ impl<'a> Work<'a> {
         loop {
             let wanted = made.iter().enumerate();
             let wanted: Vec<_> = wanted
-                .map(|(variation, made)| stopping.wanted(&findings, variation, *made, LEVEL))
+                .map(|(variation, made)| {
+                    stopping.wanted(&findings, variation, *made, DEFAULT_CONFIDENCE)
+                })
                 .collect();
             if wanted == made {
                 return Ok((findings, made));

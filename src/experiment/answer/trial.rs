@@ -14,7 +14,7 @@ use crate::record::metrics;
 use crate::record::sizing::Met;
 use crate::scenario::{Claim, Scenario};
 use crate::simulation;
-use crate::statistics::interval::{self, LEVEL};
+use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
 use crate::units::{Span, Time};
 
 /// Runs behind the figures that are shown, at least.
@@ -222,7 +222,7 @@ impl<'s> Trial<'s> {
                 target: target(claim),
                 applies: worst.is_some(),
                 mean: worst.and_then(|(case, check)| {
-                    interval::of_moments(&sampled.moments(case, check), LEVEL)
+                    interval::mean_from_moments(&sampled.moments(case, check), DEFAULT_CONFIDENCE)
                 }),
                 met: worst.map_or(Met::Undecided, |(case, check)| sampled.verdict_of(case, check)),
                 margin: worst.and_then(|(case, check)| sampled.margin(case, check, search)),

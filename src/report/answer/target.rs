@@ -4,7 +4,7 @@ use crate::record::answer::{Held, Target};
 use crate::record::metrics;
 use crate::record::sizing::Met;
 use crate::report::words::{self, capital};
-use crate::statistics::interval::Mean;
+use crate::statistics::interval::MeanEstimate;
 use crate::units::Span;
 
 /// A target in a reader's words.
@@ -140,7 +140,7 @@ impl Words {
     }
 
     /// Between which values the mean surely is, as the heading has them.
-    pub(crate) fn range(&self, target: &Target, mean: &Mean) -> Option<String> {
+    pub(crate) fn range(&self, target: &Target, mean: &MeanEstimate) -> Option<String> {
         let interval = mean.interval?;
         let most = if target.unit == "1" && !metrics::is_number(&target.measure) {
             1.0

@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 
 use crate::record::metrics::Better;
 use crate::statistics::interval::Interval;
-use crate::statistics::verdict::Verdict;
+use crate::statistics::significance::PairedVerdict;
 
 /// A document as it is printed.
 fn printed(document: &Json) -> String {
@@ -26,12 +26,16 @@ pub(super) fn ends(interval: Option<Interval>) -> Json {
 }
 
 /// A verdict as CSV and JSON have it: of a metric of which people want less, less is better.
-pub fn verdict_name(verdict: Verdict, better: Option<Better>) -> &'static str {
+pub fn verdict_name(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
     match (verdict, better) {
-        (Verdict::NotToldApart | Verdict::Same, _) => "not told apart",
-        (Verdict::More, Some(Better::More)) | (Verdict::Less, Some(Better::Less)) => "better",
-        (Verdict::More, Some(Better::Less)) | (Verdict::Less, Some(Better::More)) => "worse",
-        (Verdict::More, None) => "more",
-        (Verdict::Less, None) => "less",
+        (PairedVerdict::NotToldApart | PairedVerdict::Same, _) => "not told apart",
+        (PairedVerdict::More, Some(Better::More)) | (PairedVerdict::Less, Some(Better::Less)) => {
+            "better"
+        }
+        (PairedVerdict::More, Some(Better::Less)) | (PairedVerdict::Less, Some(Better::More)) => {
+            "worse"
+        }
+        (PairedVerdict::More, None) => "more",
+        (PairedVerdict::Less, None) => "less",
     }
 }

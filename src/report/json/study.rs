@@ -5,8 +5,8 @@ use serde_json::{Value as Json, json};
 use super::{ends, printed, rounded, verdict_name};
 use crate::record::conclusion::{Comparison, Conclusion, Place, Table};
 use crate::record::study::{Finding, Measured, Plan};
-use crate::statistics::interval::LEVEL;
-use crate::statistics::verdict::Difference;
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::statistics::significance::Difference;
 
 /// Every mean and difference, of runs that were made with this revision of the model.
 pub(crate) fn table(revision: u32, plan: &Plan, found: &[Finding]) -> String {
@@ -75,7 +75,7 @@ fn document(revision: u32, plan: &Plan, found: &[Finding]) -> Json {
     json!({
         "revision": revision,
         "baseline": plan.baseline(),
-        "level": LEVEL,
+        "level": DEFAULT_CONFIDENCE,
         "comparisons": plan.comparisons(),
         "found": rows,
     })

@@ -17,7 +17,7 @@ use crate::report::answer::{
 };
 use crate::report::origin::Command;
 use crate::report::words::{self, capital};
-use crate::statistics::interval::LEVEL;
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
 pub(super) const STYLE: &str = include_str!("answer.css");
 
@@ -72,7 +72,7 @@ pub(crate) fn html(
                     @if let Some(blake3) = &command.blake3 { " (" (blake3.get(..8).unwrap_or_default()) ")" }
                     " with faxsim " (command.version) ". Each result in the first table is the mean of at least "
                     (answer.situations.iter().map(|it| it.present.runs).min().unwrap_or(0)) " simulated runs; verdicts have "
-                    (LEVEL * 100.0) " % confidence."
+                    (DEFAULT_CONFIDENCE * 100.0) " % confidence."
                 }
             }
         }

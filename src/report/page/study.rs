@@ -13,8 +13,8 @@ use crate::report::chart::series::{look, scale_title, with_ends};
 use crate::report::comparison::{estimate, same_everywhere, shown_verdict};
 use crate::report::figure::{Figure, Size, curves, intervals};
 use crate::report::words::policy;
-use crate::statistics::interval::{LEVEL, Mean};
-use crate::statistics::verdict::Verdict;
+use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
+use crate::statistics::significance::PairedVerdict;
 
 /// The file that has the figures' values.
 const VALUES: &str = "summary.csv";
@@ -86,7 +86,7 @@ fn of<'f>(found: &[&'f Finding], variation: usize, rules: usize) -> &'f Finding 
 }
 
 fn mean_of(finding: &Finding, metric: &Measured) -> Option<[f64; 3]> {
-    let Mean { value, interval, .. } = finding.mean?;
+    let MeanEstimate { value, interval, .. } = finding.mean?;
     Some(with_ends(value, interval).map(|it| it * factor(metric)))
 }
 
@@ -158,8 +158,9 @@ fn differences(
                 value: difference
                     .map(|it| with_ends(it.value, it.interval).map(|it| it * factor(metric))),
                 said: difference.map_or("", |it| shown_verdict(it.verdict, metric.better)),
-                full: difference
-                    .is_some_and(|it| matches!(it.verdict, Verdict::More | Verdict::Less)),
+                full: difference.is_some_and(|it| {
+                    matches!(it.verdict, PairedVerdict::More | PairedVerdict::Less)
+                }),
             }
         });
         (it.name.as_str(), dots.collect())
@@ -262,7 +263,7 @@ pub(crate) fn report(
                     "faxsim " (source.version) ", " (source.scenario) " (BLAKE3 "
                     (source.blake3.get(..16).unwrap_or_default()) "…), baseline " (found.policy(plan.baseline)) "; "
                     (counted(plan.comparisons(), "comparison", "comparisons")) " at a joint confidence level of "
-                    (LEVEL * 100.0) " %. In each replication, all policies get the same traffic, pages and faults."
+                    (DEFAULT_CONFIDENCE * 100.0) " %. In each replication, all policies get the same traffic, pages and faults."
                 }
                 p { "Files: " @for (number, file) in FILES.into_iter().enumerate() {
                     @if number > 0 { ", " } a href=(file) { (file) }
@@ -287,7 +288,7 @@ fn told(found: &Found<'_>, metrics: &[usize]) -> Markup {
             Some(true) => ("■", means::looks(found, rules).0, "significantly better"),
             Some(false) => ("✕", "bad", "significantly worse"),
             None if is_significant(finding) => ("■", "rest", "significantly different"),
-            None if finding.difference.is_some_and(|it| it.verdict == Verdict::Same) => {
+            None if finding.difference.is_some_and(|it| it.verdict == PairedVerdict::Same) => {
                 ("=", "rest", "identical")
             }
             None => ("–", "rest", "no significant difference"),
