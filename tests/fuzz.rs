@@ -337,7 +337,7 @@ fn published_violations_of_each_policy() {
         write!(table, " {} |", super::searches::invariants::name(law)).expect("a table");
     }
     table.push_str("\n|---|---:|---:|---:|---:|---:|---:|---:|\n");
-    for system in faxsim::systems::ALL {
+    for system in faxsim::systems::BUILT_IN_POLICIES {
         let outcome = runs(&office(system.name), 1, 500, 2);
         let policy = if system.name == "seed" { "patent" } else { system.name };
         write!(table, "| `{policy}` |").expect("a table");

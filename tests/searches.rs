@@ -163,7 +163,9 @@ fn published_searches_with_little_room() {
             .to_owned(),
         "|---|---:|---:|---|\n".to_owned(),
     ];
-    for policy in entries().filter(|it| !it.usual().are_ideal()).map(faxsim::systems::Entry::name) {
+    for policy in
+        entries().filter(|it| !it.default_rules().are_ideal()).map(faxsim::systems::Entry::name)
+    {
         let with =
             |servers, faxes| System { faxes, room: 1, ..system(policy, &json!({}), servers, 0, 0) };
         let one = search(&with(1, 3), false, &[]);

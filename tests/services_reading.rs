@@ -66,7 +66,7 @@ const ROOM: &str = "server14.storage=256 KiB";
 
 #[test]
 fn under_all_rules_wherever_the_image_is_a_display_is_served_sooner_than_a_printer() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         for room in ["server14.storage=64 KiB", ROOM] {
             // Of the others none finds room elsewhere for what a server receives.
             if room != ROOM && !["seed", "hardened", "ideal-pool"].contains(&system.name) {
@@ -113,7 +113,7 @@ fn a_page_kind_of_the_scenarios_own_is_scaled_by_its_documents_resolution() {
 
 #[test]
 fn under_all_rules_a_client_that_searches_gets_its_document_once() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         let name = system.name;
         let set = [ROOM, "pc52.search-every=50 s", "length=19 min"];
         let reader = read(name, &set);

@@ -71,7 +71,7 @@ fn seconds(seconds: u64) -> Time {
 
 #[test]
 fn under_all_rules_a_broadcast_reaches_everybody() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         let record = record(BROADCAST, system.name, &["length=30 min"]);
         let reached = (record.outgoing.delivered, record.internal.delivered, record.doubled);
         assert_eq!(reached, (3, 2, 0), "{}", system.name);
@@ -100,7 +100,7 @@ fn what_shares_an_image_still_has_it_when_any_of_the_others_is_gone() {
     // Whoever is done with it first: the image stays with the rest, and leaves with the last.
     for read_after in ["1 s", "70 s", "3 min"] {
         let set = [&format!("pc53.read-after={read_after}")[..], "length=40 min"];
-        for system in systems::ALL {
+        for system in systems::BUILT_IN_POLICIES {
             let record = record(BROADCAST, system.name, &set);
             assert_eq!(record.jobs().delivered, 5, "{} {read_after}", system.name);
             assert_eq!(record.jobs().lost, 0, "{} {read_after}", system.name);
@@ -110,7 +110,7 @@ fn what_shares_an_image_still_has_it_when_any_of_the_others_is_gone() {
 
 #[test]
 fn under_all_rules_a_board_is_read_by_many_and_taken_down() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         let watch = watched(BOARD, system.name, &[]);
         let ends = watch.ended.iter().map(|&(_, outcome, _)| outcome).collect::<Vec<_>>();
         let expected = [Outcome::Delivered, Outcome::Delivered, Outcome::Abandoned];
@@ -121,7 +121,7 @@ fn under_all_rules_a_board_is_read_by_many_and_taken_down() {
 
 #[test]
 fn under_all_rules_a_circular_goes_from_one_to_the_next_and_each_confirms() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         let watch = watched(CIRCULATION, system.name, &[]);
         let numbers = |jobs: &[JobId]| jobs.iter().map(|job| job.0).collect::<Vec<_>>();
         let ended: Vec<_> = watch.ended.iter().map(|&(job, ..)| job).collect();
@@ -133,7 +133,7 @@ fn under_all_rules_a_circular_goes_from_one_to_the_next_and_each_confirms() {
 
 #[test]
 fn under_all_rules_nothing_is_sent_before_its_time_and_not_long_after() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         for set in [&[][..], &["restart14.active=false"]] {
             let [(_, at)] = watched(DEFERRED, system.name, set).begun[..] else {
                 panic!("{}: once", system.name)
@@ -146,7 +146,7 @@ fn under_all_rules_nothing_is_sent_before_its_time_and_not_long_after() {
 
 #[test]
 fn under_all_rules_what_is_too_late_is_given_up_at_its_time() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         let [(_, outcome, at)] = watched(DROPPED, system.name, &[]).ended[..] else {
             panic!("{}: one document", system.name)
         };
@@ -157,7 +157,7 @@ fn under_all_rules_what_is_too_late_is_given_up_at_its_time() {
 
 #[test]
 fn under_all_rules_the_urgent_one_gets_the_next_line() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         let begun = watched(PRIORITY, system.name, &[]).begun;
         let order: Vec<_> = begun.iter().map(|&(job, _)| job.0).collect();
         assert_eq!(order, [1, 4, 2, 3], "{}", system.name);
@@ -166,7 +166,7 @@ fn under_all_rules_the_urgent_one_gets_the_next_line() {
 
 #[test]
 fn under_all_rules_three_dials_find_nobody_and_the_client_is_told() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         let record = record(RETRIES, system.name, &["length=20 min"]);
         let jobs = record.jobs();
         assert_eq!((jobs.delivered, jobs.abandoned), (1, 2), "{}", system.name);

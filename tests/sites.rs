@@ -54,7 +54,7 @@ fn run(text: &str, set: &[&str]) -> Record {
 
 #[test]
 fn clients_and_callers_of_a_server_that_is_down_turn_to_another() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         let rules = format!("rules={}", system.name);
         let record = run(DOWN, &[&rules, "failover=true"]);
         assert_eq!((record.jobs().delivered, record.stranded), (7, 0), "{rules}");
@@ -171,7 +171,7 @@ at = "10 s"
 
 #[test]
 fn a_server_does_not_dial_a_number_that_it_is_calling() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         let rules = format!("rules={}", system.name);
         let record = run(TO_ONE_NUMBER, &[&rules]);
         assert_eq!(record.outgoing.delivered, 21, "{rules}");
@@ -190,7 +190,7 @@ fn a_server_does_not_dial_a_number_that_it_is_calling() {
 
 #[test]
 fn who_waits_for_a_number_is_neither_forgotten_nor_called_too_late() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         let rules = format!("rules={}", system.name);
         let record = run(TO_ONE_NUMBER, &[&rules, "offers.expires-after=5 min"]);
         assert!(record.outgoing.delivered < 10, "{rules}: {:?}", record.outgoing);
@@ -210,7 +210,7 @@ fn who_waits_for_a_number_is_neither_forgotten_nor_called_too_late() {
 /// All lines are wanted by others, too: a document that waits for its number has its turn for a line.
 #[test]
 fn who_waits_for_a_number_waits_for_a_line_as_all_others_do() {
-    for system in systems::ALL {
+    for system in systems::BUILT_IN_POLICIES {
         let rules = format!("rules={}", system.name);
         let set =
             [&rules, "s.lines=1", "offers.batch=5", "others.batch=100", "others.expires-after=1 d"];

@@ -53,7 +53,9 @@ fn bounds_every_other(seeds: RangeInclusive<u64>) {
             let of = |record: &Record| (record.jobs(), record.late);
             let (bound, least_late) = of(&ideal);
             assert_eq!((bound.lost, ideal.doubled), (0, 0), "{set:?}, seed {seed}");
-            for system in systems::ALL.iter().filter(|system| system.name != "ideal-pool") {
+            for system in
+                systems::BUILT_IN_POLICIES.iter().filter(|system| system.name != "ideal-pool")
+            {
                 let (jobs, late) = of(&under(system.name, seed, set));
                 let which = format!("{} {set:?}, seed {seed}: {jobs:?}", system.name);
                 assert!(bound.refused <= jobs.refused, "{which}, {bound:?}");
@@ -122,7 +124,7 @@ fn every_system_sends_all_however_little_room_there_is() {
     for (servers, store) in [("700 KiB", "700 KiB"), ("2 MiB", "700 KiB"), ("700 KiB", "2 MiB")] {
         let rooms = [("servers.s", servers), ("queues.queue", store)]
             .map(|(of, room)| format!("{of}.storage={room}"));
-        for system in systems::ALL {
+        for system in systems::BUILT_IN_POLICIES {
             let rules = format!("rules={}", system.name);
             let record = run(LITTLE_ROOM, 1, &[&rules, &rooms[0], &rooms[1]]);
             let all = record.jobs();
@@ -142,7 +144,7 @@ fn every_system_sends_all_however_little_room_there_is() {
 fn a_fault_of_the_queue_is_none_under_rules_without_one() {
     let faults = "\n[[faults]]\npart = \"queue\"\nat = \"10:00\"\n\
                   [[faults]]\npart = \"queue.storage\"\nat = \"11:00\"\n";
-    for system in systems::ALL.iter().filter(|system| system.name != "shared-queue") {
+    for system in systems::BUILT_IN_POLICIES.iter().filter(|system| system.name != "shared-queue") {
         let rules = format!("rules={}", system.name);
         // Every fault has its stream of draws, whatever comes of it.
         let but_draws = |record: Record| {

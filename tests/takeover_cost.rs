@@ -154,7 +154,7 @@ fn published_cost_of_a_takeover_under_each_policy() {
          |---|---:|---:|---:|---:|---:|---:|---|---|\n",
     );
     for (name, state, fails) in RULES {
-        let asks = !systems::ALL.iter().any(|system| system.name == name);
+        let asks = !systems::BUILT_IN_POLICIES.iter().any(|system| system.name == name);
         let rules = if asks { format!("seed/{name}") } else { name.to_owned() };
         write!(table, "| `{}` |", rules.replace("seed/", "patent/")).unwrap();
         for peers in [3, 10, 100] {

@@ -127,14 +127,14 @@ const WRAPPERS: [Entry; 3] =
 fn wrappable() -> Vec<(&'static str, Rules)> {
     static REGISTER: Once = Once::new();
     REGISTER.call_once(|| systems::register(&WRAPPERS));
-    let shipped = systems::entries().filter_map(|entry| match entry.usual() {
+    let shipped = systems::entries().filter_map(|entry| match entry.default_rules() {
         systems::Rules::Servers(rules) => Some((entry.name(), rules)),
         _ => None,
     });
     let shipped: Vec<_> = shipped.collect();
     assert_eq!(
         shipped.len(),
-        systems::ALL.len() - 2,
+        systems::BUILT_IN_POLICIES.len() - 2,
         "all but the shared queue and the ideal pool"
     );
     shipped

@@ -153,14 +153,15 @@ impl Check {
             settings.push(("delivery", json!(delivery)));
         }
         if let Some((key, _)) = settings.iter().find(|(key, _)| !rules.has_setting(key)) {
-            let have = |entry: &&Entry| entry.usual().has_setting(key);
+            let have = |entry: &&Entry| entry.default_rules().has_setting(key);
             let these: Vec<_> = systems::entries().filter(have).map(Entry::name).collect();
             let these = scenario::quoted_list(&these);
             let message =
                 format!("--{key} applies only to {these}, not to `{}`", words::policy(&self.rules));
             return Err(Failure::new(Exit::Usage, message));
         }
-        let rules = rules.with(&settings).map_err(|error| Failure::new(Exit::Usage, error))?;
+        let rules =
+            rules.with_settings(&settings).map_err(|error| Failure::new(Exit::Usage, error))?;
         let servers = self.servers.unwrap_or(place.servers);
         if servers == 1 && rules.assumptions().copies > 1 {
             let message = "a second copy needs a second server; use --servers 2 or omit --copies 2";

@@ -32,6 +32,8 @@ use crate::station::Storage;
 use crate::station::TransferKey;
 use crate::station::VolatileState;
 use crate::statistics::autocorrelation::SuccessiveDifferences;
+use crate::systems::Entry;
+use crate::systems::Rules;
 use crate::units::Erlangs;
 use crate::units::EventRate;
 use crate::units::Octets;
@@ -456,6 +458,23 @@ impl Storage {
     #[deprecated = "renamed to `unshare_image`"]
     pub fn leaves(&mut self, image: JobId, job: JobId, header: Octets) {
         self.unshare_image(image, job, header)
+    }
+}
+
+#[doc(hidden)]
+impl Entry {
+    #[deprecated = "renamed to `default_rules`"]
+    pub fn usual(&self) -> Rules {
+        self.default_rules()
+    }
+}
+
+#[doc(hidden)]
+impl Rules {
+    #[deprecated = "renamed to `with_default_settings`"]
+    #[must_use]
+    pub fn usual(&self) -> Self {
+        self.with_default_settings()
     }
 }
 

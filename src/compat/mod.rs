@@ -124,7 +124,11 @@ pub(crate) mod statistics_significance {
 }
 
 pub(crate) mod systems {
+    pub use crate::systems::BUILT_IN_POLICIES as ALL;
     pub use crate::systems::DispatcherAction as Act;
+    pub use crate::systems::DynNode as Logic;
+    pub use crate::systems::PolicyInfo as System;
+    pub use crate::systems::RegisteredProtocol as Registered;
 }
 
 pub(crate) mod units_text {

@@ -17,7 +17,7 @@ use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Outbox, Output};
 use crate::scenario::Scenario;
 use crate::simulation::{build_node, negotiated_encoding};
-use crate::systems::Logic;
+use crate::systems::DynNode;
 
 /// Runs one server of a scenario, with what it has in this folder, until nobody orders anything any more.
 pub(crate) fn serve(
@@ -51,7 +51,7 @@ impl Outbox for Out<'_> {
     }
 }
 
-fn step(logic: &mut Logic, taken: &Taken) -> Vec<Output> {
+fn step(logic: &mut DynNode, taken: &Taken) -> Vec<Output> {
     let mut out = Out { outputs: Vec::new(), drawn: taken.drawn.iter() };
     logic.step(taken.input, &mut out);
     out.outputs
@@ -120,7 +120,7 @@ struct Passing {
 struct Server<'s> {
     scenario: &'s Scenario,
     id: ServerId,
-    logic: Logic,
+    logic: DynNode,
     journal: Journal,
     store: Store,
     noted: Noted,

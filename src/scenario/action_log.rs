@@ -294,7 +294,7 @@ impl fmt::Display for LogHead {
 
 /// The name of rules, and their settings that are not as usual.
 fn in_words(rules: &systems::Rules) -> (String, Vec<String>) {
-    let (name, usual) = (rules.name(), rules.usual());
+    let (name, usual) = (rules.name(), rules.with_default_settings());
     let [own, others] = [rules, &usual].map(systems::Rules::settings);
     let differ = own.as_object().into_iter().flatten();
     let differ = differ.filter(|(key, value)| others.get(key) != Some(value));

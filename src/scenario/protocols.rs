@@ -101,7 +101,7 @@ fn one_of<'n>(names: &[&'n str]) -> impl Shape<Output = &'n str> {
 
 /// The keys of `[settings]` for protocols that a program adds.
 pub(super) fn keys() -> impl Iterator<Item = Key> {
-    systems::with_own_settings().map(|entry| {
+    systems::generic_entries().map(|entry| {
         let description = description(entry);
         Key {
             name: entry.name().to_owned(),
@@ -115,7 +115,7 @@ pub(super) fn keys() -> impl Iterator<Item = Key> {
 }
 
 fn description(entry: &Entry) -> Description {
-    let usual = entry.usual().settings();
+    let usual = entry.default_rules().settings();
     let key = |(key, value): (&String, &Json)| {
         let about = entry.about_key(key).map(str::to_owned);
         Key {
@@ -164,7 +164,7 @@ pub(super) fn read(
 ) -> Result<Vec<(&'static str, Rules)>, Problem> {
     let one = |entry: &'static Entry| {
         let rules = match settings.get(entry.name()) {
-            None => entry.usual(),
+            None => entry.default_rules(),
             Some(node) => match &node.value {
                 Value::Table(table) => read_one(entry, table, reader)?,
                 _ => return Err(reader.wrong_kind(node, "a table")),
@@ -172,7 +172,7 @@ pub(super) fn read(
         };
         Ok((entry.name(), rules))
     };
-    systems::with_own_settings().map(one).collect()
+    systems::generic_entries().map(one).collect()
 }
 
 fn read_one(entry: &Entry, table: &Table, reader: &Reader) -> Result<Rules, Problem> {

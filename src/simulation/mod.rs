@@ -58,7 +58,7 @@ use crate::network::lan::LanEvent;
 use crate::protocol::{Assumptions, ClusterLayout, Input, ServerSetup, Timer};
 use crate::scenario::{Peers, Scenario};
 use crate::station::{self, DiagnosisRequest};
-use crate::systems::{Logic, Rules};
+use crate::systems::{DynNode, Rules};
 use crate::units::{Span, Time};
 use faults::Faults;
 use faxes::Faxes;
@@ -527,7 +527,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
 
 /// Builds the initial protocol node of `server`, which may be the shared queue. Does not support
 /// the ideal pool.
-pub(crate) fn build_node(scenario: &Scenario, server: ServerId) -> Logic {
+pub(crate) fn build_node(scenario: &Scenario, server: ServerId) -> DynNode {
     let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
     let setups = servers::site::node_setups(scenario, &rules, &Peers::new(scenario));
     build_nodes(scenario, &rules, &setups).swap_remove(server.index())
@@ -545,7 +545,7 @@ pub(crate) fn negotiated_encoding(
 }
 
 /// Builds the protocol nodes of all servers, and of the shared queue if the protocol has one.
-fn build_nodes(scenario: &Scenario, rules: &Rules, setups: &[ServerSetup]) -> Vec<Logic> {
+fn build_nodes(scenario: &Scenario, rules: &Rules, setups: &[ServerSetup]) -> Vec<DynNode> {
     let home_servers: Vec<_> =
         scenario.terminals.iter().map(|terminal| terminal.servers[0]).collect();
     rules.nodes(&ClusterLayout::new(setups, &home_servers))

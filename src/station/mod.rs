@@ -55,7 +55,7 @@ pub use volatile::VolatileState;
 use crate::ids::{JobId, ServerId};
 use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{CallEnd, DispatcherAction, Input, Mutant, Outbox, Output, Timer};
-use crate::systems::Logic;
+use crate::systems::DynNode;
 
 #[doc(hidden)]
 pub use crate::compat::station::*;
@@ -66,7 +66,7 @@ pub use crate::compat::station::*;
 pub(crate) struct Station<K = (), H = ()> {
     /// The servers of an ideal pool share one node, and only one of them [holds
     /// it](Self::swap_dispatcher) at a time.
-    node: Option<Logic>,
+    node: Option<DynNode>,
     state: ServerState<K, H>,
 }
 
@@ -120,7 +120,7 @@ impl<K, H> Deref for Station<K, H> {
 
 impl<K, H> Station<K, H> {
     /// Creates a server that is up. `mutant` is a bug to inject.
-    pub(crate) fn new(node: Option<Logic>, storage: Storage, mutant: Option<Mutant>) -> Self {
+    pub(crate) fn new(node: Option<DynNode>, storage: Storage, mutant: Option<Mutant>) -> Self {
         let state = ServerState {
             storage,
             volatile: VolatileState::with_mutant(mutant),
@@ -209,12 +209,12 @@ impl<K, H> Station<K, H> {
         &self.state
     }
 
-    pub(crate) const fn node(&self) -> &Logic {
+    pub(crate) const fn node(&self) -> &DynNode {
         self.node.as_ref().expect("the station holds a node")
     }
 
     /// Returns the node mutably, so that the exhaustive search can canonicalize it.
-    pub(crate) const fn node_mut(&mut self) -> &mut Logic {
+    pub(crate) const fn node_mut(&mut self) -> &mut DynNode {
         self.node.as_mut().expect("the station holds a node")
     }
 

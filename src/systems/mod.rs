@@ -1,11 +1,12 @@
-//! Whole systems: which nodes there are and which rules they follow. A scenario names one in its
-//! key `rules`. Their logic is in [`protocol`].
+//! The policies that a scenario can select with its `rules` key, and the nodes that each one
+//! creates. The protocols themselves are implemented in [`protocol`].
 //!
-//! `registry` lists them all, with those that a program adds: what it takes to be one is the trait
-//! [`protocol::Protocol`]. `node` is one node of any of them.
+//! `registry` lists all policies, including those that downstream code adds by implementing
+//! [`protocol::Protocol`]. `node` provides a type-erased node of any protocol.
 //!
-//! As in the protocol, a node is a value with a total step: it knows no clock, no dice and no sizes
-//! of documents. This room must never know the network below.
+//! As in [`protocol`], a node is a value whose step function accepts any input in any state. A node
+//! has no access to a clock, a random number generator or document sizes. This module must not
+//! depend on the network model.
 
 mod node;
 mod registered;
@@ -13,9 +14,9 @@ mod registry;
 
 pub use crate::protocol::DispatcherAction;
 pub use crate::protocol::shared_queue::SharedQueueSettings;
-pub use node::Logic;
-pub use registered::Registered;
-pub(crate) use registry::with_own_settings;
+pub use node::DynNode;
+pub use registered::RegisteredProtocol;
+pub(crate) use registry::generic_entries;
 pub use registry::{Entry, added, entries, register};
 
 use crate::ids::ServerId;
@@ -26,62 +27,64 @@ use crate::protocol::{
 #[doc(hidden)]
 pub use crate::compat::systems::*;
 
-/// A system by name.
+/// The name and description of a policy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct System {
-    /// What a scenario calls it.
+pub struct PolicyInfo {
+    /// The name used in scenarios.
     pub name: &'static str,
-    /// What it is, in a line.
+    /// A one-line description.
+    #[doc(alias = "description")]
     pub about: &'static str,
 }
 
-/// Every system that is shipped; [`entries`] has those that a program adds as well.
-pub const ALL: [System; 8] = [
-    System {
+/// The built-in policies. [`entries`] also includes those that downstream code registers.
+pub const BUILT_IN_POLICIES: [PolicyInfo; 8] = [
+    PolicyInfo {
         name: "conventional",
         about: "standalone servers with no load sharing (figures 6 and 7 of the patent)",
     },
-    System {
+    PolicyInfo {
         name: "seed",
         about: "the patent as written: servers ask their peers to take over faxes",
     },
-    System {
+    PolicyInfo {
         name: "hardened",
         about: "a fault-tolerant version of the patent: takeovers lose no faxes",
     },
-    System {
+    PolicyInfo {
         name: "static-proxy",
         about: "faxes that a server cannot send overflow to one fixed peer",
     },
-    System {
+    PolicyInfo {
         name: "ordered-list",
         about: "faxes that a server cannot send overflow to the first listed peer that accepts",
     },
-    System {
+    PolicyInfo {
         name: "ranked",
         about: "load balancing by lowest cost, based on the state that servers report",
     },
-    System {
+    PolicyInfo {
         name: "shared-queue",
         about: "servers share one central queue and store, which can fail",
     },
-    System {
+    PolicyInfo {
         name: "ideal-pool",
         about: "an idealised dispatcher with full knowledge and no delay, as a reference",
     },
 ];
 
-/// Which system it is, with which settings.
+/// A policy with its settings: the value of a scenario's `rules` key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[doc(alias = "Policy")]
 pub enum Rules {
-    /// FAX servers alone, which follow these rules.
+    /// Fax servers with no central node, which follow the given protocol.
     Servers(protocol::Rules),
-    /// Servers that work from one queue.
+    /// Servers that share one central queue.
     SharedQueue(SharedQueueSettings),
-    /// Servers that one dispatcher works like one.
+    /// Servers that a single dispatcher operates as one pool.
     IdealPool,
-    /// Any other protocol of the registry.
-    Registered(Registered),
+    /// Any other protocol in the registry.
+    Registered(RegisteredProtocol),
 }
 
 impl From<protocol::Rules> for Rules {
@@ -91,7 +94,7 @@ impl From<protocol::Rules> for Rules {
 }
 
 impl Rules {
-    /// The settings of the rules `hardened`, if it is these.
+    /// Returns the settings if this is the `hardened` policy.
     pub const fn hardened(&self) -> Option<&HardenedSettings> {
         match self {
             Self::Servers(rules) => rules.hardened(),
@@ -99,26 +102,27 @@ impl Rules {
         }
     }
 
-    /// All of them, if it is these.
-    pub(crate) fn all_hardened(&self) -> Option<hardened::Settings> {
+    /// Returns the complete settings, including those outside [`HardenedSettings`], if this is the
+    /// `hardened` policy.
+    pub(crate) fn full_hardened_settings(&self) -> Option<hardened::Settings> {
         match self {
             Self::Servers(rules) => rules.full_hardened_settings(),
             _ => None,
         }
     }
 
-    /// The fault that is built in, for tests of the checks.
+    /// Returns the injected bug, which is used to test the invariant checks.
     pub(crate) fn mutant(&self) -> Option<Mutant> {
         self.hardened().and_then(|settings| settings.mutant)
     }
 
-    /// Whether they take the patent's text literally.
+    /// Returns whether the policy follows the patent's text literally.
     pub const fn are_literal(&self) -> bool {
         use protocol::Rules::{Conventional, Seed};
         matches!(self, Self::Servers(Conventional | Seed(_)))
     }
 
-    /// What they take for granted of their surroundings.
+    /// Returns the policy's assumptions about its environment.
     pub const fn assumptions(&self) -> Assumptions {
         match self {
             Self::Servers(rules) => rules.assumptions(),
@@ -128,7 +132,7 @@ impl Rules {
         }
     }
 
-    /// Whether there is a node with the queue, besides the servers.
+    /// Returns whether the policy has a queue node in addition to the servers.
     pub const fn have_queue(&self) -> bool {
         match self {
             Self::Servers(_) | Self::IdealPool => false,
@@ -137,7 +141,8 @@ impl Rules {
         }
     }
 
-    /// Whether one dispatcher sees all servers and moves documents between them at once.
+    /// Returns whether a single dispatcher sees all servers and moves documents between them
+    /// without delay.
     pub const fn are_ideal(&self) -> bool {
         match self {
             Self::Servers(_) | Self::SharedQueue(_) => false,
@@ -147,23 +152,23 @@ impl Rules {
     }
 }
 
-/// Where a step's acts go, in order.
+/// Receives the actions of a step, in order.
 #[deprecated = "nodes put their outputs into a `protocol::Outbox`"]
 pub trait Outbox {
-    /// Takes the next act.
+    /// Appends an action.
     fn put(&mut self, act: DispatcherAction);
 
-    /// Draws one of `n` possibilities for this node. They are numbered from 0.
+    /// Chooses one of `n` alternatives, numbered from 0, on behalf of `node`.
     fn choose(&mut self, node: ServerId, n: u32) -> u32;
 }
 
-/// All nodes of a system.
+/// All nodes of a simulated system.
 #[deprecated = "each server has its own `Logic`"]
-pub type Nodes = Vec<Logic>;
+pub type Nodes = Vec<DynNode>;
 
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
 mod wrapped;
 #[cfg(test)]
-pub(crate) use wrapped::wrapped;
+pub(crate) use wrapped::wrap_as_registered;

@@ -1,5 +1,5 @@
-//! One node of any system: a value, whichever protocol it follows, with the settings that it goes by. All that others
-//! know of it is its [`Protocol`], which is handed on here and nowhere else.
+//! A type-erased protocol node, bundled with its settings. The rest of the crate calls a node's
+//! [`Protocol`] methods only through this module.
 
 use std::any::Any;
 use std::fmt;
@@ -11,12 +11,12 @@ use crate::protocol::{
     ClusterLayout, DynOutbox, HandoverId, Input, Message, NodeView, Outbox, Part, Protocol, Term,
 };
 
-/// The logic of a node: a FAX server's, the queue's or a dispatcher's.
-pub struct Logic(Box<dyn AnyNode>);
+/// A node of any protocol: a fax server, the shared queue or a dispatcher.
+pub struct DynNode(Box<dyn AnyNode>);
 
-impl Logic {
-    /// All nodes of a system, without jobs.
-    pub(super) fn all<P: Protocol>(
+impl DynNode {
+    /// Creates all nodes of protocol `P` in their initial state.
+    pub(super) fn create_all<P: Protocol>(
         settings: &'static P::Settings,
         layout: &ClusterLayout<'_>,
     ) -> Vec<Self> {
@@ -25,17 +25,17 @@ impl Logic {
     }
 
     fn new<P: Protocol>(node: P, settings: &'static P::Settings) -> Self {
-        Self(Box::new(Following { node, settings }))
+        Self(Box::new(ConfiguredNode { node, settings }))
     }
 }
 
 /// A node with its settings.
-struct Following<P: Protocol> {
+struct ConfiguredNode<P: Protocol> {
     node: P,
     settings: &'static P::Settings,
 }
 
-/// [`Protocol`] for any node. What its methods say is said there.
+/// A dyn-compatible version of [`Protocol`]. See that trait for the documentation of the methods.
 pub trait AnyNode: Any + Send + Sync {
     fn step(&mut self, input: Input, out: &mut dyn Outbox);
     fn step_for(&mut self, server: ServerId, input: Input, out: &mut dyn Outbox);
@@ -46,7 +46,7 @@ pub trait AnyNode: Any + Send + Sync {
     fn next_for_line(&self) -> Option<(u8, JobId)>;
     fn counts_on(&self, job: JobId) -> Option<ServerId>;
 
-    // For searches.
+    // Used by the exhaustive search.
 
     fn heartbeat(&self) -> Option<Message>;
     fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool;
@@ -58,22 +58,22 @@ pub trait AnyNode: Any + Send + Sync {
     fn forget_heard(&mut self, peer: ServerId);
     fn ignores_call_to(&self, peer: ServerId) -> bool;
     fn renumbers(&self) -> bool;
-    fn rounds(&self, own: ServerId, each: &mut dyn FnMut(ServerId, &HandoverId));
-    fn rounds_mut(&mut self, own: ServerId, each: &mut dyn FnMut(ServerId, &mut HandoverId));
+    fn rounds(&self, own_id: ServerId, visit: &mut dyn FnMut(ServerId, &HandoverId));
+    fn rounds_mut(&mut self, own_id: ServerId, visit: &mut dyn FnMut(ServerId, &mut HandoverId));
     fn last_round(&self) -> Option<HandoverId>;
     fn last_round_mut(&mut self) -> Option<&mut HandoverId>;
-    fn take_place_of(&mut self, other: &Logic, name: &dyn Fn(ServerId) -> ServerId);
-    fn terms(&self, each: &mut dyn FnMut(Term));
+    fn take_place_of(&mut self, other: &DynNode, map_id: &dyn Fn(ServerId) -> ServerId);
+    fn terms(&self, visit: &mut dyn FnMut(Term));
 
-    // As a value.
+    // Type-erased `Clone`, `PartialEq`, `Hash` and `Debug`.
 
-    fn copied(&self) -> Logic;
-    fn is_as(&self, other: &Logic) -> bool;
+    fn copied(&self) -> DynNode;
+    fn is_as(&self, other: &DynNode) -> bool;
     fn hash_into(&self, hasher: &mut dyn Hasher);
     fn debug(&self) -> &dyn fmt::Debug;
 }
 
-impl<P: Protocol> AnyNode for Following<P> {
+impl<P: Protocol> AnyNode for ConfiguredNode<P> {
     fn step(&mut self, input: Input, out: &mut dyn Outbox) {
         self.node.step(self.settings, input, &mut DynOutbox(out));
     }
@@ -146,12 +146,16 @@ impl<P: Protocol> AnyNode for Following<P> {
         self.node.renumbers()
     }
 
-    fn rounds(&self, own: ServerId, mut each: &mut dyn FnMut(ServerId, &HandoverId)) {
-        self.node.rounds(own, &mut each);
+    fn rounds(&self, own_id: ServerId, mut visit: &mut dyn FnMut(ServerId, &HandoverId)) {
+        self.node.rounds(own_id, &mut visit);
     }
 
-    fn rounds_mut(&mut self, own: ServerId, mut each: &mut dyn FnMut(ServerId, &mut HandoverId)) {
-        self.node.rounds_mut(own, &mut each);
+    fn rounds_mut(
+        &mut self,
+        own_id: ServerId,
+        mut visit: &mut dyn FnMut(ServerId, &mut HandoverId),
+    ) {
+        self.node.rounds_mut(own_id, &mut visit);
     }
 
     fn last_round(&self) -> Option<HandoverId> {
@@ -162,21 +166,21 @@ impl<P: Protocol> AnyNode for Following<P> {
         self.node.last_round_mut()
     }
 
-    fn take_place_of(&mut self, other: &Logic, name: &dyn Fn(ServerId) -> ServerId) {
+    fn take_place_of(&mut self, other: &DynNode, map_id: &dyn Fn(ServerId) -> ServerId) {
         if let Some(other) = other.as_any().downcast_ref::<Self>() {
-            self.node.take_place_of(&other.node, &name);
+            self.node.take_place_of(&other.node, &map_id);
         }
     }
 
-    fn terms(&self, mut each: &mut dyn FnMut(Term)) {
-        self.node.terms(&mut each);
+    fn terms(&self, mut visit: &mut dyn FnMut(Term)) {
+        self.node.terms(&mut visit);
     }
 
-    fn copied(&self) -> Logic {
-        Logic::new(self.node.clone(), self.settings)
+    fn copied(&self) -> DynNode {
+        DynNode::new(self.node.clone(), self.settings)
     }
 
-    fn is_as(&self, other: &Logic) -> bool {
+    fn is_as(&self, other: &DynNode) -> bool {
         let other = other.as_any().downcast_ref::<Self>();
         other.is_some_and(|other| other.node == self.node)
     }
@@ -190,13 +194,13 @@ impl<P: Protocol> AnyNode for Following<P> {
     }
 }
 
-impl Logic {
+impl DynNode {
     fn as_any(&self) -> &dyn Any {
         &*self.0
     }
 }
 
-impl Deref for Logic {
+impl Deref for DynNode {
     type Target = dyn AnyNode;
 
     fn deref(&self) -> &Self::Target {
@@ -204,33 +208,33 @@ impl Deref for Logic {
     }
 }
 
-impl DerefMut for Logic {
+impl DerefMut for DynNode {
     fn deref_mut(&mut self) -> &mut Self::Target {
         &mut *self.0
     }
 }
 
-impl Clone for Logic {
+impl Clone for DynNode {
     fn clone(&self) -> Self {
         self.copied()
     }
 }
 
-impl fmt::Debug for Logic {
+impl fmt::Debug for DynNode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.debug().fmt(f)
     }
 }
 
-impl PartialEq for Logic {
+impl PartialEq for DynNode {
     fn eq(&self, other: &Self) -> bool {
         self.is_as(other)
     }
 }
 
-impl Eq for Logic {}
+impl Eq for DynNode {}
 
-impl Hash for Logic {
+impl Hash for DynNode {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.hash_into(state);
     }

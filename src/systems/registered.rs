@@ -1,4 +1,4 @@
-//! Protocols that a program registers, each with its settings.
+//! Protocols registered by downstream code, interned together with their settings.
 
 use std::any::TypeId;
 use std::cmp::Ordering;
@@ -10,39 +10,40 @@ use std::sync::Mutex;
 use serde::Serialize;
 use serde_json::Value as Json;
 
-use super::node::Logic;
+use super::node::DynNode;
 use crate::protocol::{Assumptions, ClusterLayout, Protocol};
 
-/// A protocol of the [registry](super::Entry) with its settings. Equal ones are interned for the life of the program.
+/// A [registered](super::Entry) protocol with its settings. Values are interned for the lifetime of
+/// the process.
 #[derive(Clone, Copy)]
-pub struct Registered(&'static Chosen);
+pub struct RegisteredProtocol(&'static InternedProtocol);
 
-struct Chosen {
-    key: Key,
+struct InternedProtocol {
+    key: InternKey,
     settings: Json,
     assumptions: Assumptions,
     protocol: Box<dyn AnyProtocol>,
 }
 
-/// Name, settings as text, and type of the nodes.
-type Key = (&'static str, String, TypeId);
+/// The protocol's name, its settings as JSON text, and the type of its nodes.
+type InternKey = (&'static str, String, TypeId);
 
 /// All interned protocols.
-static CHOSEN: Mutex<BTreeMap<Key, Registered>> = Mutex::new(BTreeMap::new());
+static INTERNED: Mutex<BTreeMap<InternKey, RegisteredProtocol>> = Mutex::new(BTreeMap::new());
 
-impl Registered {
-    /// The protocol of this name with these settings.
+impl RegisteredProtocol {
+    /// Interns protocol `P` with `name` and `settings`.
     pub(super) fn new<P: Protocol>(name: &'static str, settings: P::Settings) -> Self
     where
         P::Settings: Default + Serialize,
     {
-        let json = serde_json::to_value(&settings).expect("settings are values with names");
+        let json = serde_json::to_value(&settings).expect("settings serialize to JSON");
         let key = (name, json.to_string(), TypeId::of::<P>());
-        let mut chosen = CHOSEN.lock().expect("no thread panics here");
-        *chosen.entry(key).or_insert_with_key(|key| {
+        let mut interned = INTERNED.lock().expect("the mutex is not poisoned");
+        *interned.entry(key).or_insert_with_key(|key| {
             let assumptions = P::assumptions(&settings);
-            let protocol = Box::new(Of::<P> { name, settings });
-            Self(Box::leak(Box::new(Chosen {
+            let protocol = Box::new(ConfiguredProtocol::<P> { name, settings });
+            Self(Box::leak(Box::new(InternedProtocol {
                 key: key.clone(),
                 settings: json,
                 assumptions,
@@ -51,99 +52,99 @@ impl Registered {
         })
     }
 
-    /// What scenarios call it.
+    /// Returns the name used in scenarios.
     pub const fn name(&self) -> &'static str {
         self.0.key.0
     }
 
-    /// Its settings by their keys.
+    /// Returns the settings as a JSON object.
     pub const fn settings(&self) -> &'static Json {
         &self.0.settings
     }
 
-    /// What it takes for granted.
     pub(super) const fn assumptions(self) -> Assumptions {
         self.0.assumptions
     }
 
-    /// The same for a search, which has no clock.
+    /// Returns the protocol with its settings normalized for the exhaustive search, which has no
+    /// clock.
     pub(super) fn timeless(self) -> Self {
         self.0.protocol.timeless()
     }
 
-    /// The same with default settings.
-    pub(super) fn usual(self) -> Self {
-        self.0.protocol.usual()
+    pub(super) fn with_default_settings(self) -> Self {
+        self.0.protocol.with_default_settings()
     }
 
-    /// Its nodes, without jobs.
-    pub(super) fn nodes(self, layout: &ClusterLayout<'_>) -> Vec<Logic> {
+    /// Creates the protocol's nodes in their initial state.
+    pub(super) fn nodes(self, layout: &ClusterLayout<'_>) -> Vec<DynNode> {
         self.0.protocol.nodes(layout)
     }
 }
 
-impl fmt::Debug for Registered {
+impl fmt::Debug for RegisteredProtocol {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.name(), self.settings())
     }
 }
 
-impl PartialEq for Registered {
+impl PartialEq for RegisteredProtocol {
     fn eq(&self, other: &Self) -> bool {
         std::ptr::eq(self.0, other.0)
     }
 }
 
-impl Eq for Registered {}
+impl Eq for RegisteredProtocol {}
 
-impl PartialOrd for Registered {
+impl PartialOrd for RegisteredProtocol {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl Ord for Registered {
+impl Ord for RegisteredProtocol {
     fn cmp(&self, other: &Self) -> Ordering {
         self.0.key.cmp(&other.0.key)
     }
 }
 
-impl Hash for Registered {
+impl Hash for RegisteredProtocol {
     fn hash<H: Hasher>(&self, state: &mut H) {
         let (name, settings, _) = &self.0.key;
         (name, settings).hash(state);
     }
 }
 
-/// A protocol with its settings, whichever it is.
+/// A type-erased protocol with its settings.
 trait AnyProtocol: Send + Sync {
-    fn nodes(&'static self, layout: &ClusterLayout<'_>) -> Vec<Logic>;
-    fn timeless(&self) -> Registered;
-    fn usual(&self) -> Registered;
+    fn nodes(&'static self, layout: &ClusterLayout<'_>) -> Vec<DynNode>;
+    fn timeless(&self) -> RegisteredProtocol;
+    fn with_default_settings(&self) -> RegisteredProtocol;
 }
 
-struct Of<P: Protocol> {
+struct ConfiguredProtocol<P: Protocol> {
     name: &'static str,
     settings: P::Settings,
 }
 
-impl<P: Protocol> AnyProtocol for Of<P>
+impl<P: Protocol> AnyProtocol for ConfiguredProtocol<P>
 where
     P::Settings: Default + Serialize,
 {
-    fn nodes(&'static self, layout: &ClusterLayout<'_>) -> Vec<Logic> {
-        let nodes = Logic::all::<P>(&self.settings, layout);
+    fn nodes(&'static self, layout: &ClusterLayout<'_>) -> Vec<DynNode> {
+        let nodes = DynNode::create_all::<P>(&self.settings, layout);
         let Assumptions { has_queue, one_dispatcher, .. } = P::assumptions(&self.settings);
-        let wanted = if one_dispatcher { 1 } else { layout.servers.len() + usize::from(has_queue) };
-        assert_eq!(nodes.len(), wanted, "`{}` makes a node for each server", self.name);
+        let expected =
+            if one_dispatcher { 1 } else { layout.servers.len() + usize::from(has_queue) };
+        assert_eq!(nodes.len(), expected, "`{}` must create one node per server", self.name);
         nodes
     }
 
-    fn timeless(&self) -> Registered {
-        Registered::new::<P>(self.name, P::timeless(self.settings.clone()))
+    fn timeless(&self) -> RegisteredProtocol {
+        RegisteredProtocol::new::<P>(self.name, P::timeless(self.settings.clone()))
     }
 
-    fn usual(&self) -> Registered {
-        Registered::new::<P>(self.name, P::Settings::default())
+    fn with_default_settings(&self) -> RegisteredProtocol {
+        RegisteredProtocol::new::<P>(self.name, P::Settings::default())
     }
 }

@@ -1,4 +1,5 @@
-//! The registry: every protocol there is, by name. What is shipped stands here; a program of its own adds others.
+//! The registry of protocols by name. The built-in protocols are listed here, and downstream code
+//! can register more.
 
 use std::collections::BTreeSet;
 use std::sync::{Mutex, OnceLock};
@@ -7,46 +8,56 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value as Json, json};
 
-use super::node::Logic;
-use super::registered::Registered;
-use super::{ALL, Rules, SharedQueueSettings, System};
+use super::node::DynNode;
+use super::registered::RegisteredProtocol;
+use super::{BUILT_IN_POLICIES, PolicyInfo, Rules, SharedQueueSettings};
 use crate::protocol::{
     ClusterLayout, PatentSettings, Protocol, RankedSettings, Rules as Servers, SelectionStrategy,
     hardened, ideal_pool, intern, patent, shared_queue,
 };
 
-/// A protocol in the registry: what it is called, what it is, and how it is made of its settings.
+/// A protocol in the registry: its name, its description, and a function that builds it from its
+/// settings.
 #[derive(Clone, Copy, Debug)]
 pub struct Entry {
-    system: System,
-    rules: fn(&'static str, &Json) -> Result<Rules, String>,
-    keys: &'static [(&'static str, &'static str)],
+    info: PolicyInfo,
+    build: fn(&'static str, &Json) -> Result<Rules, String>,
+    key_descriptions: &'static [(&'static str, &'static str)],
 }
 
-/// What is shipped. A new protocol is a line more, `Entry::new::<its nodes>(name, what it is)`, like one of a program.
-static SHIPPED: &[Entry] = &[
-    Entry::shipped(ALL[0], |_, it| no_settings(it, Servers::Conventional)),
-    Entry::shipped(ALL[1], |_, it| Ok(Servers::Seed(read::<PatentSettings>(it)?).into())),
-    Entry::shipped(ALL[2], |_, it| Ok(Servers::from(read::<hardened::Settings>(it)?).into())),
-    Entry::shipped(ALL[3], |_, it| no_settings(it, Servers::StaticProxy)),
-    Entry::shipped(ALL[4], |_, it| no_settings(it, Servers::OrderedList)),
-    Entry::shipped(ALL[5], |_, it| Ok(Servers::Ranked(read::<RankedSettings>(it)?).into())),
-    Entry::shipped(ALL[6], |_, it| Ok(Rules::SharedQueue(read::<SharedQueueSettings>(it)?))),
-    Entry::shipped(ALL[7], |_, it| no_settings(it, Rules::IdealPool)),
+/// The built-in protocols. To add one, append `Entry::new::<NodeType>(name, description)`, as
+/// downstream code would.
+static BUILT_IN: &[Entry] = &[
+    Entry::built_in(BUILT_IN_POLICIES[0], |_, it| require_no_settings(it, Servers::Conventional)),
+    Entry::built_in(BUILT_IN_POLICIES[1], |_, it| {
+        Ok(Servers::Seed(from_json::<PatentSettings>(it)?).into())
+    }),
+    Entry::built_in(BUILT_IN_POLICIES[2], |_, it| {
+        Ok(Servers::from(from_json::<hardened::Settings>(it)?).into())
+    }),
+    Entry::built_in(BUILT_IN_POLICIES[3], |_, it| require_no_settings(it, Servers::StaticProxy)),
+    Entry::built_in(BUILT_IN_POLICIES[4], |_, it| require_no_settings(it, Servers::OrderedList)),
+    Entry::built_in(BUILT_IN_POLICIES[5], |_, it| {
+        Ok(Servers::Ranked(from_json::<RankedSettings>(it)?).into())
+    }),
+    Entry::built_in(BUILT_IN_POLICIES[6], |_, it| {
+        Ok(Rules::SharedQueue(from_json::<SharedQueueSettings>(it)?))
+    }),
+    Entry::built_in(BUILT_IN_POLICIES[7], |_, it| require_no_settings(it, Rules::IdealPool)),
 ];
 
-/// What a program has added.
-static ADDED: OnceLock<Vec<Entry>> = OnceLock::new();
+/// The protocols registered by downstream code.
+static REGISTERED: OnceLock<Vec<Entry>> = OnceLock::new();
 
-fn read<S: DeserializeOwned>(settings: &Json) -> Result<S, String> {
+fn from_json<S: DeserializeOwned>(settings: &Json) -> Result<S, String> {
     S::deserialize(settings).map_err(|error| error.to_string())
 }
 
 fn to_json(settings: &impl Serialize) -> Json {
-    serde_json::to_value(settings).expect("settings are values with names")
+    serde_json::to_value(settings).expect("settings serialize to JSON")
 }
 
-fn no_settings(settings: &Json, rules: impl Into<Rules>) -> Result<Rules, String> {
+fn require_no_settings(settings: &Json, rules: impl Into<Rules>) -> Result<Rules, String> {
     match settings.as_object() {
         Some(keys) if keys.is_empty() => Ok(rules.into()),
         _ => Err("this policy has no settings".to_owned()),
@@ -54,112 +65,125 @@ fn no_settings(settings: &Json, rules: impl Into<Rules>) -> Result<Rules, String
 }
 
 impl Entry {
-    /// The protocol of which `P` is a node, as `name` and what it is in a line. Its settings are read from the table
-    /// `[settings.NAME]` of a scenario; what that leaves out is as in their default.
-    pub const fn new<P: Protocol>(name: &'static str, about: &'static str) -> Self
+    /// Creates an entry for the protocol with node type `P`, with a one-line `description`. The
+    /// settings are read from the scenario's `[settings.NAME]` table, and omitted keys take their
+    /// default values.
+    pub const fn new<P: Protocol>(name: &'static str, description: &'static str) -> Self
     where
         P::Settings: Default + Serialize + DeserializeOwned,
     {
-        let rules = |name, settings: &Json| {
-            Ok(Rules::Registered(Registered::new::<P>(name, read(settings)?)))
+        let build = |name, settings: &Json| {
+            Ok(Rules::Registered(RegisteredProtocol::new::<P>(name, from_json(settings)?)))
         };
-        Self { system: System { name, about }, rules, keys: &[] }
+        Self { info: PolicyInfo { name, about: description }, build, key_descriptions: &[] }
     }
 
-    /// The same with what some of its settings mean, each by its key.
+    /// Adds descriptions of the settings, as `(key, description)` pairs.
     #[must_use]
     pub const fn with_keys(self, keys: &'static [(&'static str, &'static str)]) -> Self {
-        Self { keys, ..self }
+        Self { key_descriptions: keys, ..self }
     }
 
-    const fn shipped(
-        system: System,
-        rules: fn(&'static str, &Json) -> Result<Rules, String>,
+    const fn built_in(
+        info: PolicyInfo,
+        build: fn(&'static str, &Json) -> Result<Rules, String>,
     ) -> Self {
-        Self { system, rules, keys: &[] }
+        Self { info, build, key_descriptions: &[] }
     }
 
-    /// What scenarios call it.
+    /// Returns the name used in scenarios.
     pub const fn name(&self) -> &'static str {
-        self.system.name
+        self.info.name
     }
 
-    /// What it is, in a line.
+    /// Returns the one-line description.
     pub const fn about(&self) -> &'static str {
-        self.system.about
+        self.info.about
     }
 
-    /// What a setting means, where that is said.
+    /// Returns the description of the setting `key`, if it has one.
     pub fn about_key(&self, key: &str) -> Option<&'static str> {
-        self.keys.iter().find(|(known, _)| *known == key).map(|(_, about)| *about)
+        self.key_descriptions
+            .iter()
+            .find(|(known, _)| *known == key)
+            .map(|(_, description)| *description)
     }
 
-    /// The protocol with these settings, or what is wrong with them. What they leave out is as usual.
+    /// Builds the policy from `settings`, or returns an error message if they are invalid. Omitted
+    /// keys take their default values.
     pub fn rules(&self, settings: &Json) -> Result<Rules, String> {
-        (self.rules)(self.name(), settings)
+        (self.build)(self.name(), settings)
     }
 
-    /// The protocol with its usual settings.
-    pub fn usual(&self) -> Rules {
+    /// Returns the policy with its default settings.
+    pub fn default_rules(&self) -> Rules {
         self.rules(&json!({})).expect("every setting has a default")
     }
 }
 
-/// Every protocol there is.
+/// Returns all protocols: the built-in ones, then those registered by downstream code.
 pub fn entries() -> impl Iterator<Item = &'static Entry> {
-    SHIPPED.iter().chain(added())
+    BUILT_IN.iter().chain(added())
 }
 
-/// Those whose settings are known by their type alone.
-pub(crate) fn with_own_settings() -> impl Iterator<Item = &'static Entry> {
-    entries().filter(|entry| matches!(entry.usual(), Rules::Registered(_)))
+/// Returns the entries created with [`Entry::new`], whose settings are described only by their
+/// serde type.
+pub(crate) fn generic_entries() -> impl Iterator<Item = &'static Entry> {
+    entries().filter(|entry| matches!(entry.default_rules(), Rules::Registered(_)))
 }
 
-/// Those that the program has added.
+/// Returns the protocols registered by downstream code.
 pub fn added() -> &'static [Entry] {
-    ADDED.get_or_init(Vec::new)
+    REGISTERED.get_or_init(Vec::new)
 }
 
-/// Adds protocols to the registry, once and before anything asks for one: a scenario is read, for instance.
+/// Adds protocols to the registry. Call this at most once, before the registry is first used, for
+/// example to read a scenario.
 ///
 /// # Panics
 ///
-/// When it is too late, or two have one name.
+/// Panics if the registry has already been used, or if two protocols have the same name.
 pub fn register(entries: &[Entry]) {
-    // (The rules `seed` have another name in scenarios.)
-    let shipped = || SHIPPED.iter().map(Entry::name).chain(["patent"]);
-    let names = || shipped().chain(entries.iter().map(Entry::name));
-    for (number, name) in names().enumerate() {
+    // Scenarios may also call the `seed` policy `patent`.
+    let built_in_names = || BUILT_IN.iter().map(Entry::name).chain(["patent"]);
+    let names = || built_in_names().chain(entries.iter().map(Entry::name));
+    for (index, name) in names().enumerate() {
         assert!(
-            !names().take(number).any(|other| other == name),
+            !names().take(index).any(|other| other == name),
             "two protocols are named `{name}`"
         );
     }
-    ADDED.set(entries.to_vec()).expect("protocols are added before anything asks for one");
+    REGISTERED
+        .set(entries.to_vec())
+        .expect("protocols are registered before the registry is first used");
 }
 
 impl Rules {
-    /// All nodes of the system, without jobs: the servers in order, then the queue where there is one; or the one
-    /// dispatcher.
-    pub(crate) fn nodes(&self, layout: &ClusterLayout<'_>) -> Vec<Logic> {
-        static ALL: Mutex<BTreeSet<&Rules>> = Mutex::new(BTreeSet::new());
-        static HARDENED: Mutex<BTreeSet<&hardened::Settings>> = Mutex::new(BTreeSet::new());
-        if let Some(settings) = self.all_hardened() {
-            let settings = intern(&HARDENED, Box::new(settings));
-            return Logic::all::<hardened::Server>(settings, layout);
+    /// Creates all nodes in their initial state: the servers in order, followed by the queue if
+    /// there is one. An ideal pool has only its dispatcher.
+    pub(crate) fn nodes(&self, layout: &ClusterLayout<'_>) -> Vec<DynNode> {
+        static INTERNED_RULES: Mutex<BTreeSet<&Rules>> = Mutex::new(BTreeSet::new());
+        static INTERNED_HARDENED: Mutex<BTreeSet<&hardened::Settings>> =
+            Mutex::new(BTreeSet::new());
+        if let Some(settings) = self.full_hardened_settings() {
+            let settings = intern(&INTERNED_HARDENED, Box::new(settings));
+            return DynNode::create_all::<hardened::Server>(settings, layout);
         }
-        match intern(&ALL, Box::new(*self)) {
-            Self::Servers(rules) => Logic::all::<patent::PatentServer>(rules, layout),
-            Self::SharedQueue(it) => Logic::all::<shared_queue::SharedQueueNode>(it, layout),
-            Self::IdealPool => Logic::all::<ideal_pool::Dispatcher>(&(), layout),
+        match intern(&INTERNED_RULES, Box::new(*self)) {
+            Self::Servers(rules) => DynNode::create_all::<patent::PatentServer>(rules, layout),
+            Self::SharedQueue(it) => {
+                DynNode::create_all::<shared_queue::SharedQueueNode>(it, layout)
+            }
+            Self::IdealPool => DynNode::create_all::<ideal_pool::Dispatcher>(&(), layout),
             Self::Registered(protocol) => protocol.nodes(layout),
         }
     }
 
-    /// The same rules for a search, which has no clock: all spans are equal, so that states don't differ in spans alone.
+    /// Returns the policy normalized for the exhaustive search, which has no clock. All spans are
+    /// made equal, so that no two states differ only in spans.
     #[must_use]
     pub fn timeless(self) -> Self {
-        if let Some(settings) = self.all_hardened() {
+        if let Some(settings) = self.full_hardened_settings() {
             return Servers::from(settings.with_uniform_durations()).into();
         }
         match self {
@@ -171,9 +195,9 @@ impl Rules {
         }
     }
 
-    /// What a scenario calls them, without how a helper is picked.
+    /// Returns the name used in scenarios, without the selection strategy.
     pub const fn name(&self) -> &'static str {
-        let system = match self {
+        let index = match self {
             Self::Servers(Servers::Conventional) => 0,
             Self::Servers(Servers::Seed(_)) => 1,
             Self::Servers(Servers::Hardened(_) | Servers::HardenedWith(_)) => 2,
@@ -184,10 +208,10 @@ impl Rules {
             Self::IdealPool => 7,
             Self::Registered(protocol) => return protocol.name(),
         };
-        ALL[system].name
+        BUILT_IN_POLICIES[index].name
     }
 
-    /// How a helper is picked, where peers are asked.
+    /// Returns the strategy for selecting a helper, if the policy asks peers for help.
     pub const fn choose(&self) -> Option<SelectionStrategy> {
         match self {
             Self::Servers(Servers::Seed(settings)) => Some(settings.choose),
@@ -199,37 +223,39 @@ impl Rules {
         }
     }
 
-    /// The same with the usual settings.
+    /// Returns the same policy with its default settings.
     #[must_use]
-    pub fn usual(&self) -> Self {
+    pub fn with_default_settings(&self) -> Self {
         match self {
-            Self::Registered(protocol) => Self::Registered(protocol.usual()),
-            _ => entries().find(|entry| entry.name() == self.name()).map_or(*self, Entry::usual),
+            Self::Registered(protocol) => Self::Registered(protocol.with_default_settings()),
+            _ => entries()
+                .find(|entry| entry.name() == self.name())
+                .map_or(*self, Entry::default_rules),
         }
     }
 
-    /// Whether they have a setting of this name.
     pub(crate) fn has_setting(&self, key: &str) -> bool {
         self.settings().get(key).is_some()
     }
 
-    /// The same with these settings, or what is wrong with them.
-    pub(crate) fn with(&self, settings: &[(&str, Json)]) -> Result<Self, String> {
-        let mut all = self.settings();
+    /// Returns the policy with `settings` overridden, or an error message if they are invalid.
+    pub(crate) fn with_settings(&self, settings: &[(&str, Json)]) -> Result<Self, String> {
+        let mut merged = self.settings();
         for (key, value) in settings {
-            all[*key] = value.clone();
+            merged[*key] = value.clone();
         }
         let entry = entries().find(|entry| entry.name() == self.name());
-        let rules = entry.map_or(Ok(*self), |entry| entry.rules(&all))?;
+        let rules = entry.map_or(Ok(*self), |entry| entry.rules(&merged))?;
         Ok(match (rules, self.choose()) {
             (Self::Servers(rules), Some(choose)) => Self::Servers(rules.with_strategy(choose)),
             (rules, _) => rules,
         })
     }
 
-    /// Their settings by their keys, but how a helper is picked, which is part of their name.
+    /// Returns the settings as a JSON object. The selection strategy is omitted, because it is part
+    /// of the policy's name.
     pub fn settings(&self) -> Json {
-        if let Some(settings) = self.all_hardened() {
+        if let Some(settings) = self.full_hardened_settings() {
             return to_json(&settings);
         }
         match self {

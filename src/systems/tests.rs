@@ -1,12 +1,12 @@
-//! Any input in any state of a node is legal: no step panics, whatever comes in whatever order, and
-//! what is done is done at nodes that there are.
+//! Tests of the registry, and a property test that nodes accept any input in any state: no step
+//! panics, whatever the order of inputs, and every action refers to an existing node.
 
 use proptest::prelude::*;
 
 use serde_json::json;
 
-use super::registered::Registered;
-use super::{ALL, DispatcherAction, Logic, Rules, SharedQueueSettings, entries};
+use super::registered::RegisteredProtocol;
+use super::{BUILT_IN_POLICIES, DispatcherAction, DynNode, Rules, SharedQueueSettings, entries};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
     CallEnd, CallResult, ClusterLayout, DiagnosisReason, DiagnosisResult, FreeCapacity,
@@ -18,11 +18,11 @@ use crate::units::{Octets, Span};
 const SERVERS: u32 = 3;
 const TERMINAL: TerminalId = TerminalId(0);
 
-/// What a dispatcher has done.
+/// Records the actions of a dispatcher.
 #[derive(Default)]
-struct Acts(Vec<DispatcherAction>);
+struct RecordingOutbox(Vec<DispatcherAction>);
 
-impl Outbox for Acts {
+impl Outbox for RecordingOutbox {
     fn put(&mut self, _: Output) {}
 
     fn act(&mut self, act: DispatcherAction) {
@@ -34,7 +34,7 @@ impl Outbox for Acts {
     }
 }
 
-fn nodes(rules: &Rules) -> Vec<Logic> {
+fn create_nodes(rules: &Rules) -> Vec<DynNode> {
     let setup = |id: u32| ServerSetup {
         id: ServerId(id),
         peers: (0..SERVERS).filter(|&peer| peer != id).map(ServerId).collect(),
@@ -48,32 +48,32 @@ fn nodes(rules: &Rules) -> Vec<Logic> {
     rules.nodes(&ClusterLayout::new(&setups, &[ServerId(0)]))
 }
 
-fn job() -> impl Strategy<Value = JobId> {
+fn any_job() -> impl Strategy<Value = JobId> {
     (1..4_u32).prop_map(JobId)
 }
 
-fn node() -> impl Strategy<Value = ServerId> {
+fn any_node() -> impl Strategy<Value = ServerId> {
     (0..=SERVERS).prop_map(ServerId)
 }
 
-fn message() -> impl Strategy<Value = Message> {
+fn any_message() -> impl Strategy<Value = Message> {
     let result = prop::sample::select(vec![CallResult::Sent, CallResult::Busy, CallResult::Broken]);
     let request =
         prop::sample::select(vec![Request::Send(FacsimileId(0)), Request::Keep(TERMINAL)]);
     let side = prop::sample::select(vec![HandoverSide::Giver, HandoverSide::Taker]);
     prop_oneof![
-        4 => (job(), request, 0..4_u32).prop_map(|(job, request, round)| Message::Image {
+        4 => (any_job(), request, 0..4_u32).prop_map(|(job, request, round)| Message::Image {
             job,
             request,
             header: Header { round, ..Header::of_client(TERMINAL) },
         }),
-        1 => (job(), 0..4_u32).prop_map(|(job, round)| Message::ReceptionComplete { job, round }),
-        1 => job().prop_map(Message::ImageRequest),
-        1 => job().prop_map(|job| Message::ForwardedRequest { job, terminal: TERMINAL }),
-        3 => (job(), 0..4_u32, result)
+        1 => (any_job(), 0..4_u32).prop_map(|(job, round)| Message::ReceptionComplete { job, round }),
+        1 => any_job().prop_map(Message::ImageRequest),
+        1 => any_job().prop_map(|job| Message::ForwardedRequest { job, terminal: TERMINAL }),
+        3 => (any_job(), 0..4_u32, result)
             .prop_map(|(job, round, result)| Message::Result { job, round, result }),
-        1 => (job(), 0..4_u32).prop_map(|(job, round)| Message::Acknowledged { job, round }),
-        1 => (job(), 0..4_u32, side)
+        1 => (any_job(), 0..4_u32).prop_map(|(job, round)| Message::Acknowledged { job, round }),
+        1 => (any_job(), 0..4_u32, side)
             .prop_map(|(job, round, side)| Message::Void { job, round, side }),
         1 => Just(Message::Heartbeat { open_from: 0 }),
         3 => (0..3_u32, 0..4_u32, 0..9_u32)
@@ -83,11 +83,11 @@ fn message() -> impl Strategy<Value = Message> {
     ]
 }
 
-fn part() -> impl Strategy<Value = Part> {
+fn any_part() -> impl Strategy<Value = Part> {
     prop::sample::select(vec![Part::Storage, Part::Line, Part::Unit, Part::Imaging])
 }
 
-fn end() -> impl Strategy<Value = CallEnd> {
+fn any_call_end() -> impl Strategy<Value = CallEnd> {
     prop::sample::select(vec![
         CallEnd::Complete,
         CallEnd::NotDialled,
@@ -98,61 +98,68 @@ fn end() -> impl Strategy<Value = CallEnd> {
     ])
 }
 
-fn timer() -> impl Strategy<Value = Timer> {
+fn any_timer() -> impl Strategy<Value = Timer> {
     prop_oneof![
-        job().prop_map(Timer::Retry),
-        job().prop_map(Timer::Redial),
-        node().prop_map(Timer::Silence),
+        any_job().prop_map(Timer::Retry),
+        any_job().prop_map(Timer::Redial),
+        any_node().prop_map(Timer::Silence),
         Just(Timer::Heartbeat),
     ]
 }
 
-fn input() -> impl Strategy<Value = Input> {
-    let from = prop_oneof![Just(Node::Terminal(TERMINAL)), node().prop_map(Node::Server)];
-    let which = prop::sample::select(vec![HandoverSide::Giver, HandoverSide::Taker]);
-    let subject = prop_oneof![Just(DiagnosisReason::Work), job().prop_map(DiagnosisReason::Job)];
+fn any_input() -> impl Strategy<Value = Input> {
+    let from = prop_oneof![Just(Node::Terminal(TERMINAL)), any_node().prop_map(Node::Server)];
+    let any_side = prop::sample::select(vec![HandoverSide::Giver, HandoverSide::Taker]);
+    let subject =
+        prop_oneof![Just(DiagnosisReason::Work), any_job().prop_map(DiagnosisReason::Job)];
     prop_oneof![
-        8 => (from, message()).prop_map(|(from, message)| Input::Received { from, message }),
-        2 => job().prop_map(|job| Input::Ringing { job, terminal: TERMINAL }),
-        2 => (job(), any::<bool>()).prop_map(|(job, last)| Input::Page { job, last }),
-        3 => (job(), end()).prop_map(|(job, end)| Input::CallEnded { job, end }),
+        8 => (from, any_message()).prop_map(|(from, message)| Input::Received { from, message }),
+        2 => any_job().prop_map(|job| Input::Ringing { job, terminal: TERMINAL }),
+        2 => (any_job(), any::<bool>()).prop_map(|(job, last)| Input::Page { job, last }),
+        3 => (any_job(), any_call_end()).prop_map(|(job, end)| Input::CallEnded { job, end }),
         3 => (subject, any::<bool>(), 0..3_u32).prop_map(|(subject, fits, idle_lines)| {
             let free = FreeCapacity { lines: idle_lines, ..FreeCapacity::default() };
             let findings = DiagnosisResult { unusable: Parts::NONE, fits, free, size: Octets::ZERO };
             Input::Diagnosed { subject, findings }
         }),
-        3 => job().prop_map(Input::Coded),
-        1 => job().prop_map(Input::CodingFailed),
-        1 => job().prop_map(Input::Shown),
-        2 => job().prop_map(Input::Told),
-        1 => (node(), job(), 0..4_u32)
+        3 => any_job().prop_map(Input::Coded),
+        1 => any_job().prop_map(Input::CodingFailed),
+        1 => any_job().prop_map(Input::Shown),
+        2 => any_job().prop_map(Input::Told),
+        1 => (any_node(), any_job(), 0..4_u32)
             .prop_map(|(from, job, round)| Input::Arriving { from, job, round }),
-        2 => ((0..SERVERS).prop_map(ServerId), job(), 0..4_u32, which, any::<bool>()).prop_map(
+        2 => ((0..SERVERS).prop_map(ServerId), any_job(), 0..4_u32, any_side, any::<bool>()).prop_map(
             |(peer, job, round, side, whole)| {
                 Input::TransferEnded { peer, job, round, side, whole }
             }
         ),
-        2 => part().prop_map(Input::Usable),
+        2 => any_part().prop_map(Input::Usable),
         1 => Just(Input::StorageFailed),
-        2 => timer().prop_map(Input::Elapsed),
+        2 => any_timer().prop_map(Input::Elapsed),
         1 => Just(Input::Restarted),
         1 => any::<bool>().prop_map(Input::Drain),
     ]
 }
 
-/// What happens: an input of a node, or a fault that is foreseen.
-fn event() -> impl Strategy<Value = (ServerId, Result<Input, Option<Part>>)> {
-    let foreseen = prop::option::of(part());
-    (node(), prop_oneof![9 => input().prop_map(Ok), 1 => foreseen.prop_map(Err)])
+/// Generates an event at a node: `Ok` is an input, and `Err` is a warning of an imminent fault.
+fn any_event() -> impl Strategy<Value = (ServerId, Result<Input, Option<Part>>)> {
+    let foreseen = prop::option::of(any_part());
+    (any_node(), prop_oneof![9 => any_input().prop_map(Ok), 1 => foreseen.prop_map(Err)])
 }
 
 #[test]
-fn every_shipped_system_is_in_the_registry() {
-    assert!(ALL.iter().all(|system| entries().any(|entry| entry.name() == system.name)));
+fn every_built_in_policy_is_in_the_registry() {
+    assert!(
+        BUILT_IN_POLICIES.iter().all(|policy| entries().any(|entry| entry.name() == policy.name))
+    );
     for entry in entries() {
-        let usual = entry.usual();
-        assert_eq!((usual.name(), usual.usual()), (entry.name(), usual));
-        assert_eq!(entry.rules(&usual.settings()), Ok(usual), "settings are written and read");
+        let defaults = entry.default_rules();
+        assert_eq!((defaults.name(), defaults.with_default_settings()), (entry.name(), defaults));
+        assert_eq!(
+            entry.rules(&defaults.settings()),
+            Ok(defaults),
+            "settings survive a round trip through JSON"
+        );
         assert!(entry.rules(&json!({ "no-setting": 1 })).is_err(), "{}", entry.name());
     }
     let misses = |misses: u32| entries().nth(2).unwrap().rules(&json!({ "misses": misses }));
@@ -160,35 +167,35 @@ fn every_shipped_system_is_in_the_registry() {
 }
 
 #[test]
-fn protocols_of_programs_are_told_apart_by_their_settings() {
+fn registered_protocols_compare_by_their_settings() {
     let queue = |misses| {
         let settings = SharedQueueSettings { misses, ..SharedQueueSettings::default() };
-        Registered::new::<shared_queue::SharedQueueNode>("queue", settings)
+        RegisteredProtocol::new::<shared_queue::SharedQueueNode>("queue", settings)
     };
     assert_eq!(queue(3), queue(3));
     assert_ne!(queue(3), queue(4));
-    assert_eq!(queue(4).usual(), queue(3));
+    assert_eq!(queue(4).with_default_settings(), queue(3));
     assert_eq!(queue(4).timeless(), queue(5).timeless());
 }
 
 proptest! {
     #[test]
-    fn every_step_is_total(events in prop::collection::vec(event(), 0..60)) {
+    fn nodes_accept_any_input_in_any_state(events in prop::collection::vec(any_event(), 0..60)) {
         for rules in [Rules::SharedQueue(SharedQueueSettings::default()), Rules::IdealPool] {
-            let mut nodes = nodes(&rules);
-            let of = |node: u32| if rules.are_ideal() { 0 } else { node as usize };
+            let mut nodes = create_nodes(&rules);
+            let node_index = |node: u32| if rules.are_ideal() { 0 } else { node as usize };
             let sites = SERVERS + u32::from(rules.have_queue());
             for &(node, event) in events.iter().filter(|(node, _)| node.0 < sites) {
-                let mut acts = Acts::default();
+                let mut acts = RecordingOutbox::default();
                 match event {
-                    Ok(input) => nodes[of(node.0)].step_for(node, input, &mut acts),
-                    Err(part) => nodes[of(node.0)].foresee(node, part, &mut acts),
+                    Ok(input) => nodes[node_index(node.0)].step_for(node, input, &mut acts),
+                    Err(part) => nodes[node_index(node.0)].foresee(node, part, &mut acts),
                 }
                 for act in acts.0 {
                     let (DispatcherAction::At(at, _) | DispatcherAction::Move { from: at, .. }) = act;
                     prop_assert!(at.0 < sites, "{:?}", act);
                 }
-                (0..sites).for_each(|node| assert!(nodes[of(node)].view_of(ServerId(node)).jobs <= 3));
+                (0..sites).for_each(|node| assert!(nodes[node_index(node)].view_of(ServerId(node)).jobs <= 3));
             }
         }
     }

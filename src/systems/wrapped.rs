@@ -1,4 +1,5 @@
-//! A protocol as a program may write it: it overrides every method of the trait.
+//! A test protocol written as downstream code would write one. It overrides every method of
+//! [`Protocol`].
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{
@@ -6,23 +7,24 @@ use crate::protocol::{
     ideal_pool, shared_queue,
 };
 
-use super::{Registered, Rules};
+use super::{RegisteredProtocol, Rules};
 
-/// A node that leaves everything to another protocol's.
+/// A node that delegates every method to a node of protocol `P`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Wrapped<P>(P);
+struct DelegatingNode<P>(P);
 
-/// A system in which one queue or dispatcher serves all, written by a program.
-pub(crate) fn wrapped(rules: Rules) -> Rules {
+/// Returns the shared queue or the ideal pool as a registered protocol, as if downstream code had
+/// added it.
+pub(crate) fn wrap_as_registered(rules: Rules) -> Rules {
     Rules::Registered(match rules {
         Rules::SharedQueue(it) => {
-            Registered::new::<Wrapped<shared_queue::SharedQueueNode>>("queue", it)
+            RegisteredProtocol::new::<DelegatingNode<shared_queue::SharedQueueNode>>("queue", it)
         }
-        _ => Registered::new::<Wrapped<ideal_pool::Dispatcher>>("pool", ()),
+        _ => RegisteredProtocol::new::<DelegatingNode<ideal_pool::Dispatcher>>("pool", ()),
     })
 }
 
-impl<P: Protocol> Protocol for Wrapped<P> {
+impl<P: Protocol> Protocol for DelegatingNode<P> {
     type Settings = P::Settings;
 
     fn nodes(settings: &P::Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
@@ -53,8 +55,14 @@ impl<P: Protocol> Protocol for Wrapped<P> {
         self.0.counts_on(job)
     }
 
-    fn step_for(&mut self, settings: &P::Settings, of: ServerId, it: Input, out: &mut impl Outbox) {
-        self.0.step_for(settings, of, it, out);
+    fn step_for(
+        &mut self,
+        settings: &P::Settings,
+        server: ServerId,
+        input: Input,
+        out: &mut impl Outbox,
+    ) {
+        self.0.step_for(settings, server, input, out);
     }
 
     fn view_of(&self, server: ServerId) -> NodeView {
@@ -81,8 +89,14 @@ impl<P: Protocol> Protocol for Wrapped<P> {
         self.0.owns(job)
     }
 
-    fn stays_idle(&self, of: &P::Settings, from: ServerId, it: &Message, is_named: bool) -> bool {
-        self.0.stays_idle(of, from, it, is_named)
+    fn stays_idle(
+        &self,
+        settings: &P::Settings,
+        from: ServerId,
+        message: &Message,
+        is_named: bool,
+    ) -> bool {
+        self.0.stays_idle(settings, from, message, is_named)
     }
 
     fn begin_anew(&mut self) {
@@ -109,12 +123,12 @@ impl<P: Protocol> Protocol for Wrapped<P> {
         self.0.renumbers()
     }
 
-    fn rounds_mut(&mut self, own: ServerId, each: &mut impl FnMut(ServerId, &mut HandoverId)) {
-        self.0.rounds_mut(own, each);
+    fn rounds_mut(&mut self, own_id: ServerId, visit: &mut impl FnMut(ServerId, &mut HandoverId)) {
+        self.0.rounds_mut(own_id, visit);
     }
 
-    fn rounds(&self, own: ServerId, each: &mut impl FnMut(ServerId, &HandoverId)) {
-        self.0.rounds(own, each);
+    fn rounds(&self, own_id: ServerId, visit: &mut impl FnMut(ServerId, &HandoverId)) {
+        self.0.rounds(own_id, visit);
     }
 
     fn last_round(&self) -> Option<HandoverId> {
@@ -125,11 +139,11 @@ impl<P: Protocol> Protocol for Wrapped<P> {
         self.0.last_round_mut()
     }
 
-    fn take_place_of(&mut self, other: &Self, name: &impl Fn(ServerId) -> ServerId) {
-        self.0.take_place_of(&other.0, name);
+    fn take_place_of(&mut self, other: &Self, map_id: &impl Fn(ServerId) -> ServerId) {
+        self.0.take_place_of(&other.0, map_id);
     }
 
-    fn terms(&self, each: &mut impl FnMut(Term)) {
-        self.0.terms(each);
+    fn terms(&self, visit: &mut impl FnMut(Term)) {
+        self.0.terms(visit);
     }
 }

@@ -120,7 +120,7 @@ fn check_name(name: &str) -> Result<(), Failure> {
             "`{name}` is not a valid protocol name; use lower-case letters, digits and hyphens, such as my-ring"
         )));
     }
-    if systems::ALL.iter().any(|system| system.name == name) {
+    if systems::BUILT_IN_POLICIES.iter().any(|system| system.name == name) {
         return Err(usage(format!(
             "`{name}` is the name of a built-in policy; choose another name"
         )));

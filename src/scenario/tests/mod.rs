@@ -63,7 +63,7 @@ fn a_full_scenario_is_read() {
     };
     let rules = scenario.rules_of("hardened").unwrap();
     assert_eq!(rules.hardened(), Some(&hardened));
-    assert!(rules.all_hardened().unwrap().ask_in_turn);
+    assert!(rules.full_hardened_settings().unwrap().ask_in_turn);
     let gossip =
         HardenedSettings { choose: SelectionStrategy::Gossip(Span::from_secs(60)), ..hardened };
     assert_eq!(scenario.rules_of("hardened/gossip").unwrap().hardened(), Some(&gossip));

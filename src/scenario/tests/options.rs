@@ -179,7 +179,12 @@ fn rules_have_their_usual_settings_where_a_scenario_says_nothing() {
     let set = Overrides { set, ..Overrides::default() };
     let scenario = crate::scenario::parse("a.toml", template(), &set).unwrap().scenario;
     for entry in crate::systems::entries() {
-        assert_eq!(scenario.rules_of(entry.name()), Some(entry.usual()), "{}", entry.name());
+        assert_eq!(
+            scenario.rules_of(entry.name()),
+            Some(entry.default_rules()),
+            "{}",
+            entry.name()
+        );
     }
 }
 

@@ -16,7 +16,7 @@ use crate::simulation::observer::Observer;
 use crate::simulation::telephony::Telephony;
 use crate::simulation::telephony::schedules::next_window;
 use crate::station::{DocumentInfo, Environment, Event, StationEffect};
-use crate::systems::Logic;
+use crate::systems::DynNode;
 use crate::units::{Octets, Time};
 
 /// Output buffers and random streams for stepping the stations.
@@ -114,7 +114,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns the node of `server`, or the dispatcher in an ideal pool.
-    pub(crate) fn node(&self, server: ServerId) -> &Logic {
+    pub(crate) fn node(&self, server: ServerId) -> &DynNode {
         self.controlling_site(server).station.node()
     }
 

@@ -21,7 +21,7 @@ use crate::simulation::faxes::references::JobRef;
 use crate::simulation::lans::admission::AdmissionQueue;
 use crate::simulation::pauses::Pause;
 use crate::station::{Station, Storage};
-use crate::systems::{Logic, Rules};
+use crate::systems::{DynNode, Rules};
 use crate::units::{BitRate, Octets, Span, Time};
 
 /// A server and its parts.
@@ -91,7 +91,7 @@ pub(crate) struct Site {
 
 impl Site {
     /// Creates a site with an empty disk and all parts working.
-    pub(crate) fn new(spec: &ServerSpec, node: Option<Logic>, mutant: Option<Mutant>) -> Self {
+    pub(crate) fn new(spec: &ServerSpec, node: Option<DynNode>, mutant: Option<Mutant>) -> Self {
         Self {
             lan: spec.lan.id(),
             station: Station::new(node, Storage::new(spec.storage, spec.low_water), mutant),

@@ -3,7 +3,7 @@
 use super::{network, network_with};
 use crate::scenario::Scenario;
 use crate::simulation::Simulation;
-use crate::systems::{Rules, wrapped};
+use crate::systems::{Rules, wrap_as_registered};
 
 const SERVER_FAULT: &str = r#"
 [[faults]]
@@ -29,7 +29,7 @@ fn wrapped_protocol_runs_like_the_built_in_one() {
         ] {
             let built_in = scenario.rules_of(rules).unwrap();
             assert_eq!(
-                digest(&scenario, wrapped(built_in)),
+                digest(&scenario, wrap_as_registered(built_in)),
                 digest(&scenario, built_in),
                 "{rules}"
             );

@@ -341,14 +341,14 @@ impl<'a> Worker<'a> {
 mod tests {
     use super::*;
     use crate::protocol::{self, HardenedSettings};
-    use crate::systems::{Rules, SharedQueueSettings, wrapped};
+    use crate::systems::{Rules, SharedQueueSettings, wrap_as_registered};
     use crate::verify::check::timeless;
 
     /// The number of states doesn't depend on who has written a protocol.
     #[test]
     fn a_protocol_that_overrides_every_method_has_the_same_states() {
         let shipped = timeless(Rules::SharedQueue(SharedQueueSettings::default()));
-        let [known, own] = [shipped, wrapped(shipped)].map(|rules| {
+        let [known, own] = [shipped, wrap_as_registered(shipped)].map(|rules| {
             let (servers, faxes, services, room, faults, losses) = (1, 1, false, 2, 1, 0);
             let reductions = Reductions::ALL;
             let system =

@@ -18,7 +18,7 @@ use smallvec::SmallVec;
 use super::{Mail, Parcel, World};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{HandoverId, HandoverSide, Input, Message, Node, Output};
-use crate::systems::Logic;
+use crate::systems::DynNode;
 
 impl World {
     /// Delivers the messages that change nothing, whenever they come.
@@ -61,7 +61,7 @@ impl World {
     }
 
     /// The state of a server after this message, and its outputs.
-    fn given(&self, id: ServerId, from: ServerId, message: Message) -> (Logic, Vec<Output>) {
+    fn given(&self, id: ServerId, from: ServerId, message: Message) -> (DynNode, Vec<Output>) {
         let mut server = self.site(id).logic().clone();
         let mut out = Vec::new();
         let from = Node::Server(from);

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{DiagnosisReason, Mutant, Parts, RetryPolicy, ServerSetup};
 use crate::station::{Station, Storage};
-use crate::systems::Logic;
+use crate::systems::DynNode;
 use crate::units::{Octets, Span};
 
 /// Whether a server runs.
@@ -76,7 +76,7 @@ pub(super) fn setup(id: ServerId, servers: usize, dials: u32) -> ServerSetup {
 
 impl Site {
     /// With a storage of this size.
-    pub(super) fn new(logic: Logic, mutant: Option<Mutant>, room: Octets) -> Self {
+    pub(super) fn new(logic: DynNode, mutant: Option<Mutant>, room: Octets) -> Self {
         Self {
             station: Station::new(Some(logic), Storage::new(room, Octets::ZERO), mutant),
             state: State::Up,
@@ -101,7 +101,7 @@ impl Site {
     }
 
     /// The real logic.
-    pub const fn logic(&self) -> &Logic {
+    pub const fn logic(&self) -> &DynNode {
         self.station.node()
     }
 }
