@@ -1,21 +1,21 @@
 //! Calls, lines and trunks as sites have them: calls that break and go on, trunks that are full or fail, hours for calls,
 //! urgent faxes, and what held faxes up.
 
-use faxsim::record::causes::{Cause, End, Reckoning};
-use faxsim::record::{Jobs, Results};
+use faxsim::record::causes::{Cause, FailureReason, LatencyBreakdown};
+use faxsim::record::{JobCounts, Results};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Observer, Outcome, Settlement, TraceEvent};
 use faxsim::units::{Span, Time};
 
 /// What became of each fax, by its number from 1.
 #[derive(Default)]
-struct Ends(Vec<(Settlement, Time, Reckoning)>);
+struct Ends(Vec<(Settlement, Time, LatencyBreakdown)>);
 
 impl Observer for Ends {
     fn see(&mut self, _: Time, _: &TraceEvent) {}
 
-    fn reckon(&mut self, now: Time, job: &Settlement, reckoning: &Reckoning) {
-        assert_eq!(reckoning.spent.all(), now.since(job.arrived), "every moment has one cause");
+    fn reckon(&mut self, now: Time, job: &Settlement, reckoning: &LatencyBreakdown) {
+        assert_eq!(reckoning.spent.total(), now.since(job.arrived), "every moment has one cause");
         self.0.push((*job, now, *reckoning));
     }
 }
@@ -40,7 +40,7 @@ fn play(text: &str, set: &[&str]) -> (Results, Ends) {
     (run.results(&scenario), ends)
 }
 
-fn outgoing(text: &str, set: &[&str]) -> Jobs {
+fn outgoing(text: &str, set: &[&str]) -> JobCounts {
     play(text, set).0.record.outgoing
 }
 
@@ -264,7 +264,7 @@ repair-after = "2 h"
         "{:?}",
         results.record.outgoing
     );
-    assert_eq!(causes.ends.get(&End::Outage), Some(&results.record.outgoing.abandoned));
+    assert_eq!(causes.ends.get(&FailureReason::Outage), Some(&results.record.outgoing.abandoned));
     assert!(outgoing(DOWN, &[]).abandoned < 10, "one channel carries most of them");
     assert_eq!(outgoing(DOWN, &["trunks.spare.channels=4"]).abandoned, 0);
 }
@@ -334,7 +334,7 @@ hangs = true
     let (results, _) = play(HANGS, &[]);
     let jobs = results.record.incoming;
     let unanswered =
-        results.run.causes[1].ends[&End::CallerUnanswered] as f64 / jobs.offered as f64;
+        results.run.causes[1].ends[&FailureReason::CallerUnanswered] as f64 / jobs.offered as f64;
     // The first line rings for 64 s; who calls meanwhile is answered on the next.
     let expected = 1.0 - (30.0 * 64.0 / 3_600.0) / (1.0 + 30.0 * 64.0 / 3_600.0);
     assert!((unanswered - expected).abs() < 0.02, "{unanswered} for {expected}");
@@ -398,7 +398,7 @@ at = "0 s"
 "#;
     let (results, ends) = play(PAUSES, &[]);
     let (job, at, reckoning) = &ends.0[0];
-    assert_eq!((job.dials, reckoning.end), (5, Some(End::Busy)));
+    assert_eq!((job.dials, reckoning.end), (5, Some(FailureReason::Busy)));
     assert_eq!(reckoning.spent.on(Cause::Pause), Span::from_secs((5 + 5 + 15 + 40) * 60));
     assert!(
         at.since(Time::ZERO) < Span::from_secs(66 * 60) && results.record.outgoing.abandoned == 1
@@ -498,7 +498,7 @@ batch = 1000
         &[&fast[..], &["servers.fax.lines=1", "traffic.1.expires-after=\"10 min\""]].concat(),
     )
     .1;
-    assert_eq!(ends.keys().collect::<Vec<_>>(), [&End::Expired]);
+    assert_eq!(ends.keys().collect::<Vec<_>>(), [&FailureReason::Expired]);
     let (results, _) = play(
         FLYERS,
         &[
@@ -507,5 +507,5 @@ batch = 1000
             "documents.flyer.count=9",
         ],
     );
-    assert_eq!(results.run.causes[0].ends[&End::TooLarge], 1000);
+    assert_eq!(results.run.causes[0].ends[&FailureReason::TooLarge], 1000);
 }

@@ -2,7 +2,7 @@
 //! each kind, hunt groups, servers that are drained.
 
 use faxsim::protocol::{Message, Node};
-use faxsim::record::{Jobs, Record};
+use faxsim::record::{JobCounts, Record};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Departure, Observer, TraceEvent};
 use faxsim::units::{Span, Time};
@@ -108,8 +108,8 @@ fn minutes(minutes: u64) -> Span {
 }
 
 /// One job, and it is delivered.
-const DELIVERED: Jobs =
-    Jobs { offered: 1, delivered: 1, refused: 0, abandoned: 0, lost: 0, in_flight: 0 };
+const DELIVERED: JobCounts =
+    JobCounts { offered: 1, delivered: 1, refused: 0, abandoned: 0, lost: 0, in_flight: 0 };
 
 #[test]
 fn several_lines_fail_at_once_and_are_repaired_together() {
@@ -192,7 +192,7 @@ fn a_fault_at_an_instant_by_chance_comes_between_the_two_given() {
 #[test]
 fn what_is_not_active_does_not_happen() {
     let (record, _) = run(&[UNIT, DRAIN], &[]);
-    assert_eq!((record.incoming, record.outgoing), (Jobs::default(), Jobs::default()));
+    assert_eq!((record.incoming, record.outgoing), (JobCounts::default(), JobCounts::default()));
     let set = ["received.active=true", "unit.active=false", "drain.active=false"];
     let (record, seen) = run(&[UNIT, DRAIN], &set);
     assert_eq!((record.incoming, record.servers[0].not_answered), (DELIVERED, 0));

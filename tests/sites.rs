@@ -1,7 +1,7 @@
 //! Surroundings that real sites have: servers that stop while others run, numbers that are called one call
 //! at a time, calls that follow each other without a pause, calls that fail by chance, trunks.
 
-use faxsim::record::{Jobs, Record};
+use faxsim::record::{JobCounts, Record};
 use faxsim::scenario::{self, Overrides};
 use faxsim::{simulation, systems};
 
@@ -327,7 +327,7 @@ fn a_document_waits_for_a_channel_as_for_a_line() {
         let rules = format!("rules={rules}");
         let set = [&rules, "s.waiting-room=100000", "length=4 h", "out.expires-after=1 d"];
         let record = run(TRUNK, &set);
-        let Jobs { offered, delivered, in_flight, .. } = record.outgoing;
+        let JobCounts { offered, delivered, in_flight, .. } = record.outgoing;
         assert!(
             delivered + in_flight == offered && in_flight < 40,
             "{rules}: {:?}",

@@ -11,7 +11,7 @@ use super::running::Trouble;
 use crate::protocol::CallEnd;
 use crate::report::xferfaxlog::{Call, Calls};
 use crate::scenario::Scenario;
-use crate::simulation::{CallOver, Direction, Observer, TraceEvent};
+use crate::simulation::{Direction, FinishedCall, Observer, TraceEvent};
 use crate::units::{Span, Time};
 
 const NAME: &str = "xferfaxlog";
@@ -52,7 +52,7 @@ impl<'r, W: Write> CallFile<'r, W> {
         self.rows.finish().map_err(|error| Failure::writing(&self.path, error))
     }
 
-    fn write(&mut self, now: Time, over: &CallOver) -> Result<()> {
+    fn write(&mut self, now: Time, over: &FinishedCall) -> Result<()> {
         let sent = over.direction == Direction::Outgoing;
         // A server begins with a call when it answers it.
         let begun = if sent { Some(over.dialled) } else { over.answered };

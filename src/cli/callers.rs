@@ -2,7 +2,7 @@
 //! are blocked and many calls are.
 
 use super::study::Place;
-use crate::record::study::{Measured, Plan};
+use crate::record::study::{StudyMetric, StudyPlan};
 use crate::report::busy_calls::{Calls, Heard};
 use crate::report::words;
 use crate::scenario::Scenario;
@@ -33,17 +33,17 @@ impl Beside {
     pub(super) fn heard(
         &self,
         place: &Place,
-        plan: &Plan,
+        plan: &StudyPlan,
     ) -> Vec<(&Calls, Vec<([usize; 2], Heard)>)> {
         let measured = |calls: &Calls| {
-            let metric = |name: &String| Measured {
+            let metric = |name: &String| StudyMetric {
                 name: name.clone(),
                 unit: "1",
                 better: None,
                 exact: None,
             };
             let metrics = [&calls.busy, &calls.made].map(metric).into();
-            let plan = Plan { metrics, ..plan.clone() };
+            let plan = StudyPlan { metrics, ..plan.clone() };
             Journal::read(place.path(), &plan, &[]).ok()?.all().ok()
         };
         let heard = self.0.iter().map(|calls| {
@@ -64,7 +64,7 @@ impl Beside {
     }
 
     /// What the runs of a study say, in a line for each measure.
-    pub(super) fn in_words(&self, place: &Place, plan: &Plan) -> String {
+    pub(super) fn in_words(&self, place: &Place, plan: &StudyPlan) -> String {
         let line = |(calls, heard): (&Calls, Vec<([usize; 2], Heard)>)| {
             let shares = heard.iter().map(|(_, heard)| heard.share());
             let least = shares.clone().min_by(f64::total_cmp)?;

@@ -19,8 +19,8 @@ use crate::experiment::Source;
 use crate::experiment::design::{Design, path_of, variations};
 use crate::experiment::stopping::{Precision, Stopping};
 use crate::experiment::warm_up::WarmUp;
-use crate::record::metrics::spelled;
-use crate::record::study::{Finding, Plan, Variation};
+use crate::record::metrics::canonical_name;
+use crate::record::study::{Finding, StudyPlan, Variation};
 use crate::report::origin::Command;
 use crate::report::page::FILE;
 use crate::report::words;
@@ -153,7 +153,7 @@ impl Format {
     pub(super) fn text(
         self,
         revision: u32,
-        plan: &Plan,
+        plan: &StudyPlan,
         found: &[Finding],
     ) -> Result<String, Failure> {
         Ok(match self {
@@ -378,7 +378,7 @@ impl Compare {
         variations(&study.vary, combine, &all_only, &self.all_set())
     }
 
-    fn stopping(&self, study: &Study, plan: &Plan) -> Result<Stopping, Failure> {
+    fn stopping(&self, study: &Study, plan: &StudyPlan) -> Result<Stopping, Failure> {
         let said = self.replications;
         let Some(text) = &self.precision else {
             let usual = if plan.batches > 1 { 1 } else { REPLICATIONS };
@@ -394,10 +394,13 @@ impl Compare {
         let Some((metric, share)) = text.split_once('=') else {
             return Err(wrong("write METRIC=PERCENT, such as delivery_time.p95=5%".to_owned()));
         };
-        let metric =
-            plan.metrics.iter().position(|it| it.name == spelled(metric.trim())).ok_or_else(
-                || wrong(format!("`{metric}` is not among the metrics; add it with --metric")),
-            )?;
+        let metric = plan
+            .metrics
+            .iter()
+            .position(|it| it.name == canonical_name(metric.trim()))
+            .ok_or_else(|| {
+                wrong(format!("`{metric}` is not among the metrics; add it with --metric"))
+            })?;
         let percent = share.trim().strip_suffix('%').and_then(|it| it.trim().parse::<f64>().ok());
         let share = percent.map(|percent| percent / 100.0).filter(|share| *share > 0.0);
         let share = share
@@ -406,7 +409,7 @@ impl Compare {
         Ok(Stopping { most, precision: Some(Precision { metric, share }) })
     }
 
-    fn listed(&self, plan: &Plan, stopping: &Stopping) -> String {
+    fn listed(&self, plan: &StudyPlan, stopping: &Stopping) -> String {
         let mut text = String::new();
         for (number, variation) in plan.variations.iter().enumerate() {
             let _ = writeln!(text, "{:>6}  {}", number + 1, variation.name);
@@ -468,7 +471,7 @@ fn warm_ups(design: &Design, jobs: Option<NonZeroUsize>) -> Result<Vec<Span>, Fa
 }
 
 /// What is compared, in a line.
-fn headline(scenario: &Scenario, plan: &Plan, made: &[u32]) -> String {
+fn headline(scenario: &Scenario, plan: &StudyPlan, made: &[u32]) -> String {
     let title = match scenario.title.as_str() {
         "" => String::new(),
         title => format!("{title}: "),

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use super::exit::Failure;
 use super::folder::Folder;
 use super::running::Trouble;
-use crate::record::causes::{Cause, Reckoning};
+use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::report::csv::{Job, JobCauses, Jobs};
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Outcome, Settlement, TraceEvent, classify_harm};
@@ -44,7 +44,7 @@ impl<'r> JobFile<'r> {
         &mut self,
         now: Time,
         settlement: &Settlement,
-        reckoning: &Reckoning,
+        reckoning: &LatencyBreakdown,
     ) -> ::csv::Result<()> {
         let path = |part| self.scenario.component(part).path();
         let harm = classify_harm(settlement, reckoning, self.scenario.late_after);
@@ -80,7 +80,7 @@ impl<'r> JobFile<'r> {
 impl Observer for JobFile<'_> {
     fn see(&mut self, _: Time, _: &TraceEvent) {}
 
-    fn reckon(&mut self, now: Time, settlement: &Settlement, reckoning: &Reckoning) {
+    fn reckon(&mut self, now: Time, settlement: &Settlement, reckoning: &LatencyBreakdown) {
         if let Err(error) = self.write(now, settlement, reckoning) {
             let failure = Failure::writing(&self.path, error);
             self.trouble.borrow_mut().get_or_insert(failure);

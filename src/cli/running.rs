@@ -14,7 +14,7 @@ use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use super::exit::{Exit, Failure};
 use crate::experiment::in_order;
 use crate::record::Results;
-use crate::record::course::Course;
+use crate::record::time_series::TimeSeries;
 use crate::report::words;
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, Progress};
@@ -41,7 +41,7 @@ pub(super) fn run_with_course(
     scenario: &Scenario,
     observer: &mut dyn Observer,
     trouble: &Trouble,
-) -> Result<(Results, Course), Failure> {
+) -> Result<(Results, TimeSeries), Failure> {
     let finished = drive(scenario, &|| trouble.borrow().is_none(), |progress| {
         simulation::results_with_time_series(scenario, observer, progress)
     })?;

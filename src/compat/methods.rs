@@ -19,6 +19,10 @@ use crate::network::transport::Direction;
 use crate::network::transport::Transport;
 use crate::protocol::Input;
 use crate::protocol::RequestTopic;
+use crate::record::causes::Cause;
+use crate::record::causes::FailureReason;
+use crate::record::causes::TimeByCause;
+use crate::record::time_series::TimeSeries;
 use crate::simulation::Observer;
 use crate::simulation::Simulation;
 use crate::station::DestinationQueues;
@@ -187,6 +191,38 @@ impl Transport {
     #[deprecated = "renamed to `mark_arrived`"]
     pub fn arrived(&mut self, direction: Direction) {
         self.mark_arrived(direction)
+    }
+}
+
+#[doc(hidden)]
+impl Cause {
+    #[deprecated = "renamed to `description`"]
+    pub const fn words(self) -> &'static str {
+        self.description()
+    }
+}
+
+#[doc(hidden)]
+impl FailureReason {
+    #[deprecated = "renamed to `description`"]
+    pub const fn words(self) -> &'static str {
+        self.description()
+    }
+}
+
+#[doc(hidden)]
+impl TimeByCause {
+    #[deprecated = "renamed to `total`"]
+    pub fn all(&self) -> Span {
+        self.total()
+    }
+}
+
+#[doc(hidden)]
+impl TimeSeries {
+    #[deprecated = "renamed to `interval_count`"]
+    pub const fn stretches(&self) -> usize {
+        self.interval_count()
     }
 }
 

@@ -65,11 +65,87 @@ pub(crate) mod protocol {
     pub use crate::protocol::StateReport as State;
 }
 
+pub(crate) mod record {
+    pub use crate::record::BridgeRecord as Bridge;
+    pub use crate::record::CallStats as Calls;
+    pub use crate::record::ExtendedMetrics as More;
+    pub use crate::record::JobCounts as Jobs;
+    pub use crate::record::LanRecord as Lan;
+    pub use crate::record::OnTimeCounts as InTime;
+    pub use crate::record::ServerRecord as Server;
+    pub use crate::record::ServiceLevel as Within;
+    pub use crate::record::TakeoverCount as Takeovers;
+    pub use crate::record::TimeStats as Times;
+    pub use crate::record::TimesByDirection as ByDirection;
+    pub use crate::record::TrafficRecord as Traffic;
+    pub use crate::record::TrunkRecord as Trunk;
+    pub use crate::record::time_series as course;
+}
+
+pub(crate) mod record_causes {
+    pub use crate::record::causes::CauseTotals as Causes;
+    pub use crate::record::causes::FailureReason as End;
+    pub use crate::record::causes::LatencyBreakdown as Reckoning;
+    pub use crate::record::causes::TimeByCause as Spent;
+}
+
+pub(crate) mod record_metrics {
+    pub use crate::record::metrics::DEFAULT_LIMITS as USUAL_LIMITS;
+    pub use crate::record::metrics::MetricValue as Value;
+    pub use crate::record::metrics::canonical_name as spelled;
+}
+
+pub(crate) mod record_sizing {
+    pub use crate::record::sizing::AnalyticEstimates as Others;
+    pub use crate::record::sizing::ServerOutage as Outage;
+    pub use crate::record::sizing::SizingTrial as Tried;
+    pub use crate::record::sizing::TargetVerdict as Met;
+}
+
+pub(crate) mod record_study {
+    pub use crate::record::study::ExactValues as Exact;
+    pub use crate::record::study::ReplicationValues as Outcome;
+    pub use crate::record::study::StudyMetric as Measured;
+    pub use crate::record::study::StudyPlan as Plan;
+    pub use crate::record::study::SweepAxis as Scale;
+}
+
+pub(crate) mod record_time_series {
+    pub use crate::record::time_series::DeliveryTimeCdf as Distribution;
+    pub use crate::record::time_series::LanSeries as LanCourse;
+    pub use crate::record::time_series::NetworkLayout as Network;
+    pub use crate::record::time_series::NotableJob as Remarkable;
+    pub use crate::record::time_series::OutagePeriod as Outage;
+    pub use crate::record::time_series::RunData as Run;
+    pub use crate::record::time_series::ServerSeries as ServerCourse;
+    pub use crate::record::time_series::TimeSeries as Course;
+    pub use crate::record::time_series::TrunkSeries as TrunkCourse;
+}
+
+pub(crate) mod record_verdict {
+    pub use crate::record::verdict::CheckRecord as Check;
+    pub use crate::record::verdict::CheckVerdict as Verdict;
+    pub use crate::record::verdict::ExactComparison as Exact;
+    pub use crate::record::verdict::belongs_to_file as is_of;
+}
+
+pub(crate) mod report_comparison {
+    pub use crate::report::comparison::constant_value as same_everywhere;
+}
+
 pub(crate) mod report_story {
     pub use crate::report::story::HandoverPurpose as Purpose;
 }
 
+pub(crate) mod scenario {
+    pub use crate::scenario::MessageFault as Effect;
+}
+
 pub(crate) mod simulation {
+    pub use crate::simulation::CallParties as Caller;
+    pub use crate::simulation::DialAttempt as Dial;
+    pub use crate::simulation::DialOutcome as Finds;
+    pub use crate::simulation::FinishedCall as CallOver;
     pub use crate::simulation::FinishedRun as Finished;
     pub use crate::simulation::MetricsCollector as Measures;
     pub use crate::simulation::ServerLoad as Levels;

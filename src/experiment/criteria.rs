@@ -1,7 +1,7 @@
 //! What has to hold of a candidate: each target, over each window in which it is judged.
 
-use crate::record::metrics::{self, spelled};
-use crate::record::window::{Probe, Window};
+use crate::record::metrics::{self, canonical_name};
+use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::{Claim, Scenario};
 
 /// Of the outages in a scenario file, so many are judged: the first ones.
@@ -51,7 +51,7 @@ pub(crate) struct Criteria {
     pub(crate) claims: Vec<Claim>,
     /// A target has none if no traffic of its kind is offered in the period.
     pub(crate) checks: Vec<Check>,
-    pub(crate) probes: Vec<Probe>,
+    pub(crate) probes: Vec<WindowedMetric>,
 }
 
 impl Criteria {
@@ -65,7 +65,7 @@ impl Criteria {
         }
         let is_even = scenario.traffic.iter().all(|it| !it.active || it.is_even());
         for (target, claim) in targets.claims.iter().enumerate() {
-            let metric = spelled(&claim.measure);
+            let metric = canonical_name(&claim.measure);
             let all_hours = metrics::without_busy_hour(&metric);
             for window in outages.iter().flat_map(|&outage| windows(scenario, all_hours, outage)) {
                 criteria.add_check(target, all_hours, Some(window));
@@ -87,13 +87,13 @@ impl Criteria {
         }
         let weight = metrics::denominator(metric).map(|count| self.probe(&count, window));
         let needs_jobs = window.is_none() && metrics::is_about_jobs(metric);
-        let offered = needs_jobs.then(|| self.probe(&metrics::offered(metric), None));
+        let offered = needs_jobs.then(|| self.probe(&metrics::offered_metric(metric), None));
         self.checks.push(Check { target, value, weight, offered });
     }
 
     /// The position of a probe, which is added if it is new.
     pub(crate) fn probe(&mut self, metric: &str, window: Option<Window>) -> usize {
-        let probe = Probe { metric: metric.to_owned(), window };
+        let probe = WindowedMetric { metric: metric.to_owned(), window };
         self.probes.iter().position(|known| *known == probe).unwrap_or_else(|| {
             self.probes.push(probe);
             self.probes.len() - 1
@@ -105,7 +105,7 @@ impl Criteria {
     }
 
     /// What a check measures.
-    pub(crate) fn probe_of(&self, check: usize) -> &Probe {
+    pub(crate) fn probe_of(&self, check: usize) -> &WindowedMetric {
         &self.probes[self.checks[check].value]
     }
 
@@ -118,7 +118,7 @@ impl Criteria {
 /// The windows in which a metric is judged for an outage: all of it, and for shares and times also its busy hour. The hour of the
 /// metric's own direction may be another one than that of all traffic.
 fn windows(scenario: &Scenario, metric: &str, outage: Window) -> Vec<Window> {
-    if metrics::is_number(metric) || !metrics::is_about_jobs(metric) {
+    if metrics::is_count(metric) || !metrics::is_about_jobs(metric) {
         return vec![outage];
     }
     let direction = metrics::direction(metric);

@@ -10,9 +10,9 @@ use super::theory;
 use super::warm_up::{WarmUp, warm_up};
 use crate::ordering::CollectByInsertion as _;
 use crate::record::Results;
-use crate::record::metrics::{Measure, Value, better, spelled};
-use crate::record::study::{Exact, Measured, Outcome, Plan, Variation};
-use crate::record::window::{Probe, Window};
+use crate::record::metrics::{MetricSpec, MetricValue, better, canonical_name};
+use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
+use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::{
     self, Axis, Combine, Constraint, Fault, Overrides, Part, Problem, Scenario, When, bare, hint,
 };
@@ -23,7 +23,7 @@ use crate::units::{Span, Time};
 #[derive(Clone, Debug)]
 pub struct Design {
     /// What is compared.
-    pub plan: Plan,
+    pub plan: StudyPlan,
     /// Every metric that its runs have, those of the plan first.
     pub(crate) known: Vec<String>,
     /// How many of these are asked for: those of the plan, and what is told beside them.
@@ -33,7 +33,7 @@ pub struct Design {
     /// Where each variation is one of those with a server down: of which, and which server.
     outages: Vec<(usize, Fault)>,
     /// Metrics of the plan that are measured in windows, and the outage among these windows.
-    windows: (Vec<Probe>, Option<Window>),
+    windows: (Vec<WindowedMetric>, Option<Window>),
 }
 
 /// A variation in which a server stops.
@@ -64,7 +64,7 @@ impl Design {
         baseline: usize,
         metrics: &[&str],
     ) -> Result<Self, Trouble> {
-        let metrics: Vec<_> = metrics.iter().map(|name| spelled(name)).collect();
+        let metrics: Vec<_> = metrics.iter().map(|name| canonical_name(name)).collect();
         let under_all = |variation: &Variation| {
             let under = |rules| -> Result<_, Problem> {
                 let rules = format!("rules={rules}");
@@ -86,7 +86,7 @@ impl Design {
         }
         let rules = rules.iter().map(|&rules| rules.to_owned()).collect();
         let asked = metrics.len();
-        let plan = Plan { variations, rules, baseline, metrics, batches: 1 };
+        let plan = StudyPlan { variations, rules, baseline, metrics, batches: 1 };
         Ok(Self { plan, known, asked, scenarios, outages: Vec::new(), windows: Default::default() })
     }
 
@@ -102,14 +102,14 @@ impl Design {
     }
 
     /// Adds metrics in windows to the plan. Each is a metric that its runs have.
-    pub(crate) fn measure_in_windows(&mut self, probes: &[Probe], outage: Option<Window>) {
+    pub(crate) fn measure_in_windows(&mut self, probes: &[WindowedMetric], outage: Option<Window>) {
         let probes: Vec<_> =
             probes.iter().filter(|probe| probe.window.is_some()).cloned().collect();
         for probe in &probes {
-            let unit = Measure::find(&probe.metric).map_or("1", |measure| measure.metric.unit);
+            let unit = MetricSpec::find(&probe.metric).map_or("1", |measure| measure.metric.unit);
             self.known.insert(self.plan.metrics.len(), probe.name());
             self.asked += 1;
-            self.plan.metrics.push(Measured {
+            self.plan.metrics.push(StudyMetric {
                 name: probe.name(),
                 unit,
                 better: None,
@@ -163,7 +163,7 @@ impl Design {
     }
 
     /// Runs a unit, for as long as `go_on` says so.
-    pub fn run(&self, unit: Unit, go_on: &mut dyn FnMut() -> bool) -> Option<Outcome> {
+    pub fn run(&self, unit: Unit, go_on: &mut dyn FnMut() -> bool) -> Option<ReplicationValues> {
         let metrics: Vec<_> = self.plan.metrics.iter().map(|metric| metric.name.clone()).collect();
         self.run_for(&metrics, unit, go_on)
     }
@@ -174,7 +174,7 @@ impl Design {
         metrics: &[String],
         unit: Unit,
         go_on: &mut dyn FnMut() -> bool,
-    ) -> Option<Outcome> {
+    ) -> Option<ReplicationValues> {
         let seed = u64::from(unit.replication);
         let outage = self.outages.get(unit.variation as usize);
         let scenarios = self.scenarios_of(unit.variation as usize).iter().map(|scenario| {
@@ -187,7 +187,9 @@ impl Design {
             let probe = |name: &String| {
                 let known =
                     in_windows.iter().find(|probe| name.contains('@') && probe.name() == *name);
-                known.cloned().unwrap_or_else(|| Probe { metric: name.clone(), window: None })
+                known
+                    .cloned()
+                    .unwrap_or_else(|| WindowedMetric { metric: name.clone(), window: None })
             };
             let probes: Vec<_> = metrics.iter().map(probe).collect();
             let measure =
@@ -244,7 +246,7 @@ pub(super) fn results(scenario: &Scenario, go_on: &mut dyn FnMut() -> bool) -> O
 fn measured(
     names: Vec<String>,
     scenarios: &[Scenario],
-) -> Result<(Vec<Measured>, Vec<String>), Trouble> {
+) -> Result<(Vec<StudyMetric>, Vec<String>), Trouble> {
     let length = Span::from_nanos(1);
     let values: Vec<_> = scenarios
         .iter()
@@ -256,7 +258,7 @@ fn measured(
     let metric = |name: &String| {
         let found = values.iter().find(|value| value.name == *name);
         let unit = found.ok_or_else(|| no_metric(name, &values))?.unit;
-        Ok(Measured { name: name.clone(), unit, better: better(name), exact: None })
+        Ok(StudyMetric { name: name.clone(), unit, better: better(name), exact: None })
     };
     let measured = names.iter().map(metric).collect::<Result<_, Trouble>>()?;
     let mut known = names;
@@ -265,7 +267,7 @@ fn measured(
     Ok((measured, known))
 }
 
-fn no_metric(name: &str, values: &[Value]) -> Trouble {
+fn no_metric(name: &str, values: &[MetricValue]) -> Trouble {
     let known: Vec<_> = values.iter().map(|value| &value.name).collect();
     let hint = hint(name, &known, || "`faxsim metrics` lists all metrics".to_owned());
     Trouble::NoMetric(name.to_owned(), hint)
@@ -273,13 +275,13 @@ fn no_metric(name: &str, values: &[Value]) -> Trouble {
 
 /// What theory knows of a metric, by one formula, under the first of the rules of each variation of which it
 /// knows anything: those others make no difference to it.
-fn exact(metric: &str, scenarios: &[Vec<Scenario>]) -> Option<Exact> {
+fn exact(metric: &str, scenarios: &[Vec<Scenario>]) -> Option<ExactValues> {
     let known =
         scenarios.iter().map(|under_all| under_all.iter().find_map(|it| theory::exact(it, metric)));
     let known: Vec<_> = known.collect();
     let formula = known.iter().flatten().map(|(formula, _)| *formula).next()?;
     let values = known.into_iter().map(|it| it.filter(|it| it.0 == formula).map(|it| it.1));
-    Some(Exact { formula: formula.to_owned(), values: values.collect() })
+    Some(ExactValues { formula: formula.to_owned(), values: values.collect() })
 }
 
 /// The path in an option `--set`.

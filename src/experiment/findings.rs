@@ -1,7 +1,7 @@
 //! What the replications of a study say together, added up as they come: memory does not grow with their
 //! number. Knows no files and no screens.
 
-use crate::record::study::{Finding, Outcome, Plan};
+use crate::record::study::{Finding, ReplicationValues, StudyPlan};
 use crate::statistics::autocorrelation::SuccessiveDifferences;
 use crate::statistics::interval;
 use crate::statistics::moments::Moments;
@@ -10,7 +10,7 @@ use crate::statistics::significance;
 /// What is known so far.
 #[derive(Clone, Debug)]
 pub struct Findings {
-    plan: Plan,
+    plan: StudyPlan,
     /// By variation, rules and metric.
     cells: Vec<Cell>,
 }
@@ -26,13 +26,13 @@ struct Cell {
 
 impl Findings {
     /// Nothing is known yet.
-    pub fn new(plan: Plan) -> Self {
+    pub fn new(plan: StudyPlan) -> Self {
         let cells = plan.variations.len() * plan.rules.len() * plan.metrics.len();
         Self { plan, cells: vec![Cell::default(); cells] }
     }
 
     /// What is compared.
-    pub const fn plan(&self) -> &Plan {
+    pub const fn plan(&self) -> &StudyPlan {
         &self.plan
     }
 
@@ -42,8 +42,8 @@ impl Findings {
     /// # Panics
     ///
     /// Panics if the outcome is that of another plan.
-    pub fn add(&mut self, variation: usize, outcome: &Outcome) {
-        let Plan { rules, metrics, baseline, batches, .. } = &self.plan;
+    pub fn add(&mut self, variation: usize, outcome: &ReplicationValues) {
+        let StudyPlan { rules, metrics, baseline, batches, .. } = &self.plan;
         let size = rules.len() * metrics.len();
         let of_variation = &mut self.cells[variation * size..][..size];
         assert_eq!(outcome.len(), rules.len() * *batches as usize, "one for each of the rules");
@@ -69,7 +69,7 @@ impl Findings {
     /// Everything that is known, by variation, then metric, then rules. Means have intervals at this
     /// level each; differences at this level all together.
     pub fn all(&self, level: f64) -> impl Iterator<Item = Finding> {
-        let Plan { variations, rules, metrics, .. } = &self.plan;
+        let StudyPlan { variations, rules, metrics, .. } = &self.plan;
         let (variations, rules, metrics) = (variations.len(), rules.len(), metrics.len());
         (0..variations).flat_map(move |variation| {
             (0..metrics).flat_map(move |metric| {
@@ -80,7 +80,7 @@ impl Findings {
 
     /// What came of one metric of one variation under one set of rules.
     pub fn one(&self, at: [usize; 3], level: f64) -> Finding {
-        let Plan { rules, metrics, baseline, .. } = &self.plan;
+        let StudyPlan { rules, metrics, baseline, .. } = &self.plan;
         let [variation, under, metric] = at;
         let cell = &self.cells[(variation * rules.len() + under) * metrics.len() + metric];
         let family = self.plan.comparisons();
@@ -98,17 +98,17 @@ impl Findings {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::record::study::{Measured, Variation};
+    use crate::record::study::{StudyMetric, Variation};
     use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
     #[test]
     fn only_replications_that_have_both_are_compared() {
         let names = |names: &[&str]| names.iter().map(|&name| name.to_owned()).collect();
-        let plan = Plan {
+        let plan = StudyPlan {
             variations: vec![Variation { name: "as it is".to_owned(), set: Vec::new() }],
             rules: names(&["one", "other"]),
             baseline: 1,
-            metrics: vec![Measured {
+            metrics: vec![StudyMetric {
                 name: "late".to_owned(),
                 unit: "1",
                 better: None,

@@ -2,7 +2,7 @@
 
 use super::criteria::{Check, Criteria};
 use super::sizing::Search;
-use crate::record::sizing::Met;
+use crate::record::sizing::TargetVerdict;
 use crate::statistics::moments::Moments;
 
 /// A share is met only if the runs have so many calls or faxes that this many would fail at the limit. Failures come in bursts, so
@@ -21,13 +21,13 @@ pub(crate) struct Trial<'c, R> {
     /// By case, then by replication.
     runs: Vec<Vec<R>>,
     /// By case, then by check.
-    verdicts: Vec<Vec<Met>>,
+    verdicts: Vec<Vec<TargetVerdict>>,
 }
 
 impl<'c, R: AsRef<[Option<f64>]>> Trial<'c, R> {
     /// A trial without any run.
     pub(crate) fn new(criteria: &'c Criteria, cases: usize) -> Self {
-        let verdicts = vec![vec![Met::Undecided; criteria.checks.len()]; cases];
+        let verdicts = vec![vec![TargetVerdict::Undecided; criteria.checks.len()]; cases];
         Self { criteria, runs: (0..cases).map(|_| Vec::new()).collect(), verdicts }
     }
 
@@ -59,12 +59,12 @@ impl<'c, R: AsRef<[Option<f64>]>> Trial<'c, R> {
         &mut self,
         search: &Search,
         sample: Sampler<'_, R, E>,
-    ) -> Result<Met, E> {
+    ) -> Result<TargetVerdict, E> {
         for count in search.looks() {
-            if self.verdict() != Met::Undecided {
+            if self.verdict() != TargetVerdict::Undecided {
                 break;
             }
-            let is_open = |case: &usize| self.verdicts[*case].contains(&Met::Undecided);
+            let is_open = |case: &usize| self.verdicts[*case].contains(&TargetVerdict::Undecided);
             let open: Vec<_> = (0..self.runs.len()).filter(is_open).collect();
             self.extend(&open, count, sample)?;
             self.judge(search);
@@ -76,14 +76,14 @@ impl<'c, R: AsRef<[Option<f64>]>> Trial<'c, R> {
     pub(crate) fn judge(&mut self, search: &Search) {
         for case in 0..self.runs.len() {
             for check in 0..self.criteria.checks.len() {
-                if self.verdicts[case][check] == Met::Undecided {
+                if self.verdicts[case][check] == TargetVerdict::Undecided {
                     self.verdicts[case][check] = self.test(case, check, search);
                 }
             }
         }
     }
 
-    fn test(&self, case: usize, check: usize, search: &Search) -> Met {
+    fn test(&self, case: usize, check: usize, search: &Search) -> TargetVerdict {
         let (claim, sample) = (self.criteria.claim(check), self.sample(case, check));
         let met = search.holds(claim, &sample.above(claim.limit));
         let allowed = if claim.wants_less() { claim.limit } else { 1.0 - claim.limit };
@@ -92,7 +92,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Trial<'c, R> {
         let wanted = if is_last { MIN_EXPECTED_AT_LAST } else { MIN_EXPECTED };
         let is_scarce =
             sample.random_total().is_some_and(|total| allowed > 0.0 && total * allowed < wanted);
-        if met == Met::Yes && is_scarce { Met::Undecided } else { met }
+        if met == TargetVerdict::Yes && is_scarce { TargetVerdict::Undecided } else { met }
     }
 
     /// How near to its limit the value of a check can be and still be undecided.
@@ -103,20 +103,22 @@ impl<'c, R: AsRef<[Option<f64>]>> Trial<'c, R> {
     }
 
     /// The worst verdict of all checks in all cases.
-    pub(crate) fn verdict(&self) -> Met {
+    pub(crate) fn verdict(&self) -> TargetVerdict {
         let all = self.verdicts.iter().flatten().copied();
-        all.min_by_key(|met| rank(*met)).unwrap_or(Met::Undecided)
+        all.min_by_key(|met| rank(*met)).unwrap_or(TargetVerdict::Undecided)
     }
 
     /// The verdict of a check in a case.
-    pub(crate) fn verdict_of(&self, case: usize, check: usize) -> Met {
+    pub(crate) fn verdict_of(&self, case: usize, check: usize) -> TargetVerdict {
         self.verdicts[case][check]
     }
 
     /// A target that is missed.
     pub(crate) fn missed_target(&self) -> Option<usize> {
-        let check =
-            self.verdicts.iter().find_map(|case| case.iter().position(|met| *met == Met::No))?;
+        let check = self
+            .verdicts
+            .iter()
+            .find_map(|case| case.iter().position(|met| *met == TargetVerdict::No))?;
         Some(self.criteria.checks[check].target)
     }
 
@@ -194,11 +196,11 @@ impl Sample {
 }
 
 /// Orders verdicts from worst to best.
-const fn rank(met: Met) -> u8 {
+const fn rank(met: TargetVerdict) -> u8 {
     match met {
-        Met::No => 0,
-        Met::Undecided => 1,
-        Met::Yes => 2,
+        TargetVerdict::No => 0,
+        TargetVerdict::Undecided => 1,
+        TargetVerdict::Yes => 2,
     }
 }
 

@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use super::stopping::FEWEST;
-use crate::record::sizing::Met;
+use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Claim, Comparison};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::statistics::moments::Moments;
@@ -54,15 +54,17 @@ impl Search {
     }
 
     /// What came of that value.
-    pub fn tried(&mut self, value: usize, met: Met) {
+    pub fn tried(&mut self, value: usize, met: TargetVerdict) {
         let (lowest, highest) = self.undecided.unwrap_or((value, value));
         match met {
-            Met::Undecided => self.undecided = Some((lowest.min(value), highest.max(value))),
-            Met::Yes => {
+            TargetVerdict::Undecided => {
+                self.undecided = Some((lowest.min(value), highest.max(value)))
+            }
+            TargetVerdict::Yes => {
                 self.least = value;
                 self.undecided = self.undecided.filter(|_| highest < value);
             }
-            Met::No => {
+            TargetVerdict::No => {
                 self.first = value + 1;
                 self.undecided = self.undecided.filter(|_| lowest > value);
             }
@@ -94,12 +96,12 @@ impl Search {
 
     /// What replications say of a claim about their mean, of which these are the distances above the limit.
     /// Where all are at the limit itself it depends on whether that is allowed.
-    pub fn holds(&self, claim: &Claim, above: &Moments) -> Met {
+    pub fn holds(&self, claim: &Claim, above: &Moments) -> TargetVerdict {
         let is_limit_allowed = matches!(claim.comparison, Comparison::AtMost | Comparison::AtLeast);
         let wants_less = claim.wants_less();
         // No measure is below zero: one run above it is enough.
         if claim.limit == 0.0 && wants_less && above.mean().is_some_and(|mean| mean > 0.0) {
-            return Met::No;
+            return TargetVerdict::No;
         }
         if (above.mean(), above.variance()) == (Some(0.0), Some(0.0)) {
             // As sure as with any other value that all runs have.
@@ -111,12 +113,16 @@ impl Search {
 
     /// What replications say, of which these are the distances above the limit. All answers of a search hold at
     /// once at the usual level, however often it looks.
-    pub fn judge(&self, above: &Moments, wants_less: bool) -> Met {
+    pub fn judge(&self, above: &Moments, wants_less: bool) -> TargetVerdict {
         let found = self.difference(above);
         match (found.map(|Difference { verdict, .. }| verdict), wants_less) {
-            (Some(PairedVerdict::Less), true) | (Some(PairedVerdict::More), false) => Met::Yes,
-            (Some(PairedVerdict::More), true) | (Some(PairedVerdict::Less), false) => Met::No,
-            _ => Met::Undecided,
+            (Some(PairedVerdict::Less), true) | (Some(PairedVerdict::More), false) => {
+                TargetVerdict::Yes
+            }
+            (Some(PairedVerdict::More), true) | (Some(PairedVerdict::Less), false) => {
+                TargetVerdict::No
+            }
+            _ => TargetVerdict::Undecided,
         }
     }
 
@@ -148,7 +154,7 @@ mod tests {
         let mut tried = Vec::new();
         while let Some(value) = search.next() {
             tried.push(value);
-            let met = if value >= threshold { Met::Yes } else { Met::No };
+            let met = if value >= threshold { TargetVerdict::Yes } else { TargetVerdict::No };
             search.tried(value, met);
         }
         (search.answer(), tried)
@@ -172,9 +178,9 @@ mod tests {
             search.tried(
                 value,
                 match value {
-                    _ if value < fails => Met::No,
-                    _ if value < meets => Met::Undecided,
-                    _ => Met::Yes,
+                    _ if value < fails => TargetVerdict::No,
+                    _ if value < meets => TargetVerdict::Undecided,
+                    _ => TargetVerdict::Yes,
                 },
             );
         }
@@ -199,19 +205,19 @@ mod tests {
         let search = Search::new(4, 30);
         let at_limit: Moments = [0.0; 15].into_iter().collect();
         for (text, met) in [
-            ("late <= 2", Met::Yes),
-            ("late < 2", Met::No),
-            ("late >= 2", Met::Yes),
-            ("late > 2", Met::No),
+            ("late <= 2", TargetVerdict::Yes),
+            ("late < 2", TargetVerdict::No),
+            ("late >= 2", TargetVerdict::Yes),
+            ("late > 2", TargetVerdict::No),
         ] {
             assert_eq!(search.holds(&claim(text), &at_limit), met, "{text}");
         }
         let few: Moments = [0.0; 3].into_iter().collect();
-        assert_eq!(search.holds(&claim("late <= 2"), &few), Met::Undecided);
+        assert_eq!(search.holds(&claim("late <= 2"), &few), TargetVerdict::Undecided);
         // What is never below zero is above it in the mean when it is in one run.
         let once: Moments = [0.0, 0.0, 1.0].into_iter().collect();
-        assert_eq!(search.holds(&claim("late <= 0"), &once), Met::No);
-        assert_eq!(search.holds(&claim("late <= 2"), &once), Met::Undecided);
+        assert_eq!(search.holds(&claim("late <= 0"), &once), TargetVerdict::No);
+        assert_eq!(search.holds(&claim("late <= 2"), &once), TargetVerdict::Undecided);
     }
 
     #[test]
@@ -224,14 +230,17 @@ mod tests {
     fn what_is_far_from_the_limit_is_decided() {
         let search = Search::new(4, 30);
         let near: Moments = [-0.1, 0.1, -0.2, 0.3].into_iter().collect();
-        assert_eq!(search.judge(&near, true), Met::Undecided);
+        assert_eq!(search.judge(&near, true), TargetVerdict::Undecided);
         let far: Moments = (0..30).map(|it| -5.0 + f64::from(it % 3)).collect();
-        assert_eq!((search.judge(&far, true), search.judge(&far, false)), (Met::Yes, Met::No));
+        assert_eq!(
+            (search.judge(&far, true), search.judge(&far, false)),
+            (TargetVerdict::Yes, TargetVerdict::No)
+        );
         // Runs in which nothing happens at all say something only when there are enough of them.
         let never: Moments = [-0.01; 5].into_iter().collect();
-        assert_eq!(search.judge(&never, true), Met::Undecided);
+        assert_eq!(search.judge(&never, true), TargetVerdict::Undecided);
         let never: Moments = [-0.01; 15].into_iter().collect();
-        assert_eq!(search.judge(&never, true), Met::Yes);
+        assert_eq!(search.judge(&never, true), TargetVerdict::Yes);
     }
 
     proptest! {

@@ -1,4 +1,5 @@
-//! What the time of a fax goes to, from its arrival to its end: every moment has exactly one cause.
+//! Attributes a fax's time in the system to causes. Every moment from its offer to its outcome has
+//! exactly one cause.
 
 use std::ops::AddAssign;
 
@@ -6,10 +7,14 @@ use crate::ids::Part;
 use crate::ordering::StableSort as _;
 use crate::units::{Span, Time};
 
+#[doc(hidden)]
+pub use crate::compat::record_causes::*;
+
 macro_rules! causes {
     ($($(#[doc = $about:literal])* $cause:ident $name:literal $words:literal,)*) => {
-        /// What a moment of a fax's life goes to. Time that a failed part costs is [`Cause::Down`], whatever the fax
-        /// seems to wait for. A fax that has neither line nor channel waits for a line.
+        /// The activity or wait to which a fax's time is attributed. Time lost to a failed part
+        /// counts as [`Cause::Down`], whatever the fax appears to wait for. A fax that lacks both a
+        /// line and a channel counts as waiting for a line.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         #[non_exhaustive]
         pub enum Cause {
@@ -17,17 +22,17 @@ macro_rules! causes {
         }
 
         impl Cause {
-            /// All of them.
+            /// All causes, in the order of their discriminants.
             pub const ALL: &'static [Self] = &[$(Self::$cause,)*];
 
-            /// As metrics have it.
+            /// Returns the name used in metrics.
             pub const fn name(self) -> &'static str {
                 match self {
                     $(Self::$cause => $name,)*
                 }
             }
 
-            /// As stories have it.
+            /// Returns the wording used in stories.
             pub(crate) const fn story_words(self) -> &'static str {
                 match self {
                     $(Self::$cause => $words,)*
@@ -37,54 +42,55 @@ macro_rules! causes {
     };
 }
 causes! {
-    /// A call carries it, or is being set up for it.
+    /// A call is transmitting the fax, or is being set up for it.
     Call "calls" "calls",
-    /// It is on its way over the LANs.
+    /// The fax is in transit on the LANs.
     Transfer "lan" "the LAN",
-    /// Image processing codes or decodes it, or others before it.
+    /// Image processing is encoding or decoding the fax, or faxes queued ahead of it.
     Coding "coding" "image processing",
-    /// It may not be sent yet: `send-at`, or its hours.
+    /// The fax is waiting for its send window (`send-at` or `hours`).
     Later "later" "the send window",
-    /// Its server pauses between two dials.
+    /// The server is waiting between two call attempts.
     Pause "pauses" "retry intervals",
-    /// The server's own calls keep the number busy.
+    /// The server's own calls are occupying the destination number.
     Number "number" "other calls to the same number",
-    /// A part that it needs is down. This includes the retries that the outage causes, and the backlog that it leaves.
+    /// A part that the fax needs is down. This includes the retries that the outage causes, and the
+    /// backlog that it leaves.
     Down "down" "an outage",
-    /// There is no room for it in a storage.
+    /// The fax is waiting for storage space.
     Storage "storage" "disk space",
     /// No line is idle.
     Line "line" "a line",
-    /// A line is idle, and no channel of the trunk.
+    /// A line is idle, but no trunk channel is.
     Channel "channel" "a channel of the trunk",
-    /// Servers ask their peers for help.
+    /// The server is asking its peers for help.
     Peers "peers" "the answers of other servers",
-    /// Its reader has not asked for it yet.
+    /// The recipient has not requested the fax yet.
     Reader "reader" "its reader",
-    /// Its caller dials again, or has no line of its own.
+    /// The caller is waiting to redial, or for a line of its own.
     Caller "caller" "the caller's redials",
-    /// Its server does not accept it until a peer has a second copy.
+    /// The server is waiting for a peer to store a second copy before it accepts the fax.
     SecondCopy "copy" "a second copy",
 }
 
 macro_rules! ends {
     ($($(#[doc = $about:literal])* $end:ident $name:literal $words:literal,)*) => {
-        /// Why a fax has not been delivered.
+        /// The reason why a fax was not delivered.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         #[non_exhaustive]
-        pub enum End {
+        pub enum FailureReason {
             $($(#[doc = $about])* $end,)*
         }
 
-        impl End {
-            /// As files have it.
+        impl FailureReason {
+            /// Returns the name used in output files.
             pub(crate) const fn name(self) -> &'static str {
                 match self {
                     $(Self::$end => $name,)*
                 }
             }
 
-            /// As stories have it.
+            /// Returns the wording used in stories.
             pub(crate) const fn story_words(self) -> &'static str {
                 match self {
                     $(Self::$end => $words,)*
@@ -94,43 +100,43 @@ macro_rules! ends {
     };
 }
 ends! {
-    /// Its time was over before it was sent, or read.
+    /// The fax expired before it was sent or read.
     Expired "expired" "the time was over (`expires-after`)",
-    /// The number was busy at the last dial that its server may make.
+    /// The destination was busy at the last permitted call attempt.
     Busy "far_end_busy" "the number was busy (`dials`)",
-    /// Nobody answered the last dial that its server may make.
+    /// The last permitted call attempt was not answered.
     NoAnswer "no_answer" "nobody answered (`dials`)",
-    /// The last call that its server may make broke off.
+    /// The last permitted call was dropped.
     Broken "dropped" "the calls were dropped (`tries`)",
-    /// No line was idle, and there was no place to wait for one.
+    /// No line was idle, and the queue was full.
     NoLine "queue_full" "no line was idle, and the queue was full (`waiting-room`)",
-    /// It is larger than a storage on its way.
+    /// The fax is larger than a storage on its route.
     TooLarge "too_large" "too large for the disk (`storage`)",
-    /// A storage has lost it.
+    /// The fax was lost in a storage failure.
     StorageFailed "disk_failed" "a disk failed",
-    /// Nobody knows whether it was delivered.
+    /// No server can tell whether the fax was delivered.
     Unknown "outcome_unknown" "no server could tell whether it had been sent",
-    /// Its caller found no idle line or channel, and did not dial again.
+    /// The caller found no idle line or channel, and did not redial.
     CallerBusy "caller_blocked" "the caller got a busy signal (`redials`)",
-    /// Its caller heard it ring, and did not dial again.
+    /// The caller got no answer, and did not redial.
     CallerUnanswered "caller_unanswered" "nobody answered the caller (`redials`)",
-    /// Its caller found no server that works, and did not dial again.
+    /// The caller reached no working server, and did not redial.
     CallerDown "caller_no_service" "the caller reached no working server (`redials`)",
-    /// Its caller's last call broke off.
+    /// The caller's last call was dropped.
     CallerBroken "caller_dropped" "the caller's last call was dropped (`redials`)",
-    /// The server dropped its caller's last call, because it could not store the fax.
+    /// The server dropped the caller's last call because it could not store the fax.
     CallerNotStored "caller_not_stored" "the server could not store the pages (`storage`)",
-    /// An outage used up the attempts that its server may make.
+    /// An outage used up the permitted call attempts.
     Outage "retries_exhausted" "the retries ran out (`dials`)",
-    /// The trunk had no idle channel at the last dial that its server may make.
+    /// The trunk had no idle channel at the last permitted call attempt.
     TrunkFull "trunk_full" "the trunk had no idle channel (`when-full`, `dials`)",
-    /// Every server that has it stays down.
+    /// Every server that has the fax stays down.
     ServerDown "server_down" "stuck on a server that stayed down",
 }
 
 impl Cause {
-    /// In words: what the fax waited for, or did.
-    pub const fn words(self) -> &'static str {
+    /// Returns a description of what the fax was doing or waiting for.
+    pub const fn description(self) -> &'static str {
         match self {
             Self::Coding => "rendering",
             Self::Channel => "a trunk channel",
@@ -141,9 +147,9 @@ impl Cause {
     }
 }
 
-impl End {
-    /// In words, with the key that decides.
-    pub const fn words(self) -> &'static str {
+impl FailureReason {
+    /// Returns a description, with the scenario key that controls this failure, if any.
+    pub const fn description(self) -> &'static str {
         match self {
             Self::Expired => "the time limit expired (`expires-after`)",
             Self::NoAnswer => "there was no answer (`dials`)",
@@ -157,48 +163,50 @@ impl End {
     }
 }
 
-const CAUSES: usize = Cause::ALL.len();
+const CAUSE_COUNT: usize = Cause::ALL.len();
 
-/// The queues in which a backlog stands.
-const QUEUES: [Cause; 4] = [Cause::Line, Cause::Channel, Cause::Number, Cause::Storage];
+/// The causes that are waits in a queue, where a backlog can build up.
+const QUEUE_CAUSES: [Cause; 4] = [Cause::Line, Cause::Channel, Cause::Number, Cause::Storage];
 
 /// Shorter delays are not counted as waiting.
-pub(crate) const NOTICED: Span = Span::from_secs(10);
+pub(crate) const MIN_NOTICEABLE_DELAY: Span = Span::from_secs(10);
 
-/// How much time went to each cause.
+/// The time attributed to each cause.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Spent([Span; CAUSES]);
+pub struct TimeByCause([Span; CAUSE_COUNT]);
 
-impl Spent {
-    /// What went to this cause.
+impl TimeByCause {
+    /// Returns the time attributed to `cause`.
     pub const fn on(&self, cause: Cause) -> Span {
         self.0[cause as usize]
     }
 
-    /// All of it.
-    pub fn all(&self) -> Span {
+    /// Returns the sum over all causes.
+    pub fn total(&self) -> Span {
         self.0.iter().fold(Span::ZERO, |sum, &span| sum + span)
     }
 
-    /// The cause of the longest delay, if any time went to one. The send window and the reader are no delays.
+    /// Returns the cause of the longest delay, if any. Waiting for the send window or for the
+    /// recipient does not count as a delay.
     pub(crate) fn main_delay(&self) -> Option<Cause> {
         let delays = Cause::ALL.iter().filter(|it| !matches!(it, Cause::Later | Cause::Reader));
         delays.copied().filter(|&cause| self.on(cause) > Span::ZERO).max_by_key(|&it| self.on(it))
     }
 
-    /// The time that explains why a fax took longer than `allowed`. An outage is no part of it if the rest is too long by itself.
-    pub(crate) fn behind_lateness(self, allowed: Span) -> Self {
-        let mut rest = self;
-        rest.0[Cause::Down as usize] = Span::ZERO;
-        if rest.all() > allowed { rest } else { self }
+    /// Returns the times that explain why a fax took longer than `allowed`. Outage time is excluded
+    /// if the fax would have been late without it.
+    pub(crate) fn lateness_causes(self, allowed: Span) -> Self {
+        let mut without_outage = self;
+        without_outage.0[Cause::Down as usize] = Span::ZERO;
+        if without_outage.total() > allowed { without_outage } else { self }
     }
 
-    /// The time in queues that a backlog makes longer.
-    pub(crate) fn in_queues(&self) -> Span {
-        QUEUES.iter().fold(Span::ZERO, |sum, &cause| sum + self.on(cause))
+    /// Returns the time spent in queues that a backlog lengthens.
+    pub(crate) fn queueing_time(&self) -> Span {
+        QUEUE_CAUSES.iter().fold(Span::ZERO, |sum, &cause| sum + self.on(cause))
     }
 
-    /// The causes to which time went, the largest first.
+    /// Returns the causes with non-zero time, longest first.
     pub fn by_size(&self) -> Vec<(Cause, Span)> {
         let causes = Cause::ALL.iter().map(|&cause| (cause, self.on(cause)));
         let mut causes: Vec<_> = causes.filter(|&(_, span)| span > Span::ZERO).collect();
@@ -207,103 +215,110 @@ impl Spent {
     }
 }
 
-impl AddAssign for Spent {
+impl AddAssign for TimeByCause {
     fn add_assign(&mut self, other: Self) {
-        self.0.iter_mut().zip(other.0).for_each(|(span, more)| *span += more);
+        self.0.iter_mut().zip(other.0).for_each(|(span, addend)| *span += addend);
     }
 }
 
-/// What became of a fax: what its time went to, and why it was not delivered, if it was not.
+/// One fax's time by cause and, if it was not delivered, the reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Reckoning {
-    /// What its time went to, from its arrival to its end, or that of the run.
-    pub spent: Spent,
-    /// Why it was refused, given up or lost; nothing is known of some that were lost.
-    pub end: Option<End>,
-    /// The time until it arrived: at the remote machine, or on a server's disk. `None` if it never got there.
-    pub(crate) until_arrival: Option<Spent>,
-    /// When it was first allowed to be sent.
+pub struct LatencyBreakdown {
+    /// The time by cause from the fax's offer until its outcome, or until the end of the run.
+    pub spent: TimeByCause,
+    /// The reason why the fax was refused, abandoned or lost. The reason for some losses is not
+    /// known.
+    #[doc(alias = "failure_reason")]
+    pub end: Option<FailureReason>,
+    /// The time by cause until the fax reached the remote machine or a server's disk. `None` if it
+    /// never did.
+    pub(crate) until_arrival: Option<TimeByCause>,
+    /// The earliest time at which the fax was allowed to be sent.
     pub(crate) due: Time,
-    /// The failed part that is the root cause of its failure, or else of its longest delay.
+    /// The failed part that is the root cause of the fax's failure, or else of its longest delay.
     pub(crate) failed_part: Option<Part>,
-    /// The working lines or trunk that its last call found full.
+    /// The working lines or trunk that the fax's last call found full.
     pub(crate) full_part: Option<Part>,
-    /// What outages cost it, if anything.
+    /// The delay caused by outages, if any.
     pub(crate) outage: Option<OutageDelay>,
 }
 
 /// The time that a fax spent on [`Cause::Down`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct OutageDelay {
-    /// The part that caused most of it.
+    /// The part that caused most of the delay.
     pub(crate) part: Part,
-    /// How much of it was spent behind a backlog.
+    /// The portion of the delay spent behind the outage's backlog.
     pub(crate) in_backlog: Span,
-    /// Whether the backlog waited for channels, and not for lines.
+    /// Whether the backlog waited for channels rather than lines.
     pub(crate) lacked_channel: bool,
-    /// Whether the outage left no server to keep its second copy.
+    /// Whether the outage left no server to store the fax's second copy.
     pub(crate) lacked_copy: bool,
 }
 
-/// What the time of many faxes went to, and why some were not delivered.
+/// The total time by cause, and the failure reasons, of many faxes.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
-pub struct Causes {
-    /// How many there were.
+pub struct CauseTotals {
+    /// The number of faxes.
     pub faxes: u64,
     /// Nanoseconds by cause.
-    spent: [u128; CAUSES],
-    /// How many were not delivered, by why.
-    pub ends: std::collections::BTreeMap<End, u64>,
+    spent: [u128; CAUSE_COUNT],
+    /// The number of undelivered faxes for each failure reason.
+    #[doc(alias = "failures")]
+    pub ends: std::collections::BTreeMap<FailureReason, u64>,
 }
 
-impl Causes {
-    /// One more.
-    pub(crate) fn add(&mut self, reckoning: &Reckoning) {
-        self.add_time(&reckoning.spent);
-        if let Some(end) = reckoning.end {
-            *self.ends.entry(end).or_default() += 1;
+impl CauseTotals {
+    /// Adds a fax's times and failure reason.
+    pub(crate) fn add(&mut self, breakdown: &LatencyBreakdown) {
+        self.add_time(&breakdown.spent);
+        if let Some(reason) = breakdown.end {
+            *self.ends.entry(reason).or_default() += 1;
         }
     }
 
-    /// One more, of which only the time counts.
-    pub(crate) fn add_time(&mut self, spent: &Spent) {
+    /// Adds a fax's times only.
+    pub(crate) fn add_time(&mut self, spent: &TimeByCause) {
         self.faxes += 1;
         for (sum, span) in self.spent.iter_mut().zip(spent.0) {
             *sum += u128::from(span.as_nanos());
         }
     }
 
-    /// The mean time of a fax that went to this cause, in seconds; `None` without a fax.
+    /// Returns the mean time per fax attributed to `cause`, in seconds, or `None` if there are no
+    /// faxes.
     pub fn mean(&self, cause: Cause) -> Option<f64> {
         (self.faxes > 0).then(|| self.spent[cause as usize] as f64 / 1e9 / self.faxes as f64)
     }
 }
 
-/// The account of one fax.
+/// Attributes one fax's time to causes while the fax is in the system.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Account {
-    spent: Spent,
+pub(crate) struct CauseTracker {
+    spent: TimeByCause,
     cause: Cause,
-    /// The failed part that holds the fax up now.
+    /// The failed part that currently blocks the fax.
     blocked_by: Option<Part>,
     since: Time,
-    /// Before this instant the fax may not be sent, so that no outage delays it.
+    /// The earliest time at which the fax may be sent. An outage before this time does not delay
+    /// it.
     due: Time,
     outage: Option<OutageDelay>,
-    /// By how much the part in `outage` leads all others.
+    /// The lead of the part in `outage` over all other parts, in the majority vote of
+    /// [`Self::add_outage`].
     lead: Span,
 }
 
-impl Account {
-    /// The fax arrives.
+impl CauseTracker {
+    /// Starts tracking a fax that is offered at `now`.
     pub(crate) fn new(now: Time, due: Time, cause: Cause) -> Self {
-        let spent = Spent::default();
+        let spent = TimeByCause::default();
         Self { spent, cause, blocked_by: None, since: now, due, outage: None, lead: Span::ZERO }
     }
 
-    /// What the fax does or waits for, whether or not an outage is behind that.
+    /// Returns the fax's current activity or wait, whether or not an outage is behind it.
     pub(crate) const fn cause(&self) -> Cause {
         self.cause
     }
@@ -312,22 +327,25 @@ impl Account {
         self.blocked_by
     }
 
-    /// The failed part that has held the fax up for [`NOTICED`] or longer by now.
+    /// Returns the failed part that has blocked the fax for at least [`MIN_NOTICEABLE_DELAY`], if
+    /// any.
     pub(crate) fn noticeably_blocked_by(&self, now: Time) -> Option<Part> {
-        self.blocked_by.filter(|_| now >= self.since.max(self.due) + NOTICED)
+        self.blocked_by.filter(|_| now >= self.since.max(self.due) + MIN_NOTICEABLE_DELAY)
     }
 
-    /// From now on its time goes to this cause, or to the outage of the part that blocks it.
-    pub(crate) fn turn(&mut self, now: Time, cause: Cause, blocked_by: Option<Part>) {
-        self.book(now);
+    /// Attributes the time from `now` on to `cause`, or to the outage of `blocked_by` if that is
+    /// set.
+    pub(crate) fn switch_cause(&mut self, now: Time, cause: Cause, blocked_by: Option<Part>) {
+        self.accrue(now);
         (self.cause, self.blocked_by) = (cause, blocked_by);
     }
 
-    fn book(&mut self, now: Time) {
-        // A second copy that is made at once has not needed the failed peer.
-        let blocked_by = self
-            .blocked_by
-            .filter(|_| self.cause != Cause::SecondCopy || now.since(self.since) >= NOTICED);
+    /// Attributes the time since the last change to the current cause or outage.
+    fn accrue(&mut self, now: Time) {
+        // If the second copy was made promptly, it did not need the failed peer.
+        let blocked_by = self.blocked_by.filter(|_| {
+            self.cause != Cause::SecondCopy || now.since(self.since) >= MIN_NOTICEABLE_DELAY
+        });
         let since = std::mem::replace(&mut self.since, now);
         let Some(part) = blocked_by else {
             return self.spent.0[self.cause as usize] += now.since(since);
@@ -339,7 +357,8 @@ impl Account {
         }
     }
 
-    /// A weighted majority vote (Boyer and Moore 1981) finds the part with more than half of the delay.
+    /// Attributes `span` to an outage of `part`. A weighted majority vote (Boyer and Moore 1981)
+    /// finds the part responsible for more than half of the delay.
     fn add_outage(&mut self, part: Part, span: Span) -> &mut OutageDelay {
         self.spent.0[Cause::Down as usize] += span;
         let first =
@@ -355,29 +374,30 @@ impl Account {
         outage
     }
 
-    /// Counts its time in queues for the outage of a part, up to `backlog` in all.
+    /// Reattributes the fax's queueing time to the outage of `part`, up to a cumulative total of
+    /// `backlog`.
     pub(crate) fn charge_backlog(&mut self, now: Time, part: Part, backlog: Span) {
-        self.book(now);
+        self.accrue(now);
         let charged = self.outage.map_or(Span::ZERO, |outage| outage.in_backlog);
         let lacks_channel = self.spent.on(Cause::Channel) > self.spent.on(Cause::Line);
-        let mut left = backlog.saturating_sub(charged);
-        for cause in QUEUES {
-            let span = self.spent.on(cause).min(left);
+        let mut remaining = backlog.saturating_sub(charged);
+        for cause in QUEUE_CAUSES {
+            let span = self.spent.on(cause).min(remaining);
             if span > Span::ZERO {
                 self.spent.0[cause as usize] = self.spent.on(cause).saturating_sub(span);
                 let outage = self.add_outage(part, span);
                 (outage.in_backlog, outage.lacked_channel) =
                     (outage.in_backlog + span, lacks_channel);
-                left = left.saturating_sub(span);
+                remaining = remaining.saturating_sub(span);
             }
         }
     }
 
-    /// What it has spent until now, and what outages have cost it.
-    pub(crate) fn until(&self, now: Time) -> (Spent, Option<OutageDelay>) {
-        let mut account = *self;
-        account.book(now);
-        (account.spent, account.outage)
+    /// Returns the time by cause up to `now`, and the delay caused by outages.
+    pub(crate) fn totals_at(&self, now: Time) -> (TimeByCause, Option<OutageDelay>) {
+        let mut tracker = *self;
+        tracker.accrue(now);
+        (tracker.spent, tracker.outage)
     }
 }
 
@@ -388,14 +408,14 @@ mod tests {
     #[test]
     fn every_moment_has_one_cause() {
         let at = |seconds| Time::ZERO + Span::from_secs(seconds);
-        let mut account = Account::new(at(5), at(5), Cause::Transfer);
+        let mut tracker = CauseTracker::new(at(5), at(5), Cause::Transfer);
         for (seconds, cause) in
             [(6, Cause::Coding), (6, Cause::Line), (20, Cause::Call), (21, Cause::Line)]
         {
-            account.turn(at(seconds), cause, None);
+            tracker.switch_cause(at(seconds), cause, None);
         }
-        let (spent, _) = account.until(at(30));
-        assert_eq!(spent.all(), Span::from_secs(25));
+        let (spent, _) = tracker.totals_at(at(30));
+        assert_eq!(spent.total(), Span::from_secs(25));
         let expected = [(Cause::Line, 23), (Cause::Call, 1), (Cause::Transfer, 1)];
         assert_eq!(
             spent.by_size(),
@@ -410,13 +430,13 @@ mod tests {
     fn blocked_time_counts_for_the_part_that_caused_most_of_it() {
         let at = |seconds| Time::ZERO + Span::from_secs(seconds);
         let [first, second] = [0_usize, 1].map(|it| Part::Server(it.into()));
-        let mut account = Account::new(at(0), at(10), Cause::Later);
-        account.turn(at(4), Cause::Later, Some(first));
-        account.turn(at(13), Cause::Pause, Some(second));
-        account.turn(at(18), Cause::Line, None);
-        account.charge_backlog(at(28), second, Span::from_secs(4));
-        account.charge_backlog(at(28), second, Span::from_secs(4));
-        let (spent, outage) = account.until(at(28));
+        let mut tracker = CauseTracker::new(at(0), at(10), Cause::Later);
+        tracker.switch_cause(at(4), Cause::Later, Some(first));
+        tracker.switch_cause(at(13), Cause::Pause, Some(second));
+        tracker.switch_cause(at(18), Cause::Line, None);
+        tracker.charge_backlog(at(28), second, Span::from_secs(4));
+        tracker.charge_backlog(at(28), second, Span::from_secs(4));
+        let (spent, outage) = tracker.totals_at(at(28));
         let seconds = [Cause::Later, Cause::Down, Cause::Line].map(|cause| spent.on(cause));
         assert_eq!(seconds, [10, 12, 6].map(Span::from_secs));
         assert_eq!(outage.map(|it| (it.part, it.in_backlog)), Some((second, Span::from_secs(4))));

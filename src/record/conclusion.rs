@@ -1,29 +1,33 @@
-//! What a study as a whole says: its worst cases, and which policy does better than the baseline in the worst variation. It is
-//! computed once from the study's findings; the terminal, the page and JSON only format it.
+//! The overall conclusion of a study: its worst cases, and which policy beats the baseline in the
+//! worst variation. The conclusion is computed once from the study's findings; the console, HTML
+//! and JSON outputs only format it.
 
 use super::metrics::Better;
-use super::study::{Finding, Plan};
+use super::study::{Finding, StudyPlan};
 use crate::ordering::StableSort as _;
 use crate::statistics::interval::Interval;
 use crate::statistics::significance::PairedVerdict;
 
-/// A policy that no real server could follow. It is never recommended.
-pub(crate) const BOUND: &str = "ideal-pool";
+/// The idealised reference policy. No real server could implement it, so it is never recommended.
+pub(crate) const IDEAL_POLICY: &str = "ideal-pool";
 
-/// Counts of harm by the last part of their names, from worst to mildest.
+/// The last name segments of the metrics that count harm, from most to least severe.
 const HARMS: [&str; 7] = ["lost", "doubled", "refused", "abandoned", "given_up", "blocked", "late"];
 
-/// The variation, the policy and the metric of a finding.
-pub(crate) type Place = [usize; 3];
+/// The indices of a finding's variation, policy and metric, in that order.
+pub(crate) type FindingIndex = [usize; 3];
 
 /// The conclusion of a study.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Conclusion {
-    /// The worst mean of each kind of harm that occurs, the gravest first. If none does, that of the first metric that varies.
-    pub(crate) worst: Vec<Place>,
-    /// The worst variation: by the gravest harm, and where the intervals of that overlap, by the next.
+    /// The finding with the worst mean for each kind of harm that occurs, most severe first. If no
+    /// harm occurs, the worst finding of the first metric that varies.
+    pub(crate) worst: Vec<FindingIndex>,
+    /// The worst variation, ranked by the most severe harm. Where confidence intervals overlap, the
+    /// next harm decides.
     pub(crate) variation: usize,
-    /// Other variations that may be as bad: their intervals overlap its intervals in all these metrics.
+    /// Other variations that may be as bad: their confidence intervals overlap those of the worst
+    /// variation in all metrics of `worst`.
     pub(crate) near_worst: Vec<usize>,
     /// `None` if there is only one policy.
     pub(crate) comparison: Option<Comparison>,
@@ -32,12 +36,15 @@ pub(crate) struct Conclusion {
 /// How the other policies compare with the baseline.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Comparison {
-    /// This is the best mean of the gravest metric at which any policy is significantly better: in the worst variation if there is
-    /// one, otherwise in another. Wherever that policy is significantly `worse` comes along.
-    Better { at: Place, worse: Vec<Place> },
-    /// None is significantly better anywhere. These are significantly worse, or differ in a metric that has no better direction.
-    Different(Vec<Place>),
-    /// No difference is significant. The metric that needs the fewest replications to show one, and how many these are.
+    /// A policy is significantly better. `at` is the best mean of the most severe metric in which
+    /// any policy is, preferring the worst variation. `worse` lists the findings in which the same
+    /// policy is significantly worse.
+    Better { at: FindingIndex, worse: Vec<FindingIndex> },
+    /// No policy is significantly better anywhere. The listed findings are significantly worse, or
+    /// differ in a metric that has no preferred direction.
+    Different(Vec<FindingIndex>),
+    /// No difference is significant. Holds the metric that needs the fewest replications to show a
+    /// difference, and that number of replications.
     NotSignificant(Option<(usize, f64)>),
     /// Every run of every variation had the same results under all policies.
     Identical,
@@ -45,75 +52,87 @@ pub(crate) enum Comparison {
 
 /// The findings of a study with its plan.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Table<'a> {
-    pub(crate) plan: &'a Plan,
+pub(crate) struct FindingsTable<'a> {
+    pub(crate) plan: &'a StudyPlan,
     pub(crate) findings: &'a [Finding],
 }
 
-impl<'a> Table<'a> {
-    pub(crate) fn at(&self, place: Place) -> &'a Finding {
-        let found = self.findings.iter().find(|it| it.at == place);
-        found.expect("one for each metric of each variation under each policy")
+impl<'a> FindingsTable<'a> {
+    pub(crate) fn get(&self, index: FindingIndex) -> &'a Finding {
+        let finding = self.findings.iter().find(|it| it.at == index);
+        finding.expect("every variation, policy and metric has a finding")
     }
 
-    fn of_metric(&self, metric: usize) -> impl Iterator<Item = &'a Finding> + Clone {
+    fn for_metric(&self, metric: usize) -> impl Iterator<Item = &'a Finding> + Clone {
         self.findings.iter().filter(move |it| it.at[2] == metric)
     }
 
-    /// Whether a metric is not the same in every run.
+    /// Returns whether `metric` differs between runs.
     pub(crate) fn varies(&self, metric: usize) -> bool {
-        let all: Vec<_> = self.of_metric(metric).collect();
-        same_everywhere(&all).is_none() && all.iter().any(|it| it.mean.is_some())
+        let findings: Vec<_> = self.for_metric(metric).collect();
+        constant_value(&findings).is_none() && findings.iter().any(|it| it.mean.is_some())
     }
 
-    /// Whether it is significantly better than the baseline, or significantly worse.
+    /// Returns `Some(true)` if `finding` is significantly better than the baseline, `Some(false)`
+    /// if it is significantly worse, and `None` otherwise.
     pub(crate) fn is_better(&self, finding: &Finding) -> Option<bool> {
-        let is_more =
+        let is_higher =
             finding.difference.filter(|_| is_significant(finding))?.verdict == PairedVerdict::More;
-        Some(is_more == (self.plan.metrics[finding.at[2]].better? == Better::More))
+        Some(is_higher == (self.plan.metrics[finding.at[2]].better? == Better::More))
     }
 
-    /// Its mean, with the sign that makes a worse one larger. Without a better direction, higher counts as worse.
+    /// Returns the mean of `finding`, signed so that larger is worse. For a metric without a
+    /// preferred direction, higher counts as worse.
     pub(crate) fn badness(&self, finding: &Finding) -> Option<f64> {
         let sign =
             if self.plan.metrics[finding.at[2]].better == Some(Better::More) { -1.0 } else { 1.0 };
         finding.mean.map(|mean| sign * mean.value)
     }
 
-    /// Orders metrics: harms by their gravity, then those with a better direction, then the rest.
+    /// Returns a sort key for `metric`: harms by severity, then metrics with a preferred direction,
+    /// then the rest.
     fn rank(&self, metric: usize) -> (usize, bool, usize) {
-        let measured = &self.plan.metrics[metric];
-        (harm(&measured.name).unwrap_or(HARMS.len()), measured.better.is_none(), metric)
+        let study_metric = &self.plan.metrics[metric];
+        (
+            harm_rank(&study_metric.name).unwrap_or(HARMS.len()),
+            study_metric.better.is_none(),
+            metric,
+        )
     }
 
-    /// The first of the findings with the worst mean of a metric, in the variations that count.
-    fn worst_of(&self, metric: usize, counts: &dyn Fn(usize) -> bool) -> Option<&'a Finding> {
-        let all = self.of_metric(metric).filter(|it| counts(it.at[0]));
-        let scored = all.filter_map(|it| Some((it, self.badness(it)?)));
+    /// Returns the first finding with the worst mean of `metric`, among the variations for which
+    /// `include` is true.
+    fn worst_finding(&self, metric: usize, include: &dyn Fn(usize) -> bool) -> Option<&'a Finding> {
+        let included = self.for_metric(metric).filter(|it| include(it.at[0]));
+        let scored = included.filter_map(|it| Some((it, self.badness(it)?)));
         scored
             .reduce(|worst, it| if it.1 > worst.1 { it } else { worst })
             .map(|(finding, _)| finding)
     }
 
-    /// The worst variation by these metrics, and the others that may be as bad.
+    /// Returns the worst variation according to `metrics`, and the other variations that may be as
+    /// bad.
     fn worst_variation(&self, metrics: &mut dyn Iterator<Item = usize>) -> (usize, Vec<usize>) {
         let mut candidates: Vec<_> = (0..self.plan.variations.len()).collect();
         let mut variation = None;
         for metric in metrics {
-            let Some(worst) = self.worst_of(metric, &|it| candidates.contains(&it)) else {
+            let Some(worst) = self.worst_finding(metric, &|it| candidates.contains(&it)) else {
                 continue;
             };
             let overlaps = |other: &Finding| {
-                let both = worst
+                let intervals = worst
                     .mean
                     .zip(other.mean)
-                    .and_then(|(one, other)| one.interval.zip(other.interval));
+                    .and_then(|(first, other)| first.interval.zip(other.interval));
                 other.at == worst.at
-                    || both
-                        .is_some_and(|(one, other)| one.low <= other.high && other.low <= one.high)
+                    || intervals.is_some_and(|(first, other)| {
+                        first.low <= other.high && other.low <= first.high
+                    })
             };
             let before = candidates.len();
-            candidates.retain(|&own| self.worst_of(metric, &|it| it == own).is_some_and(overlaps));
+            candidates.retain(|&candidate| {
+                self.worst_finding(metric, &|it| it == candidate).is_some_and(overlaps)
+            });
             if variation.is_none() || candidates.len() < before {
                 variation = Some(worst.at[0]);
             }
@@ -123,39 +142,41 @@ impl<'a> Table<'a> {
         (variation, candidates)
     }
 
-    fn worst(&self) -> Vec<Place> {
+    fn worst_findings(&self) -> Vec<FindingIndex> {
         let mut metrics: Vec<_> = (0..self.plan.metrics.len()).collect();
         metrics.stable_sort_by_key(|&metric| self.rank(metric));
-        let all = || metrics.iter().filter_map(|&metric| self.worst_of(metric, &|_| true));
-        let harms = all().filter(|it| self.badness(it) > Some(0.0));
-        let kinds = harms.filter_map(|it| Some((harm(&self.plan.metrics[it.at[2]].name)?, it.at)));
+        let worst_by_metric =
+            || metrics.iter().filter_map(|&metric| self.worst_finding(metric, &|_| true));
+        let harms = worst_by_metric().filter(|it| self.badness(it) > Some(0.0));
+        let kinds =
+            harms.filter_map(|it| Some((harm_rank(&self.plan.metrics[it.at[2]].name)?, it.at)));
         let mut kinds: Vec<_> = kinds.collect();
         kinds.dedup_by_key(|(kind, _)| *kind);
         if kinds.is_empty() {
-            return all()
+            return worst_by_metric()
                 .find(|it| self.varies(it.at[2]))
-                .or_else(|| all().next())
+                .or_else(|| worst_by_metric().next())
                 .map(|it| it.at)
                 .into_iter()
                 .collect();
         }
-        kinds.into_iter().map(|(_, place)| place).collect()
+        kinds.into_iter().map(|(_, index)| index).collect()
     }
 
-    /// The findings of the policies that could be chosen instead of the baseline.
-    fn choices(&self) -> impl Iterator<Item = &'a Finding> + Clone {
+    /// Returns the findings of the policies that could be chosen instead of the baseline.
+    fn alternatives(&self) -> impl Iterator<Item = &'a Finding> + Clone {
         let plan = self.plan;
-        let is_choice = move |it: usize| {
-            it != plan.baseline && (plan.rules.len() == 2 || plan.rules[it] != BOUND)
+        let is_alternative = move |it: usize| {
+            it != plan.baseline && (plan.rules.len() == 2 || plan.rules[it] != IDEAL_POLICY)
         };
-        self.findings.iter().filter(move |it| is_choice(it.at[1]))
+        self.findings.iter().filter(move |it| is_alternative(it.at[1]))
     }
 
-    fn comparison(&self, worst_variation: usize) -> Comparison {
-        let worse = || self.choices().filter(|it| self.is_better(it) == Some(false));
-        let better = self.choices().filter(|it| self.is_better(it) == Some(true));
-        let order = |&Finding { at: [variation, policy, metric], .. }: &Finding| {
-            // A gain does not make up for more of a graver harm.
+    fn compare_policies(&self, worst_variation: usize) -> Comparison {
+        let worse = || self.alternatives().filter(|it| self.is_better(it) == Some(false));
+        let better = self.alternatives().filter(|it| self.is_better(it) == Some(true));
+        let sort_key = |&Finding { at: [variation, policy, metric], .. }: &Finding| {
+            // A gain does not make up for an increase in a more severe harm.
             let does_harm = worse().any(|it| {
                 it.at[..2] == [variation, policy] && self.rank(it.at[2]).0 < self.rank(metric).0
             });
@@ -166,9 +187,9 @@ impl<'a> Table<'a> {
                 std::cmp::Reverse(variation),
             )
         };
-        let scored = better.map(|it| (order(it), self.badness(it).unwrap_or(0.0), it.at));
+        let scored = better.map(|it| (sort_key(it), self.badness(it).unwrap_or(0.0), it.at));
         if let Some((.., at)) =
-            scored.min_by(|one, other| one.0.cmp(&other.0).then(one.1.total_cmp(&other.1)))
+            scored.min_by(|first, other| first.0.cmp(&other.0).then(first.1.total_cmp(&other.1)))
         {
             return Comparison::Better {
                 at,
@@ -186,48 +207,49 @@ impl<'a> Table<'a> {
             return Comparison::Identical;
         }
         let needed = others().filter_map(|it| Some((it.at[2], replications_needed(it)?)));
-        Comparison::NotSignificant(needed.min_by(|one, other| one.1.total_cmp(&other.1)))
+        Comparison::NotSignificant(needed.min_by(|first, other| first.1.total_cmp(&other.1)))
     }
 }
 
 impl Conclusion {
-    pub(crate) fn new(table: Table<'_>) -> Self {
-        let worst = table.worst();
+    pub(crate) fn new(table: FindingsTable<'_>) -> Self {
+        let worst = table.worst_findings();
         let (variation, near_worst) = table.worst_variation(&mut worst.iter().map(|at| at[2]));
-        let comparison = (table.plan.rules.len() > 1).then(|| table.comparison(variation));
+        let comparison = (table.plan.rules.len() > 1).then(|| table.compare_policies(variation));
         Self { worst, variation, near_worst, comparison }
     }
 }
 
-/// The gravity of the harm that a metric counts; 0 is the gravest.
-pub(crate) fn harm(metric: &str) -> Option<usize> {
+/// Returns the severity rank of the harm that `metric` counts, where 0 is the most severe.
+pub(crate) fn harm_rank(metric: &str) -> Option<usize> {
     HARMS.iter().position(|harm| metric.rsplit('.').next() == Some(harm))
 }
 
-/// Whether it differs significantly from the baseline.
+/// Returns whether `finding` differs significantly from the baseline.
 pub(crate) fn is_significant(finding: &Finding) -> bool {
     finding
         .difference
         .is_some_and(|it| matches!(it.verdict, PairedVerdict::More | PairedVerdict::Less))
 }
 
-/// The replications with which a difference of the observed size would be significant: an interval is half as wide with four times
-/// as many. `None` if no difference was observed.
+/// Estimates the number of replications at which a difference of the observed size would be
+/// significant: halving a confidence interval takes four times as many. Returns `None` if no
+/// difference was observed.
 fn replications_needed(finding: &Finding) -> Option<f64> {
     let difference = finding.difference.filter(|it| it.value.abs() > 0.0)?;
     let Interval { low, high } = difference.interval?;
-    let times = ((high - low) / 2.0 / difference.value.abs()).max(1.0);
-    Some(times * times * finding.mean?.count as f64)
+    let shrink_factor = ((high - low) / 2.0 / difference.value.abs()).max(1.0);
+    Some(shrink_factor * shrink_factor * finding.mean?.count as f64)
 }
 
-/// The value that a metric has in every run, if it is one.
-pub fn same_everywhere(found: &[&Finding]) -> Option<f64> {
-    let only = |finding: &&Finding| {
+/// Returns the metric's value if it is the same in every run of all `findings`.
+pub fn constant_value(findings: &[&Finding]) -> Option<f64> {
+    let single_value = |finding: &&Finding| {
         let mean = finding.mean?;
         let Interval { low, high } = mean.interval?;
         (low.total_cmp(&high).is_eq()).then_some(mean.value)
     };
-    let first = found.first().and_then(only)?;
+    let first = findings.first().and_then(single_value)?;
     let is_first = |value: f64| value.total_cmp(&first).is_eq();
-    found.iter().all(|finding| only(finding).is_some_and(is_first)).then_some(first)
+    findings.iter().all(|finding| single_value(finding).is_some_and(is_first)).then_some(first)
 }

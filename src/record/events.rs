@@ -1,4 +1,4 @@
-//! What happens in a run: events that whoever watches it is told, and that reports are made from. Never who makes them.
+//! The trace events of a run, which observers receive and from which reports are built.
 
 use super::causes::Cause;
 use crate::ids::{FacsimileId, JobId, Part as Failing, ServerId, TerminalId, TrunkId};
@@ -6,7 +6,7 @@ use crate::network::facsimile::Session;
 use crate::protocol::{CallEnd, Medium, Message, Node, Part, Parts, Timer};
 use crate::units::{Span, Time};
 
-/// Which way a document goes.
+/// The direction of a fax.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Direction {
     /// From a terminal to a facsimile.
@@ -18,10 +18,10 @@ pub enum Direction {
 }
 
 impl Direction {
-    /// All of them, in the order of their discriminants.
+    /// All directions, in the order of their discriminants.
     pub(crate) const ALL: [Self; 3] = [Self::Outgoing, Self::Incoming, Self::Internal];
 
-    /// As files and metrics have it.
+    /// Returns the name used in output files and metrics.
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Outgoing => "outgoing",
@@ -31,335 +31,349 @@ impl Direction {
     }
 }
 
-/// How a job has ended, whatever the servers believe.
+/// The true outcome of a job, regardless of what the servers believe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Outcome {
-    /// The document is where it was to go: at the facsimile, or at the terminal.
+    /// The document reached its destination: the facsimile or the terminal.
     Delivered,
-    /// The servers never took it, and the sender knows.
+    /// The servers never accepted the job, and the sender knows.
     Refused,
-    /// The servers took it and gave it up, and the sender has been told.
+    /// The servers accepted the job, gave up on it, and notified the sender.
     Abandoned,
-    /// The servers took it, and it exists nowhere any more.
+    /// The servers accepted the job, and no copy of it is left.
     Lost,
 }
 
-/// What becomes of a message.
+/// A fault injected into the delivery of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Effect {
-    /// It does not come.
+pub enum MessageFault {
+    /// The message is dropped.
     Lost,
-    /// It comes, and once more.
+    /// The message is duplicated.
+    #[doc(alias = "Duplicated")]
     Doubled,
-    /// It comes later than others.
+    /// The message is delayed, so that others may overtake it.
     Late,
 }
 
-/// What happens in a run. Of jobs, only those that arrived after the warm-up are told of, except
-/// in [`TraceEvent::Departure`]. Heartbeats are no departures: they say nothing of any job.
+/// An event in the trace of a run. Job events are reported only for jobs offered after the warm-up,
+/// except for [`TraceEvent::Departure`]. Heartbeats concern no job and are not reported as
+/// departures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TraceEvent {
-    /// A message leaves.
+    /// A message is sent.
     Departure(Departure),
-    /// A job arrives.
+    /// A job is offered to the system.
     Offered {
-        /// Which.
+        /// The job.
         job: JobId,
-        /// From where to where.
+        /// The job's direction.
         direction: Direction,
-        /// The number of its source of traffic.
+        /// The index of the job's traffic source.
         source: u32,
-        /// Whether it is counted: not when it comes in the warm-up, say.
+        /// Whether the job counts in the metrics. Jobs offered during the warm-up, for example, do
+        /// not.
         counted: bool,
     },
-    /// The first call of a document from a source of traffic begins.
+    /// The first call attempt for a document begins.
     FirstDialled {
-        /// The source's number.
+        /// The index of the job's traffic source.
         flow: u32,
-        /// How long it had been ready for that.
+        /// The time for which the document had been ready to send.
         waited: Span,
     },
-    /// A document is where it was to go, so long after it was first offered.
+    /// A document has reached its destination. Holds the time since it was first offered.
     Delivered(Direction, Span),
-    /// The client knows, so long after the job was first offered: of a sending the result, of a
-    /// reception that the document has come.
+    /// The client has been notified of the result of an outbound fax, or of the arrival of a
+    /// received one. Holds the time since the job was first offered.
     Result(Direction, Span),
-    /// A job has come to its end, and its client has not known it for so long.
+    /// A delivered or lost job has no result report. Holds the time for which its client has
+    /// waited.
     NoResult(Span),
-    /// A terminal has an image, so long after it first asked for it.
+    /// A terminal has received an image. Holds the time since its first request.
     Shown(Span),
-    /// A delivery or a report of this job beyond the first.
+    /// A duplicate delivery or result report for the job.
+    #[doc(alias = "Duplicated")]
     Doubled(JobId),
-    /// A job has come to its end, or is in flight when the run ends.
+    /// A job has ended, or is still in flight at the end of the run.
     Settled(Settlement),
     /// A document is being handed over.
     Takeover(Takeover),
-    /// A document that was handed over has arrived at its helper, so long after the peers were
-    /// asked.
+    /// A handed-over document has arrived at its helper. Holds the time since the peers were asked.
     TakenOver(Span),
-    /// A server asks its peers.
+    /// A server asks its peers for help.
     Asked {
-        /// Which server.
+        /// The requesting server.
         asker: ServerId,
-        /// About which part of its own.
+        /// The part that the requester lacks.
         trouble: Part,
-        /// Nobody was asked about the job before.
+        /// Whether this is the first request for the job.
         is_first: bool,
     },
-    /// Nobody offered to help it.
+    /// No peer offered to help with a job.
     Unhelped {
-        /// Which server.
+        /// The requesting server.
         asker: ServerId,
-        /// Its job.
+        /// The job.
         job: JobId,
     },
-    /// A call between a server and a facsimile is dialled, whoever calls, for the first time or again.
-    Dialled(Dial),
-    /// A facsimile's call was not answered: no line of the server's was idle, or it could not.
+    /// A call attempt between a server and a facsimile, in either direction, including redials.
+    Dialled(DialAttempt),
+    /// A facsimile's call was not answered, because the server had no idle line or was unable to
+    /// answer.
     NotAnswered {
         /// The server that was called.
         server: ServerId,
-        /// The facsimile's document.
+        /// The job of the call.
         job: JobId,
     },
-    /// No trunk of a server's carried a call: none had an idle channel, or none works.
+    /// None of a server's trunks carried a call, because each was full or down.
     TurnedAway {
         /// The last trunk that was tried.
         trunk: TrunkId,
-        /// The server that calls, or is called.
+        /// The calling or called server.
         server: ServerId,
-        /// Whose document.
+        /// The job of the call.
         job: JobId,
-        /// The trunk is out of service.
+        /// Whether the trunk is out of service.
         is_down: bool,
-        /// The server knows, and the document waits for a channel. Otherwise the call was rejected.
+        /// Whether the server knows and the document waits for a channel. Otherwise the call was
+        /// rejected.
         waits: bool,
     },
-    /// A call about a job begins.
-    CallBegins(Caller),
-    /// It is over.
-    CallEnds(Caller),
-    /// A call between a server and a facsimile is over, whichever way it ended.
-    CallOver(CallOver),
-    /// A call between a server and a facsimile has got a document through.
+    /// A call for a job begins.
+    CallBegins(CallParties),
+    /// A call for a job ends.
+    CallEnds(CallParties),
+    /// A call between a server and a facsimile has ended, with any result.
+    CallOver(FinishedCall),
+    /// A call between a server and a facsimile has transmitted a complete document.
     CallComplete {
-        /// Which server.
+        /// The server in the call.
         server: ServerId,
-        /// Which way the document went.
+        /// The document's direction.
         direction: Direction,
-        /// Its pages.
+        /// The document's page count.
         pages: u32,
     },
-    /// A call between a server and a facsimile has ended without that.
+    /// A call between a server and a facsimile has ended without transmitting a complete document.
     CallBroken {
-        /// Which server.
+        /// The server in the call.
         server: ServerId,
-        /// Whose document.
+        /// The job of the call.
         job: JobId,
-        /// How it ended.
+        /// The way in which the call ended.
         end: CallEnd,
     },
-    /// A page has been confirmed by its receiver: by the server of an incoming call, by the
-    /// facsimile of one that the server made.
+    /// A page has been confirmed by its receiver: the server in an inbound call, or the facsimile
+    /// in an outbound call.
     Confirmed {
-        /// The server that has the call.
+        /// The server in the call.
         server: ServerId,
-        /// Whose document.
+        /// The job of the call.
         job: JobId,
-        /// The page's number in its document, from 1.
+        /// The one-based page number.
         page: u32,
     },
-    /// A facsimile's page waits to be confirmed, beyond its diagnosis (RNR).
+    /// A server delays the confirmation of a facsimile's page beyond the time of its diagnosis
+    /// (T.30 RNR).
     Held {
-        /// The server that holds it.
+        /// The server that delays the confirmation.
         server: ServerId,
-        /// Whose page.
+        /// The page's job.
         job: JobId,
     },
-    /// That page has been confirmed, or its call is over.
+    /// A [held](Self::Held) page has been confirmed, or its call has ended.
     HeldNoMore {
-        /// The server that held it.
+        /// The server that delayed the confirmation.
         server: ServerId,
-        /// Whose page.
+        /// The page's job.
         job: JobId,
     },
-    /// The servers have taken the responsibility for a document.
+    /// The servers have accepted responsibility for a document.
     Accepted {
-        /// The server that has told the client so.
+        /// The server that notified the client.
         server: ServerId,
-        /// Whose document.
+        /// The accepted job.
         job: JobId,
     },
-    /// A server has set parts aside for a peer's job.
+    /// A server has reserved parts for a peer's job.
     Reserved {
-        /// The server.
+        /// The server that holds the reservation.
         server: ServerId,
-        /// The peer.
+        /// The requesting peer.
         asker: ServerId,
         /// The peer's job.
         job: JobId,
-        /// What it has set aside.
+        /// The reserved parts.
         parts: Parts,
     },
-    /// What of that was not used is free again.
+    /// The unused part of a reservation has been released.
     Released {
-        /// The server.
+        /// The server that held the reservation.
         server: ServerId,
-        /// The peer.
+        /// The requesting peer.
         asker: ServerId,
         /// The peer's job.
         job: JobId,
     },
-    /// A peer has received the second copy of a document whole.
+    /// A peer has received a complete second copy of a document.
     Mirrored {
-        /// The server that it was sent by.
+        /// The sending server.
         from: ServerId,
-        /// The server that has it.
+        /// The server that holds the second copy.
         to: ServerId,
-        /// Whose document.
+        /// The document's job.
         job: JobId,
     },
-    /// A document has moved from one storage to another at once, as only an ideal pool can have it.
+    /// A document has moved instantly from one storage to another, which only happens in an ideal
+    /// pool.
     Moved {
-        /// Whose document.
+        /// The document's job.
         job: JobId,
-        /// The server that had it.
+        /// The source server.
         from: ServerId,
-        /// The server that has it.
+        /// The destination server.
         to: ServerId,
     },
-    /// A document on its way between servers will not arrive.
+    /// A document transfer between servers has been aborted.
     TransferBroken {
-        /// The server that sent it.
+        /// The sending server.
         from: ServerId,
-        /// The server that it was sent to.
+        /// The receiving server.
         to: ServerId,
-        /// Whose document.
+        /// The document's job.
         job: JobId,
     },
-    /// Nobody can tell whether the facsimile has this job's document.
+    /// No server can tell whether the facsimile received the job's document.
     InDoubt {
-        /// The server that found so.
+        /// The server that detected the doubt.
         server: ServerId,
-        /// Which job.
+        /// The job in doubt.
         job: JobId,
     },
-    /// The time of a document is over, and it has been deleted.
+    /// A document has expired and been deleted.
     Expired {
-        /// The server that had it.
+        /// The server that held the document.
         server: ServerId,
-        /// Which job.
+        /// The expired job.
         job: JobId,
     },
-    /// The client has been told that the result is not known.
+    /// The client has been notified that the outcome is unknown.
     GivenUp(JobId),
-    /// A job of a dead server's has been taken over.
+    /// A job has been taken over from a dead server.
     Adopted {
-        /// By which server.
+        /// The server that took the job over.
         server: ServerId,
-        /// Which job.
+        /// The adopted job.
         job: JobId,
     },
-    /// What a server believes of a peer from now on.
+    /// A server has changed its belief about how a peer can be reached.
     Reach {
         /// The server.
         server: ServerId,
-        /// Its peer.
+        /// The peer.
         peer: ServerId,
-        /// By which way it can be reached; by none when it is dead.
+        /// The medium over which the server believes the peer reachable, or `None` if it considers
+        /// the peer dead.
         way: Option<Medium>,
-        /// A call could be made now, and the peer runs and would answer or be busy.
+        /// Whether a call could be made now, and the peer is up and would answer or be busy.
         answers: bool,
     },
-    /// A message over the LANs has come to its receiver, and is disturbed.
+    /// A fault affects a LAN message as it reaches its receiver.
     Disturbed {
         /// The sender.
         from: Node,
         /// The receiver.
         to: Node,
-        /// What it says.
+        /// The affected message.
         message: Message,
-        /// What becomes of it.
-        effect: Effect,
+        /// The fault.
+        effect: MessageFault,
     },
-    /// A timer that is about a job elapses.
+    /// A job's timer expires.
     Elapsed {
-        /// The server whose timer it is.
+        /// The server that owns the timer.
         server: ServerId,
-        /// Which timer.
+        /// The expired timer.
         timer: Timer,
     },
-    /// A server runs again that had stopped.
+    /// A stopped server has restarted.
+    #[doc(alias = "Restarted")]
     RunsAgain {
-        /// Which.
+        /// The restarted server.
         server: ServerId,
-        /// How long after it stopped.
+        /// The time since the server stopped.
         after: Span,
     },
-    /// A server notices that the heartbeats of a peer are missing, which has stopped.
+    /// A server has detected a stopped peer by its missing heartbeats.
     Missed {
-        /// The peer.
+        /// The stopped peer.
         peer: ServerId,
-        /// How long after it stopped.
+        /// The time since the peer stopped.
         after: Span,
     },
-    /// A heartbeat leaves.
+    /// A heartbeat is sent.
     Heartbeat {
         /// The sender.
         from: ServerId,
         /// The receiver.
         to: ServerId,
-        /// By which way.
+        /// The medium.
         way: Medium,
     },
     /// A part fails, or stops as planned.
     FaultBegins {
-        /// Which part.
+        /// The affected part.
         part: Failing,
-        /// Of a line: its number, from 0. Of a whole server: `Some` for a pause, `None` for a stop.
+        /// For a line, its zero-based number. For a whole server, `Some` means a pause and `None` a
+        /// stop.
         line: Option<u32>,
     },
-    /// The image processing of this server goes slow.
+    /// The server's image processing slows down.
     GoesSlow(ServerId),
-    /// It has its own pace again.
+    /// The server's image processing returns to its normal rate.
     SlowNoMore(ServerId),
-    /// A part works again, as it should.
+    /// A part works normally again.
     Repaired {
-        /// Which part.
+        /// The repaired part.
         part: Failing,
-        /// Of a line: its number, from 0. Of a whole server: `Some` for a pause, `None` for a stop.
+        /// For a line, its zero-based number. For a whole server, `Some` means a pause and `None` a
+        /// stop.
         line: Option<u32>,
     },
-    /// A server is to be taken out of use as planned, and gets no new jobs.
+    /// A planned drain of the server begins: it gets no new jobs.
     DrainBegins(ServerId),
-    /// That is over before it had nothing left to do.
+    /// The drain ends before the server has finished its jobs.
     DrainEnds(ServerId),
-    /// It has nothing left to do, and stops.
+    /// The draining server has finished its jobs, and stops.
     Drained(ServerId),
-    /// The warm-up is over: what was counted so far does not count.
+    /// The warm-up has ended, and everything counted so far is discarded.
     WarmUpOver,
 }
 
 impl TraceEvent {
-    /// A server freezes.
-    pub(crate) const fn pause_begins(server: ServerId) -> Self {
+    /// Returns the event for a server that freezes.
+    pub(crate) const fn pause_started(server: ServerId) -> Self {
         Self::FaultBegins { part: Failing::Server(server), line: Some(0) }
     }
 
-    /// A frozen server continues.
-    pub(crate) const fn pause_ends(server: ServerId) -> Self {
+    /// Returns the event for a frozen server that resumes.
+    pub(crate) const fn pause_ended(server: ServerId) -> Self {
         Self::Repaired { part: Failing::Server(server), line: Some(0) }
     }
 }
 
-/// Details for the findings of a run. They are no [`TraceEvent`]s, because programs match those exhaustively.
+/// Extra detail for the findings of a run. Annotations are separate from [`TraceEvent`], because
+/// downstream code matches that enum exhaustively.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Annotation(pub(crate) Detail);
+pub struct Annotation(pub(crate) AnnotationKind);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Detail {
+pub(crate) enum AnnotationKind {
     Unanswered(UnansweredCall),
-    /// A call of a given length begins. Its fax departs like this only when that time is over.
+    /// A call with a fixed length begins. The departure of its fax is reported only when that time
+    /// has passed.
     TimedCall(Departure),
     /// A fax is accepted without its second copy.
     OneCopy,
@@ -368,139 +382,140 @@ pub(crate) enum Detail {
     /// Accompanies [`TraceEvent::Doubled`].
     Duplicate {
         direction: Direction,
-        /// Only the result was told again.
+        /// Whether only the result report was duplicated.
         is_result: bool,
-        /// A part that was down while the fax was under way.
-        during: Option<Failing>,
+        /// A part that was down while the fax was in flight.
+        failed_part: Option<Failing>,
     },
 }
 
 /// A call from a facsimile that did not get through.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct UnansweredCall {
-    pub(crate) dial: Dial,
-    pub(crate) dialled: Time,
+    pub(crate) dial: DialAttempt,
+    pub(crate) dialled_at: Time,
     pub(crate) obstacle: Obstacle,
 }
 
-/// What keeps a call from getting through, or a fax from arriving in time.
+/// The reason why a call does not get through, or a fax is not delivered in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Obstacle {
-    /// All working lines are busy: those of this server, if it is only one.
+    /// All working lines are busy. Names the server if only one is involved.
     Lines(Option<ServerId>),
-    /// All working channels are busy: those of this trunk, if it is known.
+    /// All working channels are busy. Names the trunk if it is known.
     Channels(Option<TrunkId>),
-    /// This part is down, and nothing can take its place.
+    /// This part is down, and nothing can replace it.
     Outage(Failing),
-    /// A peer works, but `failover` is off.
+    /// A peer is up, but `failover` is off.
     NoFailover,
     /// The disk of this server is full.
     Disk(ServerId),
-    /// No peer keeps the second copy.
+    /// No peer is available to store the second copy.
     SecondCopy,
     /// The fax itself is slow, or waits for something other than capacity.
     Other(Cause),
 }
 
-/// A message, at the moment when it leaves.
+/// A message at the moment it is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Departure {
     /// The sender.
     pub from: Node,
     /// The receiver.
     pub to: Node,
-    /// By which way it really goes.
+    /// The medium actually used.
     pub way: Medium,
-    /// What it says. A document between a server and a facsimile is [`Message::Image`] towards
-    /// the server and [`Message::CodedData`] towards the facsimile.
+    /// The message. A document between a server and a facsimile appears as [`Message::Image`] when
+    /// inbound, and as [`Message::CodedData`] when outbound.
     pub message: Message,
-    /// Of a document only the header goes: the receiver has the image already.
+    /// Whether only the document's header is sent, because the receiver already has the image.
     pub header_only: bool,
 }
 
-/// A dial, and what it finds.
+/// A call attempt and its outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Dial {
-    /// Whose document.
+pub struct DialAttempt {
+    /// The job of the call.
     pub job: JobId,
-    /// Which way that goes.
+    /// The job's direction.
     pub direction: Direction,
-    /// The number of the source of traffic that brought it.
+    /// The index of the job's traffic source.
     pub flow: u32,
     /// The job's terminal.
     pub terminal: TerminalId,
-    /// Which dial for this document it is, from 1.
+    /// The one-based attempt number for this document.
     pub number: u32,
-    /// The server that calls, or that a facsimile calls.
+    /// The calling or called server.
     pub server: ServerId,
-    /// What the caller hears.
-    pub finds: Finds,
+    /// The outcome of the attempt.
+    #[doc(alias = "outcome")]
+    pub finds: DialOutcome,
 }
 
-/// What a dial finds.
+/// The outcome of a call attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
-pub enum Finds {
-    /// Nobody answers: nobody is there, or no server that works.
+pub enum DialOutcome {
+    /// No answer: nobody picks up, or no working server is reached.
     Nobody,
-    /// All lines of the servers called are busy.
+    /// All lines of the called servers are busy.
     NoLine,
-    /// A server has an idle line, but no trunk an idle channel.
+    /// A server has an idle line, but no trunk has an idle channel.
     NoChannel,
-    /// The facsimile called is busy with others.
+    /// The called facsimile is busy with other calls.
     Engaged,
-    /// It rings.
+    /// The call reaches an idle line and rings.
     Line,
 }
 
-impl Finds {
-    /// Whether the caller hears busy for want of a line or a channel.
+impl DialOutcome {
+    /// Returns whether the caller gets a busy signal for lack of a line or a channel.
     pub const fn is_busy(self) -> bool {
         matches!(self, Self::NoLine | Self::NoChannel)
     }
 }
 
-/// Who has a call.
+/// The servers and the job involved in a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Caller {
-    /// The server that calls, or that a facsimile calls.
+pub struct CallParties {
+    /// The calling server, or the server that a facsimile calls.
     pub server: ServerId,
-    /// The server that it calls, where it is one, and has an idle line.
+    /// The called server, if this is a call between servers and the called one has an idle line.
     pub peer: Option<ServerId>,
-    /// Whose document, or whose message.
+    /// The job whose document or message the call carries.
     pub job: JobId,
 }
 
-/// A call between a server and a facsimile that is over.
+/// The details of a finished call between a server and a facsimile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct CallOver {
-    /// Which server.
+pub struct FinishedCall {
+    /// The server in the call.
     pub server: ServerId,
-    /// Its line, from 0.
+    /// The server's zero-based line number.
     pub line: u32,
-    /// Whose document.
+    /// The job of the call.
     pub job: JobId,
-    /// Which way that goes.
+    /// The job's direction.
     pub direction: Direction,
     /// The job's terminal.
     pub terminal: TerminalId,
     /// The facsimile.
     pub facsimile: FacsimileId,
-    /// Pages of its document.
+    /// The document's page count.
     pub pages: u32,
-    /// When it was dialled.
+    /// The time at which the call was dialled.
     pub dialled: Time,
-    /// When it was answered, if it was.
+    /// The time at which the call was answered, if it was.
     pub answered: Option<Time>,
-    /// What was agreed when it was.
+    /// The session parameters negotiated when the call was answered.
     pub session: Session,
-    /// How it ended.
+    /// The way in which the call ended.
     pub end: CallEnd,
 }
 
-impl CallOver {
-    /// Whether the call ended as it should, with every page confirmed.
+impl FinishedCall {
+    /// Returns whether the call ended normally, with every page confirmed.
     pub fn is_complete(&self) -> bool {
         self.end == CallEnd::Complete
     }
@@ -509,49 +524,49 @@ impl CallOver {
 /// A document that a server hands over to a helper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Takeover {
-    /// Whose document.
+    /// The document's job.
     pub job: JobId,
-    /// The number of the source of traffic that brought it.
+    /// The index of the job's traffic source.
     pub flow: u32,
-    /// The server that asked.
+    /// The requesting server.
     pub asker: ServerId,
     /// The server that takes over.
     pub helper: ServerId,
-    /// The part of the asker's that had dropped out; none where the document only costs less there.
+    /// The part that the requester lacked, or `None` if the call is merely cheaper from the helper.
     pub cause: Option<Part>,
-    /// The way of the document.
+    /// The medium over which the document is transferred.
     pub way: Medium,
 }
 
-/// A job that has come to its end, or is in flight at the end of the run.
+/// The final state of a job that has ended, or is still in flight at the end of the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Settlement {
-    /// Which.
+    /// The job.
     pub job: JobId,
-    /// Which way its document goes.
+    /// The job's direction.
     pub direction: Direction,
-    /// Its terminal.
+    /// The job's terminal.
     pub terminal: TerminalId,
-    /// The server that deals with its client.
+    /// The server that serves the job's client.
     pub home: ServerId,
-    /// Pages of its document.
+    /// The document's page count.
     pub pages: u32,
-    /// When it arrived.
+    /// The time at which the job was offered.
     pub arrived: Time,
-    /// How it ended; `None` for a job in flight.
+    /// The outcome, or `None` for a job in flight.
     pub outcome: Option<Outcome>,
-    /// Dials of its call.
+    /// The number of call attempts.
     pub dials: u32,
-    /// Whether its client knows the result.
+    /// Whether the client knows the result.
     pub has_result: bool,
-    /// The number of the source of traffic that brought it.
+    /// The index of the job's traffic source.
     pub flow: u32,
-    /// It was refused, or given up because no line was idle and no place to wait for one was left.
+    /// Whether the job was refused, or abandoned because no line was idle and the queue was full.
     pub blocked: bool,
-    /// When it was ready to be called for, if it has been.
+    /// The time at which the document became ready to dial, if it did.
     pub coded: Option<Time>,
-    /// Since when a storage of the servers has held all of its document, if any has.
+    /// The time since which a server has stored the complete document, if any has.
     pub stored: Option<Time>,
-    /// Its client or caller found its server down while another ran.
+    /// Whether the client or caller found its server down while another server was up.
     pub stranded: bool,
 }

@@ -1,8 +1,8 @@
-//! The findings of one run: the harm done, its root causes, the outages, and where the time went. They are computed once; the
-//! terminal, pages and JSON only format them.
+//! The findings of one run: the harm done, its root causes, the outages, and where the time went.
+//! They are computed once; the console, HTML and JSON outputs only format them.
 
 use super::Record;
-use super::causes::{Cause, End};
+use super::causes::{Cause, FailureReason};
 use super::events::Direction;
 use crate::ids::Part;
 use crate::units::Span;
@@ -11,45 +11,47 @@ use crate::units::Span;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct RunFindings {
     pub(crate) faxes: FaxCounts,
-    /// A fax that takes longer to arrive is late.
+    /// A fax that takes longer than this to be delivered is late.
     pub(crate) late_after: Span,
-    /// The worst kind first, then the most frequent.
+    /// Sorted by severity, and then by frequency.
     pub(crate) harms: Vec<Harm>,
-    /// The outage that delayed faxes most comes first.
+    /// Sorted by the delay caused, largest first.
     pub(crate) outages: Vec<OutageFinding>,
-    /// For each direction in which faxes arrived.
+    /// One entry for each direction in which faxes were delivered.
     pub(crate) times: Vec<TimeBreakdown>,
     /// The saturated resource behind waits for disk space, if these are the main delay.
     pub(crate) disks_filled_by: Option<Cause>,
 }
 
-/// How many faxes had each outcome. All but `duplicates`, `duplicate_results` and `late` add up to `offered`.
+/// The number of faxes with each outcome. All fields except `duplicates`, `duplicate_results` and
+/// `late` add up to `offered`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct FaxCounts {
     pub(crate) offered: u64,
     pub(crate) delivered: u64,
-    /// On a server's disk at the end, and not yet shown to the reader.
+    /// Faxes on a server's disk at the end of the run that their recipient has not viewed yet.
     pub(crate) unread: u64,
-    pub(crate) under_way: u64,
+    pub(crate) in_flight: u64,
     pub(crate) lost: u64,
-    /// Rejected, or given up with the sender's knowledge.
+    /// Faxes that were rejected, or abandoned with the sender's knowledge.
     pub(crate) failed: u64,
     /// Deliveries beyond the first.
     pub(crate) duplicates: u64,
-    /// Results that a sender was told beyond the first.
+    /// Result reports to a sender beyond the first.
     pub(crate) duplicate_results: u64,
-    /// Arrived after the limit, or still under way after it.
+    /// Faxes that were delivered after the time limit, or were still in flight after it.
     pub(crate) late: u64,
 }
 
 impl FaxCounts {
-    /// What a record alone tells: it can't tell unread faxes from others in flight, or which were late.
-    pub(crate) fn of_record(record: &Record) -> Self {
+    /// Derives the counts from a record alone. A record does not distinguish unread faxes from
+    /// others in flight, nor say which faxes were late.
+    pub(crate) fn from_record(record: &Record) -> Self {
         let jobs = record.jobs();
         Self {
             offered: jobs.offered,
             delivered: jobs.delivered,
-            under_way: jobs.in_flight,
+            in_flight: jobs.in_flight,
             lost: jobs.lost,
             failed: jobs.refused + jobs.abandoned,
             duplicates: record.doubled,
@@ -58,20 +60,20 @@ impl FaxCounts {
     }
 }
 
-/// Faxes that came to the same harm for the same reason.
+/// A group of faxes that suffered the same harm for the same reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Harm {
     pub(crate) kind: HarmKind,
     pub(crate) direction: Direction,
     pub(crate) count: u64,
-    pub(crate) reason: Reason,
-    /// The root cause, if that is a failure.
+    pub(crate) reason: HarmReason,
+    /// The failed component that is the root cause, if any.
     pub(crate) failed: Option<Component>,
-    /// The working lines or trunk that were full, if these were the same for all of them.
+    /// The working lines or trunk that were full, if they are the same for all faxes in the group.
     pub(crate) full: Option<Component>,
 }
 
-/// From worst to mildest.
+/// The kinds of harm, from most to least severe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum HarmKind {
     Lost,
@@ -81,7 +83,7 @@ pub(crate) enum HarmKind {
 }
 
 impl HarmKind {
-    /// As files have it.
+    /// Returns the name used in output files.
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Lost => "lost",
@@ -94,20 +96,20 @@ impl HarmKind {
 
 /// The immediate reason for a harm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Reason {
-    /// How the fax ended.
-    End(End),
-    /// What most of its time went to.
+pub(crate) enum HarmReason {
+    /// The fax was not delivered, for this reason.
+    Failure(FailureReason),
+    /// Most of the fax's time went to this cause.
     Delay(Cause),
-    /// The protocol lost or repeated it.
+    /// The protocol lost or duplicated the fax.
     Protocol,
 }
 
-impl Reason {
-    /// As files have it.
+impl HarmReason {
+    /// Returns the name used in output files.
     pub(crate) const fn name(self) -> &'static str {
         match self {
-            Self::End(end) => end.name(),
+            Self::Failure(reason) => reason.name(),
             Self::Delay(cause) => cause.name(),
             Self::Protocol => "protocol",
         }
@@ -119,12 +121,12 @@ impl Reason {
 pub(crate) struct Component {
     pub(crate) part: Part,
     pub(crate) owner: String,
-    /// The owner is the shared queue, not a server.
+    /// Whether the owner is the shared queue rather than a server.
     pub(crate) is_queue: bool,
 }
 
 impl Component {
-    /// As `part` in `[[faults]]` has it.
+    /// Returns the component's name as written in the `part` key of `[[faults]]`.
     pub(crate) fn path(&self) -> String {
         match self.part {
             Part::Hook(_) => format!("{}.hook", self.owner),
@@ -141,67 +143,67 @@ impl Component {
 pub(crate) struct OutageFinding {
     pub(crate) component: Component,
     pub(crate) downtime: Downtime,
-    /// Faxes that it delayed noticeably, by [`Direction`].
+    /// The number of faxes delayed noticeably, indexed by [`Direction`].
     pub(crate) delayed: [u64; 3],
-    /// The sum of their delays, in seconds.
+    /// The total delay of those faxes, in seconds.
     pub(crate) delay: f64,
-    /// Those of them for which no server could keep the second copy.
+    /// The number of delayed faxes for which no server could store the second copy.
     pub(crate) lacked_copy: u64,
 }
 
-/// When a part did not work as it should.
+/// A summary of the periods in which a part was impaired.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Downtime {
     pub(crate) state: PartState,
-    /// How many separate outages there were.
+    /// The number of separate outages.
     pub(crate) count: u64,
-    /// When the first began, in seconds since the start.
-    pub(crate) first: f64,
-    /// How long all of them lasted, in seconds.
+    /// The start of the first outage, in seconds since the start of the run.
+    pub(crate) first_start: f64,
+    /// The total duration of all outages, in seconds.
     pub(crate) seconds: f64,
-    /// The last one lasted until the end of the run.
-    pub(crate) is_open: bool,
+    /// Whether the last outage lasted until the end of the run.
+    pub(crate) is_ongoing: bool,
 }
 
 /// How a part is impaired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PartState {
     Down,
-    /// A server that froze, and never stopped.
+    /// The server froze but never stopped.
     Paused,
     Drained,
     Slow,
 }
 
-/// Where the time of faxes went until they arrived: at the remote machine, or on a server's disk.
+/// The time by cause that faxes took to reach the remote machine or a server's disk.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct TimeBreakdown {
     pub(crate) direction: Direction,
-    /// How many arrived.
+    /// The number of faxes that arrived.
     pub(crate) faxes: u64,
-    /// Their mean time, in seconds.
+    /// The mean time per fax, in seconds.
     pub(crate) mean: f64,
-    /// The mean seconds of each cause to which time went, the largest first.
+    /// The mean seconds for each cause with non-zero time, largest first.
     pub(crate) causes: Vec<(Cause, f64)>,
 }
 
-/// A delay is worth naming from this share of all time on.
-const NOTABLE_SHARE: f64 = 0.1;
+/// The minimum fraction of the total time for a delay to be reported.
+const MIN_NOTABLE_FRACTION: f64 = 0.1;
 
 impl RunFindings {
-    /// The largest delay of the faxes that arrived, if it is a notable share of their time.
+    /// Returns the largest delay of the delivered faxes, if it is a notable fraction of their time.
     pub(crate) fn main_delay(&self) -> Option<Cause> {
         let seconds = |cause: Cause| {
-            let of = |times: &TimeBreakdown| times.seconds(cause) * times.faxes as f64;
-            self.times.iter().map(of).sum::<f64>()
+            let total_seconds = |times: &TimeBreakdown| times.seconds(cause) * times.faxes as f64;
+            self.times.iter().map(total_seconds).sum::<f64>()
         };
         let total: f64 = Cause::ALL.iter().map(|&cause| seconds(cause)).sum();
         let delays = Cause::ALL.iter().copied().filter(|&cause| cause != Cause::Call);
-        let largest = delays.max_by(|&one, &other| seconds(one).total_cmp(&seconds(other)))?;
-        (total > 0.0 && seconds(largest) >= NOTABLE_SHARE * total).then_some(largest)
+        let largest = delays.max_by(|&a, &b| seconds(a).total_cmp(&seconds(b)))?;
+        (total > 0.0 && seconds(largest) >= MIN_NOTABLE_FRACTION * total).then_some(largest)
     }
 
-    /// The outages that delayed or harmed a fax.
+    /// Returns the outages that delayed or harmed a fax.
     pub(crate) fn harmful_outages(&self) -> impl Iterator<Item = &OutageFinding> {
         self.outages.iter().filter(|outage| {
             let is_cause = |harm: &Harm| harm.failed.as_ref() == Some(&outage.component);
@@ -211,7 +213,7 @@ impl RunFindings {
 }
 
 impl TimeBreakdown {
-    /// The mean seconds that went to a cause.
+    /// Returns the mean seconds attributed to `cause`.
     pub(crate) fn seconds(&self, cause: Cause) -> f64 {
         self.causes.iter().find(|(it, _)| *it == cause).map_or(0.0, |(_, seconds)| *seconds)
     }

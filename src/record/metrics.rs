@@ -1,5 +1,5 @@
-//! The measures by name: the only names there are, in tables, CSV and wherever a measure is named.
-//! Each measure has a row in `table` with all that is known of it, and nothing is derived from its
+//! The metrics by name. Tables, CSV files and all other outputs use these names only. Each metric
+//! has one row in `table`, which defines its properties, so that they need not be derived from its
 //! name.
 
 mod table;
@@ -7,62 +7,69 @@ mod table;
 use std::ops::Deref;
 
 use super::events::Direction;
-use super::{Bridge, Lan, More, Record, Results, Server, Traffic, Trunk, Within};
+use super::{
+    BridgeRecord, ExtendedMetrics, LanRecord, Record, Results, ServerRecord, ServiceLevel,
+    TrafficRecord, TrunkRecord,
+};
 use crate::units::Span;
-use table::MEASURES;
+use table::METRICS;
 
-/// A measure: its name, its unit and what it is.
+#[doc(hidden)]
+pub use crate::compat::record_metrics::*;
+
+/// A metric's name, unit and definition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Metric {
-    /// The name; `SERVER`, `LAN`, `BRIDGE`, `TRUNK` and `TRAFFIC` in it stand for a part's name, `SPAN` for a span
-    /// of time.
+    /// The name. `SERVER`, `LAN`, `BRIDGE`, `TRUNK` and `TRAFFIC` are placeholders for a part's
+    /// name, and `SPAN` for a duration.
     pub name: &'static str,
-    /// The unit: `1` for a count or a ratio, `s`, `B`, `erlang` ...
+    /// The unit, such as `s`, `B` or `erlang`; `1` for a count or a ratio.
     pub unit: &'static str,
-    /// What it measures.
+    /// A description of what the metric measures.
     pub definition: &'static str,
 }
 
-/// Which values of a measure users want.
+/// The preferred direction of a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Better {
-    /// Small ones.
+    /// Lower is better.
     Less,
-    /// Large ones.
+    /// Higher is better.
     More,
 }
 
-/// A row of the table of measures.
+/// A row of the metrics table.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Measure {
+pub(crate) struct MetricSpec {
     pub(crate) metric: Metric,
-    pub(crate) kind: Kind,
-    /// Which values users want, where that can be said.
+    pub(crate) kind: ValueKind,
+    /// The preferred direction, if there is one.
     pub(crate) better: Option<Better>,
-    /// Whether it says nothing of a run in which no job was offered.
+    /// Whether the metric is meaningless in a run without jobs.
     needs_jobs: bool,
-    get: Get,
+    accessor: Accessor,
 }
 
-/// What kind of value a measure has.
+/// The kind of value that a metric has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Kind {
-    /// A number of things, perhaps a mean one.
-    Number,
-    /// A part of a whole, at most 1.
-    Share,
-    /// A ratio that is no share, such as an index of fairness.
+pub(crate) enum ValueKind {
+    /// A count, or the mean of a count.
+    Count,
+    /// A fraction between 0 and 1.
+    Fraction,
+    /// A ratio that is not a fraction, such as a fairness index.
     Index,
-    /// A span of time. The words follow its name, and say which documents it is about, if not all.
+    /// A duration. The text is appended to the metric's label, and says which faxes it covers if
+    /// not all.
     Time(&'static str),
     Octets,
     Erlang,
 }
 
-impl Kind {
+impl ValueKind {
     const fn unit(self) -> &'static str {
         match self {
-            Self::Number | Self::Share | Self::Index => "1",
+            Self::Count | Self::Fraction | Self::Index => "1",
             Self::Time(_) => "s",
             Self::Octets => "B",
             Self::Erlang => "erlang",
@@ -70,240 +77,256 @@ impl Kind {
     }
 }
 
-/// What a measure belongs to, and how its value is read there.
+/// The scope of a metric, with the function that reads its value from that scope.
 #[derive(Clone, Copy, Debug)]
-enum Get {
-    Run(fn(Of<'_, Record>) -> Option<f64>),
-    Within(fn(&Within) -> Option<f64>),
-    Server(fn(Of<'_, Server>) -> Option<f64>),
-    Lan(fn(&Lan) -> Option<f64>),
-    Bridge(fn(&Bridge) -> Option<f64>),
-    Trunk(fn(&Trunk) -> Option<f64>),
-    Traffic(fn(Of<'_, Traffic>) -> Option<f64>),
+enum Accessor {
+    Run(fn(MetricSource<'_, Record>) -> Option<f64>),
+    Within(fn(&ServiceLevel) -> Option<f64>),
+    Server(fn(MetricSource<'_, ServerRecord>) -> Option<f64>),
+    Lan(fn(&LanRecord) -> Option<f64>),
+    Bridge(fn(&BridgeRecord) -> Option<f64>),
+    Trunk(fn(&TrunkRecord) -> Option<f64>),
+    Traffic(fn(MetricSource<'_, TrafficRecord>) -> Option<f64>),
 }
 
-/// The results of a run or of one of its parts: the fields of its record, and `more`.
+/// The results of a run or of one of its parts: the record's fields, and the extended metrics.
 #[derive(Clone, Copy, Debug)]
-struct Of<'a, T> {
-    of: &'a T,
-    more: &'a More,
+struct MetricSource<'a, T> {
+    base: &'a T,
+    extended: &'a ExtendedMetrics,
 }
 
-impl<T> Deref for Of<'_, T> {
+impl<T> Deref for MetricSource<'_, T> {
     type Target = T;
 
     fn deref(&self) -> &T {
-        self.of
+        self.base
     }
 }
 
-impl Measure {
-    /// The placeholder for a part's name at the beginning of this measure's name, if it belongs to
-    /// a part.
-    pub(crate) const fn part(&self) -> Option<&'static str> {
-        match self.get {
-            Get::Run(_) | Get::Within(_) => None,
-            Get::Server(_) => Some("SERVER"),
-            Get::Lan(_) => Some("LAN"),
-            Get::Bridge(_) => Some("BRIDGE"),
-            Get::Trunk(_) => Some("TRUNK"),
-            Get::Traffic(_) => Some("TRAFFIC"),
+impl MetricSpec {
+    /// Returns the placeholder that starts the metric's name, if the metric belongs to a part.
+    pub(crate) const fn placeholder(&self) -> Option<&'static str> {
+        match self.accessor {
+            Accessor::Run(_) | Accessor::Within(_) => None,
+            Accessor::Server(_) => Some("SERVER"),
+            Accessor::Lan(_) => Some("LAN"),
+            Accessor::Bridge(_) => Some("BRIDGE"),
+            Accessor::Trunk(_) => Some("TRUNK"),
+            Accessor::Traffic(_) => Some("TRAFFIC"),
         }
     }
 
-    /// The measure with this name, in which a part's own name may replace the placeholder.
+    /// Looks up a metric by `name`, in which an actual part name or duration may replace the
+    /// placeholder.
     pub(crate) fn find(name: &str) -> Option<&'static Self> {
-        let general = argument(name).map(|(before, _)| format!("{before}(SPAN)"));
-        let general = general.as_deref().unwrap_or(name);
-        let rest = name.split_once('.').map(|(_, rest)| rest);
-        let is_of_part = |it: &&Self| {
-            let own =
-                it.part().and_then(|part| it.metric.name.strip_prefix(part)?.strip_prefix('.'));
-            own.is_some() && own == rest
+        let template = split_argument(name).map(|(prefix, _)| format!("{prefix}(SPAN)"));
+        let template = template.as_deref().unwrap_or(name);
+        let suffix = name.split_once('.').map(|(_, suffix)| suffix);
+        let matches_part_metric = |it: &&Self| {
+            let template_suffix = it
+                .placeholder()
+                .and_then(|part| it.metric.name.strip_prefix(part)?.strip_prefix('.'));
+            template_suffix.is_some() && template_suffix == suffix
         };
-        let of_run = MEASURES.iter().find(|it| it.metric.name == general);
-        of_run.or_else(|| MEASURES.iter().find(is_of_part))
+        let exact_match = METRICS.iter().find(|it| it.metric.name == template);
+        exact_match.or_else(|| METRICS.iter().find(matches_part_metric))
     }
 }
 
-/// Every measure there is, in the order of tables and files.
-pub(crate) fn measures() -> impl Iterator<Item = &'static Measure> {
-    MEASURES.iter()
+/// Returns the specifications of all metrics, in output order.
+pub(crate) fn specs() -> impl Iterator<Item = &'static MetricSpec> {
+    METRICS.iter()
 }
 
-/// Every metric there is, in the order of tables and files.
+/// Returns all metrics, in output order.
 pub fn all() -> impl Iterator<Item = Metric> {
-    measures().map(|measure| measure.metric)
+    specs().map(|spec| spec.metric)
 }
 
-/// Which values of the measure of this name users want; `None` where that can't be said, as of
-/// takeovers.
+/// Returns the preferred direction of the metric `name`, or `None` if it has none, like
+/// `takeovers`.
 pub fn better(name: &str) -> Option<Better> {
-    Measure::find(name)?.better
+    MetricSpec::find(name)?.better
 }
 
-/// Whether a metric without a unit is a number of things, perhaps a mean one, and no share or index.
-pub(crate) fn is_number(name: &str) -> bool {
-    Measure::find(name).is_some_and(|measure| measure.kind == Kind::Number)
+/// Returns whether the metric is a count or the mean of a count, rather than a fraction or an
+/// index.
+pub(crate) fn is_count(name: &str) -> bool {
+    MetricSpec::find(name).is_some_and(|spec| spec.kind == ValueKind::Count)
 }
 
-/// Whether a metric is a part of a whole, at most 1.
-pub(crate) fn is_share(name: &str) -> bool {
-    Measure::find(name).is_some_and(|measure| measure.kind == Kind::Share)
+/// Returns whether the metric is a fraction between 0 and 1.
+pub(crate) fn is_fraction(name: &str) -> bool {
+    MetricSpec::find(name).is_some_and(|spec| spec.kind == ValueKind::Fraction)
 }
 
-/// The words after the name of a time that say which documents it is about; empty if it is about
-/// all.
-pub(crate) fn of_whom(name: &str) -> &'static str {
-    match Measure::find(name).map(|measure| measure.kind) {
-        Some(Kind::Time(of_whom)) => of_whom,
+/// Returns the label suffix that says which faxes a time metric covers. Empty if it covers all
+/// faxes.
+pub(crate) fn population_suffix(name: &str) -> &'static str {
+    match MetricSpec::find(name).map(|spec| spec.kind) {
+        Some(ValueKind::Time(suffix)) => suffix,
         _ => "",
     }
 }
 
-/// Whether this metric needs offered jobs to say anything. All do, except those of running servers
-/// and of repairs.
+/// Returns whether the metric is meaningful only if jobs were offered. This holds for all metrics
+/// except those of server availability and repairs.
 pub fn is_about_jobs(name: &str) -> bool {
-    Measure::find(name).is_none_or(|measure| measure.needs_jobs)
+    MetricSpec::find(name).is_none_or(|spec| spec.needs_jobs)
 }
 
-/// The measure that counts the documents which this one is about: those of a source of traffic, of a direction, or all.
-pub(crate) fn offered(name: &str) -> String {
-    const ALL: &str = "offered";
-    let Some((part, rest)) = name.split_once('.') else { return ALL.to_owned() };
-    let of_part = format!("{part}.{ALL}");
-    let is_of_source = Measure::find(name).is_some_and(|it| it.part() == Some("TRAFFIC"));
-    let is_of_direction = MEASURES.iter().any(|it| it.metric.name == of_part);
-    if rest != ALL && (is_of_source || is_of_direction) { of_part } else { ALL.to_owned() }
+/// Returns the name of the metric that counts the faxes covered by `name`: those of a traffic
+/// source, those of a direction, or all.
+pub(crate) fn offered_metric(name: &str) -> String {
+    const OFFERED: &str = "offered";
+    let Some((part, rest)) = name.split_once('.') else { return OFFERED.to_owned() };
+    let scoped = format!("{part}.{OFFERED}");
+    let is_source_metric =
+        MetricSpec::find(name).is_some_and(|it| it.placeholder() == Some("TRAFFIC"));
+    let is_direction_metric = METRICS.iter().any(|it| it.metric.name == scoped);
+    if rest != OFFERED && (is_source_metric || is_direction_metric) {
+        scoped
+    } else {
+        OFFERED.to_owned()
+    }
 }
 
-/// The count of which a share is a part, if that is a metric. Runs with more calls or faxes weigh more.
+/// Returns the name of the count that is a fraction's denominator, if that count is a metric. It is
+/// used to give more weight to runs with more calls or faxes.
 pub(crate) fn denominator(name: &str) -> Option<String> {
-    if !is_share(name) {
+    if !is_fraction(name) {
         return None;
     }
     let whole_run = without_busy_hour(name);
     if let Some((calls, _)) = whole_run.rsplit_once('.').filter(|_| name.contains("calls.")) {
-        // Of servers, trunks and sources only the calls of the whole run are a metric.
-        let hour = if name.starts_with("calls.") { &name[whole_run.len()..] } else { "" };
-        return Some(format!("{calls}.made{hour}"));
+        // Servers, trunks and traffic sources have call counts only for the whole run, not for the
+        // busy hour.
+        let hour_suffix = if name.starts_with("calls.") { &name[whole_run.len()..] } else { "" };
+        return Some(format!("{calls}.made{hour_suffix}"));
     }
-    let of_jobs = ["blocked", "accessibility", "wait.share", "wait.too_long"];
-    (span(name).is_some() || of_jobs.iter().any(|it| name.ends_with(it))).then(|| offered(name))
+    let job_fractions = ["blocked", "accessibility", "wait.share", "wait.too_long"];
+    (span(name).is_some() || job_fractions.iter().any(|it| name.ends_with(it)))
+        .then(|| offered_metric(name))
 }
 
-/// The same metric of all hours.
+/// Returns the all-hours counterpart of a busy-hour metric.
 pub(crate) fn without_busy_hour(name: &str) -> &str {
     name.strip_suffix(".busiest_hour").unwrap_or(name)
 }
 
-/// The direction of the calls or faxes that a metric is about, if it is only one.
+/// Returns the direction of the calls or faxes that a metric covers, if it covers only one.
 pub(crate) fn direction(name: &str) -> Option<Direction> {
-    let has = |word: &str| name.split('.').any(|part| part == word);
-    let is_sent = has("wait") && !is_number(name);
-    let named = Direction::ALL.into_iter().find(|direction| has(direction.name()));
-    named.or(is_sent.then_some(Direction::Outgoing))
+    let has_segment = |word: &str| name.split('.').any(|part| part == word);
+    let is_outbound_wait = has_segment("wait") && !is_count(name);
+    let named = Direction::ALL.into_iter().find(|direction| has_segment(direction.name()));
+    named.or(is_outbound_wait.then_some(Direction::Outgoing))
 }
 
-/// A metric's name before its brackets, and what is in them, if it has any.
-pub(crate) fn argument(name: &str) -> Option<(&str, &str)> {
+/// Splits a name such as `within(5 min)` into the text before the parentheses and the text inside
+/// them.
+pub(crate) fn split_argument(name: &str) -> Option<(&str, &str)> {
     name.strip_suffix(')')?.split_once('(')
 }
 
-/// The span of time in a metric's name, such as `within(5 min)`, if it has one.
+/// Returns the duration in a metric name such as `within(5 min)`, if there is one.
 pub fn span(name: &str) -> Option<Span> {
-    argument(name)?.1.trim().parse().ok()
+    split_argument(name)?.1.trim().parse().ok()
 }
 
-/// A metric's name as [`Results::values`] has it, where spans have their shortest form: `within(60 min)` is
-/// `within(1 h)`.
-pub fn spelled(name: &str) -> String {
-    match (argument(name), span(name)) {
-        (Some((before, _)), Some(span)) => format!("{before}({span})"),
+/// Returns a metric's name as [`Results::values`] reports it, with the duration in its shortest
+/// form: `within(60 min)` becomes `within(1 h)`.
+pub fn canonical_name(name: &str) -> String {
+    match (split_argument(name), span(name)) {
+        (Some((prefix, _)), Some(span)) => format!("{prefix}({span})"),
         _ => name.to_owned(),
     }
 }
 
-/// The limits for delivery times that every run reports. It reports others if its scenario names
-/// them.
-pub const USUAL_LIMITS: [Span; 4] =
+/// The delivery time limits that every run reports. A scenario can name further limits.
+pub const DEFAULT_LIMITS: [Span; 4] =
     [Span::from_secs(60), Span::from_secs(300), Span::from_secs(900), Span::from_secs(3_600)];
 
 /// A metric's value in a run.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Value {
-    /// The name, with the part's own where there is one.
+pub struct MetricValue {
+    /// The metric's name, with any placeholder filled in.
     pub name: String,
     /// The unit.
     pub unit: &'static str,
-    /// The value; `None` where nothing was observed that it could be taken from.
+    /// The value, or `None` if there were no observations.
     pub value: Option<f64>,
 }
 
 impl Record {
-    /// Every metric's value in this run, in the order of [`all`], part by part. Metrics that these
-    /// fields don't hold have no value; [`Results::values`] has all.
-    pub fn values(&self) -> Vec<Value> {
-        values(self, &More::default(), &[], &[])
+    /// Returns every metric's value in this run, in the order of [`all`], part by part. Metrics
+    /// that a record does not hold have no value; use [`Results::values`] for those.
+    pub fn values(&self) -> Vec<MetricValue> {
+        collect_values(self, &ExtendedMetrics::default(), &[], &[])
     }
 }
 
 impl Results {
-    /// Every metric's value in this run, in the order of [`all`], part by part.
-    pub fn values(&self) -> Vec<Value> {
-        values(&self.record, &self.run, &self.servers, &self.traffic)
+    /// Returns every metric's value in this run, in the order of [`all`], part by part.
+    pub fn values(&self) -> Vec<MetricValue> {
+        collect_values(&self.record, &self.run, &self.servers, &self.traffic)
     }
 }
 
-fn values(record: &Record, run: &More, servers: &[More], traffic: &[More]) -> Vec<Value> {
-    let nothing = More::default();
+fn collect_values(
+    record: &Record,
+    run: &ExtendedMetrics,
+    servers: &[ExtendedMetrics],
+    traffic: &[ExtendedMetrics],
+) -> Vec<MetricValue> {
+    let empty = ExtendedMetrics::default();
     let mut values = Vec::new();
-    let mut add = |placeholder: &str, name: &str, get: &dyn Fn(Get) -> Option<Option<f64>>| {
-        values.extend(MEASURES.iter().filter_map(|measure| {
-            let value = get(measure.get)?;
-            let Metric { name: general, unit, .. } = measure.metric;
-            Some(Value { name: general.replace(placeholder, name), unit, value })
+    let mut add = |placeholder: &str, name: &str, get: &dyn Fn(Accessor) -> Option<Option<f64>>| {
+        values.extend(METRICS.iter().filter_map(|spec| {
+            let value = get(spec.accessor)?;
+            let Metric { name: template, unit, .. } = spec.metric;
+            Some(MetricValue { name: template.replace(placeholder, name), unit, value })
         }));
     };
     add("", "", &|get| match get {
-        Get::Run(get) => Some(get(Of { of: record, more: run })),
+        Accessor::Run(get) => Some(get(MetricSource { base: record, extended: run })),
         _ => None,
     });
     for within in &record.within {
         add("SPAN", &within.limit.to_string(), &|get| match get {
-            Get::Within(get) => Some(get(within)),
+            Accessor::Within(get) => Some(get(within)),
             _ => None,
         });
     }
-    for (number, server) in record.servers.iter().enumerate() {
-        let more = servers.get(number).unwrap_or(&nothing);
+    for (index, server) in record.servers.iter().enumerate() {
+        let extended = servers.get(index).unwrap_or(&empty);
         add("SERVER", &server.name, &|get| match get {
-            Get::Server(get) => Some(get(Of { of: server, more })),
+            Accessor::Server(get) => Some(get(MetricSource { base: server, extended })),
             _ => None,
         });
     }
     for lan in &record.lans {
         add("LAN", &lan.name, &|get| match get {
-            Get::Lan(get) => Some(get(lan)),
+            Accessor::Lan(get) => Some(get(lan)),
             _ => None,
         });
     }
     for bridge in &record.bridges {
         add("BRIDGE", &bridge.name, &|get| match get {
-            Get::Bridge(get) => Some(get(bridge)),
+            Accessor::Bridge(get) => Some(get(bridge)),
             _ => None,
         });
     }
     for trunk in &record.trunks {
         add("TRUNK", &trunk.name, &|get| match get {
-            Get::Trunk(get) => Some(get(trunk)),
+            Accessor::Trunk(get) => Some(get(trunk)),
             _ => None,
         });
     }
-    for (number, source) in record.traffic.iter().enumerate() {
-        let more = traffic.get(number).unwrap_or(&nothing);
+    for (index, source) in record.traffic.iter().enumerate() {
+        let extended = traffic.get(index).unwrap_or(&empty);
         add("TRAFFIC", &source.name, &|get| match get {
-            Get::Traffic(get) => Some(get(Of { of: source, more })),
+            Accessor::Traffic(get) => Some(get(MetricSource { base: source, extended })),
             _ => None,
         });
     }
@@ -315,34 +338,35 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_means_one_measure_whatever_it_belongs_to() {
+    fn metric_names_are_unambiguous_across_scopes() {
         let mut names: Vec<_> = all().map(|metric| metric.name).collect();
         names.sort_unstable();
         assert!(names.windows(2).all(|pair| pair[0] != pair[1]), "{names:?}");
-        for measure in measures() {
-            let Some(part) = measure.part() else { continue };
-            let (first, rest) = measure.metric.name.split_once('.').expect("a part's name");
+        for spec in specs() {
+            let Some(part) = spec.placeholder() else { continue };
+            let (first, rest) =
+                spec.metric.name.split_once('.').expect("the name starts with a placeholder");
             assert_eq!(first, part);
-            // Who asks for `x.pages` need not say what `x` is.
-            let found = Measure::find(&format!("x.{rest}")).expect("a measure");
-            let what = |it: &Measure| (it.kind, it.better, it.needs_jobs);
-            assert_eq!(what(found), what(measure), "{rest}");
-            assert!(!names.contains(&rest) || found.part().is_some(), "{rest}");
+            // Looking up `x.pages` must work without knowing what kind of part `x` is.
+            let found = MetricSpec::find(&format!("x.{rest}")).expect("the metric exists");
+            let properties = |it: &MetricSpec| (it.kind, it.better, it.needs_jobs);
+            assert_eq!(properties(found), properties(spec), "{rest}");
+            assert!(!names.contains(&rest) || found.placeholder().is_some(), "{rest}");
         }
     }
 
     #[test]
-    fn what_a_measure_is_stands_in_its_row() {
+    fn metric_properties_come_from_the_table() {
         assert_eq!(better("within(7 min)"), Some(Better::More));
         assert_eq!(better("outgoing.delivery_time.p95"), Some(Better::Less));
         assert_eq!((better("takeovers"), better("nonsense")), (None, None));
-        assert!(is_number("server14.lines_busy.max") && !is_number("server14.lines_busy.share"));
-        assert!(is_share("server14.lines_busy.share") && !is_share("fairness.traffic.jain"));
-        assert_eq!(of_whom("letters.wait.mean"), ", dialled faxes only");
+        assert!(is_count("server14.lines_busy.max") && !is_count("server14.lines_busy.share"));
+        assert!(is_fraction("server14.lines_busy.share") && !is_fraction("fairness.traffic.jain"));
+        assert_eq!(population_suffix("letters.wait.mean"), ", dialled faxes only");
         assert!(is_about_jobs("late") && !is_about_jobs("server14.running"));
         let counts = ["letters.blocked", "incoming.lost", "server14.pages", "letters.offered"];
         let offered = ["letters.offered", "incoming.offered", "offered", "offered"];
-        assert_eq!(counts.map(super::offered), offered);
+        assert_eq!(counts.map(super::offered_metric), offered);
     }
 
     #[test]
@@ -350,9 +374,9 @@ mod tests {
         let names =
             all().map(|metric| metric.name.replace("SPAN", "5 min").replace("TRAFFIC", "letters"));
         for denominator in names.filter_map(|name| denominator(&name)) {
-            assert!(is_number(&denominator), "{denominator}");
+            assert!(is_count(&denominator), "{denominator}");
         }
-        let of_hour = denominator("calls.incoming.answered.busiest_hour");
-        assert_eq!(of_hour.as_deref(), Some("calls.incoming.made.busiest_hour"));
+        let busy_hour_denominator = denominator("calls.incoming.answered.busiest_hour");
+        assert_eq!(busy_hour_denominator.as_deref(), Some("calls.incoming.made.busiest_hour"));
     }
 }

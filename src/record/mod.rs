@@ -1,10 +1,9 @@
-//! What a run leaves behind, as plain values. Nothing here knows who makes them or who reads them.
+//! The results of runs and studies, as plain data. Does not depend on the code that produces or
+//! formats them.
 
-pub(crate) mod answer;
+pub(crate) mod capacity;
 pub mod causes;
 pub(crate) mod conclusion;
-pub mod course;
-pub(crate) mod day;
 pub(crate) mod events;
 pub(crate) mod findings;
 pub mod metrics;
@@ -13,150 +12,158 @@ pub mod revision;
 pub mod sizing;
 pub(crate) mod spans;
 pub mod study;
+pub mod time_series;
+pub(crate) mod timeline;
 pub mod verdict;
 pub(crate) mod window;
 
-pub use results::{More, Results};
+pub use results::{ExtendedMetrics, Results};
 
 use crate::units::{Octets, Span};
 
-/// One run.
+#[doc(hidden)]
+pub use crate::compat::record::*;
+
+/// The summary metrics of one run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Record {
-    /// What the scenario calls itself.
+    /// The scenario's title.
     pub title: String,
-    /// The rules that the servers followed.
+    /// The name of the policy that the servers followed.
     pub rules: String,
-    /// The seed.
+    /// The random seed.
     pub seed: u64,
-    /// How long the run was, warm-up included.
+    /// The length of the run, including the warm-up.
     pub length: Span,
-    /// How much of its beginning was left out.
+    /// The initial period that is excluded from the metrics.
     pub warm_up: Span,
-    /// How long after a Monday's midnight it began, where the scenario has a start of its own or a log.
+    /// The start as an offset from Monday 00:00, if the scenario specifies a start or uses a call
+    /// log.
     pub start: Option<Span>,
     /// Jobs from terminals to facsimiles.
-    pub outgoing: Jobs,
+    pub outgoing: JobCounts,
     /// Jobs from facsimiles to terminals.
-    pub incoming: Jobs,
+    pub incoming: JobCounts,
     /// Jobs from terminals to terminals.
-    pub internal: Jobs,
-    /// Deliveries and reports beyond the first.
+    pub internal: JobCounts,
+    /// Duplicates: deliveries and result reports beyond the first.
+    #[doc(alias = "duplicates")]
     pub doubled: u64,
     /// Jobs whose result took longer than the scenario's `late-after`, or is still missing after
     /// that long.
     pub late: u64,
-    /// How many documents were delivered within how long, by rising limits.
-    pub within: Vec<Within>,
-    /// From a job's arrival until its document was where it was to go.
-    pub delivery_time: ByDirection,
-    /// From a job's arrival until its client knew.
-    pub result_time: ByDirection,
-    /// Jobs that were refused, or given up because no line was idle and no place to wait was left.
+    /// The service level for each delivery time limit, in ascending order of limits.
+    pub within: Vec<ServiceLevel>,
+    /// The time from a job's offer until its document reached its destination.
+    pub delivery_time: TimesByDirection,
+    /// The time from a job's offer until its client was notified.
+    pub result_time: TimesByDirection,
+    /// Jobs that were refused, or abandoned because no line was idle and the queue was full.
     pub blocked: u64,
-    /// Jobs whose client or caller found its server down while another ran.
+    /// Jobs whose client or caller found its server down while another server was up.
     pub stranded: u64,
-    /// From when a document was ready to be sent until its first call began.
-    pub wait: Times,
-    /// Documents that waited any time for their first call, whether it came or not.
+    /// The time from when a document was ready to send until its first call attempt.
+    pub wait: TimeStats,
+    /// Documents that had to wait for their first call attempt, whether or not it was made.
     pub waited: u64,
-    /// Documents that waited for their first call longer than the scenario's `acceptable-wait`, or
-    /// were given up without one.
+    /// Documents that waited longer than the scenario's `acceptable-wait` for their first call
+    /// attempt, or were abandoned without one.
     pub waited_too_long: u64,
-    /// Jobs that have arrived and not come to their end: mean over time.
+    /// The time-averaged number of unfinished jobs.
     pub in_system_mean: f64,
-    /// Share of the time in which every job that had arrived had come to its end.
+    /// The fraction of the time with no unfinished job.
     pub in_system_none: f64,
-    /// Documents that are ready to be sent and whose first call has not begun: mean over time.
+    /// The time-averaged number of documents that are ready to send and waiting for their first
+    /// call attempt.
     pub waiting_mean: f64,
-    /// Parts under repair: mean over time.
+    /// The time-averaged number of parts under repair.
     pub under_repair_mean: f64,
-    /// Servers that ran: mean over time.
+    /// The time-averaged number of servers that were up.
     pub servers_up_mean: f64,
-    /// How many servers ran for how long.
+    /// The fractions of the time in which no, one and all servers were up.
     pub servers_up: ServersUp,
-    /// From the end of the warm-up until no server ran for the first time, in seconds.
+    /// The time from the end of the warm-up until all servers were first down at once, in seconds.
     pub first_outage: Option<f64>,
-    /// From a server's stop until it ran again.
-    pub down_time: Times,
-    /// From a server's stop until another missed its heartbeats.
-    pub detection_time: Times,
-    /// From a terminal's first request for an image until it had it.
-    pub reading_time: Times,
-    /// From the question to the peers until the helper had the whole document.
-    pub takeover_time: Times,
-    /// Takeovers, by who asked, who helped, why and which way; in that order.
-    pub takeovers: Vec<Takeovers>,
-    /// Jobs about which servers asked their peers.
+    /// The time from a server's stop until its restart.
+    pub down_time: TimeStats,
+    /// The time from a server's stop until a peer missed its heartbeats.
+    pub detection_time: TimeStats,
+    /// The time from a terminal's first request for an image until it received the image.
+    pub reading_time: TimeStats,
+    /// The time from the request to the peers until the helper had the complete document.
+    pub takeover_time: TimeStats,
+    /// Takeover counts, sorted by requester, helper, cause and medium.
+    pub takeovers: Vec<TakeoverCount>,
+    /// Jobs for which servers asked their peers for help.
     pub asked: u64,
-    /// Questions to peers about jobs, each to one.
+    /// Help requests, counted once for each peer asked.
     pub questions: u64,
-    /// Messages that left over the LANs.
+    /// Messages sent over the LANs.
     pub messages_lan: u64,
-    /// Messages that left over the public line.
+    /// Messages sent over the PSTN.
     pub messages_pstn: u64,
-    /// Heartbeats between servers, which are not among these messages.
+    /// Heartbeats between servers. They are not counted as messages.
     pub heartbeats: u64,
     /// Second copies that arrived at a mirror.
     pub mirrored: u64,
-    /// Times that nobody could tell whether the facsimile had a document.
+    /// The number of times that no server could tell whether the facsimile had received a document.
     pub in_doubt: u64,
-    /// Jobs whose client was told that the result is not known.
+    /// Jobs whose client was notified that the outcome is unknown.
     pub given_up: u64,
-    /// Jobs of dead servers that were taken over.
+    /// Jobs taken over from dead servers.
     pub adopted: u64,
-    /// The servers, in the scenario's order, and after them the queue where the rules have one.
-    pub servers: Vec<Server>,
+    /// The servers in the scenario's order, followed by the shared queue if the policy has one.
+    pub servers: Vec<ServerRecord>,
     /// The LANs, in the scenario's order.
-    pub lans: Vec<Lan>,
+    pub lans: Vec<LanRecord>,
     /// The bridges, in the scenario's order.
-    pub bridges: Vec<Bridge>,
+    pub bridges: Vec<BridgeRecord>,
     /// The trunks that servers share, in the scenario's order.
-    pub trunks: Vec<Trunk>,
-    /// The sources of traffic, in the scenario's order.
-    pub traffic: Vec<Traffic>,
+    pub trunks: Vec<TrunkRecord>,
+    /// The traffic sources, in the scenario's order.
+    pub traffic: Vec<TrafficRecord>,
     /// Events handled, warm-up included.
     pub events: u64,
-    /// The run's fingerprint in four grains: outcome, messages, timing, draws.
+    /// The run's fingerprint, with one hash each for outcomes, messages, timing and random draws.
     pub digest: [u64; 4],
 }
 
 impl Record {
-    /// Jobs of all directions.
-    pub fn jobs(&self) -> Jobs {
+    /// Returns the job counts of all directions combined.
+    pub fn jobs(&self) -> JobCounts {
         self.outgoing + self.incoming + self.internal
     }
 }
 
-/// Shares of the time in which so many servers ran.
+/// The fractions of the time in which a given number of servers were up.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct ServersUp {
-    /// None.
+    /// No server was up.
     pub none: f64,
-    /// Exactly one.
+    /// Exactly one server was up.
     pub one: f64,
-    /// All.
+    /// All servers were up.
     pub all: f64,
 }
 
-/// What became of jobs. Each is in exactly one of the last five places.
+/// Job counts by outcome. Each offered job is counted in exactly one of the other fields.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Jobs {
-    /// Jobs that arrived.
+pub struct JobCounts {
+    /// Jobs offered.
     pub offered: u64,
-    /// The document is where it was to go.
+    /// Jobs whose document reached its destination.
     pub delivered: u64,
-    /// The servers never took it, and the sender knows.
+    /// Jobs that the servers never accepted, and whose sender knows.
     pub refused: u64,
-    /// The servers took it and gave it up, and the sender was told.
+    /// Jobs that the servers accepted and gave up on, and whose sender was notified.
     pub abandoned: u64,
-    /// The servers took it, and it exists nowhere any more.
+    /// Jobs that the servers accepted, and of which no copy is left.
     pub lost: u64,
-    /// None of these when the run ended.
+    /// Jobs that were still unfinished when the run ended.
     pub in_flight: u64,
 }
 
-impl std::ops::Add for Jobs {
+impl std::ops::Add for JobCounts {
     type Output = Self;
     fn add(self, other: Self) -> Self {
         Self {
@@ -170,227 +177,232 @@ impl std::ops::Add for Jobs {
     }
 }
 
-/// How many documents were delivered within a span, of all that arrived so long before the end. One for a
-/// terminal counts as delivered when it is whole in a server's storage.
+/// The number of documents delivered within a time limit, out of those offered at least that long
+/// before the end of the run. A document for a terminal counts as delivered once a server has
+/// stored all of it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Within {
-    /// The span, from a job's arrival.
+pub struct ServiceLevel {
+    /// The time limit, measured from a job's offer.
     pub limit: Span,
-    /// Of jobs from terminals to facsimiles.
-    pub outgoing: InTime,
-    /// Of jobs from facsimiles to terminals.
-    pub incoming: InTime,
-    /// Of jobs from terminals to terminals.
-    pub internal: InTime,
+    /// Jobs from terminals to facsimiles.
+    pub outgoing: OnTimeCounts,
+    /// Jobs from facsimiles to terminals.
+    pub incoming: OnTimeCounts,
+    /// Jobs from terminals to terminals.
+    pub internal: OnTimeCounts,
 }
 
-/// A number of jobs, and how many of them were delivered in time.
+/// The numbers of jobs offered and delivered in time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct InTime {
-    /// All of them.
+pub struct OnTimeCounts {
+    /// Jobs offered.
     pub offered: u64,
-    /// Those that were delivered in time.
+    /// Jobs delivered in time.
     pub delivered: u64,
 }
 
-impl std::ops::Add for InTime {
+impl std::ops::Add for OnTimeCounts {
     type Output = Self;
     fn add(self, other: Self) -> Self {
         Self { offered: self.offered + other.offered, delivered: self.delivered + other.delivered }
     }
 }
 
-/// The same measure of all jobs, and of those of each direction.
+/// Statistics of one duration, for all jobs and for each direction.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct ByDirection {
-    /// Of all jobs.
-    pub all: Times,
-    /// Of jobs from terminals to facsimiles.
-    pub outgoing: Times,
-    /// Of jobs from facsimiles to terminals.
-    pub incoming: Times,
-    /// Of jobs from terminals to terminals.
-    pub internal: Times,
+pub struct TimesByDirection {
+    /// All jobs.
+    pub all: TimeStats,
+    /// Jobs from terminals to facsimiles.
+    pub outgoing: TimeStats,
+    /// Jobs from facsimiles to terminals.
+    pub incoming: TimeStats,
+    /// Jobs from terminals to terminals.
+    pub internal: TimeStats,
 }
 
-/// A sample of spans, in seconds; of more than 131,072, percentiles are within 0.03 %.
+/// Summary statistics of a sample of durations, in seconds. For samples larger than 131,072, the
+/// percentiles are accurate to 0.03 %.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Times {
-    /// How many spans; the rest is meaningless when there are none.
+pub struct TimeStats {
+    /// The sample size. The other fields are meaningless if it is 0.
     pub count: u64,
-    /// Their mean.
+    /// The mean.
     pub mean: f64,
-    /// Their standard deviation.
+    /// The standard deviation.
     pub sd: f64,
-    /// The shortest.
+    /// The minimum.
     pub min: f64,
-    /// Their median.
+    /// The median.
     pub p50: f64,
-    /// Their 95th percentile.
+    /// The 95th percentile.
     pub p95: f64,
-    /// Their 99th percentile.
+    /// The 99th percentile.
     pub p99: f64,
-    /// The longest.
+    /// The maximum.
     pub max: f64,
 }
 
-/// Takeovers of one kind.
+/// The number of takeovers with the same requester, helper, cause and medium.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Takeovers {
-    /// The server that asked.
+pub struct TakeoverCount {
+    /// The requesting server.
     pub asker: String,
     /// The server that took over.
     pub helper: String,
-    /// The part that had dropped out: `storage`, `line`, `unit` or `imaging`; or `lower cost`.
+    /// The part that the requester lacked (`storage`, `line`, `unit` or `imaging`), or
+    /// `lower cost`.
     pub cause: &'static str,
-    /// The way of the document: `lan` or `pstn`.
+    /// The medium over which the documents were transferred: `lan` or `pstn`.
     pub way: &'static str,
-    /// How many.
+    /// The number of takeovers.
     pub count: u64,
 }
 
-/// One server's share.
+/// The metrics of one server.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Server {
-    /// Its name.
+pub struct ServerRecord {
+    /// The server's name.
     pub name: String,
-    /// Its lines.
+    /// The number of lines.
     pub lines: u32,
-    /// Documents that it sent to facsimiles.
+    /// Documents sent to facsimiles.
     pub sent: u64,
-    /// Documents that it received from facsimiles.
+    /// Documents received from facsimiles.
     pub received: u64,
-    /// Pages of both.
+    /// Pages sent and received.
     pub pages: u64,
-    /// Calls of facsimiles that it did not answer.
+    /// Inbound calls that the server did not answer.
     pub not_answered: u64,
-    /// Rounds in which it asked its peers.
+    /// Rounds in which the server asked its peers for help.
     pub asked: u64,
-    /// Of these, rounds in which nobody offered to help.
+    /// The subset of `asked` in which no peer offered to help.
     pub unhelped: u64,
-    /// Documents that peers took over from it.
+    /// Documents handed over to peers.
     pub handed_over: u64,
-    /// Documents that it took over from peers.
+    /// Documents taken over from peers.
     pub helped: u64,
-    /// Busy lines: mean over time, which is the traffic carried in erlang.
+    /// The time-averaged number of busy lines, which is the carried traffic in erlangs.
     pub lines_busy_mean: f64,
-    /// The same as a share of all servers' mean; `None` if no line was busy.
+    /// The server's fraction of the traffic carried by all servers; `None` if no line was busy.
     pub carried_share: Option<f64>,
-    /// Busy lines: the most at once.
+    /// The peak number of busy lines.
     pub lines_busy_max: u32,
-    /// Size of its storage.
+    /// The storage capacity.
     pub storage: Octets,
-    /// Busy lines: variance over time.
+    /// The variance over time of the number of busy lines.
     pub lines_busy_variance: f64,
-    /// Share of the time in which no line was busy.
+    /// The fraction of the time in which no line was busy.
     pub lines_none_busy: f64,
-    /// Share of the time in which all lines were busy.
+    /// The fraction of the time in which all lines were busy.
     pub lines_all_busy: f64,
-    /// Documents that wait for a line: mean over time; none where servers have no queue of their own.
+    /// The time-averaged number of documents waiting for a line; `None` if servers have no queues
+    /// of their own.
     pub waiting_mean: Option<f64>,
-    /// Share of the time in which it ran.
+    /// Availability: the fraction of the time in which the server was up.
     pub running: f64,
-    /// Share of the time in which documents left `low-water` or less of its storage.
+    /// The fraction of the time in which documents left no more than `low-water` of the storage
+    /// free.
     pub storage_short: f64,
-    /// From the end of the warm-up until documents first left so little, in seconds.
+    /// The time from the end of the warm-up until free space first fell to `low-water`, in seconds.
     pub storage_first_short: Option<f64>,
-    /// Octets stored: mean over time.
+    /// The time-averaged number of octets stored.
     pub storage_mean: f64,
-    /// Octets stored: the most at once.
+    /// The peak number of octets stored.
     pub storage_max: Octets,
-    /// Share of the time in which image processing was busy.
+    /// The fraction of the time in which image processing was busy.
     pub imaging_busy: f64,
 }
 
-/// One source of traffic.
+/// The metrics of one traffic source.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Traffic {
-    /// Its name.
+pub struct TrafficRecord {
+    /// The source's name.
     pub name: String,
-    /// Jobs that it brought.
+    /// Jobs offered by the source.
     pub offered: u64,
-    /// Of these, jobs whose documents are where they were to go.
+    /// Jobs whose document reached its destination.
     pub delivered: u64,
-    /// Of these, jobs that were refused, or given up because no line was idle and no place to wait was
-    /// left.
+    /// Jobs that were refused, or abandoned because no line was idle and the queue was full.
     pub blocked: u64,
-    /// Hand-overs to helpers that began.
+    /// Handovers to helpers that were started.
     pub takeovers: u64,
-    /// Documents whose first call began.
+    /// Documents for which a call was attempted.
     pub dialled: u64,
-    /// Documents that waited any time for their first call, whether it came or not.
+    /// Documents that had to wait for their first call attempt, whether or not it was made.
     pub waited: u64,
-    /// The sum of the waits of all documents whose first call began, in seconds.
+    /// The total wait of the `dialled` documents for their first call attempt, in seconds.
     pub wait_total: f64,
 }
 
-/// One LAN's share.
+/// The metrics of one LAN.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Lan {
-    /// Its name.
+pub struct LanRecord {
+    /// The LAN's name.
     pub name: String,
-    /// Payload of the network's own, as a share of the LAN's rate.
+    /// The fax system's payload, as a fraction of the LAN's bandwidth.
     pub utilisation: f64,
-    /// The same, with the traffic of other stations.
+    /// The utilisation including the background traffic of other hosts.
     pub load: f64,
-    /// Share of the time in which its interfaces found it congested.
+    /// The fraction of the time in which the LAN's interfaces found it congested.
     pub congested: f64,
 }
 
-/// One bridge's share.
+/// The metrics of one bridge.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Bridge {
-    /// Its name.
+pub struct BridgeRecord {
+    /// The bridge's name.
     pub name: String,
-    /// What it passed on, as a share of its rate.
+    /// The forwarded payload, as a fraction of the bridge's bandwidth.
     pub utilisation: f64,
 }
 
-/// One trunk's share.
+/// The metrics of one trunk.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct Trunk {
-    /// Its name.
+pub struct TrunkRecord {
+    /// The trunk's name.
     pub name: String,
-    /// Its channels.
+    /// The number of channels.
     pub channels: u32,
-    /// Busy channels: mean over time.
+    /// The time-averaged number of busy channels.
     pub busy_mean: f64,
-    /// Busy channels: the most at once.
+    /// The peak number of busy channels.
     pub busy_max: u32,
-    /// Share of the time in which all were busy.
+    /// The fraction of the time in which all channels were busy.
     pub all_busy: f64,
     /// Calls that found no idle channel.
     pub blocked: u64,
-    /// Calls to and from its servers.
-    pub calls: Calls,
-    /// Those of them that facsimiles make.
-    pub incoming_calls: Calls,
+    /// Calls to and from the trunk's servers.
+    pub calls: CallStats,
+    /// The inbound subset of `calls`.
+    pub incoming_calls: CallStats,
 }
 
-/// Calls between servers and facsimiles, each redial a call of its own.
+/// Counts of calls between servers and facsimiles. Each redial counts as a separate call.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Calls {
-    /// All of them.
+pub struct CallStats {
+    /// Calls in the whole run.
     pub all: CallCounts,
-    /// Calls in the busiest hour of the run or part: the 60 minutes in which the scenario has the
-    /// most documents arrive. If several hours are equally busy, calls in all of these.
+    /// Calls in the busy hour of the run or part: the 60 minutes in which the scenario offers the
+    /// most documents. If several hours are equally busy, all of them are included.
     pub busiest_hour: CallCounts,
 }
 
-/// How many calls there were, and how many heard busy.
+/// The number of call attempts, and how many of them failed to connect.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CallCounts {
-    /// Calls that were made.
+    /// Call attempts.
     pub made: u64,
-    /// Of these, calls that found no idle line or channel at the servers. Of a trunk: no idle channel.
+    /// Calls that found no idle line or channel at the servers. For a trunk, calls that found no
+    /// idle channel.
     pub busy: u64,
-    /// Of these, calls to a facsimile that was busy with others.
+    /// Calls that found the facsimile busy with other calls.
     pub engaged: u64,
-    /// Of these, calls from facsimiles that did not get through.
+    /// Inbound calls that did not get through.
     pub(crate) unanswered: u64,
 }

@@ -1,48 +1,48 @@
-//! All results of a run. Programs may build a [`Record`] themselves, so that its fields and those
-//! of its parts stay as they are. Whatever else is measured is here.
+//! The complete results of a run. Downstream code may construct a [`Record`], so no fields can be
+//! added to it or to its parts. Any further measurements go here.
 
-use super::causes::Causes;
+use super::causes::CauseTotals;
 use super::findings::RunFindings;
-use super::{Calls, Record, Times};
+use super::{CallStats, Record, TimeStats};
 
-/// A run: its record, and more of the whole run and its parts.
+/// A run's record, together with the extended metrics of the run and its parts.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Results {
     /// The record.
     pub record: Record,
-    /// More of the whole run.
-    pub run: More,
-    /// More of each server, in the record's order.
-    pub servers: Vec<More>,
-    /// More of each source of traffic, in the record's order.
-    pub traffic: Vec<More>,
+    /// The extended metrics of the whole run.
+    pub run: ExtendedMetrics,
+    /// The extended metrics of each server, in the record's order.
+    pub servers: Vec<ExtendedMetrics>,
+    /// The extended metrics of each traffic source, in the record's order.
+    pub traffic: Vec<ExtendedMetrics>,
 }
 
-/// What is measured of a run, a server or a source of traffic beside its fields in the [`Record`].
+/// The metrics of a run, a server or a traffic source that have no field in the [`Record`].
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
-pub struct More {
-    /// Of a run: what the time of faxes went to, for those sent, those received, and those between
-    /// terminals.
-    pub causes: [Causes; 3],
-    /// Of a run: from the first call of a document that comes in until a server has all of it.
-    pub stored_time: Times,
-    /// Calls between servers and facsimiles. Of a server: calls to numbers that it answers, and
-    /// calls that it makes.
-    pub calls: Calls,
-    /// Those of them that facsimiles make.
-    pub incoming_calls: Calls,
-    /// Of a run: faxes that arrived. A received fax has arrived when a server has it, whether it is
-    /// read or not.
+pub struct ExtendedMetrics {
+    /// Runs only: the time by cause of outbound, inbound and internal faxes.
+    pub causes: [CauseTotals; 3],
+    /// Runs only: the time from the first call of an inbound fax until a server has stored all of
+    /// it.
+    pub stored_time: TimeStats,
+    /// Calls between servers and facsimiles. For a server, these are the calls that it makes and
+    /// the calls to numbers that it answers.
+    pub calls: CallStats,
+    /// The inbound subset of `calls`.
+    pub incoming_calls: CallStats,
+    /// Runs only: faxes that arrived. An inbound fax has arrived once a server has it, whether or
+    /// not it has been read.
     pub arrived: u64,
-    /// Of a server that alone answers its number: callers who gave up after they had heard busy
-    /// each time.
+    /// Only for a server that answers its number alone: callers who gave up after getting a busy
+    /// signal on every attempt.
     pub always_busy: u64,
-    /// Of a run: faxes that were accepted without their second copy.
+    /// Runs only: faxes that were accepted without a second copy.
     pub(crate) with_one_copy: u64,
-    /// Of a run: referrals of clients to a peer with disk space.
+    /// Runs only: referrals of clients to a peer with disk space.
     pub(crate) referred: u64,
-    /// Of a run: harm, outages and their causes.
+    /// Runs only: harm, outages and their causes.
     pub(crate) findings: RunFindings,
 }

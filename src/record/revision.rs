@@ -1,8 +1,8 @@
-//! The revision of the model: a number that rises when the same scenarios give other results.
-//! Everything stored of runs has it, so that results of two models are never mixed.
-//! `tests/revisions.rs` says when it has to rise.
+//! The model revision: a number that is incremented whenever the same scenarios give different
+//! results. All stored results carry it, so that results of different models are never mixed.
+//! `tests/revisions.rs` fails when it must be incremented.
 
-/// The revision of this program.
+/// The current model revision.
 ///
 /// | revision | released with commit |
 /// |---|---|

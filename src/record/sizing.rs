@@ -1,98 +1,104 @@
-//! The search for the least value that meets a target: what was tried, and what theory and rules of
-//! thumb say. Nothing here knows how runs are made.
+//! The result of a search for the smallest value that meets a target: the values tried, and the
+//! estimates of theory and rules of thumb. Does not depend on how runs are executed.
 
 use crate::statistics::interval::MeanEstimate;
 use crate::units::Span;
 
-/// A search, and what came of it.
+#[doc(hidden)]
+pub use crate::compat::record_sizing::*;
+
+/// The result of a sizing search.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sizing {
     /// The target for the mean over many runs; several targets are joined by "and".
     pub target: String,
-    /// The unit of the target's measure; `1` if there are several.
+    /// The unit of the target's metric; `1` if there are several targets.
     pub unit: &'static str,
     /// The path of the varied value, as in `--set`.
     pub path: String,
-    /// The values that were tried, in that order, with an entry for each target.
-    pub tried: Vec<Tried>,
-    /// The least value that is known to meet the target.
+    /// The values tried, in order, with one entry per target.
+    pub tried: Vec<SizingTrial>,
+    /// The smallest value known to meet the target.
     pub answer: Option<String>,
-    /// Smaller values of which runs don't tell whether they meet the target.
+    /// Smaller values for which the runs are inconclusive.
     pub undecided: Vec<String>,
     /// The largest value that is known to miss the target.
     pub misses: Option<String>,
-    /// When a server stops, if the target must be met all the same.
-    pub outage: Option<Outage>,
-    /// What other methods answer, if the question is about lines.
-    pub others: Option<Others>,
+    /// The server outage during which the target must also be met, if any.
+    pub outage: Option<ServerOutage>,
+    /// The estimates of other methods, if lines are being sized.
+    pub others: Option<AnalyticEstimates>,
 }
 
-/// When a server stops, each in runs of its own.
+/// An outage that is applied to each server in turn, in separate runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Outage {
-    /// Weekday and time of day.
+pub struct ServerOutage {
+    /// The start, as a weekday and time of day.
     pub clock: String,
-    /// How long after the start of the run that is.
+    /// The start, as an offset from the start of the run.
     pub after: Span,
-    /// How long it stays down; until the end of the run when absent.
+    /// The duration, or `None` if the server stays down until the end of the run.
     pub lasts: Option<Span>,
 }
 
-impl Outage {
-    /// A server stops then, for so long.
+impl ServerOutage {
+    /// Creates an outage from its start and duration.
     pub const fn new(clock: String, after: Span, lasts: Option<Span>) -> Self {
         Self { clock, after, lasts }
     }
 }
 
-/// A value that was tried.
+/// The result of trying one value against one target.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Tried {
+pub struct SizingTrial {
     /// The value.
     pub value: String,
     /// The target.
     pub target: String,
-    /// The unit of that measure.
+    /// The unit of the target's metric.
     pub unit: &'static str,
-    /// The server whose stop is worst for the target, where one stops.
+    /// The server whose outage is worst for the target, if there is an outage.
     pub without: Option<String>,
-    /// The measure's mean over the runs in which there was something to take it from.
+    /// The metric's mean over the runs in which it has a value.
     pub mean: Option<MeanEstimate>,
-    /// Whether it meets the target.
-    pub met: Met,
+    /// Whether the value meets the target.
+    pub met: TargetVerdict,
 }
 
 /// Whether a value meets the target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Met {
-    /// It does.
+pub enum TargetVerdict {
+    /// The target is met.
     Yes,
-    /// It does not.
+    /// The target is missed.
     No,
-    /// So many runs don't tell.
+    /// The runs are inconclusive.
     Undecided,
 }
 
-/// How many lines other methods ask for, with the traffic that is offered after the warm-up.
+/// The numbers of lines that formulas and rules of thumb recommend for the traffic offered after
+/// the warm-up.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Others {
-    /// The server whose lines are chosen; of a group "each server of" it, and all here is for one of them.
+pub struct AnalyticEstimates {
+    /// The server whose lines are sized. For a group this reads "each server of" the group, and all
+    /// figures are per server.
     pub server: String,
-    /// The lines of each server with which the following was measured: more than it ever needs.
+    /// The number of lines per server with which the traffic was measured: more than any server
+    /// ever needs.
     pub with: String,
-    /// The traffic that is offered to the server's lines, in erlang, mean over time.
+    /// The mean traffic offered to this server's lines, in erlangs.
     pub own: f64,
-    /// The same of all servers.
+    /// The mean traffic offered to all servers, in erlangs.
     pub all: f64,
-    /// Lines of the other servers.
+    /// The total lines of the other servers.
     pub other_lines: u32,
-    /// The mean time for which a call holds a line, in seconds.
+    /// The mean holding time of a call, in seconds.
     pub holding: f64,
-    /// Pages that come to its lines in a minute, mean over time.
+    /// The mean number of pages per minute on this server's lines.
     pub pages_a_minute: f64,
-    /// The answers: who says so, and how many lines of this server that is.
+    /// Each method's name, and the number of lines that it recommends for this server.
     pub answers: Vec<(String, Option<u32>)>,
-    /// What the simulation takes into account and these methods don't.
+    /// Effects that the simulation models and these methods ignore.
     pub differences: Vec<String>,
 }

@@ -1,106 +1,112 @@
-//! A study: what is compared in it, and what was found. Nothing here knows how runs are made.
+//! The plan and the findings of a study, as plain data. Does not depend on how runs are executed.
 
 use super::metrics::Better;
 use crate::statistics::autocorrelation::Correlation;
 use crate::statistics::interval::MeanEstimate;
 use crate::statistics::significance::Difference;
 
-/// What is different in some runs from what the scenario file says.
+#[doc(hidden)]
+pub use crate::compat::record_study::*;
+
+/// A set of overrides that some runs apply to the scenario file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variation {
-    /// What it is called.
+    /// The variation's name.
     pub name: String,
-    /// The options `--set`.
+    /// The overrides, as arguments of `--set`.
     pub set: Vec<String>,
 }
 
 impl Variation {
-    /// The values that are varied, each with its path, as its name has them.
+    /// Returns the `(path, value)` overrides that appear in the variation's name.
     pub fn varied(&self) -> impl Iterator<Item = (&str, &str)> {
         let options = self.set.iter().filter_map(|option| option.split_once('='));
         options.map(|(path, value)| (path.trim(), value.trim().trim_matches('"'))).filter(
             |(path, value)| {
                 let pair = format!("{path}={value}");
-                let mut found = self.name.match_indices(&pair);
-                found.any(|(at, _)| at == 0 || self.name[..at].ends_with(", "))
+                let mut matches = self.name.match_indices(&pair);
+                matches.any(|(at, _)| at == 0 || self.name[..at].ends_with(", "))
             },
         )
     }
 }
 
-/// The plan of a study: what is compared.
+/// The variations, policies and metrics that a study compares.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Plan {
-    /// The variations' names, with what they set.
+pub struct StudyPlan {
+    /// The variations.
     pub variations: Vec<Variation>,
-    /// The rules by name.
+    /// The names of the policies.
     pub rules: Vec<String>,
-    /// The index in `rules` of those that the others are compared with.
+    /// The index in `rules` of the baseline policy, with which the others are compared.
     pub baseline: usize,
-    /// What is measured.
-    pub metrics: Vec<Measured>,
-    /// Into how many batches each run is cut; 1 where it is measured as a whole.
+    /// The metrics to compare.
+    pub metrics: Vec<StudyMetric>,
+    /// The number of batches into which each run is divided; 1 if runs are measured as a whole.
     pub batches: u32,
 }
 
-/// A metric that is compared.
+/// A metric that a study compares.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Measured {
-    /// Its name.
+pub struct StudyMetric {
+    /// The metric's name.
     pub name: String,
-    /// Its unit.
+    /// The metric's unit.
     pub unit: &'static str,
-    /// Which values of it users want, where that can be said.
+    /// The preferred direction, if there is one.
     pub better: Option<Better>,
-    /// What theory knows of it.
-    pub exact: Option<Exact>,
+    /// The exact values from theory, if known.
+    pub exact: Option<ExactValues>,
 }
 
-/// What theory knows of a metric.
+/// The exact values of a metric according to theory.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Exact {
-    /// By which formula.
+pub struct ExactValues {
+    /// The formula that gives the values.
     pub formula: String,
-    /// Its value in each variation, where it has one.
+    /// The value in each variation, where the formula applies.
     pub values: Vec<Option<f64>>,
 }
 
-impl Plan {
-    /// The paths of the varied values, if all variations have the same ones.
+impl StudyPlan {
+    /// Returns the paths of the varied values if all variations vary the same paths, and otherwise
+    /// nothing.
     pub fn varied(&self) -> Vec<&str> {
-        let paths =
-            |of: &'_ Variation| of.varied().map(|(path, _)| path.to_owned()).collect::<Vec<_>>();
+        let paths = |variation: &'_ Variation| {
+            variation.varied().map(|(path, _)| path.to_owned()).collect::<Vec<_>>()
+        };
         let Some(first) = self.variations.first() else { return Vec::new() };
-        let same = self.variations.iter().all(|it| paths(it) == paths(first));
-        if same { first.varied().map(|(path, _)| path).collect() } else { Vec::new() }
+        let all_same = self.variations.iter().all(|it| paths(it) == paths(first));
+        if all_same { first.varied().map(|(path, _)| path).collect() } else { Vec::new() }
     }
 
-    /// The rules that the others are compared with.
+    /// Returns the name of the baseline policy.
     pub fn baseline(&self) -> &str {
         &self.rules[self.baseline]
     }
 
-    /// How many questions a study asks: each metric of each variation under each of the rules, against
-    /// the baseline.
+    /// Returns the number of comparisons with the baseline: one for each metric, variation and
+    /// other policy.
     pub fn comparisons(&self) -> usize {
         self.variations.len() * (self.rules.len() - 1) * self.metrics.len()
     }
 }
 
-/// A quantity that is varied.
+/// A single numeric quantity that a study sweeps.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Scale {
-    /// Where it is, as in `--set`.
+pub struct SweepAxis {
+    /// The quantity's path, as in `--set`.
     pub path: String,
-    /// What stands behind its numbers: a blank and a unit, or nothing.
+    /// The suffix of the values: a space and a unit, or empty.
     pub unit: String,
-    /// Its value in each variation; they rise.
+    /// The value in each variation, in ascending order.
     pub values: Vec<f64>,
 }
 
-impl Plan {
-    /// What is varied, where that is one quantity with rising values, all of one unit.
-    pub fn scale(&self) -> Option<Scale> {
+impl StudyPlan {
+    /// Returns the swept quantity, if the variations are ascending values of one quantity in one
+    /// unit.
+    pub fn scale(&self) -> Option<SweepAxis> {
         let values = self.variations.iter().map(|variation| {
             let (path, value) = variation.name.split_once('=')?;
             let end = value.find(|c: char| !c.is_ascii_digit() && c != '.' && c != '-');
@@ -109,9 +115,9 @@ impl Plan {
         });
         let values: Vec<_> = values.collect::<Option<_>>()?;
         let (path, _, unit) = *values.first()?;
-        let is_one = values.iter().all(|it| (it.0, it.2) == (path, unit));
-        let rise = values.len() > 1 && values.windows(2).all(|pair| pair[0].1 < pair[1].1);
-        (is_one && rise && !unit.contains('=')).then(|| Scale {
+        let is_one_quantity = values.iter().all(|it| (it.0, it.2) == (path, unit));
+        let is_ascending = values.len() > 1 && values.windows(2).all(|pair| pair[0].1 < pair[1].1);
+        (is_one_quantity && is_ascending && !unit.contains('=')).then(|| SweepAxis {
             path: path.to_owned(),
             unit: unit.to_owned(),
             values: values.iter().map(|it| it.1).collect(),
@@ -119,21 +125,22 @@ impl Plan {
     }
 }
 
-/// The results of one replication of a variation: for each batch and, in it, for each of the rules,
-/// the metrics' values in their order. `None` where there was nothing to take a value from.
-pub type Outcome = Vec<Vec<Option<f64>>>;
+/// The results of one replication of a variation. There is one row per batch and policy, with the
+/// policy varying fastest, and one value per metric in each row. A value is `None` if there were no
+/// observations.
+pub type ReplicationValues = Vec<Vec<Option<f64>>>;
 
-/// What came of one metric of one variation under one set of rules.
+/// The result for one metric in one variation under one policy.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Finding {
-    /// The places of the variation, the rules and the metric in the plan.
+    /// The indices of the variation, the policy and the metric in the plan.
     pub at: [usize; 3],
-    /// The mean over those replications in which there was something to take a value from.
+    /// The mean over the replications in which the metric has a value.
     pub mean: Option<MeanEstimate>,
-    /// The mean difference from the baseline, over the replications that have a value under both;
-    /// `None` for the baseline itself.
+    /// The mean difference from the baseline, over the replications that have a value under both
+    /// policies. `None` for the baseline itself.
     pub difference: Option<Difference>,
-    /// The correlation of neighbouring batches' means; `None` if runs are not cut into batches, or
-    /// into too few.
+    /// The autocorrelation of consecutive batch means, or `None` if runs are not divided into
+    /// enough batches.
     pub correlation: Option<Correlation>,
 }

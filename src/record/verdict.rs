@@ -1,22 +1,26 @@
-//! What came of a check of a scenario, as plain values. Knows nothing of what was checked.
+//! The results of a scenario's checks, as plain data. Does not depend on what is checked.
 
-/// How a check ended.
+#[doc(hidden)]
+pub use crate::compat::record_verdict::*;
+
+/// The verdict of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Verdict {
-    /// It is as it should be.
+pub enum CheckVerdict {
+    /// The expectation holds.
     Passed,
-    /// Nothing was seen that it could be judged by.
+    /// There were no observations by which to evaluate the expectation.
     Vacuous,
-    /// What was seen may be right or wrong.
+    /// The observations are inconclusive.
     Undecided,
-    /// It is not as it should be.
+    /// The expectation does not hold.
     Failed,
-    /// It could not be made: a file is wrong.
+    /// The check could not be run, because a file is invalid.
+    #[doc(alias = "Invalid")]
     Wrong,
 }
 
-impl Verdict {
-    /// One word.
+impl CheckVerdict {
+    /// Returns the label shown in reports.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Passed => "ok",
@@ -28,64 +32,64 @@ impl Verdict {
     }
 }
 
-/// A check that was made.
+/// The result of one check.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Check {
+pub struct CheckRecord {
     /// The scenario's file.
     pub file: String,
-    /// The line in it, from 1, that asks for the check, where one does.
+    /// The one-based line that requests the check, if there is one.
     pub line: Option<usize>,
-    /// What is checked; differs from others of the same file.
+    /// The check's name, which is unique within the file.
     pub name: String,
-    /// How it ended.
-    pub verdict: Verdict,
-    /// What was seen, in a few words.
+    /// The verdict.
+    pub verdict: CheckVerdict,
+    /// A short summary of the observations.
     pub seen: String,
-    /// Where it did not pass: all there is to say, in lines.
+    /// A detailed multi-line report, if the check did not pass.
     pub report: String,
     /// The exact value and the mean, if the check compares these.
-    pub exact: Option<Exact>,
+    pub exact: Option<ExactComparison>,
 }
 
-/// An exact value, and the mean that is to agree with it.
+/// An exact value from theory, and the simulated mean that should agree with it.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Exact {
-    /// The value.
+pub struct ExactComparison {
+    /// The exact value.
     pub value: f64,
-    /// The mean.
+    /// The simulated mean.
     pub mean: f64,
-    /// The lower end of the mean's interval.
+    /// The lower bound of the mean's confidence interval.
     pub low: f64,
-    /// The upper end.
+    /// The upper bound of the mean's confidence interval.
     pub high: f64,
-    /// By how much theory allows the mean to be off.
+    /// The deviation from the exact value that theory allows.
     pub allowance: f64,
 }
 
-impl Exact {
-    /// How far the mean is above the value, or above the nearest one that is allowed, in halves of
-    /// its interval's width; `None` without a width.
+impl ExactComparison {
+    /// Returns the signed deviation of the mean from the exact value beyond the allowance, in
+    /// half-widths of the confidence interval. Returns `None` if the interval has zero width.
     pub fn distance(self) -> Option<f64> {
-        let half = (self.high - self.low) / 2.0;
-        let off = self.mean - self.value;
-        let off = (off.abs() - self.allowance).max(0.0).copysign(off);
-        (half > 0.0).then_some(off / half)
+        let half_width = (self.high - self.low) / 2.0;
+        let deviation = self.mean - self.value;
+        let deviation = (deviation.abs() - self.allowance).max(0.0).copysign(deviation);
+        (half_width > 0.0).then_some(deviation / half_width)
     }
 }
 
-impl Check {
-    /// Its name among the checks of all files.
+impl CheckRecord {
+    /// Returns a name that is unique across all files.
     pub fn full_name(&self) -> String {
         full_name(&self.file, &self.name)
     }
 }
 
-/// The name of a file's check among those of all files.
+/// Returns the name of check `name` in `file`, made unique across all files.
 pub fn full_name(file: &str, name: &str) -> String {
     format!("{file}: {name}")
 }
 
-/// Whether a full name is one of a check of this file's.
-pub fn is_of(file: &str, full_name: &str) -> bool {
+/// Returns whether `full_name` names a check in `file`.
+pub fn belongs_to_file(file: &str, full_name: &str) -> bool {
     full_name.strip_prefix(file).is_some_and(|rest| rest.starts_with(": "))
 }

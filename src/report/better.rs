@@ -6,9 +6,11 @@ use super::answer::span_in_words;
 use super::chart::axis::unit_of_time;
 use super::words;
 use crate::ordering::StableSort as _;
-use crate::record::conclusion::{BOUND, Comparison, Conclusion, Place, Table};
+use crate::record::conclusion::{
+    Comparison, Conclusion, FindingIndex, FindingsTable, IDEAL_POLICY,
+};
 use crate::record::metrics::{self, Better};
-use crate::record::study::{Finding, Measured, Plan};
+use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 
 /// So many values are listed in a sentence, at most.
@@ -19,14 +21,14 @@ const MAX_ADVISED: f64 = 2_000.0;
 /// The findings of a study, and its conclusion.
 #[derive(Clone, Debug)]
 pub(crate) struct Found<'a> {
-    pub(crate) plan: &'a Plan,
-    pub(crate) table: Table<'a>,
+    pub(crate) plan: &'a StudyPlan,
+    pub(crate) table: FindingsTable<'a>,
     pub(crate) conclusion: Conclusion,
 }
 
 impl<'a> Found<'a> {
-    pub(crate) fn new(plan: &'a Plan, findings: &'a [Finding]) -> Self {
-        let table = Table { plan, findings };
+    pub(crate) fn new(plan: &'a StudyPlan, findings: &'a [Finding]) -> Self {
+        let table = FindingsTable { plan, findings };
         Self { plan, table, conclusion: Conclusion::new(table) }
     }
 
@@ -37,7 +39,7 @@ impl<'a> Found<'a> {
 
     /// The finding of a metric of a variation under a policy.
     pub(crate) fn at(&self, variation: usize, policy: usize, metric: usize) -> &'a Finding {
-        self.table.at([variation, policy, metric])
+        self.table.get([variation, policy, metric])
     }
 
     /// The policy that is significantly better than the baseline in the worst variation, and at which metric.
@@ -72,14 +74,14 @@ impl<'a> Found<'a> {
         let Conclusion { worst, comparison, variation, .. } = &self.conclusion;
         // The comparison has the baseline's value in the worst variation.
         let compared = self.best().map(|(_, metric)| [*variation, self.plan.baseline, metric]);
-        let is_told = |at: &&Place| {
+        let is_told = |at: &&FindingIndex| {
             Some(**at) != compared
                 && (comparison.is_none() || self.plan.variations.len() > 1 || self.is_harm(at[2]))
         };
         let of_variation =
             worst.iter().find(|at| at[0] == *variation).filter(|_| compared.is_none());
-        let leads = |at: &&Place| [worst.first(), of_variation].contains(&Some(*at));
-        let (leading, others): (Vec<&Place>, Vec<&Place>) =
+        let leads = |at: &&FindingIndex| [worst.first(), of_variation].contains(&Some(*at));
+        let (leading, others): (Vec<&FindingIndex>, Vec<&FindingIndex>) =
             worst.iter().filter(is_told).partition(leads);
         let mut result: Vec<_> = leading.iter().map(|at| self.worst_case(**at)).collect();
         let mut more: Vec<_> = others.iter().map(|at| self.worst_case(**at)).collect();
@@ -98,11 +100,11 @@ impl<'a> Found<'a> {
     }
 
     fn is_harm(&self, metric: usize) -> bool {
-        crate::record::conclusion::harm(&self.plan.metrics[metric].name).is_some()
+        crate::record::conclusion::harm_rank(&self.plan.metrics[metric].name).is_some()
     }
 
     /// "Rejected faxes: 193 on average with outage.part=sip (the worst mean)."
-    fn worst_case(&self, at @ [variation, policy, metric]: Place) -> String {
+    fn worst_case(&self, at @ [variation, policy, metric]: FindingIndex) -> String {
         let plan = self.plan;
         let (what, value) = (heading(&plan.metrics[metric].name), self.value(at));
         if !self.table.varies(metric) {
@@ -118,12 +120,12 @@ impl<'a> Found<'a> {
             Some(_) => " (the worst mean)",
             None => " (the highest mean)",
         };
-        let mean = if metrics::is_number(&plan.metrics[metric].name) { " on average" } else { "" };
+        let mean = if metrics::is_count(&plan.metrics[metric].name) { " on average" } else { "" };
         format!("{what}: {value}{mean} {}{extreme}.", place.join(" "))
     }
 
     /// The values of the other variations, from worst to best.
-    fn other_variations(&self, [worst, policy, metric]: Place) -> Option<String> {
+    fn other_variations(&self, [worst, policy, metric]: FindingIndex) -> Option<String> {
         let others =
             (0..self.plan.variations.len()).filter(|it| *it != worst && self.table.varies(metric));
         let mut others: Vec<_> = others.map(|it| [it, policy, metric]).collect();
@@ -142,8 +144,8 @@ impl<'a> Found<'a> {
         Some(format!("Within sampling error, {near} may be as bad as {}.", name(variation)))
     }
 
-    fn badness(&self, at: Place) -> f64 {
-        self.table.badness(self.table.at(at)).unwrap_or(f64::NEG_INFINITY)
+    fn badness(&self, at: FindingIndex) -> f64 {
+        self.table.badness(self.table.get(at)).unwrap_or(f64::NEG_INFINITY)
     }
 
     /// The result of the comparison, and its details.
@@ -152,13 +154,13 @@ impl<'a> Found<'a> {
         match comparison {
             Comparison::Better { at, worse } => (self.does(*at), self.details(*at, worse)),
             Comparison::Different(places) => {
-                let is_better = |at: &&Place| self.table.is_better(self.table.at(**at));
+                let is_better = |at: &&FindingIndex| self.table.is_better(self.table.get(**at));
                 let who = if places.iter().any(|at| is_better(&at) == Some(true)) {
-                    format!("Only {BOUND}, an idealised reference,")
+                    format!("Only {IDEAL_POLICY}, an idealised reference,")
                 } else {
                     "No policy".to_owned()
                 };
-                let mut first: Vec<&Place> = Vec::new();
+                let mut first: Vec<&FindingIndex> = Vec::new();
                 for at in places {
                     if first.iter().all(|known| known[1] != at[1]) {
                         first.push(at);
@@ -201,11 +203,15 @@ impl<'a> Found<'a> {
     }
 
     /// The size of a policy's gain, where it is worse, and the other policies' values.
-    fn details(&self, at @ [variation, best, metric]: Place, worse: &[Place]) -> Vec<String> {
+    fn details(
+        &self,
+        at @ [variation, best, metric]: FindingIndex,
+        worse: &[FindingIndex],
+    ) -> Vec<String> {
         let (plan, unit) = (self.plan, self.unit(metric));
         let mut said = Vec::new();
         if let Some(Interval { low, high }) =
-            self.table.at(at).difference.and_then(|it| it.interval)
+            self.table.get(at).difference.and_then(|it| it.interval)
         {
             let word = if high < 0.0 { "a reduction" } else { "an increase" };
             let ends = unit.range(Interval {
@@ -245,7 +251,7 @@ impl<'a> Found<'a> {
     }
 
     /// What a policy does, with its value and that of the baseline.
-    fn against_baseline(&self, [variation, policy, metric]: Place) -> String {
+    fn against_baseline(&self, [variation, policy, metric]: FindingIndex) -> String {
         let plan = self.plan;
         let [value, base] = [policy, plan.baseline].map(|it| self.value([variation, it, metric]));
         let [policy, baseline] = [policy, plan.baseline].map(|it| self.policy(it));
@@ -254,7 +260,7 @@ impl<'a> Found<'a> {
     }
 
     /// The same, with its variation where there are several.
-    fn does(&self, at @ [variation, ..]: Place) -> String {
+    fn does(&self, at @ [variation, ..]: FindingIndex) -> String {
         let (plan, said) = (self.plan, self.against_baseline(at));
         match plan.variations.len() {
             1 => said,
@@ -266,8 +272,8 @@ impl<'a> Found<'a> {
     }
 
     /// A mean with its unit. Sentences and tables show the same digits.
-    pub(crate) fn value(&self, at: Place) -> String {
-        let mean = self.table.at(at).mean;
+    pub(crate) fn value(&self, at: FindingIndex) -> String {
+        let mean = self.table.get(at).mean;
         mean.map_or_else(
             || "no value".to_owned(),
             |it| self.unit(at[2]).with_name(it.value, it.interval),
@@ -282,7 +288,7 @@ impl<'a> Found<'a> {
         let measured = &self.plan.metrics[metric];
         let (name, size) = match measured.unit {
             "s" => unit_of_time(most),
-            "1" if metrics::is_share(&measured.name) => ("%", 0.01),
+            "1" if metrics::is_fraction(&measured.name) => ("%", 0.01),
             "1" => ("", 1.0),
             name => (name, 1.0),
         };
@@ -300,7 +306,7 @@ fn listed(mut items: Vec<String>) -> Option<String> {
 }
 
 /// The predicate of a sentence about a policy, such as "rejects 23 faxes on average".
-fn does(measured: &Measured, value: &str) -> String {
+fn does(measured: &StudyMetric, value: &str) -> String {
     let noun = if value == "1" { "fax" } else { "faxes" };
     let faxes = |verb: &str| format!("{verb} {value} {noun} on average");
     match measured.name.as_str() {

@@ -4,7 +4,7 @@
 use std::ops::Add;
 
 use super::words;
-use crate::record::metrics::Value;
+use crate::record::metrics::MetricValue;
 use crate::scenario::Scenario;
 
 /// A measure of calls.
@@ -68,7 +68,7 @@ impl Calls {
     }
 
     /// In a run with these values.
-    pub(crate) fn in_run(&self, values: &[Value]) -> Option<Heard> {
+    pub(crate) fn in_run(&self, values: &[MetricValue]) -> Option<Heard> {
         let value = |name: &String| values.iter().find(|value| value.name == *name)?.value;
         Heard::new([&self.busy, &self.made].map(value))
     }

@@ -11,12 +11,15 @@ pub use super::json::verdict_name as words;
 use super::tables::plain;
 use super::words::policy;
 use crate::ordering::StableSort as _;
-pub use crate::record::conclusion::same_everywhere;
-use crate::record::metrics::{Better, of_whom};
+pub use crate::record::conclusion::constant_value;
+use crate::record::metrics::{Better, population_suffix};
 use crate::record::revision::REVISION;
-use crate::record::study::{Finding, Measured, Outcome, Plan};
+use crate::record::study::{Finding, ReplicationValues, StudyMetric, StudyPlan};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 use crate::statistics::significance::PairedVerdict;
+
+#[doc(hidden)]
+pub use crate::compat::report_comparison::*;
 
 /// What tables say of a metric that has the same value under both rules in each of the runs.
 const SAME: &str = "identical in every run";
@@ -39,13 +42,13 @@ fn words_in_tables(verdict: PairedVerdict, better: Option<Better>) -> &'static s
 pub const ALL_WORDS: [&str; 5] = ["better", "worse", "more", "less", "not told apart"];
 
 /// What was found in a sentence or two, before the tables.
-pub(crate) fn headline(plan: &Plan, found: &[Finding]) -> String {
+pub(crate) fn headline(plan: &StudyPlan, found: &[Finding]) -> String {
     let (bold, [result, more]) = (Style::new().bold(), Found::new(plan, found).sentences());
     format!("{bold}{result}{bold:#}\n{more}\n\n")
 }
 
 /// The tables: one for each metric, then who is better how often.
-pub fn tables(plan: &Plan, found: &[Finding]) -> String {
+pub fn tables(plan: &StudyPlan, found: &[Finding]) -> String {
     let mut text = String::new();
     for (metric, measured) in plan.metrics.iter().enumerate() {
         let of_metric = found.iter().filter(|finding| finding.at[2] == metric);
@@ -60,7 +63,7 @@ pub fn tables(plan: &Plan, found: &[Finding]) -> String {
 }
 
 /// Of which means the intervals are too narrow, because the batches that they come from are too short.
-fn batches_that_hang_together(plan: &Plan, found: &[Finding]) -> String {
+fn batches_that_hang_together(plan: &StudyPlan, found: &[Finding]) -> String {
     let told = found.iter().filter_map(|finding| Some((finding, finding.correlation?)));
     let mut told: Vec<_> = told.filter(|(_, correlation)| correlation.is_told).collect();
     told.stable_sort_by(|(_, one), (_, other)| other.value.total_cmp(&one.value));
@@ -81,11 +84,15 @@ fn batches_that_hang_together(plan: &Plan, found: &[Finding]) -> String {
     )
 }
 
-fn table<'f>(plan: &Plan, measured: &Measured, found: impl Iterator<Item = &'f Finding>) -> String {
+fn table<'f>(
+    plan: &StudyPlan,
+    measured: &StudyMetric,
+    found: impl Iterator<Item = &'f Finding>,
+) -> String {
     let bold = Style::new().bold();
     let unit = match measured.unit {
         "1" => String::new(),
-        unit => format!(" in {unit}{}", of_whom(&measured.name)),
+        unit => format!(" in {unit}{}", population_suffix(&measured.name)),
     };
     let wanted = match measured.better {
         Some(Better::Less) => ": lower is better",
@@ -93,7 +100,7 @@ fn table<'f>(plan: &Plan, measured: &Measured, found: impl Iterator<Item = &'f F
         None => "",
     };
     let found: Vec<_> = found.collect();
-    if let Some(value) = same_everywhere(&found) {
+    if let Some(value) = constant_value(&found) {
         let [value, _] = estimate(value, None, "");
         return format!("{bold}{}{bold:#}{unit}: {value} in every run\n", measured.name);
     }
@@ -140,7 +147,7 @@ fn table<'f>(plan: &Plan, measured: &Measured, found: impl Iterator<Item = &'f F
 }
 
 /// How often each of the rules is what against the baseline.
-fn score(plan: &Plan, found: &[Finding]) -> String {
+fn score(plan: &StudyPlan, found: &[Finding]) -> String {
     let bold = Style::new().bold();
     let text = format!(
         "{bold}Compared with {}{bold:#}, over all variations and metrics ({} {})\n",
@@ -201,12 +208,12 @@ pub fn estimate(value: f64, interval: Option<&Interval>, sign: &str) -> [String;
 }
 
 /// The values of a variation for the columns of what is varied, which stand behind all others.
-fn varied(plan: &Plan, variation: usize, columns: usize) -> impl Iterator<Item = &str> {
+fn varied(plan: &StudyPlan, variation: usize, columns: usize) -> impl Iterator<Item = &str> {
     plan.variations[variation].varied().map(|(_, value)| value).take(columns)
 }
 
 /// What was found, a row for each metric of each variation under each of the rules.
-pub fn csv(plan: &Plan, found: &[Finding], out: impl io::Write) -> csv::Result<()> {
+pub fn csv(plan: &StudyPlan, found: &[Finding], out: impl io::Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     let paths = plan.varied();
     let columns = [
@@ -228,7 +235,7 @@ pub fn csv(plan: &Plan, found: &[Finding], out: impl io::Write) -> csv::Result<(
     ];
     out.write_record(columns.iter().chain(&paths))?;
     for &Finding { at: [variation, rules, metric], mean, difference, correlation } in found {
-        let Measured { name, unit, better, exact } = &plan.metrics[metric];
+        let StudyMetric { name, unit, better, exact } = &plan.metrics[metric];
         let ends = |interval: Option<Interval>| {
             [interval.map(|it| it.low), interval.map(|it| it.high)].map(cell)
         };
@@ -257,7 +264,7 @@ pub fn csv(plan: &Plan, found: &[Finding], out: impl io::Write) -> csv::Result<(
 }
 
 /// What was found as JSON: the same as the CSV, row by row.
-pub fn json(plan: &Plan, found: &[Finding]) -> String {
+pub fn json(plan: &StudyPlan, found: &[Finding]) -> String {
     super::json::study::table(REVISION, plan, found)
 }
 
@@ -279,7 +286,7 @@ impl<W: io::Write> Runs<W> {
     }
 
     /// No rows yet of a study.
-    pub fn of(plan: &Plan, out: W) -> csv::Result<Self> {
+    pub fn of(plan: &StudyPlan, out: W) -> csv::Result<Self> {
         Self::with_columns(&plan.varied(), out)
     }
 
@@ -293,10 +300,10 @@ impl<W: io::Write> Runs<W> {
     /// The rows of one replication of a variation; each of its batches counts as one.
     pub fn write(
         &mut self,
-        plan: &Plan,
+        plan: &StudyPlan,
         variation: usize,
         replication: u32,
-        outcome: &Outcome,
+        outcome: &ReplicationValues,
     ) -> csv::Result<()> {
         let first = u64::from(replication - 1) * u64::from(plan.batches) + 1;
         for (number, batch) in (first..).zip(outcome.chunks(plan.rules.len())) {

@@ -9,8 +9,8 @@ use serde::Serialize;
 
 use crate::ordering::CollectByInsertion as _;
 use crate::record::Record;
-use crate::record::course::{Course, Distribution, Outage};
-use crate::record::metrics::{self, Value};
+use crate::record::metrics::{self, MetricValue};
+use crate::record::time_series::{DeliveryTimeCdf, OutagePeriod, TimeSeries};
 
 /// Every metric of a record: name, value, unit.
 pub fn metrics(record: &Record, out: impl Write) -> Result<()> {
@@ -18,7 +18,7 @@ pub fn metrics(record: &Record, out: impl Write) -> Result<()> {
 }
 
 /// These metrics: name, value, unit.
-pub(crate) fn values(values: Vec<Value>, out: impl Write) -> Result<()> {
+pub(crate) fn values(values: Vec<MetricValue>, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["name", "value", "unit"])?;
     for metric in values {
@@ -33,7 +33,11 @@ pub fn servers(record: &Record, out: impl Write) -> Result<()> {
 }
 
 /// The same, with these values of the metrics.
-pub(crate) fn servers_with(record: &Record, values: Vec<Value>, out: impl Write) -> Result<()> {
+pub(crate) fn servers_with(
+    record: &Record,
+    values: Vec<MetricValue>,
+    out: impl Write,
+) -> Result<()> {
     let values = values.into_iter().map(|metric| (metric.name, metric.value));
     let values: BTreeMap<_, _> = values.collect_by_insertion();
     let names: Vec<_> =
@@ -86,7 +90,7 @@ pub fn messages(messages: &[Message<'_>], out: impl Write) -> Result<()> {
 }
 
 /// How a run went over time: a row for each stretch of each part's level.
-pub fn over_time(course: &Course, out: impl Write) -> Result<()> {
+pub fn over_time(course: &TimeSeries, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["name", "from_s", "until_s", "value"])?;
     let mut write = |name: &str, values: &[f64]| -> Result<()> {
@@ -131,20 +135,20 @@ pub fn over_time(course: &Course, out: impl Write) -> Result<()> {
 }
 
 /// What was broken when, in order of time.
-pub fn outages(course: &Course, out: impl Write) -> Result<()> {
+pub fn outages(course: &TimeSeries, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["of", "what", "from_s", "until_s"])?;
-    for Outage { of, what, from, until } in &course.outages {
+    for OutagePeriod { of, what, from, until } in &course.outages {
         out.write_record([of, *what, &from.to_string(), &cell(*until)])?;
     }
     Ok(out.flush()?)
 }
 
 /// Distributions of delivery times: the share of deliveries that took no longer.
-pub fn delivery_times(course: &Course, out: impl Write) -> Result<()> {
+pub fn delivery_times(course: &TimeSeries, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["direction", "seconds", "share"])?;
-    for Distribution { direction, points } in &course.delivery_times {
+    for DeliveryTimeCdf { direction, points } in &course.delivery_times {
         for (seconds, share) in points {
             out.write_record([*direction, &seconds.to_string(), &share.to_string()])?;
         }

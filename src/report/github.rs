@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use super::words::escaped;
-use crate::record::verdict::{Check, Verdict};
+use crate::record::verdict::{CheckRecord, CheckVerdict};
 
 /// Errors that GitHub shows of one step.
 const ANNOTATIONS: usize = 10;
@@ -12,13 +12,13 @@ const ANNOTATIONS: usize = 10;
 /// Reports in a summary, which may not be larger than 1 MiB.
 const REPORTS: usize = 50;
 
-fn failing(checks: &[Check]) -> Vec<&Check> {
-    checks.iter().filter(|check| check.verdict != Verdict::Passed).collect()
+fn failing(checks: &[CheckRecord]) -> Vec<&CheckRecord> {
+    checks.iter().filter(|check| check.verdict != CheckVerdict::Passed).collect()
 }
 
 /// An annotation for each check that did not pass, a line each. Where there are more than GitHub shows, the last one
 /// says how many.
-pub fn annotations(checks: &[Check]) -> String {
+pub fn annotations(checks: &[CheckRecord]) -> String {
     let failing = failing(checks);
     if failing.len() <= ANNOTATIONS {
         return failing.into_iter().map(annotation).collect();
@@ -29,18 +29,19 @@ pub fn annotations(checks: &[Check]) -> String {
         + &format!("::error title=and {others} more::{others} more checks did not pass\n")
 }
 
-fn annotation(check: &Check) -> String {
-    let Check { file, line, name, verdict, report, .. } = check;
+fn annotation(check: &CheckRecord) -> String {
+    let CheckRecord { file, line, name, verdict, report, .. } = check;
     let (file, line) = (property(file), line.unwrap_or(1));
     let title = property(&format!("{}: {name}", verdict.word()));
     format!("::error file={file},line={line},title={title}::{}\n", data(report.trim_end()))
 }
 
 /// The summary: how many checks ended how, as `sum` says, and all there is to say of those that did not pass.
-pub fn summary(checks: &[Check], sum: &str) -> String {
+pub fn summary(checks: &[CheckRecord], sum: &str) -> String {
     let failing = failing(checks);
     let mut text = format!("### faxsim test: {sum}\n\n");
-    for Check { file, line, name, verdict, seen, report, .. } in failing.iter().take(REPORTS) {
+    for CheckRecord { file, line, name, verdict, seen, report, .. } in failing.iter().take(REPORTS)
+    {
         let line = line.map_or(String::new(), |line| format!(":{line}"));
         let [place, name, seen, report] =
             [&format!("{file}{line}"), name, seen, report].map(|text| escaped(text));
@@ -73,8 +74,8 @@ fn property(text: &str) -> String {
 mod tests {
     use super::*;
 
-    fn check(verdict: Verdict) -> Check {
-        Check {
+    fn check(verdict: CheckVerdict) -> CheckRecord {
+        CheckRecord {
             file: "a, b.toml".to_owned(),
             line: Some(7),
             name: "lost == 0".to_owned(),
@@ -88,7 +89,7 @@ mod tests {
     #[test]
     fn an_annotation_is_one_line_and_only_of_what_did_not_pass() {
         assert_eq!(
-            annotations(&[check(Verdict::Passed), check(Verdict::Failed)]),
+            annotations(&[check(CheckVerdict::Passed), check(CheckVerdict::Failed)]),
             "::error file=a%2C b.toml,line=7,title=FAIL%3A lost == 0::100 %25%0Alost\n"
         );
     }
@@ -96,7 +97,7 @@ mod tests {
     #[test]
     fn there_are_no_more_annotations_than_are_shown() {
         for (failing, said) in [(10, "lost"), (11, "2 more checks did not pass")] {
-            let text = annotations(&vec![check(Verdict::Failed); failing]);
+            let text = annotations(&vec![check(CheckVerdict::Failed); failing]);
             assert_eq!(text.lines().count(), 10);
             assert!(text.ends_with(&format!("{said}\n")), "{text}");
         }
@@ -104,7 +105,10 @@ mod tests {
 
     #[test]
     fn a_summary_has_the_report_of_what_did_not_pass_as_text() {
-        let text = summary(&[check(Verdict::Passed), check(Verdict::Failed)], "1 passed, 1 failed");
+        let text = summary(
+            &[check(CheckVerdict::Passed), check(CheckVerdict::Failed)],
+            "1 passed, 1 failed",
+        );
         let expected = "### faxsim test: 1 passed, 1 failed\n\n<details><summary>FAIL \
                         <code>a, b.toml:7</code> lost == 0: 1 &lt;b&gt;</summary>\n\n\
                         <pre>100 %\nlost\n</pre>\n\n</details>\n\n";

@@ -2,10 +2,10 @@
 
 use super::words::{self, round_span, span};
 use crate::ids::Part;
-use crate::record::causes::{Cause, End};
+use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::Direction;
 use crate::record::findings::{
-    Component, FaxCounts, Harm, HarmKind, OutageFinding, PartState, Reason, RunFindings,
+    Component, FaxCounts, Harm, HarmKind, HarmReason, OutageFinding, PartState, RunFindings,
     TimeBreakdown,
 };
 use crate::record::{Record, Results};
@@ -70,7 +70,7 @@ pub(crate) fn result(faxes: &FaxCounts) -> String {
     };
     let open = [
         (faxes.unread, "is stored but unread", "are stored but unread"),
-        (faxes.under_way, "is still in progress", "are still in progress"),
+        (faxes.in_flight, "is still in progress", "are still in progress"),
     ];
     let harms = listed(&harms).map_or_else(String::new, |harms| harms + ". ");
     let open = listed(&open).map_or_else(String::new, |open| format!("; {open}"));
@@ -130,43 +130,49 @@ fn harm(harm: &Harm, findings: &RunFindings) -> String {
         }
     };
     let why = match (*reason, failed, full) {
-        (Reason::Protocol, None, _) => ", although no component had failed".to_owned(),
-        (Reason::Protocol, Some(part), _) => {
+        (HarmReason::Protocol, None, _) => ", although no component had failed".to_owned(),
+        (HarmReason::Protocol, Some(part), _) => {
             format!(" during the outage of {}", named(part))
         }
-        (Reason::Delay(Cause::Down), Some(part), _) => {
+        (HarmReason::Delay(Cause::Down), Some(part), _) => {
             format!(" because {}", was_down(part, findings))
         }
-        (Reason::Delay(_), Some(part), _) => format!(" because {}", was(part, "degraded")),
-        (Reason::Delay(cause), None, _) => format!(": the main delay was time {}", spent_on(cause)),
-        (Reason::End(End::ServerDown), Some(part), _) => {
+        (HarmReason::Delay(_), Some(part), _) => format!(" because {}", was(part, "degraded")),
+        (HarmReason::Delay(cause), None, _) => {
+            format!(": the main delay was time {}", spent_on(cause))
+        }
+        (HarmReason::Failure(FailureReason::ServerDown), Some(part), _) => {
             format!(": stuck on {}, which stayed down", named(part))
         }
         (
-            Reason::End(End::StorageFailed),
+            HarmReason::Failure(FailureReason::StorageFailed),
             Some(part @ Component { part: Part::Storage(_), .. }),
             _,
         ) => {
             format!(": {} failed", named(part))
         }
-        (Reason::End(End::CallerDown), Some(part), _) => {
+        (HarmReason::Failure(FailureReason::CallerDown), Some(part), _) => {
             format!(": no call got through because {}", was_down(part, findings))
         }
-        (Reason::End(End::CallerBroken), Some(part), _) => {
+        (HarmReason::Failure(FailureReason::CallerBroken), Some(part), _) => {
             format!(": the call was dropped when {} failed", named(part))
         }
-        (Reason::End(end @ (End::CallerBusy | End::NoLine)), Some(part), _) => {
-            format!(": {} while {}", end.words(), was_down(part, findings))
+        (
+            HarmReason::Failure(end @ (FailureReason::CallerBusy | FailureReason::NoLine)),
+            Some(part),
+            _,
+        ) => {
+            format!(": {} while {}", end.description(), was_down(part, findings))
         }
-        (Reason::End(end), Some(part), _) => {
-            format!(": {} because {}", end.words(), was_down(part, findings))
+        (HarmReason::Failure(end), Some(part), _) => {
+            format!(": {} because {}", end.description(), was_down(part, findings))
         }
-        (Reason::End(End::CallerBusy), None, Some(full)) => {
+        (HarmReason::Failure(FailureReason::CallerBusy), None, Some(full)) => {
             let what =
                 if matches!(full.part, Part::Trunk(_)) { "channels of trunk" } else { "lines of" };
             format!(": all {what} {} were busy on the caller's last attempt", full.owner)
         }
-        (Reason::End(end), None, _) => format!(": {}", end.words()),
+        (HarmReason::Failure(end), None, _) => format!(": {}", end.description()),
     };
     format!("{what}{why}.")
 }
@@ -182,14 +188,18 @@ fn outage(outage: &OutageFinding, record: &Record) -> String {
     let length = round_span(downtime.seconds);
     let from = match record.start {
         // Earlier downtime is not measured.
-        _ if record.warm_up > Span::ZERO && downtime.first <= record.warm_up.as_secs_f64() => {
+        _ if record.warm_up > Span::ZERO
+            && downtime.first_start <= record.warm_up.as_secs_f64() =>
+        {
             "the end of the warm-up".to_owned()
         }
-        Some(start) => words::clock(start, downtime.first),
-        None if downtime.first > 0.0 => format!("{} into the run", round_span(downtime.first)),
+        Some(start) => words::clock(start, downtime.first_start),
+        None if downtime.first_start > 0.0 => {
+            format!("{} into the run", round_span(downtime.first_start))
+        }
         None => "the start".to_owned(),
     };
-    let when = match (downtime.count, downtime.is_open) {
+    let when = match (downtime.count, downtime.is_ongoing) {
         (1, true) => format!("from {from} to the end"),
         (1, false) => format!("for {length} from {from}"),
         (2, _) => format!("twice, for {length} in total"),
@@ -246,7 +256,7 @@ pub(crate) fn main_delay(findings: &RunFindings) -> String {
         }
         (Some(Cause::Down), ..) => "Faxes waited because of outages".to_owned(),
         (Some(Cause::Pause), ..) => "Faxes waited between retries".to_owned(),
-        (Some(cause), ..) => format!("Faxes waited for {}", cause.words()),
+        (Some(cause), ..) => format!("Faxes waited for {}", cause.description()),
     }
 }
 
@@ -258,7 +268,7 @@ fn spent_on(cause: Cause) -> String {
         Cause::Coding => "in rendering".to_owned(),
         Cause::Pause => "between retries".to_owned(),
         Cause::Down => "lost to outages".to_owned(),
-        _ => format!("waiting for {}", cause.words()),
+        _ => format!("waiting for {}", cause.description()),
     }
 }
 
@@ -284,8 +294,8 @@ pub(crate) fn times(findings: &RunFindings) -> Vec<String> {
         )
     };
     let disks = findings.disks_filled_by;
-    let disks =
-        disks.map(|cause| format!("The disks were full of faxes waiting for {}.", cause.words()));
+    let disks = disks
+        .map(|cause| format!("The disks were full of faxes waiting for {}.", cause.description()));
     findings.times.iter().map(sentence).chain(disks).collect()
 }
 
@@ -302,7 +312,7 @@ mod tests {
         let counts = FaxCounts {
             delivered: 20,
             unread: 4,
-            under_way: 1,
+            in_flight: 1,
             lost: 3,
             failed: 2,
             late: 1,

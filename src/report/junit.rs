@@ -7,15 +7,15 @@ use std::path::{Component, Path};
 use std::time::Duration;
 
 use super::words;
-use crate::record::verdict::{Check, Verdict};
+use crate::record::verdict::{CheckRecord, CheckVerdict};
 
 /// The whole report, without times.
-pub fn xml(checks: &[Check]) -> Result<String, fmt::Error> {
+pub fn xml(checks: &[CheckRecord]) -> Result<String, fmt::Error> {
     xml_with_times(checks, &[])
 }
 
 /// The whole report, with how long each check took.
-pub fn xml_with_times(checks: &[Check], times: &[Duration]) -> Result<String, fmt::Error> {
+pub fn xml_with_times(checks: &[CheckRecord], times: &[Duration]) -> Result<String, fmt::Error> {
     let mut out = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n".to_owned();
     writeln!(out, "<testsuites name=\"faxsim test\" {}{}>", counts(checks), time(times))?;
     let mut left = times;
@@ -44,7 +44,7 @@ fn time(times: &[Duration]) -> String {
     if times.is_empty() { String::new() } else { format!(" time=\"{:.3}\"", sum.as_secs_f64()) }
 }
 
-fn case(check: &Check, times: &[Duration], out: &mut String) -> fmt::Result {
+fn case(check: &CheckRecord, times: &[Duration], out: &mut String) -> fmt::Result {
     let [name, class] = [&check.name, &class(&check.file)].map(|text| attribute(text));
     write!(out, "        <testcase name=\"{name}\" classname=\"{class}\"{}", time(times))?;
     let Some(element) = element(check.verdict) else { return writeln!(out, "/>") };
@@ -60,15 +60,15 @@ fn case(check: &Check, times: &[Duration], out: &mut String) -> fmt::Result {
 
 /// What is wrong with a file, or can't be judged, is an error; what is judged and found wanting is
 /// a failure.
-const fn element(verdict: Verdict) -> Option<&'static str> {
+const fn element(verdict: CheckVerdict) -> Option<&'static str> {
     match verdict {
-        Verdict::Passed => None,
-        Verdict::Failed => Some("failure"),
-        Verdict::Vacuous | Verdict::Undecided | Verdict::Wrong => Some("error"),
+        CheckVerdict::Passed => None,
+        CheckVerdict::Failed => Some("failure"),
+        CheckVerdict::Vacuous | CheckVerdict::Undecided | CheckVerdict::Wrong => Some("error"),
     }
 }
 
-fn counts(checks: &[Check]) -> String {
+fn counts(checks: &[CheckRecord]) -> String {
     let [failures, errors] = ["failure", "error"]
         .map(|kind| checks.iter().filter(|check| element(check.verdict) == Some(kind)).count());
     let tests = checks.len();
@@ -95,8 +95,8 @@ fn attribute(text: &str) -> String {
 mod tests {
     use super::*;
 
-    fn check(file: &str, name: &str, verdict: Verdict) -> Check {
-        Check {
+    fn check(file: &str, name: &str, verdict: CheckVerdict) -> CheckRecord {
+        CheckRecord {
             file: file.to_owned(),
             line: None,
             name: name.to_owned(),
@@ -110,9 +110,9 @@ mod tests {
     #[test]
     fn every_file_is_a_suite_and_every_check_a_case() {
         let checks = [
-            check("a.toml", "lost == 0", Verdict::Passed),
-            check("a.toml", "late < 3", Verdict::Failed),
-            check("b.toml", "golden", Verdict::Vacuous),
+            check("a.toml", "lost == 0", CheckVerdict::Passed),
+            check("a.toml", "late < 3", CheckVerdict::Failed),
+            check("b.toml", "golden", CheckVerdict::Vacuous),
         ];
         let text = xml(&checks).unwrap();
         for piece in [
@@ -128,7 +128,8 @@ mod tests {
 
     #[test]
     fn times_of_cases_add_up() {
-        let checks = ["a.toml", "a.toml", "b.toml"].map(|file| check(file, "x", Verdict::Passed));
+        let checks =
+            ["a.toml", "a.toml", "b.toml"].map(|file| check(file, "x", CheckVerdict::Passed));
         let text = xml_with_times(&checks, &[1_500, 20, 7].map(Duration::from_millis)).unwrap();
         let times = text.split("time=\"").skip(1).map(|rest| rest.split('"').next().unwrap());
         let times: Vec<_> = times.collect();
@@ -149,7 +150,7 @@ mod tests {
 
     #[test]
     fn text_stays_text() {
-        let text = xml(&[check("a.toml", "\"&\u{1b}\n'\u{ffff}é", Verdict::Passed)]).unwrap();
+        let text = xml(&[check("a.toml", "\"&\u{1b}\n'\u{ffff}é", CheckVerdict::Passed)]).unwrap();
         assert!(text.contains("name=\"&quot;&amp;\u{fffd}&#10;'\u{fffd}é\""), "{text}");
     }
 }

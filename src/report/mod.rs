@@ -29,13 +29,13 @@ pub mod xferfaxlog;
 
 #[cfg(test)]
 fn sample() -> crate::record::Record {
-    use crate::record::metrics::USUAL_LIMITS;
+    use crate::record::metrics::DEFAULT_LIMITS;
     use crate::record::{
-        Bridge, ByDirection, Jobs, Lan, Record, Server, ServersUp, Takeovers, Times, Traffic,
-        Within,
+        BridgeRecord, JobCounts, LanRecord, Record, ServerRecord, ServersUp, ServiceLevel,
+        TakeoverCount, TimeStats, TimesByDirection, TrafficRecord,
     };
     use crate::units::{Octets, Span};
-    let server = Server {
+    let server = ServerRecord {
         name: "a, b".to_owned(),
         lines: 4,
         sent: 3,
@@ -62,7 +62,7 @@ fn sample() -> crate::record::Record {
         imaging_busy: 0.25,
     };
     let (sd, min, max) = (10.0, 40.0, 60.0);
-    let times = Times { count: 2, mean: 50.0, sd, min, p50: 40.0, p95: 60.0, p99: 60.0, max };
+    let times = TimeStats { count: 2, mean: 50.0, sd, min, p50: 40.0, p95: 60.0, p99: 60.0, max };
     Record {
         title: "Sample".to_owned(),
         rules: "seed".to_owned(),
@@ -70,17 +70,23 @@ fn sample() -> crate::record::Record {
         length: Span::from_secs(7_200),
         warm_up: Span::from_secs(60),
         start: None,
-        outgoing: Jobs { offered: 3, delivered: 2, in_flight: 1, ..Jobs::default() },
-        incoming: Jobs::default(),
-        internal: Jobs::default(),
+        outgoing: JobCounts { offered: 3, delivered: 2, in_flight: 1, ..JobCounts::default() },
+        incoming: JobCounts::default(),
+        internal: JobCounts::default(),
         doubled: 0,
         late: 1,
-        within: USUAL_LIMITS.map(|limit| Within { limit, ..Within::default() }).to_vec(),
-        delivery_time: ByDirection { all: times, outgoing: times, ..ByDirection::default() },
-        result_time: ByDirection::default(),
+        within: DEFAULT_LIMITS
+            .map(|limit| ServiceLevel { limit, ..ServiceLevel::default() })
+            .to_vec(),
+        delivery_time: TimesByDirection {
+            all: times,
+            outgoing: times,
+            ..TimesByDirection::default()
+        },
+        result_time: TimesByDirection::default(),
         blocked: 0,
         stranded: 0,
-        wait: Times::default(),
+        wait: TimeStats::default(),
         waited: 1,
         waited_too_long: 0,
         in_system_mean: 1.5,
@@ -90,11 +96,11 @@ fn sample() -> crate::record::Record {
         servers_up_mean: 1.0,
         servers_up: ServersUp { none: 0.0, one: 1.0, all: 1.0 },
         first_outage: None,
-        down_time: Times::default(),
-        detection_time: Times::default(),
-        reading_time: Times::default(),
-        takeover_time: Times::default(),
-        takeovers: vec![Takeovers {
+        down_time: TimeStats::default(),
+        detection_time: TimeStats::default(),
+        reading_time: TimeStats::default(),
+        takeover_time: TimeStats::default(),
+        takeovers: vec![TakeoverCount {
             asker: "a, b".to_owned(),
             helper: "c".to_owned(),
             cause: "line",
@@ -111,10 +117,19 @@ fn sample() -> crate::record::Record {
         given_up: 0,
         adopted: 0,
         servers: vec![server],
-        lans: vec![Lan { name: "lan1".to_owned(), utilisation: 0.125, load: 0.5, congested: 0.0 }],
-        bridges: vec![Bridge { name: "bridge13".to_owned(), utilisation: 0.5 }],
+        lans: vec![LanRecord {
+            name: "lan1".to_owned(),
+            utilisation: 0.125,
+            load: 0.5,
+            congested: 0.0,
+        }],
+        bridges: vec![BridgeRecord { name: "bridge13".to_owned(), utilisation: 0.5 }],
         trunks: Vec::new(),
-        traffic: vec![Traffic { name: "out".to_owned(), offered: 3, ..Traffic::default() }],
+        traffic: vec![TrafficRecord {
+            name: "out".to_owned(),
+            offered: 3,
+            ..TrafficRecord::default()
+        }],
         events: 99,
         digest: [1, 2, 3, 0xabc],
     }

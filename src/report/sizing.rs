@@ -7,7 +7,7 @@ use anstyle::Style;
 use super::comparison::estimate;
 use super::tables::plain;
 use super::words;
-use crate::record::sizing::{Met, Others, Outage, Sizing, Tried};
+use crate::record::sizing::{AnalyticEstimates, ServerOutage, Sizing, SizingTrial, TargetVerdict};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 
 /// Ends the name of a method that treats the lines of all servers as one group.
@@ -31,7 +31,7 @@ pub(crate) fn text_with(sizing: &Sizing, warnings: &str, beside: &str) -> String
     text += beside;
     text.push('\n');
     text += &table(sizing, is_one);
-    if sizing.tried.iter().any(|tried| tried.met == Met::Undecided) {
+    if sizing.tried.iter().any(|tried| tried.met == TargetVerdict::Undecided) {
         text += "± is the 95 % confidence interval of one mean. Verdicts use a wider margin, so that all hold jointly.\n";
     }
     if let Some(others) = &sizing.others {
@@ -72,15 +72,15 @@ fn answer(sizing: &Sizing) -> String {
 /// What keeps the answer from being smaller, and what is the worst for the answer itself.
 fn binds(Sizing { path, tried, answer, misses, .. }: &Sizing) -> String {
     let mut text = String::new();
-    for Tried { value, target, without, met, .. } in tried {
-        if Some(value) == misses.as_ref() && *met == Met::No {
+    for SizingTrial { value, target, without, met, .. } in tried {
+        if Some(value) == misses.as_ref() && *met == TargetVerdict::No {
             let without =
                 without.as_ref().map_or_else(String::new, |it| format!(" when {it} is down"));
             let _ =
                 writeln!(text, "Limiting target: {target}, missed with {path} = {value}{without}.");
         }
     }
-    for Tried { value, target, without, .. } in tried {
+    for SizingTrial { value, target, without, .. } in tried {
         if let (true, Some(server)) = (Some(value) == answer.as_ref(), without) {
             let _ =
                 writeln!(text, "Worst case for {target} with {path} = {value}: {server} fails.");
@@ -89,7 +89,7 @@ fn binds(Sizing { path, tried, answer, misses, .. }: &Sizing) -> String {
     text
 }
 
-fn outage_in_words(Outage { clock, after, lasts }: &Outage) -> String {
+fn outage_in_words(ServerOutage { clock, after, lasts }: &ServerOutage) -> String {
     let after = words::span(after.as_secs_f64());
     let lasts = lasts.map_or_else(
         || "until the end of the run".to_owned(),
@@ -117,9 +117,9 @@ fn table(Sizing { path, tried, outage, .. }: &Sizing, is_one: bool) -> String {
             },
         );
         let met = match tried.met {
-            Met::Yes => "met",
-            Met::No => "not met",
-            Met::Undecided => "inconclusive",
+            TargetVerdict::Yes => "met",
+            TargetVerdict::No => "not met",
+            TargetVerdict::Undecided => "inconclusive",
         };
         let runs = tried.mean.map_or(0, |mean| mean.count).to_string();
         let (value, met) = (tried.value.clone(), met.to_owned());
@@ -141,7 +141,7 @@ fn table(Sizing { path, tried, outage, .. }: &Sizing, is_one: bool) -> String {
 }
 
 /// What a value is multiplied with, and its unit: shares stand in per cent beside limits that do.
-fn scale(tried: &Tried) -> (f64, &'static str) {
+fn scale(tried: &SizingTrial) -> (f64, &'static str) {
     match tried.unit {
         "1" if tried.target.ends_with('%') => (100.0, "%"),
         "1" => (1.0, ""),
@@ -149,9 +149,9 @@ fn scale(tried: &Tried) -> (f64, &'static str) {
     }
 }
 
-fn say(others: &Others, things: &str) -> String {
+fn say(others: &AnalyticEstimates, things: &str) -> String {
     let bold = Style::new().bold();
-    let Others { server, own, all, other_lines, holding, pages_a_minute, .. } = others;
+    let AnalyticEstimates { server, own, all, other_lines, holding, pages_a_minute, .. } = others;
     let mut text = format!(
         "{bold}Formulas and rules of thumb, for comparison{bold:#}\nOffered traffic: {own:.2} erlangs and \
          {pages_a_minute:.2} pages per minute to {server}, {all:.2} erlangs to all servers. Mean call duration: {}.\n",

@@ -12,8 +12,10 @@ pub use super::lists::{MUTANTS, metrics, mutants};
 pub(crate) use super::plain::plain;
 use super::words;
 use crate::ordering::{CollectByInsertion as _, StableSort as _};
-use crate::record::metrics::Value;
-use crate::record::{Bridge, Lan, Record, Results, Server, Traffic, Trunk};
+use crate::record::metrics::MetricValue;
+use crate::record::{
+    BridgeRecord, LanRecord, Record, Results, ServerRecord, TrafficRecord, TrunkRecord,
+};
 use crate::units::Span;
 
 /// A run's tables one after the other, with headings in bold (ANSI). They are as wide as their
@@ -56,7 +58,7 @@ pub(crate) fn results(results: &Results, has_all_parts: bool) -> String {
 /// How many harms and how many outages are explained.
 const MAX_CAUSES: [usize; 2] = [5, 3];
 
-fn of_run(record: &Record, values: Vec<Value>, has_all_parts: bool) -> String {
+fn of_run(record: &Record, values: Vec<MetricValue>, has_all_parts: bool) -> String {
     let values = values.into_iter().map(|value| (value.name, value.value));
     let sheet = Sheet { values: values.collect_by_insertion(), has_all_parts };
     let sections = [
@@ -229,8 +231,8 @@ impl Sheet {
             ("busy-hour\nblocking", "calls.busy.busiest_hour", words::share),
             ("far-end\nbusy", "calls.engaged", words::share),
         ];
-        let busy = |source: &Traffic| self.value(&source.name, "calls.busy");
-        let has_calls = |source: &&Traffic| self.value(&source.name, "calls.made") > 0.0;
+        let busy = |source: &TrafficRecord| self.value(&source.name, "calls.busy");
+        let has_calls = |source: &&TrafficRecord| self.value(&source.name, "calls.made") > 0.0;
         let sources: Vec<_> = record.traffic.iter().filter(has_calls).cloned().collect();
         let (sources, note) = self.shown(&sources, busy, "those with the most blocking");
         let rows =
@@ -280,7 +282,7 @@ impl Sheet {
             ("not\nanswered", "not_answered", words::count),
             ("render\nutil.", "imaging_busy", words::share),
         ];
-        let busy = |server: &Server| self.value(&server.name, "lines_busy.share");
+        let busy = |server: &ServerRecord| self.value(&server.name, "lines_busy.share");
         let (servers, note) = self.shown(&record.servers, busy, "the busiest");
         let parts = servers.into_iter().map(|it| (&it.name, it.lines.to_string()));
         self.parts(["Servers", "lines"], &columns, parts) + &note
@@ -298,7 +300,7 @@ impl Sheet {
             ("all\nbusy", "channels_busy.all", words::share),
             ("not\ncarried", "not_carried", words::count),
         ];
-        let busy = |trunk: &Trunk| self.value(&trunk.name, "channels_busy.share");
+        let busy = |trunk: &TrunkRecord| self.value(&trunk.name, "channels_busy.share");
         let (trunks, note) = self.shown(&record.trunks, busy, "the busiest");
         let parts = trunks.into_iter().map(|it| (&it.name, it.channels.to_string()));
         format!("\n{}{note}", self.parts(["Trunks", "channels"], &columns, parts))
@@ -314,9 +316,9 @@ impl Sheet {
             ("handed\nover", "handed_over", words::count),
             ("took\nover", "helped", words::count),
         ];
-        let used = |server: &Server| self.value(&server.name, "storage.share");
+        let used = |server: &ServerRecord| self.value(&server.name, "storage.share");
         let (servers, note) = self.shown(&record.servers, used, "the fullest");
-        let storage = |it: &Server| words::octets(it.storage.get() as f64);
+        let storage = |it: &ServerRecord| words::octets(it.storage.get() as f64);
         let parts = servers.into_iter().map(|it| (&it.name, storage(it)));
         self.parts(["Servers", "disk"], &columns, parts) + &note
     }
@@ -440,7 +442,7 @@ impl Sheet {
         if record.lans.iter().any(|lan| lan.load > lan.utilisation) {
             columns.push(("with other traffic", "load", words::share));
         }
-        let used = |lan: &Lan| self.value(&lan.name, "load");
+        let used = |lan: &LanRecord| self.value(&lan.name, "load");
         let (shown, note) = self.shown(&record.lans, used, "the busiest");
         let rows =
             shown.into_iter().map(|lan| self.row(&lan.name, &format!("{}.", lan.name), &columns));
@@ -449,7 +451,7 @@ impl Sheet {
             return lans;
         }
         let columns = [columns[0]];
-        let used = |bridge: &Bridge| self.value(&bridge.name, "utilisation");
+        let used = |bridge: &BridgeRecord| self.value(&bridge.name, "utilisation");
         let (shown, note) = self.shown(&record.bridges, used, "the busiest");
         let rows = shown
             .into_iter()
@@ -478,7 +480,7 @@ impl Sheet {
 mod tests {
     use super::*;
     use crate::record;
-    use crate::record::Times;
+    use crate::record::TimeStats;
     use crate::record::metrics::all;
     use crate::report::sample;
 
@@ -505,7 +507,7 @@ mod tests {
     fn servers_that_stopped_are_shown_and_no_others() {
         let mut record = sample();
         assert!(!plain_text(&record).contains("Outages"));
-        record.servers.push(record::Server {
+        record.servers.push(record::ServerRecord {
             name: "down".to_owned(),
             running: 0.75,
             ..record.servers[0].clone()
@@ -518,7 +520,7 @@ mod tests {
         let stops = "\nOutages  availability\ndown           75.0 %\n\
                      all servers up 75.0 % of the time, all down 0.0 %\n";
         assert!(text.contains(stops), "{text}");
-        record.down_time = Times { count: 2, mean: 60.0, max: 90.0, ..Times::default() };
+        record.down_time = TimeStats { count: 2, mean: 60.0, max: 90.0, ..TimeStats::default() };
         let text = plain_text(&record);
         let down = ", all down 0.0 %; mean downtime 1 min 00 s, longest 1 min 30 s\n";
         assert!(text.contains(down), "{text}");
@@ -539,7 +541,7 @@ mod tests {
         record.takeovers = (1..=30)
             .map(|count| {
                 let asker = format!("server{count}");
-                crate::record::Takeovers { asker, count, ..kind.clone() }
+                crate::record::TakeoverCount { asker, count, ..kind.clone() }
             })
             .collect();
         let text = plain_text(&record);
@@ -555,7 +557,7 @@ mod tests {
     fn of_very_many_servers_those_are_shown_that_stand_out() {
         let mut record = sample();
         let server = record.servers[0].clone();
-        let named = |number: u32| record::Server {
+        let named = |number: u32| record::ServerRecord {
             name: format!("s{number}"),
             lines: 9,
             lines_busy_mean: f64::from(number % 1_000) / 1_000.0,

@@ -11,7 +11,7 @@ use super::section::section;
 use super::shape::{Shape, boolean, choice, instant, one_or_many, quantity, text, whole};
 use super::tree::{Node as Value, Value as Content};
 use crate::protocol::Node;
-pub use crate::record::events::Effect;
+pub use crate::record::events::MessageFault;
 use crate::units::{Span, Time};
 
 section! {
@@ -25,7 +25,7 @@ section! {
         /// Effect on the messages: `lost`, `doubled` (a duplicate arrives later) or `late`
         /// (others overtake them). Fax transfers between servers and to clients can only be lost,
         /// which breaks their session. Submissions from clients always arrive.
-        effect: Effect = choice(&EFFECTS), default r#""lost""#;
+        effect: MessageFault = choice(&EFFECTS), default r#""lost""#;
         /// The sending servers and clients. Default: all.
         from: Option<Vec<Node>> = one_or_many(Station), optional;
         /// The receiving servers and clients. Default: all.
@@ -42,8 +42,11 @@ section! {
 }
 
 /// Effects by their names.
-const EFFECTS: [(&str, Effect); 3] =
-    [("lost", Effect::Lost), ("doubled", Effect::Doubled), ("late", Effect::Late)];
+const EFFECTS: [(&str, MessageFault); 3] = [
+    ("lost", MessageFault::Lost),
+    ("doubled", MessageFault::Doubled),
+    ("late", MessageFault::Late),
+];
 
 impl Disturbance {
     /// Whether it is about what arrives at `now` from one node at the other.

@@ -128,7 +128,7 @@ impl Claim {
     /// Why the limit tells nothing: every value of the measure meets it, or all but one do, or none does.
     pub(crate) fn tells_nothing(&self) -> Option<String> {
         let Self { measure, comparison, limit, limit_text, .. } = self;
-        let most = if metrics::is_share(measure) { 1.0 } else { f64::INFINITY };
+        let most = if metrics::is_fraction(measure) { 1.0 } else { f64::INFINITY };
         let is = |other: f64| limit.total_cmp(&other).is_eq();
         let who = match comparison {
             Comparison::AtLeast if is(0.0) => "every result meets",
@@ -258,10 +258,10 @@ fn within(place: &Place, begin: usize, length: usize, text: &str, reader: &Reade
 /// Every measure of the scenario's runs.
 fn measures(reader: &Reader) -> Vec<String> {
     let mut all = Vec::new();
-    for measure in metrics::measures() {
+    for measure in metrics::specs() {
         let name = measure.metric.name;
         let kinds =
-            PLACEHOLDERS.iter().find(|(placeholder, _)| measure.part() == Some(placeholder));
+            PLACEHOLDERS.iter().find(|(placeholder, _)| measure.placeholder() == Some(placeholder));
         match kinds {
             Some((placeholder, kinds)) => {
                 let of_part = |part| name.replacen(placeholder, part, 1);
@@ -286,18 +286,18 @@ fn claim<'t>(text: &'t str, reader: &Reader) -> Result<Claim, Wrong<'t>> {
         return Err(wrong(text, message.to_owned()));
     };
     let unit = unit_of(measure, reader).map_err(|message| wrong(measure, message))?;
-    if unit == "1" && limit.ends_with('%') && metrics::is_number(measure) {
+    if unit == "1" && limit.ends_with('%') && metrics::is_count(measure) {
         return Err(wrong(limit, no_share(measure, limit, reader)));
     }
     let value = limit_in(unit, limit).map_err(|message| wrong(limit, message))?;
-    if value > 1.0 && metrics::argument(measure).is_some() {
+    if value > 1.0 && metrics::split_argument(measure).is_some() {
         let message = format!(
             "`{measure}` is a percentage and cannot exceed 100 %; use a limit such as 95 %"
         );
         return Err(wrong(limit, message));
     }
     Ok(Claim {
-        measure: metrics::spelled(measure),
+        measure: metrics::canonical_name(measure),
         unit,
         comparison,
         limit: value,
@@ -334,7 +334,7 @@ fn no_share(measure: &str, limit: &str, reader: &Reader) -> String {
 
 /// The unit of the measure of this name, or what is wrong with the name.
 pub(super) fn unit_of(measure: &str, reader: &Reader) -> Result<&'static str, String> {
-    let general = match metrics::argument(measure) {
+    let general = match metrics::split_argument(measure) {
         Some((before, span)) => {
             quantity::<Span>(span.trim())?;
             format!("{before}(SPAN)")

@@ -81,7 +81,7 @@ mod with_rows;
 mod words;
 
 pub use action_log::{ActionLog, LogBudget, LogHead, LogLine, NetworkHead};
-pub use disturbances::{Disturbance, Effect};
+pub use disturbances::{Disturbance, MessageFault};
 pub use documents::{DocumentSpec, PageSpec};
 pub(crate) use draft::Draft;
 pub use drains::Drain;
@@ -123,6 +123,9 @@ use reader::Reader;
 use section::{Description, Section};
 use shape::Shape;
 use tree::Table;
+
+#[doc(hidden)]
+pub use crate::compat::scenario::*;
 
 /// A scenario, and the file that it came from.
 #[derive(Clone, Debug)]

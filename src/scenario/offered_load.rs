@@ -112,7 +112,8 @@ impl Scenario {
         };
         let inner = steps(self).into_iter().filter(|&at| window.from < at && at < last_start);
         let starts = std::iter::once(window.from).chain(inner).chain([last_start]);
-        let hours = starts.filter_map(|from| Window { from, until: from + HOUR }.within(window));
+        let hours =
+            starts.filter_map(|from| Window { from, until: from + HOUR }.intersection(window));
         let hours: Vec<_> = hours.map(|hour| (hour, rate(hour))).collect();
         let highest = hours.iter().map(|(_, rate)| *rate).fold(0.0, f64::max);
         let (hour, _) = hours.into_iter().rfind(|(_, rate)| rate * EQUAL >= highest)?;
@@ -143,7 +144,7 @@ impl Scenario {
     /// The measured part of an outage that begins `at` an instant, and lasts so long or to the end.
     pub(crate) fn outage_window(&self, at: Time, lasts: Option<Span>) -> Option<Window> {
         let until = lasts.map_or(Time::MAX, |lasts| at + lasts);
-        Window { from: at, until }.within(self.measured())
+        Window { from: at, until }.intersection(self.measured())
     }
 }
 

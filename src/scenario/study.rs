@@ -13,7 +13,7 @@ use super::section::section;
 use super::shape::{Shape, choice, list, one_or_many, record, text, whole};
 use super::tree::{Node, Table, Value};
 use super::words::hint;
-use crate::record::metrics::spelled;
+use crate::record::metrics::canonical_name;
 
 section! {
     /// Defaults for `faxsim compare`; its options override them.
@@ -300,7 +300,7 @@ impl Shape for MeasureName {
             return Err(reader.wrong_kind(node, &self.wanted()));
         };
         match unit_of(text, reader) {
-            Ok(_) => Ok(spelled(text)),
+            Ok(_) => Ok(canonical_name(text)),
             Err(message) => Err(reader.problem(&node.place, message)),
         }
     }

@@ -48,7 +48,8 @@ pub use crate::compat::simulation::*;
 /// An alias of [`TraceEvent`], kept for compatibility.
 pub use observer::TraceEvent as Happening;
 pub use observer::{
-    CallOver, Caller, Departure, Dial, Finds, Observer, Settlement, Step, Takeover, TraceEvent,
+    CallParties, Departure, DialAttempt, DialOutcome, FinishedCall, Observer, Settlement, Step,
+    Takeover, TraceEvent,
 };
 
 use crate::engine::{Digest, DigestLevel, EventQueue, RandomStreams};

@@ -5,10 +5,11 @@ use crate::engine::Digest;
 use crate::ids::ServerId;
 use crate::network::facsimile::Coding;
 use crate::protocol::{DispatcherAction, Input, Medium};
-use crate::record::causes::Reckoning;
+use crate::record::causes::LatencyBreakdown;
 use crate::record::events::Annotation;
 pub use crate::record::events::{
-    CallOver, Caller, Departure, Dial, Finds, Settlement, Takeover, TraceEvent,
+    CallParties, Departure, DialAttempt, DialOutcome, FinishedCall, Settlement, Takeover,
+    TraceEvent,
 };
 use crate::units::Time;
 
@@ -84,7 +85,7 @@ pub trait Observer {
     /// Called with a job's latency breakdown when the job settles, or at the end of the run if it
     /// is still in flight.
     #[doc(alias = "on_latency_breakdown")]
-    fn reckon(&mut self, _now: Time, _job: &Settlement, _breakdown: &Reckoning) {}
+    fn reckon(&mut self, _now: Time, _job: &Settlement, _breakdown: &LatencyBreakdown) {}
 
     /// Called with internal details from which faxsim derives its findings.
     #[doc(hidden)]
@@ -127,7 +128,7 @@ impl<O: Observer + ?Sized> Observer for &mut O {
         (**self).needs_heartbeats_in_order()
     }
 
-    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &Reckoning) {
+    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         (**self).reckon(now, job, breakdown);
     }
 
@@ -165,7 +166,7 @@ impl<A: Observer, B: Observer> Observer for (A, B) {
         self.0.needs_heartbeats_in_order() || self.1.needs_heartbeats_in_order()
     }
 
-    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &Reckoning) {
+    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         self.0.reckon(now, job, breakdown);
         self.1.reckon(now, job, breakdown);
     }
@@ -209,7 +210,7 @@ impl<O: Observer> Observer for Option<O> {
         self.as_ref().is_some_and(Observer::needs_heartbeats_in_order)
     }
 
-    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &Reckoning) {
+    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         if let Some(observer) = self {
             observer.reckon(now, job, breakdown);
         }

@@ -140,7 +140,16 @@ impl Outages {
             let seconds =
                 (if is_open { past_downtime + now.since(latest_start) } else { past_downtime })
                     .as_secs_f64();
-            (part, Downtime { state, count, first: first_start.as_secs_f64(), seconds, is_open })
+            (
+                part,
+                Downtime {
+                    state,
+                    count,
+                    first_start: first_start.as_secs_f64(),
+                    seconds,
+                    is_ongoing: is_open,
+                },
+            )
         };
         self.history.iter().map(downtime).collect()
     }

@@ -32,7 +32,7 @@ impl<O: Observer> Simulation<'_, O> {
             return self.keep_down_until(server, until);
         }
         self.start_outage(Part::Server(server), PartState::Paused, &mut |sim| {
-            sim.observer.see(sim.now, &TraceEvent::pause_begins(server));
+            sim.observer.see(sim.now, &TraceEvent::pause_started(server));
             sim.pin_journal_jobs(server);
             sim.sites[server.index()].pause = Some(Pause { until, deferred_inputs: Vec::new() });
             sim.record_availability(server, false);
@@ -100,7 +100,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Ends and returns the pause of `server`, if there is one.
     fn end_pause(&mut self, server: ServerId) -> Option<Pause> {
         let pause = self.sites[server.index()].pause.take()?;
-        self.observer.see(self.now, &TraceEvent::pause_ends(server));
+        self.observer.see(self.now, &TraceEvent::pause_ended(server));
         self.record_availability(server, true);
         self.end_outage(Part::Server(server), PartState::Paused);
         Some(pause)

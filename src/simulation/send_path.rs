@@ -18,8 +18,8 @@ use crate::ids::{self, FacsimileId, JobId, ServerId};
 use crate::network::facsimile::negotiate;
 use crate::network::facsimile::t30::CallTimes;
 use crate::protocol::{CallEnd, CallResult, Header, Input, Medium, Message, Node, Output, Request};
-use crate::record::causes::{Cause, End};
-use crate::record::events::Detail;
+use crate::record::causes::{Cause, FailureReason};
+use crate::record::events::AnnotationKind;
 use crate::station;
 use crate::units::{Span, Time};
 
@@ -60,7 +60,7 @@ impl<O: Observer> Simulation<'_, O> {
         let (terminal, sender, handling) = (job.terminal, job.sender, job.handling);
         let octets = job.raw_size(&self.scenario.documents);
         if octets > self.max_document_size(server) {
-            self.set_failure_reason(id, End::TooLarge);
+            self.set_failure_reason(id, FailureReason::TooLarge);
             self.settle_as_refused(id);
             return self.release_client_copy(id);
         }
@@ -126,7 +126,7 @@ impl<O: Observer> Simulation<'_, O> {
         let counted = job.counted;
         let may_lack_copy = self.assumptions.accepts_one_copy && self.assumptions.copies > 1;
         if is_new && may_lack_copy && !self.has_second_copy(server, id) {
-            self.annotate(id, Detail::OneCopy);
+            self.annotate(id, AnnotationKind::OneCopy);
         }
         let job = self.faxes.get_mut(id);
         // Only plain outgoing faxes cancel the client's expiry event; for other jobs, the client

@@ -19,7 +19,7 @@ use super::shard::Shard;
 use crate::experiment::design::Unit;
 use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
-use crate::record::study::{Measured, Outcome, Plan};
+use crate::record::study::{ReplicationValues, StudyMetric, StudyPlan};
 
 /// Lines are brought from the system's memory to the disk when the last time was so long ago.
 const SYNC_EVERY: Duration = Duration::from_secs(1);
@@ -76,7 +76,11 @@ struct Own {
 
 impl Journal {
     /// Reads what is there. Files that don't say what they have measured have measured `unnamed`.
-    pub(crate) fn read(folder: &Path, plan: &Plan, unnamed: &[String]) -> Result<Self, StoreError> {
+    pub(crate) fn read(
+        folder: &Path,
+        plan: &StudyPlan,
+        unnamed: &[String],
+    ) -> Result<Self, StoreError> {
         let mut journal = Self {
             rules: plan.rules.len() * plan.batches as usize,
             files: Vec::new(),
@@ -93,7 +97,7 @@ impl Journal {
     /// has these metrics; it gets its first line with the first run.
     pub(crate) fn open(
         folder: &Path,
-        plan: &Plan,
+        plan: &StudyPlan,
         unnamed: &[String],
         metrics: &[String],
         shard: Option<Shard>,
@@ -130,8 +134,8 @@ impl Journal {
     }
 
     /// Adds a file whose lines are not yet known.
-    fn add_file(&mut self, path: &Path, plan: &Plan, head: Head) -> Result<usize, StoreError> {
-        let place = |of: &Measured| head.metrics.iter().position(|name| *name == of.name);
+    fn add_file(&mut self, path: &Path, plan: &StudyPlan, head: Head) -> Result<usize, StoreError> {
+        let place = |of: &StudyMetric| head.metrics.iter().position(|name| *name == of.name);
         let Some(places) = plan.metrics.iter().map(place).collect() else {
             let message = format_args!("{} does not have these metrics", path.display());
             return Err(StoreError::unusable(message));
@@ -144,7 +148,7 @@ impl Journal {
     fn read_file(
         &mut self,
         path: &Path,
-        plan: &Plan,
+        plan: &StudyPlan,
         unnamed: &[String],
     ) -> Result<(), StoreError> {
         let Some(head) = head(path, unnamed)? else { return Ok(()) };
@@ -198,17 +202,17 @@ impl Journal {
     }
 
     /// What came of a finished unit.
-    pub(crate) fn outcome(&mut self, unit: Unit) -> Result<Outcome, StoreError> {
+    pub(crate) fn outcome(&mut self, unit: Unit) -> Result<ReplicationValues, StoreError> {
         self.outcome_at(self.units[&unit])
     }
 
     /// What came of all units that have been finished.
-    pub(crate) fn all(&mut self) -> Result<Vec<(Unit, Outcome)>, StoreError> {
+    pub(crate) fn all(&mut self) -> Result<Vec<(Unit, ReplicationValues)>, StoreError> {
         let units: Vec<_> = self.units.iter().map(|(unit, place)| (*unit, *place)).collect();
         units.into_iter().map(|(unit, place)| Ok((unit, self.outcome_at(place)?))).collect()
     }
 
-    fn outcome_at(&mut self, place: LinePosition) -> Result<Outcome, StoreError> {
+    fn outcome_at(&mut self, place: LinePosition) -> Result<ReplicationValues, StoreError> {
         let text = self.line(place)?;
         let parsed = self.parse(place.file, &text).map(|(_, outcome)| outcome);
         parsed.ok_or_else(|| self.has_changed(place))
@@ -228,7 +232,7 @@ impl Journal {
     }
 
     /// A line of this file, with the values of the study's metrics.
-    fn parse(&self, file: usize, line: &str) -> Option<(Unit, Outcome)> {
+    fn parse(&self, file: usize, line: &str) -> Option<(Unit, ReplicationValues)> {
         let Kept { head, places, .. } = &self.files[file];
         let (unit, outcome) = parse(line.trim_end(), [self.rules, head.metrics.len()])?;
         let asked = |values: Vec<_>| places.iter().map(|&place| values[place]).collect();
@@ -251,7 +255,10 @@ impl Journal {
     }
 
     /// All that a file says of a finished unit, by the names of its metrics.
-    pub(crate) fn whole(&mut self, unit: Unit) -> Result<(Vec<String>, Outcome), StoreError> {
+    pub(crate) fn whole(
+        &mut self,
+        unit: Unit,
+    ) -> Result<(Vec<String>, ReplicationValues), StoreError> {
         let place = self.units[&unit];
         let text = self.line(place)?;
         let metrics = self.files[place.file].head.metrics.clone();
@@ -282,7 +289,11 @@ impl Journal {
     }
 
     /// A unit is finished.
-    pub(crate) fn write(&mut self, unit: Unit, outcome: &Outcome) -> Result<(), StoreError> {
+    pub(crate) fn write(
+        &mut self,
+        unit: Unit,
+        outcome: &ReplicationValues,
+    ) -> Result<(), StoreError> {
         let own = self.own.as_mut().expect("a journal that was opened for writing");
         let file = self.files.iter().position(|file| file.path == own.path);
         let file = file.expect("it was there when all were read");
@@ -384,7 +395,7 @@ pub(crate) fn is_journal(path: &Path) -> bool {
 
 /// A line: variation (from 1), replication, then the values by rules and metric, each as the shortest text
 /// that reads back as the same number.
-fn row(unit: Unit, outcome: &Outcome) -> String {
+fn row(unit: Unit, outcome: &ReplicationValues) -> String {
     let values = outcome.iter().flatten().map(|value| match value {
         Some(value) => format!(",{value}"),
         None => ",".to_owned(),
@@ -392,7 +403,7 @@ fn row(unit: Unit, outcome: &Outcome) -> String {
     format!("{},{}{}\n", unit.variation + 1, unit.replication, values.collect::<String>())
 }
 
-fn parse(line: &str, [rules, metrics]: [usize; 2]) -> Option<(Unit, Outcome)> {
+fn parse(line: &str, [rules, metrics]: [usize; 2]) -> Option<(Unit, ReplicationValues)> {
     let mut cells = line.split(',');
     let variation = cells.next()?.parse::<u32>().ok()?.checked_sub(1)?;
     let replication = cells.next()?.parse().ok().filter(|&number| number > 0)?;
@@ -441,7 +452,7 @@ mod tests {
             variation in 0_u32..1_000, replication in 1_u32..,
         ) {
             let unit = Unit { variation, replication };
-            let outcome: Outcome = values.chunks(3).map(<[_]>::to_vec).collect();
+            let outcome: ReplicationValues = values.chunks(3).map(<[_]>::to_vec).collect();
             let line = row(unit, &outcome);
             prop_assert_eq!(parse(line.trim_end(), [2, 3]), Some((unit, outcome)));
             prop_assert_eq!(parse(line.trim_end(), [3, 3]), None);

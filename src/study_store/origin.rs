@@ -15,7 +15,7 @@ use crate::experiment::Source as Text;
 use crate::experiment::design::Design;
 use crate::record::metrics;
 use crate::record::revision::REVISION;
-use crate::record::study::{Exact, Measured, Plan, Variation};
+use crate::record::study::{ExactValues, StudyMetric, StudyPlan, Variation};
 use crate::report::origin::Command;
 use crate::report::page::study::Source;
 use crate::scenario::equivalence::are_equivalent;
@@ -83,15 +83,15 @@ impl Origin {
     pub(crate) fn new(
         scenario: &Path,
         loaded: &Loaded,
-        plan: &Plan,
+        plan: &StudyPlan,
         replications: u32,
         precision: Option<String>,
         command: &Command,
     ) -> Self {
-        let metric = |of: &Measured| Metric {
+        let metric = |of: &StudyMetric| Metric {
             name: of.name.clone(),
             unit: of.unit.to_owned(),
-            exact: of.exact.clone().map(|Exact { formula, values }| (formula, values)),
+            exact: of.exact.clone().map(|ExactValues { formula, values }| (formula, values)),
         };
         let varied = |of: &Variation| Varied { name: of.name.clone(), set: of.set.clone() };
         let name = scenario.file_name().unwrap_or(scenario.as_os_str());
@@ -169,7 +169,7 @@ impl Origin {
     }
 
     /// What a report says of it, when so many replications of each variation were made with this revision of the model.
-    pub(crate) fn source(&self, plan: &Plan, made: &[u32], revision: u32) -> Source {
+    pub(crate) fn source(&self, plan: &StudyPlan, made: &[u32], revision: u32) -> Source {
         Source {
             title: self.title.clone(),
             scenario: self.scenario.clone(),
@@ -216,15 +216,16 @@ impl Origin {
     }
 
     /// The plan of the study; `None` where it speaks of what this program does not know.
-    pub(crate) fn plan(&self) -> Option<Plan> {
+    pub(crate) fn plan(&self) -> Option<StudyPlan> {
         let measured = |metric: &Metric| {
             let unit = metrics::all().find(|known| known.unit == metric.unit)?.unit;
             let name = metric.name.clone();
-            let exact = metric.exact.clone().map(|(formula, values)| Exact { formula, values });
-            Some(Measured { better: metrics::better(&name), name, unit, exact })
+            let exact =
+                metric.exact.clone().map(|(formula, values)| ExactValues { formula, values });
+            Some(StudyMetric { better: metrics::better(&name), name, unit, exact })
         };
         let variation = |it: &Varied| Variation { name: it.name.clone(), set: it.set.clone() };
-        Some(Plan {
+        Some(StudyPlan {
             variations: self.variations.iter().map(variation).collect(),
             rules: self.rules.clone(),
             baseline: self.rules.iter().position(|rules| *rules == self.baseline)?,
@@ -234,7 +235,7 @@ impl Origin {
     }
 
     /// What can be run of it, from the scenario in its folder; `None` where that is not all it takes.
-    pub(crate) fn design(&self, folder: &Path, plan: &Plan) -> Option<Design> {
+    pub(crate) fn design(&self, folder: &Path, plan: &StudyPlan) -> Option<Design> {
         let path = folder.join(&self.scenario);
         let loaded = load(&path, &Overrides::default()).ok()?;
         let name = path.display().to_string();
@@ -278,7 +279,7 @@ pub(crate) fn replace<E: std::error::Error + Send + 'static>(
 }
 
 /// How many replications of each variation were made, in words.
-pub(crate) fn replications(plan: &Plan, made: &[u32]) -> String {
+pub(crate) fn replications(plan: &StudyPlan, made: &[u32]) -> String {
     let [least, most] = [made.iter().min(), made.iter().max()].map(|it| it.copied().unwrap_or(0));
     let each = if least == most { most.to_string() } else { format!("{least} to {most}") };
     let replications = if most == 1 { "replication" } else { "replications" };

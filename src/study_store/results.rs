@@ -7,7 +7,7 @@ use super::StoreError;
 use super::journal::Journal;
 use super::origin::{is_read_only, replace};
 use crate::experiment::design::Unit;
-use crate::record::study::{Finding, Plan};
+use crate::record::study::{Finding, StudyPlan};
 use crate::report::better::Found;
 use crate::report::figure::Size;
 use crate::report::page::{FILE, study as page};
@@ -28,7 +28,7 @@ pub(crate) enum WriteStatus {
 /// Writes them. `made` says how many replications each variation has.
 pub(crate) fn write(
     folder: &Path,
-    plan: &Plan,
+    plan: &StudyPlan,
     journal: &mut Journal,
     made: &[u32],
     found: &[Finding],
@@ -67,7 +67,7 @@ const RUNS: u32 = 200;
 /// Writes a page of what was found, and its pictures. `after_figure` gets the path and the SVG of each figure once it is written.
 pub(crate) fn write_report<E: From<StoreError>>(
     folder: &Path,
-    (plan, found): (&Plan, &[Finding]),
+    (plan, found): (&StudyPlan, &[Finding]),
     (journal, made): (&mut Journal, &[u32]),
     source: &page::Source,
     size: Size,

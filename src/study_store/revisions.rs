@@ -9,16 +9,16 @@ use super::journal::Journal;
 use crate::experiment::design::Unit;
 use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
-use crate::record::study::Outcome;
+use crate::record::study::ReplicationValues;
 
 /// Values that differ by a smaller share are the same: another order of summation may do that.
 const SAME: f64 = 1e-6;
 
 /// A finished unit, the names of its metrics, and its outcome in the journal.
-pub(crate) type StoredRun = (Unit, Vec<String>, Outcome);
+pub(crate) type StoredRun = (Unit, Vec<String>, ReplicationValues);
 
 /// Runs stored units again, and returns their new outcomes in the same order.
-pub(crate) type Rerun<'a, E> = &'a dyn Fn(&[StoredRun]) -> Result<Vec<Outcome>, E>;
+pub(crate) type Rerun<'a, E> = &'a dyn Fn(&[StoredRun]) -> Result<Vec<ReplicationValues>, E>;
 
 /// Whether the files of a journal say different things of their revision.
 pub(crate) fn differ(journal: &Journal) -> bool {

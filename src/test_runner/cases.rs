@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use super::Host;
 use super::find::{Found, GOLDEN, LETTERS, STORY};
 use crate::ordering::CollectByInsertion as _;
-use crate::record::verdict::{full_name, is_of};
+use crate::record::verdict::{belongs_to_file, full_name};
 use crate::scenario::{Comparison, Expectation, Loaded, Overrides, Problem, Scenario};
 
 /// A scenario file with its checks.
@@ -239,7 +239,7 @@ pub(crate) fn select(
     let names: BTreeSet<_> = subjects.iter().flat_map(Subject::names).collect_by_insertion();
     for Subject { file, loaded, cases, .. } in subjects.iter_mut() {
         // Of a file in which one that failed says something else now, all are made.
-        let is_changed = |name: &String| is_of(file, name) && !names.contains(name);
+        let is_changed = |name: &String| belongs_to_file(file, name) && !names.contains(name);
         let failed = failed.filter(|failed| !failed.iter().any(is_changed));
         cases.retain(|case| {
             let name = full_name(file, &case.name);

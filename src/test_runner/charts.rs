@@ -7,7 +7,7 @@ use super::fax::Wrong;
 use super::find::{GOLDEN, LETTERS, STORY};
 use super::judge::Fax;
 use super::{Host, TestError};
-use crate::record::verdict::{Check, Verdict};
+use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::page::checks as page;
 use crate::trace::{Run, picture};
 
@@ -18,7 +18,7 @@ const CHARTS: usize = 20;
 /// is not as expected; but of those that are too large to be drawn.
 pub(crate) fn charts(
     host: &dyn Host,
-    checks: &[Check],
+    checks: &[CheckRecord],
     faxes: &[Option<Fax>],
     subjects: &[Subject],
 ) -> Result<Vec<page::Chart>, TestError> {
@@ -28,7 +28,7 @@ pub(crate) fn charts(
         let Some(subject) = subjects.iter().find(|it| it.file == check.file) else { continue };
         let is_record = [GOLDEN, STORY, LETTERS].contains(&check.name.as_str());
         let svg = match *fax {
-            _ if check.verdict != Verdict::Failed || charts.len() == CHARTS => None,
+            _ if check.verdict != CheckVerdict::Failed || charts.len() == CHARTS => None,
             Some((variant, seed, job)) => Wrong { host, subject, variant, seed }.chart(job)?,
             None if is_record && drawn.insert(&check.file) => {
                 picture::draw(&Run::new(subject.scenario(None), host), None)?.whole()

@@ -11,7 +11,7 @@ use super::lines::difference;
 use super::plan::{self, Ran};
 use super::{Host, TestError};
 use crate::record::revision::REVISION;
-use crate::record::verdict::Verdict;
+use crate::record::verdict::CheckVerdict;
 use crate::report::words;
 use crate::trace::{self, Run};
 use crate::units::Time;
@@ -80,7 +80,7 @@ pub(super) fn record(
         path.display(),
         commands(subject)
     );
-    Ok(Found::new(Verdict::Failed, seen, report))
+    Ok(Found::new(CheckVerdict::Failed, seen, report))
 }
 
 /// The first messages and outcomes that differ, old beside new. Where the record does not keep them: what is told
@@ -197,7 +197,7 @@ fn not_there(path: &Path, piece: &[Letter], after: usize) -> Found {
     let lines: Vec<_> = piece.iter().take(MISSING).map(|letter| format!("  - {letter}")).collect();
     let report =
         format!("expected  a match with {}\nseen      {seen}\n{}", path.display(), text(&lines));
-    Found::new(Verdict::Failed, seen, report)
+    Found::new(CheckVerdict::Failed, seen, report)
 }
 
 /// Lines of a file.
@@ -217,7 +217,7 @@ fn compared(
     let seen = format!("differs from line {} on", number(same));
     let report =
         format!("expected  a match with {}\nseen      {seen}\n{}", path.display(), text(&shown));
-    Some(Found::new(Verdict::Failed, seen, report))
+    Some(Found::new(CheckVerdict::Failed, seen, report))
 }
 
 /// In which lines the difference begins, what stood before it, and what is told from it on.

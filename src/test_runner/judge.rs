@@ -9,7 +9,7 @@ use super::golden;
 use super::plan::{Ran, Runs, seeds};
 use super::{Host, TestError};
 use crate::ids::JobId;
-use crate::record::verdict::{Check, Exact, Verdict};
+use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
 use crate::report::busy_calls::Calls;
 use crate::report::words::{self, quoted};
 use crate::scenario::{Claim, Comparison, Problem};
@@ -18,13 +18,13 @@ use crate::verify::expect::{self, Agreement};
 
 /// How a check came out.
 pub(super) struct Found {
-    pub(super) verdict: Verdict,
+    pub(super) verdict: CheckVerdict,
     /// What was seen, in a few words.
     pub(super) seen: String,
     /// All there is to say, in lines.
     pub(super) report: String,
     /// Of a claim that agrees with an exact value: how it stands to that.
-    pub(super) agreement: Option<(Agreement, Exact)>,
+    pub(super) agreement: Option<(Agreement, ExactComparison)>,
     /// The fax that shows why it failed, if one alone can.
     pub(super) fax: Option<Fax>,
 }
@@ -37,20 +37,20 @@ pub(crate) type Faxes = Vec<Option<Fax>>;
 
 impl Found {
     /// What is not about an exact value.
-    pub(super) const fn new(verdict: Verdict, seen: String, report: String) -> Self {
+    pub(super) const fn new(verdict: CheckVerdict, seen: String, report: String) -> Self {
         Self { verdict, seen, report, agreement: None, fax: None }
     }
 
     /// It is as it should be.
     pub(super) fn passed(seen: impl Into<String>) -> Self {
-        Self::new(Verdict::Passed, seen.into(), String::new())
+        Self::new(CheckVerdict::Passed, seen.into(), String::new())
     }
 
     /// A file is wrong.
     pub(super) fn wrong(report: impl Into<String>) -> Self {
         let report = report.into();
         let first = report.lines().next().unwrap_or_default().to_owned();
-        Self::new(Verdict::Wrong, first, report)
+        Self::new(CheckVerdict::Wrong, first, report)
     }
 }
 
@@ -60,7 +60,7 @@ pub(crate) fn all(
     host: &dyn Host,
     subjects: &[Subject],
     bless: bool,
-) -> Result<(Vec<Check>, Vec<Duration>, Faxes), TestError> {
+) -> Result<(Vec<CheckRecord>, Vec<Duration>, Faxes), TestError> {
     let mut runs = Runs::make(host, subjects)?;
     let (mut checks, mut times, mut faxes) = (Vec::new(), Vec::new(), Vec::new());
     let mut agreements = Vec::new();
@@ -84,7 +84,7 @@ pub(crate) fn all(
             let Found { verdict, seen, report, agreement, fax } = found;
             let (agreement, exact) = agreement.unzip();
             let (file, line, name) = (subject.file.clone(), *line, name.clone());
-            checks.push(Check { file, line, name, verdict, seen, report, exact });
+            checks.push(CheckRecord { file, line, name, verdict, seen, report, exact });
             agreements.push(agreement);
             faxes.push(fax);
             times.push(took + begun.elapsed());
@@ -96,7 +96,7 @@ pub(crate) fn all(
 
 /// One exact value in a hundred lies outside its interval by chance: where no more do than that explains,
 /// of all values together, they pass.
-fn forgive_misses(checks: &mut [Check], agreements: &[Option<Agreement>]) {
+fn forgive_misses(checks: &mut [CheckRecord], agreements: &[Option<Agreement>]) {
     let values = agreements.iter().flatten().count();
     let missed = agreements.iter().filter(|it| **it == Some(Agreement::Missed)).count();
     let allowed = expect::misses_allowed(values);
@@ -109,7 +109,7 @@ fn forgive_misses(checks: &mut [Check], agreements: &[Option<Agreement>]) {
         check.seen = format!("{} ({note})", check.seen);
         check.report.insert_str(0, &format!("sampling  {note}\n"));
         if missed <= allowed {
-            check.verdict = Verdict::Passed;
+            check.verdict = CheckVerdict::Passed;
         }
     }
 }
@@ -130,7 +130,7 @@ fn no_checks(subject: &Subject) -> Found {
     if !subject.options(None).is_empty() {
         let report = "the scenario has no expectations, and --set skips golden records\n";
         return Found::new(
-            Verdict::Vacuous,
+            CheckVerdict::Vacuous,
             "there is nothing to check".to_owned(),
             report.to_owned(),
         );
@@ -140,7 +140,7 @@ fn no_checks(subject: &Subject) -> Found {
          faxsim test {} --bless\n",
         words::file(&subject.file)
     );
-    Found::new(Verdict::Vacuous, "there is nothing to check".to_owned(), report)
+    Found::new(CheckVerdict::Vacuous, "there is nothing to check".to_owned(), report)
 }
 
 /// Judges a claim by its runs.
@@ -184,7 +184,7 @@ fn claim<'r>(
     if let Some((seed, value)) = worst {
         lines.push(format!("worst     {}, with seed {seed}", amount(that, value)));
     }
-    if judgement.verdict == Verdict::Undecided {
+    if judgement.verdict == CheckVerdict::Undecided {
         lines.push(if agrees {
             let width = precise(that, width);
             format!(
@@ -198,7 +198,8 @@ fn claim<'r>(
     lines.push(format!("replay    {}", replay(&subject.file, of_worst, &options)));
     let mut report = lines.join("\n") + "\n";
     let mut fax = None;
-    if let (Verdict::Failed, false, Some((_, value))) = (judgement.verdict, agrees, judgement.worst)
+    if let (CheckVerdict::Failed, false, Some((_, value))) =
+        (judgement.verdict, agrees, judgement.worst)
     {
         let wrong = Wrong { host, subject, variant: about.variant, seed: of_worst };
         if let Some(job) = wrong.by_claim(that, value)? {
@@ -208,7 +209,7 @@ fn claim<'r>(
     }
     let exact = judgement.mean.and_then(|MeanEstimate { value: mean, interval, .. }| {
         let Interval { low, high } = interval?;
-        Some(Exact { value: that.limit, mean, low, high, allowance })
+        Some(ExactComparison { value: that.limit, mean, low, high, allowance })
     });
     Ok(Found {
         agreement: judgement.agreement.zip(exact),
@@ -238,11 +239,11 @@ fn messages<'r>(
     let ran = run(which);
     let farthest = ran.farthest(about);
     let (verdict, seen) = match farthest {
-        _ if !ran.offered => (Verdict::Vacuous, "no faxes were submitted".to_owned()),
-        None => (Verdict::Failed, format!("no fax has {}", expected[0])),
+        _ if !ran.offered => (CheckVerdict::Vacuous, "no faxes were submitted".to_owned()),
+        None => (CheckVerdict::Failed, format!("no fax has {}", expected[0])),
         Some((job, count)) => {
             let (had, next) = (&expected[count - 1], &expected[count]);
-            (Verdict::Failed, format!("job {} has {had}, and no {next} after it", job.0))
+            (CheckVerdict::Failed, format!("job {} has {had}, and no {next} after it", job.0))
         }
     };
     let options = subject.options(about.variant);
@@ -251,7 +252,7 @@ fn messages<'r>(
         expected.join(", then "),
         replay(&subject.file, which, &options)
     );
-    let job = farthest.filter(|_| verdict == Verdict::Failed).map(|(job, _)| job);
+    let job = farthest.filter(|_| verdict == CheckVerdict::Failed).map(|(job, _)| job);
     if let Some(job) = job {
         report += &Wrong { host, subject, variant: about.variant, seed: which }.tell(job)?;
     }

@@ -12,7 +12,7 @@ use super::{Run, TraceError, WriteErrorSlot, ends};
 use crate::ids::JobId;
 use crate::protocol::{CallEnd, Node};
 use crate::scenario::{Part, Scenario};
-use crate::simulation::{CallOver, Departure, TraceEvent};
+use crate::simulation::{Departure, FinishedCall, TraceEvent};
 use crate::units::Time;
 
 /// Plays the run and writes it, or what is about one job; how many calls and messages there were.
@@ -106,7 +106,7 @@ impl<W: Write> Events<'_, W> {
         }))
     }
 
-    fn call(&mut self, now: Time, call: &CallOver) -> io::Result<()> {
+    fn call(&mut self, now: Time, call: &FinishedCall) -> io::Result<()> {
         if !self.is_wanted(Some(call.job)) {
             return Ok(());
         }

@@ -178,7 +178,7 @@ mod tests {
     use crate::protocol::Node;
     use crate::report::story::{NetworkNews, Sentence};
     use crate::scenario::{self, Overrides, Part};
-    use crate::simulation::{Caller, TraceEvent};
+    use crate::simulation::{CallParties, TraceEvent};
     use crate::trace::rows::changes;
     use crate::units::{NANOS_PER_SECOND, Time};
 
@@ -198,7 +198,7 @@ mod tests {
     }
 
     fn call(at: u64, begins: bool) -> (At, Row) {
-        let caller = Caller { server: S0, peer: None, job: JobId(1) };
+        let caller = CallParties { server: S0, peer: None, job: JobId(1) };
         let call = if begins { TraceEvent::CallBegins } else { TraceEvent::CallEnds };
         change(at, &call(caller))
     }

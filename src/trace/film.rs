@@ -13,7 +13,7 @@ use crate::report::film::{self, Film, Kind, Level, Line, Move, Network, Server};
 use crate::report::page;
 use crate::report::story::{End, JobNews, NetworkNews, Sentence, What};
 use crate::scenario::{self, Scenario};
-use crate::simulation::{Caller, Departure, Observer, ServerLoad, Simulation, TraceEvent};
+use crate::simulation::{CallParties, Departure, Observer, ServerLoad, Simulation, TraceEvent};
 use crate::units::Time;
 
 /// Things that move in a film, at most: then it is over.
@@ -189,7 +189,7 @@ impl<'s> Camera<'s> {
         }
     }
 
-    fn call_ends(&mut self, call: Caller) {
+    fn call_ends(&mut self, call: CallParties) {
         let (now, server) = (self.now, Node::Server(call.server));
         let moves = &mut self.film.moves;
         self.open.retain(|it| {

@@ -5,8 +5,8 @@ use std::collections::HashSet;
 
 use crate::ids::JobId;
 use crate::protocol::Node;
-use crate::record::causes::Reckoning;
-use crate::record::events::{Annotation, Detail};
+use crate::record::causes::LatencyBreakdown;
+use crate::record::events::{Annotation, AnnotationKind};
 use crate::report::story::{Scene, Sentence, sentence};
 use crate::scenario::Scenario;
 use crate::simulation::{Departure, Observer, Settlement, TraceEvent};
@@ -27,7 +27,7 @@ pub(crate) trait Listener<'s> {
     fn hear(&mut self, news: &News<'s>);
 
     /// A job has come to its end: what its time went to.
-    fn reckoned(&mut self, _at: Time, _job: JobId, _reckoning: &Reckoning) {}
+    fn reckoned(&mut self, _at: Time, _job: JobId, _reckoning: &LatencyBreakdown) {}
 }
 
 impl<'s, L: Listener<'s> + ?Sized> Listener<'s> for &mut L {
@@ -35,7 +35,7 @@ impl<'s, L: Listener<'s> + ?Sized> Listener<'s> for &mut L {
         (**self).hear(news);
     }
 
-    fn reckoned(&mut self, at: Time, job: JobId, reckoning: &Reckoning) {
+    fn reckoned(&mut self, at: Time, job: JobId, reckoning: &LatencyBreakdown) {
         (**self).reckoned(at, job, reckoning);
     }
 }
@@ -46,7 +46,7 @@ impl<'s, A: Listener<'s>, B: Listener<'s>> Listener<'s> for (A, B) {
         self.1.hear(news);
     }
 
-    fn reckoned(&mut self, at: Time, job: JobId, reckoning: &Reckoning) {
+    fn reckoned(&mut self, at: Time, job: JobId, reckoning: &LatencyBreakdown) {
         self.0.reckoned(at, job, reckoning);
         self.1.reckoned(at, job, reckoning);
     }
@@ -91,7 +91,8 @@ impl<'s, L: Listener<'s>> Observer for Watch<'s, L> {
     }
 
     fn annotate(&mut self, at: Time, annotation: &Annotation) {
-        if let (Detail::TimedCall(departure), Some(announced)) = (annotation.0, &mut self.announced)
+        if let (AnnotationKind::TimedCall(departure), Some(announced)) =
+            (annotation.0, &mut self.announced)
         {
             announced.extend(departure.message.job());
             let what = TraceEvent::Departure(departure);
@@ -99,7 +100,7 @@ impl<'s, L: Listener<'s>> Observer for Watch<'s, L> {
         }
     }
 
-    fn reckon(&mut self, at: Time, job: &Settlement, reckoning: &Reckoning) {
+    fn reckon(&mut self, at: Time, job: &Settlement, reckoning: &LatencyBreakdown) {
         self.listener.reckoned(at, job.job, reckoning);
     }
 }

@@ -12,7 +12,7 @@ use crate::report::sequence::Sign;
 use crate::report::sequence_svg::State;
 use crate::report::story::{JobNews, NetworkNews, Sentence, timer};
 use crate::scenario::Scenario;
-use crate::simulation::{Caller, Departure, TraceEvent};
+use crate::simulation::{CallParties, Departure, TraceEvent};
 use crate::units::Time;
 
 /// A row of a chart.
@@ -302,11 +302,11 @@ pub(crate) fn changes(happening: &TraceEvent) -> Vec<Change> {
         TraceEvent::Repaired { part, .. } => {
             part.server().map(|on| change(None, on, State::Broken, false)).into_iter().collect()
         }
-        TraceEvent::CallBegins(Caller { server, peer, job }) => {
+        TraceEvent::CallBegins(CallParties { server, peer, job }) => {
             let both = std::iter::once(server).chain(peer);
             both.map(|on| change(Some(job), on, State::Call, true)).collect()
         }
-        TraceEvent::CallEnds(Caller { server, peer, job }) => {
+        TraceEvent::CallEnds(CallParties { server, peer, job }) => {
             let both = std::iter::once(server).chain(peer);
             both.map(|on| change(Some(job), on, State::Call, false)).collect()
         }

@@ -7,7 +7,7 @@ use std::io::Write;
 use super::news::{Listener, News};
 use super::{Play, TraceError, WriteErrorSlot};
 use crate::ids::JobId;
-use crate::record::causes::{End, Reckoning};
+use crate::record::causes::{FailureReason, LatencyBreakdown};
 use crate::report::story::{self, JobNews, Sentence};
 use crate::simulation::TraceEvent;
 use crate::units::{Span, Time};
@@ -76,13 +76,13 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Listener<'r> for Teller<'r, F> {
         }
     }
 
-    fn reckoned(&mut self, at: Time, job: JobId, reckoning: &Reckoning) {
+    fn reckoned(&mut self, at: Time, job: JobId, reckoning: &LatencyBreakdown) {
         // The story of all would have it for each.
-        if self.job == Some(job.0) && reckoning.spent.all() > Span::ZERO {
+        if self.job == Some(job.0) && reckoning.spent.total() > Span::ZERO {
             let times = reckoning.spent.by_size().into_iter();
             let times =
                 times.map(|(cause, span)| (cause.story_words(), span.as_secs_f64())).collect();
-            let why = reckoning.end.map(End::story_words);
+            let why = reckoning.end.map(FailureReason::story_words);
             self.say(at, Sentence::Job(job.0, JobNews::Reckoned(times, why)));
         }
     }

@@ -2,8 +2,8 @@
 //! interval of their mean. Has no texts for users.
 
 use crate::record::Record;
-use crate::record::metrics::{self, Value};
-use crate::record::verdict::Verdict;
+use crate::record::metrics::{self, MetricValue};
+use crate::record::verdict::CheckVerdict;
 use crate::scenario::{Claim, Comparison};
 use crate::statistics::binomial::max_chance_failures;
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE, Interval, MeanEstimate};
@@ -13,7 +13,7 @@ use crate::statistics::quantiles::{MAX_EXACT_VALUES, MAX_RELATIVE_ERROR};
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Judgement {
     /// Whether it is met.
-    pub verdict: Verdict,
+    pub verdict: CheckVerdict,
     /// The mean over the runs that have a value; of one run, its value.
     pub mean: Option<MeanEstimate>,
     /// The run that is farthest on the wrong side: its seed and value.
@@ -75,17 +75,20 @@ pub fn agree(
     };
     let too_wide = |it: Interval| width.is_some_and(|width| (it.high - it.low) / 2.0 > width);
     let (verdict, agreement) = match mean {
-        None => (Verdict::Vacuous, None),
-        Some(MeanEstimate { interval: None, .. }) => (Verdict::Undecided, None),
-        _ if lies_in(mean) => (Verdict::Passed, Some(Agreement::Inside)),
+        None => (CheckVerdict::Vacuous, None),
+        Some(MeanEstimate { interval: None, .. }) => (CheckVerdict::Undecided, None),
+        _ if lies_in(mean) => (CheckVerdict::Passed, Some(Agreement::Inside)),
         _ if lies_in(interval::mean(&sample, FAR_LEVEL)) => {
-            (Verdict::Failed, Some(Agreement::Missed))
+            (CheckVerdict::Failed, Some(Agreement::Missed))
         }
-        _ => (Verdict::Failed, Some(Agreement::Far)),
+        _ => (CheckVerdict::Failed, Some(Agreement::Far)),
     };
     let is_too_wide = mean.and_then(|mean| mean.interval).is_some_and(too_wide);
-    let verdict =
-        if is_too_wide && verdict == Verdict::Passed { Verdict::Undecided } else { verdict };
+    let verdict = if is_too_wide && verdict == CheckVerdict::Passed {
+        CheckVerdict::Undecided
+    } else {
+        verdict
+    };
     Judgement { verdict, mean, worst: None, agreement }
 }
 
@@ -96,9 +99,9 @@ pub fn value(claim: &Claim, record: &Record) -> Option<f64> {
 }
 
 /// As [`value`], with the values of a run's measures.
-pub(crate) fn value_among(claim: &Claim, values: &[Value]) -> Option<f64> {
+pub(crate) fn value_among(claim: &Claim, values: &[MetricValue]) -> Option<f64> {
     let value = |name: &str| values.iter().find(|value| value.name == name)?.value;
-    let offered = value(&metrics::offered(&claim.measure));
+    let offered = value(&metrics::offered_metric(&claim.measure));
     let is_there = offered > Some(0.0) || !metrics::is_about_jobs(&claim.measure);
     let value = value(&claim.measure).filter(|_| is_there)?;
     // A percentile of very many spans is known only approximately. One that is as close to the
@@ -116,17 +119,17 @@ pub fn judge(claim: &Claim, is_about_mean: bool, values: &[(u64, Option<f64>)]) 
     let sample: Vec<_> = seen.iter().map(|&(_, value)| value).collect();
     let mean = interval::mean(&sample, DEFAULT_CONFIDENCE);
     let verdict = match mean {
-        None => Verdict::Vacuous,
+        None => CheckVerdict::Vacuous,
         Some(MeanEstimate { value, .. }) if !is_about_mean => {
             let met = claim.comparison.holds(value, claim.limit);
-            if met { Verdict::Passed } else { Verdict::Failed }
+            if met { CheckVerdict::Passed } else { CheckVerdict::Failed }
         }
         // No measure can be negative, so that a mean is 0 only if every value is.
         Some(MeanEstimate { value, .. }) if claim.limit == 0.0 && value > 0.0 => {
             let met = claim.comparison.holds(value, 0.0);
-            if met { Verdict::Passed } else { Verdict::Failed }
+            if met { CheckVerdict::Passed } else { CheckVerdict::Failed }
         }
-        Some(MeanEstimate { interval: None, .. }) => Verdict::Undecided,
+        Some(MeanEstimate { interval: None, .. }) => CheckVerdict::Undecided,
         Some(MeanEstimate { interval: Some(interval), .. }) => side(claim, interval),
     };
     let wrongness = |value: f64| match claim.comparison {
@@ -145,16 +148,16 @@ pub fn judge(claim: &Claim, is_about_mean: bool, values: &[(u64, Option<f64>)]) 
 
 /// Passed if the whole interval meets the claim, failed if none of it does, and undecided
 /// otherwise.
-fn side(claim: &Claim, Interval { low, high }: Interval) -> Verdict {
+fn side(claim: &Claim, Interval { low, high }: Interval) -> CheckVerdict {
     let Claim { comparison, limit, .. } = *claim;
     let holds_at_ends = [low, high].map(|end| comparison.holds(end, limit));
     let is_inside = low < limit && limit < high;
     match (comparison, holds_at_ends) {
         // A value between the ends may equal the limit.
-        (Comparison::Equal | Comparison::Unequal, _) if is_inside => Verdict::Undecided,
-        (_, [true, true]) => Verdict::Passed,
-        (_, [false, false]) => Verdict::Failed,
-        _ => Verdict::Undecided,
+        (Comparison::Equal | Comparison::Unequal, _) if is_inside => CheckVerdict::Undecided,
+        (_, [true, true]) => CheckVerdict::Passed,
+        (_, [false, false]) => CheckVerdict::Failed,
+        _ => CheckVerdict::Undecided,
     }
 }
 
@@ -167,16 +170,16 @@ mod tests {
         Claim { measure, unit: "1", comparison, limit, limit_text }
     }
 
-    fn verdict(comparison: Comparison, limit: f64, values: &[f64]) -> Verdict {
+    fn verdict(comparison: Comparison, limit: f64, values: &[f64]) -> CheckVerdict {
         let values: Vec<_> = (1..).zip(values.iter().map(|&value| Some(value))).collect();
         judge(&claim(comparison, limit), values.len() > 1, &values).verdict
     }
 
     #[test]
     fn one_run_is_judged_by_its_value() {
-        assert_eq!(verdict(Comparison::Less, 3.0, &[2.9]), Verdict::Passed);
-        assert_eq!(verdict(Comparison::Less, 3.0, &[3.0]), Verdict::Failed);
-        assert_eq!(verdict(Comparison::Equal, 3.0, &[3.0]), Verdict::Passed);
+        assert_eq!(verdict(Comparison::Less, 3.0, &[2.9]), CheckVerdict::Passed);
+        assert_eq!(verdict(Comparison::Less, 3.0, &[3.0]), CheckVerdict::Failed);
+        assert_eq!(verdict(Comparison::Equal, 3.0, &[3.0]), CheckVerdict::Passed);
     }
 
     #[test]
@@ -184,37 +187,41 @@ mod tests {
         // The mean is 3, its interval 3 ± 1.963.
         let sample = [1.0, 2.0, 3.0, 4.0, 5.0];
         let cases = [
-            (Comparison::Less, 5.0, Verdict::Passed),
-            (Comparison::Less, 4.0, Verdict::Undecided),
-            (Comparison::Less, 3.0, Verdict::Undecided),
-            (Comparison::Less, 1.0, Verdict::Failed),
-            (Comparison::AtLeast, 1.0, Verdict::Passed),
-            (Comparison::AtLeast, 2.0, Verdict::Undecided),
-            (Comparison::AtLeast, 5.0, Verdict::Failed),
-            (Comparison::Equal, 3.0, Verdict::Undecided),
-            (Comparison::Equal, 9.0, Verdict::Failed),
-            (Comparison::Unequal, 9.0, Verdict::Passed),
-            (Comparison::Unequal, 3.0, Verdict::Undecided),
+            (Comparison::Less, 5.0, CheckVerdict::Passed),
+            (Comparison::Less, 4.0, CheckVerdict::Undecided),
+            (Comparison::Less, 3.0, CheckVerdict::Undecided),
+            (Comparison::Less, 1.0, CheckVerdict::Failed),
+            (Comparison::AtLeast, 1.0, CheckVerdict::Passed),
+            (Comparison::AtLeast, 2.0, CheckVerdict::Undecided),
+            (Comparison::AtLeast, 5.0, CheckVerdict::Failed),
+            (Comparison::Equal, 3.0, CheckVerdict::Undecided),
+            (Comparison::Equal, 9.0, CheckVerdict::Failed),
+            (Comparison::Unequal, 9.0, CheckVerdict::Passed),
+            (Comparison::Unequal, 3.0, CheckVerdict::Undecided),
         ];
         for (comparison, limit, expected) in cases {
             assert_eq!(verdict(comparison, limit, &sample), expected, "{comparison} {limit}");
         }
-        assert_eq!(verdict(Comparison::Equal, 0.0, &[0.0; 4]), Verdict::Passed);
-        assert_eq!(verdict(Comparison::Equal, 0.0, &[0.0, 0.0, 1.0, 0.0]), Verdict::Failed);
-        assert_eq!(verdict(Comparison::More, 0.0, &[0.0, 0.0, 1.0, 0.0]), Verdict::Passed);
-        assert_eq!(verdict(Comparison::Unequal, 0.0, &[0.0; 4]), Verdict::Failed);
+        assert_eq!(verdict(Comparison::Equal, 0.0, &[0.0; 4]), CheckVerdict::Passed);
+        assert_eq!(verdict(Comparison::Equal, 0.0, &[0.0, 0.0, 1.0, 0.0]), CheckVerdict::Failed);
+        assert_eq!(verdict(Comparison::More, 0.0, &[0.0, 0.0, 1.0, 0.0]), CheckVerdict::Passed);
+        assert_eq!(verdict(Comparison::Unequal, 0.0, &[0.0; 4]), CheckVerdict::Failed);
     }
 
     #[test]
     fn without_values_nothing_is_judged_and_with_one_a_mean_is_not_decided() {
         let late = claim(Comparison::Less, 3.0);
-        assert_eq!(judge(&late, false, &[(1, None)]).verdict, Verdict::Vacuous);
-        assert_eq!(judge(&late, true, &[(1, None), (2, None)]).verdict, Verdict::Vacuous);
+        assert_eq!(judge(&late, false, &[(1, None)]).verdict, CheckVerdict::Vacuous);
+        assert_eq!(judge(&late, true, &[(1, None), (2, None)]).verdict, CheckVerdict::Vacuous);
         let one = judge(&late, true, &[(1, None), (2, Some(0.0))]);
-        assert_eq!((one.verdict, one.worst), (Verdict::Undecided, Some((2, 0.0))));
+        assert_eq!((one.verdict, one.worst), (CheckVerdict::Undecided, Some((2, 0.0))));
     }
 
-    fn agreement(limit: f64, allowance: f64, width: Option<f64>) -> (Verdict, Option<Agreement>) {
+    fn agreement(
+        limit: f64,
+        allowance: f64,
+        width: Option<f64>,
+    ) -> (CheckVerdict, Option<Agreement>) {
         // The mean is 3 and its standard error 0.707: t is 4.604 at 99 %, and about 41 at 99.9999 %.
         let values: Vec<_> = (1..).zip([1.0, 2.0, 3.0, 4.0, 5.0].map(Some)).collect();
         let judgement = agree(&claim(Comparison::Agrees, limit), allowance, width, &values);
@@ -223,14 +230,17 @@ mod tests {
 
     #[test]
     fn an_exact_value_is_inside_its_interval_or_missed_or_far_off() {
-        assert_eq!(agreement(6.2, 0.0, None), (Verdict::Passed, Some(Agreement::Inside)));
-        assert_eq!(agreement(6.3, 0.0, None), (Verdict::Failed, Some(Agreement::Missed)));
-        assert_eq!(agreement(99.0, 0.0, None), (Verdict::Failed, Some(Agreement::Far)));
-        assert_eq!(agreement(6.3, 0.02, None), (Verdict::Passed, Some(Agreement::Inside)));
-        assert_eq!(agreement(6.2, 0.0, Some(3.3)), (Verdict::Passed, Some(Agreement::Inside)));
-        assert_eq!(agreement(6.2, 0.0, Some(3.2)), (Verdict::Undecided, Some(Agreement::Inside)));
+        assert_eq!(agreement(6.2, 0.0, None), (CheckVerdict::Passed, Some(Agreement::Inside)));
+        assert_eq!(agreement(6.3, 0.0, None), (CheckVerdict::Failed, Some(Agreement::Missed)));
+        assert_eq!(agreement(99.0, 0.0, None), (CheckVerdict::Failed, Some(Agreement::Far)));
+        assert_eq!(agreement(6.3, 0.02, None), (CheckVerdict::Passed, Some(Agreement::Inside)));
+        assert_eq!(agreement(6.2, 0.0, Some(3.3)), (CheckVerdict::Passed, Some(Agreement::Inside)));
+        assert_eq!(
+            agreement(6.2, 0.0, Some(3.2)),
+            (CheckVerdict::Undecided, Some(Agreement::Inside))
+        );
         let nothing = agree(&claim(Comparison::Agrees, 1.0), 0.0, None, &[(1, None)]);
-        assert_eq!((nothing.verdict, nothing.agreement), (Verdict::Vacuous, None));
+        assert_eq!((nothing.verdict, nothing.agreement), (CheckVerdict::Vacuous, None));
     }
 
     #[test]

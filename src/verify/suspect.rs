@@ -7,7 +7,7 @@ use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::record::metrics;
 use crate::scenario::Scenario;
-use crate::simulation::{Caller, Direction, Observer, Outcome, Settlement, TraceEvent};
+use crate::simulation::{CallParties, Direction, Observer, Outcome, Settlement, TraceEvent};
 use crate::units::{Span, Time};
 
 /// Looks for a fax in a run.
@@ -185,7 +185,7 @@ impl Observer for Search {
                     self.propose(now.since(arrived), job);
                 }
             }
-            (Sought::Wait, &TraceEvent::CallBegins(Caller { job, .. })) => {
+            (Sought::Wait, &TraceEvent::CallBegins(CallParties { job, .. })) => {
                 self.since.entry(job).or_insert(now);
             }
             _ => {}

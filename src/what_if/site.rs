@@ -8,7 +8,7 @@ use crate::experiment::answer::situations::default_failure_time;
 use crate::experiment::answer::supply::Supply;
 use crate::experiment::answer::{Question, usual_targets};
 use crate::experiment::criteria::Targets;
-use crate::record::answer::{Down, Kind, Outage};
+use crate::record::capacity::{OutageSpec, OutageTarget, SituationKind};
 use crate::report::page::what_if::{Control, Form};
 use crate::report::words;
 use crate::scenario::{
@@ -278,20 +278,25 @@ impl Site {
     }
 
     /// The situation with these choices. The fault of a part that is down is the scenario's last.
-    fn kind(&self, scenario: &Scenario, choices: &[usize]) -> Result<Kind, String> {
+    fn kind(&self, scenario: &Scenario, choices: &[usize]) -> Result<SituationKind, String> {
         let mut chosen =
             self.changes.iter().zip(choices).filter_map(|(of, choice)| of.get(*choice));
         let is_down = chosen.any(|change| matches!(change, Change::Down(_)));
         let Some(Fault { part, when: When::At { instants, repair_after }, .. }) =
             scenario.faults.last().filter(|_| is_down)
         else {
-            return Ok(Kind::Usual);
+            return Ok(SituationKind::Baseline);
         };
         let (at, lasts) = (instants[0], *repair_after);
         let window = scenario
             .outage_window(at, lasts)
             .ok_or("the outage lies outside the measured period")?;
-        Ok(Kind::Down(Outage { part: Down::Given(scenario.component(*part)), at, lasts, window }))
+        Ok(SituationKind::Outage(OutageSpec {
+            part: OutageTarget::Scripted(scenario.component(*part)),
+            at,
+            duration: lasts,
+            window,
+        }))
     }
 
     /// What has to hold.

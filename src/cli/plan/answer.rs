@@ -8,7 +8,7 @@ use crate::experiment::Source;
 use crate::experiment::answer::supply::Supply;
 use crate::experiment::answer::{Question, answer, situations};
 use crate::experiment::criteria::Targets;
-use crate::record::answer::{Answer, Down, Kind};
+use crate::record::capacity::{CapacityPlan, OutageTarget, SituationKind};
 use crate::report::page::{self, answer as page_of_answer};
 use crate::report::{answer as words, json};
 use crate::scenario::{Axis, Loaded, bare};
@@ -36,7 +36,7 @@ impl Plan {
         let report = self.report.as_deref().map(begin).transpose()?;
         let question = self.question(loaded, targets, axis)?;
         let answer = answer(&question, &mut |known, runs, work| self.make_runs(known, runs, work))?;
-        if answer.situations[0].faxes <= 0.0 {
+        if answer.situations[0].expected_faxes <= 0.0 {
             return Err(Failure::new(
                 Exit::Vacuous,
                 "the scenario has no traffic, so there is nothing to size",
@@ -88,7 +88,7 @@ impl Plan {
             })?,
             None => Supply::of(scenario).map_err(usage)?,
         };
-        let mut situations = vec![(Kind::Usual, targets.clone())];
+        let mut situations = vec![(SituationKind::Baseline, targets.clone())];
         for text in &self.also {
             let wrong = |message: String| usage(format_args!("--also \"{text}\": {message}"));
             let (kind, own) = situations::read(text, scenario).map_err(wrong)?;
@@ -102,8 +102,9 @@ impl Plan {
             situations.push((kind, own));
         }
         if let Some(lasts) = self.survive_server {
-            let outage = situations::down(Down::Server, None, lasts, scenario).map_err(usage)?;
-            situations.push((Kind::Down(outage), targets.clone()));
+            let outage =
+                situations::down(OutageTarget::EachServer, None, lasts, scenario).map_err(usage)?;
+            situations.push((SituationKind::Outage(outage), targets.clone()));
         }
         let most = self.replications.unwrap_or(REPLICATIONS);
         let question = Question::new(source, &self.set, scenario, supply, situations, most);
@@ -126,13 +127,15 @@ fn numbers(axis: &Axis) -> Result<Vec<u32>, Failure> {
 }
 
 /// How the command ends: well where it is known how many are enough, as with a range.
-fn decided(answer: &Answer) -> Result<(), Failure> {
+fn decided(answer: &CapacityPlan) -> Result<(), Failure> {
     let judged = answer.situations.iter().filter(|found| !found.present.is_vacuous());
-    let mut unknown = judged.map(|found| &found.needed).filter(|needed| needed.least.is_none());
-    let noun = answer.noun;
+    let mut unknown =
+        judged.map(|found| &found.needed).filter(|needed| needed.min_sufficient.is_none());
+    let noun = answer.resource;
     if let Some(needed) = unknown.clone().find(|needed| needed.is_out_of_reach()) {
         let each = if answer.servers > 1 { " per server" } else { "" };
-        let message = format_args!("a target is missed even with {} {noun}{each}", needed.most);
+        let message =
+            format_args!("a target is missed even with {} {noun}{each}", needed.max_tried);
         return Err(Failure::new(Exit::CheckFailed, message));
     }
     if unknown.next().is_some() {

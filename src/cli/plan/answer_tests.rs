@@ -2,7 +2,7 @@
 
 use crate::experiment::answer::Question;
 use crate::experiment::answer::tests::{ask, callers, of, question};
-use crate::record::answer::{Answer, Assumed, Headroom, Prices};
+use crate::record::capacity::{CapacityPlan, Headroom, PlanningInput, Prices};
 use crate::report::answer::costs;
 use crate::report::answer::effects::{self, busiest, formula, headroom, main_wait};
 use crate::report::answer::verdict::{headline, needed};
@@ -17,7 +17,7 @@ fn said(text: &str, targets: &[&str], also: &[&str]) -> String {
 }
 
 /// The notes of all situations.
-fn harms(answer: &Answer) -> Vec<String> {
+fn harms(answer: &CapacityPlan) -> Vec<String> {
     answer.situations.iter().flat_map(|found| effects::notes(answer, found)).collect()
 }
 
@@ -237,7 +237,10 @@ fn a_page_says_how_sure_it_is() {
 fn headroom_is_a_range_between_what_is_met_and_missed() {
     let answer = of(&three_callers(4), &BUSY, &[]);
     let say = |met_at, missed_at| {
-        headroom(&answer, &Headroom { what: Assumed::Pages, is: 2.0, met_at, missed_at })
+        headroom(
+            &answer,
+            &Headroom { input: PlanningInput::Pages, current: 2.0, met_at, missed_at },
+        )
     };
     assert_eq!(
         say(1.5, Some(1.6)),
@@ -260,16 +263,17 @@ fn the_number_that_costs_least_is_said() {
         callers(4, "1 /h", redials).replace("rate = \"1 /h\"", &at_once)
     };
     let cost = |line: f64, redials: &str| {
-        let prices = Some(Prices { line, time: Span::from_secs(36_000), fax: 1.0 });
+        let prices =
+            Some(Prices { per_line: line, period: Span::from_secs(36_000), per_lost_fax: 1.0 });
         ask(&Question { prices, ..question(&text(redials), &["calls.busy <= 90 %"], &[]) })
     };
     // In ten hours a line saves ten faxes.
     let worth_it = cost(9.0, "redials = 0");
     assert_eq!(headline(&worth_it)[0], "10 lines cost least.");
-    let of = &worth_it.costs.as_ref().unwrap().of;
-    let [four, ten] = [8, 10].map(|number| of.iter().find(|cost| cost.number == number).unwrap());
-    assert_eq!((four.lines, four.faxes, four.lost), (72.0, 20.0, 20.0));
-    assert_eq!((ten.lines, ten.faxes, ten.lost), (90.0, 0.0, 0.0));
+    let of = &worth_it.costs.as_ref().unwrap().by_capacity;
+    let [four, ten] = [8, 10].map(|number| of.iter().find(|cost| cost.capacity == number).unwrap());
+    assert_eq!((four.capacity_price, four.lost_faxes, four.loss_price), (72.0, 20.0, 20.0));
+    assert_eq!((ten.capacity_price, ten.lost_faxes, ten.loss_price), (90.0, 0.0, 0.0));
     assert_eq!(headline(&cost(11.0, "redials = 0"))[0], "1 line costs least.");
     assert_eq!(costs::note(worth_it.costs.as_ref().unwrap()), None);
     assert!(costs::note(cost(9.0, "redials = 1").costs.as_ref().unwrap()).is_some());

@@ -4,7 +4,7 @@ use clap::Args;
 
 use crate::cli::exit::{Failure, usage};
 use crate::cli::options;
-use crate::record::answer::Prices;
+use crate::record::capacity::Prices;
 use crate::scenario::Axis;
 use crate::units::Span;
 
@@ -51,7 +51,7 @@ impl PriceOptions {
         }
         let (line, time) =
             price(text).ok_or_else(|| usage(format_args!("--line-cost \"{text}\": {EXAMPLE}")))?;
-        Ok(Some(Prices { line, time, fax }))
+        Ok(Some(Prices { per_line: line, period: time, per_lost_fax: fax }))
     }
 }
 

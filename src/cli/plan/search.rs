@@ -14,9 +14,9 @@ use crate::experiment::answer::{Situation, assess, situations};
 use crate::experiment::criteria::{Criteria, Period, Targets};
 use crate::experiment::design::{Design, variations};
 use crate::experiment::sizing::Search;
-use crate::record::answer::{Assessment, Down, Kind, Limit};
-use crate::record::metrics::{offered, spelled};
-use crate::record::sizing::{Met, Outage, Sizing};
+use crate::record::capacity::{Assessment, Bottleneck, OutageTarget, SituationKind};
+use crate::record::metrics::{canonical_name, offered_metric};
+use crate::record::sizing::{ServerOutage, Sizing, TargetVerdict};
 use crate::report::answer::{Clock, effects, verdict};
 use crate::report::{json, sizing, words};
 use crate::scenario::{Axis, Claim, Combine, Loaded, Overrides, Scenario, bare, load};
@@ -34,7 +34,7 @@ struct Study {
 }
 
 /// The situations with one value, each with its findings and with what limits it other than that value.
-type Assessed = Vec<(Kind, Assessment, Option<Limit>)>;
+type Assessed = Vec<(SituationKind, Assessment, Option<Bottleneck>)>;
 
 impl Plan {
     /// Looks for the least value in a range that meets the targets.
@@ -103,7 +103,7 @@ impl Plan {
         })?;
         match (answer, largest) {
             (Some(_), _) => Ok(()),
-            (None, Met::No) => {
+            (None, TargetVerdict::No) => {
                 Err(Failure::new(Exit::CheckFailed, "the largest value does not meet the target"))
             }
             (None, _) => Err(Failure::new(
@@ -181,10 +181,10 @@ impl Plan {
         let supply = Supply::of_axis(Source { name: &name, text: loaded.text() }, &self.set, axis);
         let outage = self
             .survive_server
-            .map(|lasts| situations::down(Down::Server, None, lasts, &loaded.scenario));
-        let kinds =
-            std::iter::once(Kind::Usual).chain(outage.into_iter().flatten().map(Kind::Down));
-        let assess = |kind: Kind| {
+            .map(|lasts| situations::down(OutageTarget::EachServer, None, lasts, &loaded.scenario));
+        let kinds = std::iter::once(SituationKind::Baseline)
+            .chain(outage.into_iter().flatten().map(SituationKind::Outage));
+        let assess = |kind: SituationKind| {
             let situation = Situation::new(kind.clone(), scenario.clone(), targets, supply.clone())
                 .map_err(usage)?;
             let (assessment, limit) = assess(&situation, max_runs, &mut |known, runs, work| {
@@ -199,7 +199,7 @@ impl Plan {
         &self,
         loaded: &Loaded,
         axis: &Axis,
-        outage: Option<&Outage>,
+        outage: Option<&ServerOutage>,
         metrics: &[String],
     ) -> Result<Study, Failure> {
         let varied = std::slice::from_ref(axis);
@@ -210,7 +210,7 @@ impl Plan {
         let source = Source { name: &name, text: loaded.text() };
         let rules = [loaded.scenario.rules];
         let design = Design::new(source, values, &rules, 0, &metrics).map_err(wrong)?;
-        let Some(Outage { after, lasts, .. }) = outage else {
+        let Some(ServerOutage { after, lasts, .. }) = outage else {
             let case = |variation| vec![Case { variation: variation as u32, without: None }];
             return Ok(Study { design, cases: (0..count).map(case).collect() });
         };
@@ -270,19 +270,19 @@ fn all_of(claims: &[Claim]) -> String {
 }
 
 /// The outage of `--survive-server`.
-fn outage(scenario: &Scenario, lasts: Option<Span>) -> Outage {
+fn outage(scenario: &Scenario, lasts: Option<Span>) -> ServerOutage {
     let at = situations::default_failure_time(scenario);
-    Outage::new(scenario.start.after(at).to_string(), at.since(Time::ZERO), lasts)
+    ServerOutage::new(scenario.start.after(at).to_string(), at.since(Time::ZERO), lasts)
 }
 
 /// The whole-run metrics: those of the targets, the takeover counts, and the probes of the criteria.
 fn metrics(criteria: &Criteria) -> Vec<String> {
     let mut all: Vec<String> = Vec::new();
     let targets = criteria.claims.iter().map(|claim| claim.measure.clone());
-    let offered = criteria.claims.iter().map(|claim| offered(&claim.measure));
+    let offered = criteria.claims.iter().map(|claim| offered_metric(&claim.measure));
     let probes = criteria.probes.iter().map(|probe| probe.metric.clone());
     for metric in targets.chain(trial::TAKEOVERS.map(str::to_owned)).chain(offered).chain(probes) {
-        if !all.iter().any(|known| spelled(known) == spelled(&metric)) {
+        if !all.iter().any(|known| canonical_name(known) == canonical_name(&metric)) {
             all.push(metric);
         }
     }
@@ -298,9 +298,9 @@ mod tests {
         let axis = Axis::parse("fax.lines=1..8").unwrap();
         let mut search = Search::new(8, 100);
         assert_eq!(known_so_far(&search, &axis), "");
-        search.tried(7, Met::Yes);
+        search.tried(7, TargetVerdict::Yes);
         assert_eq!(known_so_far(&search, &axis), "fax.lines = 8 is enough");
-        search.tried(3, Met::No);
+        search.tried(3, TargetVerdict::No);
         assert_eq!(known_so_far(&search, &axis), "fax.lines = 8 is enough, 4 is not");
     }
 }

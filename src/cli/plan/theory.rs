@@ -9,7 +9,7 @@ use crate::experiment::answer::supply::Supply;
 use crate::experiment::busy_hour::busy_hour;
 use crate::experiment::erlang_sizing::{ErlangTarget, LineGroup};
 use crate::experiment::offered::{LINES, offered, sum};
-use crate::record::sizing::Others;
+use crate::record::sizing::AnalyticEstimates;
 use crate::report::sizing::POOLED;
 use crate::scenario::{Arrivals, Axis, Claim, FacsimileSpec, Loaded, Named, Scenario};
 
@@ -25,7 +25,7 @@ pub(super) fn others(
     axis: &Axis,
     claims: &[Claim],
     taken_over: f64,
-) -> Result<Option<Others>, Failure> {
+) -> Result<Option<AnalyticEstimates>, Failure> {
     let scenario = &loaded.scenario;
     let name = file.display().to_string();
     let source = Source { name: &name, text: loaded.text() };
@@ -84,7 +84,7 @@ pub(super) fn others(
     // Halfin and Whitt 1981, Operations Research 29, 567-588, with a margin of one.
     let by_root = (own_erlang + own_erlang.sqrt()).ceil() as u32;
     answers.push(("square-root rule".to_owned(), Some(by_root)));
-    Ok(Some(Others {
+    Ok(Some(AnalyticEstimates {
         server,
         with: LINES.to_string(),
         own: own_erlang,

@@ -6,8 +6,8 @@ use crate::experiment::criteria::Criteria;
 use crate::experiment::design::Unit;
 use crate::experiment::sampling;
 use crate::experiment::sizing::Search;
-use crate::record::sizing::{Met, Tried};
-use crate::record::window::Probe;
+use crate::record::sizing::{SizingTrial, TargetVerdict};
+use crate::record::window::WindowedMetric;
 use crate::scenario::Claim;
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
 
@@ -38,7 +38,8 @@ impl<'a> Trial<'a> {
         cases: &'a [Case],
         criteria: &'a Criteria,
     ) -> Result<Self, Failure> {
-        let names = criteria.probes.iter().map(Probe::name).chain(TAKEOVERS.map(str::to_owned));
+        let names =
+            criteria.probes.iter().map(WindowedMetric::name).chain(TAKEOVERS.map(str::to_owned));
         let metrics = &work.design.plan.metrics;
         let places: Vec<_> =
             names.map(|name| metrics.iter().position(|it| it.name == name)).collect();
@@ -60,7 +61,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Whether the value meets all targets in all cases.
-    pub(super) fn met(&self) -> Met {
+    pub(super) fn met(&self) -> TargetVerdict {
         self.sampled.verdict()
     }
 
@@ -74,10 +75,10 @@ impl<'a> Trial<'a> {
     }
 
     /// Each target in the case and the window in which it fares worst.
-    pub(super) fn tried(&self, value: &str) -> Vec<Tried> {
+    pub(super) fn tried(&self, value: &str) -> Vec<SizingTrial> {
         let of_target = |(target, claim): (usize, &Claim)| {
             let (case, check) = self.sampled.worst_of(target)?;
-            Some(Tried {
+            Some(SizingTrial {
                 value: value.to_owned(),
                 target: claim.to_string(),
                 unit: claim.unit,

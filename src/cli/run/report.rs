@@ -7,8 +7,8 @@ use super::super::folder::Folder;
 use super::super::running::Console;
 use super::stories;
 use crate::record::Results;
-use crate::record::course::{Course, Run};
-use crate::record::day::Day;
+use crate::record::time_series::{RunData, TimeSeries};
+use crate::record::timeline::RunTimeline;
 use crate::report::busy_calls::Calls;
 use crate::report::csv;
 use crate::report::origin::Command;
@@ -28,7 +28,7 @@ pub(super) fn write(
     folder: &Folder<'_>,
     scenario: &Scenario,
     results: &Results,
-    (mut course, day): (Course, &Day),
+    (mut course, day): (TimeSeries, &RunTimeline),
     (command, other): (&Command, Option<(&str, String)>),
 ) -> Result<Vec<String>, Failure> {
     let record = &results.record;
@@ -36,7 +36,7 @@ pub(super) fn write(
     folder.write(run::OVER_TIME, &|out| csv::over_time(&course, out))?;
     folder.write(run::OUTAGES, &|out| csv::outages(&course, out))?;
     folder.write(run::DISTRIBUTIONS, &|out| csv::delivery_times(&course, out))?;
-    let seen = Run { record, course: &course };
+    let seen = RunData { record, course: &course };
     let figures = run::figures(seen);
     folder.write(run::ARRIVALS, &|out| run::arrivals(day, out))?;
     let expected = expected(scenario, results);

@@ -5,8 +5,8 @@ use std::cell::RefCell;
 use super::super::exit::Failure;
 use super::super::running;
 use crate::ids::JobId;
-use crate::record::causes::Reckoning;
-use crate::record::course::Remarkable;
+use crate::record::causes::LatencyBreakdown;
+use crate::record::time_series::NotableJob;
 use crate::report::story::{self, Sentence};
 use crate::report::words::At;
 use crate::scenario::Scenario;
@@ -22,7 +22,7 @@ const LINES: usize = 60;
 pub(super) fn tell(
     scenario: &Scenario,
     start: Option<Span>,
-    jobs: &mut [Remarkable],
+    jobs: &mut [NotableJob],
 ) -> Result<(), Failure> {
     if jobs.is_empty() {
         return Ok(());
@@ -71,7 +71,7 @@ impl<'s, F: FnMut(Time, &Sentence<'s>)> Listener<'s> for Few<'s, F> {
         }
     }
 
-    fn reckoned(&mut self, at: Time, job: JobId, reckoning: &Reckoning) {
+    fn reckoned(&mut self, at: Time, job: JobId, reckoning: &LatencyBreakdown) {
         for (of, teller) in &mut self.tellers {
             if *of == job {
                 teller.reckoned(at, job, reckoning);

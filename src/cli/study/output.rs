@@ -5,7 +5,7 @@ use std::path::Path;
 
 use super::paper::Drawing;
 use crate::cli::exit::Failure;
-use crate::record::study::{Finding, Plan};
+use crate::record::study::{Finding, StudyPlan};
 use crate::report::page::study::Source;
 use crate::study_store::journal::Journal;
 use crate::study_store::origin::replace;
@@ -14,7 +14,7 @@ use crate::study_store::results::{self, WriteStatus};
 /// Writes the tables, or prints a note if the folder is read-only. `made` is the number of replications of each variation.
 pub(in crate::cli) fn write_tables(
     folder: &Path,
-    plan: &Plan,
+    plan: &StudyPlan,
     journal: &mut Journal,
     made: &[u32],
     found: &[Finding],
@@ -29,7 +29,7 @@ pub(in crate::cli) fn write_tables(
 /// Writes the report, and each figure in the requested format next to its SVG.
 pub(in crate::cli) fn write_report(
     folder: &Path,
-    findings: (&Plan, &[Finding]),
+    findings: (&StudyPlan, &[Finding]),
     runs: (&mut Journal, &[u32]),
     source: &Source,
     Drawing { size, format }: Drawing,

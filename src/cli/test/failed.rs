@@ -8,7 +8,7 @@ use std::path::Path;
 
 use super::super::exit::{Exit, Failure};
 use crate::ordering::CollectByInsertion as _;
-use crate::record::verdict::{Check, Verdict, is_of};
+use crate::record::verdict::{CheckRecord, CheckVerdict, belongs_to_file};
 
 const FILE: &str = ".faxsim-failed";
 
@@ -23,13 +23,15 @@ pub(super) fn names() -> Result<BTreeSet<String>, Failure> {
 
 /// Notes which of these checks did not pass. What is noted of others stays, as long as they are among all that
 /// there are in these files.
-pub(super) fn remember(checks: &[Check], all: &BTreeSet<String>) -> Result<(), Failure> {
+pub(super) fn remember(checks: &[CheckRecord], all: &BTreeSet<String>) -> Result<(), Failure> {
     let before = names()?;
     let mut now = before.clone();
-    now.retain(|name| all.contains(name) || !checks.iter().any(|check| is_of(&check.file, name)));
+    now.retain(|name| {
+        all.contains(name) || !checks.iter().any(|check| belongs_to_file(&check.file, name))
+    });
     for check in checks {
         let name = check.full_name();
-        if check.verdict == Verdict::Passed {
+        if check.verdict == CheckVerdict::Passed {
             now.remove(&name);
         } else {
             now.insert(name);

@@ -7,16 +7,16 @@ use std::io::Write as _;
 use std::path::{self, Path, PathBuf};
 
 use super::super::exit::Failure;
-use crate::record::verdict::Check;
+use crate::record::verdict::CheckRecord;
 use crate::report::github;
 
 /// The annotations of checks.
-pub(super) fn annotations(checks: &[Check]) -> String {
+pub(super) fn annotations(checks: &[CheckRecord]) -> String {
     github::annotations(&in_repository(checks))
 }
 
 /// Adds what came of the checks to the job's page, where there is one.
-pub(super) fn summarise(checks: &[Check], sum: &str) -> Result<(), Failure> {
+pub(super) fn summarise(checks: &[CheckRecord], sum: &str) -> Result<(), Failure> {
     let Some(path) = env::var_os("GITHUB_STEP_SUMMARY").filter(|path| !path.is_empty()) else {
         return Ok(());
     };
@@ -28,16 +28,16 @@ pub(super) fn summarise(checks: &[Check], sum: &str) -> Result<(), Failure> {
 }
 
 /// The same checks, their files by paths from the folder of the repository, where that is known.
-fn in_repository(checks: &[Check]) -> Vec<Check> {
+fn in_repository(checks: &[CheckRecord]) -> Vec<CheckRecord> {
     let root = env::var_os("GITHUB_WORKSPACE").map(|root| whole(Path::new(&root)));
     let from_root = |file: &str| {
         let whole = whole(Path::new(file));
         let below = whole.strip_prefix(root.as_ref()?).ok()?;
         Some(below.to_str()?.replace(path::MAIN_SEPARATOR, "/"))
     };
-    let moved = |check: &Check| {
+    let moved = |check: &CheckRecord| {
         let file = from_root(&check.file).unwrap_or_else(|| check.file.clone());
-        Check { file, ..check.clone() }
+        CheckRecord { file, ..check.clone() }
     };
     checks.iter().map(moved).collect()
 }

@@ -16,7 +16,7 @@ use super::exit::{Exit, Failure};
 use super::reporting::{Report, ReportArguments};
 use super::running::{self, Console};
 use super::{examples, load, options, screen};
-use crate::record::verdict::{Check, Verdict};
+use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::junit;
 use crate::report::origin::Command;
 use crate::report::page::checks as page;
@@ -216,13 +216,13 @@ fn list(subjects: &[Subject]) -> String {
 }
 
 /// A line for each check, then all there is to say of those that did not pass, then the sum.
-fn text(checks: &[Check]) -> String {
-    let line = |check: &Check| {
+fn text(checks: &[CheckRecord]) -> String {
+    let line = |check: &CheckRecord| {
         format!("{:<4}  {}: {}", check.verdict.word(), check.full_name(), check.seen)
     };
     let mut lines: Vec<_> = checks.iter().map(line).collect();
-    for check in checks.iter().filter(|check| check.verdict != Verdict::Passed) {
-        let Check { file, line, name, verdict, report, .. } = check;
+    for check in checks.iter().filter(|check| check.verdict != CheckVerdict::Passed) {
+        let CheckRecord { file, line, name, verdict, report, .. } = check;
         let line = line.map_or(String::new(), |line| format!(":{line}"));
         lines.push(format!("\n{} {file}{line}: {name}", verdict.word()));
         lines.extend(report.lines().map(|line| format!("  {line}")));
@@ -232,13 +232,13 @@ fn text(checks: &[Check]) -> String {
 }
 
 /// How many checks ended how: "7 passed, 1 failed".
-fn sum(checks: &[Check]) -> String {
+fn sum(checks: &[CheckRecord]) -> String {
     let verdicts = [
-        (Verdict::Passed, "passed"),
-        (Verdict::Failed, "failed"),
-        (Verdict::Undecided, "not decided"),
-        (Verdict::Vacuous, "vacuous"),
-        (Verdict::Wrong, "invalid"),
+        (CheckVerdict::Passed, "passed"),
+        (CheckVerdict::Failed, "failed"),
+        (CheckVerdict::Undecided, "not decided"),
+        (CheckVerdict::Vacuous, "vacuous"),
+        (CheckVerdict::Wrong, "invalid"),
     ];
     let count = |verdict| checks.iter().filter(|check| check.verdict == verdict).count();
     let counts = verdicts.map(|(verdict, word)| (count(verdict), word)).into_iter();
@@ -248,7 +248,7 @@ fn sum(checks: &[Check]) -> String {
 
 fn write_report(
     mut report: Report<'_>,
-    checks: &[Check],
+    checks: &[CheckRecord],
     faxes: &[Option<Fax>],
     subjects: &[Subject],
 ) -> Result<(), Failure> {
@@ -274,7 +274,7 @@ fn is_free_for_junit(path: &Path) -> Result<(), Failure> {
     Err(Failure::new(Exit::Usage, message))
 }
 
-fn write_junit(path: &Path, checks: &[Check], times: &[Duration]) -> Result<(), Failure> {
+fn write_junit(path: &Path, checks: &[CheckRecord], times: &[Duration]) -> Result<(), Failure> {
     let xml =
         junit::xml_with_times(checks, times).map_err(|error| Failure::writing(path, error))?;
     path.parent()
@@ -284,12 +284,12 @@ fn write_junit(path: &Path, checks: &[Check], times: &[Duration]) -> Result<(), 
 }
 
 /// How it ends: what is wrong comes before what failed, that before what could not be judged.
-fn exit(checks: &[Check]) -> Exit {
+fn exit(checks: &[CheckRecord]) -> Exit {
     match checks.iter().map(|check| check.verdict).max() {
-        Some(Verdict::Passed) => Exit::Fine,
-        Some(Verdict::Undecided) => Exit::Undecided,
-        Some(Verdict::Failed) => Exit::CheckFailed,
-        Some(Verdict::Wrong) => Exit::Usage,
-        Some(Verdict::Vacuous) | None => Exit::Vacuous,
+        Some(CheckVerdict::Passed) => Exit::Fine,
+        Some(CheckVerdict::Undecided) => Exit::Undecided,
+        Some(CheckVerdict::Failed) => Exit::CheckFailed,
+        Some(CheckVerdict::Wrong) => Exit::Usage,
+        Some(CheckVerdict::Vacuous) | None => Exit::Vacuous,
     }
 }

@@ -4,7 +4,7 @@
 use super::trial::Trial;
 use crate::experiment::criteria::{Check, Criteria};
 use crate::experiment::sampling::Sample;
-use crate::record::answer::BlindSpot;
+use crate::record::capacity::BlindSpot;
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::window::Window;
@@ -90,7 +90,7 @@ impl BlindSpotProbes {
             let failed = situation.failed(case);
             (harmed - excused > tolerated).then_some(BlindSpot {
                 metric,
-                share: harmed,
+                fraction: harmed,
                 window,
                 failed,
             })
@@ -98,7 +98,8 @@ impl BlindSpotProbes {
         let worst = |metric: &str| {
             let watched = self.0.iter().filter(|watched| watched.metric == metric);
             let all = watched.flat_map(|it| (0..situation.cases.len()).map(move |case| (case, it)));
-            all.filter_map(spot).reduce(|worst, it| if it.share > worst.share { it } else { worst })
+            all.filter_map(spot)
+                .reduce(|worst, it| if it.fraction > worst.fraction { it } else { worst })
         };
         [ANSWERED, IN_TIME].into_iter().filter_map(worst).collect()
     }
@@ -106,7 +107,7 @@ impl BlindSpotProbes {
 
 /// Whether a metric gets worse with every call or fax of this direction that does not get through.
 fn counts_failures(metric: &str, direction: Direction) -> bool {
-    let name = metrics::argument(metric).map_or(metric, |(name, _)| name);
+    let name = metrics::split_argument(metric).map_or(metric, |(name, _)| name);
     let last = metrics::without_busy_hour(name).rsplit('.').next().unwrap_or(name);
     let of_direction: &[&str] = match direction {
         Direction::Incoming => &["answered", "blocked", "refused", "accessibility"],

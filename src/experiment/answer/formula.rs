@@ -4,7 +4,7 @@
 use super::supply::Supply;
 use crate::experiment::busy_hour::busy_hour;
 use crate::experiment::erlang_sizing::{ErlangTarget, LineGroup};
-use crate::record::answer::{Formula, Found, Kind};
+use crate::record::capacity::{FormulaEstimate, SituationKind, SituationResult};
 use crate::record::metrics;
 use crate::record::window::Window;
 use crate::scenario::{Arrivals, Claim, Direction, FacsimileSpec, Route, Scenario, Traffic};
@@ -14,9 +14,9 @@ pub(super) fn formula(
     scenario: &Scenario,
     supply: &Supply,
     targets: &[Claim],
-    usual: &Found,
-) -> Option<Formula> {
-    if usual.kind != Kind::Usual {
+    usual: &SituationResult,
+) -> Option<FormulaEstimate> {
+    if usual.kind != SituationKind::Baseline {
         return None;
     }
     let mut listed = scenario.traffic.iter().filter(|traffic| traffic.active);
@@ -29,7 +29,7 @@ pub(super) fn formula(
     let mut streams = Vec::new();
     for traffic in scenario.traffic.iter().filter(|traffic| traffic.active) {
         let seconds =
-            traffic.call_time(scenario).unwrap_or_else(|| usual.present.counts.call_time());
+            traffic.call_time(scenario).unwrap_or_else(|| usual.present.counts.mean_call_seconds());
         let per_hour = 3_600.0 / hour.length().as_secs_f64();
         let stream = |(servers, calls): (Vec<usize>, f64)| Stream {
             servers,
@@ -44,13 +44,21 @@ pub(super) fn formula(
         return None;
     }
     let groups = line_groups(scenario, supply, &streams)?;
-    let mut claims = std::iter::once(&targets[usual.binds]).chain(targets);
+    let mut claims = std::iter::once(&targets[usual.limiting_target]).chain(targets);
     let (name, asks_for) = claims.find_map(|claim| {
         let target = ErlangTarget::of(claim, seconds)?;
         Some((target.name(), target.required(&groups)?))
     })?;
     let leaves_out = left_out(scenario);
-    Some(Formula { name, calls, seconds, within: None, asks_for, groups: groups.len(), leaves_out })
+    Some(FormulaEstimate {
+        name,
+        calls,
+        seconds,
+        within: None,
+        required: asks_for,
+        groups: groups.len(),
+        ignored_features: leaves_out,
+    })
 }
 
 /// Calls that the same servers can carry.
@@ -134,16 +142,24 @@ fn mailing(
     scenario: &Scenario,
     traffic: &Traffic,
     supply: &Supply,
-    usual: &Found,
-) -> Option<Formula> {
-    let (calls, seconds) = (usual.faxes, traffic.call_time(scenario)?);
+    usual: &SituationResult,
+) -> Option<FormulaEstimate> {
+    let (calls, seconds) = (usual.expected_faxes, traffic.call_time(scenario)?);
     let is_one = matches!(&traffic.arrivals, Arrivals::At { instants, .. } if instants.len() == 1);
-    let target = &usual.present.targets[usual.binds].target;
-    let within = metrics::span(&target.measure).filter(|_| is_one && !target.wants_less)?;
+    let target = &usual.present.targets[usual.limiting_target].target;
+    let within = metrics::span(&target.metric).filter(|_| is_one && !target.is_upper_bound)?;
     let lines = (calls * seconds * target.limit / within.as_secs_f64()).ceil() as u32;
     let asks_for = lines.div_ceil(supply.servers());
     let (within, leaves_out) = (Some(within), Vec::new());
-    Some(Formula { name: "Arithmetic", calls, seconds, within, asks_for, groups: 1, leaves_out })
+    Some(FormulaEstimate {
+        name: "Arithmetic",
+        calls,
+        seconds,
+        within,
+        required: asks_for,
+        groups: 1,
+        ignored_features: leaves_out,
+    })
 }
 
 /// The features of a scenario that Erlang's formulas ignore.

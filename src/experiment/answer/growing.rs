@@ -10,7 +10,7 @@ use super::watch::Seen;
 use super::{Question, Run, Work, answer, first_answer};
 use crate::experiment::criteria::Criteria;
 use crate::experiment::sampling::Sample;
-use crate::record::answer::Answer;
+use crate::record::capacity::CapacityPlan;
 
 /// Runs of each number on a curve before it is looked for how many are needed.
 const SKETCHED: u64 = 2;
@@ -58,7 +58,7 @@ pub(crate) struct Growing {
     have: u32,
     known: Known,
     /// The answer, once it is there.
-    whole: Option<Answer>,
+    whole: Option<CapacityPlan>,
 }
 
 impl Growing {
@@ -107,7 +107,7 @@ impl Growing {
     }
 
     /// The answer, or the first run that it lacks.
-    fn as_far_as_known(&self) -> Result<Answer, (u32, u64)> {
+    fn as_far_as_known(&self) -> Result<CapacityPlan, (u32, u64)> {
         let supply = &self.question.supply;
         let mut runs = |_: &str, wanted: &[Run], _: Work<'_>| {
             let seen = wanted.iter().map(|Run { scenario, .. }| {
@@ -125,7 +125,7 @@ impl Growing {
     }
 
     /// The answer, or what of it is known after a run or more; whether that is all.
-    pub(crate) fn answer(&self) -> (Answer, bool) {
+    pub(crate) fn answer(&self) -> (CapacityPlan, bool) {
         if let Some(whole) = &self.whole {
             return (whole.clone(), true);
         }
@@ -153,7 +153,7 @@ impl Growing {
 mod tests {
     use super::*;
     use crate::experiment::answer::tests::{ask, callers, question};
-    use crate::record::sizing::Met;
+    use crate::record::sizing::TargetVerdict;
 
     #[test]
     fn it_grows_into_the_answer_that_is_found_at_once() {
@@ -165,7 +165,7 @@ mod tests {
         let (first, is_whole) = growing.answer();
         assert_eq!(
             (first.situations[0].present.met, first.situations[0].present.runs, is_whole),
-            (Met::Undecided, 1, false)
+            (TargetVerdict::Undecided, 1, false)
         );
         while growing.run() {}
         assert_eq!(growing.answer(), (whole, true));

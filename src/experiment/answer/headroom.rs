@@ -4,8 +4,8 @@ use super::situations::has_rate;
 use super::trial::{Runs, Situation, Trial};
 use crate::engine::Distribution;
 use crate::experiment::sizing::Search;
-use crate::record::answer::{Assumed, Headroom, Kind};
-use crate::record::sizing::Met;
+use crate::record::capacity::{Headroom, PlanningInput, SituationKind};
+use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 
 /// Runs with an input changed, at most.
@@ -15,25 +15,27 @@ const MAX_RUNS: u32 = 50;
 /// and also if the targets are missed. For an outage it is that of the volume.
 pub(super) fn headroom<E>(
     (situation, case): (&Situation, usize),
-    (met, faxes): (Met, f64),
+    (met, faxes): (TargetVerdict, f64),
     max_runs: u32,
     runs: Runs<'_, E>,
 ) -> Result<Vec<Headroom>, E> {
-    let inputs: &[Assumed] = match (&situation.kind, met) {
-        (Kind::Usual, Met::Yes | Met::No) => &[Assumed::Faxes, Assumed::Pages, Assumed::CallTime],
-        (Kind::Down(_), Met::Yes) => &[Assumed::Faxes],
+    let inputs: &[PlanningInput] = match (&situation.kind, met) {
+        (SituationKind::Baseline, TargetVerdict::Yes | TargetVerdict::No) => {
+            &[PlanningInput::Faxes, PlanningInput::Pages, PlanningInput::CallTime]
+        }
+        (SituationKind::Outage(_), TargetVerdict::Yes) => &[PlanningInput::Faxes],
         _ => &[],
     };
     // In tenths, from the hardest on.
-    let tenths = if met == Met::Yes { 10..=30 } else { 1..=9 };
+    let tenths = if met == TargetVerdict::Yes { 10..=30 } else { 1..=9 };
     let factors: Vec<f64> = tenths.rev().map(|tenths| f64::from(tenths) / 10.0).collect();
     let mut all = Vec::new();
     for &what in inputs {
         let Some(is) = present_value(what, situation.scenario(), faxes) else { continue };
         let checks = situation.criteria.checks.len();
         let mut search = Search::new(factors.len(), MAX_RUNS.min(max_runs)).with_questions(checks);
-        if met == Met::Yes {
-            search.tried(factors.len() - 1, Met::Yes);
+        if met == TargetVerdict::Yes {
+            search.tried(factors.len() - 1, TargetVerdict::Yes);
         }
         while let Some(at) = search.next() {
             let mut trial =
@@ -41,24 +43,29 @@ pub(super) fn headroom<E>(
             search.tried(at, trial.decide(&search, runs, "headroom")?);
         }
         let missed_at = search.undecided().start.checked_sub(1).map(|at| factors[at]);
-        let missed_at = missed_at.or((met == Met::No).then_some(1.0));
-        all.extend(search.answer().map(|at| Headroom { what, is, met_at: factors[at], missed_at }));
+        let missed_at = missed_at.or((met == TargetVerdict::No).then_some(1.0));
+        all.extend(search.answer().map(|at| Headroom {
+            input: what,
+            current: is,
+            met_at: factors[at],
+            missed_at,
+        }));
     }
     Ok(all)
 }
 
 /// The configured value of an input; `None` if it has none, or several different ones.
-fn present_value(what: Assumed, scenario: &Scenario, faxes: f64) -> Option<f64> {
+fn present_value(what: PlanningInput, scenario: &Scenario, faxes: f64) -> Option<f64> {
     let documents = scenario.documents.iter().map(|document| &document.spec);
     match what {
-        Assumed::Faxes => {
+        PlanningInput::Faxes => {
             scenario.traffic.iter().filter(|it| it.active).all(has_rate).then_some(faxes)
         }
-        Assumed::Pages => one(documents.map(|it| match (&it.holding_time, &it.count) {
+        PlanningInput::Pages => one(documents.map(|it| match (&it.holding_time, &it.count) {
             (None, Some(count)) => scaled(count, 1.0).map(|_| count.mean()),
             _ => None,
         })),
-        Assumed::CallTime => one(documents.map(|it| {
+        PlanningInput::CallTime => one(documents.map(|it| {
             let time = it.holding_time.as_ref()?;
             scaled(time, 1.0).map(|_| time.mean())
         })),
@@ -66,14 +73,16 @@ fn present_value(what: Assumed, scenario: &Scenario, faxes: f64) -> Option<f64> 
 }
 
 /// Multiplies an input.
-fn scale(what: Assumed, factor: f64, scenario: &mut Scenario) {
+fn scale(what: PlanningInput, factor: f64, scenario: &mut Scenario) {
     let change = |distribution: &mut Option<Distribution>| {
         *distribution = distribution.as_ref().and_then(|it| scaled(it, factor));
     };
     match what {
-        Assumed::Faxes => scenario.load *= factor,
-        Assumed::Pages => scenario.documents.iter_mut().for_each(|it| change(&mut it.spec.count)),
-        Assumed::CallTime => {
+        PlanningInput::Faxes => scenario.load *= factor,
+        PlanningInput::Pages => {
+            scenario.documents.iter_mut().for_each(|it| change(&mut it.spec.count))
+        }
+        PlanningInput::CallTime => {
             scenario.documents.iter_mut().for_each(|it| change(&mut it.spec.holding_time));
         }
     }

@@ -19,8 +19,8 @@ mod watch;
 pub(crate) use self::question::Question;
 pub(crate) use self::trial::{Run, Runs, Situation, Work};
 pub(crate) use self::watch::Seen;
-use crate::record::answer::{Answer, Assessment, Found, Limit};
-use crate::record::sizing::Met;
+use crate::record::capacity::{Assessment, Bottleneck, CapacityPlan, SituationResult};
+use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 use planner::Planner;
 use trial::Trial;
@@ -33,17 +33,17 @@ pub(crate) fn usual_targets(scenario: &Scenario) -> Vec<&'static str> {
 }
 
 /// Finds the answer.
-pub(crate) fn answer<E>(question: &Question, runs: Runs<'_, E>) -> Result<Answer, E> {
+pub(crate) fn answer<E>(question: &Question, runs: Runs<'_, E>) -> Result<CapacityPlan, E> {
     let mut planner = Planner::new(question, runs);
     let situations = (0..question.situations.len()).map(|index| planner.situation(index));
     let situations = situations.collect::<Result<_, _>>()?;
     let answer = question.answer(situations, planner.trial(0, question.have()).0);
     let costs = question.prices.map(|prices| planner.costs(prices)).transpose()?;
-    Ok(Answer { costs, ..answer })
+    Ok(CapacityPlan { costs, ..answer })
 }
 
 /// A preliminary answer for the first situation, from `made` runs at the present capacity.
-fn first_answer<E>(question: &Question, made: u32, runs: Runs<'_, E>) -> Result<Answer, E> {
+fn first_answer<E>(question: &Question, made: u32, runs: Runs<'_, E>) -> Result<CapacityPlan, E> {
     let situation = &question.situations[0];
     let search = situation.search(1, question.most);
     let mut trial = Trial::new(situation, &|_| {});
@@ -52,7 +52,7 @@ fn first_answer<E>(question: &Question, made: u32, runs: Runs<'_, E>) -> Result<
         trial.sampled.judge(&search);
     }
     trial.extend_all(made, runs, "")?;
-    let found = Found::of_present(situation, trial.assess(&search), question.have());
+    let found = SituationResult::of_present(situation, trial.assess(&search), question.have());
     Ok(question.answer(vec![found], &trial))
 }
 
@@ -62,10 +62,10 @@ pub(crate) fn assess<E>(
     situation: &Situation,
     max_runs: u32,
     runs: Runs<'_, E>,
-) -> Result<(Assessment, Option<Limit>), E> {
+) -> Result<(Assessment, Option<Bottleneck>), E> {
     let mut trial = Trial::new(situation, &|_| {});
     let assessment = trial.settle(max_runs, runs, "causes")?;
-    let missed = assessment.targets.iter().position(|held| held.met == Met::No);
+    let missed = assessment.targets.iter().position(|held| held.met == TargetVerdict::No);
     let limit = missed.and_then(|target| remedy::limit(&trial, target)).filter(|limit| {
         !situation
             .supply
@@ -83,11 +83,11 @@ pub(crate) mod tests {
     use super::*;
     use crate::experiment::Source;
     use crate::experiment::criteria::Targets;
-    use crate::record::answer::Kind;
+    use crate::record::capacity::SituationKind;
     use crate::scenario::{Overrides, parse};
 
     /// The answer for a scenario of this text, with these targets and in these situations as well.
-    pub(crate) fn of(text: &str, targets: &[&str], also: &[&str]) -> Answer {
+    pub(crate) fn of(text: &str, targets: &[&str], also: &[&str]) -> CapacityPlan {
         ask(&question(text, targets, also))
     }
 
@@ -104,7 +104,7 @@ pub(crate) mod tests {
             [] => Targets { are_default: true, ..given(&usual_targets(usual)) },
             _ => given(targets),
         };
-        let mut situations = vec![(Kind::Usual, targets.clone())];
+        let mut situations = vec![(SituationKind::Baseline, targets.clone())];
         for text in also {
             let (kind, own) = situations::read(text, usual).unwrap();
             situations.push((kind, if own.is_empty() { targets.clone() } else { given(&own) }));
@@ -116,7 +116,7 @@ pub(crate) mod tests {
         question
     }
 
-    pub(crate) fn ask(question: &Question) -> Answer {
+    pub(crate) fn ask(question: &Question) -> CapacityPlan {
         let mut runs = |_: &str, wanted: &[Run], work: Work<'_>| {
             let seen = wanted.iter().map(|run| work(run, &mut || true).unwrap());
             Ok::<_, Infallible>(seen.collect())
@@ -136,10 +136,10 @@ pub(crate) mod tests {
     fn calls_of_three_minutes_need_as_many_lines_as_tables_say() {
         let answer = of(&callers(20, "180 /h", "redials = 0"), &["calls.busy <= 2 %"], &[]);
         let formula = answer.formula.unwrap();
-        assert_eq!((formula.name, formula.asks_for), ("Erlang B", 15));
-        assert!((formula.erlang() - 9.0).abs() < 1e-9, "{}", formula.erlang());
+        assert_eq!((formula.name, formula.required), ("Erlang B", 15));
+        assert!((formula.erlangs() - 9.0).abs() < 1e-9, "{}", formula.erlangs());
         let needed = &answer.situations[0].needed;
-        assert!(needed.least == Some(15) || needed.perhaps.contains(&15), "{needed:?}");
-        assert_eq!(answer.situations[0].present.met, Met::Yes);
+        assert!(needed.min_sufficient == Some(15) || needed.undecided.contains(&15), "{needed:?}");
+        assert_eq!(answer.situations[0].present.met, TargetVerdict::Yes);
     }
 }

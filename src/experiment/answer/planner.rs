@@ -6,8 +6,10 @@ use super::headroom::headroom;
 use super::question::Question;
 use super::remedy;
 use super::trial::{Runs, Situation, Trial};
-use crate::record::answer::{Assessment, Found, Kind, Limit, Needed, Remedy};
-use crate::record::sizing::Met;
+use crate::record::capacity::{
+    Assessment, Bottleneck, Remedy, RequiredCapacity, SituationKind, SituationResult,
+};
+use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Scenario, Traffic};
 
 /// Runs of each number on a curve, at least.
@@ -42,11 +44,12 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
     }
 
     /// The numbers that it may be.
-    pub(super) fn numbers(&self, kind: &Kind) -> Vec<u32> {
+    pub(super) fn numbers(&self, kind: &SituationKind) -> Vec<u32> {
         let Question { numbers, supply, situations, .. } = self.question;
         let least = supply.least(situations[0].scenario());
         if numbers.is_empty() {
-            let busier = if let Kind::Busier(times) = kind { times.ceil() as u32 } else { 1 };
+            let busier =
+                if let SituationKind::HigherLoad(times) = kind { times.ceil() as u32 } else { 1 };
             let most =
                 self.have.saturating_mul(MAX_FACTOR).saturating_mul(busier).max(self.have + 8);
             return (least..=most.min(MAX_NUMBER.max(self.have))).collect();
@@ -55,7 +58,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
     }
 
     /// All findings of a situation.
-    pub(super) fn situation(&mut self, index: usize) -> Result<Found, E> {
+    pub(super) fn situation(&mut self, index: usize) -> Result<SituationResult, E> {
         let (question, have) = (self.question, self.have);
         let situation = &question.situations[index];
         let (trial, runs) = self.trial(index, have);
@@ -65,37 +68,37 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             &format!("are {have} {} enough?", question.supply.noun()),
         )?;
         let worst_case = trial.sampled.worst_case();
-        let mut found = Found::of_present(situation, present, have);
+        let mut found = SituationResult::of_present(situation, present, have);
         if found.present.is_vacuous() {
             return Ok(found);
         }
         found.needed = self.needed(index, found.present.met)?;
-        let too_few = found.needed.misses.map(|number| &self.trials[&(index, number)]);
+        let too_few = found.needed.max_insufficient.map(|number| &self.trials[&(index, number)]);
         let missed = too_few.and_then(|trial| trial.sampled.missed_target());
-        found.binds =
+        found.limiting_target =
             missed.or_else(|| found.present.targets.iter().position(|it| it.applies)).unwrap_or(0);
         if found.needed.is_out_of_reach() {
-            found.remedy = self.remedy(index, found.needed.most, found.binds)?;
+            found.remedy = self.remedy(index, found.needed.max_tried, found.limiting_target)?;
         }
         if question.curves {
             found.curve = self.curve(index, &found)?;
         }
         if question.explores && found.remedy.is_none() {
-            let present = (found.present.met, found.faxes);
+            let present = (found.present.met, found.expected_faxes);
             found.headroom = headroom((situation, worst_case), present, question.most, self.runs)?;
         }
         Ok(found)
     }
 
     /// Searches below the present number if that is enough, and above it otherwise.
-    fn needed(&mut self, index: usize, present: Met) -> Result<Needed, E> {
+    fn needed(&mut self, index: usize, present: TargetVerdict) -> Result<RequiredCapacity, E> {
         let (question, have) = (self.question, self.have);
         let (situation, noun) = (&question.situations[index], question.supply.noun());
         let mut numbers = self.numbers(&situation.kind);
         numbers.retain(|&number| match present {
-            Met::Yes => number < have,
-            Met::No => number > have,
-            Met::Undecided => number != have,
+            TargetVerdict::Yes => number < have,
+            TargetVerdict::No => number > have,
+            TargetVerdict::Undecided => number != have,
         });
         numbers.push(have);
         numbers.sort_unstable();
@@ -114,14 +117,14 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         }
         let perhaps = search.undecided();
         let misses = perhaps.start.checked_sub(1).map(|at| numbers[at]);
-        let misses = misses.or((present == Met::No).then_some(have));
+        let misses = misses.or((present == TargetVerdict::No).then_some(have));
         let perhaps =
             numbers[perhaps].iter().copied().filter(|&number| Some(number) > misses).collect();
-        Ok(Needed {
-            least: search.answer().map(|at| numbers[at]),
-            misses,
-            perhaps,
-            most: numbers[numbers.len() - 1],
+        Ok(RequiredCapacity {
+            min_sufficient: search.answer().map(|at| numbers[at]),
+            max_insufficient: misses,
+            undecided: perhaps,
+            max_tried: numbers[numbers.len() - 1],
         })
     }
 
@@ -136,16 +139,16 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             return Ok(None);
         };
         let mut lifted = situation.clone();
-        if limit == Limit::NoFailover {
+        if limit == Bottleneck::NoFailover {
             lifted.cases.iter_mut().for_each(|case| case.scenario.failover = true);
         } else {
             lifted.supply = remedy::supply_for(&limit, situation.scenario());
         }
         let Some(supply) = lifted.supply.clone().filter(|_| question.explores) else {
-            return Ok(Some(Remedy { limit, sized: None, next: None }));
+            return Ok(Some(Remedy { bottleneck: limit, capacities: None, next: None }));
         };
         let numbers =
-            if limit == Limit::NoFailover { question.numbers.clone() } else { Vec::new() };
+            if limit == Bottleneck::NoFailover { question.numbers.clone() } else { Vec::new() };
         let situations = vec![lifted];
         let question = Question {
             supply,
@@ -157,15 +160,15 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             ..*question
         };
         let mut planner = Planner::new(&question, &mut *self.runs);
-        let Found { needed, remedy, .. } = planner.situation(0)?;
-        let next = remedy.map(|it| it.limit).filter(|next| *next != limit);
-        Ok(Some(Remedy { limit, sized: Some((planner.have, needed)), next }))
+        let SituationResult { needed, remedy, .. } = planner.situation(0)?;
+        let next = remedy.map(|it| it.bottleneck).filter(|next| *next != limit);
+        Ok(Some(Remedy { bottleneck: limit, capacities: Some((planner.have, needed)), next }))
     }
 
     /// The limiting target's metric at capacities around the required and the present one.
-    fn curve(&mut self, index: usize, found: &Found) -> Result<Vec<(u32, f64)>, E> {
+    fn curve(&mut self, index: usize, found: &SituationResult) -> Result<Vec<(u32, f64)>, E> {
         let (question, have) = (self.question, self.have);
-        let needs = found.needed.least.unwrap_or(have);
+        let needs = found.needed.min_sufficient.unwrap_or(have);
         let beside = (needs / 3).max(3);
         let low = needs
             .min(have)
@@ -178,7 +181,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         for number in (low..=high).filter(is_drawn) {
             let (trial, runs) = self.trial(index, number);
             trial.extend_all(DRAWN, runs, "chart")?;
-            let worst = trial.sampled.worst_of(found.binds);
+            let worst = trial.sampled.worst_of(found.limiting_target);
             let mean = worst.and_then(|(case, check)| trial.sampled.moments(case, check).mean());
             curve.extend(mean.map(|mean| (number, mean)));
         }
@@ -186,18 +189,23 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
     }
 }
 
-impl Found {
+impl SituationResult {
     /// The findings of a situation before other capacities are tried.
     pub(super) fn of_present(situation: &Situation, present: Assessment, have: u32) -> Self {
         Self {
             kind: situation.kind.clone(),
             present,
-            needed: Needed { least: None, perhaps: Vec::new(), misses: None, most: have },
-            binds: 0,
+            needed: RequiredCapacity {
+                min_sufficient: None,
+                undecided: Vec::new(),
+                max_insufficient: None,
+                max_tried: have,
+            },
+            limiting_target: 0,
             curve: Vec::new(),
             remedy: None,
             headroom: Vec::new(),
-            faxes: expected_faxes(situation.scenario()),
+            expected_faxes: expected_faxes(situation.scenario()),
         }
     }
 }

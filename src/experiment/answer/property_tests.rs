@@ -9,8 +9,8 @@ use rand_chacha::ChaCha8Rng;
 
 use super::Question;
 use super::tests::{ask, question};
-use crate::record::answer::Found;
-use crate::record::sizing::Met;
+use crate::record::capacity::SituationResult;
+use crate::record::sizing::TargetVerdict;
 
 /// Runs of each number, at most, as `faxsim plan` makes them.
 const MAX_RUNS: u32 = 200;
@@ -139,7 +139,7 @@ fn delay_system(random: &mut ChaCha8Rng) -> Site {
 }
 
 /// The findings of a site's last situation, from so many runs of each number at most.
-fn found(text: &str, target: Option<&str>, also: Option<&str>, most: u32) -> Found {
+fn found(text: &str, target: Option<&str>, also: Option<&str>, most: u32) -> SituationResult {
     let mut question = Question { most, ..question(text, target.as_slice(), also.as_slice()) };
     question.situations.drain(..usize::from(also.is_some()));
     ask(&question).situations.remove(0)
@@ -159,7 +159,7 @@ fn judge_against_erlang(seed: u64) -> [bool; 2] {
         let is_far = !(allowed / CLEAR_FACTOR..allowed * CLEAR_FACTOR).contains(&exact(number));
         is_far && (exact(number) - allowed).abs() > CLEAR * error
     };
-    if found.present.met == Met::Undecided {
+    if found.present.met == TargetVerdict::Undecided {
         let distance = (held.mean.unwrap().value - held.target.limit).abs();
         assert!(
             distance <= held.margin.unwrap() && !is_clear(*have),
@@ -167,15 +167,17 @@ fn judge_against_erlang(seed: u64) -> [bool; 2] {
         );
     }
     let needed = (1..100).find(|number| exact(*number) <= *allowed).unwrap();
-    let least = found.needed.least.unwrap_or_else(|| panic!("no number is enough, {context}"));
+    let least =
+        found.needed.min_sufficient.unwrap_or_else(|| panic!("no number is enough, {context}"));
     assert!(
-        !found.needed.perhaps.iter().copied().any(is_clear),
+        !found.needed.undecided.iter().copied().any(is_clear),
         "a clear case is left open, {context}"
     );
-    let present =
-        [(found.present.met != Met::Undecided).then_some((*have, found.present.met == Met::Yes))];
-    let statements =
-        present.into_iter().chain([Some((least, true)), found.needed.misses.map(|it| (it, false))]);
+    let present = [(found.present.met != TargetVerdict::Undecided)
+        .then_some((*have, found.present.met == TargetVerdict::Yes))];
+    let statements = present
+        .into_iter()
+        .chain([Some((least, true)), found.needed.max_insufficient.map(|it| (it, false))]);
     let mut is_wrong = false;
     for (number, is_enough) in statements.flatten() {
         let is_contradicted = if is_enough {
@@ -249,11 +251,11 @@ fn total_outage_is_missed(seed: u64) {
     );
     let found = found(&text, None, Some(&also), 30);
     assert!(
-        found.present.met == Met::No && found.needed.least.is_none(),
+        found.present.met == TargetVerdict::No && found.needed.min_sufficient.is_none(),
         "seed {seed}: {also}\n{text}\n{found:#?}"
     );
-    let limit = found.remedy.map(|remedy| remedy.limit);
-    let is_named = matches!(limit, Some(crate::record::answer::Limit::SinglePoint(_)));
+    let limit = found.remedy.map(|remedy| remedy.bottleneck);
+    let is_named = matches!(limit, Some(crate::record::capacity::Bottleneck::SinglePoint(_)));
     assert!(is_named, "seed {seed}: {also}\n{text}\n{limit:?}");
 }
 

@@ -9,7 +9,7 @@ use crate::experiment::busy_hour::busy_hour;
 use crate::experiment::criteria::{Check, Targets};
 use crate::experiment::design::load;
 use crate::experiment::sampling::Sample;
-use crate::record::answer::{Answer, Found, Kind, Prices};
+use crate::record::capacity::{CapacityPlan, Prices, SituationKind, SituationResult};
 use crate::scenario::busy_hour::busiest_times;
 use crate::scenario::{Arrivals, Scenario, Traffic};
 
@@ -39,11 +39,11 @@ impl Question {
         set: &[String],
         usual: &Scenario,
         supply: Supply,
-        situations: Vec<(Kind, Targets)>,
+        situations: Vec<(SituationKind, Targets)>,
         most: u32,
     ) -> Result<Self, String> {
-        let situation = |(kind, targets): (Kind, Targets)| {
-            let (scenario, supply) = if let Kind::Changed(more) = &kind {
+        let situation = |(kind, targets): (SituationKind, Targets)| {
+            let (scenario, supply) = if let SituationKind::Overrides(more) = &kind {
                 let set = set.iter().chain(more).cloned().collect();
                 let changed = load(source, set).map_err(|problem| problem.to_string())?;
                 let supply = supply.of_changed(usual, &changed)?;
@@ -69,7 +69,11 @@ impl Question {
     }
 
     /// These findings, with what the scenario says itself. `present` is the first situation's trial of the present number.
-    pub(super) fn answer(&self, situations: Vec<Found>, present: &Trial<'_>) -> Answer {
+    pub(super) fn answer(
+        &self,
+        situations: Vec<SituationResult>,
+        present: &Trial<'_>,
+    ) -> CapacityPlan {
         let first = &self.situations[0];
         let usual = first.scenario();
         let hear_busy = busy_calls_metric(first).and_then(|metric| {
@@ -86,19 +90,19 @@ impl Question {
         let active = || usual.traffic.iter().filter(|it| it.active);
         let is_listed = |it: &Traffic| matches!(it.arrivals, Arrivals::At { .. });
         let has_busy_time = hour.ratio > 1.05 && !active().any(is_listed);
-        Answer {
-            noun: self.supply.noun(),
+        CapacityPlan {
+            resource: self.supply.noun(),
             servers: self.supply.servers(),
-            have: self.have(),
+            current: self.have(),
             formula: formula::formula(usual, &self.supply, &first.criteria.claims, &situations[0]),
             situations,
-            busiest: if has_busy_time { busiest_times(usual) } else { Vec::new() },
-            evenly: active().all(has_rate) && hour.ratio <= 1.05,
+            busy_hours: if has_busy_time { busiest_times(usual) } else { Vec::new() },
+            has_constant_rate: active().all(has_rate) && hour.ratio <= 1.05,
             start: usual.start.since_monday(),
             days: usual.measured().length().as_secs_f64() / 86_400.0,
             end: usual.measured().until,
-            day: first.day,
-            hear_busy,
+            shown_day_start: first.day,
+            call_blocking: hear_busy,
             costs: None,
         }
     }

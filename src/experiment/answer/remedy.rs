@@ -3,23 +3,24 @@
 use super::supply::Supply;
 use super::trial::Trial;
 use super::watch::Victim;
-use crate::record::answer::{Count, Limit};
+use crate::record::capacity::{Bottleneck, Counter};
 use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
 use crate::scenario::Scenario;
 
 /// What keeps a target from being met in its worst case. `None` if the runs don't show that.
-pub(super) fn limit(trial: &Trial<'_>, target: usize) -> Option<Limit> {
+pub(super) fn limit(trial: &Trial<'_>, target: usize) -> Option<Bottleneck> {
     let (case, _) = trial.sampled.worst_of(target)?;
     let (runs, scenario) = (trial.sampled.runs(case), &trial.situation.cases[case].scenario);
     let metric = &trial.situation.criteria.claims[target].measure;
     let rules = scenario.rules_of(scenario.rules);
     if metric.ends_with("lost") {
         let has_one_copy = rules.is_some_and(|rules| rules.assumptions().copies < 2);
-        let loses =
-            runs.iter().any(|run| run.counts.of(Count::Unread) + run.counts.of(Count::Lost) > 0.0);
+        let loses = runs
+            .iter()
+            .any(|run| run.counts.get(Counter::Unread) + run.counts.get(Counter::Lost) > 0.0);
         return (has_one_copy && loses && trial.situation.kind.outage().is_some())
-            .then_some(Limit::SingleCopy);
+            .then_some(Bottleneck::SingleCopy);
     }
     let mut totals: Vec<(Obstacle, u64)> = Vec::new();
     for &(_, obstacle, count) in
@@ -62,40 +63,39 @@ fn counts_for(victim: Victim, metric: &str) -> bool {
     }
 }
 
-fn named(obstacle: Obstacle, scenario: &Scenario) -> Limit {
+fn named(obstacle: Obstacle, scenario: &Scenario) -> Bottleneck {
     match obstacle {
         Obstacle::Outage(part) if scenario.faults.iter().filter(|it| it.active).count() == 1 => {
-            Limit::SinglePoint(scenario.component(part))
+            Bottleneck::SinglePoint(scenario.component(part))
         }
-        Obstacle::Outage(part) => Limit::Outage(scenario.component(part)),
-        Obstacle::NoFailover => Limit::NoFailover,
+        Obstacle::Outage(part) => Bottleneck::Outage(scenario.component(part)),
+        Obstacle::NoFailover => Bottleneck::NoFailover,
         Obstacle::Lines(server) => {
-            Limit::Lines(server.map(|it| scenario.server_name(it).to_owned()))
+            Bottleneck::Lines(server.map(|it| scenario.server_name(it).to_owned()))
         }
         Obstacle::Channels(trunk) => {
             let only = (scenario.trunks.len() == 1).then_some(0);
-            Limit::Channels(
+            Bottleneck::Channels(
                 trunk
                     .map_or(only, |it| Some(it.index()))
                     .map(|it| scenario.trunks[it].name.clone()),
             )
         }
-        Obstacle::Disk(server) => Limit::Disk(scenario.server_name(server).to_owned()),
-        Obstacle::SecondCopy => Limit::SecondCopy,
-        Obstacle::Other(cause) => Limit::Delay(cause),
+        Obstacle::Disk(server) => Bottleneck::Disk(scenario.server_name(server).to_owned()),
+        Obstacle::SecondCopy => Bottleneck::SecondCopy,
+        Obstacle::Other(cause) => Bottleneck::Delay(cause),
     }
 }
 
 /// Whether a limit is, or may be, the very resource that is being sized.
-pub(super) fn is_supply(limit: &Limit, supply: &Supply, scenario: &Scenario) -> bool {
+pub(super) fn is_supply(limit: &Bottleneck, supply: &Supply, scenario: &Scenario) -> bool {
     match (limit, supply) {
-        (Limit::Lines(None), Supply::Lines(_)) | (Limit::Channels(None), Supply::Channels(_)) => {
-            true
-        }
-        (Limit::Lines(Some(name)), Supply::Lines(servers)) => {
+        (Bottleneck::Lines(None), Supply::Lines(_))
+        | (Bottleneck::Channels(None), Supply::Channels(_)) => true,
+        (Bottleneck::Lines(Some(name)), Supply::Lines(servers)) => {
             servers.iter().any(|&server| scenario.servers[server].name == *name)
         }
-        (Limit::Channels(Some(name)), Supply::Channels(trunk)) => {
+        (Bottleneck::Channels(Some(name)), Supply::Channels(trunk)) => {
             scenario.trunks[*trunk].name == *name
         }
         _ => false,
@@ -103,13 +103,13 @@ pub(super) fn is_supply(limit: &Limit, supply: &Supply, scenario: &Scenario) -> 
 }
 
 /// The resource that lifts a limit, if it is one number: the lines of equal servers, or the channels of one trunk.
-pub(super) fn supply_for(limit: &Limit, scenario: &Scenario) -> Option<Supply> {
+pub(super) fn supply_for(limit: &Bottleneck, scenario: &Scenario) -> Option<Supply> {
     match limit {
-        Limit::Lines(_) => {
+        Bottleneck::Lines(_) => {
             let are_equal = scenario.servers.iter().all(|it| it.lines == scenario.servers[0].lines);
             are_equal.then(|| Supply::Lines((0..scenario.servers.len()).collect()))
         }
-        Limit::Channels(Some(name)) => {
+        Bottleneck::Channels(Some(name)) => {
             scenario.trunks.iter().position(|it| it.name == *name).map(Supply::Channels)
         }
         _ => None,

@@ -2,7 +2,7 @@
 //! that are different.
 
 use crate::experiment::busy_hour::busy_hour;
-use crate::record::answer::{Down, Kind, Outage};
+use crate::record::capacity::{OutageSpec, OutageTarget, SituationKind};
 use crate::scenario::{Arrivals, Fault, Part, Scenario, Traffic, When};
 use crate::units::{Span, Time};
 
@@ -11,15 +11,20 @@ const EXAMPLES: &str = "use a form such as \"40 % more\", \"server down\", \"ser
                         30 min\" or \"remote.busy=0.2\"";
 
 /// What a text says: what is different, and what has to hold then, where that is something else.
-pub(crate) fn read<'t>(text: &'t str, usual: &Scenario) -> Result<(Kind, Vec<&'t str>), String> {
+pub(crate) fn read<'t>(
+    text: &'t str,
+    usual: &Scenario,
+) -> Result<(SituationKind, Vec<&'t str>), String> {
     let (what, targets) = text.split_once(": ").unwrap_or((text, ""));
     let targets = targets.split(", ").map(str::trim).filter(|target| !target.is_empty());
     Ok((kind(what.trim(), usual)?, targets.collect()))
 }
 
-fn kind(what: &str, usual: &Scenario) -> Result<Kind, String> {
+fn kind(what: &str, usual: &Scenario) -> Result<SituationKind, String> {
     if what.contains('=') {
-        return Ok(Kind::Changed(what.split(" and ").map(|set| set.trim().to_owned()).collect()));
+        return Ok(SituationKind::Overrides(
+            what.split(" and ").map(|set| set.trim().to_owned()).collect(),
+        ));
     }
     let wrong = || format!("unknown situation; {EXAMPLES}");
     if let Some((share, rest)) = what.split_once('%') {
@@ -29,13 +34,13 @@ fn kind(what: &str, usual: &Scenario) -> Result<Kind, String> {
             Some("fewer" | "less") if share > 0.0 && share < 100.0 => 1.0 - share / 100.0,
             _ => return Err(wrong()),
         };
-        return Ok(Kind::Busier(times));
+        return Ok(SituationKind::HigherLoad(times));
     }
     let mut words =
         what.split_whitespace().filter(|word| !["a", "one", "the", "is"].contains(word));
     let part = match words.next() {
-        Some("server") => Down::Server,
-        Some("provider" | "trunk") => Down::Provider,
+        Some("server") => OutageTarget::EachServer,
+        Some("provider" | "trunk") => OutageTarget::EachTrunk,
         _ => return Err(wrong()),
     };
     if words.next() != Some("down") {
@@ -56,7 +61,7 @@ fn kind(what: &str, usual: &Scenario) -> Result<Kind, String> {
             _ => return Err(wrong()),
         }
     }
-    down(part, at, lasts, usual).map(Kind::Down)
+    down(part, at, lasts, usual).map(SituationKind::Outage)
 }
 
 /// Such as "10:00", since midnight.
@@ -74,11 +79,11 @@ pub(crate) fn default_failure_time(scenario: &Scenario) -> Time {
 
 /// Something is down from this time of the busiest day on, or from the default time.
 pub(crate) fn down(
-    part: Down,
+    part: OutageTarget,
     at: Option<Span>,
     lasts: Option<Span>,
     usual: &Scenario,
-) -> Result<Outage, String> {
+) -> Result<OutageSpec, String> {
     let hour = busy_hour(usual);
     let from = match at {
         None => default_failure_time(usual),
@@ -97,7 +102,7 @@ pub(crate) fn down(
     }
     let window =
         usual.outage_window(from, lasts).ok_or("the outage lies outside the measured period")?;
-    Ok(Outage { part, at: from, lasts, window })
+    Ok(OutageSpec { part, at: from, duration: lasts, window })
 }
 
 /// One scenario of a situation.
@@ -114,11 +119,13 @@ pub(super) const fn has_rate(traffic: &Traffic) -> bool {
 }
 
 /// The cases of a situation, of which the worst counts.
-pub(super) fn cases(kind: &Kind, mut scenario: Scenario) -> Result<Vec<Case>, String> {
-    let Outage { part, at, lasts, .. } = match kind {
-        Kind::Down(outage) => outage,
-        Kind::Usual | Kind::Changed(_) => return Ok(vec![Case { scenario, failed: None }]),
-        Kind::Busier(times) => {
+pub(super) fn cases(kind: &SituationKind, mut scenario: Scenario) -> Result<Vec<Case>, String> {
+    let OutageSpec { part, at, duration: lasts, .. } = match kind {
+        SituationKind::Outage(outage) => outage,
+        SituationKind::Baseline | SituationKind::Overrides(_) => {
+            return Ok(vec![Case { scenario, failed: None }]);
+        }
+        SituationKind::HigherLoad(times) => {
             if let Some(other) = scenario.traffic.iter().find(|it| it.active && !has_rate(it)) {
                 return Err(format!(
                     "the traffic {} has no `rate` that could be scaled; `faxsim new --from-log` turns a log into a \
@@ -131,9 +138,15 @@ pub(super) fn cases(kind: &Kind, mut scenario: Scenario) -> Result<Vec<Case>, St
         }
     };
     let parts: Vec<_> = match part {
-        Down::Given(component) => return Ok(vec![Case { scenario, failed: Some(component.part) }]),
-        Down::Server => (0..scenario.servers.len()).map(|it| Part::Server(it.into())).collect(),
-        Down::Provider => (0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())).collect(),
+        OutageTarget::Scripted(component) => {
+            return Ok(vec![Case { scenario, failed: Some(component.part) }]);
+        }
+        OutageTarget::EachServer => {
+            (0..scenario.servers.len()).map(|it| Part::Server(it.into())).collect()
+        }
+        OutageTarget::EachTrunk => {
+            (0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())).collect()
+        }
     };
     if parts.is_empty() {
         return Err("the scenario has no trunk that could fail; add [trunks.NAME]".to_owned());

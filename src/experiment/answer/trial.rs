@@ -8,10 +8,12 @@ use crate::experiment::busy_hour::busy_hour;
 use crate::experiment::criteria::{Criteria, Period, Targets};
 use crate::experiment::sampling::{self, Sampler};
 use crate::experiment::sizing::Search;
-use crate::record::answer::{Assessment, Count, Counts, Held, Kind, Target};
+use crate::record::capacity::{
+    Assessment, Counter, Counters, ServiceTarget, SituationKind, TargetResult,
+};
 use crate::record::findings::Component;
 use crate::record::metrics;
-use crate::record::sizing::Met;
+use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Claim, Scenario};
 use crate::simulation;
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
@@ -39,7 +41,7 @@ pub(crate) struct Run {
 /// A situation in which targets have to hold.
 #[derive(Clone, Debug)]
 pub(crate) struct Situation {
-    pub(super) kind: Kind,
+    pub(super) kind: SituationKind,
     pub(super) cases: Vec<Case>,
     pub(super) criteria: Criteria,
     /// The lines or channels that are asked about, if any.
@@ -51,7 +53,7 @@ pub(crate) struct Situation {
 
 impl Situation {
     pub(crate) fn new(
-        kind: Kind,
+        kind: SituationKind,
         mut scenario: Scenario,
         targets: &Targets,
         supply: Option<Supply>,
@@ -190,7 +192,7 @@ impl<'s> Trial<'s> {
         search: &Search,
         runs: Runs<'_, E>,
         known: &str,
-    ) -> Result<Met, E> {
+    ) -> Result<TargetVerdict, E> {
         self.sample(runs, known, |sampled, sampler| sampled.decide(search, sampler))
     }
 
@@ -204,7 +206,7 @@ impl<'s> Trial<'s> {
         let search = self.situation.search(1, max_runs);
         let met = self.decide(&search, runs, known)?;
         self.extend_all(SHOWN.min(max_runs), runs, known)?;
-        if met == Met::No {
+        if met == TargetVerdict::No {
             // One missed check ends the sampling; the others are shown, too.
             self.sampled.judge(&search);
         }
@@ -218,13 +220,15 @@ impl<'s> Trial<'s> {
         let held = |(number, claim): (usize, &Claim)| {
             let worst = sampled.worst_of(number);
             let probe = worst.map(|(_, check)| criteria.probe_of(check));
-            Held {
+            TargetResult {
                 target: target(claim),
                 applies: worst.is_some(),
                 mean: worst.and_then(|(case, check)| {
                     interval::mean_from_moments(&sampled.moments(case, check), DEFAULT_CONFIDENCE)
                 }),
-                met: worst.map_or(Met::Undecided, |(case, check)| sampled.verdict_of(case, check)),
+                met: worst.map_or(TargetVerdict::Undecided, |(case, check)| {
+                    sampled.verdict_of(case, check)
+                }),
                 margin: worst.and_then(|(case, check)| sampled.margin(case, check, search)),
                 metric: probe.map_or(&claim.measure, |probe| &probe.metric).clone(),
                 window: probe.and_then(|probe| probe.window),
@@ -233,7 +237,7 @@ impl<'s> Trial<'s> {
         };
         let case = sampled.worst_case();
         let seen = sampled.runs(case);
-        let counts = Counts::mean(&seen.iter().map(|run| run.counts).collect::<Vec<_>>());
+        let counts = Counters::mean(&seen.iter().map(|run| run.counts).collect::<Vec<_>>());
         let in_hour = |hour: usize| {
             [0, 1].map(|which| {
                 seen.iter().map(|run| run.in_use[hour][which]).sum::<f64>() / seen.len() as f64
@@ -262,26 +266,32 @@ impl<'s> Trial<'s> {
         assessment
     }
 
-    fn main_wait(&self, assessment: &Assessment) -> Option<Count> {
+    fn main_wait(&self, assessment: &Assessment) -> Option<Counter> {
         /// From this share of the lines in use on, they hold faxes up.
         const SATURATED: f64 = 0.95;
         let counts = &assessment.counts;
-        let most = Count::WAITS
+        let most = Counter::WAITS
             .into_iter()
-            .max_by(|one, other| counts.of(*one).total_cmp(&counts.of(*other)))?;
+            .max_by(|one, other| counts.get(*one).total_cmp(&counts.get(*other)))?;
         let (_, scenario) = &self.cases[0];
         let capacity = self.situation.supply.as_ref().map(|it| it.have(scenario) * it.servers());
         let is_saturated =
             capacity.is_some_and(|all| assessment.peak_use()[0] >= SATURATED * f64::from(all));
         // Where all lines are busy, disks fill up with faxes that wait for them.
         let root =
-            if most == Count::HeldByServer && is_saturated { Count::HeldByLines } else { most };
-        (counts.of(most) > NOTABLE_SHARE * counts.of(Count::Sent)).then_some(root)
+            if most == Counter::HeldByServer && is_saturated { Counter::HeldByLines } else { most };
+        (counts.get(most) > NOTABLE_SHARE * counts.get(Counter::Sent)).then_some(root)
     }
 }
 
-fn target(claim: &Claim) -> Target {
+fn target(claim: &Claim) -> ServiceTarget {
     let Claim { measure, unit, comparison, limit, limit_text } = claim;
     let text = format!("{comparison} {limit_text}");
-    Target { measure: measure.clone(), unit, wants_less: claim.wants_less(), limit: *limit, text }
+    ServiceTarget {
+        metric: measure.clone(),
+        unit,
+        is_upper_bound: claim.wants_less(),
+        limit: *limit,
+        text,
+    }
 }

@@ -2,12 +2,14 @@
 //! stands in the way of calls and faxes.
 
 use super::supply::Supply;
-use crate::record::answer::{Count, Counts};
-use crate::record::causes::{Cause, End, NOTICED, Reckoning};
-use crate::record::events::{Annotation, Detail, Obstacle};
+use crate::record::capacity::{Counter, Counters};
+use crate::record::causes::{Cause, FailureReason, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
+use crate::record::events::{Annotation, AnnotationKind, Obstacle};
 use crate::record::window::Window;
 use crate::scenario::{Part, Scenario};
-use crate::simulation::{CallOver, Caller, Direction, Observer, Outcome, Settlement, TraceEvent};
+use crate::simulation::{
+    CallParties, Direction, FinishedCall, Observer, Outcome, Settlement, TraceEvent,
+};
 use crate::units::{Span, Time};
 
 /// Hours of a day.
@@ -20,7 +22,7 @@ const HOUR: Span = Span::from_secs(3_600);
 pub(crate) struct Seen {
     /// The values of the probes, in their order.
     pub(super) values: Vec<Option<f64>>,
-    pub(super) counts: Counts,
+    pub(super) counts: Counters,
     /// How often each obstacle stood in the way.
     pub(super) obstacles: Vec<(Victim, Obstacle, u32)>,
     /// Lines or channels in use in each hour of the busiest day: on average, and the most at once.
@@ -71,7 +73,7 @@ pub(super) struct Watcher {
     now: Time,
     in_use: u32,
     hours: [Hour; HOURS],
-    counts: Counts,
+    counts: Counters,
     obstacles: Vec<(Victim, Obstacle, u32)>,
 }
 
@@ -84,7 +86,7 @@ impl Watcher {
             now: Time::ZERO,
             in_use: 0,
             hours: [Hour::default(); HOURS],
-            counts: Counts::default(),
+            counts: Counters::default(),
             obstacles: Vec::new(),
         }
     }
@@ -96,7 +98,7 @@ impl Watcher {
         Seen { values, counts: self.counts, in_use: in_use.collect(), obstacles: self.obstacles }
     }
 
-    fn count_if(&mut self, what: Count, is_so: bool) {
+    fn count_if(&mut self, what: Counter, is_so: bool) {
         self.counts.add(what, f64::from(u8::from(is_so)));
     }
 
@@ -125,7 +127,7 @@ impl Watcher {
         self.now = until;
     }
 
-    fn call(&mut self, now: Time, caller: Caller, begins: bool) {
+    fn call(&mut self, now: Time, caller: CallParties, begins: bool) {
         self.passes(now);
         let servers = [Some(caller.server), caller.peer].into_iter().flatten();
         let count =
@@ -134,66 +136,81 @@ impl Watcher {
         self.in_use = if begins { self.in_use + count } else { self.in_use.saturating_sub(count) };
     }
 
-    fn call_is_over(&mut self, now: Time, call: &CallOver) {
+    fn call_is_over(&mut self, now: Time, call: &FinishedCall) {
         if call.is_complete() {
-            self.counts.add(Count::Calls, 1.0);
-            self.counts.add(Count::CallSeconds, now.since(call.dialled).as_secs_f64());
+            self.counts.add(Counter::Calls, 1.0);
+            self.counts.add(Counter::CallSeconds, now.since(call.dialled).as_secs_f64());
         }
     }
 
-    fn count_harm(&mut self, job: &Settlement, reckoning: &Reckoning) {
+    fn count_harm(&mut self, job: &Settlement, reckoning: &LatencyBreakdown) {
         let is_incoming = job.direction == Direction::Incoming;
         let what = match job.outcome {
-            Some(Outcome::Lost) if is_incoming && reckoning.end == Some(End::ServerDown) => {
-                Count::Unread
+            Some(Outcome::Lost)
+                if is_incoming && reckoning.end == Some(FailureReason::ServerDown) =>
+            {
+                Counter::Unread
             }
-            Some(Outcome::Lost) => Count::Lost,
-            Some(Outcome::Refused | Outcome::Abandoned) if is_incoming => Count::GaveUp,
-            Some(Outcome::Refused | Outcome::Abandoned) => Count::SendFailed,
-            Some(Outcome::Delivered) | None if reckoning.spent.on(Cause::Down) >= NOTICED => {
-                Count::Delayed
+            Some(Outcome::Lost) => Counter::Lost,
+            Some(Outcome::Refused | Outcome::Abandoned) if is_incoming => Counter::GaveUp,
+            Some(Outcome::Refused | Outcome::Abandoned) => Counter::SendFailed,
+            Some(Outcome::Delivered) | None
+                if reckoning.spent.on(Cause::Down) >= MIN_NOTICEABLE_DELAY =>
+            {
+                Counter::Delayed
             }
             Some(Outcome::Delivered) | None => return,
         };
         self.counts.add(what, 1.0);
         let is_cut_off =
-            reckoning.end == Some(End::CallerBroken) && reckoning.failed_part.is_some();
-        self.count_if(Count::CutOff, is_cut_off);
-        for (count, end) in [(Count::Expired, End::Expired), (Count::TooLarge, End::TooLarge)] {
-            self.count_if(count, what == Count::SendFailed && reckoning.end == Some(end));
+            reckoning.end == Some(FailureReason::CallerBroken) && reckoning.failed_part.is_some();
+        self.count_if(Counter::CutOff, is_cut_off);
+        for (count, end) in [
+            (Counter::Expired, FailureReason::Expired),
+            (Counter::TooLarge, FailureReason::TooLarge),
+        ] {
+            self.count_if(count, what == Counter::SendFailed && reckoning.end == Some(end));
         }
     }
 
-    fn count_waits(&mut self, reckoning: &Reckoning) {
+    fn count_waits(&mut self, reckoning: &LatencyBreakdown) {
         let spent = |causes: &[Cause]| {
             causes.iter().fold(Span::ZERO, |sum, &it| sum + reckoning.spent.on(it))
         };
         let at_server = spent(&[Cause::Coding, Cause::Storage, Cause::SecondCopy]);
-        self.counts.add(Count::Sent, 1.0);
-        self.count_if(Count::HeldByNumber, spent(&[Cause::Pause, Cause::Number]) >= NOTICED);
-        self.count_if(Count::HeldByLines, spent(&[Cause::Line, Cause::Channel]) >= NOTICED);
-        self.count_if(Count::HeldByOutage, spent(&[Cause::Down]) >= NOTICED);
+        self.counts.add(Counter::Sent, 1.0);
+        self.count_if(
+            Counter::HeldByNumber,
+            spent(&[Cause::Pause, Cause::Number]) >= MIN_NOTICEABLE_DELAY,
+        );
+        self.count_if(
+            Counter::HeldByLines,
+            spent(&[Cause::Line, Cause::Channel]) >= MIN_NOTICEABLE_DELAY,
+        );
+        self.count_if(Counter::HeldByOutage, spent(&[Cause::Down]) >= MIN_NOTICEABLE_DELAY);
         // Image processing is part of a fax's way, and has held it up only if it is slow beside the call.
         self.count_if(
-            Count::HeldByServer,
-            at_server >= NOTICED && at_server * 10 >= spent(&[Cause::Call]),
+            Counter::HeldByServer,
+            at_server >= MIN_NOTICEABLE_DELAY && at_server * 10 >= spent(&[Cause::Call]),
         );
     }
 }
 
 /// What made a fax fail, or take longer than the deadline. Calls that come in and are not answered count as calls instead.
-fn obstacle(job: &Settlement, reckoning: &Reckoning, deadline: Span) -> Option<Obstacle> {
+fn obstacle(job: &Settlement, reckoning: &LatencyBreakdown, deadline: Span) -> Option<Obstacle> {
     let spent = reckoning.until_arrival.as_ref().unwrap_or(&reckoning.spent);
     let has_failed = matches!(job.outcome, Some(Outcome::Refused | Outcome::Abandoned));
-    if !has_failed && job.arrived + spent.all() <= reckoning.due + deadline {
+    if !has_failed && job.arrived + spent.total() <= reckoning.due + deadline {
         return None;
     }
     let cause = match (reckoning.end, reckoning.failed_part) {
-        (Some(End::TooLarge), _) => Cause::Storage,
-        (Some(End::NoLine), _) => Cause::Line,
-        (Some(End::TrunkFull), _) => Cause::Channel,
-        (Some(End::Outage), Some(part)) => return Some(Obstacle::Outage(part)),
-        (Some(End::Busy | End::NoAnswer | End::Broken), _) => Cause::Pause,
+        (Some(FailureReason::TooLarge), _) => Cause::Storage,
+        (Some(FailureReason::NoLine), _) => Cause::Line,
+        (Some(FailureReason::TrunkFull), _) => Cause::Channel,
+        (Some(FailureReason::Outage), Some(part)) => return Some(Obstacle::Outage(part)),
+        (Some(FailureReason::Busy | FailureReason::NoAnswer | FailureReason::Broken), _) => {
+            Cause::Pause
+        }
         _ => spent.main_delay()?,
     };
     Some(match (cause, reckoning.outage) {
@@ -206,8 +223,12 @@ fn obstacle(job: &Settlement, reckoning: &Reckoning, deadline: Span) -> Option<O
         (Cause::Down, _) if job.stranded => Obstacle::NoFailover,
         (Cause::Down, Some(outage)) => Obstacle::Outage(outage.part),
         // A disk that is full of faxes which wait for lines is no limit of its own.
-        (Cause::Storage, _) if spent.on(Cause::Line) >= NOTICED => Obstacle::Lines(None),
-        (Cause::Storage, _) if spent.on(Cause::Channel) >= NOTICED => Obstacle::Channels(None),
+        (Cause::Storage, _) if spent.on(Cause::Line) >= MIN_NOTICEABLE_DELAY => {
+            Obstacle::Lines(None)
+        }
+        (Cause::Storage, _) if spent.on(Cause::Channel) >= MIN_NOTICEABLE_DELAY => {
+            Obstacle::Channels(None)
+        }
         (Cause::Line, _) => Obstacle::Lines(None),
         (Cause::Channel, _) => Obstacle::Channels(None),
         (Cause::Storage, _) => Obstacle::Disk(job.home),
@@ -223,7 +244,7 @@ impl Observer for Watcher {
             TraceEvent::CallEnds(caller) => self.call(now, caller, false),
             TraceEvent::CallOver(ref call) => self.call_is_over(now, call),
             TraceEvent::Dialled(ref dial) => {
-                self.count_if(Count::IncomingCalls, dial.direction == Direction::Incoming);
+                self.count_if(Counter::IncomingCalls, dial.direction == Direction::Incoming);
             }
             _ => {}
         }
@@ -236,29 +257,30 @@ impl Observer for Watcher {
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
         let Focus { window, failed, .. } = self.focus;
         match annotation.0 {
-            Detail::Unanswered(call) => {
-                self.counts.add(Count::Unanswered, 1.0);
-                if window.contains(call.dialled) {
+            AnnotationKind::Unanswered(call) => {
+                self.counts.add(Counter::Unanswered, 1.0);
+                if window.contains(call.dialled_at) {
                     self.meets(Victim::Call, call.obstacle);
                 }
             }
-            Detail::Duplicate { is_result: false, during, .. } => {
+            AnnotationKind::Duplicate { is_result: false, failed_part: during, .. } => {
                 self.count_if(
-                    Count::Duplicates,
+                    Counter::Duplicates,
                     window.contains(now) || failed.is_some() && during == failed,
                 );
             }
-            Detail::Duplicate { .. }
-            | Detail::TimedCall(_)
-            | Detail::OneCopy
-            | Detail::Referred => {}
+            AnnotationKind::Duplicate { .. }
+            | AnnotationKind::TimedCall(_)
+            | AnnotationKind::OneCopy
+            | AnnotationKind::Referred => {}
         }
     }
 
-    fn reckon(&mut self, _: Time, job: &Settlement, reckoning: &Reckoning) {
+    fn reckon(&mut self, _: Time, job: &Settlement, reckoning: &LatencyBreakdown) {
         let waits = reckoning.spent.on(Cause::Line) + reckoning.spent.on(Cause::Channel);
-        let is_undelivered = job.outcome.map_or(waits >= NOTICED, |it| it != Outcome::Delivered);
-        self.count_if(Count::Undelivered, is_undelivered);
+        let is_undelivered =
+            job.outcome.map_or(waits >= MIN_NOTICEABLE_DELAY, |it| it != Outcome::Delivered);
+        self.count_if(Counter::Undelivered, is_undelivered);
         let Focus { window, failed, deadline, .. } = self.focus;
         let is_offered = window.contains(job.arrived) || window.contains(reckoning.due);
         let causes = [reckoning.failed_part, reckoning.outage.map(|outage| outage.part)];

@@ -15,7 +15,9 @@ pub(crate) use self::target::{Words, span_in_words};
 pub(crate) use self::terminal::text;
 use super::headline::named;
 use super::words::{self, capital};
-use crate::record::answer::{Answer, Costs, Down, Found, Kind, Outage};
+use crate::record::capacity::{
+    CapacityPlan, CostAnalysis, OutageSpec, OutageTarget, SituationKind, SituationResult,
+};
 use crate::record::window::Window;
 use crate::units::{Span, Time};
 
@@ -51,8 +53,8 @@ fn money(amount: f64, highest: f64) -> String {
 }
 
 /// So many of what is asked about.
-fn some(answer: &Answer, count: u32) -> String {
-    let noun = answer.noun;
+fn some(answer: &CapacityPlan, count: u32) -> String {
+    let noun = answer.resource;
     let noun = if count == 1 { noun.trim_end_matches('s') } else { noun };
     match answer.servers {
         1 => format!("{count} {noun}"),
@@ -73,7 +75,7 @@ pub(crate) struct Clock {
 }
 
 impl Clock {
-    pub(crate) const fn of(answer: &Answer) -> Self {
+    pub(crate) const fn of(answer: &CapacityPlan) -> Self {
         Self { start: answer.start, end: answer.end }
     }
 
@@ -102,90 +104,102 @@ impl Clock {
 }
 
 /// The situation as the name of a row, and its details.
-pub(crate) fn situation(answer: &Answer, found: &Found) -> [String; 2] {
+pub(crate) fn situation(answer: &CapacityPlan, found: &SituationResult) -> [String; 2] {
     match &found.kind {
-        Kind::Usual => ["Baseline".to_owned(), String::new()],
-        Kind::Busier(_) => [capital(&change(&found.kind)), how_many(answer, found)],
-        Kind::Down(Outage { part, window, .. }) => {
+        SituationKind::Baseline => ["Baseline".to_owned(), String::new()],
+        SituationKind::HigherLoad(_) => [capital(&change(&found.kind)), how_many(answer, found)],
+        SituationKind::Outage(OutageSpec { part, window, .. }) => {
             let [from, until] = [window.from, window.until].map(|at| Clock::of(answer).instant(at));
             let name = match part {
-                Down::Server => "Server outage".to_owned(),
-                Down::Provider => "Carrier outage".to_owned(),
-                Down::Given(_) => capital(&change(&found.kind)),
+                OutageTarget::EachServer => "Server outage".to_owned(),
+                OutageTarget::EachTrunk => "Carrier outage".to_owned(),
+                OutageTarget::Scripted(_) => capital(&change(&found.kind)),
             };
             [name, format!("{from} to {until}")]
         }
-        Kind::Changed(set) => [set.join(", "), String::new()],
+        SituationKind::Overrides(set) => [set.join(", "), String::new()],
     }
 }
 
 /// The same in one line.
-pub(crate) fn situation_name(answer: &Answer, found: &Found) -> String {
+pub(crate) fn situation_name(answer: &CapacityPlan, found: &SituationResult) -> String {
     let [name, details] = situation(answer, found);
     if details.is_empty() { name } else { format!("{name}, {details}") }
 }
 
 /// For how long faxes are counted, as a part of a run: an hour where they come evenly, otherwise a day, or the whole of a
 /// shorter run.
-pub(crate) fn counted(answer: &Answer) -> (f64, &'static str) {
+pub(crate) fn counted(answer: &CapacityPlan) -> (f64, &'static str) {
     match answer.days {
-        days if answer.evenly => (days * 24.0, " an hour"),
+        days if answer.has_constant_rate => (days * 24.0, " an hour"),
         days @ 0.9.. => (days, " a day"),
         _ => (1.0, ""),
     }
 }
 
 /// The faxes of a situation, such as "5,600 faxes a day".
-pub(crate) fn faxes(answer: &Answer, found: &Found) -> String {
+pub(crate) fn faxes(answer: &CapacityPlan, found: &SituationResult) -> String {
     let (times, each) = counted(answer);
-    let count = about(found.faxes / times);
+    let count = about(found.expected_faxes / times);
     let noun = if count == "1" { "fax" } else { "faxes" };
     format!("{count} {noun}{each}")
 }
 
 /// The same beside a name that speaks of faxes.
-fn how_many(answer: &Answer, found: &Found) -> String {
+fn how_many(answer: &CapacityPlan, found: &SituationResult) -> String {
     match counted(answer) {
-        (times, "") => format!("{} in total", about(found.faxes / times)),
-        (times, each) => format!("{}{each}", about(found.faxes / times)),
+        (times, "") => format!("{} in total", about(found.expected_faxes / times)),
+        (times, each) => format!("{}{each}", about(found.expected_faxes / times)),
     }
 }
 
 /// What is different in a situation.
-fn change(kind: &Kind) -> String {
+fn change(kind: &SituationKind) -> String {
     match kind {
-        Kind::Usual => "the baseline".to_owned(),
-        Kind::Busier(times) if *times >= 1.0 => format!("{} more faxes", percent(times - 1.0)),
-        Kind::Busier(times) => format!("{} fewer faxes", percent(1.0 - times)),
-        Kind::Down(Outage { part: Down::Server, .. }) => "a server down".to_owned(),
-        Kind::Down(Outage { part: Down::Provider, .. }) => "the carrier down".to_owned(),
-        Kind::Down(Outage { part: Down::Given(part), .. }) => format!("{} down", named(part)),
-        Kind::Changed(set) => set.join(" and "),
+        SituationKind::Baseline => "the baseline".to_owned(),
+        SituationKind::HigherLoad(times) if *times >= 1.0 => {
+            format!("{} more faxes", percent(times - 1.0))
+        }
+        SituationKind::HigherLoad(times) => format!("{} fewer faxes", percent(1.0 - times)),
+        SituationKind::Outage(OutageSpec { part: OutageTarget::EachServer, .. }) => {
+            "a server down".to_owned()
+        }
+        SituationKind::Outage(OutageSpec { part: OutageTarget::EachTrunk, .. }) => {
+            "the carrier down".to_owned()
+        }
+        SituationKind::Outage(OutageSpec { part: OutageTarget::Scripted(part), .. }) => {
+            format!("{} down", named(part))
+        }
+        SituationKind::Overrides(set) => set.join(" and "),
     }
 }
 
 /// "with a server down from 10:00 to 14:00".
-pub(crate) fn condition(clock: Clock, kind: &Kind) -> String {
+pub(crate) fn condition(clock: Clock, kind: &SituationKind) -> String {
     match kind {
-        Kind::Usual => "in the baseline".to_owned(),
-        Kind::Down(outage) => format!("with {} {}", change(kind), clock.window(outage.window)),
-        Kind::Busier(_) | Kind::Changed(_) => format!("with {}", change(kind)),
+        SituationKind::Baseline => "in the baseline".to_owned(),
+        SituationKind::Outage(outage) => {
+            format!("with {} {}", change(kind), clock.window(outage.window))
+        }
+        SituationKind::HigherLoad(_) | SituationKind::Overrides(_) => {
+            format!("with {}", change(kind))
+        }
     }
 }
 
 /// Whether a situation has the targets of the baseline.
-pub(crate) fn asks_the_same(answer: &Answer, found: &Found) -> bool {
+pub(crate) fn asks_the_same(answer: &CapacityPlan, found: &SituationResult) -> bool {
     let baseline = answer.situations[0].present.targets.iter().map(|held| &held.target);
     baseline.eq(found.present.targets.iter().map(|held| &held.target))
 }
 
 /// What is asked.
-pub(crate) fn question(answer: &Answer) -> String {
+pub(crate) fn question(answer: &CapacityPlan) -> String {
     let usual = &answer.situations[0];
-    let noun = answer.noun;
-    let costs = answer.costs.as_ref().map(|Costs { prices, .. }| {
-        let [line, fax] = [prices.line, prices.fax].map(|price| money(price, price));
-        let (one, time) = (noun.trim_end_matches('s'), span_in_words(prices.time));
+    let noun = answer.resource;
+    let costs = answer.costs.as_ref().map(|CostAnalysis { prices, .. }| {
+        let [line, fax] = [prices.per_line, prices.per_lost_fax].map(|price| money(price, price));
+        let (one, time) = (noun.trim_end_matches('s'), span_in_words(prices.period));
         format!("A {one} costs {line} for {time} and a lost fax costs {fax}. How many {noun} cost least?")
     });
     let questions = usual.present.targets.iter().map(|held| Words::new(&held.target).question);
@@ -195,14 +209,14 @@ pub(crate) fn question(answer: &Answer) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::record::answer::Target;
+    use crate::record::capacity::ServiceTarget;
 
     #[test]
     fn shares_are_never_rounded_to_what_they_miss() {
-        let busy = Target {
-            measure: "calls.busy".to_owned(),
+        let busy = ServiceTarget {
+            metric: "calls.busy".to_owned(),
             unit: "1",
-            wants_less: true,
+            is_upper_bound: true,
             limit: 0.01,
             text: "<= 1 %".to_owned(),
         };

@@ -1,8 +1,8 @@
 //! A target in a reader's words: what is asked of whom.
 
-use crate::record::answer::{Held, Target};
+use crate::record::capacity::{ServiceTarget, TargetResult};
 use crate::record::metrics;
-use crate::record::sizing::Met;
+use crate::record::sizing::TargetVerdict;
 use crate::report::words::{self, capital};
 use crate::statistics::interval::MeanEstimate;
 use crate::units::Span;
@@ -26,10 +26,10 @@ pub(crate) struct Words {
 }
 
 impl Words {
-    pub(crate) fn new(target: &Target) -> Self {
+    pub(crate) fn new(target: &ServiceTarget) -> Self {
         let limit = target.limit;
-        let hour = if target.measure.ends_with("busiest_hour") { " in the busy hour" } else { "" };
-        if !target.wants_less && target.measure.contains("calls.incoming.answered") {
+        let hour = if target.metric.ends_with("busiest_hour") { " in the busy hour" } else { "" };
+        if !target.is_upper_bound && target.metric.contains("calls.incoming.answered") {
             let asked = percent(limit);
             return Self {
                 heading: format!("Incoming calls answered{hour}"),
@@ -42,12 +42,12 @@ impl Words {
             };
         }
         if target.unit == "1"
-            && target.wants_less
-            && target.measure.contains("calls.")
-            && target.measure.contains(".busy")
+            && target.is_upper_bound
+            && target.metric.contains("calls.")
+            && target.metric.contains(".busy")
         {
             let calls =
-                if target.measure.contains("incoming.") { "incoming calls" } else { "calls" };
+                if target.metric.contains("incoming.") { "incoming calls" } else { "calls" };
             let asked = percent(1.0 - limit);
             return Self {
                 heading: format!("{} without a busy signal{hour}", capital(calls)),
@@ -59,8 +59,8 @@ impl Words {
                 is_curve_turned: false,
             };
         }
-        if let (Some(span), false) = (metrics::span(&target.measure), target.wants_less) {
-            let what = match target.measure.split('.').next() {
+        if let (Some(span), false) = (metrics::span(&target.metric), target.is_upper_bound) {
+            let what = match target.metric.split('.').next() {
                 Some("outgoing") => "outgoing faxes",
                 Some("incoming") => "incoming faxes",
                 _ => "faxes",
@@ -76,7 +76,7 @@ impl Words {
                 is_curve_turned: true,
             };
         }
-        if target.unit == "1" && target.wants_less && target.measure.ends_with("blocked") {
+        if target.unit == "1" && target.is_upper_bound && target.metric.ends_with("blocked") {
             let asked = percent(1.0 - limit);
             return Self {
                 heading: "Faxes that eventually get through".to_owned(),
@@ -88,7 +88,7 @@ impl Words {
                 is_curve_turned: false,
             };
         }
-        let Target { measure, text, .. } = target;
+        let ServiceTarget { metric: measure, text, .. } = target;
         let in_words = time_in_words(measure);
         let the = if in_words.is_some() { "the " } else { "" };
         let name = in_words.unwrap_or_else(|| measure.clone());
@@ -114,8 +114,8 @@ impl Words {
     }
 
     /// A value as the heading has it, never better than it is.
-    pub(crate) fn shown(&self, target: &Target, value: f64) -> String {
-        if target.unit != "1" || metrics::is_number(&target.measure) {
+    pub(crate) fn shown(&self, target: &ServiceTarget, value: f64) -> String {
+        if target.unit != "1" || metrics::is_count(&target.metric) {
             return match target.unit {
                 "s" => words::span(value),
                 "B" => words::octets(value),
@@ -123,7 +123,7 @@ impl Words {
             };
         }
         let good = if self.is_turned { 1.0 - value } else { value };
-        let more_is_better = self.is_turned || !target.wants_less;
+        let more_is_better = self.is_turned || !target.is_upper_bound;
         let hundredths = good * 10_000.0;
         // What is left of a share is not exact.
         let rounded =
@@ -132,17 +132,17 @@ impl Words {
     }
 
     /// A distance between two values.
-    pub(super) fn difference(&self, target: &Target, distance: f64) -> String {
-        if target.unit != "1" || metrics::is_number(&target.measure) {
+    pub(super) fn difference(&self, target: &ServiceTarget, distance: f64) -> String {
+        if target.unit != "1" || metrics::is_count(&target.metric) {
             return self.shown(target, distance);
         }
         format!("{:.2} percentage points", (distance * 10_000.0).ceil() / 100.0)
     }
 
     /// Between which values the mean surely is, as the heading has them.
-    pub(crate) fn range(&self, target: &Target, mean: &MeanEstimate) -> Option<String> {
+    pub(crate) fn range(&self, target: &ServiceTarget, mean: &MeanEstimate) -> Option<String> {
         let interval = mean.interval?;
-        let most = if target.unit == "1" && !metrics::is_number(&target.measure) {
+        let most = if target.unit == "1" && !metrics::is_count(&target.metric) {
             1.0
         } else {
             f64::INFINITY
@@ -200,14 +200,14 @@ pub(crate) fn span_in_words(span: Span) -> String {
     format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
 }
 
-impl Held {
+impl TargetResult {
     /// Its verdict, to stand beside its value.
     pub(crate) const fn verdict_in_words(&self) -> &'static str {
         match self.met {
             _ if !self.applies => "no traffic",
-            Met::Yes => "target met",
-            Met::No => "target missed",
-            Met::Undecided => "inconclusive",
+            TargetVerdict::Yes => "target met",
+            TargetVerdict::No => "target missed",
+            TargetVerdict::Undecided => "inconclusive",
         }
     }
 }

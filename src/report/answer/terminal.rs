@@ -5,13 +5,13 @@ use std::fmt::Write as _;
 use anstyle::Style;
 
 use super::{Words, about, asks_the_same, costs, effects, situation_name, verdict};
-use crate::record::answer::{Answer, Found, Held, Kind};
+use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult, TargetResult};
 use crate::report::plain::plain;
 
 const BOLD: Style = Style::new().bold();
 
 /// The verdicts, a table of the situations, and the figures of each.
-pub(crate) fn text(answer: &Answer) -> String {
+pub(crate) fn text(answer: &CapacityPlan) -> String {
     let mut text = String::new();
     for sentence in verdict::headline(answer) {
         let _ = writeln!(text, "{BOLD}{sentence}{BOLD:#}");
@@ -23,7 +23,7 @@ pub(crate) fn text(answer: &Answer) -> String {
     if let Some(costs) = &answer.costs {
         let _ = writeln!(text, "\n{BOLD}{}{BOLD:#}", costs::heading(costs));
         let columns = costs::columns(answer);
-        let rows = costs.of.iter().map(|cost| costs::row(costs, cost).to_vec());
+        let rows = costs.by_capacity.iter().map(|cost| costs::row(costs, cost).to_vec());
         text += &plain(columns.iter().map(String::as_str), |_| true, rows, None);
         if let Some(note) = costs::note(costs) {
             let _ = writeln!(text, "{note}");
@@ -42,12 +42,12 @@ pub(crate) fn text(answer: &Answer) -> String {
 }
 
 /// A row for each situation: what is needed, and the result of each target.
-fn table(answer: &Answer) -> String {
+fn table(answer: &CapacityPlan) -> String {
     let targets = answer.situations[0].present.targets.iter();
     let headings: Vec<_> = targets.map(|held| Words::new(&held.target).asks()).collect();
     let rows = answer.situations.iter().map(|found| {
         let is_same = asks_the_same(answer, found);
-        let value = |held: &Held| {
+        let value = |held: &TargetResult| {
             let target = Words::new(&held.target);
             let own = if is_same { String::new() } else { format!("{}: ", target.asks()) };
             let shown =
@@ -63,13 +63,13 @@ fn table(answer: &Answer) -> String {
         let needed = if spare.is_empty() { needed } else { format!("{needed}, {spare}") };
         [situation_name(answer, found), needed].into_iter().chain(values).collect()
     });
-    let columns = ["", answer.noun].into_iter().chain(headings.iter().map(String::as_str));
+    let columns = ["", answer.resource].into_iter().chain(headings.iter().map(String::as_str));
     plain(columns, |column| column > 1, rows, None)
 }
 
-fn notes(answer: &Answer, found: &Found) -> Vec<String> {
+fn notes(answer: &CapacityPlan, found: &SituationResult) -> Vec<String> {
     let mut notes = effects::notes(answer, found);
-    let is_baseline = found.kind == Kind::Usual;
+    let is_baseline = found.kind == SituationKind::Baseline;
     if is_baseline || found.present.main_wait != answer.situations[0].present.main_wait {
         notes.extend(effects::main_wait(found).map(|it| it + "."));
     }
@@ -79,7 +79,8 @@ fn notes(answer: &Answer, found: &Found) -> Vec<String> {
     notes.extend(effects::busiest(answer).map(|busiest| {
         let [mean, most] = found.present.peak_use().map(about);
         let all = if answer.servers > 1 { ", across all servers" } else { "" };
-        let noun = if mean == "1" { answer.noun.trim_end_matches('s') } else { answer.noun };
+        let noun =
+            if mean == "1" { answer.resource.trim_end_matches('s') } else { answer.resource };
         format!("{busiest}: {mean} {noun} in use on average, {most} at most{all}.")
     }));
     let is_alone = answer.situations.iter().all(|it| it.kind.outage().is_none());

@@ -4,7 +4,7 @@ use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, VPos};
 
 use super::Size;
-use crate::record::conclusion::BOUND;
+use crate::record::conclusion::IDEAL_POLICY;
 use crate::report::chart::axis::{enough_ticks, labels, logarithmic_ticks};
 use crate::report::chart::drawn::{
     Area, COLOURS, GRID, INK, INTO_A_TEXT, LINE, PALE, fine, line, picture_of, put_lines, shade,
@@ -155,7 +155,7 @@ pub fn draw_as(
         );
         let of_names = text(12, INK, HPos::Left, VPos::Center);
         for (place, curve) in curves.iter().enumerate() {
-            let look = if curve.name == BOUND { 6 } else { place % 6 };
+            let look = if curve.name == IDEAL_POLICY { 6 } else { place % 6 };
             let colour = COLOURS[look];
             let known = axes.values.iter().zip(&curve.points);
             let known: Vec<_> = known.filter_map(|(at, point)| Some((*at, (*point)?))).collect();

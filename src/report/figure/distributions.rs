@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use maud::{Markup, html};
 
-use crate::record::course::Distribution;
+use crate::record::time_series::DeliveryTimeCdf;
 use crate::report::chart::picture::{FILE, Sign, alone, along, percent, stretched};
 use crate::report::words;
 
@@ -18,7 +18,7 @@ pub(in crate::report) const STEPS: [f64; 19] = [
 pub(in crate::report) const HEIGHT: i32 = 209;
 
 /// The picture.
-pub fn draw(title: &str, distributions: &[Distribution]) -> String {
+pub fn draw(title: &str, distributions: &[DeliveryTimeCdf]) -> String {
     let all: Vec<_> = distributions.iter().map(|it| (it.direction, &*it.points)).collect();
     let (body, legend) = steps(&all);
     alone(title, title, &legend, [FILE, HEIGHT], false, &body)

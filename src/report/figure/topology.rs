@@ -3,13 +3,13 @@
 use maud::PreEscaped;
 
 use crate::record::Record;
-use crate::record::course::Network;
+use crate::record::time_series::NetworkLayout;
 use crate::report::chart::picture::{FILE, alone};
 use crate::report::film::{self, Changes, Map, drawn};
 use crate::report::words;
 
 /// The picture.
-pub fn draw(title: &str, record: &Record, network: &Network) -> String {
+pub fn draw(title: &str, record: &Record, network: &NetworkLayout) -> String {
     let counted = |count: usize, what: &str| match count {
         0 => None,
         1 => Some(format!("1 {what}")),

@@ -3,29 +3,29 @@
 use serde_json::{Value as Json, json};
 
 use super::{ends, printed, rounded, verdict_name};
-use crate::record::conclusion::{Comparison, Conclusion, Place, Table};
-use crate::record::study::{Finding, Measured, Plan};
+use crate::record::conclusion::{Comparison, Conclusion, FindingIndex, FindingsTable};
+use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::statistics::significance::Difference;
 
 /// Every mean and difference, of runs that were made with this revision of the model.
-pub(crate) fn table(revision: u32, plan: &Plan, found: &[Finding]) -> String {
+pub(crate) fn table(revision: u32, plan: &StudyPlan, found: &[Finding]) -> String {
     printed(&document(revision, plan, found))
 }
 
 /// The same with the study's conclusion.
-pub(crate) fn with_conclusion(revision: u32, plan: &Plan, findings: &[Finding]) -> String {
-    let table = Table { plan, findings };
+pub(crate) fn with_conclusion(revision: u32, plan: &StudyPlan, findings: &[Finding]) -> String {
+    let table = FindingsTable { plan, findings };
     let Conclusion { worst, near_worst, variation, comparison } = Conclusion::new(table);
-    let finding = |&at @ [variation, policy, metric]: &Place| {
+    let finding = |&at @ [variation, policy, metric]: &FindingIndex| {
         json!({
             "variation": plan.variations[variation].name,
             "rules": plan.rules[policy],
             "metric": plan.metrics[metric].name,
-            "mean": table.at(at).mean.map(|mean| rounded(mean.value)),
+            "mean": table.get(at).mean.map(|mean| rounded(mean.value)),
         })
     };
-    let list = |places: &[Place]| places.iter().map(finding).collect::<Json>();
+    let list = |places: &[FindingIndex]| places.iter().map(finding).collect::<Json>();
     let comparison = comparison.map(|comparison| match comparison {
         Comparison::Better { at, worse } => {
             json!({ "result": "better", "best": finding(&at), "worse": list(&worse) })
@@ -47,11 +47,11 @@ pub(crate) fn with_conclusion(revision: u32, plan: &Plan, findings: &[Finding]) 
     printed(&all)
 }
 
-fn document(revision: u32, plan: &Plan, found: &[Finding]) -> Json {
+fn document(revision: u32, plan: &StudyPlan, found: &[Finding]) -> Json {
     let rows: Vec<_> = found
         .iter()
         .map(|&Finding { at: [variation, rules, metric], mean, difference, correlation }| {
-            let Measured { name, unit, better, .. } = &plan.metrics[metric];
+            let StudyMetric { name, unit, better, .. } = &plan.metrics[metric];
             let difference = difference.map(|Difference { value, interval, verdict }| {
                 json!({
                     "mean": rounded(value),

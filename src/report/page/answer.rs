@@ -6,9 +6,9 @@ use std::fmt::Write as _;
 use maud::{Markup, PreEscaped, html};
 
 use super::{page_with, what_if_link};
-use crate::record::answer::{Answer, Costs, Count, Found, Held};
-use crate::record::causes::NOTICED;
-use crate::record::sizing::Met;
+use crate::record::capacity::{CapacityPlan, CostAnalysis, Counter, SituationResult, TargetResult};
+use crate::record::causes::MIN_NOTICEABLE_DELAY;
+use crate::record::sizing::TargetVerdict;
 use crate::report::answer::effects::{self, busiest, formula, main_wait};
 use crate::report::answer::verdict::{headline, needed, warnings};
 use crate::report::answer::{
@@ -36,13 +36,13 @@ pub(crate) struct Source<'s> {
 
 /// The page.
 pub(crate) fn html(
-    answer: &Answer,
+    answer: &CapacityPlan,
     source: &Source<'_>,
     command: &Command,
     files: &[&str],
 ) -> String {
     let usual = &answer.situations[0];
-    let noun = answer.noun;
+    let noun = answer.resource;
     let title = if source.title.is_empty() { source.name } else { source.title };
     let body = html! {
         header {
@@ -78,7 +78,7 @@ pub(crate) fn html(
         }
     };
     let head = html! { style { (PreEscaped(STYLE)) } };
-    let have = answer.have;
+    let have = answer.current;
     let each = if answer.servers > 1 { " per server" } else { "" };
     page_with(&format!("Are {have} {noun}{each} enough? {title}"), &head, &body)
 }
@@ -97,11 +97,11 @@ pub(super) fn data(text: &str) -> String {
 }
 
 /// What is needed in each situation, and what came of each target.
-fn situations(answer: &Answer) -> Markup {
-    let noun = answer.noun;
-    let clear = answer.situations.iter().filter(|it| it.present.met != Met::Undecided);
-    let most = clear.filter_map(|it| it.needed.least).max().unwrap_or(0);
-    let scale = most.max(answer.have);
+fn situations(answer: &CapacityPlan) -> Markup {
+    let noun = answer.resource;
+    let clear = answer.situations.iter().filter(|it| it.present.met != TargetVerdict::Undecided);
+    let most = clear.filter_map(|it| it.needed.min_sufficient).max().unwrap_or(0);
+    let scale = most.max(answer.current);
     let targets = &answer.situations[0].present.targets;
     html! {
         table.main {
@@ -109,7 +109,7 @@ fn situations(answer: &Answer) -> Markup {
                 td {}
                 th scope="col" {
                     (capital(noun)) " needed " (key("need")) " and to spare " (key("spare"))
-                    @if most > answer.have { ", too few " (key("miss")) }
+                    @if most > answer.current { ", too few " (key("miss")) }
                 }
                 @for held in targets {
                     @let target = Words::new(&held.target);
@@ -122,7 +122,7 @@ fn situations(answer: &Answer) -> Markup {
                 tr {
                     th scope="row" { (name) @if !more.is_empty() { " " small { (more) } } }
                     td {
-                        (cells(answer.have, found, scale)) (needed)
+                        (cells(answer.current, found, scale)) (needed)
                         @if !spare.is_empty() { ", " b { (spare) } }
                     }
                     @if asks_the_same(answer, found) {
@@ -140,11 +140,11 @@ fn situations(answer: &Answer) -> Markup {
 }
 
 /// How far the inputs of the baseline can change.
-fn headroom(answer: &Answer) -> Markup {
+fn headroom(answer: &CapacityPlan) -> Markup {
     html! {
         h2 { "Headroom in the baseline" }
         table.list {
-            thead { tr { th { "Assumption" } th { "Headroom with " (answer.have) " " (answer.noun) } } }
+            thead { tr { th { "Assumption" } th { "Headroom with " (answer.current) " " (answer.resource) } } }
             @for it in &answer.situations[0].headroom {
                 @let [what, limit] = effects::headroom(answer, it);
                 tr { td { (capital(&what)) } td { (limit) } }
@@ -158,14 +158,14 @@ fn key(class: &str) -> Markup {
 }
 
 /// What came of a target, with a sign and a word.
-pub(super) fn value(held: &Held) -> Markup {
+pub(super) fn value(held: &TargetResult) -> Markup {
     let target = Words::new(&held.target);
     let shown = held.mean.map_or_else(|| "-".to_owned(), |it| target.shown(&held.target, it.value));
     let said = held.verdict_in_words();
     let (class, path) = match held.met {
-        Met::Yes => ("sign", "M1 6.5 4.5 10 11 2"),
-        Met::No => ("sign no", "M2 2 10 10M10 2 2 10"),
-        Met::Undecided => ("sign unclear", "M1 7q2.5-4 5-1t5-1"),
+        TargetVerdict::Yes => ("sign", "M1 6.5 4.5 10 11 2"),
+        TargetVerdict::No => ("sign no", "M2 2 10 10M10 2 2 10"),
+        TargetVerdict::Undecided => ("sign unclear", "M1 7q2.5-4 5-1t5-1"),
     };
     html! {
         (shown) svg class=(class) viewBox="0 0 12 12" aria-hidden="true" { path d=(path) {} } span.said { " (" (said) ")" }
@@ -174,11 +174,12 @@ pub(super) fn value(held: &Held) -> Markup {
 }
 
 /// A box for each line or channel, in tens; a bar where there are too many for that.
-fn cells(have: u32, found: &Found, scale: u32) -> Markup {
+fn cells(have: u32, found: &SituationResult, scale: u32) -> Markup {
     const MOST: u32 = 60;
-    let Some(needed) = found.needed.least else { return html! {} };
+    let Some(needed) = found.needed.min_sufficient else { return html! {} };
     // Where it is inconclusive, those there are may be enough.
-    let needed = if found.present.met == Met::Undecided { needed.min(have) } else { needed };
+    let needed =
+        if found.present.met == TargetVerdict::Undecided { needed.min(have) } else { needed };
     let parts = [
         ("need", 0..needed.min(have)),
         ("spare", needed.min(have)..have),
@@ -229,15 +230,17 @@ fn round_above(value: f64, mut unit: f64) -> f64 {
 const CURVES: usize = 4;
 
 /// What is measured for the target that decides, over the number of lines or channels.
-pub(super) fn curve(answer: &Answer) -> Markup {
+pub(super) fn curve(answer: &CapacityPlan) -> Markup {
     let usual = &answer.situations[0];
-    let held = &usual.present.targets[usual.binds];
+    let held = &usual.present.targets[usual.limiting_target];
     let target = Words::new(&held.target);
-    let noun = answer.noun;
+    let noun = answer.resource;
     let is_share = held.target.unit == "1" && held.target.limit <= 1.0;
     let limit = target.drawn(held.target.limit);
-    let same =
-        answer.situations.iter().filter(|it| it.present.targets[it.binds].target == held.target);
+    let same = answer
+        .situations
+        .iter()
+        .filter(|it| it.present.targets[it.limiting_target].target == held.target);
     // A curve that no number brings near the limit would lie outside of the picture.
     let same = same.filter(|it| {
         std::ptr::eq(*it, usual) || !it.needed.is_out_of_reach() && !it.curve.is_empty()
@@ -289,14 +292,14 @@ pub(super) fn curve(answer: &Answer) -> Markup {
             path.limit d=(format!("M{LEFT} {:.1}H{RIGHT}", y(limit))) {}
             @for (number, (found, curve)) in curves.iter().enumerate() {
                 path class=(format!("curve dash{number}")) clip-path="url(#c)" d=(line(curve.iter().map(|(number, value)| (x(*number), y(target.drawn(*value)))))) {}
-                @if let Some(least) = found.needed.least {
+                @if let Some(least) = found.needed.min_sufficient {
                     @if let Some((_, value)) = curve.iter().find(|(number, _)| *number == least) {
                         circle.dot cx=(format!("{:.1}", x(least))) cy=(format!("{:.1}", y(target.drawn(*value)))) r="4" {}
                     }
                 }
             }
-            path.you d=(format!("M{:.1} 30V156", x(answer.have))) {}
-            text.m.s x=(format!("{:.1}", x(answer.have).clamp(LEFT + 30.0, RIGHT - 30.0))) y="24" { "you have " (answer.have) @if answer.servers > 1 { " each" } }
+            path.you d=(format!("M{:.1} 30V156", x(answer.current))) {}
+            text.m.s x=(format!("{:.1}", x(answer.current).clamp(LEFT + 30.0, RIGHT - 30.0))) y="24" { "you have " (answer.current) @if answer.servers > 1 { " each" } }
         }
     }
 }
@@ -335,7 +338,7 @@ fn line(points: impl Iterator<Item = (f64, f64)>) -> String {
 }
 
 /// How many lines or channels are in use hour by hour.
-pub(super) fn hours(answer: &Answer) -> Option<Markup> {
+pub(super) fn hours(answer: &CapacityPlan) -> Option<Markup> {
     const SECONDS: f64 = 3_600.0;
     let usual = &answer.situations[0].present;
     let used = |hour: &[f64; 2]| hour[1] >= 0.05;
@@ -344,14 +347,14 @@ pub(super) fn hours(answer: &Answer) -> Option<Markup> {
     if last - first < 3 {
         return None;
     }
-    let noun = answer.noun;
-    let have = f64::from(answer.have * answer.servers);
+    let noun = answer.resource;
+    let have = f64::from(answer.current * answer.servers);
     let most = usual.in_use.iter().map(|hour| hour[1]).fold(have, f64::max);
     let top = round_above(most / 3.0, 1.0);
     let x = |hour: f64| LEFT + (RIGHT - LEFT) * (hour - first as f64) / (last - first) as f64;
     let y = |value: f64| BOTTOM - (BOTTOM - TOP - 8.0) * value / most;
     let ticks = (0..).map(|tick| f64::from(tick) * top).take_while(|tick| *tick < have - top / 4.0);
-    let starts = (answer.start.as_secs_f64() + answer.day.as_secs_f64()) / SECONDS;
+    let starts = (answer.start.as_secs_f64() + answer.shown_day_start.as_secs_f64()) / SECONDS;
     let step = if last - first > 12 { 3 } else { 2 };
     let labels = (first..=last).filter(|hour| (*hour + starts as usize).is_multiple_of(step));
     let heading = busiest(answer).unwrap_or_else(|| format!("{} in use", capital(noun)));
@@ -394,14 +397,14 @@ pub(super) fn hours(answer: &Answer) -> Option<Markup> {
 }
 
 /// What numbers cost that are near the cheapest.
-fn costs(answer: &Answer, costs: &Costs) -> Markup {
-    let is_cheapest = |number| Some(number) == costs.cheapest || costs.perhaps.contains(&number);
+fn costs(answer: &CapacityPlan, costs: &CostAnalysis) -> Markup {
+    let is_cheapest = |number| Some(number) == costs.cheapest || costs.undecided.contains(&number);
     html! {
         h2 { (cost_words::heading(costs)) }
         table.list {
             thead { tr { @for heading in cost_words::columns(answer) { th.n { (heading) } } } }
-            @for cost in &costs.of {
-                tr.chosen[is_cheapest(cost.number)] { @for it in cost_words::row(costs, cost) { td.n { (it) } } }
+            @for cost in &costs.by_capacity {
+                tr.chosen[is_cheapest(cost.capacity)] { @for it in cost_words::row(costs, cost) { td.n { (it) } } }
             }
         }
         @if let Some(note) = cost_words::note(costs) { p.pale { (note) } }
@@ -409,22 +412,23 @@ fn costs(answer: &Answer, costs: &Costs) -> Markup {
 }
 
 /// The waits of sent faxes in each situation; `None` if no fax is sent.
-pub(super) fn waits(answer: &Answer) -> Option<Markup> {
+pub(super) fn waits(answer: &CapacityPlan) -> Option<Markup> {
     let first = &answer.situations[0];
     let heading = main_wait(first)?;
     let heading =
         if answer.situations.len() > 1 { "What outgoing faxes wait for" } else { &heading };
-    let share =
-        |found: &Found, kind| found.present.counts.of(kind) / found.present.counts.of(Count::Sent);
-    let sends =
-        || answer.situations.iter().filter(|found| found.present.counts.of(Count::Sent) > 0.0);
-    let is_shown = |kind: &Count| {
-        *kind == Count::HeldByLines || sends().any(|found| share(found, *kind) > 0.0)
+    let share = |found: &SituationResult, kind| {
+        found.present.counts.get(kind) / found.present.counts.get(Counter::Sent)
     };
-    let kinds: Vec<_> = Count::WAITS.into_iter().filter(is_shown).collect();
+    let sends =
+        || answer.situations.iter().filter(|found| found.present.counts.get(Counter::Sent) > 0.0);
+    let is_shown = |kind: &Counter| {
+        *kind == Counter::HeldByLines || sends().any(|found| share(found, *kind) > 0.0)
+    };
+    let kinds: Vec<_> = Counter::WAITS.into_iter().filter(is_shown).collect();
     Some(html! {
         h2 { (heading) }
-        p.pale { "Outgoing faxes delayed by " (span_in_words(NOTICED)) " or more" }
+        p.pale { "Outgoing faxes delayed by " (span_in_words(MIN_NOTICEABLE_DELAY)) " or more" }
         table.list {
             thead { tr { th {} @for kind in &kinds { th.n { (effects::wait(*kind)) } } } }
             @for found in sends() {

@@ -7,7 +7,7 @@ use maud::{Markup, html};
 
 use super::{chart, figure, folded, head, origin, page, sign};
 use crate::ordering::StableSort as _;
-use crate::record::verdict::{Check, Exact, Verdict};
+use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
 use crate::report::figure::{Figure, agreements};
 use crate::report::headline::counted;
 use crate::report::origin::Command;
@@ -30,10 +30,10 @@ pub struct Chart {
 }
 
 /// All checks.
-pub fn csv(checks: &[Check], out: impl Write) -> csv::Result<()> {
+pub fn csv(checks: &[CheckRecord], out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["file", "line", "check", "verdict", "seen"])?;
-    for Check { file, line, name, verdict, seen, .. } in checks {
+    for CheckRecord { file, line, name, verdict, seen, .. } in checks {
         let line = line.map_or(String::new(), |line| line.to_string());
         out.write_record([file, &line, name, verdict.word(), seen])?;
     }
@@ -41,16 +41,16 @@ pub fn csv(checks: &[Check], out: impl Write) -> csv::Result<()> {
 }
 
 /// Those that are about exact values.
-fn with_exact(checks: &[Check]) -> impl Iterator<Item = (&Check, Exact)> {
+fn with_exact(checks: &[CheckRecord]) -> impl Iterator<Item = (&CheckRecord, ExactComparison)> {
     checks.iter().filter_map(|check| Some((check, check.exact?)))
 }
 
 /// The exact values, and what was seen of each.
-pub fn exact(checks: &[Check], out: impl Write) -> csv::Result<()> {
+pub fn exact(checks: &[CheckRecord], out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["file", "check", "exact", "seen", "low", "high"])?;
-    for (Check { file, name, .. }, exact) in with_exact(checks) {
-        let Exact { value, mean, low, high, .. } = exact;
+    for (CheckRecord { file, name, .. }, exact) in with_exact(checks) {
+        let ExactComparison { value, mean, low, high, .. } = exact;
         let [value, mean, low, high] = [value, mean, low, high].map(|it| it.to_string());
         out.write_record([file, name, &value, &mean, &low, &high])?;
     }
@@ -58,7 +58,7 @@ pub fn exact(checks: &[Check], out: impl Write) -> csv::Result<()> {
 }
 
 /// The figures.
-pub fn figures(checks: &[Check]) -> Vec<Figure> {
+pub fn figures(checks: &[CheckRecord]) -> Vec<Figure> {
     let distances: Vec<_> = with_exact(checks).filter_map(|(_, it)| it.distance()).collect();
     if distances.is_empty() {
         return Vec::new();
@@ -85,20 +85,20 @@ const SHOWN: usize = 3;
 
 /// The page.
 pub fn html(
-    checks: &[Check],
+    checks: &[CheckRecord],
     sum: &str,
     (charts, figures): (&[Chart], &[Figure]),
     (command, files): (&Command, &[&str]),
 ) -> String {
     let of_files: Vec<_> = checks.chunk_by(|one, other| one.file == other.file).collect();
     let mut not_passed: Vec<_> =
-        checks.iter().filter(|check| check.verdict != Verdict::Passed).collect();
+        checks.iter().filter(|check| check.verdict != CheckVerdict::Passed).collect();
     // What is wrong comes before what could not be judged.
     not_passed.stable_sort_by_key(|check| std::cmp::Reverse(check.verdict));
     let [result, first] = said(checks.len(), &not_passed);
     let scenarios = counted(of_files.len() as u64, "scenario", "scenarios");
     let about = html! { b { "Checks" } span { (scenarios) } span { (sum) } };
-    let chart_of = |check: &Check| charts.iter().find(|it| it.check == check.full_name());
+    let chart_of = |check: &CheckRecord| charts.iter().find(|it| it.check == check.full_name());
     let (shown, others) = not_passed.split_at(not_passed.len().min(SHOWN));
     let body = html! {
         (head(&about, &result, &first, &[]))
@@ -121,7 +121,7 @@ pub fn html(
 }
 
 /// How many checks did not pass, and what was seen of the first.
-fn said(all: usize, not_passed: &[&Check]) -> [String; 2] {
+fn said(all: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
     let Some(first) = not_passed.first() else {
         let result = if all == 1 {
             "The check passed.".to_owned()
@@ -130,7 +130,7 @@ fn said(all: usize, not_passed: &[&Check]) -> [String; 2] {
         };
         return [result, String::new()];
     };
-    let failed = not_passed.iter().filter(|it| it.verdict >= Verdict::Failed).count();
+    let failed = not_passed.iter().filter(|it| it.verdict >= CheckVerdict::Failed).count();
     let checks = if all == 1 { "check" } else { "checks" };
     let result = match (failed, not_passed.len()) {
         (0, open) => format!("{open} of {all} {checks} could not be decided."),
@@ -143,7 +143,7 @@ fn said(all: usize, not_passed: &[&Check]) -> [String; 2] {
 }
 
 /// Details of a check that did not pass: a picture of what happened where there is one.
-fn told(check: &Check, drawn: Option<&Chart>) -> Markup {
+fn told(check: &CheckRecord, drawn: Option<&Chart>) -> Markup {
     let line = check.line.map_or_else(String::new, |line| format!(":{line}"));
     let place = format!("{}{line}. Observed: {}.", check.file, check.seen);
     let heading = format!("{} {}", check.verdict.word(), check.name);
@@ -157,8 +157,8 @@ fn told(check: &Check, drawn: Option<&Chart>) -> Markup {
 }
 
 /// The checks of a scenario.
-fn of_one(checks: &[Check]) -> Markup {
-    let passed = checks.iter().filter(|check| check.verdict == Verdict::Passed).count();
+fn of_one(checks: &[CheckRecord]) -> Markup {
+    let passed = checks.iter().filter(|check| check.verdict == CheckVerdict::Passed).count();
     html! {
         details {
             summary { (sign(passed == checks.len())) " " (checks[0].file) ": " (passed) " of " (checks.len()) " passed" }
@@ -166,7 +166,7 @@ fn of_one(checks: &[Check]) -> Markup {
                 thead { tr { th { "check" } th { "verdict" } th { "observed" } } }
                 tbody { @for check in checks { tr {
                     td { (check.name) }
-                    td class=[(check.verdict != Verdict::Passed).then_some("sign bad")] { (check.verdict.word()) }
+                    td class=[(check.verdict != CheckVerdict::Passed).then_some("sign bad")] { (check.verdict.word()) }
                     td { (check.seen) }
                 } } }
             } }
@@ -180,7 +180,7 @@ mod tests {
 
     #[test]
     fn what_failed_is_said_and_what_is_not_judged_only_where_nothing_failed() {
-        let check = |verdict| Check {
+        let check = |verdict| CheckRecord {
             file: "office.toml".to_owned(),
             line: None,
             name: "lost == 0".to_owned(),
@@ -189,7 +189,7 @@ mod tests {
             report: String::new(),
             exact: None,
         };
-        let [failed, open] = [Verdict::Failed, Verdict::Undecided].map(check);
+        let [failed, open] = [CheckVerdict::Failed, CheckVerdict::Undecided].map(check);
         assert_eq!(said(7, &[]), ["All 7 checks passed.", ""]);
         let seen = "office.toml: lost == 0. Observed: 3.";
         assert_eq!(said(7, &[&failed, &open]), ["1 of 7 checks failed.", seen]);

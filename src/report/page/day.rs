@@ -7,8 +7,8 @@ use std::fmt::Write as _;
 use maud::{Markup, PreEscaped, html};
 
 use crate::ordering::StableSort as _;
-use crate::record::course::{Course, Outage, Run};
-use crate::record::day::{Day, Fate, OnLine, ServerDay};
+use crate::record::time_series::{OutagePeriod, RunData, TimeSeries};
+use crate::record::timeline::{DeliveryClass, LineOccupancy, RunTimeline, ServerTimeline};
 use crate::report::chart::picture::{self, Picture, Sign, along, cross, percent, stretched};
 use crate::report::figure::over_time::{Times, instants};
 use crate::report::headline::{counted, grouped};
@@ -30,7 +30,7 @@ const FINE: usize = 3_600;
 
 /// The picture while it grows.
 struct Drawing<'a> {
-    course: &'a Course,
+    course: &'a TimeSeries,
     start: Option<Span>,
     /// The servers whose only outages were pauses.
     paused: &'a [&'a str],
@@ -48,8 +48,8 @@ const MOST: usize = 4;
 const LATER: usize = 5;
 
 /// The picture.
-pub(super) fn draw(run: Run<'_>, day: &Day, paused: &[&str]) -> Picture {
-    let Run { record, course } = run;
+pub(super) fn draw(run: RunData<'_>, day: &RunTimeline, paused: &[&str]) -> Picture {
+    let RunData { record, course } = run;
     let mut it = Drawing {
         course,
         start: record.start,
@@ -86,13 +86,13 @@ fn noted(count: u64, one: &str, several: &str) -> Option<String> {
 }
 
 /// The servers with rows of their own, in the scenario's order: of many, those where most went wrong.
-fn shown(Run { record, course }: Run<'_>, day: &Day) -> Vec<usize> {
+fn shown(RunData { record, course }: RunData<'_>, day: &RunTimeline) -> Vec<usize> {
     let mut servers: Vec<_> =
         (0..record.servers.len()).filter(|&it| record.servers[it].lines > 0).collect();
     if servers.len() > ROWS {
         let sum = |counts: &[u32]| counts.iter().sum::<u32>();
         let trouble = |server: usize| {
-            let ServerDay { gave_up, in_vain, .. } = &day.servers[server];
+            let ServerTimeline { gave_up, blocked_calls: in_vain, .. } = &day.servers[server];
             let name = &record.servers[server].name;
             let outages = course.outages.iter().filter(|outage| outage.of == *name).count();
             let busy = record.servers[server].lines_all_busy;
@@ -108,7 +108,7 @@ fn shown(Run { record, course }: Run<'_>, day: &Day) -> Vec<usize> {
 impl Drawing<'_> {
     /// Where an instant is, in seconds since the start.
     fn place(&self, at: f64) -> f64 {
-        let Course { from, .. } = self.course;
+        let TimeSeries { from, .. } = self.course;
         ((at - from) / (self.course.until() - from).max(f64::MIN_POSITIVE)).clamp(0.0, 1.0)
     }
 
@@ -144,7 +144,7 @@ impl Drawing<'_> {
     }
 
     /// A column for each few stretches, and in it what became of the faxes that came then.
-    fn faxes(&mut self, day: &Day) {
+    fn faxes(&mut self, day: &RunTimeline) {
         // Columns of a round span, if there is one.
         let is_round = |of: &&usize| {
             let seconds = self.course.stretch * **of as f64;
@@ -179,8 +179,8 @@ impl Drawing<'_> {
                 y -= height * f64::from(count);
             }
             let at = number as f64 * width;
-            self.has[LATER] |= column[Fate::Later as usize] > 0;
-            let failed = column[Fate::Failed as usize];
+            self.has[LATER] |= column[DeliveryClass::Slow as usize] > 0;
+            let failed = column[DeliveryClass::Failed as usize];
             if failed > 0 {
                 self.has[GAVE_UP] = true;
                 crosses += &cross(at + width / 2.0, top + y as i32 - 6).0;
@@ -200,7 +200,7 @@ impl Drawing<'_> {
         let dashes = are_bricks.then(|| format!("{:.2} {:.2}", height * 0.78, height * 0.22));
         let drawn = html! { g stroke-width=".86" stroke-dasharray=[dashes] {
             @for (fate, (path, colour)) in paths.iter().zip(colours).enumerate().filter(|(_, (path, _))| !path.is_empty()) {
-                path.l.(colour) d=(path) opacity=[(fate == Fate::Open as usize).then_some(".4")] {}
+                path.l.(colour) d=(path) opacity=[(fate == DeliveryClass::InFlight as usize).then_some(".4")] {}
             }
         } };
         self.add(stretched(top, high, columns.len(), &drawn));
@@ -209,10 +209,15 @@ impl Drawing<'_> {
         self.y = top + high + 24;
     }
 
-    fn server(&mut self, Run { record, course }: Run<'_>, day: &Day, number: usize) {
+    fn server(
+        &mut self,
+        RunData { record, course }: RunData<'_>,
+        day: &RunTimeline,
+        number: usize,
+    ) {
         let (server, of) = (&record.servers[number], &day.servers[number]);
-        let in_vain = of.in_vain.iter().sum::<u32>();
-        let most_busy = of.most_busy.iter().max().unwrap_or(&0);
+        let in_vain = of.blocked_calls.iter().sum::<u32>();
+        let most_busy = of.peak_busy_lines.iter().max().unwrap_or(&0);
         let are_lines = day.calls.is_some() && server.lines <= LINES;
         let notes = [
             noted(in_vain.into(), "blocked call", "blocked calls"),
@@ -236,14 +241,14 @@ impl Drawing<'_> {
             _ => {
                 self.area(
                     &course.servers[number].lines_busy,
-                    &of.for_peers,
-                    &of.most_busy,
+                    &of.lines_for_peers,
+                    &of.peak_busy_lines,
                     server.lines.into(),
                 );
                 self.broken(&server.name, [top, AREA], None);
             }
         }
-        self.in_vain(&of.in_vain, in_vain);
+        self.in_vain(&of.blocked_calls, in_vain);
         let mut last = -1.0;
         for (stretch, _) in of.gave_up.iter().enumerate().filter(|(_, count)| **count > 0) {
             let at = (stretch as f64 + 0.5) / of.gave_up.len() as f64;
@@ -256,7 +261,7 @@ impl Drawing<'_> {
     }
 
     /// Each call on its line.
-    fn lines(&mut self, calls: &[&OnLine], lines: usize) {
+    fn lines(&mut self, calls: &[&LineOccupancy], lines: usize) {
         let mut paths = [const { String::new() }; 2];
         for call in calls.iter().filter(|call| call.line < lines) {
             let [from, until] = call.times.map(|at| self.place(at) * FINE as f64);
@@ -306,7 +311,7 @@ impl Drawing<'_> {
     }
 
     /// Servers without rows of their own.
-    fn other_servers(&mut self, Run { record, course }: Run<'_>, shown: &[usize]) {
+    fn other_servers(&mut self, RunData { record, course }: RunData<'_>, shown: &[usize]) {
         let others: Vec<_> = (0..record.servers.len())
             .filter(|it| !shown.contains(it) && record.servers[*it].lines > 0)
             .collect();
@@ -318,7 +323,7 @@ impl Drawing<'_> {
         self.title(&counted(others.len() as u64, "other server", "other servers"), &notes);
         let busy =
             |stretch: usize| others.iter().map(|&it| course.servers[it].lines_busy[stretch]).sum();
-        let busy: Vec<f64> = (0..course.stretches()).map(busy).collect();
+        let busy: Vec<f64> = (0..course.interval_count()).map(busy).collect();
         self.area(&busy, &[], &[], lines.into());
         self.y += 26;
     }
@@ -341,11 +346,11 @@ impl Drawing<'_> {
     }
 
     /// What was out of order of a part, over its row of this height; with the calls there, one line only if it was one.
-    fn broken(&mut self, name: &str, [top, height]: [i32; 2], calls: Option<&[&OnLine]>) {
-        let outages: Vec<&Outage> =
+    fn broken(&mut self, name: &str, [top, height]: [i32; 2], calls: Option<&[&LineOccupancy]>) {
+        let outages: Vec<&OutagePeriod> =
             self.course.outages.iter().filter(|outage| outage.of == name).collect();
         let is_paused = self.paused.contains(&name);
-        let in_words = |outage: &Outage| match outage.what {
+        let in_words = |outage: &OutagePeriod| match outage.what {
             "server" if is_paused => "server paused",
             what => outage_in_words(what),
         };
@@ -379,7 +384,7 @@ impl Drawing<'_> {
     }
 
     /// What was out of order beside servers and trunks.
-    fn others(&mut self, Run { record, course }: Run<'_>) {
+    fn others(&mut self, RunData { record, course }: RunData<'_>) {
         let has_row = |of: &str| {
             record.servers.iter().any(|it| it.name == of)
                 || course.trunks.iter().any(|it| it.name == of)
@@ -404,7 +409,7 @@ impl Drawing<'_> {
     }
 
     /// The picture with its axis of time behind everything.
-    fn finish(self, Run { record, course }: Run<'_>) -> Picture {
+    fn finish(self, RunData { record, course }: RunData<'_>) -> Picture {
         let times = Times { from: course.from, until: course.until(), start: record.start };
         let instants = instants(times, 12.0);
         let bottom = self.y - 12;

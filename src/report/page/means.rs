@@ -6,9 +6,9 @@ use std::fmt::Write as _;
 use maud::{Markup, PreEscaped, html};
 
 use crate::ordering::StableSort as _;
-use crate::record::conclusion::{BOUND, is_significant};
+use crate::record::conclusion::{IDEAL_POLICY, is_significant};
 use crate::record::metrics;
-use crate::record::study::Scale;
+use crate::record::study::SweepAxis;
 use crate::report::better::{Found, heading};
 use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::palette::SERIES;
@@ -81,7 +81,7 @@ const LINE: i32 = 14;
 fn value_title(found: &Found<'_>, metric: usize, what: &str) -> String {
     let name = &found.plan.metrics[metric].name;
     match found.unit(metric).name {
-        "" if metrics::is_number(name) => format!("{what} (count)"),
+        "" if metrics::is_count(name) => format!("{what} (count)"),
         "" => what.to_owned(),
         unit => format!("{what} ({unit})"),
     }
@@ -149,7 +149,7 @@ impl Means<'_> {
     }
 
     /// A curve for each policy over a quantity that is varied; and the height of the picture.
-    fn curves(&self, scale: &Scale) -> (Markup, i32) {
+    fn curves(&self, scale: &SweepAxis) -> (Markup, i32) {
         let (plan, axis) = (self.found.plan, self.axis());
         let (first, last) = (scale.values[0], scale.values[scale.values.len() - 1]);
         let x = |variation: usize| 0.01 + 0.98 * (scale.values[variation] - first) / (last - first);
@@ -164,7 +164,7 @@ impl Means<'_> {
         };
         let curve = |rules: usize| {
             let (above, below) = (path(&mut points(rules), 2), path(&mut points(rules).rev(), 1));
-            let dashes = (plan.rules[rules] == BOUND).then_some("4 3");
+            let dashes = (plan.rules[rules] == IDEAL_POLICY).then_some("4 3");
             let (colour, _) = looks(self.found, rules);
             html! {
                 path.f.(colour) opacity=".16" d={ "M" (above) "L" (below) "z" } {}

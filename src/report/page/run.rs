@@ -10,11 +10,11 @@ use super::{
     day, figure, film, folded, head, origin, page, shown, sign, table, times, what_if_link,
 };
 use crate::ordering::StableSort as _;
-use crate::record::course::{Course, Outage, Remarkable, Run};
-use crate::record::day::{Day, SOON};
 use crate::record::findings::{FaxCounts, PartState, RunFindings};
-use crate::record::verdict::Verdict;
-use crate::record::{InTime, More, Record, Results, Server, Takeovers};
+use crate::record::time_series::{NotableJob, OutagePeriod, RunData, TimeSeries};
+use crate::record::timeline::{RunTimeline, SLOW_AFTER_SECS};
+use crate::record::verdict::CheckVerdict;
+use crate::record::{ExtendedMetrics, OnTimeCounts, Record, Results, ServerRecord, TakeoverCount};
 use crate::report::chart::picture::{self, Picture};
 use crate::report::figure::{Figure, over_time, topology};
 use crate::report::headline::{self, Headline, grouped};
@@ -42,12 +42,12 @@ pub struct Expected {
     /// What was seen.
     pub seen: String,
     /// Whether it is so.
-    pub verdict: Verdict,
+    pub verdict: CheckVerdict,
 }
 
 /// The figures of a run.
-pub fn figures(run: Run<'_>) -> Vec<Figure> {
-    let Run { record, course } = run;
+pub fn figures(run: RunData<'_>) -> Vec<Figure> {
+    let RunData { record, course } = run;
     let mut all = vec![Figure {
         name: "network".to_owned(),
         title: "Network utilisation".to_owned(),
@@ -96,7 +96,7 @@ fn highest(values: &[f64]) -> f64 {
 }
 
 /// The servers with the largest measure, as many as there are panels, in the scenario's order.
-fn busiest(run: Run<'_>, measure: impl Fn(usize) -> f64) -> Vec<usize> {
+fn busiest(run: RunData<'_>, measure: impl Fn(usize) -> f64) -> Vec<usize> {
     let mut servers: Vec<_> = (0..run.course.servers.len()).collect();
     servers.stable_sort_by(|&one, &other| {
         measure(other).total_cmp(&measure(one)).then(one.cmp(&other))
@@ -107,14 +107,14 @@ fn busiest(run: Run<'_>, measure: impl Fn(usize) -> f64) -> Vec<usize> {
 }
 
 /// When something of these kinds was broken of a part.
-fn broken(course: &Course, of: &str, kinds: &[&str]) -> Vec<(f64, f64)> {
+fn broken(course: &TimeSeries, of: &str, kinds: &[&str]) -> Vec<(f64, f64)> {
     let until = course.until();
-    let is_one = |outage: &&Outage| outage.of == of && kinds.contains(&outage.what);
+    let is_one = |outage: &&OutagePeriod| outage.of == of && kinds.contains(&outage.what);
     let outages = course.outages.iter().filter(is_one);
     outages.map(|outage| (outage.from, outage.until.unwrap_or(until))).collect()
 }
 
-fn storage_of(run: Run<'_>, server: usize) -> over_time::Panel<'_> {
+fn storage_of(run: RunData<'_>, server: usize) -> over_time::Panel<'_> {
     let of = &run.course.servers[server];
     over_time::Panel {
         title: of.name.clone(),
@@ -127,19 +127,19 @@ fn storage_of(run: Run<'_>, server: usize) -> over_time::Panel<'_> {
 }
 
 /// What is stored at most anywhere, or the largest storage of which that is a good part.
-fn top_of_storages(run: Run<'_>) -> f64 {
+fn top_of_storages(run: RunData<'_>) -> f64 {
     let highest = run.course.servers.iter().map(|it| highest(&it.stored)).fold(0.0, f64::max);
     let sizes = run.record.servers.iter().map(|server| server.storage.get() as f64);
     sizes.filter(|size| *size < highest * 5.0).fold(highest, f64::max)
 }
 
 /// Documents that wait for a line anywhere.
-fn total_waiting(course: &Course) -> Vec<f64> {
+fn total_waiting(course: &TimeSeries) -> Vec<f64> {
     let at = |stretch: usize| course.servers.iter().map(|server| server.waiting[stretch]).sum();
-    (0..course.stretches()).map(at).collect()
+    (0..course.interval_count()).map(at).collect()
 }
 
-fn load<'a>(run: Run<'a>, waiting: &'a [f64]) -> Vec<over_time::Panel<'a>> {
+fn load<'a>(run: RunData<'a>, waiting: &'a [f64]) -> Vec<over_time::Panel<'a>> {
     let count = |title: &str, values: &'a [f64]| over_time::Panel {
         title: title.to_owned(),
         values,
@@ -163,26 +163,26 @@ fn load<'a>(run: Run<'a>, waiting: &'a [f64]) -> Vec<over_time::Panel<'a>> {
 
 /// The page of a run, with its figures. `files` are the other files beside it.
 pub fn html(
-    run: Run<'_>,
+    run: RunData<'_>,
     figures: &[Figure],
     expected: &[Expected],
     command: &Command,
     files: &[&str],
 ) -> String {
     let record = run.record.clone();
-    let findings = RunFindings { faxes: FaxCounts::of_record(&record), ..RunFindings::default() };
-    let more = More { findings, ..More::default() };
+    let findings = RunFindings { faxes: FaxCounts::from_record(&record), ..RunFindings::default() };
+    let more = ExtendedMetrics { findings, ..ExtendedMetrics::default() };
     let results = Results { record, run: more, servers: Vec::new(), traffic: Vec::new() };
-    let report = Report { run, results: &results, day: &Day::default(), figures, expected };
+    let report = Report { run, results: &results, day: &RunTimeline::default(), figures, expected };
     report.html(&report.pictures(), command, files)
 }
 
 /// All that the page of a run is made of.
 #[derive(Clone, Copy)]
 pub(crate) struct Report<'a> {
-    pub(crate) run: Run<'a>,
+    pub(crate) run: RunData<'a>,
     pub(crate) results: &'a Results,
-    pub(crate) day: &'a Day,
+    pub(crate) day: &'a RunTimeline,
     pub(crate) figures: &'a [Figure],
     pub(crate) expected: &'a [Expected],
 }
@@ -191,11 +191,11 @@ pub(crate) struct Report<'a> {
 type Shown = (Picture, String, &'static str);
 
 /// How soon faxes arrived: seconds, and the share of all that had arrived by then.
-pub(crate) fn arrivals(day: &Day, out: impl Write) -> csv::Result<()> {
+pub(crate) fn arrivals(day: &RunTimeline, out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["direction", "seconds", "share"])?;
-    for (took, direction) in day.took.iter().zip(["outgoing", "incoming"]) {
-        for (seconds, share) in took.points() {
+    for (took, direction) in day.latencies.iter().zip(["outgoing", "incoming"]) {
+        for (seconds, share) in took.cdf() {
             out.write_record([direction, &format!("{seconds:.3}"), &format!("{share:.6}")])?;
         }
     }
@@ -211,9 +211,9 @@ impl Report<'_> {
         let paused: Vec<_> = paused.map(|it| it.component.owner.as_str()).collect();
         let whole =
             (!day.faxes.is_empty()).then(|| (day::draw(*run, day, &paused), String::new(), ""));
-        let spent = times::spent(&results.run.findings, &day.took)
+        let spent = times::spent(&results.run.findings, &day.latencies)
             .map(|(picture, heading)| (picture, heading, "Mean time per delivered fax, by cause."));
-        let soon = times::soon(&day.took).map(|(picture, heading)| {
+        let soon = times::soon(&day.latencies).map(|(picture, heading)| {
             (picture, heading, "Percentage of faxes delivered within a given time.")
         });
         whole.into_iter().chain(spent).chain(soon).collect()
@@ -221,7 +221,7 @@ impl Report<'_> {
 
     /// The page, with these pictures.
     pub(crate) fn html(&self, pictures: &[Shown], command: &Command, files: &[&str]) -> String {
-        let Self { run: Run { record, course }, results, figures, expected, .. } = *self;
+        let Self { run: RunData { record, course }, results, figures, expected, .. } = *self;
         let title = if record.title.is_empty() { "Simulation run" } else { &record.title };
         let Headline { result, cause } = headline::of(results);
         let causes = headline::causes(results, [SHOWN; 2]);
@@ -231,7 +231,7 @@ impl Report<'_> {
         let worth_a_look = if failed { "Undelivered and slowest faxes" } else { "Slowest faxes" };
         let body = html! {
             (head(&about(record, files), &result, &cause, &self.key_figures()))
-            @for it in expected.iter().filter(|it| it.verdict != Verdict::Passed) {
+            @for it in expected.iter().filter(|it| it.verdict != CheckVerdict::Passed) {
                 p.harm { b { (it.verdict.word()) } " The scenario expects " (it.claim) ". Observed: " (it.seen) "." }
             }
             @for (picture, heading, what) in wide { (shown(picture, heading, what, &picture.legend)) }
@@ -275,13 +275,13 @@ impl Report<'_> {
     /// What says the most, in four numbers at most.
     fn key_figures(&self) -> Vec<(Markup, String)> {
         let record = self.run.record;
-        let soon = record.within.iter().find(|it| it.limit.as_secs_f64() == SOON);
+        let soon = record.within.iter().find(|it| it.limit.as_secs_f64() == SLOW_AFTER_SECS);
         let soon = soon.map(|it| {
             [(it.outgoing, "outgoing faxes delivered"), (it.incoming, "incoming faxes received")]
         });
         let soon = soon.into_iter().flatten().filter(|(it, _)| it.offered > 0);
         let mut figures: Vec<_> = soon
-            .map(|(InTime { offered, delivered }, which)| {
+            .map(|(OnTimeCounts { offered, delivered }, which)| {
                 let share = words::percent(delivered as f64 / offered as f64);
                 (html! { (share) }, format!("of {which} within 5 minutes"))
             })
@@ -325,12 +325,13 @@ fn verdicts(expected: &[Expected]) -> Markup {
 
 /// How much of each server's lines, disk and image processing was in use.
 fn utilisation(record: &Record) -> Markup {
-    let lines = |it: &Server| it.lines_all_busy;
-    let storage = |it: &Server| it.storage_max.get() as f64 / (it.storage.get() as f64).max(1.0);
+    let lines = |it: &ServerRecord| it.lines_all_busy;
+    let storage =
+        |it: &ServerRecord| it.storage_max.get() as f64 / (it.storage.get() as f64).max(1.0);
     let mut servers: Vec<_> = record.servers.iter().filter(|it| it.lines > 0).collect();
     let all = servers.len();
     if all > LIMITS {
-        let used = |it: &Server| lines(it) + storage(it);
+        let used = |it: &ServerRecord| lines(it) + storage(it);
         servers.stable_sort_by(|one, other| used(other).total_cmp(&used(one)));
         servers.truncate(LIMITS - 1);
     }
@@ -362,7 +363,7 @@ const LIMITS: usize = 6;
 const SHOWN: usize = 40;
 
 /// Who helped whom: askers below one another, helpers beside one another; then why, and which way.
-fn takeovers(kinds: &[Takeovers]) -> Markup {
+fn takeovers(kinds: &[TakeoverCount]) -> Markup {
     let mut pairs: BTreeMap<(&str, &str), u64> = BTreeMap::new();
     let mut causes: BTreeMap<(&str, &str), u64> = BTreeMap::new();
     for kind in kinds {
@@ -429,7 +430,7 @@ fn outcome_in_words(outcome: &str) -> &str {
     }
 }
 
-fn remarkable(jobs: &[Remarkable], start: Option<Span>) -> Markup {
+fn remarkable(jobs: &[NotableJob], start: Option<Span>) -> Markup {
     html! {
         p.pale { "The first faxes with each outcome other than delivery, and the slowest delivered faxes." }
         @for job in jobs {

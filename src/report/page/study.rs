@@ -4,13 +4,13 @@ use maud::{Markup, html};
 
 use super::{figure, folded, head, means, page, shown};
 use crate::ordering::StableSort as _;
-use crate::record::conclusion::{BOUND, Place, is_significant};
-use crate::record::metrics::{Better, is_share, of_whom};
-use crate::record::study::{Finding, Measured, Outcome, Plan};
+use crate::record::conclusion::{FindingIndex, IDEAL_POLICY, is_significant};
+use crate::record::metrics::{Better, is_fraction, population_suffix};
+use crate::record::study::{Finding, ReplicationValues, StudyMetric, StudyPlan};
 use crate::report::better::{Found, gloss, heading};
 use crate::report::chart::picture::{self, Picture};
 use crate::report::chart::series::{look, scale_title, with_ends};
-use crate::report::comparison::{estimate, same_everywhere, shown_verdict};
+use crate::report::comparison::{constant_value, estimate, shown_verdict};
 use crate::report::figure::{Figure, Size, curves, intervals};
 use crate::report::words::policy;
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
@@ -39,16 +39,16 @@ pub struct Source {
 
 /// The figures of a study: of each metric that is not the same everywhere the means, and the differences from
 /// the baseline.
-pub fn figures(plan: &Plan, found: &[Finding]) -> Vec<Figure> {
+pub fn figures(plan: &StudyPlan, found: &[Finding]) -> Vec<Figure> {
     figures_as(Size::SCREEN, plan, found)
 }
 
 /// The same in this size.
-pub fn figures_as(size: Size, plan: &Plan, found: &[Finding]) -> Vec<Figure> {
+pub fn figures_as(size: Size, plan: &StudyPlan, found: &[Finding]) -> Vec<Figure> {
     let metrics = plan.metrics.iter().enumerate();
     let of_metric = metrics.flat_map(|(number, metric)| {
         let of_metric: Vec<_> = found.iter().filter(|it| it.at[2] == number).collect();
-        if same_everywhere(&of_metric).is_some() || of_metric.iter().all(|it| it.mean.is_none()) {
+        if constant_value(&of_metric).is_some() || of_metric.iter().all(|it| it.mean.is_none()) {
             return Vec::new();
         }
         let means = means(size, plan, number, metric, &of_metric);
@@ -59,13 +59,13 @@ pub fn figures_as(size: Size, plan: &Plan, found: &[Finding]) -> Vec<Figure> {
 }
 
 /// The factor with which figures show a metric: shares are percentages.
-fn factor(measured: &Measured) -> f64 {
-    if is_share(&measured.name) { 100.0 } else { 1.0 }
+fn factor(measured: &StudyMetric) -> f64 {
+    if is_fraction(&measured.name) { 100.0 } else { 1.0 }
 }
 
-fn with_unit(measured: &Measured) -> String {
+fn with_unit(measured: &StudyMetric) -> String {
     match measured.unit {
-        _ if is_share(&measured.name) => format!("{} in %", measured.name),
+        _ if is_fraction(&measured.name) => format!("{} in %", measured.name),
         "1" => measured.name.clone(),
         unit => format!("{} in {unit}", measured.name),
     }
@@ -85,13 +85,20 @@ fn of<'f>(found: &[&'f Finding], variation: usize, rules: usize) -> &'f Finding 
     found.iter().find(is_it).expect("one for each of the rules")
 }
 
-fn mean_of(finding: &Finding, metric: &Measured) -> Option<[f64; 3]> {
+fn mean_of(finding: &Finding, metric: &StudyMetric) -> Option<[f64; 3]> {
     let MeanEstimate { value, interval, .. } = finding.mean?;
     Some(with_ends(value, interval).map(|it| it * factor(metric)))
 }
 
-fn means(size: Size, plan: &Plan, number: usize, metric: &Measured, found: &[&Finding]) -> Figure {
-    let title = format!("{}{}{}", metric.name, of_whom(&metric.name), wanted(metric.better));
+fn means(
+    size: Size,
+    plan: &StudyPlan,
+    number: usize,
+    metric: &StudyMetric,
+    found: &[&Finding],
+) -> Figure {
+    let title =
+        format!("{}{}{}", metric.name, population_suffix(&metric.name), wanted(metric.better));
     let text = format!("Means of {}, by variation and policy.", metric.name);
     let names: Vec<_> = plan.rules.iter().map(|name| policy(name)).collect();
     let (svg, reading) = if let Some(scale) = plan.scale() {
@@ -138,9 +145,9 @@ fn means(size: Size, plan: &Plan, number: usize, metric: &Measured, found: &[&Fi
 
 fn differences(
     size: Size,
-    plan: &Plan,
+    plan: &StudyPlan,
     number: usize,
-    metric: &Measured,
+    metric: &StudyMetric,
     found: &[&Finding],
 ) -> Option<Figure> {
     if plan.rules.len() == 1 {
@@ -183,12 +190,12 @@ fn file_name(number: usize, metric: &str, what: &str) -> String {
 }
 
 /// The page of a study, with its figures.
-pub fn html(plan: &Plan, found: &[Finding], figures: &[Figure], source: &Source) -> String {
+pub fn html(plan: &StudyPlan, found: &[Finding], figures: &[Figure], source: &Source) -> String {
     report(&Found::new(plan, found), figures, &[], source)
 }
 
 /// Pictures of single runs, where these are given: at what the best rules are better, and how soon faxes arrived.
-pub(crate) fn runs(found: &Found<'_>, outcomes: &[Outcome]) -> Vec<(String, Picture)> {
+pub(crate) fn runs(found: &Found<'_>, outcomes: &[ReplicationValues]) -> Vec<(String, Picture)> {
     let plan = found.plan;
     let best = found.best().map(|(_, metric)| metric);
     let times = plan.metrics.iter().position(|metric| metric.name.ends_with("delivery_time.p95"));
@@ -313,7 +320,7 @@ fn told(found: &Found<'_>, metrics: &[usize]) -> Markup {
             } }
             tbody { @for &metric in metrics { tr {
                 th scope="row" {
-                    @let Measured { name, better, .. } = &plan.metrics[metric];
+                    @let StudyMetric { name, better, .. } = &plan.metrics[metric];
                     (heading(name))
                     span.pale {
                         @if gloss(name).is_some() { " " (name) (wanted(*better)) }
@@ -327,8 +334,8 @@ fn told(found: &Found<'_>, metrics: &[usize]) -> Markup {
             @if plan.rules.len() > 1 {
                 (signs) "■ significantly better than " (found.policy(plan.baseline)) ", ✕ significantly worse, = identical, – no significant difference."
             }
-            @if plan.rules.iter().any(|name| name == BOUND) {
-                " " (BOUND) " is an idealised reference that pools all lines and storage at no cost. It is not a bound \
+            @if plan.rules.iter().any(|name| name == IDEAL_POLICY) {
+                " " (IDEAL_POLICY) " is an idealised reference that pools all lines and storage at no cost. It is not a bound \
                  on every metric."
             }
         }
@@ -336,8 +343,8 @@ fn told(found: &Found<'_>, metrics: &[usize]) -> Markup {
 }
 
 /// A mean with its interval.
-fn mean(found: &Found<'_>, at: Place) -> Markup {
-    let Some(mean) = found.table.at(at).mean else { return html! { "-" } };
+fn mean(found: &Found<'_>, at: FindingIndex) -> Markup {
+    let Some(mean) = found.table.get(at).mean else { return html! { "-" } };
     let interval = mean.interval.filter(|it| it.low < it.high);
     html! {
         @if mean.value == 0.0 && interval.is_none() { b { "none" } " " span.pale { "in " (mean.count) " runs" } }
@@ -383,10 +390,10 @@ fn counted(count: usize, one: &str, several: &str) -> String {
 }
 
 /// The metrics that are the same in every run, in a sentence each.
-fn without_figures(plan: &Plan, found: &[Finding]) -> Markup {
+fn without_figures(plan: &StudyPlan, found: &[Finding]) -> Markup {
     let same = plan.metrics.iter().enumerate().filter_map(|(number, metric)| {
         let of_metric: Vec<_> = found.iter().filter(|it| it.at[2] == number).collect();
-        let [value, _] = estimate(same_everywhere(&of_metric)? * factor(metric), None, "");
+        let [value, _] = estimate(constant_value(&of_metric)? * factor(metric), None, "");
         Some(format!("{}: {value} in every run.", with_unit(metric)))
     });
     html! { p.pale { @for sentence in same { (sentence) " " } } }

@@ -3,9 +3,9 @@
 use maud::{PreEscaped, html};
 
 use crate::record::causes::Cause;
-use crate::record::day::Took;
 use crate::record::events::Direction;
 use crate::record::findings::RunFindings;
+use crate::record::timeline::LatencyHistogram;
 use crate::report::chart::picture::{Picture, Sign, percent};
 use crate::report::figure::distributions::{HEIGHT, STEPS, steps};
 use crate::report::headline;
@@ -40,7 +40,10 @@ fn grouped(seconds: &dyn Fn(Cause) -> f64) -> [f64; 5] {
 }
 
 /// What the time of faxes went to until they arrived, with the main delay as its heading.
-pub(super) fn spent(findings: &RunFindings, took: &[Took; 2]) -> Option<(Picture, String)> {
+pub(super) fn spent(
+    findings: &RunFindings,
+    took: &[LatencyHistogram; 2],
+) -> Option<(Picture, String)> {
     let mut body = String::new();
     let mut bars = Vec::new();
     for times in &findings.times {
@@ -50,7 +53,7 @@ pub(super) fn spent(findings: &RunFindings, took: &[Took; 2]) -> Option<(Picture
             Direction::Internal => "Internal, until stored",
         };
         bars.push((name, Some(times.mean), grouped(&|cause| times.seconds(cause))));
-        let slowest = took.get(times.direction as usize).and_then(|took| took.slowest(20));
+        let slowest = took.get(times.direction as usize).and_then(|took| took.slowest_mean(20));
         bars.extend(slowest.map(|it| ("slowest 5 %", None, grouped(&|cause| it[cause as usize]))));
     }
     let longest = bars.iter().map(|(.., groups)| groups.iter().sum::<f64>()).fold(0.0, f64::max);
@@ -99,8 +102,8 @@ pub(super) fn spent(findings: &RunFindings, took: &[Took; 2]) -> Option<(Picture
 }
 
 /// How soon faxes arrived, with that as its heading.
-pub(super) fn soon(took: &[Took; 2]) -> Option<(Picture, String)> {
-    let points = took.each_ref().map(Took::points);
+pub(super) fn soon(took: &[LatencyHistogram; 2]) -> Option<(Picture, String)> {
+    let points = took.each_ref().map(LatencyHistogram::cdf);
     if points.iter().all(Vec::is_empty) {
         return None;
     }
@@ -118,13 +121,13 @@ pub(super) fn soon(took: &[Took; 2]) -> Option<(Picture, String)> {
 }
 
 /// A round time within which most arrived, and how many.
-fn most_within(took: &[Took; 2]) -> String {
-    let all: u64 = took.iter().map(|took| took.arrived() + took.failed).sum();
+fn most_within(took: &[LatencyHistogram; 2]) -> String {
+    let all: u64 = took.iter().map(|took| took.delivered_count() + took.failed).sum();
     let share = |limit: f64| {
-        let of = |took: &Took| {
+        let of = |took: &LatencyHistogram| {
             let by_then =
-                took.points().into_iter().take_while(|(seconds, _)| *seconds <= limit).last();
-            by_then.map_or(0.0, |(_, share)| share) * (took.arrived() + took.failed) as f64
+                took.cdf().into_iter().take_while(|(seconds, _)| *seconds <= limit).last();
+            by_then.map_or(0.0, |(_, share)| share) * (took.delivered_count() + took.failed) as f64
         };
         took.iter().map(of).sum::<f64>() / all.max(1) as f64
     };

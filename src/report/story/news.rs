@@ -4,7 +4,7 @@
 use std::fmt;
 
 use super::message::{Part, offered};
-pub use crate::record::events::Effect as Mishap;
+pub use crate::record::events::MessageFault as Mishap;
 use crate::report::words;
 
 /// How a job ended.

@@ -6,7 +6,7 @@ use std::collections::{HashMap, HashSet};
 use super::{HandoverPurpose, Void, Wanted};
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{HandoverId, HandoverSide, Message, Node};
-use crate::record::events::{Caller, Departure, Direction, Settlement, TraceEvent};
+use crate::record::events::{CallParties, Departure, Direction, Settlement, TraceEvent};
 use crate::scenario::Scenario;
 
 /// What is known so far.
@@ -62,7 +62,7 @@ impl<'s> Scene<'s> {
             TraceEvent::TurnedAway { job, waits: false, .. } => {
                 self.turned_away.insert(job, false);
             }
-            TraceEvent::CallBegins(Caller { job, .. }) => {
+            TraceEvent::CallBegins(CallParties { job, .. }) => {
                 let rejected = self.turned_away.remove(&job) == Some(false) && !self.comes_in(job);
                 if rejected {
                     self.turned_away.insert(job, true);

@@ -245,11 +245,14 @@ fn traffic_and_faults_are_resolved_to_run_time() {
     let store = Node::Server(ServerId(2));
     assert_eq!(late.from, Some(vec![Node::Server(server), store]));
     assert_eq!(late.to, Some(vec![Node::Terminal(TerminalId(0))]));
-    assert_eq!((late.effect, late.messages, late.by), (Effect::Late, Some(3), Span::from_secs(20)));
+    assert_eq!(
+        (late.effect, late.messages, late.by),
+        (MessageFault::Late, Some(3), Span::from_secs(20))
+    );
     let (from, to) = (store, Node::Terminal(TerminalId(0)));
     assert!(late.is_about(hours(1), from, to) && !late.is_about(hours(2), from, to));
     assert!(!late.is_about(hours(1), to, from), "by one way only");
-    assert_eq!((partition.name.as_str(), partition.effect), ("partition", Effect::Lost));
+    assert_eq!((partition.name.as_str(), partition.effect), ("partition", MessageFault::Lost));
     assert!(!partition.is_about(hours(2), from, to), "it does not happen");
 }
 

@@ -11,7 +11,7 @@
 
 use super::jobs::Direction;
 use crate::ids::{JobId, Part, ServerId};
-use crate::record::causes::{Cause, NOTICED};
+use crate::record::causes::{Cause, MIN_NOTICEABLE_DELAY};
 use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
 use crate::units::{Span, Time};
@@ -35,12 +35,12 @@ impl<O: Observer> Simulation<'_, O> {
         else {
             return;
         };
-        let (spent, outage) = job.time_account.until(self.now);
+        let (spent, outage) = job.time_account.totals_at(self.now);
         let postponed =
             spent.on(Cause::Down).saturating_sub(outage.map_or(Span::ZERO, |it| it.in_backlog));
         let site = &self.sites[server.index()];
         let is_saturated = site.lines.spare() == 0 || self.telephony.trunks_are_full(server, 1);
-        if !is_saturated && postponed < NOTICED {
+        if !is_saturated && postponed < MIN_NOTICEABLE_DELAY {
             return;
         }
         let [downtime, latest_downtime] = self.outages.downtime(part, self.now);
@@ -77,8 +77,8 @@ impl<O: Observer> Simulation<'_, O> {
             return;
         }
         let job = self.faxes.get(id);
-        let (spent, outage) = job.time_account.until(self.now);
-        let is_prompt = outage.is_none() && spent.in_queues() < Span::from_secs(1);
+        let (spent, outage) = job.time_account.totals_at(self.now);
+        let is_prompt = outage.is_none() && spent.queueing_time() < Span::from_secs(1);
         if is_prompt
             && job.attribution.affected_by.is_none()
             && self.largest_capacity_loss(server).is_none()
@@ -149,8 +149,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let (mut calls, mut displaced, mut part) = (0, 0, None);
         for job in self.telephony.jobs_in_calls(server).map(|id| self.faxes.get(id)) {
-            let (spent, outage) = job.time_account.until(self.now);
-            let is_delayed = spent.on(Cause::Down) >= NOTICED.max(spent.in_queues());
+            let (spent, outage) = job.time_account.totals_at(self.now);
+            let is_delayed =
+                spent.on(Cause::Down) >= MIN_NOTICEABLE_DELAY.max(spent.queueing_time());
             let cause =
                 job.attribution.affected_by.or(outage.filter(|_| is_delayed).map(|it| it.part));
             let cause = cause.filter(|&part| !self.outages.was_only_slow(part));

@@ -4,7 +4,7 @@
 use super::jobs::Direction;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallResult, HandoverPurpose, Message, Part};
-use crate::record::causes::{Cause, End};
+use crate::record::causes::{Cause, FailureReason};
 use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
 
@@ -27,7 +27,7 @@ impl<O: Observer> Simulation<'_, O> {
         {
             job.attribution.affected_by = Some(part);
         }
-        job.time_account.turn(self.now, cause, blocker);
+        job.time_account.switch_cause(self.now, cause, blocker);
     }
 
     /// Like [`Self::set_time_cause`], and makes `server` responsible for the job's next step.
@@ -95,26 +95,26 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let blocker = self.outages.failing.or_else(|| self.failure_to_reach(from, to));
         let job = self.faxes.get_mut(id);
-        job.time_account.turn(self.now, Cause::Peers, blocker);
+        job.time_account.switch_cause(self.now, Cause::Peers, blocker);
         job.attribution.affected_by = blocker.or(job.attribution.affected_by);
     }
 
     /// Sets the reason to report if the job ends undelivered.
-    pub(crate) fn set_failure_reason(&mut self, id: JobId, reason: End) {
+    pub(crate) fn set_failure_reason(&mut self, id: JobId, reason: FailureReason) {
         self.faxes.get_mut(id).failure_reason = Some(reason);
     }
 }
 
 /// Maps the result of an unsuccessful send to a failure reason.
-pub(crate) const fn failure_reason_for(result: CallResult) -> End {
+pub(crate) const fn failure_reason_for(result: CallResult) -> FailureReason {
     match result {
-        CallResult::Busy => End::Busy,
-        CallResult::NoAnswer => End::NoAnswer,
-        CallResult::TimedOut => End::Expired,
-        CallResult::NoLine => End::NoLine,
-        CallResult::StorageFailed => End::StorageFailed,
-        CallResult::Unknown => End::Unknown,
-        CallResult::Broken | CallResult::Sent => End::Broken,
+        CallResult::Busy => FailureReason::Busy,
+        CallResult::NoAnswer => FailureReason::NoAnswer,
+        CallResult::TimedOut => FailureReason::Expired,
+        CallResult::NoLine => FailureReason::NoLine,
+        CallResult::StorageFailed => FailureReason::StorageFailed,
+        CallResult::Unknown => FailureReason::Unknown,
+        CallResult::Broken | CallResult::Sent => FailureReason::Broken,
     }
 }
 

@@ -17,7 +17,7 @@ use crate::ids::{self, FacsimileId, JobId, ServerId, TerminalId};
 use crate::network::facsimile::Coding;
 use crate::network::page::PageSizes;
 use crate::protocol::{CallResult, HandoverPurpose, Header, JobOptions, Message, Part};
-use crate::record::causes::{Account, Cause, End, Spent};
+use crate::record::causes::{Cause, CauseTracker, FailureReason, TimeByCause};
 pub use crate::record::events::{Direction, Outcome};
 use crate::scenario::{DocumentSpec, Named, Scenario};
 use crate::station::TransferKey;
@@ -83,12 +83,12 @@ pub(crate) struct Job {
     submission: SubmissionState,
     pub(crate) outcome: Option<Outcome>,
     /// The job's time so far, broken down by cause.
-    pub(crate) time_account: Account,
+    pub(crate) time_account: CauseTracker,
     /// The breakdown of the job's time up to [`Job::stored_at`].
-    pub(crate) spent_until_stored: Spent,
+    pub(crate) spent_until_stored: TimeByCause,
     pub(crate) attribution: Attribution,
     /// The reason to report if the job ends undelivered.
-    pub(crate) failure_reason: Option<End>,
+    pub(crate) failure_reason: Option<FailureReason>,
     pub(crate) deliveries: u32,
     /// The results reported to the client (message **m**), except repeats that the client ignores.
     pub(crate) reports: SmallVec<[CallResult; 1]>,
@@ -227,7 +227,7 @@ impl Job {
     /// part responsible for the time spent on [`Cause::Down`].
     pub(crate) fn cause_of_delay(
         &self,
-        spent: &Spent,
+        spent: &TimeByCause,
         delayed_by: Option<ids::Part>,
     ) -> Option<ids::Part> {
         let is_slow_imaging = |part: &ids::Part| matches!(part, ids::Part::Imaging(_));
@@ -375,8 +375,8 @@ impl JobTable {
             accepted: false,
             submission: SubmissionState::Released,
             outcome: None,
-            time_account: Account::new(new.arrived, new.due, initial_cause(new.direction)),
-            spent_until_stored: Spent::default(),
+            time_account: CauseTracker::new(new.arrived, new.due, initial_cause(new.direction)),
+            spent_until_stored: TimeByCause::default(),
             attribution: Attribution::new(new.home),
             failure_reason: None,
             deliveries: 0,

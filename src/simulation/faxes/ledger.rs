@@ -7,8 +7,8 @@ use crate::engine::DigestLevel;
 use crate::ids::{JobId, ServerId};
 use crate::network::gauge::TimeWeighted;
 use crate::protocol::CallResult;
-use crate::record::causes::{Account, Reckoning};
-use crate::record::events::{Annotation, Detail};
+use crate::record::causes::{CauseTracker, LatencyBreakdown};
+use crate::record::events::{Annotation, AnnotationKind};
 use crate::simulation::Simulation;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
 use crate::units::{Span, Time};
@@ -121,17 +121,17 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
 
 /// Breaks down the job's time up to `now` by cause, and names the part behind its failure or
 /// longest delay.
-pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> Reckoning {
+pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> LatencyBreakdown {
     let has_not_failed = job.outcome.is_none_or(|outcome| outcome == Outcome::Delivered);
-    let (spent, outage) = job.time_account.until(now);
-    assert_eq!(spent.all(), now.since(job.arrived), "every moment has one cause");
+    let (spent, outage) = job.time_account.totals_at(now);
+    assert_eq!(spent.total(), now.since(job.arrived), "every moment has one cause");
     let until_arrival = match job.direction {
         Direction::Outgoing => (job.outcome == Some(Outcome::Delivered)).then_some(spent),
         Direction::Incoming | Direction::Internal => job.stored_at.map(|_| job.spent_until_stored),
     };
     let (failed_part, full_part) = if has_not_failed {
         let delays = || {
-            until_arrival.unwrap_or(spent).behind_lateness(job.due.since(job.arrived) + late_after)
+            until_arrival.unwrap_or(spent).lateness_causes(job.due.since(job.arrived) + late_after)
         };
         let is_affected = outage.is_some() || job.attribution.affected_by.is_some();
         (
@@ -142,7 +142,7 @@ pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> Recko
         (job.attribution.failed, job.attribution.full)
     };
     let end = job.failure_reason.filter(|_| !has_not_failed);
-    Reckoning { spent, end, until_arrival, due: job.due, failed_part, full_part, outage }
+    LatencyBreakdown { spent, end, until_arrival, due: job.due, failed_part, full_part, outage }
 }
 
 impl<O: Observer> Simulation<'_, O> {
@@ -188,11 +188,11 @@ impl<O: Observer> Simulation<'_, O> {
         self.emit_for_job(id, TraceEvent::Doubled(id));
         let job = self.faxes.get(id);
         let (direction, during) = (job.direction, self.suspected_part(job));
-        self.annotate(id, Detail::Duplicate { direction, is_result, during });
+        self.annotate(id, AnnotationKind::Duplicate { direction, is_result, failed_part: during });
     }
 
     /// Sends `detail` to the observer if job `id` arrived after the warm-up.
-    pub(crate) fn annotate(&mut self, id: JobId, detail: Detail) {
+    pub(crate) fn annotate(&mut self, id: JobId, detail: AnnotationKind) {
         if self.faxes.get(id).counted {
             self.observer.annotate(self.now, &Annotation(detail));
         }
@@ -258,7 +258,7 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get_mut(id);
         // Reset the account: a circulating document only arrives when it is forwarded, later than
         // its job was created.
-        job.time_account = Account::new(job.arrived, job.due, initial_cause(job.direction));
+        job.time_account = CauseTracker::new(job.arrived, job.due, initial_cause(job.direction));
         let &mut Job { counted, direction, flow: source, .. } = job;
         self.faxes.stats.record(self.now, counted, None);
         self.observer.see(self.now, &TraceEvent::Offered { job: id, direction, source, counted });

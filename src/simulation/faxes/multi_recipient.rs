@@ -8,7 +8,7 @@ use super::jobs::{Circulation, Direction, ImageGroup, Outcome, ReadState, Submis
 use super::traffic::expires_after;
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{Message, Node};
-use crate::record::causes::End;
+use crate::record::causes::FailureReason;
 use crate::scenario::{Endpoint, Service};
 use crate::simulation::Simulation;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
@@ -105,7 +105,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.lans.sessions().documents(id).filter(|(_, transfer)| transfer.from == from);
             let uploads = uploads.map(|(token, _)| token).collect();
             self.drop_transfers(uploads);
-            self.set_failure_reason(id, End::Expired);
+            self.set_failure_reason(id, FailureReason::Expired);
             self.settle_as_refused(id);
             self.release_client_copy(id);
         }
@@ -128,7 +128,7 @@ impl<O: Observer> Simulation<'_, O> {
         let is_permanently_down =
             |holder: &ServerId| self.sites[holder.index()].is_permanently_down;
         let is_lost = self.faxes.get(id).holders.iter().all(is_permanently_down);
-        self.set_failure_reason(id, End::Expired);
+        self.set_failure_reason(id, FailureReason::Expired);
         self.settle(id, if is_lost { Outcome::Lost } else { Outcome::Abandoned });
         self.cancel_image_request(id);
         self.release_client_copy(id);

@@ -5,7 +5,7 @@
 use std::cmp::Reverse;
 
 use crate::ids::{JobId, ServerId};
-use crate::record::events::Detail;
+use crate::record::events::AnnotationKind;
 use crate::simulation::lans::sessions::Transfer;
 use crate::simulation::observer::Observer;
 use crate::simulation::{SimEvent, Simulation};
@@ -72,7 +72,7 @@ impl<O: Observer> Simulation<'_, O> {
         let is_waiting = |(_, it): &(u32, &Transfer)| it.is_submission() && !it.is_admitted();
         let Some((token, _)) = self.lans.sessions().documents(job).find(is_waiting) else { return };
         self.withdraw_submission(token);
-        self.annotate(job, Detail::Referred);
+        self.annotate(job, AnnotationKind::Referred);
         self.faxes.get_mut(job).is_referred = true;
         self.submit_document_to(peer, job);
         self.faxes.get_mut(job).is_referred = false;

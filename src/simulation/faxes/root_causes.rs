@@ -10,7 +10,7 @@ use super::attribution::Attribution;
 use super::jobs::{Direction, Job, Outcome, ReadState};
 use crate::ids::{JobId, LanId, Part, ServerId};
 use crate::protocol::HandoverPurpose;
-use crate::record::causes::{Cause, End};
+use crate::record::causes::{Cause, FailureReason};
 use crate::record::findings::PartState;
 use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
@@ -231,25 +231,27 @@ impl<O: Observer> Simulation<'_, O> {
         let delaying_part = self.cause_of_delay(job);
         let (reason, failed) = match (outcome, job.failure_reason) {
             (Outcome::Lost, _) => match (job.holders.first(), failed) {
-                (Some(&holder), _) => (Some(End::ServerDown), Some(Part::Server(holder))),
-                (None, Some(Part::Storage(_))) => (Some(End::StorageFailed), failed),
+                (Some(&holder), _) => (Some(FailureReason::ServerDown), Some(Part::Server(holder))),
+                (None, Some(Part::Storage(_))) => (Some(FailureReason::StorageFailed), failed),
                 (None, _) => (None, self.suspected_part(job)),
             },
-            (_, reason @ Some(End::Busy | End::NoAnswer | End::Broken)) => {
-                match failed.or(delaying_part) {
-                    None if full.is_some() => (Some(End::TrunkFull), None),
-                    part @ (None | Some(Part::Facsimile(_))) => (reason, part),
-                    part => (Some(End::Outage), part),
-                }
-            }
-            (_, reason @ Some(End::NoLine)) => {
+            (
+                _,
+                reason
+                @ Some(FailureReason::Busy | FailureReason::NoAnswer | FailureReason::Broken),
+            ) => match failed.or(delaying_part) {
+                None if full.is_some() => (Some(FailureReason::TrunkFull), None),
+                part @ (None | Some(Part::Facsimile(_))) => (reason, part),
+                part => (Some(FailureReason::Outage), part),
+            },
+            (_, reason @ Some(FailureReason::NoLine)) => {
                 (reason, job.time_account.blocked_by().or_else(|| self.cause_of_shortage(server)))
             }
-            (_, reason @ Some(End::StorageFailed | End::Unknown)) => {
+            (_, reason @ Some(FailureReason::StorageFailed | FailureReason::Unknown)) => {
                 (reason, failed.or_else(|| self.suspected_part(job)))
             }
-            (_, reason @ Some(End::Expired)) => (reason, delaying_part),
-            (_, reason @ Some(End::TooLarge)) => (reason, None),
+            (_, reason @ Some(FailureReason::Expired)) => (reason, delaying_part),
+            (_, reason @ Some(FailureReason::TooLarge)) => (reason, None),
             (_, reason) => (reason, failed),
         };
         let job = self.faxes.get_mut(id);
@@ -257,7 +259,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     fn cause_of_delay(&self, job: &Job) -> Option<Part> {
-        let (spent, outage) = job.time_account.until(self.now);
+        let (spent, outage) = job.time_account.totals_at(self.now);
         job.cause_of_delay(&spent, outage.map(|outage| outage.part))
     }
 }

@@ -3,7 +3,7 @@
 
 use super::sessions::Transfer;
 use crate::protocol::{Message, Node};
-use crate::scenario::Effect;
+use crate::scenario::MessageFault;
 use crate::simulation::observer::{Observer, TraceEvent};
 use crate::simulation::{SimEvent, Simulation};
 use crate::units::Span;
@@ -25,17 +25,17 @@ impl<O: Observer> Simulation<'_, O> {
         let (from, to, message) = (transfer.from, transfer.to, transfer.message());
         self.observer.see(self.now, &TraceEvent::Disturbed { from, to, message, effect });
         match effect {
-            Effect::Lost => self.on_transfer_lost(transfer),
-            Effect::Doubled | Effect::Late => {
+            MessageFault::Lost => self.on_transfer_lost(transfer),
+            MessageFault::Doubled | MessageFault::Late => {
                 self.schedule_delayed_message(DelayedMessage { from, to, message }, delay)
             }
         }
-        effect == Effect::Doubled
+        effect == MessageFault::Doubled
     }
 
     /// Finds the first disturbance that applies to `transfer`, counts the hit, and returns its
     /// effect and delay.
-    fn match_disturbance(&mut self, transfer: &Transfer) -> Option<(Effect, Span)> {
+    fn match_disturbance(&mut self, transfer: &Transfer) -> Option<(MessageFault, Span)> {
         let is_submission = matches!(transfer.from, Node::Terminal(_)) && transfer.is_document();
         if is_submission {
             return None;
@@ -43,7 +43,7 @@ impl<O: Observer> Simulation<'_, O> {
         let disturbances = self.scenario.disturbances.iter().zip(&mut self.lans.disturbance_counts);
         for (disturbance, count) in disturbances {
             let is_below_limit = disturbance.messages.is_none_or(|limit| *count < limit);
-            let is_applicable = disturbance.effect == Effect::Lost || !transfer.is_document();
+            let is_applicable = disturbance.effect == MessageFault::Lost || !transfer.is_document();
             if is_below_limit
                 && is_applicable
                 && disturbance.is_about(self.now, transfer.from, transfer.to)

@@ -378,7 +378,7 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get_mut(id);
         if job.stored_at.is_none() {
             (job.stored_at, job.attribution.server) = (Some(now), server);
-            (job.spent_until_stored, _) = job.time_account.until(now);
+            (job.spent_until_stored, _) = job.time_account.totals_at(now);
         }
         if !job.holders.contains(&server) {
             job.holders.push(server);

@@ -12,9 +12,9 @@ use super::busy_hours::{ALL_TIME, BusyHourCache, BusyHourFinder, BusyHoursId, Bu
 use super::endpoints::EndpointIndex;
 use crate::ids::ServerId;
 use crate::record::events::UnansweredCall;
-use crate::record::{CallCounts, Calls, More};
+use crate::record::{CallCounts, CallStats, ExtendedMetrics};
 use crate::scenario::{Number, Scenario};
-use crate::simulation::observer::{Dial, Finds};
+use crate::simulation::observer::{DialAttempt, DialOutcome};
 use crate::units::Time;
 
 /// Counts the call attempts of a run by endpoint and by traffic source.
@@ -142,7 +142,7 @@ impl BlockingCounter {
         }
     }
 
-    pub(crate) fn record_dial(&mut self, now: Time, dial: &Dial) {
+    pub(crate) fn record_dial(&mut self, now: Time, dial: &DialAttempt) {
         let Self { grouping, endpoints, traffic, busy_hour_cache: active_hours } = self;
         let active_hours = active_hours.active_at(&grouping.busy_intervals, now);
         endpoints[grouping.endpoints.for_dial(dial)].add(dial.finds, active_hours);
@@ -156,20 +156,20 @@ impl BlockingCounter {
         tally.all.unanswered += 1;
         for (hours, counts) in &mut tally.busy_hours {
             counts.unanswered +=
-                u64::from(self.grouping.busy_intervals[*hours].contains(call.dialled));
+                u64::from(self.grouping.busy_intervals[*hours].contains(call.dialled_at));
         }
     }
 
     /// Returns the call metrics of the whole run, of each server and of each traffic source.
-    pub(crate) fn results(&self) -> (More, Vec<More>, Vec<More>) {
+    pub(crate) fn results(&self) -> (ExtendedMetrics, Vec<ExtendedMetrics>, Vec<ExtendedMetrics>) {
         let scope_metrics = |scope: &ReportScope| {
             let [calls, incoming_calls] = self.calls(scope, DialCounts::blocked);
-            More { calls, incoming_calls, ..More::default() }
+            ExtendedMetrics { calls, incoming_calls, ..ExtendedMetrics::default() }
         };
         let traffic = self.traffic.iter().zip(&self.grouping.traffic);
         let traffic = traffic.map(|(tally, hours)| {
             let calls = sum_tallies([tally], *hours, DialCounts::blocked);
-            More { calls, ..More::default() }
+            ExtendedMetrics { calls, ..ExtendedMetrics::default() }
         });
         (
             scope_metrics(&self.grouping.run),
@@ -179,11 +179,11 @@ impl BlockingCounter {
     }
 
     /// Returns the counts of all calls and of incoming calls for each trunk.
-    pub(crate) fn trunk_calls(&self) -> impl Iterator<Item = [Calls; 2]> {
+    pub(crate) fn trunk_calls(&self) -> impl Iterator<Item = [CallStats; 2]> {
         self.grouping.trunks.iter().map(|scope| self.calls(scope, |counts| counts.no_channel))
     }
 
-    fn calls(&self, scope: &ReportScope, count_blocked: fn(&DialCounts) -> u64) -> [Calls; 2] {
+    fn calls(&self, scope: &ReportScope, count_blocked: fn(&DialCounts) -> u64) -> [CallStats; 2] {
         [&scope.all, &scope.incoming].map(|CallGroup { endpoints, hours }| {
             sum_tallies(
                 endpoints.iter().map(|endpoint| &self.endpoints[*endpoint]),
@@ -212,13 +212,13 @@ struct DialCounts {
 }
 
 impl DialCounts {
-    fn add(&mut self, outcome: Finds) {
+    fn add(&mut self, outcome: DialOutcome) {
         self.made += 1;
         match outcome {
-            Finds::NoLine => self.no_line += 1,
-            Finds::NoChannel => self.no_channel += 1,
-            Finds::Engaged => self.far_end_busy += 1,
-            Finds::Nobody | Finds::Line => {}
+            DialOutcome::NoLine => self.no_line += 1,
+            DialOutcome::NoChannel => self.no_channel += 1,
+            DialOutcome::Engaged => self.far_end_busy += 1,
+            DialOutcome::Nobody | DialOutcome::Line => {}
         }
     }
 
@@ -240,7 +240,7 @@ impl CallTally {
         Self { all: DialCounts::default(), busy_hours: busy_hours.collect() }
     }
 
-    fn add(&mut self, outcome: Finds, active_hours: &[bool]) {
+    fn add(&mut self, outcome: DialOutcome, active_hours: &[bool]) {
         self.all.add(outcome);
         for (hours, counts) in &mut self.busy_hours {
             if active_hours[*hours] {
@@ -261,8 +261,8 @@ fn sum_tallies<'a>(
     tallies: impl IntoIterator<Item = &'a CallTally>,
     hours: BusyHoursId,
     count_blocked: fn(&DialCounts) -> u64,
-) -> Calls {
-    let mut calls = Calls::default();
+) -> CallStats {
+    let mut calls = CallStats::default();
     let add = |sum: &mut CallCounts, counts: &DialCounts| {
         sum.made += counts.made;
         sum.busy += count_blocked(counts);

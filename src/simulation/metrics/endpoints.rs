@@ -3,7 +3,7 @@
 use crate::ids::{ServerId, TerminalId};
 use crate::scenario::which_number;
 use crate::simulation::faxes::jobs::Direction;
-use crate::simulation::observer::Dial;
+use crate::simulation::observer::DialAttempt;
 
 /// Numbers the endpoints of calls: first each called fax number, then each calling server.
 #[derive(Debug)]
@@ -27,7 +27,7 @@ impl EndpointIndex {
         self.number_count + server.index()
     }
 
-    pub(super) fn for_dial(&self, dial: &Dial) -> usize {
+    pub(super) fn for_dial(&self, dial: &DialAttempt) -> usize {
         if dial.direction != Direction::Incoming {
             return self.calling(dial.server);
         }

@@ -7,24 +7,24 @@ use std::collections::BTreeMap;
 use crate::ids::Part;
 use crate::ordering::StableSort as _;
 use crate::record::Record;
-use crate::record::causes::{Cause, Causes, NOTICED, Reckoning};
+use crate::record::causes::{Cause, CauseTotals, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
 use crate::record::events::{Direction, Outcome, Settlement};
 use crate::record::findings::{
-    Component, Downtime, FaxCounts, Harm, HarmKind, OutageFinding, Reason, RunFindings,
+    Component, Downtime, FaxCounts, Harm, HarmKind, HarmReason, OutageFinding, RunFindings,
     TimeBreakdown,
 };
 use crate::scenario::Scenario;
 use crate::units::Span;
 
 /// The kind of harm, the direction, the reason, the failed part and the saturated part.
-type HarmKey = (HarmKind, usize, Reason, Option<Part>, Option<Part>);
+type HarmKey = (HarmKind, usize, HarmReason, Option<Part>, Option<Part>);
 
 #[derive(Debug, Default)]
 pub(super) struct HarmCounts {
     harms: BTreeMap<HarmKey, u64>,
     delays: BTreeMap<Part, OutageDelays>,
     /// For each direction, the time until faxes were delivered or stored, by cause.
-    delivery_times: [Causes; 3],
+    delivery_times: [CauseTotals; 3],
     unread: u64,
     duplicate_results: u64,
 }
@@ -42,26 +42,26 @@ struct OutageDelays {
 /// duplicates.
 pub(crate) fn classify_harm(
     job: &Settlement,
-    breakdown: &Reckoning,
+    breakdown: &LatencyBreakdown,
     late_after: Span,
-) -> Option<(HarmKind, Reason)> {
-    let reason = breakdown.end.map_or(Reason::Protocol, Reason::End);
+) -> Option<(HarmKind, HarmReason)> {
+    let reason = breakdown.end.map_or(HarmReason::Protocol, HarmReason::Failure);
     match job.outcome {
         Some(Outcome::Lost) => Some((HarmKind::Lost, reason)),
         Some(Outcome::Refused | Outcome::Abandoned) => Some((HarmKind::Failed, reason)),
         Some(Outcome::Delivered) | None => {
             let spent = breakdown.until_arrival.as_ref().unwrap_or(&breakdown.spent);
-            let is_late = job.arrived + spent.all() > breakdown.due + late_after;
+            let is_late = job.arrived + spent.total() > breakdown.due + late_after;
             let allowed = breakdown.due.since(job.arrived) + late_after;
-            let cause = || spent.behind_lateness(allowed).main_delay().unwrap_or(Cause::Later);
-            is_late.then(|| (HarmKind::Late, Reason::Delay(cause())))
+            let cause = || spent.lateness_causes(allowed).main_delay().unwrap_or(Cause::Later);
+            is_late.then(|| (HarmKind::Late, HarmReason::Delay(cause())))
         }
     }
 }
 
 impl HarmCounts {
     /// Counts a fax that is settled, or still in flight at the end of the run.
-    pub(super) fn add(&mut self, job: &Settlement, breakdown: &Reckoning, late_after: Span) {
+    pub(super) fn add(&mut self, job: &Settlement, breakdown: &LatencyBreakdown, late_after: Span) {
         let direction = job.direction as usize;
         if let Some(spent) = &breakdown.until_arrival {
             self.delivery_times[direction].add_time(spent);
@@ -73,7 +73,7 @@ impl HarmCounts {
         }
         let delay = breakdown.spent.on(Cause::Down);
         // A lost fax waits forever, so it has no meaningful delay.
-        let has_waited = delay >= NOTICED && job.outcome != Some(Outcome::Lost);
+        let has_waited = delay >= MIN_NOTICEABLE_DELAY && job.outcome != Some(Outcome::Lost);
         if let Some(outage) = breakdown.outage.filter(|_| has_waited) {
             let delays = self.delays.entry(outage.part).or_default();
             delays.faxes[direction] += 1;
@@ -91,7 +91,8 @@ impl HarmCounts {
         if is_result {
             self.duplicate_results += 1;
         } else {
-            let key = (HarmKind::Duplicated, direction as usize, Reason::Protocol, during, None);
+            let key =
+                (HarmKind::Duplicated, direction as usize, HarmReason::Protocol, during, None);
             *self.harms.entry(key).or_default() += 1;
         }
     }
@@ -105,10 +106,10 @@ impl HarmCounts {
         let component = |part: Part| scenario.component(part);
         let harms = self.merged_harms(&component);
         let count = |kind| harms.iter().filter(|it| it.kind == kind).map(|it| it.count).sum();
-        let from_record = FaxCounts::of_record(record);
+        let from_record = FaxCounts::from_record(record);
         let faxes = FaxCounts {
             unread: self.unread,
-            under_way: from_record.under_way - self.unread,
+            in_flight: from_record.in_flight - self.unread,
             duplicates: count(HarmKind::Duplicated),
             duplicate_results: self.duplicate_results,
             late: count(HarmKind::Late),
@@ -160,7 +161,7 @@ impl HarmCounts {
     }
 
     fn time_breakdowns(&self, record: &Record) -> Vec<TimeBreakdown> {
-        let breakdown = |(direction, delivery_times): (Direction, &Causes)| {
+        let breakdown = |(direction, delivery_times): (Direction, &CauseTotals)| {
             let causes = Cause::ALL.iter().filter_map(|&it| Some((it, delivery_times.mean(it)?)));
             let mut causes: Vec<_> = causes.filter(|(_, seconds)| *seconds > 0.0).collect();
             causes.stable_sort_by(|a, b| b.1.total_cmp(&a.1));

@@ -24,12 +24,12 @@ use super::{FinishedRun, Simulation};
 use crate::engine::{Digest, DigestLevel};
 use crate::ids::{self, ServerId};
 use crate::protocol::{Medium, Message, Part};
-use crate::record::causes::{Cause, Causes, End, Reckoning};
-use crate::record::course::Distribution;
-use crate::record::events::{Annotation, Detail};
+use crate::record::causes::{Cause, CauseTotals, FailureReason, LatencyBreakdown};
+use crate::record::events::{Annotation, AnnotationKind};
 use crate::record::findings::Downtime;
-use crate::record::spans::{Spans, by_direction};
-use crate::record::{self, Calls, Record, Results};
+use crate::record::spans::{SpanSample, by_direction};
+use crate::record::time_series::DeliveryTimeCdf;
+use crate::record::{self, CallStats, Record, Results};
 use crate::scenario::{LanSpec, Scenario};
 use crate::units::{Octets, Span, Time};
 use blocking::BlockingCounter;
@@ -44,23 +44,23 @@ type TakeoverKey = (ServerId, ServerId, Option<Part>, Medium);
 pub struct MetricsCollector {
     late_after: Span,
     acceptable_wait: Span,
-    jobs: [record::Jobs; 3],
+    jobs: [record::JobCounts; 3],
     duplicates: u64,
     late: u64,
     in_time: OnTimeCounter,
-    delivery_time: [Spans; 3],
-    result_time: [Spans; 3],
+    delivery_time: [SpanSample; 3],
+    result_time: [SpanSample; 3],
     /// The time until a server has stored all pages of an incoming fax.
-    stored_time: Spans,
+    stored_time: SpanSample,
     blocked: u64,
     stranded: u64,
-    wait: Spans,
+    wait: SpanSample,
     waited: u64,
     waited_too_long: u64,
-    reading_time: Spans,
-    takeover_time: Spans,
-    down_time: Spans,
-    detection_time: Spans,
+    reading_time: SpanSample,
+    takeover_time: SpanSample,
+    down_time: SpanSample,
+    detection_time: SpanSample,
     takeovers: BTreeMap<TakeoverKey, u64>,
     messages: [u64; 2],
     help_requests: u64,
@@ -73,8 +73,8 @@ pub struct MetricsCollector {
     outcome_unknown: u64,
     adopted: u64,
     servers: Vec<ServerCounts>,
-    traffic: Vec<record::Traffic>,
-    causes: [Causes; 3],
+    traffic: Vec<record::TrafficRecord>,
+    causes: [CauseTotals; 3],
     harm: HarmCounts,
     blocking: BlockingCounter,
     /// Faxes that were delivered, or are stored on a server and waiting to be read.
@@ -111,22 +111,22 @@ impl MetricsCollector {
             blocking,
             late_after: scenario.late_after,
             acceptable_wait: scenario.acceptable_wait,
-            jobs: [record::Jobs::default(); 3],
+            jobs: [record::JobCounts::default(); 3],
             duplicates: 0,
             late: 0,
             in_time: OnTimeCounter::new(scenario),
             delivery_time: Default::default(),
             result_time: Default::default(),
-            stored_time: Spans::default(),
+            stored_time: SpanSample::default(),
             blocked: 0,
             stranded: 0,
-            wait: Spans::default(),
+            wait: SpanSample::default(),
             waited: 0,
             waited_too_long: 0,
-            reading_time: Spans::default(),
-            takeover_time: Spans::default(),
-            down_time: Spans::default(),
-            detection_time: Spans::default(),
+            reading_time: SpanSample::default(),
+            takeover_time: SpanSample::default(),
+            down_time: SpanSample::default(),
+            detection_time: SpanSample::default(),
             takeovers: BTreeMap::new(),
             messages: [0; 2],
             help_requests: 0,
@@ -217,7 +217,7 @@ impl Observer for MetricsCollector {
         false
     }
 
-    fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &Reckoning) {
+    fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         self.causes[job.direction as usize].add(breakdown);
         self.harm.add(job, breakdown, self.late_after);
         let is_stored = job.direction != Direction::Outgoing && job.stored.is_some();
@@ -225,10 +225,10 @@ impl Observer for MetricsCollector {
             Some(outcome) => outcome == Outcome::Delivered,
             None => is_stored,
         });
-        let Reckoning { spent, end, .. } = breakdown;
+        let LatencyBreakdown { spent, end, .. } = breakdown;
         let had_call_or_outage =
             [Cause::Call, Cause::Down].iter().any(|it| spent.on(*it) > Span::ZERO);
-        if let (Some(End::CallerBusy), false) = (end, had_call_or_outage)
+        if let (Some(FailureReason::CallerBusy), false) = (end, had_call_or_outage)
             && let Some(server) = self.sole_answerers[job.terminal.index()]
         {
             self.servers[server.index()].always_busy += 1;
@@ -237,11 +237,11 @@ impl Observer for MetricsCollector {
 
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
         match annotation.0 {
-            Detail::TimedCall(_) => {}
-            Detail::OneCopy => self.with_one_copy += 1,
-            Detail::Referred => self.referred += 1,
-            Detail::Unanswered(ref call) => self.blocking.record_unanswered(call),
-            Detail::Duplicate { direction, is_result, during } => {
+            AnnotationKind::TimedCall(_) => {}
+            AnnotationKind::OneCopy => self.with_one_copy += 1,
+            AnnotationKind::Referred => self.referred += 1,
+            AnnotationKind::Unanswered(ref call) => self.blocking.record_unanswered(call),
+            AnnotationKind::Duplicate { direction, is_result, failed_part: during } => {
                 self.harm.add_duplicate(direction, is_result, during);
             }
         }
@@ -299,8 +299,8 @@ impl Observer for MetricsCollector {
             TraceEvent::RunsAgain { after, .. } => self.down_time.record(after),
             TraceEvent::Missed { after, .. } => self.detection_time.record(after),
             TraceEvent::WarmUpOver => {
-                self.down_time = Spans::default();
-                self.detection_time = Spans::default();
+                self.down_time = SpanSample::default();
+                self.detection_time = SpanSample::default();
                 self.messages = [0; 2];
                 self.notices = 0;
                 self.heartbeats = 0;
@@ -339,9 +339,9 @@ impl Observer for MetricsCollector {
 #[derive(Debug)]
 pub struct ResourceMetrics {
     servers: Vec<ServerResourceMetrics>,
-    lans: Vec<record::Lan>,
-    bridges: Vec<record::Bridge>,
-    trunks: Vec<record::Trunk>,
+    lans: Vec<record::LanRecord>,
+    bridges: Vec<record::BridgeRecord>,
+    trunks: Vec<record::TrunkRecord>,
     in_system_mean: f64,
     idle_fraction: f64,
     waiting_mean: f64,
@@ -398,7 +398,7 @@ impl ResourceMetrics {
             let octets = simulation.lans.model().octets_carried(index.into(), now);
             let capacity = lan.rate.get() as f64 * duration.as_secs_f64();
             let congested = simulation.lans.model().time_congested(index.into(), now);
-            record::Lan {
+            record::LanRecord {
                 name: lan.name.clone(),
                 utilisation: octets.bits() as f64 / capacity,
                 load: (octets.bits() as f64 / capacity + mean_background_load(lan, start, now))
@@ -409,22 +409,22 @@ impl ResourceMetrics {
         let bridges = simulation.scenario.bridges.iter().enumerate().map(|(index, bridge)| {
             let octets = simulation.lans.model().octets_carried_by_bridge(index.into(), now);
             let capacity = bridge.rate.get() as f64 * duration.as_secs_f64();
-            record::Bridge {
+            record::BridgeRecord {
                 name: bridge.name.clone(),
                 utilisation: octets.bits() as f64 / capacity,
             }
         });
         let trunks =
             simulation.scenario.trunks.iter().zip(simulation.telephony.trunks().metrics(now));
-        let trunks = trunks.map(|(spec, trunk)| record::Trunk {
+        let trunks = trunks.map(|(spec, trunk)| record::TrunkRecord {
             name: spec.name.clone(),
             channels: spec.channels,
             busy_mean: mean(trunk.busy),
             busy_max: trunk.peak as u32,
             all_busy: mean(trunk.all_busy),
             blocked: trunk.blocked,
-            calls: Calls::default(),
-            incoming_calls: Calls::default(),
+            calls: CallStats::default(),
+            incoming_calls: CallStats::default(),
         });
         let [in_system_mean, idle_fraction, waiting_mean] =
             simulation.faxes.stats().integrals(now).map(mean);
@@ -471,8 +471,8 @@ fn sole_answerers(scenario: &Scenario) -> Vec<Option<ServerId>> {
     scenario.terminals.iter().map(|terminal| sole_server(&terminal.number.servers)).collect()
 }
 
-fn empty_traffic_record(name: &str) -> record::Traffic {
-    record::Traffic { name: name.to_owned(), ..record::Traffic::default() }
+fn empty_traffic_record(name: &str) -> record::TrafficRecord {
+    record::TrafficRecord { name: name.to_owned(), ..record::TrafficRecord::default() }
 }
 
 const fn takeover_cause_label(part: Option<Part>) -> &'static str {
@@ -511,11 +511,11 @@ impl FinishedRun<MetricsCollector> {
 
 impl MetricsCollector {
     /// Returns the distribution of delivery times for each direction that had deliveries.
-    pub(super) fn delivery_times(&self) -> Vec<Distribution> {
+    pub(super) fn delivery_times(&self) -> Vec<DeliveryTimeCdf> {
         let directions = ["outgoing", "incoming", "internal"].into_iter().zip(&self.delivery_time);
         let non_empty = directions.filter(|(_, spans)| !spans.is_empty());
         non_empty
-            .map(|(direction, spans)| Distribution { direction, points: spans.distribution() })
+            .map(|(direction, spans)| DeliveryTimeCdf { direction, points: spans.cdf() })
             .collect()
     }
 
@@ -529,7 +529,7 @@ impl MetricsCollector {
     ) -> Results {
         let (mut run, mut servers, traffic) = self.blocking.results();
         run.causes.clone_from(&self.causes);
-        run.stored_time = self.stored_time.times();
+        run.stored_time = self.stored_time.statistics();
         run.arrived = self.arrived;
         (run.with_one_copy, run.referred) = (self.with_one_copy, self.referred);
         for (extended, server) in servers.iter_mut().zip(&self.servers) {
@@ -559,7 +559,7 @@ impl MetricsCollector {
         }
         let servers = sites.iter().zip(&self.servers).zip(&resources.servers);
         let servers =
-            servers.enumerate().map(|(index, ((spec, counts), resources))| record::Server {
+            servers.enumerate().map(|(index, ((spec, counts), resources))| record::ServerRecord {
                 name: spec.name.clone(),
                 lines: spec.lines,
                 sent: counts.calls[Direction::Outgoing as usize],
@@ -602,7 +602,7 @@ impl MetricsCollector {
             result_time: by_direction(&self.result_time),
             blocked: self.blocked,
             stranded: self.stranded,
-            wait: self.wait.times(),
+            wait: self.wait.statistics(),
             waited: self.waited,
             waited_too_long: self.waited_too_long,
             in_system_mean: resources.in_system_mean,
@@ -616,13 +616,13 @@ impl MetricsCollector {
                 all: resources.servers_up[3],
             },
             first_outage: resources.first_outage,
-            down_time: self.down_time.times(),
-            detection_time: self.detection_time.times(),
-            reading_time: self.reading_time.times(),
-            takeover_time: self.takeover_time.times(),
+            down_time: self.down_time.statistics(),
+            detection_time: self.detection_time.statistics(),
+            reading_time: self.reading_time.statistics(),
+            takeover_time: self.takeover_time.statistics(),
             takeovers: takeovers
                 .iter()
-                .map(|(&(requester, helper, part, medium), &count)| record::Takeovers {
+                .map(|(&(requester, helper, part, medium), &count)| record::TakeoverCount {
                     asker: name(requester),
                     helper: name(helper),
                     cause: takeover_cause_label(part),
@@ -643,7 +643,7 @@ impl MetricsCollector {
             lans: resources.lans.clone(),
             bridges: resources.bridges.clone(),
             trunks: (resources.trunks.iter().cloned().zip(self.blocking.trunk_calls()))
-                .map(|(trunk, [calls, incoming_calls])| record::Trunk {
+                .map(|(trunk, [calls, incoming_calls])| record::TrunkRecord {
                     calls,
                     incoming_calls,
                     ..trunk

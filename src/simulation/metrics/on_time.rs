@@ -5,8 +5,8 @@
 //! fraction of the finished faxes that took longer than its current age, so a longer limit never
 //! has a smaller fraction.
 
-use crate::record::metrics::{USUAL_LIMITS, span};
-use crate::record::{InTime, Within};
+use crate::record::metrics::{DEFAULT_LIMITS, span};
+use crate::record::{OnTimeCounts, ServiceLevel};
 use crate::scenario::calendar::{Clock, Moment};
 use crate::scenario::hours::Hours;
 use crate::scenario::{Scenario, Traffic};
@@ -52,7 +52,7 @@ impl OnTimeCounter {
         let expected = expected.map(|claim| &claim.measure);
         let named = scenario.study.metrics.iter().flatten().chain(expected);
         let named = named.filter_map(|name| span(name));
-        let mut limits: Vec<_> = USUAL_LIMITS.into_iter().chain(named).collect();
+        let mut limits: Vec<_> = DEFAULT_LIMITS.into_iter().chain(named).collect();
         limits.sort_unstable();
         limits.dedup();
         let counts =
@@ -113,12 +113,12 @@ impl OnTimeCounter {
         }
     }
 
-    pub(crate) fn results(&self) -> Vec<Within> {
+    pub(crate) fn results(&self) -> Vec<ServiceLevel> {
         let [outgoing, incoming, internal] =
             [0, 1, 2].map(|direction| self.directions[direction].estimate_on_time(&self.limits));
         let limits = self.limits.iter().enumerate();
         limits
-            .map(|(index, &limit)| Within {
+            .map(|(index, &limit)| ServiceLevel {
                 limit,
                 outgoing: outgoing[index],
                 incoming: incoming[index],
@@ -139,7 +139,7 @@ impl DirectionCounts {
 
     /// Returns the offered and on-time counts for each limit, including the estimate for jobs in
     /// flight. The counts are zero if no job was observed for as long as the limit.
-    fn estimate_on_time(&self, limits: &[Span]) -> Vec<InTime> {
+    fn estimate_on_time(&self, limits: &[Span]) -> Vec<OnTimeCounts> {
         let mut elapsed = self.in_flight_ages.clone();
         elapsed.sort_unstable();
         // Bucket `i` holds the samples that took longer than exactly `i` of the values in
@@ -159,7 +159,7 @@ impl DirectionCounts {
         per_limit
             .map(|((&limit, &delivered), buckets)| {
                 if self.max_observed < limit {
-                    return InTime::default();
+                    return OnTimeCounts::default();
                 }
                 let (mut total_sum, mut on_time_sum, mut expected) = (0, 0, 0.0);
                 for (totals, on_time) in totals.iter().zip(buckets).skip(1).rev() {
@@ -167,7 +167,7 @@ impl DirectionCounts {
                     expected +=
                         if total_sum > 0 { on_time_sum as f64 / total_sum as f64 } else { 0.0 };
                 }
-                InTime {
+                OnTimeCounts {
                     offered: self.offered,
                     delivered: delivered + libm::round(expected) as u64,
                 }

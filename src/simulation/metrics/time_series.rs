@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 
 use crate::ids::ServerId;
-use crate::record::course::{
-    Course, LanCourse, Network, Outage, Remarkable, ServerCourse, TrunkCourse,
+use crate::record::time_series::{
+    LanSeries, NetworkLayout, NotableJob, OutagePeriod, ServerSeries, TimeSeries, TrunkSeries,
 };
 use crate::record::{Record, Results};
 use crate::scenario::{Drain, Scenario};
@@ -35,13 +35,13 @@ struct TimeSeriesRecorder<'s> {
     takeovers: Vec<[Vec<u32>; 2]>,
     /// For each trunk, the number of calls rejected in each interval.
     rejected_calls: Vec<Vec<u32>>,
-    outages: Vec<Outage>,
+    outages: Vec<OutagePeriod>,
     omitted_outages: u64,
     /// The ongoing outages by owner and kind of part, as indices into `outages`. An omitted outage
     /// has `None`.
     ongoing: BTreeMap<(String, &'static str), Vec<Option<usize>>>,
-    slowest: Vec<Remarkable>,
-    failed: BTreeMap<&'static str, Vec<Remarkable>>,
+    slowest: Vec<NotableJob>,
+    failed: BTreeMap<&'static str, Vec<NotableJob>>,
 }
 
 impl<'s> TimeSeriesRecorder<'s> {
@@ -70,7 +70,7 @@ impl<'s> TimeSeriesRecorder<'s> {
     }
 
     /// Stores `outage` and returns its index, or `None` if `MAX_OUTAGES` are already stored.
-    fn push_outage(&mut self, outage: Outage) -> Option<usize> {
+    fn push_outage(&mut self, outage: OutagePeriod) -> Option<usize> {
         if self.outages.len() == MAX_OUTAGES {
             self.omitted_outages += 1;
             return None;
@@ -82,7 +82,7 @@ impl<'s> TimeSeriesRecorder<'s> {
     fn on_outage_start(&mut self, now: Time, owner: &str, kind: &'static str) {
         let owner = owner.to_owned();
         let key = (owner.clone(), kind);
-        let index = self.push_outage(Outage {
+        let index = self.push_outage(OutagePeriod {
             of: owner,
             what: kind,
             from: now.as_secs_f64(),
@@ -107,7 +107,7 @@ impl<'s> TimeSeriesRecorder<'s> {
         let until = end.filter(|end| *end <= Time::ZERO + scenario.length);
         let owner = scenario.server_name(server).to_owned();
         let until = until.map(Time::as_secs_f64);
-        self.push_outage(Outage { of: owner, what: "drain", from: now.as_secs_f64(), until });
+        self.push_outage(OutagePeriod { of: owner, what: "drain", from: now.as_secs_f64(), until });
     }
 
     fn on_takeover(&mut self, now: Time, requester: ServerId, helper: ServerId) {
@@ -125,7 +125,7 @@ impl<'s> TimeSeriesRecorder<'s> {
             Some(Outcome::Lost) => "lost",
             None => "in flight",
         };
-        let job = Remarkable {
+        let job = NotableJob {
             job: settlement.job.0,
             outcome,
             arrived: settlement.arrived.as_secs_f64(),
@@ -228,7 +228,7 @@ pub fn run_with_time_series(
     scenario: &Scenario,
     observer: &mut dyn Observer,
     progress: Progress,
-) -> Option<(Record, Course)> {
+) -> Option<(Record, TimeSeries)> {
     let (results, time_series) = results_with_time_series(scenario, observer, progress)?;
     Some((results.record, time_series))
 }
@@ -238,7 +238,7 @@ pub(crate) fn results_with_time_series(
     scenario: &Scenario,
     observer: &mut dyn Observer,
     progress: Progress,
-) -> Option<(Results, Course)> {
+) -> Option<(Results, TimeSeries)> {
     let mut recorder = TimeSeriesRecorder::new(scenario);
     let mut observers = (&mut recorder, observer);
     let mut run = measured_simulation(scenario, &mut observers);
@@ -258,7 +258,7 @@ pub(crate) fn results_with_time_series(
         interval_means(&snapshots, interval_nanos, |snapshot| snapshot.servers[server][metric])
     };
     let servers = sites.iter().zip(recorder.takeovers).enumerate();
-    let servers = servers.map(|(server, (spec, [handed_over, helped]))| ServerCourse {
+    let servers = servers.map(|(server, (spec, [handed_over, helped]))| ServerSeries {
         name: spec.name.clone(),
         lines_busy: server_means(server, 0),
         stored: server_means(server, 1),
@@ -270,7 +270,7 @@ pub(crate) fn results_with_time_series(
         // The LAN's capacity in octets per nanosecond.
         let capacity = lan.rate.get() as f64 / 8e9;
         let octets = interval_means(&snapshots, interval_nanos, |snapshot| snapshot.lans[index]);
-        LanCourse {
+        LanSeries {
             name: lan.name.clone(),
             utilisation: octets.into_iter().map(|octets| octets / capacity).collect(),
         }
@@ -279,7 +279,7 @@ pub(crate) fn results_with_time_series(
     let trunk_means = |trunk: usize, metric: usize| {
         interval_means(&snapshots, interval_nanos, |snapshot| snapshot.trunks[trunk][metric])
     };
-    let trunks = trunks.map(|(index, (trunk, rejected_calls))| TrunkCourse {
+    let trunks = trunks.map(|(index, (trunk, rejected_calls))| TrunkSeries {
         name: trunk.name.clone(),
         channels: trunk.channels,
         channels_busy: trunk_means(index, 0),
@@ -288,7 +288,7 @@ pub(crate) fn results_with_time_series(
     });
     let trunks = trunks.collect();
     let failed = recorder.failed.into_values().flatten();
-    let time_series = Course {
+    let time_series = TimeSeries {
         from: scenario.warm_up.as_secs_f64(),
         stretch: interval_nanos / 1e9,
         servers: servers.collect(),
@@ -304,7 +304,7 @@ pub(crate) fn results_with_time_series(
     Some((results, time_series))
 }
 
-fn network_topology(scenario: &Scenario) -> Network {
+fn network_topology(scenario: &Scenario) -> NetworkLayout {
     let sites = scenario.sites();
     let lan_of = |index: usize| crate::ids::LanId::from(index);
     let lans = scenario.lans.iter().enumerate().map(|(index, lan)| {
@@ -317,7 +317,7 @@ fn network_topology(scenario: &Scenario) -> Network {
         let joins = bridge.joins.iter().map(|lan| scenario.lans[lan.id().index()].name.clone());
         (bridge.name.clone(), joins.collect())
     });
-    Network {
+    NetworkLayout {
         lans: lans.collect(),
         bridges: bridges.collect(),
         facsimiles: scenario.facsimiles.len(),

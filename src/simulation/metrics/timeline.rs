@@ -1,14 +1,17 @@
-//! Records the timeline of a run ([`Day`]), using an observer separate from the metrics collector.
+//! Records the timeline of a run ([`RunTimeline`]), using an observer separate from the metrics
+//! collector.
 
 use std::collections::BTreeMap;
 
 use super::time_series::INTERVAL_COUNT;
 use crate::ids::{JobId, ServerId};
-use crate::record::causes::{Cause, Reckoning};
-use crate::record::day::{Day, Fate, OnLine, SOON, ServerDay};
+use crate::record::causes::{Cause, LatencyBreakdown};
+use crate::record::timeline::{
+    DeliveryClass, LineOccupancy, RunTimeline, SLOW_AFTER_SECS, ServerTimeline,
+};
 use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::{Direction, Outcome};
-use crate::simulation::observer::{Caller, Observer, Settlement, TraceEvent};
+use crate::simulation::observer::{CallParties, Observer, Settlement, TraceEvent};
 use crate::units::Time;
 
 /// The maximum number of calls recorded individually. More would be indistinguishable in a chart.
@@ -17,7 +20,7 @@ const MAX_CALLS: usize = 6_000;
 /// An observer that records the timeline of a run.
 #[derive(Debug)]
 pub(crate) struct TimelineRecorder {
-    timeline: Day,
+    timeline: RunTimeline,
     start_secs: f64,
     interval_secs: f64,
     /// The current number of busy lines of each server.
@@ -35,21 +38,21 @@ impl TimelineRecorder {
     pub(crate) fn new(scenario: &Scenario) -> Self {
         let start_secs = scenario.warm_up.as_secs_f64();
         let zeros = vec![0; INTERVAL_COUNT];
-        let server = ServerDay {
-            most_busy: zeros.clone(),
-            for_peers: vec![0.0; INTERVAL_COUNT],
-            in_vain: zeros.clone(),
+        let server = ServerTimeline {
+            peak_busy_lines: zeros.clone(),
+            lines_for_peers: vec![0.0; INTERVAL_COUNT],
+            blocked_calls: zeros.clone(),
             gave_up: zeros,
         };
         let sites = scenario.sites().len();
         Self {
             start_secs,
             interval_secs: (scenario.length.as_secs_f64() - start_secs) / INTERVAL_COUNT as f64,
-            timeline: Day {
+            timeline: RunTimeline {
                 faxes: vec![[0; 4]; INTERVAL_COUNT],
                 servers: vec![server; sites],
                 calls: Some(Vec::new()),
-                ..Day::default()
+                ..RunTimeline::default()
             },
             busy_lines: vec![0; sites],
             original_owners: BTreeMap::new(),
@@ -60,7 +63,7 @@ impl TimelineRecorder {
 
     /// Returns the timeline, after assigning each call between servers to a line that was idle at
     /// the time.
-    pub(crate) fn finish(mut self) -> Day {
+    pub(crate) fn finish(mut self) -> RunTimeline {
         let calls = self.timeline.calls.take();
         self.timeline.calls = calls.map(|mut calls| {
             let (mut assigned, unassigned): (Vec<_>, Vec<_>) =
@@ -86,7 +89,7 @@ impl TimelineRecorder {
         (((at - self.start_secs) / self.interval_secs).max(0.0) as usize).min(last)
     }
 
-    fn record_call(&mut self, call: OnLine) {
+    fn record_call(&mut self, call: LineOccupancy) {
         let [from, until] = call.times.map(|at| at.max(self.start_secs));
         if call.for_peer {
             let server = call.server;
@@ -95,23 +98,23 @@ impl TimelineRecorder {
                 let fraction = (until.min(interval_start + self.interval_secs)
                     - from.max(interval_start))
                     / self.interval_secs;
-                self.timeline.servers[server].for_peers[interval] += fraction.max(0.0);
+                self.timeline.servers[server].lines_for_peers[interval] += fraction.max(0.0);
             }
         }
         if let Some(calls) = &mut self.timeline.calls {
-            calls.push(OnLine { times: [from, until], ..call });
+            calls.push(LineOccupancy { times: [from, until], ..call });
             if calls.len() > MAX_CALLS {
                 self.timeline.calls = None;
             }
         }
     }
 
-    fn on_call_start(&mut self, now: f64, caller: Caller) {
+    fn on_call_start(&mut self, now: f64, caller: CallParties) {
         let interval = self.interval_index(now);
         for server in [Some(caller.server), caller.peer].into_iter().flatten() {
             let busy = &mut self.busy_lines[server.index()];
             *busy += 1;
-            let peak = &mut self.timeline.servers[server.index()].most_busy[interval];
+            let peak = &mut self.timeline.servers[server.index()].peak_busy_lines[interval];
             *peak = (*peak).max(*busy);
         }
         if caller.peer.is_some() {
@@ -119,14 +122,19 @@ impl TimelineRecorder {
         }
     }
 
-    fn on_call_end(&mut self, now: f64, caller: Caller) {
+    fn on_call_end(&mut self, now: f64, caller: CallParties) {
         let started_at = self.peer_call_starts.remove(&(caller.server, caller.job));
         for server in [Some(caller.server), caller.peer].into_iter().flatten() {
             let busy = &mut self.busy_lines[server.index()];
             *busy = busy.saturating_sub(1);
             if let (Some(started_at), Some(_)) = (started_at, caller.peer) {
                 let (server, times) = (server.index(), [started_at, now]);
-                self.record_call(OnLine { server, line: UNKNOWN_LINE, times, for_peer: true });
+                self.record_call(LineOccupancy {
+                    server,
+                    line: UNKNOWN_LINE,
+                    times,
+                    for_peer: true,
+                });
             }
         }
     }
@@ -136,7 +144,7 @@ impl TimelineRecorder {
 const UNKNOWN_LINE: usize = usize::MAX;
 
 impl Observer for TimelineRecorder {
-    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &Reckoning) {
+    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         self.last_settled = self.original_owners.remove(&job.job).map(|owner| (job.job, owner));
         let is_outgoing = job.direction == Direction::Outgoing;
         // An incoming or internal fax counts as delivered once a server has stored it.
@@ -147,10 +155,12 @@ impl Observer for TimelineRecorder {
             _ => None,
         };
         let fate = match (delivered_at, job.outcome) {
-            (Some(at), _) if at.since(job.arrived).as_secs_f64() <= SOON => Fate::Soon,
-            (Some(_), _) => Fate::Later,
-            (None, Some(_)) => Fate::Failed,
-            (None, None) => Fate::Open,
+            (Some(at), _) if at.since(job.arrived).as_secs_f64() <= SLOW_AFTER_SECS => {
+                DeliveryClass::Fast
+            }
+            (Some(_), _) => DeliveryClass::Slow,
+            (None, Some(_)) => DeliveryClass::Failed,
+            (None, None) => DeliveryClass::InFlight,
         };
         let interval = self.interval_index(job.arrived.as_secs_f64());
         self.timeline.faxes[interval][fate as usize] += 1;
@@ -158,14 +168,14 @@ impl Observer for TimelineRecorder {
             let interval = self.interval_index(now.as_secs_f64());
             self.timeline.servers[job.home.index()].gave_up[interval] += 1;
         }
-        if job.direction == Direction::Internal || fate == Fate::Open {
+        if job.direction == Direction::Internal || fate == DeliveryClass::InFlight {
             return;
         }
-        let delivery_times = &mut self.timeline.took[usize::from(!is_outgoing)];
+        let delivery_times = &mut self.timeline.latencies[usize::from(!is_outgoing)];
         match breakdown.until_arrival.filter(|_| delivered_at.is_some()) {
             Some(spent) => {
                 let seconds = |index: usize| spent.on(Cause::ALL[index]).as_secs_f64();
-                delivery_times.add(spent.all().as_secs_f64(), std::array::from_fn(seconds));
+                delivery_times.add(spent.total().as_secs_f64(), std::array::from_fn(seconds));
             }
             None => delivery_times.failed += 1,
         }
@@ -182,7 +192,7 @@ impl Observer for TimelineRecorder {
                 if dial.direction == Direction::Incoming && dial.finds.is_busy() =>
             {
                 let interval = self.interval_index(at);
-                self.timeline.servers[dial.server.index()].in_vain[interval] += 1;
+                self.timeline.servers[dial.server.index()].blocked_calls[interval] += 1;
             }
             TraceEvent::Takeover(takeover) => {
                 self.original_owners.entry(takeover.job).or_insert(takeover.asker);
@@ -196,7 +206,7 @@ impl Observer for TimelineRecorder {
                 let last_settled = self.last_settled.filter(|(job, _)| *job == ended.job);
                 let owner =
                     self.original_owners.get(&ended.job).copied().or(last_settled.map(|it| it.1));
-                self.record_call(OnLine {
+                self.record_call(LineOccupancy {
                     server: ended.server.index(),
                     line: ended.line as usize,
                     times: [ended.dialled.as_secs_f64(), at],

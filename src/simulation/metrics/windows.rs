@@ -4,10 +4,10 @@ use std::ops::RangeInclusive;
 
 use super::{MetricsCollector, ResourceMetrics};
 use crate::ids::{JobId, ServerId};
-use crate::record::causes::Reckoning;
-use crate::record::events::{Annotation, Detail, Takeover};
-use crate::record::metrics::{self, Value};
-use crate::record::window::{Probe, Window};
+use crate::record::causes::LatencyBreakdown;
+use crate::record::events::{Annotation, AnnotationKind, Takeover};
+use crate::record::metrics::{self, MetricValue};
+use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
 use crate::simulation::{Progress, Simulation};
@@ -17,14 +17,14 @@ use crate::units::{Span, Time};
 /// Time-weighted means, such as busy lines, cover only `outage` if it is given.
 pub(crate) fn measure_probes(
     scenario: &Scenario,
-    probes: &[Probe],
+    probes: &[WindowedMetric],
     outage: Option<Window>,
     observer: &mut dyn Observer,
     progress: Progress,
 ) -> Option<Vec<Option<f64>>> {
-    let scope_of = |probe: &Probe| match probe.window {
+    let scope_of = |probe: &WindowedMetric| match probe.window {
         None => MetricScope::ALL,
-        Some(window) if metrics::is_number(&probe.metric) => {
+        Some(window) if metrics::is_count(&probe.metric) => {
             MetricScope { window, earliest: Time::ZERO }
         }
         Some(window) => MetricScope { window, earliest: window.from },
@@ -45,7 +45,8 @@ pub(crate) fn measure_probes(
     let mut observers = (&mut collectors, observer);
     let mut run = Simulation::new(scenario, &mut observers as &mut dyn Observer);
     let mut resources = None;
-    if let Some(Window { from, until }) = outage.and_then(|it| it.within(scenario.measured())) {
+    if let Some(Window { from, until }) = outage.and_then(|it| it.intersection(scenario.measured()))
+    {
         run.run_until(from, progress)?;
         run.reset_all_metrics();
         run.run_until(until, progress)?;
@@ -57,8 +58,8 @@ pub(crate) fn measure_probes(
     let values = |scoped: &ScopedCollector| {
         scoped.metrics.results(&resources, scenario, events, &digest).values()
     };
-    let values: Vec<Vec<Value>> = collectors.0.iter().map(values).collect();
-    let value = |(probe, index): (&Probe, usize)| {
+    let values: Vec<Vec<MetricValue>> = collectors.0.iter().map(values).collect();
+    let value = |(probe, index): (&WindowedMetric, usize)| {
         values[index].iter().find(|it| it.name == probe.metric)?.value
     };
     Some(probes.iter().zip(indices).map(value).collect())
@@ -156,7 +157,7 @@ impl Observer for ScopedCollectors {
         false
     }
 
-    fn reckon(&mut self, now: Time, job: &Settlement, reckoning: &Reckoning) {
+    fn reckon(&mut self, now: Time, job: &Settlement, reckoning: &LatencyBreakdown) {
         for scoped in &mut self.0 {
             if scoped.is_in_scope(now, &TraceEvent::Settled(*job)) {
                 scoped.metrics.reckon(now, job, reckoning);
@@ -165,8 +166,8 @@ impl Observer for ScopedCollectors {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        let Detail::Unanswered(call) = &annotation.0 else { return };
-        for scoped in self.0.iter_mut().filter(|it| it.scope.window.contains(call.dialled)) {
+        let AnnotationKind::Unanswered(call) = &annotation.0 else { return };
+        for scoped in self.0.iter_mut().filter(|it| it.scope.window.contains(call.dialled_at)) {
             scoped.metrics.annotate(now, annotation);
         }
     }

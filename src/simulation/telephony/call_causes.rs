@@ -4,10 +4,10 @@
 use super::calls::{Call, CallKind, CallStage, RemoteEnd};
 use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::{CallEnd, HandoverPurpose};
-use crate::record::causes::{Cause, End};
-use crate::record::events::{Detail, Obstacle, UnansweredCall};
+use crate::record::causes::{Cause, FailureReason};
+use crate::record::events::{AnnotationKind, Obstacle, UnansweredCall};
 use crate::simulation::Simulation;
-use crate::simulation::observer::{Finds, Observer, TraceEvent};
+use crate::simulation::observer::{DialOutcome, Observer, TraceEvent};
 use crate::units::Time;
 
 impl<O: Observer> Simulation<'_, O> {
@@ -83,9 +83,9 @@ impl<O: Observer> Simulation<'_, O> {
             return;
         }
         job.failure_reason = Some(match (call.storage_obstacle, call.stage) {
-            (Some(_), _) => End::CallerNotStored,
-            (None, CallStage::Unanswered) => End::CallerUnanswered,
-            (None, _) => End::CallerBroken,
+            (Some(_), _) => FailureReason::CallerNotStored,
+            (None, CallStage::Unanswered) => FailureReason::CallerUnanswered,
+            (None, _) => FailureReason::CallerBroken,
         });
         // A call dropped after the answer counts as answered, unless the fax could not be stored.
         let no_answer_obstacle =
@@ -95,7 +95,7 @@ impl<O: Observer> Simulation<'_, O> {
         {
             self.annotate_unanswered_call(
                 call.job(),
-                (call.server, Finds::Line),
+                (call.server, DialOutcome::Line),
                 call.dialled_at,
                 obstacle,
             );
@@ -110,9 +110,9 @@ impl<O: Observer> Simulation<'_, O> {
         self.emit_for_job(id, TraceEvent::NotAnswered { server: first_server, job: id });
         let (obstacle, failed) = self.obstacle_to_answer(id, first_server);
         let (end, full) = match obstacle {
-            Obstacle::Lines(server) => (End::CallerBusy, server.map(Part::Line)),
-            Obstacle::Channels(trunk) => (End::CallerBusy, trunk.map(Part::Trunk)),
-            _ => (End::CallerDown, None),
+            Obstacle::Lines(server) => (FailureReason::CallerBusy, server.map(Part::Line)),
+            Obstacle::Channels(trunk) => (FailureReason::CallerBusy, trunk.map(Part::Trunk)),
+            _ => (FailureReason::CallerDown, None),
         };
         self.faxes.get_mut(id).attribution.record_call(failed, full);
         self.set_time_cause(id, Cause::Caller);
@@ -123,14 +123,14 @@ impl<O: Observer> Simulation<'_, O> {
     fn annotate_unanswered_call(
         &mut self,
         id: JobId,
-        (server, outcome): (ServerId, Finds),
+        (server, outcome): (ServerId, DialOutcome),
         dialled_at: Time,
         obstacle: Obstacle,
     ) {
         let dial = self.latest_dial(id, server, outcome);
         self.annotate(
             id,
-            Detail::Unanswered(UnansweredCall { dial, dialled: dialled_at, obstacle }),
+            AnnotationKind::Unanswered(UnansweredCall { dial, dialled_at, obstacle }),
         );
     }
 

@@ -13,11 +13,11 @@ use crate::network::facsimile::{Capabilities, Coding, Session, negotiate};
 use crate::network::pstn::LineState;
 use crate::protocol::{CallEnd, HandoverPurpose, Input, Message};
 use crate::record::causes::Cause;
-use crate::record::events::{Detail, Obstacle};
+use crate::record::events::{AnnotationKind, Obstacle};
 use crate::scenario::FacsimileSpec;
 use crate::simulation::connections::Connection;
 use crate::simulation::faxes::references::JobRef;
-use crate::simulation::observer::{CallOver, Caller, Observer, TraceEvent};
+use crate::simulation::observer::{CallParties, FinishedCall, Observer, TraceEvent};
 use crate::simulation::servers::site;
 use crate::simulation::{FollowUp, SimEvent, Simulation};
 use crate::station;
@@ -77,12 +77,12 @@ impl Call {
     }
 
     /// Returns the call's servers and job for the trace, or `None` if it has no job.
-    fn participants(&self) -> Option<Caller> {
+    fn participants(&self) -> Option<CallParties> {
         let peer = match self.remote {
             RemoteEnd::Server(peer, Some(_)) => Some(peer),
             _ => None,
         };
-        Some(Caller { server: self.server, peer, job: self.try_job()? })
+        Some(CallParties { server: self.server, peer, job: self.try_job()? })
     }
 }
 
@@ -269,7 +269,10 @@ impl<O: Observer> Simulation<'_, O> {
             self.emit_dial(job, server, remote.dial_outcome());
             self.attribute_dial(call);
             if times.upfront_duration().is_some() {
-                self.annotate(job, Detail::TimedCall(self.fax_departure(&self.telephony[call])));
+                self.annotate(
+                    job,
+                    AnnotationKind::TimedCall(self.fax_departure(&self.telephony[call])),
+                );
             }
         }
         if let Some(participants) = self.telephony.calls[call].participants() {
@@ -499,7 +502,7 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn emit_call_record(&mut self, call: &Call, end: CallEnd) {
         let job = self.faxes.get(call.job());
         let resolution = self.scenario.documents[job.document as usize].resolution;
-        let record = CallOver {
+        let record = FinishedCall {
             server: call.server,
             line: call.line,
             job: job.id,

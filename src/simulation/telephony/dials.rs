@@ -5,35 +5,48 @@
 use super::calls::RemoteEnd;
 use crate::ids::{JobId, ServerId};
 use crate::simulation::Simulation;
-use crate::simulation::observer::{Dial, Finds, Observer, TraceEvent};
+use crate::simulation::observer::{DialAttempt, DialOutcome, Observer, TraceEvent};
 
 impl RemoteEnd {
     /// Returns the outcome of a dial to this end, given that the caller got a line.
-    pub(crate) const fn dial_outcome(self) -> Finds {
+    pub(crate) const fn dial_outcome(self) -> DialOutcome {
         match self {
-            Self::Absent => Finds::Nobody,
-            Self::Rejected(_) => Finds::NoChannel,
-            Self::Facsimile(_, false) | Self::Server(_, None) => Finds::Engaged,
-            Self::Facsimile(_, true) | Self::Server(_, Some(_)) => Finds::Line,
+            Self::Absent => DialOutcome::Nobody,
+            Self::Rejected(_) => DialOutcome::NoChannel,
+            Self::Facsimile(_, false) | Self::Server(_, None) => DialOutcome::Engaged,
+            Self::Facsimile(_, true) | Self::Server(_, Some(_)) => DialOutcome::Line,
         }
     }
 }
 
 impl<O: Observer> Simulation<'_, O> {
     /// Reports a dial for job `id`, from or to `server`.
-    pub(crate) fn emit_dial(&mut self, id: JobId, server: ServerId, outcome: Finds) {
+    pub(crate) fn emit_dial(&mut self, id: JobId, server: ServerId, outcome: DialOutcome) {
         self.emit_for_job(id, TraceEvent::Dialled(self.latest_dial(id, server, outcome)));
     }
 
     /// Describes the latest dial for job `id`.
-    pub(super) fn latest_dial(&self, id: JobId, server: ServerId, outcome: Finds) -> Dial {
+    pub(super) fn latest_dial(
+        &self,
+        id: JobId,
+        server: ServerId,
+        outcome: DialOutcome,
+    ) -> DialAttempt {
         let job = self.faxes.get(id);
         let (direction, flow, terminal) = (job.direction, job.flow, job.terminal);
-        Dial { job: id, direction, flow, terminal, number: job.dials, server, finds: outcome }
+        DialAttempt {
+            job: id,
+            direction,
+            flow,
+            terminal,
+            number: job.dials,
+            server,
+            finds: outcome,
+        }
     }
 
     /// Returns the outcome of an incoming call that no server answered.
-    pub(crate) fn unanswered_dial_outcome(&self, id: JobId) -> Finds {
+    pub(crate) fn unanswered_dial_outcome(&self, id: JobId) -> DialOutcome {
         let job = self.faxes.get(id);
         let hunt_group = &self.scenario.number_called(job.flow, job.terminal, job.dials).servers;
         let best_outcome = |servers: &[ServerId]| {
@@ -41,26 +54,26 @@ impl<O: Observer> Simulation<'_, O> {
                 .iter()
                 .map(|&server| self.dial_outcome_at(server))
                 .max()
-                .unwrap_or(Finds::Nobody)
+                .unwrap_or(DialOutcome::Nobody)
         };
         match best_outcome(hunt_group) {
-            Finds::Nobody if self.assumptions.one_dispatcher => {
+            DialOutcome::Nobody if self.assumptions.one_dispatcher => {
                 (0..self.sites.len()).map(|it| self.dial_outcome_at(it.into())).max()
             }
-            Finds::Nobody if self.scenario.failover => {
+            DialOutcome::Nobody if self.scenario.failover => {
                 Some(best_outcome(&self.failover_peers(hunt_group[0], id)))
             }
             outcome => Some(outcome),
         }
-        .unwrap_or(Finds::Nobody)
+        .unwrap_or(DialOutcome::Nobody)
     }
 
     /// Returns the outcome of a call to `server`, given that it does not answer.
-    fn dial_outcome_at(&self, server: ServerId) -> Finds {
+    fn dial_outcome_at(&self, server: ServerId) -> DialOutcome {
         match self.can_be_called(server) {
-            false => Finds::Nobody,
-            true if self.sites[server.index()].lines.spare() > 0 => Finds::NoChannel,
-            true => Finds::NoLine,
+            false => DialOutcome::Nobody,
+            true if self.sites[server.index()].lines.spare() > 0 => DialOutcome::NoChannel,
+            true => DialOutcome::NoLine,
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Tests of lost, duplicated and delayed LAN messages, slow disks and fast clocks.
 
 use super::*;
-use crate::scenario::Effect;
+use crate::scenario::MessageFault;
 
 fn disturbed_network(disturbance: &str) -> Scenario {
     network_with(&[], &format!("[[disturbances]]\nat = \"30 s\"\nfor = \"20 s\"\n{disturbance}"))
@@ -41,8 +41,9 @@ fn message_loss_affects_one_direction_only() {
     send_message(&mut script, S15, 3);
     script.run_until(61);
     assert_eq!(script.take_inputs(), [received_by(S15, 3)], "the disturbance has ended");
-    let is_loss =
-        |event: &&TraceEvent| matches!(event, TraceEvent::Disturbed { effect: Effect::Lost, .. });
+    let is_loss = |event: &&TraceEvent| {
+        matches!(event, TraceEvent::Disturbed { effect: MessageFault::Lost, .. })
+    };
     assert_eq!(script.sim.observer.0.iter().filter(is_loss).count(), 1);
     assert_eq!(script.sim.disturbed(), [1]);
 }

@@ -2,15 +2,15 @@
 
 use super::super::run_with_time_series;
 use super::scenario_options::{OUTGOING, office_scenario};
-use crate::record::course::Course;
+use crate::record::time_series::TimeSeries;
 
-fn run_time_series(tables: &str) -> Course {
+fn run_time_series(tables: &str) -> TimeSeries {
     let scenario =
         office_scenario(&format!("{OUTGOING}rate = \"400 /h\"\n{tables}"), &["rules=hardened"]);
     run_with_time_series(&scenario, &mut (), &mut |_| true).expect("the run was not cancelled").1
 }
 
-fn outages(series: &Course) -> Vec<(&str, &str, f64, Option<f64>)> {
+fn outages(series: &TimeSeries) -> Vec<(&str, &str, f64, Option<f64>)> {
     series.outages.iter().map(|it| (it.of.as_str(), it.what, it.from, it.until)).collect()
 }
 

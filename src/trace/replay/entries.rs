@@ -166,8 +166,8 @@ impl<'s> Entries<'s> {
             Action::Die(id) => {
                 self.network_news(server(id), NetworkNews::StopsForGood(self.server(id)));
             }
-            Action::Fail(id, PAUSE) => self.happens(id, TraceEvent::pause_begins(id)),
-            Action::Repair(id, PAUSE) => self.happens(id, TraceEvent::pause_ends(id)),
+            Action::Fail(id, PAUSE) => self.happens(id, TraceEvent::pause_started(id)),
+            Action::Repair(id, PAUSE) => self.happens(id, TraceEvent::pause_ended(id)),
             Action::Fail(id, of) => {
                 self.happens(id, TraceEvent::FaultBegins { part: part(id, of), line: None });
             }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Medium, Message, Node, Timer};
-use crate::scenario::{Effect, Part};
+use crate::scenario::{MessageFault, Part};
 use crate::simulation::{Departure, Direction, Outcome, Settlement, Takeover, TraceEvent};
 use crate::units::{Span, Time};
 
@@ -190,9 +190,9 @@ impl Marker {
             TraceEvent::FaultBegins { part: Part::Storage(_), .. } => Mark::StorageFailed,
             TraceEvent::FaultBegins { part: Part::Server(_), line: None } => Mark::ServerStopped,
             TraceEvent::Disturbed { effect, .. } => match effect {
-                Effect::Lost => Mark::MessageLost,
-                Effect::Doubled => Mark::MessageDoubled,
-                Effect::Late => Mark::MessageLate,
+                MessageFault::Lost => Mark::MessageLost,
+                MessageFault::Doubled => Mark::MessageDoubled,
+                MessageFault::Late => Mark::MessageLate,
             },
             _ => return,
         };

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::marks::{Marker, Marks, Situation};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Delivery, Guarantees, Node};
-use crate::record::events::{Annotation, Detail};
+use crate::record::events::{Annotation, AnnotationKind};
 use crate::scenario::{Part, Scenario, When};
 use crate::simulation::{Direction, Observer, Outcome, Simulation, TraceEvent};
 use crate::systems::Rules;
@@ -163,11 +163,11 @@ impl Observer for Watch {
 
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
         match annotation.0 {
-            Detail::OneCopy => {
+            AnnotationKind::OneCopy => {
                 self.has_single_copies = true;
                 self.marker.marks.meet(Situation::OneCopy);
             }
-            Detail::Referred => self.marker.marks.meet(Situation::Referral),
+            AnnotationKind::Referred => self.marker.marks.meet(Situation::Referral),
             _ => {}
         }
     }

@@ -9,7 +9,7 @@ use super::{Checkpoints, Difference, Golden};
 use crate::engine::{Digest, DigestLevel};
 use crate::ordering::CollectByInsertion as _;
 use crate::record::Results;
-use crate::record::metrics::Value;
+use crate::record::metrics::MetricValue;
 use crate::record::revision::REVISION;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Outcome, Settlement, TraceEvent};
@@ -96,7 +96,7 @@ fn pairs(measures: &[(String, String)]) -> impl Iterator<Item = (&str, &str)> {
 }
 
 /// A measure's name and value, if it has one.
-fn in_words(Value { name, unit, value }: Value) -> Option<(String, String)> {
+fn in_words(MetricValue { name, unit, value }: MetricValue) -> Option<(String, String)> {
     let value = value?;
     let scientific = format!("{value:.*e}", DIGITS - 1);
     let exponent = scientific.split_once('e').and_then(|(_, exponent)| exponent.parse().ok());
@@ -203,7 +203,7 @@ mod tests {
     #[test]
     fn measures_have_six_digits_and_counts_have_all() {
         let in_words = |value, unit| {
-            in_words(Value { name: String::new(), unit, value }).map(|(_, value)| value)
+            in_words(MetricValue { name: String::new(), unit, value }).map(|(_, value)| value)
         };
         for (value, expected) in [
             (0.0, "0"),

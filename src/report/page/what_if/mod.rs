@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 use maud::{Markup, html};
 
 use super::answer::{curve, hours, path, value, waits};
-use crate::record::answer::{Answer, Found, Kind};
-use crate::record::sizing::Met;
+use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult};
+use crate::record::sizing::TargetVerdict;
 use crate::report::answer::{Clock, Words, about, counted, effects, question, verdict};
 use crate::report::words;
 
@@ -44,7 +44,7 @@ pub(crate) enum Form {
 
 /// What is shown of an answer.
 pub(crate) struct Shown<'s> {
-    pub(crate) answer: &'s Answer,
+    pub(crate) answer: &'s CapacityPlan,
     /// Whether it is known how many are needed.
     pub(crate) is_whole: bool,
     /// What is measured for each target, by the number of lines or channels.
@@ -143,7 +143,7 @@ fn output(shown: &Shown<'_>, control: &Control, choice: usize) -> Markup {
                 1.. => format!("{share} % more than now"),
                 _ => format!("{} % fewer than now", -share),
             };
-            html! { (about(found.faxes / times)) (each) " " small { (than) } }
+            html! { (about(found.expected_faxes / times)) (each) " " small { (than) } }
         }
         (Form::List, _) => {
             let outage = found.kind.outage().filter(|_| control.name == "down");
@@ -156,11 +156,11 @@ fn output(shown: &Shown<'_>, control: &Control, choice: usize) -> Markup {
 /// A box for each line or channel: needed, to spare, or too few.
 fn boxes(shown: &Shown<'_>) -> Markup {
     let Shown { answer, is_whole, .. } = *shown;
-    let (have, found) = (answer.have, &answer.situations[0]);
+    let (have, found) = (answer.current, &answer.situations[0]);
     let numbers = shown.controls.first().and_then(|control| control.values.last()?.parse().ok());
     let most: u32 = numbers.unwrap_or(have);
-    let needed = match found.needed.least {
-        Some(least) if is_whole && found.present.met != Met::Undecided => least,
+    let needed = match found.needed.min_sufficient {
+        Some(least) if is_whole && found.present.met != TargetVerdict::Undecided => least,
         _ => have,
     };
     // As much between two of a few as between two of many.
@@ -205,17 +205,17 @@ fn more(shown: &Shown<'_>) -> Markup {
     let curves = curves.map(|(target, points)| {
         let mut answer = answer.clone();
         let found = &mut answer.situations[0];
-        if found.binds != target {
+        if found.limiting_target != target {
             // It is not for this one that so many are needed.
-            (found.needed.misses, found.needed.least) = (None, None);
+            (found.needed.max_insufficient, found.needed.min_sufficient) = (None, None);
         }
-        found.binds = target;
+        found.limiting_target = target;
         found.curve.clone_from(points);
         if let Some(own) = shown.own_curves.and_then(|curves| curves.get(target)) {
-            let mut own = Found { curve: own.clone(), ..found.clone() };
-            own.kind = Kind::Usual;
-            (own.needed.misses, own.needed.least) = (None, None);
-            found.kind = Kind::Changed(vec!["Your settings".to_owned()]);
+            let mut own = SituationResult { curve: own.clone(), ..found.clone() };
+            own.kind = SituationKind::Baseline;
+            (own.needed.max_insufficient, own.needed.min_sufficient) = (None, None);
+            found.kind = SituationKind::Overrides(vec!["Your settings".to_owned()]);
             answer.situations.push(own);
         }
         curve(&answer)

@@ -1,0 +1,402 @@
+//! The result of capacity planning, as plain data: whether a site has enough lines or channels for
+//! its targets, how many it needs, and how certain that is. Does not depend on how runs are
+//! executed.
+//!
+//! "Capacity" means the number of lines or channels throughout this module.
+
+use super::causes::Cause;
+use super::findings::Component;
+use super::sizing::TargetVerdict;
+use super::window::Window;
+use crate::statistics::interval::MeanEstimate;
+use crate::units::{Span, Time};
+
+/// How a situation differs from the scenario as written.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum SituationKind {
+    /// The scenario as written.
+    Baseline,
+    /// The fax volume is multiplied by this factor.
+    HigherLoad(f64),
+    Outage(OutageSpec),
+    /// These values of the scenario file are overridden.
+    Overrides(Vec<String>),
+}
+
+impl SituationKind {
+    pub(crate) const fn outage(&self) -> Option<&OutageSpec> {
+        if let Self::Outage(outage) = self { Some(outage) } else { None }
+    }
+}
+
+/// An outage that the site should withstand.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct OutageSpec {
+    pub(crate) part: OutageTarget,
+    pub(crate) at: Time,
+    /// The duration, or `None` if the part is never repaired.
+    pub(crate) duration: Option<Span>,
+    /// The portion of the outage that lies within the measured time.
+    pub(crate) window: Window,
+}
+
+/// The part that fails in an outage.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum OutageTarget {
+    /// Each of the servers in turn.
+    EachServer,
+    /// Each of the trunks in turn.
+    EachTrunk,
+    /// A part for which the scenario already defines a fault.
+    Scripted(Component),
+}
+
+/// The result of capacity planning for all situations.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct CapacityPlan {
+    /// The resource being sized: "lines" or "channels".
+    pub(crate) resource: &'static str,
+    /// The number of servers that each have the stated capacity; 1 if the capacity is shared.
+    pub(crate) servers: u32,
+    /// The capacity in the scenario file.
+    pub(crate) current: u32,
+    pub(crate) situations: Vec<SituationResult>,
+    /// The busy hour. Has several entries if several hours are equally busy, and none if the
+    /// arrival rate is constant.
+    pub(crate) busy_hours: Vec<(Time, Time)>,
+    /// Whether the arrival rate is constant.
+    pub(crate) has_constant_rate: bool,
+    /// The start of a run, as an offset from Monday 00:00.
+    pub(crate) start: Span,
+    /// The measured time in days, which may be less than 1.
+    pub(crate) days: f64,
+    /// The end of a run.
+    pub(crate) end: Time,
+    /// The start of the day for which hourly figures are shown.
+    pub(crate) shown_day_start: Time,
+    /// The analytical estimate for the first target that has a formula.
+    pub(crate) formula: Option<FormulaEstimate>,
+    /// The metric name and value of the fraction of calls that get a busy signal. Set when a target
+    /// limits blocked faxes and callers redial, because such a target does not count calls that
+    /// succeed on a redial.
+    pub(crate) call_blocking: Option<(String, f64)>,
+    /// The cost analysis, if prices are given.
+    pub(crate) costs: Option<CostAnalysis>,
+}
+
+/// The planning result for one situation.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct SituationResult {
+    pub(crate) kind: SituationKind,
+    /// The assessment of the current capacity.
+    pub(crate) present: Assessment,
+    /// The capacity that meets all targets.
+    pub(crate) needed: RequiredCapacity,
+    /// The index of the limiting target, which rules out any smaller capacity.
+    pub(crate) limiting_target: usize,
+    /// The limiting target's metric as a function of capacity.
+    pub(crate) curve: Vec<(u32, f64)>,
+    /// The other change that is required if no capacity is enough.
+    pub(crate) remedy: Option<Remedy>,
+    /// How far the inputs can change before the verdict does.
+    pub(crate) headroom: Vec<Headroom>,
+    /// The expected number of faxes in a run.
+    pub(crate) expected_faxes: f64,
+}
+
+/// The results for one capacity in one situation. All fields except `targets` describe the worst
+/// case.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Assessment {
+    /// The worst verdict of all targets.
+    pub(crate) met: TargetVerdict,
+    pub(crate) targets: Vec<TargetResult>,
+    /// The part that is down in the worst case.
+    pub(crate) failed: Option<Component>,
+    /// The busy hours within an outage in which the targets were also evaluated.
+    pub(crate) busy_hours: Vec<Window>,
+    pub(crate) blind_spots: Vec<BlindSpot>,
+    /// Means over the runs.
+    pub(crate) counts: Counters,
+    /// The most common kind of wait among outbound faxes, or `None` if hardly any fax waits.
+    pub(crate) main_wait: Option<Counter>,
+    /// The mean and the peak number of lines or channels in use in each hour, both averaged over
+    /// the runs.
+    pub(crate) in_use: Vec<[f64; 2]>,
+    /// The number of runs.
+    pub(crate) runs: u32,
+}
+
+impl Assessment {
+    /// Returns whether no target applies to any offered traffic.
+    pub(crate) fn is_vacuous(&self) -> bool {
+        self.targets.iter().all(|result| !result.applies)
+    }
+
+    /// Returns the highest hourly mean and the highest peak of `in_use`.
+    pub(crate) fn peak_use(&self) -> [f64; 2] {
+        [0, 1].map(|column| self.in_use.iter().map(|hour| hour[column]).fold(0.0, f64::max))
+    }
+}
+
+/// Harm that none of the user's targets counts.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct BlindSpot {
+    /// A metric that would reveal the harm.
+    pub(crate) metric: &'static str,
+    /// The fraction of calls that are not answered, or of outbound faxes that are not delivered in
+    /// time.
+    pub(crate) fraction: f64,
+    pub(crate) window: Option<Window>,
+    pub(crate) failed: Option<Component>,
+}
+
+/// The reason why a target is missed.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Bottleneck {
+    /// A single point of failure: this is the only part that fails, and nothing can replace it.
+    SinglePoint(Component),
+    /// Nothing can replace this failed part, but other parts fail as well.
+    Outage(Component),
+    /// A peer is up, but `failover` is off.
+    NoFailover,
+    /// The lines of the named server, or of several servers if `None`.
+    Lines(Option<String>),
+    /// The channels of the named trunk, or of several trunks if `None`.
+    Channels(Option<String>),
+    /// The disk of the named server.
+    Disk(String),
+    /// No peer is available to store the second copy.
+    SecondCopy,
+    /// Faxes are lost with the only server that has them.
+    SingleCopy,
+    /// A delay that is unrelated to capacity.
+    Delay(Cause),
+}
+
+/// The change that is required when more capacity does not help.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Remedy {
+    pub(crate) bottleneck: Bottleneck,
+    /// The current and the required capacity, from runs with the bottleneck removed. They refer to
+    /// the bottleneck resource or, for [`Bottleneck::NoFailover`], to the resource being sized.
+    pub(crate) capacities: Option<(u32, RequiredCapacity)>,
+    /// The bottleneck that remains in those runs.
+    pub(crate) next: Option<Bottleneck>,
+}
+
+/// A bound that a metric must satisfy.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct ServiceTarget {
+    pub(crate) metric: String,
+    pub(crate) unit: &'static str,
+    /// Whether the metric must stay below `limit` rather than above it.
+    pub(crate) is_upper_bound: bool,
+    pub(crate) limit: f64,
+    /// The comparison and the limit as the user wrote them.
+    pub(crate) text: String,
+}
+
+/// The result for a target, in the failure case and the window in which it does worst.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct TargetResult {
+    pub(crate) target: ServiceTarget,
+    /// Whether any traffic that the target concerns is offered.
+    pub(crate) applies: bool,
+    pub(crate) mean: Option<MeanEstimate>,
+    pub(crate) met: TargetVerdict,
+    /// Only a mean within this distance of the limit is undecided.
+    pub(crate) margin: Option<f64>,
+    /// The metric that was measured. Within a window, a busy-hour metric is replaced by its
+    /// all-hours counterpart.
+    pub(crate) metric: String,
+    pub(crate) window: Option<Window>,
+    pub(crate) failed: Option<Component>,
+}
+
+/// The outcome of the search for the smallest sufficient capacity.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct RequiredCapacity {
+    /// The smallest capacity known to be enough, or `None` if not even `max_tried` is.
+    pub(crate) min_sufficient: Option<u32>,
+    /// Smaller capacities that may also be enough.
+    pub(crate) undecided: Vec<u32>,
+    /// The largest capacity known to be too small.
+    pub(crate) max_insufficient: Option<u32>,
+    pub(crate) max_tried: u32,
+}
+
+impl RequiredCapacity {
+    /// Returns the smallest capacity that may be enough, and the smallest that is known to be
+    /// enough.
+    pub(crate) fn range(&self) -> Option<[u32; 2]> {
+        let min_sufficient = self.min_sufficient?;
+        Some([self.undecided.first().copied().unwrap_or(min_sufficient), min_sufficient])
+    }
+
+    /// Returns whether even the largest capacity tried is known to be too small.
+    pub(crate) fn is_out_of_reach(&self) -> bool {
+        self.max_insufficient == Some(self.max_tried)
+    }
+}
+
+/// The prices of capacity and of lost faxes.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Prices {
+    /// The price of one line or channel for `period` of simulated time.
+    pub(crate) per_line: f64,
+    pub(crate) period: Span,
+    /// The cost of a fax that is never delivered.
+    pub(crate) per_lost_fax: f64,
+}
+
+/// The result of the search for the cheapest capacity.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct CostAnalysis {
+    pub(crate) prices: Prices,
+    /// The cheapest capacity, or `None` if it lies above the largest one tried.
+    pub(crate) cheapest: Option<u32>,
+    /// Smaller capacities that may be equally cheap.
+    pub(crate) undecided: Vec<u32>,
+    /// The costs per price period of the capacities around the cheapest one.
+    pub(crate) by_capacity: Vec<CostEstimate>,
+    /// Whether callers redial after a busy signal, so that few of their faxes are lost.
+    pub(crate) callers_redial: bool,
+}
+
+/// The costs at one capacity.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct CostEstimate {
+    pub(crate) capacity: u32,
+    pub(crate) capacity_price: f64,
+    /// The expected number of lost faxes.
+    pub(crate) lost_faxes: f64,
+    /// The cost of the lost faxes.
+    pub(crate) loss_price: f64,
+}
+
+/// How far an input can change before the verdict does, as factors of its present value.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Headroom {
+    pub(crate) input: PlanningInput,
+    /// The input's value in the scenario.
+    pub(crate) current: f64,
+    /// The highest factor at which the targets are known to be met.
+    pub(crate) met_at: f64,
+    /// The lowest factor at which the targets are known to be missed, if any.
+    pub(crate) missed_at: Option<f64>,
+}
+
+/// An input whose headroom is estimated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PlanningInput {
+    /// Faxes per day, or per hour for a shorter run.
+    Faxes,
+    /// Pages per fax.
+    Pages,
+    /// Seconds per call.
+    CallTime,
+}
+
+/// An analytical estimate of the required capacity.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct FormulaEstimate {
+    pub(crate) name: &'static str,
+    /// The number of calls in the busy hour, or in a bulk mailing.
+    pub(crate) calls: f64,
+    /// The length of a call, in seconds.
+    pub(crate) seconds: f64,
+    /// For a bulk mailing, the time in which all of it must be delivered.
+    pub(crate) within: Option<Span>,
+    /// The capacity that the formula requires. This is per server if several servers have the same
+    /// capacity.
+    pub(crate) required: u32,
+    /// The number of separate line groups among which the calls are divided.
+    pub(crate) groups: usize,
+    /// Features of the scenario that the formula ignores.
+    pub(crate) ignored_features: Vec<&'static str>,
+}
+
+impl FormulaEstimate {
+    /// Returns the offered traffic in the busy hour, in erlangs.
+    pub(crate) fn erlangs(&self) -> f64 {
+        self.calls * self.seconds / 3_600.0
+    }
+}
+
+/// A quantity counted in a run. For an outage, a fax is counted if it is offered during the outage
+/// or harmed by it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Counter {
+    /// Faxes whose callers gave up.
+    GaveUp,
+    /// The subset of `GaveUp` whose call was dropped by the failure.
+    CutOff,
+    /// Outbound faxes that were rejected or abandoned.
+    SendFailed,
+    /// The subset of `SendFailed` that expired.
+    Expired,
+    /// The subset of `SendFailed` that is larger than a disk.
+    TooLarge,
+    /// Received faxes that stay unread on a server that is not repaired.
+    Unread,
+    /// Other faxes that are lost.
+    Lost,
+    /// Deliveries beyond the first.
+    Duplicates,
+    /// Faxes that an outage delayed, and that did not fail.
+    Delayed,
+    /// Outbound faxes offered. The `HeldBy*` counters are subsets of these.
+    Sent,
+    /// Faxes that waited for a busy destination or for a retry.
+    HeldByNumber,
+    /// Faxes that waited for an idle line or channel.
+    HeldByLines,
+    /// Faxes that waited because of an outage.
+    HeldByOutage,
+    /// Faxes that waited for image processing or disk space.
+    HeldByServer,
+    /// Faxes in the whole run that were never delivered, or were still waiting for a line or
+    /// channel at its end.
+    Undelivered,
+    /// Inbound calls in the whole run.
+    IncomingCalls,
+    /// The subset of `IncomingCalls` that did not get through.
+    Unanswered,
+    /// Calls in the whole run that transmitted a complete fax.
+    Calls,
+    /// The total length of `Calls`, in seconds.
+    CallSeconds,
+}
+
+impl Counter {
+    /// The counters for the kinds of wait.
+    pub(crate) const WAITS: [Self; 4] =
+        [Self::HeldByNumber, Self::HeldByLines, Self::HeldByOutage, Self::HeldByServer];
+}
+
+/// A value for each [`Counter`].
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Counters([f64; Counter::CallSeconds as usize + 1]);
+
+impl Counters {
+    pub(crate) const fn get(&self, counter: Counter) -> f64 {
+        self.0[counter as usize]
+    }
+
+    pub(crate) fn add(&mut self, counter: Counter, amount: f64) {
+        self.0[counter as usize] += amount;
+    }
+
+    /// Returns the mean of each counter over `runs`.
+    pub(crate) fn mean(runs: &[Self]) -> Self {
+        Self(std::array::from_fn(|index| {
+            runs.iter().map(|it| it.0[index]).sum::<f64>() / runs.len() as f64
+        }))
+    }
+
+    /// Returns the mean length of a call, in seconds.
+    pub(crate) fn mean_call_seconds(&self) -> f64 {
+        self.get(Counter::CallSeconds) / self.get(Counter::Calls)
+    }
+}

@@ -1,0 +1,148 @@
+//! The time series of a run, as plain data. Their size does not depend on the length of the run.
+
+use super::Record;
+
+#[doc(hidden)]
+pub use crate::compat::record_time_series::*;
+
+/// The time series of a run after its warm-up, divided into intervals of equal length.
+#[derive(Clone, Debug, PartialEq)]
+pub struct TimeSeries {
+    /// The start of the first interval, in seconds since the start of the run.
+    pub from: f64,
+    /// The interval length, in seconds.
+    #[doc(alias = "interval")]
+    pub stretch: f64,
+    /// The servers, in the scenario's order.
+    pub servers: Vec<ServerSeries>,
+    /// The LANs, in the scenario's order.
+    pub lans: Vec<LanSeries>,
+    /// The trunks, in the scenario's order.
+    pub trunks: Vec<TrunkSeries>,
+    /// The mean number of unfinished jobs in each interval.
+    pub in_system: Vec<f64>,
+    /// The first failures and drains, in chronological order.
+    pub outages: Vec<OutagePeriod>,
+    /// The number of further outages omitted from `outages`.
+    pub more_outages: u64,
+    /// The distribution of delivery times, for each direction that had deliveries.
+    pub delivery_times: Vec<DeliveryTimeCdf>,
+    /// Notable jobs: failed ones, and the slowest.
+    pub remarkable: Vec<NotableJob>,
+    /// The topology of servers, LANs and bridges.
+    pub network: NetworkLayout,
+}
+
+/// The time series of a server.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ServerSeries {
+    /// The server's name.
+    pub name: String,
+    /// The mean number of busy lines in each interval.
+    pub lines_busy: Vec<f64>,
+    /// The mean number of octets stored in each interval.
+    pub stored: Vec<f64>,
+    /// The mean number of documents waiting for a line in each interval.
+    pub waiting: Vec<f64>,
+    /// Documents handed over to peers in each interval.
+    pub handed_over: Vec<u32>,
+    /// Documents taken over from peers in each interval.
+    pub helped: Vec<u32>,
+}
+
+/// The time series of a LAN.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LanSeries {
+    /// The LAN's name.
+    pub name: String,
+    /// The fax system's mean payload in each interval, as a fraction of the LAN's bandwidth.
+    pub utilisation: Vec<f64>,
+}
+
+/// The time series of a trunk.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct TrunkSeries {
+    /// The trunk's name.
+    pub name: String,
+    /// The number of channels.
+    pub channels: u32,
+    /// The mean number of busy channels in each interval.
+    pub channels_busy: Vec<f64>,
+    /// The fraction of each interval in which all channels were busy.
+    pub full: Vec<f64>,
+    /// Calls rejected in each interval because the trunk was full or out of service.
+    pub turned_away: Vec<u32>,
+}
+
+/// A period in which a part was down, or a server was drained.
+#[derive(Clone, Debug, PartialEq)]
+pub struct OutagePeriod {
+    /// The name of the affected server, LAN or bridge.
+    pub of: String,
+    /// The kind of outage: `drain`, or the failed part (`server`, `storage`, `line`, `unit`,
+    /// `imaging`, `LAN` or `bridge`).
+    pub what: &'static str,
+    /// The start, in seconds since the start of the run.
+    pub from: f64,
+    /// The end, or `None` if the outage lasted until the end of the run.
+    pub until: Option<f64>,
+}
+
+/// The cumulative distribution of delivery times in one direction.
+#[derive(Clone, Debug, PartialEq)]
+pub struct DeliveryTimeCdf {
+    /// The direction: `outgoing`, `incoming` or `internal`.
+    pub direction: &'static str,
+    /// Pairs of a time in seconds and the fraction of deliveries that took at most that long, in
+    /// ascending order.
+    pub points: Vec<(f64, f64)>,
+}
+
+/// A job that failed or was among the slowest.
+#[derive(Clone, Debug, PartialEq)]
+pub struct NotableJob {
+    /// The job's ID.
+    pub job: u32,
+    /// The outcome: `delivered`, `refused`, `abandoned`, `lost` or `in flight`.
+    pub outcome: &'static str,
+    /// The time at which the job was offered, in seconds since the start of the run.
+    pub arrived: f64,
+    /// The time from offer to outcome, in seconds.
+    pub took: f64,
+    /// The job's event log, one line per event.
+    pub story: Vec<String>,
+}
+
+/// The network's topology, by name.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct NetworkLayout {
+    /// For each LAN: its name, its servers, and its number of terminals.
+    pub lans: Vec<(String, Vec<String>, usize)>,
+    /// For each bridge: its name and the LANs that it joins.
+    pub bridges: Vec<(String, Vec<String>)>,
+    /// The number of facsimiles on the PSTN.
+    pub facsimiles: usize,
+}
+
+impl TimeSeries {
+    /// Returns the number of intervals.
+    pub const fn interval_count(&self) -> usize {
+        self.in_system.len()
+    }
+
+    /// Returns the end of the run, in seconds since its start.
+    pub fn until(&self) -> f64 {
+        self.from + self.stretch * self.interval_count() as f64
+    }
+}
+
+/// A run's summary together with its time series.
+#[derive(Clone, Copy, Debug)]
+pub struct RunData<'a> {
+    /// The summary metrics.
+    pub record: &'a Record,
+    /// The time series.
+    #[doc(alias = "time_series")]
+    pub course: &'a TimeSeries,
+}
