@@ -1,120 +1,121 @@
-//! A black and white image in memory: rows of packed pels. Knows no coding and no paper.
+//! A black-and-white image in memory, stored as rows of packed pixels.
 
-/// The most pels that an image may have: twice an A3 page at 1,200 dots to an inch.
-const MOST_PELS: u64 = 1 << 29;
+/// The maximum image size: twice an A3 page at 1,200 dpi.
+const MAX_PIXELS: u64 = 1 << 29;
 
-/// A black and white image. Each row begins with a new octet; the highest bit is the leftmost pel, and 1 is black.
+/// A black-and-white image. Each row starts on an octet boundary, the most significant bit is the
+/// leftmost pixel, and 1 is black.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Bitmap {
     width: u32,
     /// Unused bits at the end of a row are 0.
-    pels: Vec<u8>,
+    pixels: Vec<u8>,
 }
 
 impl Bitmap {
-    /// An image without a row yet, of at least one pel across.
+    /// Creates an image with no rows. `width` must be at least 1.
     pub(super) fn new(width: u32) -> Self {
-        assert!(width > 0, "a row has pels");
-        Self { width, pels: Vec::new() }
+        assert!(width > 0, "the width must be positive");
+        Self { width, pixels: Vec::new() }
     }
 
-    /// Whether an image may have this size.
-    pub(super) const fn may_be(width: u32, height: u32) -> bool {
-        let pels = width as u64 * height as u64;
-        0 < pels && pels <= MOST_PELS
+    pub(super) const fn is_valid_size(width: u32, height: u32) -> bool {
+        let pixels = width as u64 * height as u64;
+        0 < pixels && pixels <= MAX_PIXELS
     }
 
-    /// Pels in a row.
+    /// Returns the width in pixels.
     pub(crate) const fn width(&self) -> u32 {
         self.width
     }
 
-    /// How many rows there are.
+    /// Returns the number of rows.
     pub(crate) const fn height(&self) -> u32 {
-        (self.pels.len() / self.row_octets()) as u32
+        (self.pixels.len() / self.row_len()) as u32
     }
 
-    /// The rows, from the top.
+    /// Returns the rows from top to bottom.
     pub(crate) fn rows(&self) -> impl ExactSizeIterator<Item = &[u8]> {
-        self.pels.chunks_exact(self.row_octets())
+        self.pixels.chunks_exact(self.row_len())
     }
 
-    /// Octets of the bitmap.
+    /// Returns the packed pixel data.
     pub(crate) fn octets(&self) -> &[u8] {
-        &self.pels
+        &self.pixels
     }
 
-    /// Octets of a row.
-    pub(super) const fn row_octets(&self) -> usize {
+    /// Returns the length of a row in octets.
+    pub(super) const fn row_len(&self) -> usize {
         self.width.div_ceil(8) as usize
     }
 
-    /// A row, counted from 0.
+    /// Returns the row with the given 0-based index.
     pub(super) fn row(&self, row: u32) -> &[u8] {
-        let octets = self.row_octets();
-        &self.pels[row as usize * octets..][..octets]
+        let len = self.row_len();
+        &self.pixels[row as usize * len..][..len]
     }
 
-    /// Adds a row below the others. Bits after its last pel don't matter.
-    pub(super) fn push(&mut self, row: &[u8]) {
-        self.pels.extend_from_slice(&row[..self.row_octets()]);
-        let unused = self.row_octets() as u32 * 8 - self.width;
-        *self.pels.last_mut().expect("a row has octets") &= 0xFF << unused;
+    /// Appends a row, clearing any bits past the last pixel.
+    pub(super) fn push_row(&mut self, row: &[u8]) {
+        self.pixels.extend_from_slice(&row[..self.row_len()]);
+        let unused = self.row_len() as u32 * 8 - self.width;
+        *self.pixels.last_mut().expect("a row is not empty") &= 0xFF << unused;
     }
 
-    /// Adds a row below the others, by the pels at which its colour changes.
+    /// Appends a row given by the positions at which its colour changes (see [`colour_changes`]).
     pub(super) fn push_changes(&mut self, changes: &[u32]) {
-        let begin = self.pels.len();
-        self.pels.resize(begin + self.row_octets(), 0);
-        for black in changes.chunks(2) {
-            let end = black.get(1).copied().unwrap_or(self.width);
-            blacken(&mut self.pels[begin..], black[0], end);
+        let start = self.pixels.len();
+        self.pixels.resize(start + self.row_len(), 0);
+        for black_run in changes.chunks(2) {
+            let end = black_run.get(1).copied().unwrap_or(self.width);
+            fill_black(&mut self.pixels[start..], black_run[0], end);
         }
     }
 
-    /// Makes black pels white and white ones black.
+    /// Returns a copy with black and white swapped.
     pub(super) fn inverted(&self) -> Self {
         let mut inverted = Self::new(self.width);
         for row in self.rows() {
-            inverted.push(&row.iter().map(|pels| !pels).collect::<Vec<_>>());
+            inverted.push_row(&row.iter().map(|pixels| !pixels).collect::<Vec<_>>());
         }
         inverted
     }
 }
 
-/// The pels of a row at which the colour changes, from white at its beginning. Every second one is white again.
-pub(super) fn changes(row: &[u8], width: u32) -> Vec<u32> {
+/// Returns the positions at which the colour of `row` changes. A row starts white, so the changes
+/// alternate between black and white.
+pub(super) fn colour_changes(row: &[u8], width: u32) -> Vec<u32> {
     let (mut changes, mut is_black) = (Vec::new(), false);
-    for (octet, &pels) in (0..).zip(row) {
-        let mut other = if is_black { !pels } else { pels };
-        while other != 0 {
-            let at = other.leading_zeros();
+    for (octet, &pixels) in (0..).zip(row) {
+        let mut differing = if is_black { !pixels } else { pixels };
+        while differing != 0 {
+            let at = differing.leading_zeros();
             changes.push(octet * 8 + at);
             is_black = !is_black;
-            other = !other & (0xFF >> at);
+            differing = !differing & (0xFF >> at);
         }
     }
-    // The bits after the last pel are white.
+    // The padding after the last pixel is white, which is not a real change.
     if changes.last() == Some(&width) {
         changes.pop();
     }
     changes
 }
 
-/// Makes the pels of a row from `begin` to before `end` black.
-pub(super) fn blacken(row: &mut [u8], begin: u32, end: u32) {
-    let (first, last) = ((begin / 8) as usize, (end / 8) as usize);
-    let (from, to) = (0xFF_u8 >> (begin % 8), !(0xFF_u8 >> (end % 8)));
+/// Sets the pixels `start..end` of `row` to black.
+pub(super) fn fill_black(row: &mut [u8], start: u32, end: u32) {
+    let (first, last) = ((start / 8) as usize, (end / 8) as usize);
+    let (first_mask, last_mask) = (0xFF_u8 >> (start % 8), !(0xFF_u8 >> (end % 8)));
     if first == last {
         if let Some(octet) = row.get_mut(first) {
-            *octet |= from & to;
+            *octet |= first_mask & last_mask;
         }
         return;
     }
-    row[first] |= from;
+    row[first] |= first_mask;
     row[first + 1..last].fill(0xFF);
-    if to != 0 {
-        row[last] |= to;
+    if last_mask != 0 {
+        row[last] |= last_mask;
     }
 }
 
@@ -126,14 +127,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_row_is_what_its_changes_say(pels in prop::collection::vec(any::<bool>(), 1..70)) {
-            let width = pels.len() as u32;
-            let mut row = vec![0; pels.len().div_ceil(8)];
-            for (at, _) in (0..).zip(&pels).filter(|(_, is_black)| **is_black) {
-                blacken(&mut row, at, at + 1);
+        fn row_round_trips_through_colour_changes(pixels in prop::collection::vec(any::<bool>(), 1..70)) {
+            let width = pixels.len() as u32;
+            let mut row = vec![0; pixels.len().div_ceil(8)];
+            for (at, _) in (0..).zip(&pixels).filter(|(_, is_black)| **is_black) {
+                fill_black(&mut row, at, at + 1);
             }
-            let changes = changes(&row, width);
-            for (at, &is_black) in (0..).zip(&pels) {
+            let changes = colour_changes(&row, width);
+            for (at, &is_black) in (0..).zip(&pixels) {
                 prop_assert_eq!(changes.iter().filter(|&&it| it <= at).count() % 2 == 1, is_black);
             }
             let mut bitmap = Bitmap::new(width);

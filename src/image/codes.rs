@@ -1,16 +1,16 @@
-//! The code words of T.4 and T.6, for coder and decoder. Knows no line.
+//! The T.4 and T.6 code tables, shared by the encoder and the decoder.
 
 use std::sync::LazyLock;
 
-/// A code word: its bits, and how many they are.
+/// A code word of `length` bits, right-aligned in `bits`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Word {
+pub(super) struct CodeWord {
     pub(super) bits: u32,
     pub(super) length: u32,
 }
 
-impl Word {
-    /// What the digits of `text` say.
+impl CodeWord {
+    /// Parses a string of binary digits.
     const fn new(text: &str) -> Self {
         let (digits, mut bits, mut at) = (text.as_bytes(), 0, 0);
         while at < digits.len() {
@@ -22,71 +22,74 @@ impl Word {
 }
 
 /// End of line (T.4 §4.1.2).
-pub(super) const END_OF_LINE: Word = Word::new("000000000001");
+pub(super) const END_OF_LINE: CodeWord = CodeWord::new("000000000001");
 
-/// How a line refers to the one above it (T.4 table 4).
+/// A two-dimensional coding mode, which describes a line relative to the line above (T.4 table 4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Mode {
-    /// A run above ends before the next change.
+pub(super) enum CodingMode {
+    /// A run in the line above ends before the next colour change.
     Pass,
-    /// Two runs follow by their lengths.
+    /// Two run lengths follow.
     Horizontal,
-    /// The next change is so many pels to the right of the one above.
+    /// The next colour change is this many pixels to the right of the one in the line above.
     Vertical(i32),
 }
 
 /// All modes, with their code words.
-pub(super) const MODES: [(Mode, Word); 9] = [
-    (Mode::Vertical(0), Word::new("1")),
-    (Mode::Vertical(1), Word::new("011")),
-    (Mode::Vertical(-1), Word::new("010")),
-    (Mode::Horizontal, Word::new("001")),
-    (Mode::Pass, Word::new("0001")),
-    (Mode::Vertical(2), Word::new("000011")),
-    (Mode::Vertical(-2), Word::new("000010")),
-    (Mode::Vertical(3), Word::new("0000011")),
-    (Mode::Vertical(-3), Word::new("0000010")),
+pub(super) const MODES: [(CodingMode, CodeWord); 9] = [
+    (CodingMode::Vertical(0), CodeWord::new("1")),
+    (CodingMode::Vertical(1), CodeWord::new("011")),
+    (CodingMode::Vertical(-1), CodeWord::new("010")),
+    (CodingMode::Horizontal, CodeWord::new("001")),
+    (CodingMode::Pass, CodeWord::new("0001")),
+    (CodingMode::Vertical(2), CodeWord::new("000011")),
+    (CodingMode::Vertical(-2), CodeWord::new("000010")),
+    (CodingMode::Vertical(3), CodeWord::new("0000011")),
+    (CodingMode::Vertical(-3), CodeWord::new("0000010")),
 ];
 
-/// The longest run that has a code word of its own; longer ones begin with this word, as often as needed.
-pub(super) const LONGEST: u32 = 2_560;
+/// The longest run with its own code word. Longer runs repeat this word as often as needed.
+pub(super) const MAX_CODED_RUN: u32 = 2_560;
 
-/// The code word of a run: up to 63 pels a terminating code, else the make-up code of a multiple of 64.
-pub(super) fn run(is_black: bool, pels: u32) -> Word {
-    let index = if pels < 64 { pels } else { 63 + pels / 64 } as usize;
-    let common = TERMINATING.len() + MAKE_UP.len();
-    let text = match (index.checked_sub(TERMINATING.len()), index.checked_sub(common)) {
-        (_, Some(index)) => return Word::new(LONG_MAKE_UP[index]),
+/// Returns the code word for a run: a terminating code for up to 63 pixels, or a make-up code for a
+/// multiple of 64.
+pub(super) fn encode_run(is_black: bool, pixels: u32) -> CodeWord {
+    let index = if pixels < 64 { pixels } else { 63 + pixels / 64 } as usize;
+    let long_start = TERMINATING.len() + MAKE_UP.len();
+    let text = match (index.checked_sub(TERMINATING.len()), index.checked_sub(long_start)) {
+        (_, Some(index)) => return CodeWord::new(LONG_MAKE_UP[index]),
         (Some(index), _) => MAKE_UP[index],
         _ => TERMINATING[index],
     };
-    Word::new(if is_black { text.1 } else { text.0 })
+    CodeWord::new(if is_black { text.1 } else { text.0 })
 }
 
-/// The run whose code word these bits begin with, and the length of that word. `bits` are the next [`WINDOW`].
-pub(super) fn run_at(is_black: bool, bits: u32) -> Option<(u32, u32)> {
-    let (pels, length) = RUNS[usize::from(is_black)][bits as usize];
-    (length > 0).then_some((pels.into(), length.into()))
+/// Decodes the code word at the start of `bits`, which holds the next [`MAX_CODE_BITS`] bits of
+/// input. Returns the run length and the length of the code word.
+pub(super) fn decode_run(is_black: bool, bits: u32) -> Option<(u32, u32)> {
+    let (pixels, length) = DECODE_TABLES[usize::from(is_black)][bits as usize];
+    (length > 0).then_some((pixels.into(), length.into()))
 }
 
-/// Bits of the longest code word of a run.
-pub(super) const WINDOW: u32 = 13;
+/// The length of the longest run-length code word.
+pub(super) const MAX_CODE_BITS: u32 = 13;
 
-/// For white and black: runs and lengths of their words, by the next bits.
-static RUNS: LazyLock<[Vec<(u16, u8)>; 2]> = LazyLock::new(|| {
+/// Decoding tables for white and black, indexed by the next [`MAX_CODE_BITS`] bits. Each entry
+/// holds the run length and the length of the code word, which is 0 for an invalid code.
+static DECODE_TABLES: LazyLock<[Vec<(u16, u8)>; 2]> = LazyLock::new(|| {
     [false, true].map(|is_black| {
-        let mut runs = vec![(0, 0); 1 << WINDOW];
-        for pels in (0..64).chain((64..=LONGEST).step_by(64)) {
-            let Word { bits, length } = run(is_black, pels);
-            let free = WINDOW - length;
-            let (from, to) = (bits << free, (bits + 1) << free);
-            runs[from as usize..to as usize].fill((pels as u16, length as u8));
+        let mut table = vec![(0, 0); 1 << MAX_CODE_BITS];
+        for pixels in (0..64).chain((64..=MAX_CODED_RUN).step_by(64)) {
+            let CodeWord { bits, length } = encode_run(is_black, pixels);
+            let unused_bits = MAX_CODE_BITS - length;
+            let (from, to) = (bits << unused_bits, (bits + 1) << unused_bits);
+            table[from as usize..to as usize].fill((pixels as u16, length as u8));
         }
-        runs
+        table
     })
 });
 
-/// Terminating codes of 0 to 63 pels, white and black (T.4 table 2).
+/// White and black terminating codes for runs of 0 to 63 pixels (T.4 table 2).
 const TERMINATING: [(&str, &str); 64] = [
     ("00110101", "0000110111"),
     ("000111", "010"),
@@ -154,7 +157,7 @@ const TERMINATING: [(&str, &str); 64] = [
     ("00110100", "000001100111"),
 ];
 
-/// Make-up codes of 64, 128 and so on to 1,728 pels, white and black (T.4 table 3a).
+/// White and black make-up codes for runs of 64, 128, ..., 1,728 pixels (T.4 table 3a).
 const MAKE_UP: [(&str, &str); 27] = [
     ("11011", "0000001111"),
     ("10010", "000011001000"),
@@ -185,7 +188,7 @@ const MAKE_UP: [(&str, &str); 27] = [
     ("010011011", "0000001100101"),
 ];
 
-/// Make-up codes of 1,792, 1,856 and so on to 2,560 pels, of either colour (T.4 table 3b).
+/// Make-up codes for runs of 1,792, 1,856, ..., 2,560 pixels of either colour (T.4 table 3b).
 const LONG_MAKE_UP: [&str; 13] = [
     "00000001000",
     "00000001100",

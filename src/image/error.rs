@@ -2,72 +2,78 @@
 
 use std::fmt;
 
-use super::coding::Damage;
+use super::codec::DecodeError;
 
-/// Why octets are no pages.
+/// An error in reading or decoding pages. Page and line numbers start at 1.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Error {
-    /// They are of no format that is read here; which, if that can be told.
-    Format(Option<&'static str>),
-    /// A page, from 1, is grey or coloured.
-    Colour(usize),
-    /// A page, from 1, is stored in a way that is not read here.
-    Way(usize, String),
-    /// A page, from 1, ends in this line.
-    Short(usize, Option<u32>),
-    /// This line of a page, both from 1, makes no sense; or none of it does.
-    Damaged(usize, Option<u32>),
-    /// A page, from 1, is larger than any paper.
-    Large(usize),
+pub(crate) enum ImageError {
+    /// The file format is not supported. Holds a description of the format if it was recognised.
+    UnsupportedFormat(Option<&'static str>),
+    /// The given page is greyscale or colour.
+    NotBilevel(usize),
+    /// The given page uses an unsupported layout or compression, which the string describes.
+    UnsupportedStorage(usize, String),
+    /// The data ends early in the given page and, if known, line.
+    Truncated(usize, Option<u32>),
+    /// The data is invalid in the given page and, if known, line.
+    Corrupt(usize, Option<u32>),
+    /// The given page is larger than any paper size.
+    TooLarge(usize),
 }
 
-impl Damage {
-    /// The same damage in what follows so many lines.
-    pub(super) fn after(self, lines: u32) -> Self {
+impl DecodeError {
+    /// Adds `lines` to the line number, for an error in a strip that follows that many lines.
+    pub(super) fn offset_by(self, lines: u32) -> Self {
         match self {
-            Self::Short(line) => Self::Short(lines + line),
-            Self::Line(line) => Self::Line(lines + line),
-            Self::Long => self,
+            Self::Truncated(line) => Self::Truncated(lines + line),
+            Self::InvalidLine(line) => Self::InvalidLine(lines + line),
+            Self::TooLong => self,
         }
     }
 
-    pub(super) fn in_page(self, page: usize) -> Error {
+    pub(super) fn in_page(self, page: usize) -> ImageError {
         match self {
-            Self::Short(line) => Error::Short(page, Some(line)),
-            Self::Line(line) => Error::Damaged(page, Some(line)),
-            Self::Long => Error::Large(page),
+            Self::Truncated(line) => ImageError::Truncated(page, Some(line)),
+            Self::InvalidLine(line) => ImageError::Corrupt(page, Some(line)),
+            Self::TooLong => ImageError::TooLarge(page),
         }
     }
 }
 
-impl std::error::Error for Error {}
+impl std::error::Error for ImageError {}
 
-impl fmt::Display for Error {
-    /// What is wrong, and what to do.
+impl fmt::Display for ImageError {
+    /// Describes the error and how to fix it.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        const SAVE: &str = "save it as a black-and-white TIFF";
-        let place = |page: &usize, line: &Option<u32>| match line {
+        const ADVICE: &str = "save it as a black-and-white TIFF";
+        let location = |page: &usize, line: &Option<u32>| match line {
             Some(line) => format!("line {line} of page {page}"),
             None => format!("page {page}"),
         };
         match self {
-            Self::Format(Some(format)) => write!(f, "this is {format}; {SAVE}"),
-            Self::Format(None) => write!(f, "this is neither a TIFF nor a PBM file; {SAVE}"),
-            Self::Colour(page) => write!(f, "page {page} is greyscale or colour; {SAVE}"),
-            Self::Way(page, way) => {
+            Self::UnsupportedFormat(Some(format)) => write!(f, "this is {format}; {ADVICE}"),
+            Self::UnsupportedFormat(None) => {
+                write!(f, "this is neither a TIFF nor a PBM file; {ADVICE}")
+            }
+            Self::NotBilevel(page) => write!(f, "page {page} is greyscale or colour; {ADVICE}"),
+            Self::UnsupportedStorage(page, storage) => {
                 write!(
                     f,
-                    "page {page} is stored {way}, which faxsim cannot read; {SAVE} with Group 4 compression"
+                    "page {page} is stored {storage}, which faxsim cannot read; {ADVICE} with Group 4 compression"
                 )
             }
-            Self::Short(page, line) => {
-                write!(f, "the file is truncated in {}; copy or save it again", place(page, line))
+            Self::Truncated(page, line) => {
+                write!(
+                    f,
+                    "the file is truncated in {}; copy or save it again",
+                    location(page, line)
+                )
             }
-            Self::Damaged(page, line) => {
-                write!(f, "{} is corrupt; copy or save the file again", place(page, line))
+            Self::Corrupt(page, line) => {
+                write!(f, "{} is corrupt; copy or save the file again", location(page, line))
             }
-            Self::Large(page) => {
-                write!(f, "page {page} is larger than any paper size; {SAVE} at its actual size")
+            Self::TooLarge(page) => {
+                write!(f, "page {page} is larger than any paper size; {ADVICE} at its actual size")
             }
         }
     }

@@ -1,47 +1,48 @@
-//! Real pages: reads the files that people have, makes of them what a facsimile sends, codes and decodes that.
+//! Page images: reads image files, converts them to fax pages, and encodes and decodes those pages.
 //!
-//! - `bitmap` is an image in memory, `fitting` makes a `page` of one.
-//! - `coding` has MH, MR and MMR, with the words in `codes`.
-//! - `tiff` and `pbm` read files; `tiff` writes them, too.
-//! - `sample` draws a page to try things with.
+//! - `bitmap` holds an image in memory, and `scaling` converts it to a `page`.
+//! - `codec` implements MH, MR and MMR, using the code tables in `codes`.
+//! - `tiff` and `pbm` read files; `tiff` also writes them.
+//! - `sample` generates a test page.
 //!
-//! Octets go in and octets come out: this room knows no file system, no clock, and nothing of calls.
+//! This module works on byte slices and does no I/O.
 
 #[cfg(test)]
 mod tests;
 
 mod bitmap;
+mod codec;
 mod codes;
-mod coding;
 mod error;
-mod fitting;
 mod page;
 mod pbm;
 mod sample;
+mod scaling;
 mod tiff;
 
-pub(crate) use error::Error;
-pub(crate) use page::Page;
-pub(crate) use sample::sample;
+pub(crate) use error::ImageError;
+pub(crate) use page::PageImage;
+pub(crate) use sample::sample_page;
 pub(crate) use tiff::write as write_tiff;
 
-/// Reads the pages of a TIFF or PBM file, each at the resolution that is closest to its own.
-pub(crate) fn read(octets: &[u8]) -> Result<Vec<Page>, Error> {
+/// Reads the pages of a TIFF or PBM file, each at the fax resolution closest to its own.
+pub(crate) fn read(octets: &[u8]) -> Result<Vec<PageImage>, ImageError> {
     match octets {
         [b'I', b'I', ..] | [b'M', b'M', ..] => tiff::read(octets),
         [b'P', b'1' | b'4', ..] => pbm::read(octets),
-        [b'P', b'2' | b'3' | b'5' | b'6', ..] => Err(Error::Colour(1)),
-        _ => Err(Error::Format(format(octets))),
+        [b'P', b'2' | b'3' | b'5' | b'6', ..] => Err(ImageError::NotBilevel(1)),
+        _ => Err(ImageError::UnsupportedFormat(detect_format(octets))),
     }
 }
 
-/// What octets are that are no text, by the way in which they begin.
-pub(crate) fn format(octets: &[u8]) -> Option<&'static str> {
-    FORMATS.iter().find(|(begin, _)| octets.starts_with(begin)).map(|(_, name)| *name)
+/// Describes the file format of `octets`, if their magic number is recognised.
+pub(crate) fn detect_format(octets: &[u8]) -> Option<&'static str> {
+    MAGIC_NUMBERS.iter().find(|(magic, _)| octets.starts_with(magic)).map(|(_, name)| *name)
 }
 
-/// How files begin that people may take for faxes.
-const FORMATS: [(&[u8], &str); 11] = [
+/// Magic numbers of file formats that users may supply as faxes, each with a description for error
+/// messages.
+const MAGIC_NUMBERS: [(&[u8], &str); 11] = [
     (b"II\x2A\0", "a TIFF file"),
     (b"MM\0\x2A", "a TIFF file"),
     (b"P4", "a PBM file"),

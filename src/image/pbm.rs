@@ -1,93 +1,96 @@
-//! PBM files, of Netpbm: a header in words, then pels as digits (P1) or packed (P4). A file may have several images.
+//! Reads Netpbm PBM files: a text header followed by pixels as ASCII digits (P1) or packed bits
+//! (P4). A file may contain several images.
 
 use super::bitmap::Bitmap;
-use super::error::Error;
-use super::fitting::fitted;
-use super::page::Page;
+use super::error::ImageError;
+use super::page::PageImage;
+use super::scaling::fit_to_page;
 
-pub(super) fn read(octets: &[u8]) -> Result<Vec<Page>, Error> {
-    let mut reader = Reader { octets, at: 0 };
+pub(super) fn read(octets: &[u8]) -> Result<Vec<PageImage>, ImageError> {
+    let mut reader = PbmReader { octets, position: 0 };
     let mut pages = Vec::new();
     loop {
-        let number = pages.len() + 1;
-        let bitmap = reader.image(number)?;
-        pages.push(fitted(bitmap, None).ok_or(Error::Large(number))?);
-        reader.skip_blanks();
-        if reader.at == octets.len() {
+        let page_number = pages.len() + 1;
+        let bitmap = reader.read_image(page_number)?;
+        pages.push(fit_to_page(bitmap, None).ok_or(ImageError::TooLarge(page_number))?);
+        reader.skip_whitespace();
+        if reader.position == octets.len() {
             return Ok(pages);
         }
     }
 }
 
-struct Reader<'a> {
+struct PbmReader<'a> {
     octets: &'a [u8],
-    at: usize,
+    position: usize,
 }
 
-impl Reader<'_> {
-    fn image(&mut self, number: usize) -> Result<Bitmap, Error> {
-        let is_packed = match self.octets[self.at..] {
+impl PbmReader<'_> {
+    fn read_image(&mut self, page_number: usize) -> Result<Bitmap, ImageError> {
+        let is_packed = match self.octets[self.position..] {
             [b'P', b'4', ..] => true,
             [b'P', b'1', ..] => false,
-            _ => return Err(Error::Damaged(number, None)),
+            _ => return Err(ImageError::Corrupt(page_number, None)),
         };
-        self.at += 2;
-        let (Some(width), Some(height)) = (self.number(), self.number()) else {
-            return Err(Error::Damaged(number, None));
+        self.position += 2;
+        let (Some(width), Some(height)) = (self.read_number(), self.read_number()) else {
+            return Err(ImageError::Corrupt(page_number, None));
         };
         if width == 0 || height == 0 {
-            return Err(Error::Damaged(number, None));
+            return Err(ImageError::Corrupt(page_number, None));
         }
-        if !Bitmap::may_be(width, height) {
-            return Err(Error::Large(number));
+        if !Bitmap::is_valid_size(width, height) {
+            return Err(ImageError::TooLarge(page_number));
         }
         let mut bitmap = Bitmap::new(width);
         if is_packed {
-            // One blank ends the header.
-            self.at += 1;
+            // A single whitespace character ends the header.
+            self.position += 1;
         }
         for line in 1..=height {
-            let row = if is_packed { self.packed(&bitmap) } else { self.digits(width) };
-            bitmap.push(&row.ok_or(Error::Short(number, Some(line)))?);
+            let row =
+                if is_packed { self.read_packed_row(&bitmap) } else { self.read_ascii_row(width) };
+            bitmap.push_row(&row.ok_or(ImageError::Truncated(page_number, Some(line)))?);
         }
         Ok(bitmap)
     }
 
-    fn packed(&mut self, bitmap: &Bitmap) -> Option<Vec<u8>> {
-        let row = self.octets.get(self.at..)?.get(..bitmap.row_octets())?;
-        self.at += row.len();
+    fn read_packed_row(&mut self, bitmap: &Bitmap) -> Option<Vec<u8>> {
+        let row = self.octets.get(self.position..)?.get(..bitmap.row_len())?;
+        self.position += row.len();
         Some(row.to_vec())
     }
 
-    /// A row of digits, with blanks between them or without.
-    fn digits(&mut self, width: u32) -> Option<Vec<u8>> {
+    /// Reads a row of digits, which may be separated by whitespace.
+    fn read_ascii_row(&mut self, width: u32) -> Option<Vec<u8>> {
         let mut row = vec![0; width.div_ceil(8) as usize];
         for at in 0..width as usize {
-            self.skip_blanks();
-            let digit = self.octets.get(self.at).filter(|it| matches!(it, b'0' | b'1'))?;
+            self.skip_whitespace();
+            let digit = self.octets.get(self.position).filter(|it| matches!(it, b'0' | b'1'))?;
             row[at / 8] |= (digit - b'0') << (7 - at % 8);
-            self.at += 1;
+            self.position += 1;
         }
         Some(row)
     }
 
-    fn number(&mut self) -> Option<u32> {
-        self.skip_blanks();
-        let digits = self.octets[self.at..].iter().take_while(|it| it.is_ascii_digit()).count();
-        let text = str::from_utf8(&self.octets[self.at..][..digits]).ok()?;
-        self.at += digits;
+    fn read_number(&mut self) -> Option<u32> {
+        self.skip_whitespace();
+        let digit_count =
+            self.octets[self.position..].iter().take_while(|it| it.is_ascii_digit()).count();
+        let text = str::from_utf8(&self.octets[self.position..][..digit_count]).ok()?;
+        self.position += digit_count;
         text.parse().ok()
     }
 
-    /// Skips blanks, and comments up to the end of their line.
-    fn skip_blanks(&mut self) {
-        while let Some(octet) = self.octets.get(self.at) {
+    /// Skips whitespace and `#` comments.
+    fn skip_whitespace(&mut self) {
+        while let Some(octet) = self.octets.get(self.position) {
             match octet {
                 b'#' => {
-                    let rest = &self.octets[self.at..];
-                    self.at += rest.iter().position(|&it| it == b'\n').unwrap_or(rest.len());
+                    let rest = &self.octets[self.position..];
+                    self.position += rest.iter().position(|&it| it == b'\n').unwrap_or(rest.len());
                 }
-                _ if octet.is_ascii_whitespace() => self.at += 1,
+                _ if octet.is_ascii_whitespace() => self.position += 1,
                 _ => return,
             }
         }

@@ -1,63 +1,67 @@
-//! A page to try things with, which says in large letters of which job it is, and has as much on it as a letter.
+//! Generates a test page that shows its job and page number in large type and has about as much
+//! text as a business letter.
 
-use super::bitmap::{Bitmap, blacken};
-use super::page::{Page, WIDTH};
+use super::bitmap::{Bitmap, fill_black};
+use super::page::{PageImage, WIDTH};
 use crate::network::page::Resolution;
 
-/// Lines of an A4 page at fine resolution: 297 mm with 7.7 lines each.
+/// The height of an A4 page at fine resolution: 297 mm at 7.7 lines per mm.
 const HEIGHT: u32 = 2_287;
-/// White pels at each side.
+/// The margin on each side, in pixels.
 const MARGIN: u32 = 96;
-/// The largest and the usual size of letters: how many pels each of their dots has.
-const LARGE: u32 = 16;
-const SMALL: u32 = 3;
-/// Dots from letter to letter, and from line to line.
+/// Font scales, in pixels per glyph dot: the maximum for headings, and the one for body text.
+const HEADING_SCALE: u32 = 16;
+const BODY_SCALE: u32 = 3;
+/// Character pitch and line pitch, in glyph dots.
 const PITCH: (u32, u32) = (6, 12);
 
-/// Page `page`, from 1, of a job, with both numbers to be read on it.
-pub(crate) fn sample(job: u64, page: u32) -> Page {
+/// Generates a page labelled with `job` and the 1-based number `page`.
+pub(crate) fn sample_page(job: u64, page: u32) -> PageImage {
     let mut rows = vec![vec![0; WIDTH as usize / 8]; HEIGHT as usize];
     let mut top = MARGIN;
     for text in [format!("JOB {job}"), format!("PAGE {page}")] {
-        let dot = LARGE.min((WIDTH - 2 * MARGIN) / (PITCH.0 * text.len() as u32));
-        write(&mut rows, top, dot, &text);
-        top += PITCH.1 * dot;
+        let scale = HEADING_SCALE.min((WIDTH - 2 * MARGIN) / (PITCH.0 * text.len() as u32));
+        draw_text(&mut rows, top, scale, &text);
+        top += PITCH.1 * scale;
     }
     for line in 1.. {
-        if top + PITCH.1 * SMALL > HEIGHT - MARGIN {
+        if top + PITCH.1 * BODY_SCALE > HEIGHT - MARGIN {
             break;
         }
         let text = format!("JOB {job} PAGE {page} LINE {line}   ");
-        let fit = (WIDTH - 2 * MARGIN) / (PITCH.0 * SMALL);
-        // Lines end like those of a paragraph.
-        let letters = if line % 5 == 0 { fit / 2 } else { fit };
-        let text: String = text.chars().cycle().take(letters as usize).collect();
-        write(&mut rows, top, SMALL, &text);
-        top += PITCH.1 * SMALL;
+        let chars_per_line = (WIDTH - 2 * MARGIN) / (PITCH.0 * BODY_SCALE);
+        // Every fifth line is short, like the last line of a paragraph.
+        let char_count = if line % 5 == 0 { chars_per_line / 2 } else { chars_per_line };
+        let text: String = text.chars().cycle().take(char_count as usize).collect();
+        draw_text(&mut rows, top, BODY_SCALE, &text);
+        top += PITCH.1 * BODY_SCALE;
     }
     let mut bitmap = Bitmap::new(WIDTH);
     for row in &rows {
-        bitmap.push(row);
+        bitmap.push_row(row);
     }
-    Page::new(bitmap, Resolution::Fine)
+    PageImage::new(bitmap, Resolution::Fine)
 }
 
-/// Writes a line of text, with `dot` pels for each dot of a letter.
-fn write(rows: &mut [Vec<u8>], top: u32, dot: u32, text: &str) {
-    for (letter, left) in text.chars().zip((MARGIN..).step_by((PITCH.0 * dot) as usize)) {
-        let dots = LETTERS.iter().find(|(own, _)| *own == letter).map_or([0; 7], |(_, dots)| *dots);
-        for (dots, top) in dots.into_iter().zip((top..).step_by(dot as usize)) {
+/// Draws a line of text starting at row `top`, with `scale` pixels per glyph dot.
+fn draw_text(rows: &mut [Vec<u8>], top: u32, scale: u32, text: &str) {
+    for (letter, left) in text.chars().zip((MARGIN..).step_by((PITCH.0 * scale) as usize)) {
+        let dots = GLYPHS
+            .iter()
+            .find(|(character, _)| *character == letter)
+            .map_or([0; 7], |(_, dots)| *dots);
+        for (dots, top) in dots.into_iter().zip((top..).step_by(scale as usize)) {
             for column in (0..5).filter(|column| dots & 0b1_0000 >> column != 0) {
-                for row in &mut rows[top as usize..(top + dot) as usize] {
-                    blacken(row, left + column * dot, left + (column + 1) * dot);
+                for row in &mut rows[top as usize..(top + scale) as usize] {
+                    fill_black(row, left + column * scale, left + (column + 1) * scale);
                 }
             }
         }
     }
 }
 
-/// Letters of five by seven dots; all others are blank.
-const LETTERS: [(char, [u8; 7]); 20] = [
+/// A font of 5 by 7 dots. Characters that are not listed are blank.
+const GLYPHS: [(char, [u8; 7]); 20] = [
     ('0', [0b01110, 0b10001, 0b10011, 0b10101, 0b11001, 0b10001, 0b01110]),
     ('1', [0b00100, 0b01100, 0b00100, 0b00100, 0b00100, 0b00100, 0b01110]),
     ('2', [0b01110, 0b10001, 0b00001, 0b00010, 0b00100, 0b01000, 0b11111]),

@@ -15,7 +15,7 @@ use super::journal::Taken;
 use super::wire::{Order, Pages, Report, Trouble, receive, send};
 use super::{JOURNAL, Mistake, Originals, Pictures, SERVERS, store};
 use crate::ids::{JobId, Part, ServerId};
-use crate::image::{self, Page, write_tiff};
+use crate::image::{self, PageImage, write_tiff};
 use crate::network::facsimile::Coding;
 use crate::network::page::Resolution;
 use crate::protocol::{DispatcherAction, Input, Message, Node, Output};
@@ -310,7 +310,7 @@ impl<'a> Company<'a> {
                 files.collect()
             }
             Input::Page { job, .. } => {
-                vec![self.originals.page(job, step.kinds, step.page).coded(step.coding)]
+                vec![self.originals.page(job, step.kinds, step.page).encode(step.coding)]
             }
             _ => Pages::new(),
         }
@@ -381,7 +381,7 @@ impl<'a> Company<'a> {
             }
             let resolution = self.originals.resolution(document);
             let read = |file: &Vec<u8>| match coding {
-                Some(coding) => Page::decoded(file, coding, resolution).ok(),
+                Some(coding) => PageImage::decode(file, coding, resolution).ok(),
                 None => image::read(file).ok().and_then(|mut pages| pages.pop()),
             };
             let read: Vec<_> = files.iter().map(read).collect();

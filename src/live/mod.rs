@@ -29,11 +29,11 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::JobId;
-use crate::image::{Page, sample};
+use crate::image::{PageImage, sample_page};
 use crate::network::page::Resolution;
 
 /// What is on the pages of each kind of document, where that is known.
-pub(crate) type Pictures = Vec<Vec<Option<Page>>>;
+pub(crate) type Pictures = Vec<Vec<Option<PageImage>>>;
 
 /// The pages that clients and callers send: those of the scenario's files, and else pictures with the job's number. Some of the last
 /// ones are kept, since each is looked at again when it arrives.
@@ -41,7 +41,7 @@ struct Originals<'a> {
     pictures: &'a Pictures,
     /// At which resolution each kind of document is scanned.
     resolutions: Vec<Resolution>,
-    drawn: BTreeMap<(JobId, u32), Page>,
+    drawn: BTreeMap<(JobId, u32), PageImage>,
 }
 
 impl Originals<'_> {
@@ -52,7 +52,7 @@ impl Originals<'_> {
     }
 
     /// The page of this number, from 0, of a document of these kinds.
-    fn page(&mut self, job: JobId, (document, kinds): (u32, &[u16]), page: u32) -> &Page {
+    fn page(&mut self, job: JobId, (document, kinds): (u32, &[u16]), page: u32) -> &PageImage {
         let picture = kinds.get(page as usize).and_then(|&kind| {
             self.pictures.get(document as usize)?.get(usize::from(kind))?.as_ref()
         });
@@ -63,7 +63,7 @@ impl Originals<'_> {
             self.drawn.pop_first();
         }
         let resolution = self.resolution(document);
-        let draw = || sample(job.0.into(), page + 1).at(resolution);
+        let draw = || sample_page(job.0.into(), page + 1).with_resolution(resolution);
         self.drawn.entry((job, page)).or_insert_with(draw)
     }
 }

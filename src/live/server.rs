@@ -12,7 +12,7 @@ use super::store::{self, Numbers, Store};
 use super::wire::{Letter, Order, Pages, Report, Trouble, receive, send};
 use super::{JOURNAL, Mistake};
 use crate::ids::{JobId, ServerId};
-use crate::image::{self, Page};
+use crate::image::{self, PageImage};
 use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Outbox, Output};
 use crate::scenario::Scenario;
@@ -251,7 +251,7 @@ impl<'s> Server<'s> {
             Input::Page { job, .. } => {
                 // It is decoded as it comes in. The journal may say that it is stored, so that it has to be there.
                 let [octets] = &pages[..] else { return Err("a page is missing".into()) };
-                let page = Page::decoded(octets, taken.coding(), taken.resolution());
+                let page = PageImage::decode(octets, taken.coding(), taken.resolution());
                 let file = store::file(&page.map_err(|error| error.to_string())?);
                 self.store.keep(job, taken.page, &file)?;
             }
@@ -305,7 +305,7 @@ impl<'s> Server<'s> {
                 let coding = negotiated_encoding(self.scenario, self.id, to);
                 let coded = |file: Vec<u8>| {
                     let pages = image::read(&file).map_err(io::Error::other)?;
-                    Ok(pages.iter().flat_map(|page| page.coded(coding)).collect())
+                    Ok(pages.iter().flat_map(|page| page.encode(coding)).collect())
                 };
                 return self.document(job)?.into_iter().map(coded).collect();
             }

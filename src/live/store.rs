@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::durable;
 use crate::ids::JobId;
-use crate::image::{Page, write_tiff};
+use crate::image::{PageImage, write_tiff};
 
 /// Pages, each by its job and its number from 0.
 pub(super) type Numbers = BTreeSet<(JobId, u32)>;
@@ -70,7 +70,7 @@ impl Store {
 }
 
 /// A page as it is kept, and as it goes over the LANs.
-pub(super) fn file(page: &Page) -> Vec<u8> {
+pub(super) fn file(page: &PageImage) -> Vec<u8> {
     write_tiff(std::slice::from_ref(page))
 }
 

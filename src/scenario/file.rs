@@ -21,7 +21,8 @@ pub(super) fn read(
 ) -> Result<(String, String), Problem> {
     let name = path.display().to_string();
     let octets = octets(path, what, whence, most).map_err(|message| Problem::of(&name, message))?;
-    if let Some(format) = image::format(&octets).filter(|_| str::from_utf8(&octets).is_err()) {
+    if let Some(format) = image::detect_format(&octets).filter(|_| str::from_utf8(&octets).is_err())
+    {
         let message = format!(
             "this is {format}, but {what} must be text; `faxsim explain` shows the transmission \
              time of a black-and-white TIFF"

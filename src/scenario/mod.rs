@@ -114,7 +114,7 @@ pub use traffic::{Arrivals, Direction, LogRow, Mix, Replay, Route, Service, Stag
 pub use trunks::{OtherCalls, TrunkSpec, WhenFull};
 pub(crate) use words::{hint, quoted_list};
 
-use crate::image::Page;
+use crate::image::PageImage;
 use calendar::Clock;
 use logs::Logs;
 use page_files::PageFiles;
@@ -169,7 +169,7 @@ impl Loaded {
     }
 
     /// What is on the pages of each kind of document, in the order of [`DocumentSpec::pages`]; none where no file says it.
-    pub(crate) fn pictures(&self) -> Result<Vec<Vec<Option<Page>>>, Problem> {
+    pub(crate) fn pictures(&self) -> Result<Vec<Vec<Option<PageImage>>>, Problem> {
         let documents = self.scenario.documents.iter();
         let pictures = documents
             .map(|it| page_files::pictures(&self.root, &self.source, &it.name, it.resolution));

@@ -12,7 +12,7 @@ use super::problem::{Place, Problem, Source};
 use super::reader::Reader;
 use super::shape::Shape;
 use super::tree::{Node, Table, Value};
-use crate::image::{self, Page};
+use crate::image::{self, PageImage};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, Modem};
 use crate::network::page::{PageSizes, Resolution};
@@ -34,8 +34,8 @@ const HEADER: &str = "resolution,raw,mh,mr,mmr";
 pub(super) struct FilePage([PageSizes; 2]);
 
 impl FilePage {
-    fn new(page: &Page) -> Self {
-        Self(RESOLUTIONS.map(|(_, resolution)| page.clone().at(resolution).sizes()))
+    fn new(page: &PageImage) -> Self {
+        Self(RESOLUTIONS.map(|(_, resolution)| page.clone().with_resolution(resolution).sizes()))
     }
 
     /// Its sizes at a resolution.
@@ -46,7 +46,7 @@ impl FilePage {
 }
 
 /// Reads the pages of a file, or says what is wrong with it.
-pub(super) fn open(path: &Path) -> Result<Vec<Page>, String> {
+pub(super) fn open(path: &Path) -> Result<Vec<PageImage>, String> {
     let whence = "name a TIFF or PBM file, relative to the scenario file";
     let octets = file::octets(path, "a page", whence, MOST)?;
     image::read(&octets).map_err(|error| error.to_string())
@@ -67,7 +67,7 @@ pub(crate) fn page_calls(path: &Path) -> Result<Option<PageCalls>, Problem> {
     // What is no page may be a scenario; its reader says what is wrong with it otherwise.
     let Ok(octets) = file::octets(path, "", "", MOST) else { return Ok(None) };
     let pages = match image::read(&octets) {
-        Err(image::Error::Format(None)) => return Ok(None),
+        Err(image::ImageError::UnsupportedFormat(None)) => return Ok(None),
         read => read.map_err(|error| Problem::of(path.display().to_string(), error.to_string()))?,
     };
     let pages: Vec<_> = pages.iter().map(FilePage::new).collect();
@@ -137,7 +137,7 @@ pub(super) fn pictures(
     source: &Source,
     document: &str,
     resolution: Resolution,
-) -> Result<Vec<Option<Page>>, String> {
+) -> Result<Vec<Option<PageImage>>, String> {
     let mut pictures = Vec::new();
     let kinds = root.table("documents").and_then(|all| all.table(document)?.get(PAGES));
     let Some(Node { value: Value::List(kinds), .. }) = kinds else { return Ok(pictures) };
@@ -150,7 +150,7 @@ pub(super) fn pictures(
             }
             Some(Value::Text(path)) => {
                 let pages = open(&source.beside(path))?.into_iter();
-                pictures.extend(pages.map(|page| Some(page.at(resolution))));
+                pictures.extend(pages.map(|page| Some(page.with_resolution(resolution))));
             }
             _ => pictures.push(None),
         }
@@ -163,7 +163,7 @@ const PAGES: &str = "pages";
 const FILE: &str = "file";
 
 /// The sizes of pages as a table.
-fn table(pages: &[Page]) -> String {
+fn table(pages: &[PageImage]) -> String {
     let mut text = format!("{HEADER}\n");
     for FilePage(sizes) in pages.iter().map(FilePage::new) {
         for ((name, _), PageSizes { raw, mh, mr, mmr }) in RESOLUTIONS.iter().zip(sizes) {

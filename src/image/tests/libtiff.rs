@@ -1,5 +1,6 @@
-//! The same pages in libtiff: what it writes is read here, and what is coded here is what it codes, octet for octet. Needs its
-//! program tiffcp (Debian's libtiff-tools); where that is missing the tests are skipped, but not under CI.
+//! Cross-checks against libtiff: the decoder must read its files, and the encoder must produce
+//! identical octets. Requires `tiffcp` (Debian's libtiff-tools). Without it the tests are skipped,
+//! except in CI, where they fail.
 
 use std::fs;
 use std::path::Path;
@@ -9,48 +10,46 @@ use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 use tempfile::TempDir;
 
-use super::super::coding::lines;
+use super::super::codec::encode_lines;
 use super::super::tiff::first_strip;
 use super::*;
 
-/// Whether libtiff's program is here.
-fn is_here() -> bool {
-    let is_here = Command::new("tiffcp").arg("-h").output().is_ok();
-    if !is_here {
-        assert!(
-            std::env::var_os("CI").is_none(),
-            "under CI there must be libtiff's program tiffcp"
-        );
+/// Returns whether `tiffcp` is installed. Panics in CI if it is not.
+fn has_tiffcp() -> bool {
+    let is_installed = Command::new("tiffcp").arg("-h").output().is_ok();
+    if !is_installed {
+        assert!(std::env::var_os("CI").is_none(), "libtiff's tiffcp must be installed in CI");
         eprintln!("skipped: no tiffcp is here (Debian's libtiff-tools)");
     }
-    is_here
+    is_installed
 }
 
-/// What tiffcp makes of a file.
+/// Converts `file` with `tiffcp` and returns the result.
 fn tiffcp(folder: &Path, file: &[u8], options: &str) -> Vec<u8> {
     let [from, to] = ["from.tif", "to.tif"].map(|name| folder.join(name));
     fs::write(&from, file).unwrap();
-    let done = Command::new("tiffcp").args(options.split(' ')).args([&from, &to]).output().unwrap();
-    assert!(done.status.success() && done.stderr.is_empty(), "tiffcp {options}: {done:?}");
+    let output =
+        Command::new("tiffcp").args(options.split(' ')).args([&from, &to]).output().unwrap();
+    assert!(output.status.success() && output.stderr.is_empty(), "tiffcp {options}: {output:?}");
     fs::read(to).unwrap()
 }
 
-/// A TIFF file with an image that is not compressed, and so many lines to an inch.
-fn plain(image: &Bitmap, lines: u32) -> Vec<u8> {
-    let (pels, count) = (image.octets(), 11_u16);
-    let after = 8 + 2 + u32::from(count) * 12 + 4;
+/// Builds an uncompressed TIFF file from `image`.
+fn uncompressed_tiff(image: &Bitmap, lines_per_inch: u32) -> Vec<u8> {
+    let (pixels, count) = (image.octets(), 11_u16);
+    let ratios_offset = 8 + 2 + u32::from(count) * 12 + 4;
     let fields = [
         (256, 4, image.width()),
         (257, 4, image.height()),
         (258, 3, 1),
         (259, 3, 1),
         (262, 3, 0),
-        (273, 4, after + 16),
+        (273, 4, ratios_offset + 16),
         (277, 3, 1),
         (278, 4, image.height()),
-        (279, 4, pels.len() as u32),
-        (282, 5, after),
-        (283, 5, after + 8),
+        (279, 4, pixels.len() as u32),
+        (282, 5, ratios_offset),
+        (283, 5, ratios_offset + 8),
     ];
     let mut file = b"II\x2A\0\x08\0\0\0".to_vec();
     file.extend(count.to_le_bytes());
@@ -58,47 +57,58 @@ fn plain(image: &Bitmap, lines: u32) -> Vec<u8> {
         file.extend([field, kind, 1, 0].map(u16::to_le_bytes).concat());
         file.extend(value.to_le_bytes());
     }
-    file.extend([0, 204, 1, lines, 1].map(u32::to_le_bytes).concat());
-    file.extend(pels);
+    file.extend([0, 204, 1, lines_per_inch, 1].map(u32::to_le_bytes).concat());
+    file.extend(pixels);
     file
 }
 
-/// Images with every run that has a word of its own and some longer ones, in both colours, and of all kinds.
+/// Returns the test images: one with every encodable run length and some longer runs in both
+/// colours, solid images of many widths, random images, and the ITU charts.
 fn all_images() -> Vec<Bitmap> {
     let every_run =
         (0..2_700).map(|run| vec![run % 5, run, 3, 2_700 - run, run % 7]).collect::<Vec<_>>();
-    let plain = [1, 7, 8, 9, 1_728, 2_559, 2_560, 2_623, 2_624, 5_183, 5_184, 9_001]
+    let solid = [1, 7, 8, 9, 1_728, 2_559, 2_560, 2_623, 2_624, 5_183, 5_184, 9_001]
         .into_iter()
-        .flat_map(|width| [image(width, &vec![vec![]; 9]), image(width, &vec![vec![0, width]; 9])]);
+        .flat_map(|width| {
+            [
+                image_from_runs(width, &vec![vec![]; 9]),
+                image_from_runs(width, &vec![vec![0, width]; 9]),
+            ]
+        });
     let mut runner = TestRunner::deterministic();
     let charts = itu_charts().into_iter().map(|(_, chart)| chart.bitmap().clone());
-    let drawn = (0..40).map(|_| images().new_tree(&mut runner).unwrap().current());
-    [image(5_500, &every_run)].into_iter().chain(plain).chain(drawn).chain(charts).collect()
+    let random = (0..40).map(|_| arbitrary_image().new_tree(&mut runner).unwrap().current());
+    [image_from_runs(5_500, &every_run)]
+        .into_iter()
+        .chain(solid)
+        .chain(random)
+        .chain(charts)
+        .collect()
 }
 
 #[test]
-fn pages_are_coded_as_libtiff_codes_them() {
-    if !is_here() {
+fn encoder_output_matches_libtiff() {
+    if !has_tiffcp() {
         return;
     }
     let folder = TempDir::new().unwrap();
     for (number, image) in all_images().iter().enumerate() {
         for (options, scheme, lines_per_inch) in [
-            ("g3:1d", Scheme::Mh, 196),
-            ("g3:2d", Scheme::Mr(2), 98),
-            ("g3:2d", Scheme::Mr(4), 196),
-            ("g4", Scheme::Mmr, 196),
+            ("g3:1d", EncodingScheme::Mh, 196),
+            ("g3:2d", EncodingScheme::Mr(2), 98),
+            ("g3:2d", EncodingScheme::Mr(4), 196),
+            ("g4", EncodingScheme::Mmr, 196),
         ] {
-            let file = plain(image, lines_per_inch);
+            let file = uncompressed_tiff(image, lines_per_inch);
             let theirs = tiffcp(folder.path(), &file, &format!("-r 9999 -c {options}"));
             let ours = match scheme {
-                // libtiff leaves out the return to control.
-                Scheme::Mmr => encode(image, scheme),
-                _ => lines(image, scheme).octets,
+                // libtiff omits the return to control (RTC).
+                EncodingScheme::Mmr => encode(image, scheme),
+                _ => encode_lines(image, scheme).octets,
             };
             assert!(
                 first_strip(&theirs) == ours,
-                "image {number} of {} pels, {scheme:?}",
+                "image {number} of {} pixels, {scheme:?}",
                 image.width()
             );
         }
@@ -106,12 +116,12 @@ fn pages_are_coded_as_libtiff_codes_them() {
 }
 
 #[test]
-fn files_of_libtiff_are_read() {
-    if !is_here() {
+fn reads_files_written_by_libtiff() {
+    if !has_tiffcp() {
         return;
     }
     let folder = TempDir::new().unwrap();
-    let pages = vec![sample(3, 1), sample(3, 2).at(Resolution::Standard)];
+    let pages = vec![sample_page(3, 1), sample_page(3, 2).with_resolution(Resolution::Standard)];
     let file = write_tiff(&pages);
     for compression in
         ["none", "packbits", "lzw", "zip", "g3:1d", "g3:2d", "g3:1d:fill", "g3:2d:fill", "g4"]

@@ -1,4 +1,4 @@
-//! Pages from outside: files of other programs, coded pages that are damaged, images of any size.
+//! Tests for page images: round trips, files from other programs, corrupt data and scaling.
 
 mod libtiff;
 
@@ -6,104 +6,113 @@ use std::path::Path;
 
 use proptest::prelude::*;
 
-use super::bitmap::{Bitmap, blacken};
-use super::coding::{Scheme, decode, encode};
-use super::fitting::{Density, fitted};
+use super::bitmap::{Bitmap, fill_black};
+use super::codec::{EncodingScheme, decode, encode};
 use super::page::WIDTH;
+use super::scaling::{PixelDensity, fit_to_page};
 use super::*;
 use crate::network::facsimile::Coding;
 use crate::network::page::{Resolution, charts};
 
-const SCHEMES: [Scheme; 5] = [Scheme::Mh, Scheme::Plain, Scheme::Mr(2), Scheme::Mr(4), Scheme::Mmr];
+const SCHEMES: [EncodingScheme; 5] = [
+    EncodingScheme::Mh,
+    EncodingScheme::CcittRle,
+    EncodingScheme::Mr(2),
+    EncodingScheme::Mr(4),
+    EncodingScheme::Mmr,
+];
 
-/// An image whose rows are black in these runs of white and black.
-fn image(width: u32, rows: &[Vec<u32>]) -> Bitmap {
+/// Builds an image from the run lengths of each row, which alternate between white and black,
+/// starting with white.
+fn image_from_runs(width: u32, rows: &[Vec<u32>]) -> Bitmap {
     let mut image = Bitmap::new(width);
     for runs in rows {
-        let (mut row, mut at) = (vec![0; image.row_octets()], 0);
+        let (mut row, mut at) = (vec![0; image.row_len()], 0);
         for (run, is_black) in runs.iter().zip([false, true].into_iter().cycle()) {
             let end = (at + run).min(width);
             if is_black && end > at {
-                blacken(&mut row, at, end);
+                fill_black(&mut row, at, end);
             }
             at = end;
         }
-        image.push(&row);
+        image.push_row(&row);
     }
     image
 }
 
-/// Images of all widths, some larger than any run that has a word, whose rows resemble those above them or don't.
-fn images() -> impl Strategy<Value = Bitmap> {
+/// Generates images of various widths, some wider than the longest run with its own code word. Each
+/// row is either new or a slight variation of the row above.
+fn arbitrary_image() -> impl Strategy<Value = Bitmap> {
     let width = prop_oneof![1..70_u32, 1_720..1_740_u32, 2_500..9_000_u32];
-    let runs = |longest| prop::collection::vec(0..longest, 0..40);
+    let runs = |max_run| prop::collection::vec(0..max_run, 0..40);
     let row = prop_oneof![runs(4_u32), runs(70), runs(3_000)];
     (width, prop::collection::vec((row, 0..4_u32, any::<bool>()), 1..12)).prop_map(
         |(width, rows)| {
             let mut above = Vec::new();
-            let rows = rows.into_iter().map(|(row, moved, is_new)| {
+            let rows = rows.into_iter().map(|(row, jitter, is_new)| {
                 above =
-                    if is_new { row } else { above.iter().map(|run: &u32| run ^ moved).collect() };
+                    if is_new { row } else { above.iter().map(|run: &u32| run ^ jitter).collect() };
                 above.clone()
             });
-            image(width, &rows.collect::<Vec<_>>())
+            image_from_runs(width, &rows.collect::<Vec<_>>())
         },
     )
 }
 
 proptest! {
     #[test]
-    fn what_was_coded_is_decoded(image in images()) {
+    fn encoding_round_trips(image in arbitrary_image()) {
         for scheme in SCHEMES {
-            let coded = encode(&image, scheme);
-            prop_assert_eq!(&decode(&coded, scheme, image.width(), Some(image.height())), &Ok(image.clone()));
-            if scheme != Scheme::Plain {
-                prop_assert_eq!(&decode(&coded, scheme, image.width(), None), &Ok(image.clone()));
+            let encoded = encode(&image, scheme);
+            prop_assert_eq!(&decode(&encoded, scheme, image.width(), Some(image.height())), &Ok(image.clone()));
+            if scheme != EncodingScheme::CcittRle {
+                prop_assert_eq!(&decode(&encoded, scheme, image.width(), None), &Ok(image.clone()));
             }
         }
     }
 
     #[test]
-    fn a_coded_page_that_is_cut_short_is_refused(image in images(), cut in 0.0..1.0) {
-        for scheme in [Scheme::Mh, Scheme::Mr(4), Scheme::Mmr] {
-            let coded = encode(&image, scheme);
-            // The last words of an end may miss without harm.
-            let rest = &coded[..(coded.len().saturating_sub(9) as f64 * cut) as usize];
-            prop_assert!(decode(rest, scheme, image.width(), None).is_err());
+    fn truncated_page_is_rejected(image in arbitrary_image(), cut in 0.0..1.0) {
+        for scheme in [EncodingScheme::Mh, EncodingScheme::Mr(4), EncodingScheme::Mmr] {
+            let encoded = encode(&image, scheme);
+            // Cut at least 9 octets, because the tail of the end-of-page marker is not needed for
+            // decoding.
+            let truncated = &encoded[..(encoded.len().saturating_sub(9) as f64 * cut) as usize];
+            prop_assert!(decode(truncated, scheme, image.width(), None).is_err());
         }
     }
 
     #[test]
-    fn damaged_data_is_refused_or_another_image(
-        image in images(),
+    fn corrupt_data_is_rejected_or_keeps_the_image_size(
+        image in arbitrary_image(),
         flips in prop::collection::vec((0.0..1.0, 0..8), 1..9),
         height in prop::option::of(1..2_000_u32),
     ) {
         for scheme in SCHEMES {
-            let mut coded = encode(&image, scheme);
+            let mut encoded = encode(&image, scheme);
             for (at, bit) in &flips {
-                let at = (coded.len() as f64 * at) as usize;
-                coded[at] ^= 1_u8 << bit;
+                let at = (encoded.len() as f64 * at) as usize;
+                encoded[at] ^= 1_u8 << bit;
             }
-            if let Ok(other) = decode(&coded, scheme, image.width(), height) {
-                prop_assert_eq!(other.width(), image.width());
-                prop_assert!(height.is_none_or(|height| other.height() == height));
+            if let Ok(decoded) = decode(&encoded, scheme, image.width(), height) {
+                prop_assert_eq!(decoded.width(), image.width());
+                prop_assert!(height.is_none_or(|height| decoded.height() == height));
             }
         }
     }
 
     #[test]
-    fn any_octets_are_pages_or_an_error(octets in prop::collection::vec(any::<u8>(), 0..300), begin in 0..5_usize) {
-        let begin: &[u8] = [&b""[..], b"II\x2A\0\x08\0\0\0\x05\0", b"MM\0\x2A\0\0\0\x08\0\x05", b"P4 9 9 ", b"P1 3 "][begin];
-        let _ = read(&[begin, &octets].concat());
+    fn reading_arbitrary_input_never_panics(octets in prop::collection::vec(any::<u8>(), 0..300), prefix in 0..5_usize) {
+        let prefix: &[u8] = [&b""[..], b"II\x2A\0\x08\0\0\0\x05\0", b"MM\0\x2A\0\0\0\x08\0\x05", b"P4 9 9 ", b"P1 3 "][prefix];
+        let _ = read(&[prefix, &octets].concat());
     }
 
     #[test]
-    fn any_damage_to_a_file_gives_pages_or_an_error(
+    fn reading_corrupt_tiff_never_panics(
         flips in prop::collection::vec((any::<u16>(), any::<u8>()), 1..5),
         end in any::<u16>(),
     ) {
-        let mut file = write_tiff(&[page(&[vec![3, 4], vec![9, 700]]), page(&[vec![1_728]])]);
+        let mut file = write_tiff(&[page_from_runs(&[vec![3, 4], vec![9, 700]]), page_from_runs(&[vec![1_728]])]);
         let length = file.len();
         for (at, octet) in flips {
             file[usize::from(at) % length] = octet;
@@ -113,79 +122,83 @@ proptest! {
     }
 }
 
-fn page(rows: &[Vec<u32>]) -> Page {
-    Page::new(image(WIDTH, rows), Resolution::Fine)
+fn page_from_runs(rows: &[Vec<u32>]) -> PageImage {
+    PageImage::new(image_from_runs(WIDTH, rows), Resolution::Fine)
 }
 
 #[test]
-fn pages_are_what_they_were_in_a_file() {
-    let pages = [sample(7, 1), sample(7, 2).at(Resolution::Standard)];
+fn pages_round_trip_through_tiff() {
+    let pages = [sample_page(7, 1), sample_page(7, 2).with_resolution(Resolution::Standard)];
     assert_eq!(read(&write_tiff(&pages)), Ok(pages.to_vec()));
 }
 
-/// A TIFF file with another field in the place of the short one that has this number.
-fn with(file: &[u8], field: u16, other: [u16; 6]) -> Vec<u8> {
-    let at = file.windows(4).rposition(|it| it[..2] == field.to_le_bytes() && it[2..] == [3, 0]);
+/// Returns a copy of the TIFF `file` in which the directory entry of type SHORT for `tag` is
+/// replaced by `entry`.
+fn replace_entry(file: &[u8], tag: u16, entry: [u16; 6]) -> Vec<u8> {
+    let at = file.windows(4).rposition(|it| it[..2] == tag.to_le_bytes() && it[2..] == [3, 0]);
     let mut file = file.to_vec();
-    file[at.unwrap()..][..12].copy_from_slice(&other.map(u16::to_le_bytes).concat());
+    file[at.unwrap()..][..12].copy_from_slice(&entry.map(u16::to_le_bytes).concat());
     file
 }
 
 #[test]
-fn resolutions_are_in_inches_or_centimetres() {
-    let page = sample(7, 1);
+fn resolution_unit_may_be_inches_or_centimetres() {
+    let page = sample_page(7, 1);
     let file = write_tiff(std::slice::from_ref(&page));
-    let mut metric = with(&file, 296, [296, 3, 1, 0, 3, 0]);
-    assert!(read(&metric) != Ok(vec![page.clone()]), "204 pels a centimetre make it small");
-    // The two fractions stand at the end.
+    let mut metric = replace_entry(&file, 296, [296, 3, 1, 0, 3, 0]);
+    assert!(read(&metric) != Ok(vec![page.clone()]), "204 pixels per centimetre shrink the page");
+    // The two resolution values are at the end of the file.
     let at = metric.len() - 16;
     metric[at..].copy_from_slice(&[8_031, 100, 7_717, 100].map(u32::to_le_bytes).concat());
     assert!(read(&metric) == Ok(vec![page]));
 }
 
 #[test]
-fn what_is_black_is_as_the_file_says() {
-    let page = sample(7, 1);
+fn photometric_interpretation_and_palette_are_honoured() {
+    let page = sample_page(7, 1);
     let file = write_tiff(std::slice::from_ref(&page));
-    let inverted = Page::new(page.bitmap().inverted(), Resolution::Fine);
-    assert!(read(&with(&file, 262, [262, 3, 1, 0, 1, 0])) == Ok(vec![inverted.clone()]));
+    let inverted = PageImage::new(page.bitmap().inverted(), Resolution::Fine);
+    assert!(read(&replace_entry(&file, 262, [262, 3, 1, 0, 1, 0])) == Ok(vec![inverted.clone()]));
     for (colours, page) in [([0xFFFF, 0].repeat(3), page), ([0, 0xFFFF].repeat(3), inverted)] {
-        // Red, green and blue of both colours stand at the end.
+        // Append the colour map: the red, green and blue values of both colours.
         let at = file.len() as u32;
-        let palette = with(&file, 297, [320, 3, 6, 0, at as u16, (at >> 16) as u16]);
-        let palette = with(&palette, 262, [262, 3, 1, 0, 3, 0]);
+        let palette = replace_entry(&file, 297, [320, 3, 6, 0, at as u16, (at >> 16) as u16]);
+        let palette = replace_entry(&palette, 262, [262, 3, 1, 0, 3, 0]);
         let colours = colours.into_iter().flat_map(u16::to_le_bytes).collect::<Vec<_>>();
         assert!(read(&[palette, colours].concat()) == Ok(vec![page]));
     }
 }
 
 #[test]
-fn pages_are_what_they_were_on_a_line() {
-    for page in [sample(1, 1), sample(1, 1).at(Resolution::Standard)] {
+fn pages_round_trip_through_every_encoding() {
+    for page in [sample_page(1, 1), sample_page(1, 1).with_resolution(Resolution::Standard)] {
         for coding in Coding::ALL {
-            let again = Page::decoded(&page.coded(coding), coding, page.resolution());
-            assert_eq!(again.as_ref(), Ok(&page), "{coding}");
+            let decoded = PageImage::decode(&page.encode(coding), coding, page.resolution());
+            assert_eq!(decoded.as_ref(), Ok(&page), "{coding}");
         }
     }
 }
 
 #[test]
-fn a_sample_says_whose_it_is() {
-    assert_ne!(sample(1, 1), sample(2, 1));
-    assert_ne!(sample(1, 1), sample(1, 2));
-    let _ = sample(u64::MAX, u32::MAX);
-    // As much as a letter: between the charts with the least and the most on them.
-    let (sizes, charts) = (sample(1, 1).sizes(), ["itu2", "itu4"]);
-    let [least, most] = charts.map(|name| charts::lookup(name, Resolution::Fine).unwrap());
+fn sample_pages_are_distinct_and_of_realistic_size() {
+    assert_ne!(sample_page(1, 1), sample_page(2, 1));
+    assert_ne!(sample_page(1, 1), sample_page(1, 2));
+    let _ = sample_page(u64::MAX, u32::MAX);
+    // The encoded size lies between those of the sparsest and the densest ITU chart.
+    let (sizes, charts) = (sample_page(1, 1).sizes(), ["itu2", "itu4"]);
+    let [sparsest, densest] = charts.map(|name| charts::lookup(name, Resolution::Fine).unwrap());
     for coding in Coding::ALL {
         let size = sizes.encoded(coding);
-        assert!(least.encoded(coding) < size && size < most.encoded(coding), "{coding}: {size}");
+        assert!(
+            sparsest.encoded(coding) < size && size < densest.encoded(coding),
+            "{coding}: {size}"
+        );
     }
 }
 
-/// The ITU-T charts with their names. They are not here; `FAXSIM_CHARTS` names a folder with itu1.pbm to itu8.pbm, where there
-/// is one.
-fn itu_charts() -> Vec<(&'static str, Page)> {
+/// Loads the ITU-T test charts with their names. The charts are not in the repository:
+/// `FAXSIM_CHARTS` must name a folder with `itu1.pbm` to `itu8.pbm`, or the result is empty.
+fn itu_charts() -> Vec<(&'static str, PageImage)> {
     let Some(folder) = std::env::var_os("FAXSIM_CHARTS") else { return Vec::new() };
     let chart = |name| {
         let octets = std::fs::read(Path::new(&folder).join(format!("{name}.pbm"))).unwrap();
@@ -195,86 +208,91 @@ fn itu_charts() -> Vec<(&'static str, Page)> {
 }
 
 #[test]
-fn charts_have_the_sizes_in_the_table() {
+fn chart_sizes_match_the_built_in_table() {
     for (name, fine) in itu_charts() {
-        let mut every_second = Bitmap::new(WIDTH);
+        let mut alternate_rows = Bitmap::new(WIDTH);
         for row in fine.bitmap().rows().step_by(2) {
-            every_second.push(row);
+            alternate_rows.push_row(row);
         }
-        for page in [fine, Page::new(every_second, Resolution::Standard)] {
+        for page in [fine, PageImage::new(alternate_rows, Resolution::Standard)] {
             assert_eq!(Some(page.sizes()), charts::lookup(name, page.resolution()), "{name}");
         }
     }
 }
 
 #[test]
-fn pages_of_facsimiles_stay_as_they_are_and_others_become_such() {
+fn fax_sized_images_are_kept_and_others_are_scaled() {
     use Resolution::{Fine, Standard};
-    let dots = |across: u64, down: u64| Some(Density { across: across * 100, down: down * 100 });
+    let dpi = |horizontal: u64, vertical: u64| {
+        Some(PixelDensity { horizontal: horizontal * 100, vertical: vertical * 100 })
+    };
     let size = |width, height, density| {
-        let image = image(width, &vec![vec![1, 1]; height]);
-        let page = fitted(image, density).unwrap();
+        let image = image_from_runs(width, &vec![vec![1, 1]; height]);
+        let page = fit_to_page(image, density).unwrap();
         (page.bitmap().height(), page.resolution())
     };
     for (density, resolution) in [
-        (dots(204, 196), Fine),
-        (dots(200, 200), Fine),
-        (dots(204, 98), Standard),
-        (dots(200, 100), Standard),
+        (dpi(204, 196), Fine),
+        (dpi(200, 200), Fine),
+        (dpi(204, 98), Standard),
+        (dpi(200, 100), Standard),
     ] {
         assert_eq!(size(WIDTH, 1_000, density), (1_000, resolution));
     }
-    // Without a density their length tells.
+    // Without a density, the height determines the resolution.
     assert_eq!(size(WIDTH, 1_449, None), (1_449, Standard));
     assert_eq!(size(WIDTH, 1_450, None), (1_450, Fine));
-    // A4 and letter, as scanners and office copiers make them; a sheet of A3 becomes A4.
-    assert_eq!(size(2_480, 3_508, dots(300, 300)), (2_287, Fine));
+    // A4 and US Letter from scanners and office copiers. A3 is shrunk to the page width.
+    assert_eq!(size(2_480, 3_508, dpi(300, 300)), (2_287, Fine));
     assert_eq!(size(2_480, 3_508, None), (2_352, Fine));
-    assert_eq!(size(5_100, 6_600, dots(600, 600)), (2_151, Fine));
-    assert_eq!(size(4_961, 3_508, dots(300, 300)), (1_176, Fine));
-    assert_eq!(size(WIDTH, 4_000, dots(204, 391)), (2_001, Fine));
-    // A strip of paper that a page is long for each pel of.
-    assert_eq!(fitted(image(1, &vec![vec![1]; 1_000]), None), None);
+    assert_eq!(size(5_100, 6_600, dpi(600, 600)), (2_151, Fine));
+    assert_eq!(size(4_961, 3_508, dpi(300, 300)), (1_176, Fine));
+    assert_eq!(size(WIDTH, 4_000, dpi(204, 391)), (2_001, Fine));
+    // An image one pixel wide would be too long after scaling to the page width.
+    assert_eq!(fit_to_page(image_from_runs(1, &vec![vec![1]; 1_000]), None), None);
 }
 
 #[test]
 fn fine_lines_are_merged_and_standard_ones_repeated() {
-    let fine = page(&[vec![0, 1], vec![5, 1], vec![9, 1]]);
-    let standard = Page::new(image(WIDTH, &[vec![0, 1, 4, 1], vec![9, 1]]), Resolution::Standard);
-    assert_eq!(fine.clone().at(Resolution::Standard), standard);
-    assert_eq!(fine.clone().at(Resolution::Fine), fine);
-    let again = standard.clone().at(Resolution::Fine);
-    assert_eq!(again.bitmap().height(), 4);
-    assert_eq!(again.at(Resolution::Standard), standard);
+    let fine = page_from_runs(&[vec![0, 1], vec![5, 1], vec![9, 1]]);
+    let standard = PageImage::new(
+        image_from_runs(WIDTH, &[vec![0, 1, 4, 1], vec![9, 1]]),
+        Resolution::Standard,
+    );
+    assert_eq!(fine.clone().with_resolution(Resolution::Standard), standard);
+    assert_eq!(fine.clone().with_resolution(Resolution::Fine), fine);
+    let fine_again = standard.clone().with_resolution(Resolution::Fine);
+    assert_eq!(fine_again.bitmap().height(), 4);
+    assert_eq!(fine_again.with_resolution(Resolution::Standard), standard);
 }
 
 #[test]
-fn bitmaps_of_netpbm_are_read() {
+fn reads_packed_and_ascii_pbm() {
     let packed = b"P4\n# made by hand\n12 2\n\xF0\x00\x00\xF0";
-    let digits = b"P1 12 2 111100000000 # a row\n0 0 0 0 0 0 0 0 1 1 1 1\n";
+    let ascii = b"P1 12 2 111100000000 # a row\n0 0 0 0 0 0 0 0 1 1 1 1\n";
     let pages = read(packed).unwrap();
-    assert_eq!(read(digits).as_ref(), Ok(&pages));
+    assert_eq!(read(ascii).as_ref(), Ok(&pages));
     assert_eq!(pages[0].bitmap().row(0)[..73], [vec![0xFF; 72], vec![0]].concat());
-    assert_eq!(read(&[packed.as_slice(), digits].concat()).unwrap().len(), 2);
-    assert_eq!(read(&packed[..packed.len() - 1]), Err(Error::Short(1, Some(2))));
-    for wrong in [&b"P4"[..], b"P4 0 5 ", b"P4 x 5 ", b"P1 3"] {
-        assert_eq!(read(wrong), Err(Error::Damaged(1, None)));
+    assert_eq!(read(&[packed.as_slice(), ascii].concat()).unwrap().len(), 2);
+    assert_eq!(read(&packed[..packed.len() - 1]), Err(ImageError::Truncated(1, Some(2))));
+    for invalid in [&b"P4"[..], b"P4 0 5 ", b"P4 x 5 ", b"P1 3"] {
+        assert_eq!(read(invalid), Err(ImageError::Corrupt(1, None)));
     }
-    assert_eq!(read(b"P4 99999 99999 "), Err(Error::Large(1)));
+    assert_eq!(read(b"P4 99999 99999 "), Err(ImageError::TooLarge(1)));
 }
 
 #[test]
-fn what_is_no_fax_says_what_it_is_and_what_to_do() {
-    let said = |octets: &[u8]| read(octets).unwrap_err().to_string();
+fn errors_name_the_format_and_suggest_a_fix() {
+    let error_for = |octets: &[u8]| read(octets).unwrap_err().to_string();
     insta::assert_snapshot!(
         [
-            said(b"%PDF-1.7\n"),
-            said(b"\xFF\xD8\xFF\xE0\0\x10JFIF"),
-            said(b"P5 9 9 255 "),
-            said(b"Dear Sir"),
-            said(b"II\x2B\0\x08\0\0\0"),
-            said(b"II\x2A\0\x08\0\0\0"),
-            said(b"P4 8 3 \0"),
+            error_for(b"%PDF-1.7\n"),
+            error_for(b"\xFF\xD8\xFF\xE0\0\x10JFIF"),
+            error_for(b"P5 9 9 255 "),
+            error_for(b"Dear Sir"),
+            error_for(b"II\x2B\0\x08\0\0\0"),
+            error_for(b"II\x2A\0\x08\0\0\0"),
+            error_for(b"P4 8 3 \0"),
         ]
         .join("\n")
     );

@@ -1,100 +1,116 @@
-//! How a TIFF file is laid out: directories, one a page, of numbered fields (TIFF 6.0, section 2). Knows no image.
+//! Parses the structure of a TIFF file: one image file directory (IFD) per page, each a list of
+//! tagged entries (TIFF 6.0, section 2).
 
-use super::super::error::Error;
+use super::super::error::ImageError;
 
-/// The octets of a TIFF file.
+/// The content of a TIFF file and its byte order.
 #[derive(Clone, Copy)]
-pub(super) struct File<'a> {
+pub(super) struct TiffFile<'a> {
     pub(super) octets: &'a [u8],
-    /// Whether numbers begin with their lowest octet.
-    is_little: bool,
+    is_little_endian: bool,
 }
 
-/// A directory: all that the file says of a page.
+/// The image file directory of one page.
 pub(super) struct Directory<'a> {
-    pub(super) file: File<'a>,
-    at: usize,
-    fields: usize,
+    pub(super) file: TiffFile<'a>,
+    offset: usize,
+    entry_count: usize,
 }
 
-/// Octets of a field.
-const FIELD: usize = 12;
+/// The size of a directory entry in octets.
+const ENTRY_SIZE: usize = 12;
 
-impl<'a> File<'a> {
-    pub(super) fn open(octets: &'a [u8]) -> Result<Self, Error> {
-        let file = Self { octets, is_little: octets.starts_with(b"II") };
-        match file.short(2) {
+impl<'a> TiffFile<'a> {
+    pub(super) fn open(octets: &'a [u8]) -> Result<Self, ImageError> {
+        let file = Self { octets, is_little_endian: octets.starts_with(b"II") };
+        match file.read_u16(2) {
             Some(42) => Ok(file),
-            Some(43) => Err(Error::Way(1, "as BigTIFF".to_owned())),
-            Some(_) => Err(Error::Format(None)),
-            None => Err(Error::Short(1, None)),
+            Some(43) => Err(ImageError::UnsupportedStorage(1, "as BigTIFF".to_owned())),
+            Some(_) => Err(ImageError::UnsupportedFormat(None)),
+            None => Err(ImageError::Truncated(1, None)),
         }
     }
 
-    fn octets<const COUNT: usize>(self, at: usize) -> Option<[u8; COUNT]> {
+    fn read_array<const COUNT: usize>(self, at: usize) -> Option<[u8; COUNT]> {
         self.octets.get(at..)?.first_chunk().copied()
     }
 
-    fn short(self, at: usize) -> Option<u16> {
-        let octets = self.octets(at)?;
-        Some(if self.is_little { u16::from_le_bytes(octets) } else { u16::from_be_bytes(octets) })
+    fn read_u16(self, at: usize) -> Option<u16> {
+        let octets = self.read_array(at)?;
+        Some(if self.is_little_endian {
+            u16::from_le_bytes(octets)
+        } else {
+            u16::from_be_bytes(octets)
+        })
     }
 
-    pub(super) fn long(self, at: usize) -> Option<u32> {
-        let octets = self.octets(at)?;
-        Some(if self.is_little { u32::from_le_bytes(octets) } else { u32::from_be_bytes(octets) })
+    pub(super) fn read_u32(self, at: usize) -> Option<u32> {
+        let octets = self.read_array(at)?;
+        Some(if self.is_little_endian {
+            u32::from_le_bytes(octets)
+        } else {
+            u32::from_be_bytes(octets)
+        })
     }
 
-    /// The directory at this octet, if all of it is in the file.
-    pub(super) fn directory(self, at: u32) -> Option<Directory<'a>> {
+    /// Returns the directory at offset `at`, or `None` if it extends past the end of the file.
+    pub(super) fn directory_at(self, at: u32) -> Option<Directory<'a>> {
         let at = at as usize;
-        let directory = Directory { file: self, at, fields: self.short(at)?.into() };
-        directory.next().map(|_| directory)
+        let directory =
+            Directory { file: self, offset: at, entry_count: self.read_u16(at)?.into() };
+        directory.next_offset().map(|_| directory)
     }
 }
 
 impl Directory<'_> {
-    /// Where the next one stands; 0 after the last.
-    pub(super) fn next(&self) -> Option<u32> {
-        self.file.long(self.at + 2 + self.fields * FIELD)
+    /// Returns the offset of the next directory, which is 0 after the last one.
+    pub(super) fn next_offset(&self) -> Option<u32> {
+        self.file.read_u32(self.offset + 2 + self.entry_count * ENTRY_SIZE)
     }
 
-    /// The numbers of a field, if all of them are in the file.
-    pub(super) fn numbers(&self, field: u16) -> Option<Vec<u32>> {
+    /// Returns the integer values of `tag`, or `None` if the tag is missing, has another type, or
+    /// extends past the end of the file.
+    pub(super) fn values(&self, tag: u16) -> Option<Vec<u32>> {
         let file = self.file;
-        let (kind, count, at) = self.find(field)?;
-        let number = |index: usize| match kind {
+        let (value_type, count, at) = self.find_entry(tag)?;
+        let read_value = |index: usize| match value_type {
             1 => file.octets.get(at + index).map(|&octet| octet.into()),
-            3 => file.short(at + index * 2).map(u32::from),
-            4 => file.long(at + index * 4),
+            3 => file.read_u16(at + index * 2).map(u32::from),
+            4 => file.read_u32(at + index * 4),
             _ => None,
         };
-        (0..count).map(number).collect()
+        (0..count).map(read_value).collect()
     }
 
-    /// The only number of a field.
-    pub(super) fn number(&self, field: u16) -> Option<u32> {
-        self.numbers(field)?.first().copied()
+    /// Returns the first integer value of `tag`.
+    pub(super) fn value(&self, tag: u16) -> Option<u32> {
+        self.values(tag)?.first().copied()
     }
 
-    /// The two numbers of a fraction.
-    pub(super) fn ratio(&self, field: u16) -> Option<(u32, u32)> {
-        let (kind, _, at) = self.find(field)?;
-        (kind == 5).then_some((self.file.long(at)?, self.file.long(at + 4)?))
+    /// Returns the numerator and denominator of a RATIONAL tag.
+    pub(super) fn rational(&self, tag: u16) -> Option<(u32, u32)> {
+        let (value_type, _, at) = self.find_entry(tag)?;
+        (value_type == 5).then_some((self.file.read_u32(at)?, self.file.read_u32(at + 4)?))
     }
 
-    /// Kind and count of a field's values, and where they stand: in the field itself if they fit there.
-    fn find(&self, field: u16) -> Option<(u16, usize, usize)> {
-        let mut fields = (0..self.fields).map(|index| self.at + 2 + index * FIELD);
-        let at = fields.find(|&at| self.file.short(at) == Some(field))?;
-        let (kind, count) = (self.file.short(at + 2)?, self.file.long(at + 4)? as usize);
-        let size = match kind {
+    /// Returns the type, count and offset of the values of `tag`. Values of up to four octets are
+    /// stored in the entry itself.
+    fn find_entry(&self, tag: u16) -> Option<(u16, usize, usize)> {
+        let mut entries = (0..self.entry_count).map(|index| self.offset + 2 + index * ENTRY_SIZE);
+        let at = entries.find(|&at| self.file.read_u16(at) == Some(tag))?;
+        let (value_type, count) =
+            (self.file.read_u16(at + 2)?, self.file.read_u32(at + 4)? as usize);
+        let size = match value_type {
             1 => 1,
             3 => 2,
             4 => 4,
             _ => 8,
         };
-        let is_inside = count.checked_mul(size)? <= 4;
-        Some((kind, count, if is_inside { at + 8 } else { self.file.long(at + 8)? as usize }))
+        let is_inline = count.checked_mul(size)? <= 4;
+        Some((
+            value_type,
+            count,
+            if is_inline { at + 8 } else { self.file.read_u32(at + 8)? as usize },
+        ))
     }
 }

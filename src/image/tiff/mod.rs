@@ -1,8 +1,9 @@
-//! TIFF files as fax servers and scanners write them: black and white pages in strips (TIFF 6.0; TIFF-F, RFC 2306).
+//! Reads and writes TIFF files as produced by fax servers and scanners: black-and-white pages
+//! stored in strips (TIFF 6.0; TIFF-F, RFC 2306).
 
 mod directory;
-mod field;
 mod strips;
+mod tag;
 mod write;
 
 use std::collections::BTreeSet;
@@ -10,81 +11,90 @@ use std::collections::BTreeSet;
 pub(crate) use write::write;
 
 use super::bitmap::Bitmap;
-use super::error::Error;
-use super::fitting::{Density, fitted};
-use super::page::Page;
-use directory::{Directory, File};
+use super::error::ImageError;
+use super::page::PageImage;
+use super::scaling::{PixelDensity, fit_to_page};
+use directory::{Directory, TiffFile};
 
 /// Reads the pages of a TIFF file.
-pub(super) fn read(octets: &[u8]) -> Result<Vec<Page>, Error> {
-    let file = File::open(octets)?;
+pub(super) fn read(octets: &[u8]) -> Result<Vec<PageImage>, ImageError> {
+    let file = TiffFile::open(octets)?;
     let mut pages = Vec::new();
-    let mut seen = BTreeSet::new();
-    let mut next = file.long(4);
+    let mut visited = BTreeSet::new();
+    let mut next = file.read_u32(4);
     while next != Some(0) {
-        let number = pages.len() + 1;
-        let directory = next.and_then(|at| file.directory(at)).ok_or(Error::Short(number, None))?;
-        if !seen.insert(next) {
-            return Err(Error::Damaged(number, None));
+        let page_number = pages.len() + 1;
+        let directory = next
+            .and_then(|at| file.directory_at(at))
+            .ok_or(ImageError::Truncated(page_number, None))?;
+        if !visited.insert(next) {
+            return Err(ImageError::Corrupt(page_number, None));
         }
-        next = directory.next();
-        // Thumbnails and masks are no pages.
-        if directory.number(field::SUBFILE).unwrap_or(0) & 0b101 == 0 {
-            pages.push(page(&directory, number)?);
+        next = directory.next_offset();
+        // Skip thumbnails and transparency masks.
+        if directory.value(tag::NEW_SUBFILE_TYPE).unwrap_or(0) & 0b101 == 0 {
+            pages.push(read_page(&directory, page_number)?);
         }
     }
-    if pages.is_empty() { Err(Error::Short(1, None)) } else { Ok(pages) }
+    if pages.is_empty() { Err(ImageError::Truncated(1, None)) } else { Ok(pages) }
 }
 
-fn page(directory: &Directory, number: usize) -> Result<Page, Error> {
-    let or = |field, default| directory.number(field).unwrap_or(default);
-    // Whether pels of 1 are the lighter ones.
-    let is_inverted = match or(field::PHOTOMETRIC, 0) {
+fn read_page(directory: &Directory, page_number: usize) -> Result<PageImage, ImageError> {
+    let value_or = |tag_id, default| directory.value(tag_id).unwrap_or(default);
+    // The image is inverted if a 1 bit is the lighter colour.
+    let is_inverted = match value_or(tag::PHOTOMETRIC, 0) {
         0 => Some(false),
         1 => Some(true),
-        // Two colours of choice: the red of both, the green of both, the blue of both.
-        3 => directory.numbers(field::COLOURS).and_then(|colours| {
+        // A two-colour palette: both red values, then both green, then both blue.
+        3 => directory.values(tag::COLOR_MAP).and_then(|colours| {
             let [red, _, green, _, blue, _] = colours[..] else { return None };
             Some(red + green + blue < colours[1] + colours[3] + colours[5])
         }),
         _ => None,
     };
-    let is_bilevel = or(field::BITS, 1) == 1 && or(field::SAMPLES, 1) == 1;
-    let is_inverted = is_inverted.filter(|_| is_bilevel).ok_or(Error::Colour(number))?;
-    let (width, height) = (or(field::WIDTH, 0), or(field::HEIGHT, 0));
+    let is_bilevel =
+        value_or(tag::BITS_PER_SAMPLE, 1) == 1 && value_or(tag::SAMPLES_PER_PIXEL, 1) == 1;
+    let is_inverted =
+        is_inverted.filter(|_| is_bilevel).ok_or(ImageError::NotBilevel(page_number))?;
+    let (width, height) = (value_or(tag::IMAGE_WIDTH, 0), value_or(tag::IMAGE_LENGTH, 0));
     if width == 0 || height == 0 {
-        return Err(Error::Damaged(number, None));
+        return Err(ImageError::Corrupt(page_number, None));
     }
-    if !Bitmap::may_be(width, height) {
-        return Err(Error::Large(number));
+    if !Bitmap::is_valid_size(width, height) {
+        return Err(ImageError::TooLarge(page_number));
     }
-    let bitmap = strips::read(directory, number, width, height)?;
+    let bitmap = strips::read(directory, page_number, width, height)?;
     let bitmap = if is_inverted { bitmap.inverted() } else { bitmap };
-    fitted(bitmap, density(directory)).ok_or(Error::Large(number))
+    fit_to_page(bitmap, read_density(directory)).ok_or(ImageError::TooLarge(page_number))
 }
 
-/// How close the pels are, if the file says it in a unit.
-fn density(directory: &Directory) -> Option<Density> {
-    // Hundredths of an inch in a hundred units.
-    let unit = match directory.number(field::UNIT).unwrap_or(2) {
+/// Returns the pixel density, if the file gives it in an absolute unit.
+fn read_density(directory: &Directory) -> Option<PixelDensity> {
+    // The factor that converts pixels per inch (2) or per centimetre (3) to hundredths of a pixel
+    // per inch.
+    let factor = match directory.value(tag::RESOLUTION_UNIT).unwrap_or(2) {
         2 => 100,
         3 => 254,
         _ => return None,
     };
-    let hundredths = |field| {
-        let (pels, of) = directory.ratio(field)?;
-        let hundredths = (u64::from(pels) * unit + u64::from(of) / 2).checked_div(of.into())?;
+    let hundredths = |tag_id| {
+        let (numerator, denominator) = directory.rational(tag_id)?;
+        let hundredths = (u64::from(numerator) * factor + u64::from(denominator) / 2)
+            .checked_div(denominator.into())?;
         (hundredths > 0).then_some(hundredths)
     };
-    Some(Density { across: hundredths(field::ACROSS)?, down: hundredths(field::DOWN)? })
+    Some(PixelDensity {
+        horizontal: hundredths(tag::X_RESOLUTION)?,
+        vertical: hundredths(tag::Y_RESOLUTION)?,
+    })
 }
 
-/// The first strip of a file, as it is.
+/// Returns the first strip of a file without decompressing it.
 #[cfg(test)]
 pub(super) fn first_strip(octets: &[u8]) -> &[u8] {
-    let directory = File::open(octets).unwrap();
-    let directory = directory.long(4).and_then(|at| directory.directory(at)).unwrap();
-    let [at, length] =
-        [field::OFFSETS, field::LENGTHS].map(|it| directory.number(it).unwrap() as usize);
+    let directory = TiffFile::open(octets).unwrap();
+    let directory = directory.read_u32(4).and_then(|at| directory.directory_at(at)).unwrap();
+    let [at, length] = [tag::STRIP_OFFSETS, tag::STRIP_BYTE_COUNTS]
+        .map(|it| directory.value(it).unwrap() as usize);
     &octets[at..at + length]
 }

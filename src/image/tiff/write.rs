@@ -1,68 +1,70 @@
-//! Writes pages as TIFF-F (RFC 2306) with Group 4 compression, which viewers and fax servers open.
+//! Writes pages as TIFF-F (RFC 2306) with Group 4 compression, which image viewers and fax servers
+//! can open.
 
-use super::super::page::Page;
-use super::field;
+use super::super::page::PageImage;
+use super::tag;
 use crate::network::facsimile::Coding;
 use crate::network::page::Resolution;
 
-/// The kinds of a field's values.
+/// TIFF field types.
 const SHORT: u16 = 3;
 const LONG: u16 = 4;
-const RATIO: u16 = 5;
+const RATIONAL: u16 = 5;
 
-/// A TIFF file with these pages.
-pub(crate) fn write(pages: &[Page]) -> Vec<u8> {
+/// Encodes `pages` as a TIFF file.
+pub(crate) fn write(pages: &[PageImage]) -> Vec<u8> {
     let mut file = b"II\x2A\0".to_vec();
-    // Where the number stands that says where the next directory is.
-    let mut link = file.len();
+    // The position of the pointer to the next directory, which is filled in once that directory's
+    // offset is known.
+    let mut next_pointer = file.len();
     file.extend([0; 4]);
-    for (number, page) in (0..).zip(pages) {
-        let strip = file.len() as u32;
-        let coded = page.coded(Coding::Mmr);
-        file.extend(&coded);
-        // Directories begin at even octets.
+    for (index, page) in (0..).zip(pages) {
+        let strip_offset = file.len() as u32;
+        let encoded = page.encode(Coding::Mmr);
+        file.extend(&encoded);
+        // A directory must start at an even offset.
         file.resize(file.len().next_multiple_of(2), 0);
-        let directory = file.len() as u32;
-        file[link..link + 4].copy_from_slice(&directory.to_le_bytes());
+        let directory_offset = file.len() as u32;
+        file[next_pointer..next_pointer + 4].copy_from_slice(&directory_offset.to_le_bytes());
 
-        // TIFF-F writes the resolutions of T.4 in whole lines to an inch.
-        let down = if page.resolution() == Resolution::Fine { 196 } else { 98 };
+        // TIFF-F rounds the T.4 resolutions to whole lines per inch.
+        let lines_per_inch = if page.resolution() == Resolution::Fine { 196 } else { 98 };
         let bitmap = page.bitmap();
-        let fields = [
-            (field::SUBFILE, LONG, 2),
-            (field::WIDTH, LONG, bitmap.width()),
-            (field::HEIGHT, LONG, bitmap.height()),
-            (field::BITS, SHORT, 1),
-            (field::COMPRESSION, SHORT, 4),
-            (field::PHOTOMETRIC, SHORT, 0),
-            (field::FILL_ORDER, SHORT, 1),
-            (field::OFFSETS, LONG, strip),
-            (field::SAMPLES, SHORT, 1),
-            (field::STRIP_ROWS, LONG, bitmap.height()),
-            (field::LENGTHS, LONG, coded.len() as u32),
-            (field::ACROSS, RATIO, 204),
-            (field::DOWN, RATIO, down),
-            (field::UNIT, SHORT, 2),
-            // Two short numbers: this page, and how many there are.
-            (field::PAGE, SHORT, number | (pages.len() as u32) << 16),
+        let entries = [
+            (tag::NEW_SUBFILE_TYPE, LONG, 2),
+            (tag::IMAGE_WIDTH, LONG, bitmap.width()),
+            (tag::IMAGE_LENGTH, LONG, bitmap.height()),
+            (tag::BITS_PER_SAMPLE, SHORT, 1),
+            (tag::COMPRESSION, SHORT, 4),
+            (tag::PHOTOMETRIC, SHORT, 0),
+            (tag::FILL_ORDER, SHORT, 1),
+            (tag::STRIP_OFFSETS, LONG, strip_offset),
+            (tag::SAMPLES_PER_PIXEL, SHORT, 1),
+            (tag::ROWS_PER_STRIP, LONG, bitmap.height()),
+            (tag::STRIP_BYTE_COUNTS, LONG, encoded.len() as u32),
+            (tag::X_RESOLUTION, RATIONAL, 204),
+            (tag::Y_RESOLUTION, RATIONAL, lines_per_inch),
+            (tag::RESOLUTION_UNIT, SHORT, 2),
+            // Two SHORT values: the page's index and the page count.
+            (tag::PAGE_NUMBER, SHORT, index | (pages.len() as u32) << 16),
         ];
-        let mut ratios = directory + 2 + fields.len() as u32 * 12 + 4;
-        let mut after = Vec::new();
-        file.extend((fields.len() as u16).to_le_bytes());
-        for (field, kind, mut value) in fields {
-            if kind == RATIO {
-                after.extend([value, 1].map(u32::to_le_bytes).concat());
-                value = ratios;
-                ratios += 8;
+        let mut rational_offset = directory_offset + 2 + entries.len() as u32 * 12 + 4;
+        let mut rationals = Vec::new();
+        file.extend((entries.len() as u16).to_le_bytes());
+        for (tag_id, value_type, mut value) in entries {
+            if value_type == RATIONAL {
+                rationals.extend([value, 1].map(u32::to_le_bytes).concat());
+                value = rational_offset;
+                rational_offset += 8;
             }
-            file.extend(field.to_le_bytes());
-            file.extend(kind.to_le_bytes());
-            file.extend(if field == field::PAGE { 2_u32 } else { 1 }.to_le_bytes());
+            file.extend(tag_id.to_le_bytes());
+            file.extend(value_type.to_le_bytes());
+            file.extend(if tag_id == tag::PAGE_NUMBER { 2_u32 } else { 1 }.to_le_bytes());
             file.extend(value.to_le_bytes());
         }
-        link = file.len();
+        next_pointer = file.len();
         file.extend([0; 4]);
-        file.extend(after);
+        file.extend(rationals);
     }
     file
 }
