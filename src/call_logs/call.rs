@@ -1,92 +1,96 @@
 //! A call as a log records it, independent of the format of the log.
 
-use super::interner::Text;
+use super::interner::StringId;
 use crate::units::{Date, Span};
 
-/// Which way a document goes.
+/// The direction in which a fax travels, as seen from the site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Direction {
-    /// From a terminal to a facsimile.
+    /// From a terminal (client PC) to a remote fax machine.
     Outgoing,
-    /// From a facsimile to a terminal.
+    /// From a remote fax machine to a terminal (client PC).
     Incoming,
 }
 
 /// How a call ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum End {
-    /// All pages got through. If nothing is known of pages: the call was answered.
-    Through,
+pub(crate) enum CallOutcome {
+    /// All pages were transferred or, if the log has no page counts, the call was answered.
+    Completed,
     /// The number was busy.
     Busy,
-    /// There was no connection for another reason.
+    /// The call did not connect, for a reason other than a busy signal.
     NoAnswer,
-    /// There was a connection, and not all pages got through.
-    Broken,
+    /// The call connected, but not all pages were transferred.
+    Dropped,
 }
 
-/// A call with a fax, or an attempt at one.
+/// A fax call or call attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Call {
-    pub(crate) date: Date,
-    /// When its fax was submitted, if that is known.
+    pub(crate) start: Date,
+    /// When the fax was submitted, if known.
     pub(crate) submitted: Option<Date>,
-    /// How long it took, if that is known.
-    pub(crate) time: Option<Span>,
+    pub(crate) duration: Option<Span>,
     pub(crate) direction: Direction,
-    pub(crate) end: End,
-    /// Pages that got through in it.
+    pub(crate) outcome: CallOutcome,
+    /// Pages transferred in this call.
     pub(crate) pages: u32,
-    /// The fax's pages, where they are known.
-    pub(crate) all_pages: Option<u32>,
-    pub(crate) modem: Text,
-    /// The job's number, or the file of what was received; perhaps nothing.
-    pub(crate) job: Text,
-    pub(crate) near: NamedEnd,
-    pub(crate) far: NamedEnd,
-    /// The file's number and the line, from 1, of its row.
+    /// The page count of the whole fax, if known.
+    pub(crate) total_pages: Option<u32>,
+    pub(crate) modem: StringId,
+    /// The job number, or the file name of a received fax. May be empty.
+    pub(crate) job: StringId,
+    /// The site's end of the call.
+    pub(crate) near: CallParty,
+    /// The remote end of the call.
+    pub(crate) far: CallParty,
+    /// Index of the file that contains the call's row.
     pub(super) file: u32,
+    /// Line number of the row, starting at 1.
     pub(super) line: u32,
 }
 
-/// One end of a call as a row names it, and the column of the name.
+/// The calling or called party of a call, as a row names it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct NamedEnd {
-    pub(crate) text: Text,
+pub(crate) struct CallParty {
+    pub(crate) name: StringId,
+    /// The column of `name` in the row, for error messages.
     pub(super) column: u32,
 }
 
-/// What records know of calls.
+/// The information that a log provides about its calls.
 #[allow(clippy::struct_excessive_bools)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Known {
-    /// Calls begin at a second; otherwise at a minute.
-    pub(crate) seconds: bool,
-    pub(crate) durations: bool,
-    pub(crate) pages: bool,
-    /// Calls that failed, and why.
-    pub(crate) failures: bool,
-    /// The time before the answer of calls that went out, and of those that came in.
-    pub(crate) dialling: bool,
-    pub(crate) ringing: bool,
-    /// When faxes were submitted.
-    pub(crate) submissions: bool,
-    /// Whether dates are by UTC, and not by the site's clock.
-    pub(crate) utc: bool,
+pub(crate) struct LogCapabilities {
+    /// Whether start times have a resolution of seconds rather than minutes.
+    pub(crate) has_seconds: bool,
+    pub(crate) has_durations: bool,
+    pub(crate) has_pages: bool,
+    /// Whether the log includes failed calls and their causes.
+    pub(crate) has_failures: bool,
+    /// Whether the duration of an outgoing call includes the time before the answer.
+    pub(crate) includes_dialling: bool,
+    /// Whether the duration of an incoming call includes the time before the answer.
+    pub(crate) includes_ringing: bool,
+    /// Whether the log records when faxes were submitted.
+    pub(crate) has_submissions: bool,
+    /// Whether timestamps are in UTC rather than the site's local time.
+    pub(crate) is_utc: bool,
 }
 
-impl Known {
-    /// What two records both know.
-    pub(super) fn both(self, other: Self) -> Self {
+impl LogCapabilities {
+    /// Returns the information that both logs provide. The result is in UTC if either log is.
+    pub(super) fn intersect(self, other: Self) -> Self {
         Self {
-            seconds: self.seconds && other.seconds,
-            durations: self.durations && other.durations,
-            pages: self.pages && other.pages,
-            failures: self.failures && other.failures,
-            dialling: self.dialling && other.dialling,
-            ringing: self.ringing && other.ringing,
-            submissions: self.submissions && other.submissions,
-            utc: self.utc || other.utc,
+            has_seconds: self.has_seconds && other.has_seconds,
+            has_durations: self.has_durations && other.has_durations,
+            has_pages: self.has_pages && other.has_pages,
+            has_failures: self.has_failures && other.has_failures,
+            includes_dialling: self.includes_dialling && other.includes_dialling,
+            includes_ringing: self.includes_ringing && other.includes_ringing,
+            has_submissions: self.has_submissions && other.has_submissions,
+            is_utc: self.is_utc || other.is_utc,
         }
     }
 }

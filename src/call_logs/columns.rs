@@ -1,62 +1,63 @@
-//! The meaning of a table's columns, by their names in the header. Knows names, never the cells
-//! below them: of several candidates the table takes the first whose cells fit.
+//! Maps the column names in a table's header to fields. Only the names are considered here;
+//! `layout` checks the candidates against their cells.
 //!
-//! Names of well-known systems stand in [`KNOWN`], as their manuals have them. All others are found by the words in
-//! them, in the languages in which spreadsheets and providers write.
+//! [`VENDOR_NAMES`] lists the column names of well-known systems, as given in their manuals. All
+//! other names are matched by keywords in several languages.
 
-/// What a column says of a call.
+/// The property of a call that a column holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Field {
-    /// When the call was dialled or came in. In a list of answered calls: when it was answered.
+pub(crate) enum CallField {
+    /// When the call was dialled or came in. In a log that lists only answered calls, when it was
+    /// answered.
     Start,
     Answer,
     End,
-    /// When its fax was submitted.
+    /// When the fax was submitted.
     Submitted,
-    /// From the start to the end.
+    /// Time from start to end.
     Duration,
-    /// From the answer to the end.
-    Talk,
-    /// From the start to the answer.
-    Ringing,
+    /// Time from answer to end.
+    TalkTime,
+    /// Time from start to answer.
+    RingTime,
     Caller,
     Callee,
-    /// The site's own number, whoever called.
-    Own,
-    /// The other end's number, whoever called.
-    Remote,
+    /// The site's number, regardless of the call's direction.
+    LocalNumber,
+    /// The remote party's number, regardless of the call's direction.
+    RemoteNumber,
     Direction,
     Result,
-    /// Pages that got through.
+    /// Pages transferred in the call.
     Pages,
-    /// Pages of the fax.
-    AllPages,
-    /// What all calls for one fax have in common.
+    /// The page count of the whole fax.
+    TotalPages,
+    /// An identifier shared by all calls for the same fax.
     Job,
-    /// Whether it was a fax, in a word such as `Fax` or `RxFAX`.
+    /// The call type or application, which marks fax calls with a value such as `Fax` or `RxFAX`.
     Kind,
-    /// A name that somebody gave an end, perhaps `Fax`.
+    /// A user-assigned name of one party, which may contain `Fax`.
     Label,
 }
 
-impl Field {
-    /// All fields with their names, which the option for columns uses, too.
+impl CallField {
+    /// Every field with its name, as used in the `columns` option.
     pub(crate) const ALL: [(Self, &str); 18] = [
         (Self::Start, "start"),
         (Self::Answer, "answer"),
         (Self::End, "end"),
         (Self::Submitted, "submitted"),
         (Self::Duration, "duration"),
-        (Self::Talk, "talk"),
-        (Self::Ringing, "ringing"),
+        (Self::TalkTime, "talk"),
+        (Self::RingTime, "ringing"),
         (Self::Caller, "caller"),
         (Self::Callee, "callee"),
-        (Self::Own, "own"),
-        (Self::Remote, "remote"),
+        (Self::LocalNumber, "own"),
+        (Self::RemoteNumber, "remote"),
         (Self::Direction, "direction"),
         (Self::Result, "result"),
         (Self::Pages, "pages"),
-        (Self::AllPages, "all-pages"),
+        (Self::TotalPages, "all-pages"),
         (Self::Job, "job"),
         (Self::Kind, "kind"),
         (Self::Label, "name"),
@@ -67,63 +68,64 @@ impl Field {
     }
 }
 
-/// Names with a meaning that their words alone don't give.
-const KNOWN: [(&str, Field); 51] = [
-    ("src", Field::Caller),
-    ("dst", Field::Callee),
-    ("ani", Field::Caller),
-    ("dnis", Field::Callee),
-    ("clid", Field::Label),
-    ("lastapp", Field::Kind),
-    ("lastdata", Field::Label),
-    ("dcontext", Field::Label),
-    ("accountcode", Field::Label),
-    ("calleridname", Field::Label),
-    ("endpointname", Field::Label),
-    ("origdevicename", Field::Label),
-    ("destdevicename", Field::Label),
-    ("endpointtype", Field::Kind),
-    ("calldate", Field::Start),
-    ("billsec", Field::Talk),
-    ("disposition", Field::Result),
-    ("calleridnumber", Field::Caller),
-    ("destinationnumber", Field::Callee),
-    ("callerdestination", Field::Remote),
-    ("startstamp", Field::Start),
-    ("answerstamp", Field::Answer),
-    ("endstamp", Field::End),
-    ("hangupcause", Field::Result),
-    ("faxmode", Field::Direction),
-    ("faxcalleridnumber", Field::Caller),
-    ("faxdestination", Field::Callee),
-    ("faxuri", Field::Remote),
-    ("faxlocalstationid", Field::Own),
-    ("faxsuccess", Field::Result),
-    ("faxresulttext", Field::Result),
-    ("faxdocumenttransferredpages", Field::Pages),
-    ("faxdocumenttotalpages", Field::AllPages),
-    ("faxduration", Field::Duration),
-    ("faxdate", Field::Start),
-    ("faxepoch", Field::Start),
-    ("datetimeorigination", Field::Start),
-    ("datetimeconnect", Field::Answer),
-    ("datetimedisconnect", Field::End),
-    ("callingpartynumber", Field::Caller),
-    ("finalcalledpartynumber", Field::Callee),
-    ("originalcalledpartynumber", Field::Callee),
-    ("origcausevalue", Field::Result),
-    ("destcausevalue", Field::Result),
-    ("incoming", Field::Direction),
-    ("ringing", Field::Ringing),
-    ("ringtime", Field::Ringing),
-    ("ringduration", Field::Ringing),
-    ("talking", Field::Talk),
-    ("sendtime", Field::Start),
-    ("senttime", Field::Start),
+/// Column names used by well-known systems, which keywords alone would not identify.
+const VENDOR_NAMES: [(&str, CallField); 51] = [
+    ("src", CallField::Caller),
+    ("dst", CallField::Callee),
+    ("ani", CallField::Caller),
+    ("dnis", CallField::Callee),
+    ("clid", CallField::Label),
+    ("lastapp", CallField::Kind),
+    ("lastdata", CallField::Label),
+    ("dcontext", CallField::Label),
+    ("accountcode", CallField::Label),
+    ("calleridname", CallField::Label),
+    ("endpointname", CallField::Label),
+    ("origdevicename", CallField::Label),
+    ("destdevicename", CallField::Label),
+    ("endpointtype", CallField::Kind),
+    ("calldate", CallField::Start),
+    ("billsec", CallField::TalkTime),
+    ("disposition", CallField::Result),
+    ("calleridnumber", CallField::Caller),
+    ("destinationnumber", CallField::Callee),
+    ("callerdestination", CallField::RemoteNumber),
+    ("startstamp", CallField::Start),
+    ("answerstamp", CallField::Answer),
+    ("endstamp", CallField::End),
+    ("hangupcause", CallField::Result),
+    ("faxmode", CallField::Direction),
+    ("faxcalleridnumber", CallField::Caller),
+    ("faxdestination", CallField::Callee),
+    ("faxuri", CallField::RemoteNumber),
+    ("faxlocalstationid", CallField::LocalNumber),
+    ("faxsuccess", CallField::Result),
+    ("faxresulttext", CallField::Result),
+    ("faxdocumenttransferredpages", CallField::Pages),
+    ("faxdocumenttotalpages", CallField::TotalPages),
+    ("faxduration", CallField::Duration),
+    ("faxdate", CallField::Start),
+    ("faxepoch", CallField::Start),
+    ("datetimeorigination", CallField::Start),
+    ("datetimeconnect", CallField::Answer),
+    ("datetimedisconnect", CallField::End),
+    ("callingpartynumber", CallField::Caller),
+    ("finalcalledpartynumber", CallField::Callee),
+    ("originalcalledpartynumber", CallField::Callee),
+    ("origcausevalue", CallField::Result),
+    ("destcausevalue", CallField::Result),
+    ("incoming", CallField::Direction),
+    ("ringing", CallField::RingTime),
+    ("ringtime", CallField::RingTime),
+    ("ringduration", CallField::RingTime),
+    ("talking", CallField::TalkTime),
+    ("sendtime", CallField::Start),
+    ("senttime", CallField::Start),
 ];
 
-/// Words of columns that are of no use here, whatever else is in their names.
-const IGNORED: [&str; 44] = [
+/// A column whose name contains one of these keywords is ignored, even if the name also matches
+/// [`FIELD_KEYWORDS`].
+const IGNORED_KEYWORDS: [&str; 44] = [
     "name",
     "uuid",
     "price",
@@ -170,11 +172,11 @@ const IGNORED: [&str; 44] = [
     "conversationid",
 ];
 
-/// The fields that names mean, by the first of these words in a name. The languages are English,
-/// German, French, Spanish, Italian, Dutch and Portuguese.
-const WORDS: [(Field, &[&str]); 16] = [
+/// Keywords that identify each field, in English, German, French, Spanish, Italian, Dutch and
+/// Portuguese. The first entry with a keyword that occurs in the column name wins.
+const FIELD_KEYWORDS: [(CallField, &[&str]); 16] = [
     (
-        Field::Direction,
+        CallField::Direction,
         &[
             "direction",
             "richtung",
@@ -192,14 +194,17 @@ const WORDS: [(Field, &[&str]); 16] = [
             "typ",
         ],
     ),
-    (Field::AllPages, &["totalpage", "pagecount", "pagetotal", "seitengesamt", "gesamtseiten"]),
-    (Field::Pages, &["page", "seite", "página", "pagina", "blatt"]),
     (
-        Field::Submitted,
+        CallField::TotalPages,
+        &["totalpage", "pagecount", "pagetotal", "seitengesamt", "gesamtseiten"],
+    ),
+    (CallField::Pages, &["page", "seite", "página", "pagina", "blatt"]),
+    (
+        CallField::Submitted,
         &["submit", "queued", "created", "eingereicht", "erstellt", "soumis", "aufgegeben"],
     ),
     (
-        Field::Result,
+        CallField::Result,
         &[
             "status",
             "disposition",
@@ -221,7 +226,7 @@ const WORDS: [(Field, &[&str]); 16] = [
         ],
     ),
     (
-        Field::Talk,
+        CallField::TalkTime,
         &[
             "talk",
             "bill",
@@ -234,7 +239,7 @@ const WORDS: [(Field, &[&str]); 16] = [
         ],
     ),
     (
-        Field::Duration,
+        CallField::Duration,
         &[
             "duration",
             "duraction",
@@ -258,26 +263,26 @@ const WORDS: [(Field, &[&str]); 16] = [
         ],
     ),
     (
-        Field::End,
+        CallField::End,
         &["hangup", "disconnect", "endtime", "enddate", "timeend", "ended", "stop", "finish"],
     ),
     (
-        Field::Answer,
+        CallField::Answer,
         &["answer", "connect", "established", "linktime", "pickup", "angenommen", "annahme"],
     ),
     (
-        Field::Start,
+        CallField::Start,
         &[
             "start", "begin", "inizio", "inicio", "début", "debut", "date", "datum", "fecha",
             "data", "time", "zeit", "hora", "heure", "stamp", "epoch", "tijd", "ora",
         ],
     ),
     (
-        Field::Own,
+        CallField::LocalNumber,
         &["own", "eigene", "local", "ddi", "did", "extension", "nebenstelle", "durchwahl"],
     ),
     (
-        Field::Callee,
+        CallField::Callee,
         &[
             "callee",
             "called",
@@ -304,7 +309,7 @@ const WORDS: [(Field, &[&str]); 16] = [
         ],
     ),
     (
-        Field::Caller,
+        CallField::Caller,
         &[
             "caller",
             "calling",
@@ -329,7 +334,7 @@ const WORDS: [(Field, &[&str]); 16] = [
         ],
     ),
     (
-        Field::Remote,
+        CallField::RemoteNumber,
         &[
             "remote",
             "faxnumber",
@@ -348,48 +353,48 @@ const WORDS: [(Field, &[&str]); 16] = [
             "csi",
         ],
     ),
-    (Field::Job, &["job", "faxid"]),
-    (Field::Kind, &["service", "dienst", "medium", "application", "kind"]),
+    (CallField::Job, &["job", "faxid"]),
+    (CallField::Kind, &["service", "dienst", "medium", "application", "kind"]),
 ];
 
-/// Short names that must match as a whole: within longer names they mean something else.
-const WHOLE: [(&str, Field); 19] = [
-    ("from", Field::Caller),
-    ("von", Field::Caller),
-    ("de", Field::Caller),
-    ("da", Field::Caller),
-    ("a", Field::Caller),
-    ("to", Field::Callee),
-    ("an", Field::Callee),
-    ("nach", Field::Callee),
-    ("b", Field::Callee),
-    ("para", Field::Callee),
-    ("à", Field::Callee),
-    ("vers", Field::Callee),
-    ("at", Field::Start),
-    ("ende", Field::End),
-    ("fin", Field::End),
-    ("art", Field::Kind),
-    ("end", Field::End),
-    ("type", Field::Direction),
-    ("mode", Field::Direction),
+/// Short names that must match exactly, because they mean something else inside longer names.
+const EXACT_NAMES: [(&str, CallField); 19] = [
+    ("from", CallField::Caller),
+    ("von", CallField::Caller),
+    ("de", CallField::Caller),
+    ("da", CallField::Caller),
+    ("a", CallField::Caller),
+    ("to", CallField::Callee),
+    ("an", CallField::Callee),
+    ("nach", CallField::Callee),
+    ("b", CallField::Callee),
+    ("para", CallField::Callee),
+    ("à", CallField::Callee),
+    ("vers", CallField::Callee),
+    ("at", CallField::Start),
+    ("ende", CallField::End),
+    ("fin", CallField::End),
+    ("art", CallField::Kind),
+    ("end", CallField::End),
+    ("type", CallField::Direction),
+    ("mode", CallField::Direction),
 ];
 
-/// The field that a column of this name holds, if it can be told, and whether the name is that of a
-/// well-known system.
-pub(super) fn field(name: &str) -> Option<(Field, bool)> {
+/// Returns the field that a column called `name` holds, and whether `name` is one of the
+/// [`VENDOR_NAMES`].
+pub(super) fn field_for_name(name: &str) -> Option<(CallField, bool)> {
     let name: String = name.to_lowercase().chars().filter(|c| c.is_alphanumeric()).collect();
-    if let Some((_, field)) = KNOWN.iter().find(|(known, _)| *known == name) {
+    if let Some((_, field)) = VENDOR_NAMES.iter().find(|(vendor_name, _)| *vendor_name == name) {
         return Some((*field, true));
     }
-    if let Some((_, field)) = WHOLE.iter().find(|(whole, _)| *whole == name) {
+    if let Some((_, field)) = EXACT_NAMES.iter().find(|(exact_name, _)| *exact_name == name) {
         return Some((*field, false));
     }
-    if IGNORED.iter().any(|word| name.contains(word)) {
+    if IGNORED_KEYWORDS.iter().any(|word| name.contains(word)) {
         return None;
     }
-    let has = |words: &&[&str]| words.iter().any(|word| name.contains(word));
-    WORDS.iter().find(|(_, words)| has(words)).map(|(field, _)| (*field, false))
+    let contains_any = |words: &&[&str]| words.iter().any(|word| name.contains(word));
+    FIELD_KEYWORDS.iter().find(|(_, words)| contains_any(words)).map(|(field, _)| (*field, false))
 }
 
 #[cfg(test)]
@@ -397,7 +402,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_of_many_systems_and_languages_are_understood() {
+    fn recognises_column_names_of_many_systems_and_languages() {
         for (field_name, names) in [
             (
                 "start",
@@ -449,12 +454,12 @@ mod tests {
             ("own", &["Eigene Rufnummer"]),
         ] {
             for name in names {
-                let found = field(name).map(|(field, _)| field.name());
+                let found = field_for_name(name).map(|(field, _)| field.name());
                 assert_eq!(found, Some(field_name), "{name}");
             }
         }
         for name in ["Customer name", "price", "callid", "Kosten", "destIpAddr", "uuid", ""] {
-            assert_eq!(field(name), None, "{name}");
+            assert_eq!(field_for_name(name), None, "{name}");
         }
     }
 }

@@ -2,17 +2,17 @@
 
 use std::path::PathBuf;
 
-/// What is wrong with a log.
+/// An error in reading a call log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Wrong {
-    /// This file can't be read, and why.
+pub(crate) enum CallLogError {
+    /// The file at this path cannot be read, for the given reason.
     Unreadable(PathBuf, String),
-    /// Something in it: where, and what would be right.
+    /// The file's content is invalid at `location`.
     Content { location: String, message: String },
 }
 
-impl Wrong {
-    pub(super) fn of_file(name: &str, message: String) -> Self {
+impl CallLogError {
+    pub(super) fn in_file(name: &str, message: String) -> Self {
         Self::Content { location: name.to_owned(), message }
     }
 }

@@ -1,84 +1,84 @@
-//! Which calls of a log are about the same fax.
+//! Groups the calls of a log into faxes.
 //!
-//! All calls for one job that is sent are one fax, and so are all calls for one received file. Job
-//! numbers and file names are used again. So a number or name means a new fax after one that got
-//! through, or that has not been tried for long. If records have no job numbers, a call soon after
-//! a failed one to the same number is for the same fax.
+//! All calls for one outgoing job form one fax, as do all calls for one received file. Job numbers
+//! and file names are reused, so a call starts a new fax if the previous fax with that identifier
+//! was completed or has had no attempt for a long time. In logs without job numbers, a call made
+//! soon after a failed call to the same number counts as a retry.
 
 use std::collections::HashMap;
 
 use smallvec::SmallVec;
 
-use super::{Call, CallLog, Direction, End};
+use super::{Call, CallLog, CallOutcome, Direction};
 use crate::units::Span;
 
-/// For how long HylaFAX tries to send a job when nobody says otherwise.
-const LIFE: Span = Span::from_secs(3 * 3_600);
-/// Within this time, another call to a number is for the same fax. HylaFAX waits for minutes, some
-/// services for up to 40.
-const SOON: Span = Span::from_secs(3_600);
+/// How long HylaFAX keeps trying to send a job by default.
+const JOB_LIFETIME: Span = Span::from_secs(3 * 3_600);
+/// Another call to the same number within this time counts as a retry. HylaFAX retries after a few
+/// minutes, some services after up to 40.
+const RETRY_WINDOW: Span = Span::from_secs(3_600);
 
-/// A fax, as its calls tell of it.
+/// A fax, reconstructed from its calls.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Fax {
-    /// The numbers of its calls, at least one, in order of time.
+pub(crate) struct LoggedFax {
+    /// Indices of the fax's calls in the log, in chronological order. Never empty.
     calls: SmallVec<[u32; 2]>,
-    /// Its pages, if any are known.
+    /// The page count, if known.
     pub(crate) pages: Option<u32>,
-    /// Whether all of them got through in the end.
-    pub(crate) through: bool,
+    /// Whether all pages were eventually transferred.
+    pub(crate) is_completed: bool,
 }
 
 impl CallLog {
-    /// Its faxes, in the order in which they were first tried.
-    pub(crate) fn faxes(&self) -> Vec<Fax> {
-        let mut faxes: Vec<Fax> = Vec::new();
-        let mut known = HashMap::new();
-        for (number, call) in self.calls.iter().enumerate() {
+    /// Returns the log's faxes in the order of their first attempts.
+    pub(crate) fn faxes(&self) -> Vec<LoggedFax> {
+        let mut faxes: Vec<LoggedFax> = Vec::new();
+        let mut latest_by_key = HashMap::new();
+        for (index, call) in self.calls.iter().enumerate() {
             let Call { direction, job, near, far, .. } = *call;
-            let is_named = !self.text(job).is_empty();
-            let is_redialled = direction == Direction::Outgoing && !self.text(far.text).is_empty();
-            let life = if is_named { LIFE } else { SOON };
-            let key = (direction, job, is_named.then_some(near.text), far.text);
-            let goes_on =
-                |fax: &Fax| !fax.through && call.date.since(self.calls[fax.last()].date) <= life;
-            let before = known
+            let has_job_id = !self.resolve(job).is_empty();
+            let can_redial = direction == Direction::Outgoing && !self.resolve(far.name).is_empty();
+            let max_gap = if has_job_id { JOB_LIFETIME } else { RETRY_WINDOW };
+            let key = (direction, job, has_job_id.then_some(near.name), far.name);
+            let is_retry_of = |fax: &LoggedFax| {
+                !fax.is_completed && call.start.since(self.calls[fax.last_call()].start) <= max_gap
+            };
+            let existing = latest_by_key
                 .get(&key)
                 .copied()
-                .filter(|&it: &usize| (is_named || is_redialled) && goes_on(&faxes[it]));
-            let at = before.unwrap_or_else(|| {
-                faxes.push(Fax { calls: SmallVec::new(), pages: None, through: false });
-                known.insert(key, faxes.len() - 1);
+                .filter(|&it: &usize| (has_job_id || can_redial) && is_retry_of(&faxes[it]));
+            let fax_index = existing.unwrap_or_else(|| {
+                faxes.push(LoggedFax { calls: SmallVec::new(), pages: None, is_completed: false });
+                latest_by_key.insert(key, faxes.len() - 1);
                 faxes.len() - 1
             });
-            faxes[at].add(number, call);
+            faxes[fax_index].add_call(index, call);
         }
         faxes
     }
 }
 
-impl Fax {
-    /// The numbers of its calls, in order of time.
+impl LoggedFax {
+    /// Returns the indices of the fax's calls in the log, in chronological order.
     pub(crate) fn calls(&self) -> impl ExactSizeIterator<Item = usize> {
-        self.calls.iter().map(|&number| number as usize)
+        self.calls.iter().map(|&index| index as usize)
     }
 
-    pub(crate) fn first(&self) -> usize {
+    pub(crate) fn first_call(&self) -> usize {
         self.calls[0] as usize
     }
 
-    pub(crate) fn last(&self) -> usize {
+    pub(crate) fn last_call(&self) -> usize {
         self.calls[self.calls.len() - 1] as usize
     }
 
-    /// Adds a call.
-    fn add(&mut self, number: usize, call: &Call) {
-        self.calls.push(number as u32);
-        if call.all_pages.is_some() {
-            self.pages = call.all_pages;
+    fn add_call(&mut self, index: usize, call: &Call) {
+        self.calls.push(index as u32);
+        if call.total_pages.is_some() {
+            self.pages = call.total_pages;
         } else if call.pages > 0 {
             self.pages = Some(self.pages.unwrap_or(0).saturating_add(call.pages));
         }
-        self.through |= call.end == End::Through;
+        self.is_completed |= call.outcome == CallOutcome::Completed;
     }
 }

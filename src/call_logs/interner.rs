@@ -3,39 +3,39 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-/// A text of a log, by its number.
+/// A handle to an interned string.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct Text(u32);
+pub(crate) struct StringId(u32);
 
-/// The texts of a log, each once.
+/// Stores each distinct string of a log once.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Texts {
-    pub(super) all: Vec<Arc<str>>,
-    numbers: HashMap<Arc<str>, Text>,
+pub(super) struct StringInterner {
+    pub(super) strings: Vec<Arc<str>>,
+    ids: HashMap<Arc<str>, StringId>,
 }
 
-impl Text {
+impl StringId {
     pub(super) fn index(self) -> usize {
         self.0 as usize
     }
 }
 
-impl Texts {
-    pub(super) fn add(&mut self, text: &str) -> Text {
-        if let Some(&number) = self.numbers.get(text) {
-            return number;
+impl StringInterner {
+    pub(super) fn intern(&mut self, text: &str) -> StringId {
+        if let Some(&id) = self.ids.get(text) {
+            return id;
         }
-        let (number, text) = (Text(self.all.len() as u32), Arc::from(text));
-        self.all.push(Arc::clone(&text));
-        self.numbers.insert(text, number);
-        number
+        let (id, text) = (StringId(self.strings.len() as u32), Arc::from(text));
+        self.strings.push(Arc::clone(&text));
+        self.ids.insert(text, id);
+        id
     }
 
-    pub(super) fn get(&self, text: Text) -> &str {
-        &self.all[text.index()]
+    pub(super) fn resolve(&self, id: StringId) -> &str {
+        &self.strings[id.index()]
     }
 
-    pub(super) fn all(&self) -> impl Iterator<Item = (Text, &str)> {
-        (0..).map(Text).zip(self.all.iter().map(AsRef::as_ref))
+    pub(super) fn iter(&self) -> impl Iterator<Item = (StringId, &str)> {
+        (0..).map(StringId).zip(self.strings.iter().map(AsRef::as_ref))
     }
 }

@@ -1,31 +1,32 @@
-//! The layout of a table of calls: its delimiter, its first row, and the meaning of its columns.
-//! Knows the beginning of a table, never what is made of its rows.
+//! Detects the layout of a CDR table: its delimiter, where its data starts, and which field each
+//! column holds.
 //!
-//! The header may be any of the first lines, below a title. Tables without a header are recognised
-//! by their cells. For all others an option names the columns.
+//! The header may be on any of the first lines, for example below a title. Known formats without a
+//! header are recognised by their cells. Any other table needs the `columns` option.
 
-use super::columns::{self, Field};
-use super::dates::{Stamp, Written};
-use super::{Reading, values};
+use super::columns::{self, CallField};
+use super::dates::{ParsedDate, Timestamp};
+use super::{ReadOptions, values};
 use crate::ordering::StableSort as _;
 
-/// What may stand between fields.
+/// Candidate field delimiters.
 pub(super) const DELIMITERS: [u8; 4] = *b",;\t|";
-/// A table begins in one of so many lines.
-const TOP: usize = 40;
-/// A header or row at the top has no more octets.
-const LONGEST: usize = 1 << 16;
-/// How many rows are used to judge a column.
-const SAMPLE: usize = 200;
+/// How many non-blank lines are searched for the start of the table.
+const MAX_START_LINES: usize = 40;
+/// Maximum length in bytes of the header or the first row.
+const MAX_RECORD_BYTES: usize = 1 << 16;
+/// How many rows are sampled to check a column's content.
+const SAMPLE_ROWS: usize = 200;
 
-/// Tables without a header: their names, and their columns as the program that writes them calls them.
+/// Formats without a header, each with its name and the column names that the writing program uses.
 ///
-/// - Asterisk's `cdr_csv.c`; `loguniqueid`, `loguserfield` and `newcdrcolumns` in `cdr.conf` add columns at the end.
-///   FreeSWITCH's template `asterisk` is the same. `cdr_custom.conf.sample` puts the account behind them.
-/// - FreeSWITCH's `mod_cdr_csv`: the templates `example`, `snom` and `linksys` of `cdr_csv.conf.xml` differ behind the
-///   cause.
-/// - Its template `opencdrrate`, which has no start.
-const FORMS: [(&str, &str); 4] = [
+/// - Asterisk's `cdr_csv.c`. `loguniqueid`, `loguserfield` and `newcdrcolumns` in `cdr.conf` append
+///   further columns. FreeSWITCH's `asterisk` template is identical.
+/// - Asterisk's `cdr_custom.conf.sample`, which moves the account code after these columns.
+/// - FreeSWITCH's `mod_cdr_csv`. The templates `example`, `snom` and `linksys` in
+///   `cdr_csv.conf.xml` differ only after the hangup cause.
+/// - FreeSWITCH's `opencdrrate` template, which has no start time.
+const HEADERLESS_FORMATS: [(&str, &str); 4] = [
     (
         "Asterisk Master.csv",
         "accountcode,src,dst,dcontext,clid,channel,dstchannel,lastapp,lastdata,start,answer,end,duration,billsec,\
@@ -46,292 +47,325 @@ const FORMS: [(&str, &str); 4] = [
     ),
 ];
 
-/// Tables with a header: a name in it that no others have.
-const HEADERS: [(&str, &str); 4] = [
+/// Formats with a header, each with its name and a column name that is unique to it.
+const HEADER_SIGNATURES: [(&str, &str); 4] = [
     ("Cisco CDR file", "cdrRecordType"),
     ("FusionPBX CDR export", "xml_cdr_uuid"),
     ("FusionPBX fax list", "fax_file_uuid"),
     ("Asterisk CDR table", "dstchannel"),
 ];
 
-/// The message for a file that is none of these.
-const NONE: &str = "unrecognised call log format. faxsim reads HylaFAX xferfaxlog files, Asterisk and FreeSWITCH Master.csv \
+/// The error message for a file in none of the supported formats.
+const UNRECOGNISED_FORMAT: &str = "unrecognised call log format. faxsim reads HylaFAX xferfaxlog files, Asterisk and FreeSWITCH Master.csv \
      files, and tables whose header has columns such as start, duration, caller and callee. For other tables, \
      map the columns with `columns`: start=1,duration=2,caller=3,callee=4";
 
-/// A column of a table.
+/// A recognised column of a table.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Column {
-    pub(super) field: Field,
-    /// Its place among the columns, from 0.
-    pub(super) at: usize,
-    /// The column with the time of day, if this one has only the day.
-    pub(super) time: Option<usize>,
-    /// How many seconds a bare number counts.
-    pub(super) unit: f64,
-    /// Whether its cells answer a question in its name with yes or no: `incoming`, `fax_success`.
-    pub(super) is_answer: bool,
-    /// Whether its name says that it is by UTC.
+    pub(super) field: CallField,
+    /// The 0-based position of the column.
+    pub(super) index: usize,
+    /// The index of the column with the time of day, if this column has only the date.
+    pub(super) time_column: Option<usize>,
+    /// Seconds per unit, for durations written as a bare number.
+    pub(super) unit_secs: f64,
+    /// Whether the column is a yes/no flag, such as `incoming` or `fax_success`.
+    pub(super) is_boolean: bool,
+    /// Whether the column name marks its timestamps as UTC.
     pub(super) is_utc: bool,
 }
 
-/// How a table is laid out.
+/// The layout of a CDR table.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Layout {
-    /// What to call it.
-    pub(super) form: String,
+pub(super) struct TableLayout {
+    /// The display name of the log format.
+    pub(super) format: String,
     pub(super) delimiter: u8,
-    /// Octets and lines before its first row.
-    pub(super) begin: usize,
-    pub(super) line: usize,
+    /// Byte offset of the first data row.
+    pub(super) data_offset: usize,
+    /// The number of lines before the first data row.
+    pub(super) lines_before_data: usize,
     pub(super) columns: Vec<Column>,
-    /// The cells of its header, if it has one.
+    /// The header cells, or empty if there is no header.
     pub(super) header: Vec<String>,
 }
 
-/// A line at the top of a file.
-struct Top {
-    /// The octets before it, and its number from 1.
-    begin: usize,
+/// One of the first lines of a file, at which the table may start.
+struct StartLine {
+    /// Byte offset of the line.
+    offset: usize,
+    /// Line number, starting at 1.
     line: usize,
 }
 
-/// A record at the top of a file: a text in quotes may have several lines.
-struct Record {
+/// The CSV record at a [`StartLine`]. Quoted cells may span several lines.
+struct FirstRecord {
     cells: Vec<String>,
-    /// The octets and lines up to its end.
+    /// Byte offset just past the record.
     end: usize,
-    line: usize,
+    /// Number of the record's last line.
+    last_line: usize,
 }
 
-impl Layout {
-    /// The layout of this text, or why it is no table of calls.
-    pub(super) fn find(text: &str, reading: &Reading) -> Result<Self, String> {
+impl TableLayout {
+    /// Detects the layout of `text`. The error explains why it is not a CDR table.
+    pub(super) fn detect(text: &str, options: &ReadOptions) -> Result<Self, String> {
         let mut end = 0;
         let lines = (1..).zip(text.split_inclusive('\n')).map(|(line, text)| {
-            let begin = end;
+            let offset = end;
             end += text.len();
-            (text, Top { begin, line })
+            (text, StartLine { offset, line })
         });
         let lines = lines.filter(|(text, _)| !text.trim().is_empty());
-        let tops: Vec<_> = lines.map(|(_, top)| top).take(TOP).collect();
-        if !reading.columns.is_empty() {
-            return Self::given(text, &tops, reading);
+        let candidates: Vec<_> =
+            lines.map(|(_, candidate)| candidate).take(MAX_START_LINES).collect();
+        if !options.columns.is_empty() {
+            return Self::from_column_mapping(text, &candidates, options);
         }
-        let with_header = tops.iter().flat_map(|top| {
+        let header_layouts = candidates.iter().flat_map(|candidate| {
             DELIMITERS
                 .into_iter()
-                .filter_map(move |delimiter| Self::with_header(text, top, delimiter))
+                .filter_map(move |delimiter| Self::from_header(text, candidate, delimiter))
         });
-        // The layout with the most columns; of equal ones the first.
-        let best = with_header.min_by_key(|layout| usize::MAX - layout.columns.len());
-        let without = || {
-            tops.iter().find_map(|top| {
+        // Prefer the layout with the most columns, and the first one on a tie.
+        let best = header_layouts.min_by_key(|layout| usize::MAX - layout.columns.len());
+        let headerless = || {
+            candidates.iter().find_map(|candidate| {
                 DELIMITERS
                     .into_iter()
-                    .find_map(|delimiter| Self::without_header(text, top, delimiter))
+                    .find_map(|delimiter| Self::from_first_row(text, candidate, delimiter))
             })
         };
-        best.or_else(without).ok_or_else(|| lack(text, &tops).unwrap_or_else(|| NONE.to_owned()))
+        best.or_else(headerless).ok_or_else(|| {
+            explain_incomplete_table(text, &candidates)
+                .unwrap_or_else(|| UNRECOGNISED_FORMAT.to_owned())
+        })
     }
 
-    /// The layout if this line is a header.
-    fn with_header(text: &str, top: &Top, delimiter: u8) -> Option<Self> {
-        let (Record { cells: header, end, line }, columns) = named(text, top, delimiter)?;
+    /// Returns the layout if `candidate` is a header with all required columns.
+    fn from_header(text: &str, candidate: &StartLine, delimiter: u8) -> Option<Self> {
+        let (FirstRecord { cells: header, end, last_line: line }, columns) =
+            parse_header(text, candidate, delimiter)?;
         let has = |name: &str| header.iter().any(|cell| cell.eq_ignore_ascii_case(name));
-        let form = HEADERS.iter().find(|(_, name)| has(name)).map_or("CDR table", |(form, _)| form);
-        lacking(&columns).is_none().then(|| Self {
-            form: form.to_owned(),
+        let format = HEADER_SIGNATURES
+            .iter()
+            .find(|(_, name)| has(name))
+            .map_or("CDR table", |(format, _)| format);
+        missing_field(&columns).is_none().then(|| Self {
+            format: format.to_owned(),
             delimiter,
-            begin: end,
-            line,
+            data_offset: end,
+            lines_before_data: line,
             columns,
             header,
         })
     }
 
-    /// The layout if this is the first row of a form without a header.
-    fn without_header(text: &str, top: &Top, delimiter: u8) -> Option<Self> {
-        let cells = record(text, top, delimiter).cells;
-        let fits = |at: usize, field: Field| {
-            let cell = cells[at].as_str();
+    /// Returns the layout if `candidate` is the first row of one of the [`HEADERLESS_FORMATS`].
+    fn from_first_row(text: &str, candidate: &StartLine, delimiter: u8) -> Option<Self> {
+        let cells = read_record(text, candidate, delimiter).cells;
+        let is_valid = |index: usize, field: CallField| {
+            let cell = cells[index].as_str();
             match field {
-                Field::Start | Field::End => Stamp::read(cell).is_some(),
-                Field::Answer => cell.is_empty() || Stamp::read(cell).is_some(),
-                Field::Duration | Field::Talk => values::duration(cell, 1.0).is_some(),
+                CallField::Start | CallField::End => Timestamp::parse(cell).is_some(),
+                CallField::Answer => cell.is_empty() || Timestamp::parse(cell).is_some(),
+                CallField::Duration | CallField::TalkTime => {
+                    values::parse_duration(cell, 1.0).is_some()
+                }
                 _ => true,
             }
         };
-        FORMS.iter().find_map(|(form, names)| {
+        HEADERLESS_FORMATS.iter().find_map(|(format, names)| {
             let names: Vec<_> = names.split(',').collect();
             let columns: Vec<_> = names
                 .iter()
                 .enumerate()
-                .filter_map(|(at, name)| Some(Column::new(columns::field(name)?.0, at, name)))
+                .filter_map(|(index, name)| {
+                    Some(Column::new(columns::field_for_name(name)?.0, index, name))
+                })
                 .collect();
-            let fits = names.len() <= cells.len() && columns.iter().all(|it| fits(it.at, it.field));
-            fits.then(|| Self {
-                form: (*form).to_owned(),
+            let is_valid =
+                names.len() <= cells.len() && columns.iter().all(|it| is_valid(it.index, it.field));
+            is_valid.then(|| Self {
+                format: (*format).to_owned(),
                 delimiter,
-                begin: top.begin,
-                line: top.line - 1,
+                data_offset: candidate.offset,
+                lines_before_data: candidate.line - 1,
                 columns,
                 header: Vec::new(),
             })
         })
     }
 
-    /// The layout from the option for columns, which gives names in a header, or numbers from 1.
-    fn given(text: &str, tops: &[Top], reading: &Reading) -> Result<Self, String> {
-        let place = |cells: &[String], column: &str| match column.parse::<usize>() {
-            Ok(number) => number.checked_sub(1).filter(|at| *at < cells.len()),
+    /// Builds the layout from the `columns` option, which gives header names or 1-based positions.
+    fn from_column_mapping(
+        text: &str,
+        candidates: &[StartLine],
+        options: &ReadOptions,
+    ) -> Result<Self, String> {
+        let find_index = |cells: &[String], column: &str| match column.parse::<usize>() {
+            Ok(number) => number.checked_sub(1).filter(|index| *index < cells.len()),
             Err(_) => cells.iter().position(|cell| cell.eq_ignore_ascii_case(column)),
         };
-        let all = |cells: &[String]| -> Option<Vec<Column>> {
-            let column = |(field, column): &(Field, String)| {
-                let at = place(cells, column)?;
-                Some(Column::new(*field, at, &cells[at]))
+        let map_columns = |cells: &[String]| -> Option<Vec<Column>> {
+            let column = |(field, column): &(CallField, String)| {
+                let index = find_index(cells, column)?;
+                Some(Column::new(*field, index, &cells[index]))
             };
-            reading.columns.iter().map(column).collect()
+            options.columns.iter().map(column).collect()
         };
-        for top in tops {
+        for candidate in candidates {
             for delimiter in DELIMITERS {
-                let Record { cells: header, end, line } = record(text, top, delimiter);
-                let Some(columns) = all(&header) else { continue };
-                let Some(start) = start(&columns) else { continue };
-                let is_row = Stamp::read(&header[start.at]).is_some();
-                let sample = sample(&text[end..], delimiter, header.len());
-                if !is_row
-                    && sample.iter().filter(|row| Stamp::read(&row[start.at]).is_some()).count()
+                let FirstRecord { cells: header, end, last_line: line } =
+                    read_record(text, candidate, delimiter);
+                let Some(columns) = map_columns(&header) else { continue };
+                let Some(start) = find_start_column(&columns) else { continue };
+                let is_data_row = Timestamp::parse(&header[start.index]).is_some();
+                let sample = sample_rows(&text[end..], delimiter, header.len());
+                if !is_data_row
+                    && sample
+                        .iter()
+                        .filter(|row| Timestamp::parse(&row[start.index]).is_some())
+                        .count()
                         == 0
                 {
                     continue;
                 }
-                let columns =
-                    columns.into_iter().map(|it| with_time(it, &header, &sample)).collect();
-                let (begin, line) = if is_row { (top.begin, top.line - 1) } else { (end, line) };
-                let header = if is_row { Vec::new() } else { header };
+                let columns = columns
+                    .into_iter()
+                    .map(|it| pair_with_time_column(it, &header, &sample))
+                    .collect();
+                let (offset, line) =
+                    if is_data_row { (candidate.offset, candidate.line - 1) } else { (end, line) };
+                let header = if is_data_row { Vec::new() } else { header };
                 return Ok(Self {
-                    form: "CDR table".to_owned(),
+                    format: "CDR table".to_owned(),
                     delimiter,
-                    begin,
-                    line,
+                    data_offset: offset,
+                    lines_before_data: line,
                     columns,
                     header,
                 });
             }
         }
-        let named: Vec<_> = reading.columns.iter().map(|(_, column)| column.as_str()).collect();
+        let requested: Vec<_> = options.columns.iter().map(|(_, column)| column.as_str()).collect();
         Err(format!(
             "no line has the columns {} with a date in the `start` column",
-            named.join(", ")
+            requested.join(", ")
         ))
     }
 
-    /// The column with the start of calls, or else with their answer or end.
-    pub(super) fn start(&self) -> &Column {
-        start(&self.columns).expect("a layout has dates")
+    /// Returns the column that dates each call: the start time, or else the answer or end time.
+    pub(super) fn start_column(&self) -> &Column {
+        find_start_column(&self.columns).expect("a layout has a timestamp column")
     }
 
-    pub(super) fn first(&self, field: Field) -> Option<&Column> {
+    pub(super) fn column_for(&self, field: CallField) -> Option<&Column> {
         self.columns.iter().find(|column| column.field == field)
     }
 }
 
 impl Column {
-    fn new(field: Field, at: usize, name: &str) -> Self {
+    fn new(field: CallField, index: usize, name: &str) -> Self {
         let name = name.to_lowercase();
         let is_in_minutes =
             name.contains("(min") || name.contains("minute") || name.contains("[min");
-        let is_in_thousandths =
-            name.contains("msec") || name.contains("(ms") || name.contains("milli");
+        let is_in_millis = name.contains("msec") || name.contains("(ms") || name.contains("milli");
         Self {
             field,
-            at,
-            time: None,
-            unit: match (is_in_minutes, is_in_thousandths) {
+            index,
+            time_column: None,
+            unit_secs: match (is_in_minutes, is_in_millis) {
                 (true, _) => 60.0,
                 (_, true) => 1e-3,
                 _ => 1.0,
             },
-            is_answer: name.contains("success") || name == "incoming",
+            is_boolean: name.contains("success") || name == "incoming",
             is_utc: name.contains("utc") || name.contains("gmt"),
         }
     }
 }
 
-/// A record at the top and the columns that it names, if there are at least three.
-fn named(text: &str, top: &Top, delimiter: u8) -> Option<(Record, Vec<Column>)> {
-    let record = record(text, top, delimiter);
+/// Reads the record at `candidate` as a header and returns it with its columns. Returns `None`
+/// unless at least three column names are recognised.
+fn parse_header(
+    text: &str,
+    candidate: &StartLine,
+    delimiter: u8,
+) -> Option<(FirstRecord, Vec<Column>)> {
+    let record = read_record(text, candidate, delimiter);
     let header = &record.cells;
-    let named: Vec<_> = header
+    let recognised: Vec<_> = header
         .iter()
         .enumerate()
-        .filter_map(|(at, name)| {
-            columns::field(name).map(|(field, is_known)| (at, field, is_known))
+        .filter_map(|(index, name)| {
+            columns::field_for_name(name).map(|(field, is_vendor)| (index, field, is_vendor))
         })
         .collect();
-    if named.len() < 3 {
+    if recognised.len() < 3 {
         return None;
     }
-    let sample = sample(&text[record.end..], delimiter, header.len());
-    let columns = choose_columns(header, named, &sample);
+    let sample = sample_rows(&text[record.end..], delimiter, header.len());
+    let columns = choose_columns(header, recognised, &sample);
     Some((record, columns))
 }
 
-/// What is missing in a table whose header names some columns, but not all that are needed.
-fn lack(text: &str, tops: &[Top]) -> Option<String> {
-    let headers = tops.iter().flat_map(|top| {
-        DELIMITERS.into_iter().filter_map(move |delimiter| named(text, top, delimiter))
+/// Returns an error message for a table whose header is recognised but which has no rows or lacks a
+/// required column.
+fn explain_incomplete_table(text: &str, candidates: &[StartLine]) -> Option<String> {
+    let headers = candidates.iter().flat_map(|candidate| {
+        DELIMITERS.into_iter().filter_map(move |delimiter| parse_header(text, candidate, delimiter))
     });
-    let (Record { end, line, .. }, columns) = headers.max_by_key(|(_, columns)| columns.len())?;
+    let (FirstRecord { end, last_line: line, .. }, columns) =
+        headers.max_by_key(|(_, columns)| columns.len())?;
     if text[end..].trim().is_empty() {
         return Some(format!(
             "there are no calls below the header in line {line}; use a log that contains calls"
         ));
     }
-    let known: Vec<_> = columns.iter().map(|column| column.field.name()).collect();
-    let lacking = lacking(&columns).filter(|_| known.len() > 1)?;
+    let recognised: Vec<_> = columns.iter().map(|column| column.field.name()).collect();
+    let missing = missing_field(&columns).filter(|_| recognised.len() > 1)?;
     Some(format!(
-        "the header in line {line} has {}, but no recognised column for {lacking}. Map all the columns with \
+        "the header in line {line} has {}, but no recognised column for {missing}. Map all the columns with \
          `columns`, such as start=1,duration=2,caller=3,callee=4",
-        known.join(", ")
+        recognised.join(", ")
     ))
 }
 
-/// The column with the start of calls, or else with their answer or end.
-fn start(columns: &[Column]) -> Option<&Column> {
-    let dates = [Field::Start, Field::Answer, Field::End];
-    dates.iter().find_map(|field| columns.iter().find(|column| column.field == *field))
+/// Returns the start time column, or else the answer or end time column.
+fn find_start_column(columns: &[Column]) -> Option<&Column> {
+    let date_fields = [CallField::Start, CallField::Answer, CallField::End];
+    date_fields.iter().find_map(|field| columns.iter().find(|column| column.field == *field))
 }
 
-/// The record that begins with this line.
-fn record(text: &str, top: &Top, delimiter: u8) -> Record {
-    let rest = &text.as_bytes()[top.begin..];
+/// Reads the CSV record that starts at `candidate`.
+fn read_record(text: &str, candidate: &StartLine, delimiter: u8) -> FirstRecord {
+    let rest = &text.as_bytes()[candidate.offset..];
     let mut reader = csv::ReaderBuilder::new()
         .has_headers(false)
         .delimiter(delimiter)
-        // Without this limit, a quote that is never closed would take in the whole file.
-        .from_reader(&rest[..rest.len().min(LONGEST)]);
+        // Without this limit, an unclosed quote would consume the whole file.
+        .from_reader(&rest[..rest.len().min(MAX_RECORD_BYTES)]);
     let mut record = csv::StringRecord::new();
     let is_read = reader.read_record(&mut record).unwrap_or(false);
     let length = if is_read { reader.position().byte() as usize } else { 0 };
     let lines = rest[..length].split(|octet| *octet == b'\n').count() - 1;
-    Record {
+    FirstRecord {
         cells: record.iter().map(|cell| cell.trim().to_owned()).collect(),
-        end: top.begin + length,
-        line: top.line - 1 + lines.max(1),
+        end: candidate.offset + length,
+        last_line: candidate.line - 1 + lines.max(1),
     }
 }
 
-/// The first rows, with at least so many cells each.
-fn sample(text: &str, delimiter: u8, width: usize) -> Vec<Vec<String>> {
+/// Returns the first rows of `text`, each padded to at least `width` cells.
+fn sample_rows(text: &str, delimiter: u8, width: usize) -> Vec<Vec<String>> {
     let mut reader = csv::ReaderBuilder::new()
         .has_headers(false)
         .flexible(true)
         .delimiter(delimiter)
         .from_reader(text.as_bytes());
-    let rows = reader.records().map_while(Result::ok).take(SAMPLE);
+    let rows = reader.records().map_while(Result::ok).take(SAMPLE_ROWS);
     let row = |record: csv::StringRecord| {
         let mut row: Vec<_> = record.iter().map(|cell| cell.trim().to_owned()).collect();
         row.resize(row.len().max(width), String::new());
@@ -340,138 +374,171 @@ fn sample(text: &str, delimiter: u8, width: usize) -> Vec<Vec<String>> {
     rows.map(row).collect()
 }
 
-/// Whether at least half of the cells in a column that are not empty fit.
-fn most(sample: &[Vec<String>], at: usize, fits: impl Fn(&str) -> bool) -> bool {
-    let filled = sample.iter().map(|row| row[at].as_str()).filter(|cell| !cell.is_empty());
-    let (all, fitting) =
-        filled.fold((0, 0), |(all, fitting), cell| (all + 1, fitting + usize::from(fits(cell))));
-    fitting > 0 && fitting * 2 >= all
+/// Returns whether a column has non-empty cells and at least half of them satisfy `predicate`.
+fn most_cells_match(
+    sample: &[Vec<String>],
+    index: usize,
+    predicate: impl Fn(&str) -> bool,
+) -> bool {
+    let filled = sample.iter().map(|row| row[index].as_str()).filter(|cell| !cell.is_empty());
+    let (total, matching) = filled.fold((0, 0), |(total, matching), cell| {
+        (total + 1, matching + usize::from(predicate(cell)))
+    });
+    matching > 0 && matching * 2 >= total
 }
 
 fn is_date(cell: &str) -> bool {
-    Stamp::read(cell).is_some()
+    Timestamp::parse(cell).is_some()
 }
 
-/// Whether this is a date without a time of day.
-fn is_day(cell: &str) -> bool {
-    matches!(Stamp::read(cell), Some(Stamp::Written(written)) if !written.has_time())
+/// Returns whether `cell` is a date without a time of day.
+fn is_date_only(cell: &str) -> bool {
+    matches!(Timestamp::parse(cell), Some(Timestamp::Text(written)) if !written.has_time())
 }
 
-/// Whether this is a time of day alone.
-fn is_time(cell: &str) -> bool {
+/// Returns whether `cell` is a time of day without a date.
+fn is_time_only(cell: &str) -> bool {
     let is_short = cell.contains([':', '.']) && cell.len() < 16 && !is_date(cell);
-    is_short && Written::read(&format!("2026-01-02 {cell}")).is_some_and(Written::has_time)
+    is_short && ParsedDate::parse(&format!("2026-01-02 {cell}")).is_some_and(ParsedDate::has_time)
 }
 
-/// The meaning of each column, by its name and its cells.
+/// Assigns fields to columns, checking the field that each name suggests against the sampled cells.
+/// Each entry of `recognised` holds a column's index, its suggested field, and whether it has a
+/// vendor-specific name.
 fn choose_columns(
     header: &[String],
-    named: Vec<(usize, Field, bool)>,
+    recognised: Vec<(usize, CallField, bool)>,
     sample: &[Vec<String>],
 ) -> Vec<Column> {
     let has_digits = |cell: &str| cell.bytes().any(|octet| octet.is_ascii_digit());
-    let is_span = |cell: &str| values::duration(cell, 1.0).is_some();
+    let is_duration = |cell: &str| values::parse_duration(cell, 1.0).is_some();
     let mut found: Vec<(bool, Column)> = Vec::new();
-    for (at, field, is_known) in named {
-        let most = |fits: &dyn Fn(&str) -> bool| most(sample, at, fits);
-        let column = |field: Field| Some(Column::new(field, at, &header[at]));
+    for (index, field, is_vendor) in recognised {
+        let mostly = |predicate: &dyn Fn(&str) -> bool| most_cells_match(sample, index, predicate);
+        let column = |field: CallField| Some(Column::new(field, index, &header[index]));
         let column = match field {
-            Field::Start | Field::Answer | Field::End | Field::Submitted if most(&is_date) => {
+            CallField::Start | CallField::Answer | CallField::End | CallField::Submitted
+                if mostly(&is_date) =>
+            {
                 column(field)
             }
             // In some tables `Call time` is a duration.
-            Field::Start | Field::Duration if most(&is_span) && !most(&is_time) => {
-                column(Field::Duration)
+            CallField::Start | CallField::Duration
+                if mostly(&is_duration) && !mostly(&is_time_only) =>
+            {
+                column(CallField::Duration)
             }
-            Field::Answer | Field::Talk if most(&is_span) => column(Field::Talk),
-            Field::Duration if most(&is_date) => column(Field::Start),
-            Field::Talk if most(&is_date) => column(Field::Answer),
-            Field::Duration | Field::Ringing if most(&is_span) => column(field),
-            Field::Caller | Field::Callee | Field::Own | Field::Remote if most(&has_digits) => {
+            CallField::Answer | CallField::TalkTime if mostly(&is_duration) => {
+                column(CallField::TalkTime)
+            }
+            CallField::Duration if mostly(&is_date) => column(CallField::Start),
+            CallField::TalkTime if mostly(&is_date) => column(CallField::Answer),
+            CallField::Duration | CallField::RingTime if mostly(&is_duration) => column(field),
+            CallField::Caller
+            | CallField::Callee
+            | CallField::LocalNumber
+            | CallField::RemoteNumber
+                if mostly(&has_digits) =>
+            {
                 column(field)
             }
-            Field::Pages | Field::AllPages if most(&|it| values::number(it).is_some()) => {
+            CallField::Pages | CallField::TotalPages
+                if mostly(&|it| values::parse_number(it).is_some()) =>
+            {
                 column(field)
             }
-            Field::Direction => {
-                let is_answer = Column::new(field, at, &header[at]).is_answer;
-                if most(&|it| values::way(it, is_answer).is_some()) {
+            CallField::Direction => {
+                let is_boolean = Column::new(field, index, &header[index]).is_boolean;
+                if mostly(&|it| values::parse_direction(it, is_boolean).is_some()) {
                     column(field)
                 } else {
-                    // A column `type` may say whether a call is a fax.
+                    // A `type` column may instead tell whether a call is a fax.
                     sample
                         .iter()
-                        .any(|row| values::names_fax(&row[at]))
-                        .then(|| column(Field::Kind))
+                        .any(|row| values::mentions_fax(&row[index]))
+                        .then(|| column(CallField::Kind))
                         .flatten()
                 }
             }
-            Field::Result | Field::Job | Field::Kind | Field::Label => column(field),
+            CallField::Result | CallField::Job | CallField::Kind | CallField::Label => {
+                column(field)
+            }
             _ => None,
         };
-        found.extend(column.map(|column| (is_known, column)));
+        found.extend(column.map(|column| (is_vendor, column)));
     }
     let is_epoch = |column: &Column| {
-        most(sample, column.at, |it| matches!(Stamp::read(it), Some(Stamp::Epoch(_))))
+        most_cells_match(sample, column.index, |it| {
+            matches!(Timestamp::parse(it), Some(Timestamp::Epoch(_)))
+        })
     };
-    // Of several columns for a field, the one with a well-known name comes first; of dates, the one
-    // in local time.
-    found.stable_sort_by_key(|(is_known, column)| {
-        (column.field, !is_known, is_epoch(column), column.at)
+    // Among several columns for one field, prefer a vendor-specific name, and then local time over
+    // Unix time.
+    found.stable_sort_by_key(|(is_vendor, column)| {
+        (column.field, !is_vendor, is_epoch(column), column.index)
     });
-    let may_repeat = |field: Field| matches!(field, Field::Result | Field::Kind | Field::Label);
+    let may_repeat =
+        |field: CallField| matches!(field, CallField::Result | CallField::Kind | CallField::Label);
     let mut columns: Vec<(bool, Column)> = Vec::new();
-    for (is_known, column) in found {
+    for (is_vendor, column) in found {
         let first = columns.iter().find(|(_, it)| it.field == column.field);
-        if first.is_none_or(|(is_first_known, _)| {
-            may_repeat(column.field) && *is_first_known == is_known
+        if first.is_none_or(|(is_first_vendor, _)| {
+            may_repeat(column.field) && *is_first_vendor == is_vendor
         }) {
-            columns.push((is_known, with_time(column, header, sample)));
+            columns.push((is_vendor, pair_with_time_column(column, header, sample)));
         }
     }
     let mut columns: Vec<_> = columns.into_iter().map(|(_, column)| column).collect();
-    // With caller and callee known, other numbers add nothing.
-    if [Field::Caller, Field::Callee].iter().all(|end| columns.iter().any(|it| it.field == *end)) {
-        columns.retain(|it| !matches!(it.field, Field::Own | Field::Remote));
+    // If caller and callee are known, the local and remote numbers are redundant.
+    if [CallField::Caller, CallField::Callee]
+        .iter()
+        .all(|end| columns.iter().any(|it| it.field == *end))
+    {
+        columns.retain(|it| !matches!(it.field, CallField::LocalNumber | CallField::RemoteNumber));
     }
-    // Dates by different clocks can't be compared.
-    let start = columns.iter().find(|it| it.field == Field::Start).copied();
+    // Unix time and local time cannot be compared.
+    let start = columns.iter().find(|it| it.field == CallField::Start).copied();
     if let Some(start) = start {
-        let is_date = |field: Field| matches!(field, Field::Answer | Field::End);
+        let is_date = |field: CallField| matches!(field, CallField::Answer | CallField::End);
         columns.retain(|it| !is_date(it.field) || is_epoch(it) == is_epoch(&start));
     }
     columns
 }
 
-/// Adds the next column with times of day to a column of days, if there is one.
-fn with_time(column: Column, header: &[String], sample: &[Vec<String>]) -> Column {
-    let is_of_days =
-        matches!(column.field, Field::Start | Field::Answer | Field::End | Field::Submitted)
-            && most(sample, column.at, is_day)
-            && sample.iter().any(|row| !row[column.at].is_empty());
-    let has_times =
-        |at: &usize| most(sample, *at, is_time) && sample.iter().any(|row| is_time(&row[*at]));
-    // `Duration` looks like a time of day, too.
-    let is_span = |at: &usize| {
-        columns::field(&header[*at]).is_some_and(|(field, _)| {
-            matches!(field, Field::Duration | Field::Talk | Field::Ringing)
+/// If `column` holds only dates, pairs it with the next column that holds times of day, if any.
+fn pair_with_time_column(column: Column, header: &[String], sample: &[Vec<String>]) -> Column {
+    let has_dates_only = matches!(
+        column.field,
+        CallField::Start | CallField::Answer | CallField::End | CallField::Submitted
+    ) && most_cells_match(sample, column.index, is_date_only)
+        && sample.iter().any(|row| !row[column.index].is_empty());
+    let has_times = |index: &usize| {
+        most_cells_match(sample, *index, is_time_only)
+            && sample.iter().any(|row| is_time_only(&row[*index]))
+    };
+    // A duration can look like a time of day, so duration columns are excluded.
+    let is_duration = |index: &usize| {
+        columns::field_for_name(&header[*index]).is_some_and(|(field, _)| {
+            matches!(field, CallField::Duration | CallField::TalkTime | CallField::RingTime)
         })
     };
-    let time = (column.at + 1..header.len()).chain(0..column.at);
-    let time = time.filter(|at| is_of_days && !is_span(at)).find(has_times);
-    Column { time, ..column }
+    let time_column = (column.index + 1..header.len()).chain(0..column.index);
+    let time_column =
+        time_column.filter(|index| has_dates_only && !is_duration(index)).find(has_times);
+    Column { time_column, ..column }
 }
 
-/// What these columns lack for calls to be understood.
-fn lacking(columns: &[Column]) -> Option<&'static str> {
-    let has = |fields: &[Field]| columns.iter().any(|column| fields.contains(&column.field));
-    let has_length = has(&[Field::Duration, Field::Talk, Field::Pages, Field::AllPages])
-        || has(&[Field::End]) && has(&[Field::Start, Field::Answer]);
-    if start(columns).is_none() {
+/// Describes the first required field that `columns` lack, if any.
+fn missing_field(columns: &[Column]) -> Option<&'static str> {
+    let has = |fields: &[CallField]| columns.iter().any(|column| fields.contains(&column.field));
+    let has_length =
+        has(&[CallField::Duration, CallField::TalkTime, CallField::Pages, CallField::TotalPages])
+            || has(&[CallField::End]) && has(&[CallField::Start, CallField::Answer]);
+    if find_start_column(columns).is_none() {
         Some("the start time (`start`)")
-    } else if !has(&[Field::Caller, Field::Callee, Field::Remote]) {
+    } else if !has(&[CallField::Caller, CallField::Callee, CallField::RemoteNumber]) {
         Some("the calling or called number (`caller`, `callee`)")
-    } else if !has_length && !has(&[Field::Direction]) {
+    } else if !has_length && !has(&[CallField::Direction]) {
         Some("the call duration (`duration`)")
     } else {
         None

@@ -1,22 +1,24 @@
-//! Records that fax servers and telephone systems keep of their calls. Whatever their form, they
-//! become values of one type, [`Call`]. Never knows a scenario, nor what is made of a log.
+//! Reads the call logs of fax servers and telephone systems, and converts every format to [`Call`]
+//! values. Does not depend on scenarios.
 //!
-//! - `call` defines calls, `interner` stores their strings, and `error` reports invalid logs.
-//! - `text` reads the text of files as people save them, and `dates` the dates in it.
-//! - `hylafax` reads rows of HylaFAX's activity log. `layout` finds the layout of any other table,
-//!   by the column names in `columns` or by the cells. `table` holds the rows of such tables, which
-//!   `row` reads with `values`.
-//! - `sides` finds which end of a call is the site's, and which calls are faxes.
-//! - `begin` finds when in its minute a call began, `faxes` which calls are about one fax, and
-//!   `servers` which server had each call.
+//! - `call` defines calls, `interner` stores their strings, `options` holds the user's options, and
+//!   `error` reports invalid logs.
+//! - `text` decompresses and decodes files, and `dates` parses timestamps.
+//! - `hylafax` parses HylaFAX's `xferfaxlog`.
+//! - Any other log is a table of call detail records (CDRs). `layout` detects its layout from the
+//!   column names (`columns`) or the cells, `row` and `values` parse its rows, and `table` collects
+//!   them.
+//! - `sides` determines which party of each call is the site, and which calls are faxes.
+//! - `start_windows` narrows down start times that have no seconds, `faxes` groups calls into
+//!   faxes, and `servers` assigns calls to servers.
 //!
-//! Several files are one log: those of a log that is rotated, or of several servers. Rows may stand in any order.
+//! Several files, such as rotated logs or the logs of several servers, are read as one log. Rows
+//! may be in any order.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::PathBuf;
 
-mod begin;
 mod call;
 mod columns;
 mod dates;
@@ -25,10 +27,11 @@ mod faxes;
 mod hylafax;
 mod interner;
 mod layout;
-mod reading;
+mod options;
 mod row;
 mod servers;
 mod sides;
+mod start_windows;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -36,68 +39,69 @@ mod text;
 mod values;
 
 pub use call::Direction;
-pub(crate) use call::{Call, End, Known, NamedEnd};
-pub(crate) use dates::Written;
-pub(crate) use error::Wrong;
-pub(crate) use faxes::Fax;
-pub(crate) use interner::Text;
-pub(crate) use reading::Reading;
-pub(crate) use row::column;
-pub(crate) use servers::Servers;
-pub(crate) use text::{LogText, utf16};
-pub(crate) use values::{duration, is_phone};
+pub(crate) use call::{Call, CallOutcome, CallParty, LogCapabilities};
+pub(crate) use dates::ParsedDate;
+pub(crate) use error::CallLogError;
+pub(crate) use faxes::LoggedFax;
+pub(crate) use interner::StringId;
+pub(crate) use options::ReadOptions;
+pub(crate) use row::field_start_column;
+pub(crate) use servers::LogServers;
+pub(crate) use text::{LogText, decode_utf16};
+pub(crate) use values::{is_phone_number, parse_duration};
 
-use columns::Field;
+use columns::CallField;
 use hylafax::Row as Line;
-use interner::Texts;
-use row::Row;
-use table::Table;
+use interner::StringInterner;
+use row::CdrRow;
+use table::CdrTable;
 
 use crate::ordering::StableSort as _;
 use crate::units::{Date, Span};
 
 const DAY: Span = Span::from_secs(86_400);
-/// The name for rows that two files of a log have.
-const DOUBLE: &str = "doubles";
-/// The name for an incomplete last row.
-const CUT: &str = "cut off";
-/// The name for calls that are no faxes.
+/// Skip reason for a row that also occurs in an earlier file.
+const DUPLICATE_ROWS: &str = "doubles";
+/// Skip reason for an incomplete last row.
+const TRUNCATED_ROW: &str = "cut off";
+/// Skip reason for calls that are not faxes.
 pub(crate) const OTHER_CALLS: &str = "other calls";
-/// A log is HylaFAX's if one of so many first lines is such a row.
-const TOP: usize = 20;
+/// How many lines at the start of a file are checked for a HylaFAX row.
+const DETECTION_LINES: usize = 20;
 
-/// What HylaFAX writes: a `SEND` takes its time from the dialling on, a `RECV` from the answer on.
-const HYLAFAX: Known = Known {
-    seconds: false,
-    durations: true,
-    pages: true,
-    failures: true,
-    dialling: true,
-    ringing: false,
-    submissions: false,
-    utc: false,
+/// The information in a HylaFAX log. A `SEND` is timed from dialling, a `RECV` from the answer.
+const HYLAFAX_CAPABILITIES: LogCapabilities = LogCapabilities {
+    has_seconds: false,
+    has_durations: true,
+    has_pages: true,
+    has_failures: true,
+    includes_dialling: true,
+    includes_ringing: false,
+    has_submissions: false,
+    is_utc: false,
 };
 
-/// What has been read of a log.
+/// A parsed call log.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct CallLog {
-    /// The names of its files, for error messages.
+    /// The names of the log's files, for error messages.
     files: Vec<String>,
-    /// Calls with faxes, in order of time.
+    /// Fax calls, in chronological order.
     pub(crate) calls: Vec<Call>,
-    /// Other calls: when they began and how long they were.
-    pub(crate) others: Vec<(Date, Span)>,
-    pub(crate) known: Known,
-    /// The systems that wrote its records, and the columns that were understood.
-    pub(crate) forms: Vec<String>,
+    /// The start and duration of each call that is not a fax.
+    pub(crate) other_calls: Vec<(Date, Span)>,
+    pub(crate) capabilities: LogCapabilities,
+    /// Names of the log formats that were recognised.
+    pub(crate) formats: Vec<String>,
+    /// Names of the fields that were recognised.
     pub(crate) fields: Vec<&'static str>,
-    /// The site's fax numbers with the number of calls each, if they were found from the calls.
-    pub(crate) numbers: Vec<(String, usize)>,
-    texts: Texts,
-    /// The dates of rows that are about no document.
-    noted: Vec<Date>,
-    /// How many rows are about no document, by their kinds.
-    left_out: BTreeMap<&'static str, u32>,
+    /// The site's fax numbers as found in CDR tables, each with its call count, busiest first.
+    pub(crate) fax_numbers: Vec<(String, usize)>,
+    interner: StringInterner,
+    /// Timestamps of HylaFAX rows that are not send or receive attempts.
+    other_row_dates: Vec<Date>,
+    /// The number of skipped rows for each reason.
+    skipped_rows: BTreeMap<&'static str, u32>,
 }
 
 impl CallLog {
@@ -105,149 +109,161 @@ impl CallLog {
         Self {
             files: Vec::new(),
             calls: Vec::new(),
-            others: Vec::new(),
-            known: HYLAFAX,
-            forms: Vec::new(),
+            other_calls: Vec::new(),
+            capabilities: HYLAFAX_CAPABILITIES,
+            formats: Vec::new(),
             fields: Vec::new(),
-            numbers: Vec::new(),
-            texts: Texts::default(),
-            noted: Vec::new(),
-            left_out: BTreeMap::new(),
+            fax_numbers: Vec::new(),
+            interner: StringInterner::default(),
+            other_row_dates: Vec::new(),
+            skipped_rows: BTreeMap::new(),
         }
     }
 
-    /// Reads these files as one log.
-    pub(crate) fn open(paths: &[PathBuf], reading: &Reading) -> Result<Self, Wrong> {
-        let (mut log, mut rows, mut table) = (Self::new(), Activity::default(), Table::default());
-        let mut earlier = HashSet::new();
+    /// Reads the files at `paths` as one log.
+    pub(crate) fn open(paths: &[PathBuf], options: &ReadOptions) -> Result<Self, CallLogError> {
+        let (mut log, mut hylafax_state, mut table) =
+            (Self::new(), HylafaxState::default(), CdrTable::default());
+        let mut earlier_hashes = HashSet::new();
         for path in paths {
-            let text = LogText::open(path).map_err(|why| Wrong::Unreadable(path.clone(), why))?;
-            let mut lines = HashSet::new();
+            let text = LogText::open(path)
+                .map_err(|reason| CallLogError::Unreadable(path.clone(), reason))?;
+            let mut line_hashes = HashSet::new();
             let is_new = |line: &str| {
                 if paths.len() == 1 {
                     return true;
                 }
                 let mut hash = DefaultHasher::new();
                 line.hash(&mut hash);
-                lines.insert(hash.finish());
-                !earlier.contains(&hash.finish())
+                line_hashes.insert(hash.finish());
+                !earlier_hashes.contains(&hash.finish())
             };
             let name = path.to_string_lossy();
-            // A log that was just rotated has nothing in it.
+            // A log that was just rotated is empty.
             if text.lines().next().is_none() {
                 continue;
             }
             log.files.push(name.clone().into_owned());
-            if reading.columns.is_empty() && is_of_hylafax(&text) {
-                log.add_activity(&text, &mut rows, is_new)?;
+            if options.columns.is_empty() && is_hylafax_log(&text) {
+                log.add_hylafax_file(&text, &mut hylafax_state, is_new)?;
             } else {
                 let file = (log.files.len() as u32 - 1, &*name);
-                let (doubles, others) =
-                    table.add(file, &text.whole(), reading, &mut log.texts, is_new)?;
-                log.leave_out(DOUBLE, doubles);
-                log.leave_out("other rows", others);
+                let (duplicates, non_calls) =
+                    table.add_file(file, &text.contents(), options, &mut log.interner, is_new)?;
+                log.count_skipped(DUPLICATE_ROWS, duplicates);
+                log.count_skipped("other rows", non_calls);
             }
-            earlier.extend(lines);
+            earlier_hashes.extend(line_hashes);
         }
-        table.one_clock();
+        table.unify_utc_offsets();
         if log.files.is_empty() {
             let names =
                 paths.iter().map(|path| path.to_string_lossy()).collect::<Vec<_>>().join(", ");
-            return Err(Wrong::of_file(
+            return Err(CallLogError::in_file(
                 &names,
                 "the log is empty; use a log that contains calls".to_owned(),
             ));
         }
-        log.finish(rows, &table, reading)
+        log.finish(hylafax_state, &table, options)
     }
 
-    /// The log of a program that has seen its calls itself, in any order.
-    pub(crate) fn of_calls(calls: impl Iterator<Item = Seen>, known: Known) -> Self {
-        let mut log = Self { known, files: vec![String::new()], ..Self::new() };
-        let nothing = NamedEnd { text: log.texts.add(""), column: 1 };
-        let calls = calls.map(|seen| Call {
-            date: seen.date,
-            submitted: seen.submitted,
-            time: seen.time,
-            direction: seen.direction,
-            end: seen.end,
-            pages: seen.pages,
-            all_pages: None,
-            modem: log.texts.add(&format!("line {} of {}", seen.line.1, seen.line.0)),
-            job: log.texts.add(&seen.job.to_string()),
-            near: nothing,
-            far: nothing,
+    /// Builds a log from calls observed in a simulation, given in any order.
+    pub(crate) fn from_observed(
+        calls: impl Iterator<Item = ObservedCall>,
+        capabilities: LogCapabilities,
+    ) -> Self {
+        let mut log = Self { capabilities, files: vec![String::new()], ..Self::new() };
+        let unknown_party = CallParty { name: log.interner.intern(""), column: 1 };
+        let calls = calls.map(|observed| Call {
+            start: observed.start,
+            submitted: observed.submitted,
+            duration: observed.duration,
+            direction: observed.direction,
+            outcome: observed.outcome,
+            pages: observed.pages,
+            total_pages: None,
+            modem: log.interner.intern(&format!("line {} of {}", observed.line.1, observed.line.0)),
+            job: log.interner.intern(&observed.job.to_string()),
+            near: unknown_party,
+            far: unknown_party,
             file: 0,
             line: 0,
         });
         log.calls = calls.collect();
-        log.calls.stable_sort_by_key(|call| call.date);
+        log.calls.stable_sort_by_key(|call| call.start);
         log
     }
 
-    /// The same log with only these fax calls, in order of time, and these other calls.
-    pub(crate) fn with(&self, calls: Vec<Call>, others: Vec<(Date, Span)>) -> Self {
-        Self { calls, others, ..self.clone() }
+    /// Returns a copy of the log with its calls replaced. `calls` must be in chronological order.
+    pub(crate) fn with_calls(&self, calls: Vec<Call>, other_calls: Vec<(Date, Span)>) -> Self {
+        Self { calls, other_calls, ..self.clone() }
     }
 
-    fn leave_out(&mut self, kind: &'static str, count: u32) {
+    fn count_skipped(&mut self, reason: &'static str, count: u32) {
         if count > 0 {
-            *self.left_out.entry(kind).or_default() += count;
+            *self.skipped_rows.entry(reason).or_default() += count;
         }
     }
 
-    /// Adds the rows of a file of HylaFAX that are new.
-    fn add_activity(
+    /// Adds the rows of a HylaFAX file for which `is_new` returns true.
+    fn add_hylafax_file(
         &mut self,
         text: &LogText,
-        rows: &mut Activity,
+        state: &mut HylafaxState,
         mut is_new: impl FnMut(&str) -> bool,
-    ) -> Result<(), Wrong> {
+    ) -> Result<(), CallLogError> {
         let file = self.files.len() as u32 - 1;
         let mut lines = text.lines().peekable();
         while let Some((line, content)) = lines.next() {
-            let left_out = match Line::read(&content) {
-                _ if !is_new(&content) => DOUBLE,
+            let skip_reason = match Line::parse(&content) {
+                _ if !is_new(&content) => DUPLICATE_ROWS,
                 Ok(Line::Submitted(job, date)) => {
-                    rows.submitted.entry(self.texts.add(job)).or_default().extend(date);
-                    self.noted.extend(date);
+                    state.submitted.entry(self.interner.intern(job)).or_default().extend(date);
+                    self.other_row_dates.extend(date);
                     continue;
                 }
                 Ok(Line::Other(kind, date)) => {
-                    self.noted.extend(date);
+                    self.other_row_dates.extend(date);
                     kind
                 }
                 Ok(Line::Attempt(row)) => {
-                    rows.are_dated.push(row.date.is_some());
+                    state.has_date.push(row.start.is_some());
                     self.add_attempt(&row, file, line as u32);
                     continue;
                 }
-                Err(_) if lines.peek().is_none() && text.is_cut() && line > 1 => CUT,
-                Err(wrong) => {
-                    return Err(self.wrong(file, line as u32, wrong.column as u32, &wrong.message));
+                Err(_) if lines.peek().is_none() && text.is_truncated() && line > 1 => {
+                    TRUNCATED_ROW
+                }
+                Err(error) => {
+                    return Err(self.error_at(
+                        file,
+                        line as u32,
+                        error.column as u32,
+                        &error.message,
+                    ));
                 }
             };
-            self.leave_out(left_out, 1);
+            self.count_skipped(skip_reason, 1);
         }
         Ok(())
     }
 
     fn add_attempt(&mut self, row: &hylafax::Attempt<'_>, file: u32, line: u32) {
-        let mut place = |end: hylafax::Text| {
-            let text = if values::is_nobody(end.text) { "" } else { end.text };
-            NamedEnd { text: self.texts.add(text), column: end.column as u32 }
+        let mut intern_party = |cell: hylafax::FieldText| {
+            let text = if values::is_unknown_party(cell.text) { "" } else { cell.text };
+            CallParty { name: self.interner.intern(text), column: cell.column as u32 }
         };
-        let (near, far) = (place(row.near), place(row.far));
+        let (near, far) = (intern_party(row.near), intern_party(row.far));
         self.calls.push(Call {
-            date: row.date.unwrap_or(Date::MONDAY),
+            start: row.start.unwrap_or(Date::MONDAY),
             submitted: None,
-            time: row.time,
+            duration: row.duration,
             direction: row.direction,
-            end: row.end,
+            outcome: row.outcome,
             pages: row.pages,
-            all_pages: row.all_pages,
-            modem: self.texts.add(row.modem),
-            job: self.texts.add(row.job),
+            total_pages: row.total_pages,
+            modem: self.interner.intern(row.modem),
+            job: self.interner.intern(row.job),
             near,
             far,
             file,
@@ -255,135 +271,156 @@ impl CallLog {
         });
     }
 
-    /// Makes the log, once all files have been read.
-    fn finish(mut self, rows: Activity, table: &Table, reading: &Reading) -> Result<Self, Wrong> {
-        let is_activity = !rows.are_dated.is_empty();
-        if is_activity {
-            self.date_the_undated(rows.are_dated)?;
-            self.forms.push("HylaFAX xferfaxlog".to_owned());
+    /// Completes the log after all files have been read.
+    fn finish(
+        mut self,
+        state: HylafaxState,
+        table: &CdrTable,
+        options: &ReadOptions,
+    ) -> Result<Self, CallLogError> {
+        let has_hylafax_rows = !state.has_date.is_empty();
+        if has_hylafax_rows {
+            self.fill_missing_dates(state.has_date)?;
+            self.formats.push("HylaFAX xferfaxlog".to_owned());
             self.fields = vec!["date", "duration", "sender", "number", "pages", "reason"];
         }
-        self.known.submissions = !rows.submitted.is_empty();
-        self.submit(rows.submitted);
+        self.capabilities.has_submissions = !state.submitted.is_empty();
+        self.assign_submission_times(state.submitted);
         if !table.rows.is_empty() {
-            self.add_table(table, reading, is_activity)?;
+            self.add_table(table, options, has_hylafax_rows)?;
         }
         if self.calls.is_empty() {
             let message = "this log has no SEND or RECV records; use a log that contains some";
-            return Err(Wrong::of_file(&self.files.join(", "), message.to_owned()));
+            return Err(CallLogError::in_file(&self.files.join(", "), message.to_owned()));
         }
-        self.calls.stable_sort_by_key(|call| call.date);
+        self.calls.stable_sort_by_key(|call| call.start);
         Ok(self)
     }
 
-    /// Gives attempts without a date that of the row before: rows are written when calls end. Some
-    /// programs write the first day of their calendar in place of a missing date. It is recognised
-    /// as the only day of its year, beside dates of other years.
-    fn date_the_undated(&mut self, mut is_dated: Vec<bool>) -> Result<(), Wrong> {
+    /// Gives each attempt without a date the date of the preceding row, since rows are written as
+    /// calls end.
+    ///
+    /// Some programs write their epoch (1 January 1970 or 2001) in place of a missing date. That
+    /// day counts as missing if it is the only day of its year in the log and other years occur as
+    /// well.
+    fn fill_missing_dates(&mut self, mut is_dated: Vec<bool>) -> Result<(), CallLogError> {
         let calls = &mut self.calls;
         for year in [2001, 1970] {
-            let of = |year| Date::from_ymd(year, 1, 1).expect("a year begins");
-            let (day, year) = (of(year)..of(year) + DAY, of(year)..of(year + 1));
+            let year_start = |year| Date::from_ymd(year, 1, 1).expect("1 January is a valid date");
+            let (epoch_day, year) =
+                (year_start(year)..year_start(year) + DAY, year_start(year)..year_start(year + 1));
             let mut dated = calls.iter().zip(&is_dated).filter(|(_, is_dated)| **is_dated);
-            let has_others = dated.clone().any(|(it, _)| !year.contains(&it.date));
-            if has_others && dated.all(|(it, _)| !year.contains(&it.date) || day.contains(&it.date))
+            let has_other_years = dated.clone().any(|(it, _)| !year.contains(&it.start));
+            if has_other_years
+                && dated.all(|(it, _)| !year.contains(&it.start) || epoch_day.contains(&it.start))
             {
                 for (call, is_dated) in calls.iter().zip(&mut is_dated) {
-                    *is_dated &= !day.contains(&call.date);
+                    *is_dated &= !epoch_day.contains(&call.start);
                 }
             }
         }
         let mut dates = calls.iter().zip(&is_dated).filter(|(_, is_dated)| **is_dated);
-        let Some(mut last) = dates.next().map(|(call, _)| call.date) else {
+        let Some(mut previous) = dates.next().map(|(call, _)| call.start) else {
             let message = "no row of this log has a date".to_owned();
-            return Err(Wrong::of_file(&self.files.join(", "), message));
+            return Err(CallLogError::in_file(&self.files.join(", "), message));
         };
         for (call, is_dated) in calls.iter_mut().zip(is_dated) {
             if is_dated {
-                last = call.date;
+                previous = call.start;
             }
-            call.date = last;
+            call.start = previous;
         }
         Ok(())
     }
 
-    /// Finds when the faxes of calls were submitted: at the last submission of the same job number
-    /// before the call.
-    fn submit(&mut self, mut submitted: HashMap<Text, Vec<Date>>) {
+    /// Sets the submission time of each outgoing call to the latest submission of its job number
+    /// that is not after the call.
+    fn assign_submission_times(&mut self, mut submitted: HashMap<StringId, Vec<Date>>) {
         for dates in submitted.values_mut() {
             dates.sort_unstable();
         }
         for call in self.calls.iter_mut().filter(|call| call.direction == Direction::Outgoing) {
             let dates = submitted.get(&call.job).map_or(&[][..], Vec::as_slice);
-            let before = dates.partition_point(|date| *date <= call.date);
-            call.submitted = before.checked_sub(1).map(|last| dates[last]);
+            let earlier_count = dates.partition_point(|date| *date <= call.start);
+            call.submitted = earlier_count.checked_sub(1).map(|last| dates[last]);
         }
     }
 
-    /// Adds the calls of tables.
-    fn add_table(&mut self, table: &Table, reading: &Reading, beside: bool) -> Result<(), Wrong> {
+    /// Adds the calls from CDR tables. `has_hylafax_rows` tells whether the log also contains
+    /// HylaFAX calls.
+    fn add_table(
+        &mut self,
+        table: &CdrTable,
+        options: &ReadOptions,
+        has_hylafax_rows: bool,
+    ) -> Result<(), CallLogError> {
         let files = self.files.join(", ");
-        let (sides, numbers) = sides::sides(&table.rows, &self.texts, &reading.numbers)
-            .map_err(|why| Wrong::of_file(&files, why))?;
+        let (sides, numbers) = sides::classify(&table.rows, &self.interner, &options.fax_numbers)
+            .map_err(|reason| CallLogError::in_file(&files, reason))?;
         if numbers.is_empty() {
             let message = "cannot tell which end of these calls is your site; list your fax numbers in `fax-numbers`";
-            return Err(Wrong::of_file(&files, message.to_owned()));
+            return Err(CallLogError::in_file(&files, message.to_owned()));
         }
-        let known = table.known();
-        self.known = if beside { self.known.both(known) } else { known };
-        let modem = self.texts.add("");
-        let end = |row: &Row| values::end(row.is_answered, row.said);
-        let is_reached = |row: &Row| matches!(end(row), End::Through | End::Broken);
-        // If calls have pages that reached nobody, the column counts the pages of the fax.
-        let has_all = table.rows.iter().any(|row| row.pages > Some(0) && !is_reached(row));
-        let mut known_calls = HashSet::new();
+        let capabilities = table.capabilities();
+        self.capabilities =
+            if has_hylafax_rows { self.capabilities.intersect(capabilities) } else { capabilities };
+        let modem = self.interner.intern("");
+        let outcome = |row: &CdrRow| values::classify_outcome(row.is_answered, row.status);
+        let is_connected =
+            |row: &CdrRow| matches!(outcome(row), CallOutcome::Completed | CallOutcome::Dropped);
+        // If a call that never connected has pages, the column holds the fax's total page count.
+        let pages_are_totals =
+            table.rows.iter().any(|row| row.pages > Some(0) && !is_connected(row));
+        let mut seen_calls = HashSet::new();
         for (row, side) in table.rows.iter().zip(sides) {
             // Telephone systems may write a row for each leg of a call.
-            if !known_calls.insert((row.start, row.time, row.caller, row.callee)) {
-                self.leave_out("legs", 1);
+            if !seen_calls.insert((row.start, row.duration, row.caller, row.callee)) {
+                self.count_skipped("legs", 1);
                 continue;
             }
             let Some(side) = side else {
-                self.leave_out("inside", 1);
+                self.count_skipped("inside", 1);
                 continue;
             };
             if !side.is_fax {
-                self.others.push((row.start, row.time.unwrap_or_default()));
-                self.leave_out(OTHER_CALLS, 1);
+                self.other_calls.push((row.start, row.duration.unwrap_or_default()));
+                self.count_skipped(OTHER_CALLS, 1);
                 continue;
             }
-            let end = end(row);
-            let all_pages = row.all_pages.or(row.pages.filter(|_| has_all));
-            let pages = row.pages.filter(|_| !has_all);
+            let outcome = outcome(row);
+            let total_pages = row.total_pages.or(row.pages.filter(|_| pages_are_totals));
+            let pages = row.pages.filter(|_| !pages_are_totals);
             self.calls.push(Call {
-                date: row.start,
+                start: row.start,
                 submitted: row.submitted,
-                time: row.time,
+                duration: row.duration,
                 direction: side.direction,
-                end,
-                pages: pages.or(all_pages.filter(|_| end == End::Through)).unwrap_or(0),
-                all_pages: all_pages.filter(|pages| *pages > 0),
+                outcome,
+                pages: pages
+                    .or(total_pages.filter(|_| outcome == CallOutcome::Completed))
+                    .unwrap_or(0),
+                total_pages: total_pages.filter(|pages| *pages > 0),
                 modem,
                 job: row.job,
-                near: NamedEnd { text: side.near, column: 1 },
-                far: NamedEnd { text: side.far, column: 1 },
+                near: CallParty { name: side.near, column: 1 },
+                far: CallParty { name: side.far, column: 1 },
                 file: row.file,
                 line: row.line,
             });
         }
         let mut numbers: Vec<_> = numbers.into_iter().collect();
         numbers.stable_sort_by_key(|(text, calls)| (usize::MAX - calls, *text));
-        self.numbers = numbers
+        self.fax_numbers = numbers
             .into_iter()
-            .map(|(text, calls)| (self.texts.get(text).to_owned(), calls))
+            .map(|(text, calls)| (self.interner.resolve(text).to_owned(), calls))
             .collect();
         for layout in &table.layouts {
-            if !self.forms.contains(&layout.form) {
-                self.forms.push(layout.form.clone());
+            if !self.formats.contains(&layout.format) {
+                self.formats.push(layout.format.clone());
             }
             let mut fields: Vec<_> = layout.columns.iter().map(|column| column.field).collect();
             fields.sort_unstable();
-            for field in fields.into_iter().filter(|field| *field != Field::Label) {
+            for field in fields.into_iter().filter(|field| *field != CallField::Label) {
                 if !self.fields.contains(&field.name()) {
                     self.fields.push(field.name());
                 }
@@ -392,63 +429,65 @@ impl CallLog {
         Ok(())
     }
 
-    fn wrong(&self, file: u32, line: u32, column: u32, message: &str) -> Wrong {
+    fn error_at(&self, file: u32, line: u32, column: u32, message: &str) -> CallLogError {
         let location = format!("{}:{line}:{column}", self.files[file as usize]);
-        Wrong::Content { location, message: message.replace(char::is_control, " ") }
+        CallLogError::Content { location, message: message.replace(char::is_control, " ") }
     }
 
-    /// What is wrong with an end that the row of a call names.
-    pub(crate) fn wrong_end(&self, call: &Call, end: NamedEnd, message: &str) -> Wrong {
-        self.wrong(call.file, call.line, end.column, message)
+    /// Returns an error located at `party` in the row of `call`.
+    pub(crate) fn party_error(&self, call: &Call, party: CallParty, message: &str) -> CallLogError {
+        self.error_at(call.file, call.line, party.column, message)
     }
 
-    pub(crate) fn text(&self, text: Text) -> &str {
-        self.texts.get(text)
+    pub(crate) fn resolve(&self, id: StringId) -> &str {
+        self.interner.resolve(id)
     }
 
-    /// When the log begins: at most a day before its first call. Older dates are wrong.
+    /// Returns the start of the log: its earliest timestamp within a day before the first call.
+    /// Older timestamps are assumed to be wrong.
     pub(crate) fn first_date(&self) -> Date {
-        let first = self.calls[0].date;
-        let earlier = self.noted.iter().filter(|date| first.since(**date) <= DAY);
-        earlier.copied().min().unwrap_or(first).min(first)
+        let first = self.calls[0].start;
+        let candidates = self.other_row_dates.iter().filter(|date| first.since(**date) <= DAY);
+        candidates.copied().min().unwrap_or(first).min(first)
     }
 
-    /// When its last call was over, or a minute later.
+    /// Returns the end of the log: one minute after the last call ended.
     pub(crate) fn last_date(&self) -> Date {
-        let over = |it: &Call| it.date + it.time.unwrap_or(Span::ZERO) + Span::from_secs(60);
-        self.calls.iter().map(over).max().expect("a log has calls")
+        let end_time =
+            |call: &Call| call.start + call.duration.unwrap_or(Span::ZERO) + Span::from_secs(60);
+        self.calls.iter().map(end_time).max().expect("a log has calls")
     }
 
-    /// How many rows are left out, by their kinds.
-    pub(crate) fn left_out(&self) -> Vec<(&'static str, u32)> {
-        self.left_out.iter().map(|(kind, count)| (*kind, *count)).collect()
+    /// Returns the number of skipped rows for each reason.
+    pub(crate) fn skipped_rows(&self) -> Vec<(&'static str, u32)> {
+        self.skipped_rows.iter().map(|(reason, count)| (*reason, *count)).collect()
     }
 }
 
-/// A call that a program has seen itself.
+/// A call observed in a simulation instead of being read from a file.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Seen {
-    pub(crate) date: Date,
+pub(crate) struct ObservedCall {
+    pub(crate) start: Date,
     pub(crate) submitted: Option<Date>,
-    pub(crate) time: Option<Span>,
+    pub(crate) duration: Option<Span>,
     pub(crate) direction: Direction,
-    pub(crate) end: End,
+    pub(crate) outcome: CallOutcome,
     pub(crate) pages: u32,
     pub(crate) job: u32,
-    /// The server's number, and that of its line.
+    /// The server index and the line index.
     pub(crate) line: (u32, u32),
 }
 
-/// What can be known only from all rows of HylaFAX's logs together.
+/// Data collected from HylaFAX rows that can only be applied once all files have been read.
 #[derive(Default)]
-struct Activity {
-    /// Whether its calls have dates.
-    are_dated: Vec<bool>,
-    /// When jobs were submitted, by their numbers.
-    submitted: HashMap<Text, Vec<Date>>,
+struct HylafaxState {
+    /// For each call, whether its row has a date.
+    has_date: Vec<bool>,
+    /// Submission times by job number.
+    submitted: HashMap<StringId, Vec<Date>>,
 }
 
-/// Whether this is an activity log of HylaFAX: one of its first lines is such a row.
-fn is_of_hylafax(text: &LogText) -> bool {
-    text.lines().take(TOP).any(|(_, line)| hylafax::is_row(&line))
+/// Returns whether one of the first lines of `text` is a row of a HylaFAX `xferfaxlog`.
+fn is_hylafax_log(text: &LogText) -> bool {
+    text.lines().take(DETECTION_LINES).any(|(_, line)| hylafax::is_row(&line))
 }

@@ -1,351 +1,386 @@
-//! Reads the rows of a table of calls, one at a time. Knows the table's columns and how its dates are meant.
+//! Parses the rows of a CDR table, given its layout.
 
 use std::borrow::Cow;
 
 use csv::StringRecord;
 
-use super::Reading;
+use super::ReadOptions;
 use super::call::Direction;
-use super::columns::Field;
-use super::dates::{self, Stamp, Written, utc};
-use super::error::Wrong;
-use super::interner::{Text, Texts};
-use super::layout::{Column, Layout};
-use super::reading::SiteClock;
-use super::values::{self, Verdict, Way};
+use super::columns::CallField;
+use super::dates::{self, ParsedDate, Timestamp, to_utc};
+use super::error::CallLogError;
+use super::interner::{StringId, StringInterner};
+use super::layout::{Column, TableLayout};
+use super::options::SiteClock;
+use super::values::{self, CallDirection, CallStatus};
 use crate::units::{Date, Span};
 
-/// The change of clocks for summer time.
-const SUMMER: Span = Span::from_secs(3_600);
-/// The largest difference between a duration and the clock times of a call.
-const SLACK: Span = Span::from_secs(60);
-/// Pages of the longest fax.
-const MOST_PAGES: f64 = 10_000.0;
+/// The amount by which clocks change for daylight saving time (DST).
+const DST_SHIFT: Span = Span::from_secs(3_600);
+/// The tolerated difference between a call's stated duration and the time between its timestamps.
+const DURATION_TOLERANCE: Span = Span::from_secs(60);
+/// Larger page counts are clamped to this value.
+const MAX_PAGES: f64 = 10_000.0;
 
-/// A date by some clock, and how many seconds that clock is ahead of UTC, if that is known.
-type Moment = (Date, Option<i32>);
+/// A date and time, with its offset from UTC in seconds if known.
+type ZonedDate = (Date, Option<i32>);
 
-/// What a row says.
+/// A parsed call detail record.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Row {
+pub(super) struct CdrRow {
     pub(super) start: Date,
-    /// Seconds that its clock is ahead of UTC, if it says so.
-    pub(super) zone: Option<i32>,
+    /// The offset of `start` from UTC in seconds, if known.
+    pub(super) utc_offset: Option<i32>,
     pub(super) submitted: Option<Date>,
-    /// How long the call was. Whether that includes the time before the answer depends on the
-    /// table.
-    pub(super) time: Option<Span>,
+    /// The length of the call. Whether it includes the time before the answer depends on the table.
+    pub(super) duration: Option<Span>,
     pub(super) is_answered: bool,
-    pub(super) said: Option<Verdict>,
-    pub(super) caller: Text,
-    pub(super) callee: Text,
-    pub(super) way: Option<Way>,
-    /// Whether the record calls it a fax.
+    pub(super) status: Option<CallStatus>,
+    pub(super) caller: StringId,
+    pub(super) callee: StringId,
+    pub(super) direction: Option<CallDirection>,
+    /// Whether the call type marks the call as a fax.
     pub(super) is_fax: bool,
-    /// Whether a name in it has the word `fax`.
-    pub(super) names_fax: bool,
+    /// Whether a name in the row contains `fax`.
+    pub(super) has_fax_label: bool,
     pub(super) pages: Option<u32>,
-    pub(super) all_pages: Option<u32>,
-    pub(super) job: Text,
+    pub(super) total_pages: Option<u32>,
+    pub(super) job: StringId,
     pub(super) file: u32,
     pub(super) line: u32,
 }
 
-/// What is wrong with a cell.
-pub(super) struct BadCell {
-    at: usize,
+/// A parse error in a cell.
+pub(super) struct CellError {
+    column_index: usize,
     message: String,
-    /// Its line, where that is known.
+    /// The line number, if known.
     line: Option<usize>,
-    /// Whether the cell should have the start of a call. A row without a start is no call.
-    pub(super) is_start: bool,
+    /// Whether the cell should hold the start time. A row without a start time is not a call.
+    pub(super) is_start_cell: bool,
 }
 
-impl BadCell {
-    fn new(at: usize, message: String) -> Self {
-        Self { at, message, line: None, is_start: false }
+impl CellError {
+    fn new(column_index: usize, message: String) -> Self {
+        Self { column_index, message, line: None, is_start_cell: false }
     }
 
-    pub(super) fn at_line(self, name: &str, line: usize, content: &str, layout: &Layout) -> Wrong {
-        let column = column(content, self.at, layout.delimiter);
-        Wrong::Content { location: format!("{name}:{line}:{column}"), message: self.message }
+    /// Converts to an error in the file `name` at `line`, whose text is `content`.
+    pub(super) fn into_error_at(
+        self,
+        name: &str,
+        line: usize,
+        content: &str,
+        layout: &TableLayout,
+    ) -> CallLogError {
+        let column = field_start_column(content, self.column_index, layout.delimiter);
+        CallLogError::Content { location: format!("{name}:{line}:{column}"), message: self.message }
     }
 
-    pub(super) fn at(self, name: &str, text: &str, layout: &Layout) -> Wrong {
-        let line = self.line.unwrap_or(layout.line + 1);
+    /// Converts to an error in the file `name`, looking up the line in the file's `text`.
+    pub(super) fn into_error(self, name: &str, text: &str, layout: &TableLayout) -> CallLogError {
+        let line = self.line.unwrap_or(layout.lines_before_data + 1);
         let content = text.lines().nth(line - 1).unwrap_or_default().to_owned();
-        self.at_line(name, line, &content, layout)
+        self.into_error_at(name, line, &content, layout)
     }
 }
 
-/// The column, from 1 and in characters, at which a field of a record begins.
-pub(crate) fn column(record: &str, field: usize, delimiter: u8) -> usize {
-    let (mut before, mut in_quotes) = (0, false);
-    for (column, letter) in (1..).zip(record.chars()) {
-        if before == field {
+/// Returns the 1-based character column at which the field with index `field` starts in `record`.
+pub(crate) fn field_start_column(record: &str, field: usize, delimiter: u8) -> usize {
+    let (mut delimiters_seen, mut in_quotes) = (0, false);
+    for (column, character) in (1..).zip(record.chars()) {
+        if delimiters_seen == field {
             return column;
         }
-        in_quotes ^= letter == '"';
-        before += usize::from(letter == char::from(delimiter) && !in_quotes);
+        in_quotes ^= character == '"';
+        delimiters_seen += usize::from(character == char::from(delimiter) && !in_quotes);
     }
     1
 }
 
-/// Reads rows with their fields between these delimiters.
-pub(super) fn parser<'t>(layout: &Layout, text: &'t str) -> csv::Reader<&'t [u8]> {
+/// Returns a CSV reader for the data rows of `text`.
+pub(super) fn csv_reader<'t>(layout: &TableLayout, text: &'t str) -> csv::Reader<&'t [u8]> {
     csv::ReaderBuilder::new()
         .has_headers(false)
         .flexible(true)
         .delimiter(layout.delimiter)
-        .from_reader(&text.as_bytes()[layout.begin..])
+        .from_reader(&text.as_bytes()[layout.data_offset..])
 }
 
-/// Reads the rows of one table.
-pub(super) struct Reader<'l> {
+/// Parses the rows of one table.
+pub(super) struct RowParser<'l> {
     columns: &'l [Column],
-    /// The column with the start of calls.
-    start: &'l Column,
-    /// The site's clock, where its time zone is known.
+    start_column: &'l Column,
+    /// The site's clock, if its time zone is known.
     clock: Option<SiteClock>,
     day_first: bool,
-    is_to_the_minute: bool,
+    /// Whether all start times are whole minutes.
+    is_minute_precision: bool,
 }
 
-/// What the cells of a row say.
+/// The values parsed from the cells of one row.
 #[derive(Default)]
-struct Said {
-    start: Option<Moment>,
-    answer: Option<Moment>,
-    /// Whether there is a column for the answer.
-    has_answer: bool,
-    end: Option<Moment>,
-    submitted: Option<Moment>,
+struct CellValues {
+    start: Option<ZonedDate>,
+    answer: Option<ZonedDate>,
+    has_answer_column: bool,
+    end: Option<ZonedDate>,
+    submitted: Option<ZonedDate>,
     duration: Option<Span>,
-    talk: Option<Span>,
-    ringing: Option<Span>,
-    caller: Option<Text>,
-    callee: Option<Text>,
-    own: Option<Text>,
-    remote: Option<Text>,
-    job: Option<Text>,
-    way: Option<Way>,
-    verdict: Option<Verdict>,
+    talk_time: Option<Span>,
+    ring_time: Option<Span>,
+    caller: Option<StringId>,
+    callee: Option<StringId>,
+    local: Option<StringId>,
+    remote: Option<StringId>,
+    job: Option<StringId>,
+    direction: Option<CallDirection>,
+    status: Option<CallStatus>,
     is_fax: bool,
-    names_fax: bool,
+    has_fax_label: bool,
     pages: Option<u32>,
-    all_pages: Option<u32>,
+    total_pages: Option<u32>,
 }
 
-impl<'l> Reader<'l> {
-    /// Finds from all dates of a table how they are to be read.
+impl<'l> RowParser<'l> {
+    /// Creates a parser. Scans all start times in `text` to determine their date order and
+    /// precision.
     pub(super) fn new(
-        layout: &'l Layout,
+        layout: &'l TableLayout,
         text: &str,
-        reading: &'l Reading,
-    ) -> Result<Self, BadCell> {
-        let start = layout.start();
-        let mut dates: Vec<Written> = Vec::new();
-        let mut parser = parser(layout, text);
+        options: &'l ReadOptions,
+    ) -> Result<Self, CellError> {
+        let start = layout.start_column();
+        let mut dates: Vec<ParsedDate> = Vec::new();
+        let mut parser = csv_reader(layout, text);
         let mut record = StringRecord::new();
-        let (mut is_to_the_minute, mut first_open) = (true, None);
-        while parser.read_record(&mut record).expect("text in memory can be read") {
-            let cell = cell(&record, start);
-            let Some(stamp) = Stamp::read(&cell) else { continue };
-            is_to_the_minute &= stamp.is_whole_minute();
-            let Stamp::Written(written) = stamp else { continue };
-            if written.is_open() && first_open.is_none() {
-                let line = layout.line + record.position().map_or(1, |it| it.line() as usize);
-                first_open = Some((cell.into_owned(), written, line));
+        let (mut is_minute_precision, mut first_ambiguous) = (true, None);
+        while parser.read_record(&mut record).expect("reading UTF-8 from memory cannot fail") {
+            let cell = cell_text(&record, start);
+            let Some(timestamp) = Timestamp::parse(&cell) else { continue };
+            is_minute_precision &= timestamp.is_whole_minute();
+            let Timestamp::Text(parsed) = timestamp else { continue };
+            if parsed.is_ambiguous() && first_ambiguous.is_none() {
+                let line =
+                    layout.lines_before_data + record.position().map_or(1, |it| it.line() as usize);
+                first_ambiguous = Some((cell.into_owned(), parsed, line));
             }
-            if dates.last().is_none_or(|last| !last.is_same_day(written)) {
-                dates.push(written);
+            if dates.last().is_none_or(|last| !last.is_same_day(parsed)) {
+                dates.push(parsed);
             }
         }
-        let day_first = reading.day_first.or_else(|| dates::day_first(&dates));
-        if let (None, Some((text, written, line))) = (day_first, first_open) {
-            let [one, other] = [true, false]
-                .map(|day_first| written.date(day_first).map_or(String::new(), Date::format_day));
+        let day_first = options.day_first.or_else(|| dates::infer_day_first(&dates));
+        if let (None, Some((text, parsed, line))) = (day_first, first_ambiguous) {
+            let [if_day_first, if_month_first] = [true, false]
+                .map(|day_first| parsed.resolve(day_first).map_or(String::new(), Date::format_day));
             let message = format!(
-                "`{text}` could be {one} or {other}, and no other date settles the order; set `date-order` to \
+                "`{text}` could be {if_day_first} or {if_month_first}, and no other date settles the order; set `date-order` to \
                  `day-first` or `month-first`"
             );
-            return Err(BadCell { line: Some(line), ..BadCell::new(start.at, message) });
+            return Err(CellError { line: Some(line), ..CellError::new(start.index, message) });
         }
         let day_first = day_first.unwrap_or(true);
         Ok(Self {
             columns: &layout.columns,
-            start,
-            clock: reading.clock(),
+            start_column: start,
+            clock: options.site_clock(),
             day_first,
-            is_to_the_minute,
+            is_minute_precision,
         })
     }
 
-    /// Reads a row. The error names the cell that can't be understood.
-    pub(super) fn row(&self, record: &StringRecord, texts: &mut Texts) -> Result<Row, BadCell> {
-        let mut said = Said::default();
+    /// Parses a row. The error identifies the invalid cell.
+    pub(super) fn parse_row(
+        &self,
+        record: &StringRecord,
+        interner: &mut StringInterner,
+    ) -> Result<CdrRow, CellError> {
+        let mut cells = CellValues::default();
         for column in self.columns {
-            self.add(&mut said, column, cell(record, column).trim(), texts)?;
+            self.parse_cell(&mut cells, column, cell_text(record, column).trim(), interner)?;
         }
-        let nobody = texts.add("");
-        // Some records have only the time of the answer and, for calls without one, that of the
-        // end.
-        let Some(moment) = said.start.or(said.answer).or(said.end) else {
-            let column = self.start;
-            let text = cell(record, column);
-            return Err(BadCell { is_start: true, ..no(column, text.trim(), "date") });
+        let empty = interner.intern("");
+        // Some formats have no start time, only the answer time and, for unanswered calls, the end
+        // time.
+        let Some(timestamp) = cells.start.or(cells.answer).or(cells.end) else {
+            let column = self.start_column;
+            let text = cell_text(record, column);
+            return Err(CellError {
+                is_start_cell: true,
+                ..invalid_cell(column, text.trim(), "date")
+            });
         };
-        let (start, zone) = self.by_the_wall(moment);
-        let (from, to) = said.ends(nobody);
-        Ok(Row {
+        let (start, utc_offset) = self.to_local_time(timestamp);
+        let (caller, callee) = cells.parties(empty);
+        Ok(CdrRow {
             start,
-            zone,
-            submitted: said.submitted.map(|moment| self.by_the_wall(moment).0),
-            time: said.time(self.is_to_the_minute),
-            is_answered: said.is_answered(),
-            said: said.verdict,
-            caller: from,
-            callee: to,
-            way: said.way,
-            is_fax: said.is_fax,
-            names_fax: said.names_fax,
-            pages: said.pages,
-            all_pages: said.all_pages,
-            job: said.job.unwrap_or(nobody),
+            utc_offset,
+            submitted: cells.submitted.map(|timestamp| self.to_local_time(timestamp).0),
+            duration: cells.call_duration(self.is_minute_precision),
+            is_answered: cells.is_answered(),
+            status: cells.status,
+            caller,
+            callee,
+            direction: cells.direction,
+            is_fax: cells.is_fax,
+            has_fax_label: cells.has_fax_label,
+            pages: cells.pages,
+            total_pages: cells.total_pages,
+            job: cells.job.unwrap_or(empty),
             file: 0,
             line: 0,
         })
     }
 
-    /// Adds the value of a cell.
-    fn add(
+    /// Parses the cell `text` of `column` into `cells`.
+    fn parse_cell(
         &self,
-        said: &mut Said,
+        cells: &mut CellValues,
         column: &Column,
         text: &str,
-        texts: &mut Texts,
-    ) -> Result<(), BadCell> {
-        let date = || self.date(text, column);
-        let pages = || values::number(text).map(|it| it.clamp(0.0, MOST_PAGES) as u32);
+        interner: &mut StringInterner,
+    ) -> Result<(), CellError> {
+        let date = || self.parse_date(text, column);
+        let pages = || values::parse_number(text).map(|it| it.clamp(0.0, MAX_PAGES) as u32);
         match column.field {
-            Field::Start => {
-                said.start = date();
-                if said.start.is_none() {
-                    return Err(BadCell { is_start: true, ..no(column, text, "date") });
+            CallField::Start => {
+                cells.start = date();
+                if cells.start.is_none() {
+                    return Err(CellError {
+                        is_start_cell: true,
+                        ..invalid_cell(column, text, "date")
+                    });
                 }
             }
-            Field::Answer => (said.has_answer, said.answer) = (true, date()),
-            Field::End => said.end = date(),
-            Field::Submitted => said.submitted = date(),
-            Field::Duration => said.duration = span(column, text)?,
-            Field::Talk => said.talk = span(column, text)?,
-            Field::Ringing => said.ringing = span(column, text)?,
-            Field::Caller => said.caller = Some(number(column, text, texts)?),
-            Field::Callee => said.callee = Some(number(column, text, texts)?),
-            Field::Own => said.own = Some(number(column, text, texts)?),
-            Field::Remote => said.remote = Some(number(column, text, texts)?),
-            Field::Direction => said.way = values::way(text, column.is_answer),
-            Field::Result => {
-                said.verdict = said.verdict.max(values::verdict(text, column.is_answer));
+            CallField::Answer => (cells.has_answer_column, cells.answer) = (true, date()),
+            CallField::End => cells.end = date(),
+            CallField::Submitted => cells.submitted = date(),
+            CallField::Duration => cells.duration = parse_duration_cell(column, text)?,
+            CallField::TalkTime => cells.talk_time = parse_duration_cell(column, text)?,
+            CallField::RingTime => cells.ring_time = parse_duration_cell(column, text)?,
+            CallField::Caller => cells.caller = Some(parse_phone_cell(column, text, interner)?),
+            CallField::Callee => cells.callee = Some(parse_phone_cell(column, text, interner)?),
+            CallField::LocalNumber => cells.local = Some(parse_phone_cell(column, text, interner)?),
+            CallField::RemoteNumber => {
+                cells.remote = Some(parse_phone_cell(column, text, interner)?)
             }
-            Field::Pages => said.pages = pages(),
-            Field::AllPages => said.all_pages = pages(),
-            Field::Job => said.job = Some(texts.add(text)),
-            Field::Kind => said.is_fax |= values::names_fax(text),
-            Field::Label => said.names_fax |= values::names_fax(text),
+            CallField::Direction => {
+                cells.direction = values::parse_direction(text, column.is_boolean)
+            }
+            CallField::Result => {
+                cells.status = cells.status.max(values::parse_status(text, column.is_boolean));
+            }
+            CallField::Pages => cells.pages = pages(),
+            CallField::TotalPages => cells.total_pages = pages(),
+            CallField::Job => cells.job = Some(interner.intern(text)),
+            CallField::Kind => cells.is_fax |= values::mentions_fax(text),
+            CallField::Label => cells.has_fax_label |= values::mentions_fax(text),
         }
         Ok(())
     }
 
-    fn date(&self, text: &str, column: &Column) -> Option<Moment> {
-        let (date, zone) = Stamp::read(text)?.date(self.day_first)?;
-        Some((date, zone.or(column.is_utc.then_some(0))))
+    fn parse_date(&self, text: &str, column: &Column) -> Option<ZonedDate> {
+        let (date, utc_offset) = Timestamp::parse(text)?.resolve(self.day_first)?;
+        Some((date, utc_offset.or(column.is_utc.then_some(0))))
     }
 
-    /// The same moment in the site's local time, if its time zone is known.
-    fn by_the_wall(&self, (date, zone): Moment) -> Moment {
+    /// Converts a timestamp to the site's local time, if the site's time zone is known.
+    fn to_local_time(&self, (date, utc_offset): ZonedDate) -> ZonedDate {
         match &self.clock {
-            Some(clock) => (clock.shows(utc(date, zone)), None),
-            None => (date, zone),
+            Some(clock) => (clock.local_time(to_utc(date, utc_offset)), None),
+            None => (date, utc_offset),
         }
     }
 }
 
-impl Said {
-    /// The caller and the callee. If only the other end is named, this end is the site's.
-    fn ends(&self, nobody: Text) -> (Text, Text) {
-        let (from, to) = (self.caller.unwrap_or(nobody), self.callee.unwrap_or(nobody));
+impl CellValues {
+    /// Returns the caller and the callee. For a table with local and remote numbers, the call's
+    /// direction decides which is which. `empty` stands for an unknown number.
+    fn parties(&self, empty: StringId) -> (StringId, StringId) {
+        let (caller, callee) = (self.caller.unwrap_or(empty), self.callee.unwrap_or(empty));
         match self.remote {
-            Some(other) if from == nobody || to == nobody => {
-                let own = self.own.unwrap_or(nobody);
-                if self.way == Some(Way::Towards(Direction::Incoming)) {
-                    (other, own)
+            Some(remote) if caller == empty || callee == empty => {
+                let local = self.local.unwrap_or(empty);
+                if self.direction == Some(CallDirection::External(Direction::Incoming)) {
+                    (remote, local)
                 } else {
-                    (own, other)
+                    (local, remote)
                 }
             }
-            _ => (from, to),
+            _ => (caller, callee),
         }
     }
 
-    /// How long the call was: by its clock times if these have seconds, otherwise by its duration.
-    fn time(&self, is_to_the_minute: bool) -> Option<Span> {
+    /// Returns the length of the call, from its timestamps if they have seconds and otherwise from
+    /// its stated duration.
+    fn call_duration(&self, is_minute_precision: bool) -> Option<Span> {
         let start = self.start.or(self.answer);
-        let by_clock = start.zip(self.end).and_then(|(start, end)| between(start, end));
-        let rung = self.talk.zip(self.ringing).map(|(talk, ringing)| talk + ringing);
-        let said = self.duration.max(self.talk).max(rung);
-        match (by_clock.filter(|_| !is_to_the_minute), said) {
-            // The clock was put forward during the call.
-            (Some(clock), Some(said))
-                if (said + SUMMER..=said + SUMMER + SLACK).contains(&clock) =>
+        let from_timestamps =
+            start.zip(self.end).and_then(|(start, end)| elapsed_between(start, end));
+        let ring_and_talk =
+            self.talk_time.zip(self.ring_time).map(|(talk, ringing)| talk + ringing);
+        let stated = self.duration.max(self.talk_time).max(ring_and_talk);
+        match (from_timestamps.filter(|_| !is_minute_precision), stated) {
+            // The clock was put forward for DST during the call.
+            (Some(elapsed), Some(stated))
+                if (stated + DST_SHIFT..=stated + DST_SHIFT + DURATION_TOLERANCE)
+                    .contains(&elapsed) =>
             {
-                Some(clock.saturating_sub(SUMMER))
+                Some(elapsed.saturating_sub(DST_SHIFT))
             }
-            (clock, said) => clock.or(said),
+            (elapsed, stated) => elapsed.or(stated),
         }
     }
 
     fn is_answered(&self) -> bool {
-        if self.has_answer {
+        if self.has_answer_column {
             return self.answer.is_some();
         }
-        if let Some(talk) = self.talk {
+        if let Some(talk) = self.talk_time {
             return talk > Span::ZERO;
         }
-        let is_failed = matches!(self.verdict, Some(Verdict::Busy | Verdict::NotReached));
+        let is_failed = matches!(self.status, Some(CallStatus::Busy | CallStatus::NotReached));
         self.duration != Some(Span::ZERO) && !is_failed
     }
 }
 
-/// The error for a cell that isn't what its column needs.
-fn no(column: &Column, text: &str, what: &str) -> BadCell {
+/// Returns the error for a cell that is not a valid `expected`.
+fn invalid_cell(column: &Column, text: &str, expected: &str) -> CellError {
     let (field, text) = (column.field.name(), text.replace(char::is_control, " "));
-    BadCell::new(column.at, format!("the {field} `{text}` is not a valid {what}"))
+    CellError::new(column.index, format!("the {field} `{text}` is not a valid {expected}"))
 }
 
-fn span(column: &Column, text: &str) -> Result<Option<Span>, BadCell> {
-    let span = values::duration(text, column.unit);
-    if span.is_none() && !text.is_empty() && text != "-" && !values::is_nobody(text) {
-        return Err(no(column, text, "duration; expected a value such as 248 or 0:04:08"));
+fn parse_duration_cell(column: &Column, text: &str) -> Result<Option<Span>, CellError> {
+    let span = values::parse_duration(text, column.unit_secs);
+    if span.is_none() && !text.is_empty() && text != "-" && !values::is_unknown_party(text) {
+        return Err(invalid_cell(
+            column,
+            text,
+            "duration; expected a value such as 248 or 0:04:08",
+        ));
     }
     Ok(span)
 }
 
-fn number(column: &Column, text: &str, texts: &mut Texts) -> Result<Text, BadCell> {
-    if values::is_cut_short(text) {
+fn parse_phone_cell(
+    column: &Column,
+    text: &str,
+    interner: &mut StringInterner,
+) -> Result<StringId, CellError> {
+    if values::is_truncated_number(text) {
         let message = format!(
             "a spreadsheet has truncated the number `{text}`; import the file with this column as text and save \
              it again"
         );
-        return Err(BadCell::new(column.at, message));
+        return Err(CellError::new(column.index, message));
     }
-    Ok(texts.add(&values::phone(text)))
+    Ok(interner.intern(&values::normalize_phone(text)))
 }
 
-/// The text of a cell, with the time of day that belongs to it.
-fn cell<'r>(record: &'r StringRecord, column: &Column) -> Cow<'r, str> {
-    let text = record.get(column.at).unwrap_or_default();
-    match column.time {
+/// Returns the text of a cell, followed by the time of day if that is in a separate column.
+fn cell_text<'r>(record: &'r StringRecord, column: &Column) -> Cow<'r, str> {
+    let text = record.get(column.index).unwrap_or_default();
+    match column.time_column {
         Some(time) if !text.trim().is_empty() => {
             format!("{} {}", text.trim(), record.get(time).unwrap_or_default().trim()).into()
         }
@@ -353,17 +388,18 @@ fn cell<'r>(record: &'r StringRecord, column: &Column) -> Cow<'r, str> {
     }
 }
 
-/// The span from one moment to a later one. If the clock was put back in between, it shows an hour
-/// less.
-fn between(from: Moment, to: Moment) -> Option<Span> {
+/// Returns the time from `from` to `to`. If `to` is up to an hour earlier, assumes that the clock
+/// was put back for DST. Returns `None` if it is earlier still, or if only one timestamp has a UTC
+/// offset.
+fn elapsed_between(from: ZonedDate, to: ZonedDate) -> Option<Span> {
     let (from, to) = match (from.1, to.1) {
-        (Some(_), Some(_)) => (utc(from.0, from.1), utc(to.0, to.1)),
+        (Some(_), Some(_)) => (to_utc(from.0, from.1), to_utc(to.0, to.1)),
         (None, None) => (from.0, to.0),
         _ => return None,
     };
     if to >= from {
         return Some(to.since(from));
     }
-    let put_back = to + SUMMER;
-    (put_back >= from).then(|| put_back.since(from))
+    let corrected_end = to + DST_SHIFT;
+    (corrected_end >= from).then(|| corrected_end.since(from))
 }

@@ -1,61 +1,61 @@
-//! Which server a row of a log is from. Its modem may say so, as in `north.line2` or `north:ttyS0`.
-//! Otherwise each log has a server of its own, even if it is rotated into several files.
+//! Assigns the calls of a log to servers. A modem name may include its server, as in `north.line2`
+//! or `north:ttyS0`. Otherwise each file counts as one server, with rotated files grouped together.
 
 use std::collections::BTreeMap;
 
-use super::{Call, CallLog, Text};
+use super::{Call, CallLog, StringId};
 
-/// The servers of a log.
-pub(crate) struct Servers {
-    /// The name of each; empty if it is not known.
+/// The servers that appear in a log.
+pub(crate) struct LogServers {
+    /// The name of each server, or an empty string if unknown.
     pub(crate) names: Vec<String>,
-    /// The servers of modems that name one.
-    of_modems: BTreeMap<Text, usize>,
-    /// The servers of files.
-    of_files: Vec<usize>,
+    /// Server index for each modem whose name includes a server.
+    by_modem: BTreeMap<StringId, usize>,
+    /// Server index for each file.
+    by_file: Vec<usize>,
 }
 
-impl Servers {
+impl LogServers {
     pub(crate) fn new(log: &CallLog) -> Self {
         let mut servers =
-            Self { names: Vec::new(), of_modems: BTreeMap::new(), of_files: Vec::new() };
-        let mut known = BTreeMap::new();
-        let mut number = |key: String, name: &str| {
-            *known.entry(key).or_insert_with(|| {
+            Self { names: Vec::new(), by_modem: BTreeMap::new(), by_file: Vec::new() };
+        let mut indices = BTreeMap::new();
+        let mut index_for = |key: String, name: &str| {
+            *indices.entry(key).or_insert_with(|| {
                 servers.names.push(name.to_owned());
                 servers.names.len() - 1
             })
         };
-        let mut of_modems = BTreeMap::new();
-        let mut of_files = vec![None; log.files.len()];
+        let mut by_modem = BTreeMap::new();
+        let mut by_file = vec![None; log.files.len()];
         for call in &log.calls {
-            let modem = log.texts.get(call.modem);
+            let modem = log.interner.resolve(call.modem);
             let file = call.file as usize;
-            if let Some(host) = host(modem) {
-                of_modems.entry(call.modem).or_insert_with(|| number(host.to_owned(), host));
-            } else if of_files[file].is_none() {
-                let log = unrotated(&log.files[file]);
-                of_files[file] = Some(number(format!("/{log}"), name(log)));
+            if let Some(host) = host_from_modem(modem) {
+                by_modem.entry(call.modem).or_insert_with(|| index_for(host.to_owned(), host));
+            } else if by_file[file].is_none() {
+                let log = strip_rotation_suffix(&log.files[file]);
+                by_file[file] = Some(index_for(format!("/{log}"), host_from_path(log)));
             }
         }
-        servers.of_modems = of_modems;
-        servers.of_files = of_files.into_iter().map(Option::unwrap_or_default).collect();
+        servers.by_modem = by_modem;
+        servers.by_file = by_file.into_iter().map(Option::unwrap_or_default).collect();
         servers
     }
 
-    /// The number of the server that a call is from.
-    pub(crate) fn of(&self, call: &Call) -> usize {
-        self.of_modems.get(&call.modem).copied().unwrap_or(self.of_files[call.file as usize])
+    /// Returns the index of the server that handled `call`.
+    pub(crate) fn index_of(&self, call: &Call) -> usize {
+        self.by_modem.get(&call.modem).copied().unwrap_or(self.by_file[call.file as usize])
     }
 
-    /// The name of that server, if it is known.
-    pub(crate) fn name(&self, call: &Call) -> Option<&str> {
-        Some(self.names[self.of(call)].as_str()).filter(|name| !name.is_empty())
+    /// Returns the name of the server that handled `call`, if known.
+    pub(crate) fn name_of(&self, call: &Call) -> Option<&str> {
+        Some(self.names[self.index_of(call)].as_str()).filter(|name| !name.is_empty())
     }
 }
 
-/// The server that a modem names.
-fn host(modem: &str) -> Option<&str> {
+/// Extracts the server name from a modem name.
+fn host_from_modem(modem: &str) -> Option<&str> {
     if let Some((host, _)) = modem.split_once(':') {
         return Some(host);
     }
@@ -63,8 +63,8 @@ fn host(modem: &str) -> Option<&str> {
     line.strip_prefix("line")?.parse::<u32>().ok().map(|_| host)
 }
 
-/// The path that a log had before it was rotated: without `.gz`, `.1`, `-20260302` and the like.
-fn unrotated(path: &str) -> &str {
+/// Removes log rotation suffixes such as `.gz`, `.1` and `-20260302` from `path`.
+fn strip_rotation_suffix(path: &str) -> &str {
     let is_number = |text: &str| !text.is_empty() && text.bytes().all(|c| c.is_ascii_digit());
     let mut rest = path;
     loop {
@@ -79,8 +79,9 @@ fn unrotated(path: &str) -> &str {
     }
 }
 
-/// The server that the path of a log names: `north` of `north.xferfaxlog`, `xferfaxlog.north` or `north/xferfaxlog`.
-fn name(path: &str) -> &str {
+/// Extracts the server name from a log's path: `north` from `north.xferfaxlog`, `xferfaxlog.north`
+/// or `north/xferfaxlog`.
+fn host_from_path(path: &str) -> &str {
     let mut parts = path.rsplit(['/', '\\']);
     let file = parts.next().unwrap_or_default();
     match file.split_once("xferfaxlog") {
@@ -96,22 +97,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_modem_may_name_its_server() {
-        let hosts = ["north.line2", "north.clinic:ttyS3", "ttyS0", "a.b", "line1"].map(host);
+    fn server_is_extracted_from_modem_name() {
+        let hosts =
+            ["north.line2", "north.clinic:ttyS3", "ttyS0", "a.b", "line1"].map(host_from_modem);
         assert_eq!(hosts, [Some("north"), Some("north.clinic"), None, None, None]);
     }
 
     #[test]
-    fn a_rotated_log_is_from_one_server() {
+    fn rotated_files_map_to_one_server() {
         for file in [
             "log/xferfaxlog",
             "log/xferfaxlog.1",
             "log/xferfaxlog.12.gz",
             "log/xferfaxlog-20260302.gz",
         ] {
-            assert_eq!(unrotated(file), "log/xferfaxlog", "{file}");
+            assert_eq!(strip_rotation_suffix(file), "log/xferfaxlog", "{file}");
         }
-        assert_eq!(unrotated("2026.1"), "2026");
+        assert_eq!(strip_rotation_suffix("2026.1"), "2026");
         let names = [
             "north.xferfaxlog",
             "a/xferfaxlog-north",
@@ -119,6 +121,6 @@ mod tests {
             "a/north.log",
             "xferfaxlog",
         ];
-        assert_eq!(names.map(name), ["north", "north", "north", "north", ""]);
+        assert_eq!(names.map(host_from_path), ["north", "north", "north", "north", ""]);
     }
 }

@@ -1,153 +1,185 @@
-//! Which end of each call is the site's, and which calls are faxes, from all rows of its tables together.
+//! Determines which party of each call is the site and which calls are faxes, using all rows of a
+//! log's CDR tables.
 //!
-//! - If no column has the direction of calls, the site's own numbers give it. These are given, or
-//!   found: a number of the site has calls with many others, and each of those with few.
-//! - Voice calls in the same table are no faxes. If numbers are given, these are the fax numbers,
-//!   and all other calls are voice calls. Otherwise a record may say what it is, or have a name
-//!   that says so.
+//! - If no column gives a call's direction, it follows from the site's numbers. These are either
+//!   configured or inferred: a site number has calls with many other numbers, whereas a remote
+//!   number has calls with few.
+//! - A table may also contain voice calls. If fax numbers are configured, all other calls count as
+//!   voice calls. Otherwise a call's type or a party's name may mark it as a fax.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::call::Direction;
-use super::interner::{Text, Texts};
-use super::row::Row;
-use super::values::Way;
+use super::interner::{StringId, StringInterner};
+use super::row::CdrRow;
+use super::values::CallDirection;
 use crate::ordering::CollectByInsertion as _;
 
-/// Shorter numbers must be equal as a whole.
-const SHORTEST: usize = 5;
+/// Numbers with fewer digits must match exactly instead of by suffix.
+const MIN_SUFFIX_DIGITS: usize = 5;
 
-/// Where a row's ends are.
+/// A call as seen from the site: `near` is the site's party and `far` the remote one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Sides {
+pub(super) struct CallSides {
     pub(super) direction: Direction,
-    pub(super) near: Text,
-    pub(super) far: Text,
+    pub(super) near: StringId,
+    pub(super) far: StringId,
     pub(super) is_fax: bool,
 }
 
-/// The ends of rows, in their order; `None` for a call within the site. And the site's numbers that
-/// have faxes, with the number of calls each.
-pub(super) type Found = (Vec<Option<Sides>>, BTreeMap<Text, usize>);
+/// The sides of each row in row order (`None` for an internal call), and the number of fax calls
+/// for each of the site's numbers.
+pub(super) type Classification = (Vec<Option<CallSides>>, BTreeMap<StringId, usize>);
 
-/// Finds the ends of these rows.
-pub(super) fn sides(rows: &[Row], texts: &Texts, given: &[String]) -> Result<Found, String> {
-    let nobody = |text: Text| texts.get(text).is_empty();
-    let own = if given.is_empty() { found(rows, texts) } else { matching(texts, given) };
-    if !given.is_empty()
-        && !rows.iter().any(|row| own.contains(&row.caller) || own.contains(&row.callee))
+/// Classifies `rows`. `fax_numbers` are the site's configured fax numbers and may be empty.
+pub(super) fn classify(
+    rows: &[CdrRow],
+    interner: &StringInterner,
+    fax_numbers: &[String],
+) -> Result<Classification, String> {
+    let is_unknown = |id: StringId| interner.resolve(id).is_empty();
+    let site_numbers = if fax_numbers.is_empty() {
+        infer_site_numbers(rows, interner)
+    } else {
+        match_site_numbers(interner, fax_numbers)
+    };
+    if !fax_numbers.is_empty()
+        && !rows
+            .iter()
+            .any(|row| site_numbers.contains(&row.caller) || site_numbers.contains(&row.callee))
     {
         return Err(format!(
             "no call is from or to {}; give the site's fax numbers as they appear in the call records",
-            given.join(" or ")
+            fax_numbers.join(" or ")
         ));
     }
-    let side = |row: &Row| {
-        let direction = match row.way {
-            Some(Way::Inside) => return None,
-            Some(Way::Towards(direction)) => direction,
-            None => match (own.contains(&row.caller), own.contains(&row.callee)) {
-                (true, true) => return None,
-                (true, false) => Direction::Outgoing,
-                (false, true) => Direction::Incoming,
-                // A list of calls that went out, or came in, may name the other end alone.
-                (false, false) if nobody(row.caller) => Direction::Outgoing,
-                (false, false) if nobody(row.callee) => Direction::Incoming,
-                (false, false) => {
-                    let (near, far) = (row.caller, row.callee);
-                    return Some(Sides {
-                        direction: Direction::Outgoing,
-                        near,
-                        far,
-                        is_fax: false,
-                    });
+    let side = |row: &CdrRow| {
+        let direction = match row.direction {
+            Some(CallDirection::Internal) => return None,
+            Some(CallDirection::External(direction)) => direction,
+            None => {
+                match (site_numbers.contains(&row.caller), site_numbers.contains(&row.callee)) {
+                    (true, true) => return None,
+                    (true, false) => Direction::Outgoing,
+                    (false, true) => Direction::Incoming,
+                    // A log of only outgoing or only incoming calls may list just the remote party.
+                    (false, false) if is_unknown(row.caller) => Direction::Outgoing,
+                    (false, false) if is_unknown(row.callee) => Direction::Incoming,
+                    (false, false) => {
+                        let (near, far) = (row.caller, row.callee);
+                        return Some(CallSides {
+                            direction: Direction::Outgoing,
+                            near,
+                            far,
+                            is_fax: false,
+                        });
+                    }
                 }
-            },
+            }
         };
         let (near, far) = match direction {
             Direction::Outgoing => (row.caller, row.callee),
             Direction::Incoming => (row.callee, row.caller),
         };
-        Some(Sides { direction, near, far, is_fax: given.is_empty() || own.contains(&near) })
+        Some(CallSides {
+            direction,
+            near,
+            far,
+            is_fax: fax_numbers.is_empty() || site_numbers.contains(&near),
+        })
     };
     let mut sides: Vec<_> = rows.iter().map(side).collect();
-    if given.is_empty() {
-        leave_faxes(rows, &mut sides);
+    if fax_numbers.is_empty() {
+        mark_voice_calls(rows, &mut sides);
     }
-    let mut numbers = BTreeMap::new();
+    let mut call_counts = BTreeMap::new();
     for side in sides.iter().flatten().filter(|side| side.is_fax) {
-        *numbers.entry(side.near).or_default() += 1;
+        *call_counts.entry(side.near).or_default() += 1;
     }
-    Ok((sides, numbers))
+    Ok((sides, call_counts))
 }
 
-/// The numbers of the log that are one of these, with or without a country code.
-fn matching(texts: &Texts, given: &[String]) -> BTreeSet<Text> {
-    let given: Vec<_> = given.iter().map(|number| super::values::phone(number)).collect();
+/// Returns the numbers in the log that match one of `fax_numbers`, with or without a country code.
+fn match_site_numbers(interner: &StringInterner, fax_numbers: &[String]) -> BTreeSet<StringId> {
+    let fax_numbers: Vec<_> =
+        fax_numbers.iter().map(|number| super::values::normalize_phone(number)).collect();
     let is_same = |text: &str, number: &str| {
         let shorter = text.len().min(number.len());
-        text == number || shorter >= SHORTEST && (text.ends_with(number) || number.ends_with(text))
+        text == number
+            || shorter >= MIN_SUFFIX_DIGITS && (text.ends_with(number) || number.ends_with(text))
     };
-    texts
-        .all()
-        .filter(|(_, text)| given.iter().any(|number| is_same(text, number)))
+    interner
+        .iter()
+        .filter(|(_, text)| fax_numbers.iter().any(|number| is_same(text, number)))
         .map(|it| it.0)
         .collect_by_insertion()
 }
 
-/// The site's own numbers: by the direction of calls, or else by how many others each number has
-/// calls with.
-fn found(rows: &[Row], texts: &Texts) -> BTreeSet<Text> {
+/// Infers the site's numbers from the direction of each call or, if that is unknown, from which
+/// party has calls with more distinct numbers.
+fn infer_site_numbers(rows: &[CdrRow], interner: &StringInterner) -> BTreeSet<StringId> {
     let mut pairs: Vec<_> =
         rows.iter().flat_map(|row| [(row.caller, row.callee), (row.callee, row.caller)]).collect();
     pairs.sort_unstable();
     pairs.dedup();
-    let mut partners = vec![0_u32; texts.all.len()];
+    let mut partner_count = vec![0_u32; interner.strings.len()];
     for (number, _) in pairs {
-        partners[number.index()] += 1;
+        partner_count[number.index()] += 1;
     }
-    let partners = |text: Text| if texts.get(text).is_empty() { 0 } else { partners[text.index()] };
-    // Each call speaks for one of its ends and against the other.
-    let mut votes = vec![0_i64; texts.all.len()];
+    let partner_count =
+        |id: StringId| if interner.resolve(id).is_empty() { 0 } else { partner_count[id.index()] };
+    // Each call is a vote for one of its parties and against the other.
+    let mut votes = vec![0_i64; interner.strings.len()];
     for row in rows {
-        let (near, far) = match row.way {
-            Some(Way::Towards(Direction::Outgoing)) => (row.caller, row.callee),
-            Some(Way::Towards(Direction::Incoming)) => (row.callee, row.caller),
-            None if partners(row.caller) > partners(row.callee) => (row.caller, row.callee),
-            None if partners(row.callee) > partners(row.caller) => (row.callee, row.caller),
-            None | Some(Way::Inside) => continue,
+        let (near, far) = match row.direction {
+            Some(CallDirection::External(Direction::Outgoing)) => (row.caller, row.callee),
+            Some(CallDirection::External(Direction::Incoming)) => (row.callee, row.caller),
+            None if partner_count(row.caller) > partner_count(row.callee) => {
+                (row.caller, row.callee)
+            }
+            None if partner_count(row.callee) > partner_count(row.caller) => {
+                (row.callee, row.caller)
+            }
+            None | Some(CallDirection::Internal) => continue,
         };
         votes[near.index()] += 1;
         votes[far.index()] -= 1;
     }
-    let known = texts.all().filter(|(text, number)| votes[text.index()] > 0 && !number.is_empty());
-    known.map(|(text, _)| text).collect_by_insertion()
+    let winners =
+        interner.iter().filter(|(id, number)| votes[id.index()] > 0 && !number.is_empty());
+    winners.map(|(id, _)| id).collect_by_insertion()
 }
 
-/// Marks the calls that are no faxes, as far as their records tell.
-fn leave_faxes(rows: &[Row], sides: &mut [Option<Sides>]) {
+/// Clears `is_fax` for calls that the call types or party names show to be voice calls.
+fn mark_voice_calls(rows: &[CdrRow], sides: &mut [Option<CallSides>]) {
     if rows.iter().any(|row| row.is_fax) && !rows.iter().all(|row| row.is_fax) {
-        // A call that nobody answered may never have come to the application that sends.
-        let with_side = rows.iter().zip(sides.iter()).filter(|(row, _)| row.is_fax);
-        let faxed: BTreeSet<_> =
-            with_side.filter_map(|(_, side)| side.map(|it| it.far)).collect_by_insertion();
+        // An unanswered fax call may never have reached the fax application, so it is recognised by
+        // its remote number.
+        let fax_rows = rows.iter().zip(sides.iter()).filter(|(row, _)| row.is_fax);
+        let remote_faxes: BTreeSet<_> =
+            fax_rows.filter_map(|(_, side)| side.map(|it| it.far)).collect_by_insertion();
         for (row, side) in rows.iter().zip(sides) {
             if let Some(side) = side {
-                side.is_fax &= row.is_fax || !row.is_answered && faxed.contains(&side.far);
+                side.is_fax &= row.is_fax || !row.is_answered && remote_faxes.contains(&side.far);
             }
         }
         return;
     }
-    let mut named: BTreeMap<Text, (usize, usize)> = BTreeMap::new();
+    // Otherwise a site number counts as a fax number if most of its calls have a name that contains
+    // `fax`.
+    let mut name_counts: BTreeMap<StringId, (usize, usize)> = BTreeMap::new();
     for (row, side) in rows.iter().zip(sides.iter()) {
         if let Some(side) = side {
-            let (calls, faxes) = named.entry(side.near).or_default();
+            let (calls, faxes) = name_counts.entry(side.near).or_default();
             *calls += 1;
-            *faxes += usize::from(row.names_fax);
+            *faxes += usize::from(row.has_fax_label);
         }
     }
-    named.retain(|_, (calls, faxes)| *faxes * 2 > *calls);
-    if !named.is_empty() {
-        sides.iter_mut().flatten().for_each(|side| side.is_fax &= named.contains_key(&side.near));
+    name_counts.retain(|_, (calls, faxes)| *faxes * 2 > *calls);
+    if !name_counts.is_empty() {
+        sides
+            .iter_mut()
+            .flatten()
+            .for_each(|side| side.is_fax &= name_counts.contains_key(&side.near));
     }
 }

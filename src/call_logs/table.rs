@@ -1,131 +1,141 @@
-//! Tables of calls, whatever program wrote them. Holds what each row says, but not which end is the
-//! site's, nor which calls are faxes: `sides` finds that from all rows together.
+//! Collects the rows of CDR tables in any format. Which party is the site and which calls are faxes
+//! is determined afterwards, in `sides`.
 
 use std::collections::BTreeSet;
 
-use super::Reading;
-use super::call::Known;
-use super::columns::Field;
-use super::dates::{shifted, utc};
-use super::error::Wrong;
-use super::interner::Texts;
-use super::layout::Layout;
-use super::row::{Reader, Row, parser};
+use super::ReadOptions;
+use super::call::LogCapabilities;
+use super::columns::CallField;
+use super::dates::{add_seconds, to_utc};
+use super::error::CallLogError;
+use super::interner::StringInterner;
+use super::layout::TableLayout;
+use super::row::{CdrRow, RowParser, csv_reader};
 use crate::ordering::CollectByInsertion as _;
 use crate::units::Span;
 
-/// The rows of some tables.
+/// The combined rows of a log's CDR files.
 #[derive(Debug, Default)]
-pub(super) struct Table {
-    pub(super) rows: Vec<Row>,
-    pub(super) layouts: Vec<Layout>,
+pub(super) struct CdrTable {
+    pub(super) rows: Vec<CdrRow>,
+    pub(super) layouts: Vec<TableLayout>,
 }
 
-impl Table {
-    /// Adds the rows of a file for which `is_new` is true. Returns how many were not new, and how
-    /// many were no calls.
-    pub(super) fn add(
+impl CdrTable {
+    /// Adds the rows of a file for which `is_new` returns true. Returns the number of duplicate
+    /// rows and the number of rows that are not calls.
+    pub(super) fn add_file(
         &mut self,
         (file, name): (u32, &str),
         text: &str,
-        reading: &Reading,
-        texts: &mut Texts,
+        options: &ReadOptions,
+        interner: &mut StringInterner,
         mut is_new: impl FnMut(&str) -> bool,
-    ) -> Result<(u32, u32), Wrong> {
-        let layout = Layout::find(text, reading).map_err(|why| Wrong::of_file(name, why))?;
-        let reader =
-            Reader::new(&layout, text, reading).map_err(|wrong| wrong.at(name, text, &layout))?;
-        let first = self.rows.len();
-        let (mut doubles, mut others, mut failed) = (0, 0, None);
-        let mut parser = parser(&layout, text);
+    ) -> Result<(u32, u32), CallLogError> {
+        let layout = TableLayout::detect(text, options)
+            .map_err(|reason| CallLogError::in_file(name, reason))?;
+        let reader = RowParser::new(&layout, text, options)
+            .map_err(|error| error.into_error(name, text, &layout))?;
+        let initial_len = self.rows.len();
+        let (mut duplicates, mut non_calls, mut first_error) = (0, 0, None);
+        let mut parser = csv_reader(&layout, text);
         let mut record = csv::StringRecord::new();
-        while parser.read_record(&mut record).expect("text in memory can be read") {
-            let position = record.position().expect("a record stands somewhere");
-            let begin = layout.begin + position.byte() as usize;
-            let line = layout.line + position.line() as usize;
-            let content = || text[begin..].lines().next().unwrap_or_default();
-            match reader.row(&record, texts) {
+        while parser.read_record(&mut record).expect("reading UTF-8 from memory cannot fail") {
+            let position = record.position().expect("a parsed record has a position");
+            let offset = layout.data_offset + position.byte() as usize;
+            let line = layout.lines_before_data + position.line() as usize;
+            let content = || text[offset..].lines().next().unwrap_or_default();
+            match reader.parse_row(&record, interner) {
                 // Spreadsheets write empty rows as commas alone.
                 _ if record.iter().all(|cell| cell.trim().is_empty()) => {}
-                Ok(_) if !is_new(content()) => doubles += 1,
+                Ok(_) if !is_new(content()) => duplicates += 1,
                 Ok(row) => {
-                    if let Some(wrong) = failed.take() {
-                        return Err(wrong);
+                    if let Some(error) = first_error.take() {
+                        return Err(error);
                     }
-                    self.rows.push(Row { file, line: line as u32, ..row });
+                    self.rows.push(CdrRow { file, line: line as u32, ..row });
                 }
-                Err(wrong) if !wrong.is_start => {
-                    return Err(wrong.at_line(name, line, content(), &layout));
+                Err(error) if !error.is_start_cell => {
+                    return Err(error.into_error_at(name, line, content(), &layout));
                 }
-                // Between the header and the first call there may be other rows: Cisco's row of
-                // types, units, or the header once more.
-                Err(_) if self.rows.len() == first => {}
+                // Skip rows between the header and the first call: Cisco's row of types, units, or
+                // a repeated header.
+                Err(_) if self.rows.len() == initial_len => {}
                 Err(_)
                     if layout
                         .header
                         .iter()
                         .zip(&record)
-                        .all(|(one, other)| *one == other.trim()) => {}
-                // Below the last call a table may have sums.
-                Err(wrong) => {
-                    others += 1;
-                    failed.get_or_insert_with(|| wrong.at_line(name, line, content(), &layout));
+                        .all(|(heading, cell)| *heading == cell.trim()) => {}
+                // A table may have totals below the last call. The error is reported only if
+                // another call follows or there are more than three such rows.
+                Err(error) => {
+                    non_calls += 1;
+                    first_error
+                        .get_or_insert_with(|| error.into_error_at(name, line, content(), &layout));
                 }
             }
         }
-        if self.rows.len() == first {
-            let why = "this table contains no calls; use one that does";
-            return Err(Wrong::of_file(name, why.to_owned()));
+        if self.rows.len() == initial_len {
+            let reason = "this table contains no calls; use one that does";
+            return Err(CallLogError::in_file(name, reason.to_owned()));
         }
-        if others > 3 {
-            return Err(failed.expect("there was one"));
+        if non_calls > 3 {
+            return Err(first_error.expect("an error was recorded"));
         }
         self.layouts.push(layout);
-        Ok((doubles, others))
+        Ok((duplicates, non_calls))
     }
 
-    /// What these records know of calls.
-    pub(super) fn known(&self) -> Known {
-        let has = |fields: &[Field]| {
+    /// Returns the information that all the tables provide.
+    pub(super) fn capabilities(&self) -> LogCapabilities {
+        let has = |fields: &[CallField]| {
             self.layouts
                 .iter()
-                .all(|layout| fields.iter().any(|field| layout.first(*field).is_some()))
+                .all(|layout| fields.iter().any(|field| layout.column_for(*field).is_some()))
         };
-        let times = |is_answered: bool| {
+        let has_durations = |is_answered: bool| {
             let rows = self.rows.iter().filter(move |row| row.is_answered == is_answered);
-            rows.filter_map(|row| row.time).any(|time| time > Span::ZERO)
+            rows.filter_map(|row| row.duration).any(|time| time > Span::ZERO)
         };
-        // If there is only a duration, it may begin with the answer. Calls that were not answered
-        // tell.
-        let counts_all =
-            has(&[Field::Start]) && (has(&[Field::Answer, Field::Talk]) || times(false));
+        // A lone duration column may count from the answer. If unanswered calls have a duration
+        // too, it includes the call setup.
+        let includes_setup = has(&[CallField::Start])
+            && (has(&[CallField::Answer, CallField::TalkTime]) || has_durations(false));
         let minute = Span::from_secs(60).as_nanos();
-        Known {
-            seconds: self.rows.iter().any(|row| row.start.since_monday().as_nanos() % minute > 0),
-            durations: times(true) || times(false),
-            pages: has(&[Field::Pages, Field::AllPages]),
-            failures: has(&[Field::Answer, Field::Talk, Field::Result])
+        LogCapabilities {
+            has_seconds: self
+                .rows
+                .iter()
+                .any(|row| row.start.since_monday().as_nanos() % minute > 0),
+            has_durations: has_durations(true) || has_durations(false),
+            has_pages: has(&[CallField::Pages, CallField::TotalPages]),
+            has_failures: has(&[CallField::Answer, CallField::TalkTime, CallField::Result])
                 || self.rows.iter().any(|row| !row.is_answered),
-            dialling: counts_all,
-            ringing: counts_all,
-            submissions: has(&[Field::Submitted]),
-            utc: self.rows.iter().all(|row| row.zone == Some(0)),
+            includes_dialling: includes_setup,
+            includes_ringing: includes_setup,
+            has_submissions: has(&[CallField::Submitted]),
+            is_utc: self.rows.iter().all(|row| row.utc_offset == Some(0)),
         }
     }
 
-    /// Converts all dates to one clock, if rows have different offsets from UTC. A few changes of
-    /// the offset in the order of time are those for summer time, and stay. Otherwise the most
-    /// frequent offset counts.
-    pub(super) fn one_clock(&mut self) {
-        let zones: BTreeSet<_> = self.rows.iter().filter_map(|row| row.zone).collect_by_insertion();
-        if zones.len() < 2 {
+    /// Converts all start times to the most common UTC offset. Leaves them unchanged if the offset
+    /// changes only a few times over the log, as it does for daylight saving time.
+    pub(super) fn unify_utc_offsets(&mut self) {
+        let offsets: BTreeSet<_> =
+            self.rows.iter().filter_map(|row| row.utc_offset).collect_by_insertion();
+        if offsets.len() < 2 {
             return;
         }
-        let count = |zone: i32| self.rows.iter().filter(|row| row.zone == Some(zone)).count();
-        let most = *zones.iter().max_by_key(|zone| count(**zone)).expect("there are two");
-        let with_zone = self.rows.iter().filter(|row| row.zone.is_some());
+        let count =
+            |offset: i32| self.rows.iter().filter(|row| row.utc_offset == Some(offset)).count();
+        let most_common = *offsets
+            .iter()
+            .max_by_key(|offset| count(**offset))
+            .expect("there are at least two offsets");
+        let with_offset = self.rows.iter().filter(|row| row.utc_offset.is_some());
         let mut by_time: Vec<_> =
-            with_zone.map(|row| (utc(row.start, row.zone), row.zone)).collect();
+            with_offset.map(|row| (to_utc(row.start, row.utc_offset), row.utc_offset)).collect();
         by_time.sort_unstable();
         let changes = by_time.windows(2).filter(|pair| pair[0].1 != pair[1].1).count() as u64;
         let days = by_time[by_time.len() - 1].0.since(by_time[0].0).as_nanos()
@@ -133,9 +143,9 @@ impl Table {
         if changes <= 1 + days / 150 {
             return;
         }
-        for row in self.rows.iter_mut().filter(|row| row.zone != Some(most)) {
-            if let Some(zone) = row.zone {
-                row.start = shifted(row.start, most - zone);
+        for row in self.rows.iter_mut().filter(|row| row.utc_offset != Some(most_common)) {
+            if let Some(offset) = row.utc_offset {
+                row.start = add_seconds(row.start, most_common - offset);
             }
         }
     }

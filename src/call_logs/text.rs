@@ -1,5 +1,5 @@
-//! The text of logs as people have them: packed by gzip or not, in UTF-8, UTF-16 or Latin-1, with the line
-//! ends of any system. Knows bytes and characters, never what a line says.
+//! Loads the text of a log file: plain or gzipped, in UTF-8, UTF-16 or Latin-1, with any style of
+//! line ending.
 
 use std::borrow::Cow;
 use std::fs::File;
@@ -8,12 +8,11 @@ use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
 
-/// The most text that a log may have, unpacked.
-const MOST: u64 = 8 << 30;
-/// The first octets of a gzip file.
-const GZIP: &[u8] = &[0x1f, 0x8b];
-/// The first octets of other files that are no text, and what to do about them.
-const OTHERS: [(&[u8], &str); 5] = [
+/// The maximum size of a log after decompression.
+const MAX_BYTES: u64 = 8 << 30;
+const GZIP_MAGIC: &[u8] = &[0x1f, 0x8b];
+/// Magic numbers of unsupported binary formats, each with its error message.
+const UNSUPPORTED_FORMATS: [(&[u8], &str); 5] = [
     (b"\xfd7zXZ\0", "the file is compressed with xz; decompress it with `xz -d`"),
     (b"BZh", "the file is compressed with bzip2; decompress it with `bzip2 -d`"),
     (b"\x28\xb5\x2f\xfd", "the file is compressed with zstd; decompress it with `zstd -d`"),
@@ -25,38 +24,40 @@ const OTHERS: [(&[u8], &str); 5] = [
 ];
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
-/// The text of a log: octets in UTF-8 or Latin-1, perhaps line by line, with `\n` at the ends of lines.
+/// The text of a log, with `\n` line endings. Each line is in either UTF-8 or Latin-1.
 pub(crate) struct LogText(Vec<u8>);
 
 impl LogText {
-    /// Reads the text of a file, or says why there is none.
+    /// Reads the file at `path`. The error is a message for the user.
     pub(crate) fn open(path: &Path) -> Result<Self, String> {
         let read = || {
             let mut content = Vec::new();
-            File::open(path)?.take(MOST + 1).read_to_end(&mut content)?;
+            File::open(path)?.take(MAX_BYTES + 1).read_to_end(&mut content)?;
             Ok(content)
         };
         let content = read().map_err(|error: io::Error| error.to_string())?;
         Self::new(content)
     }
 
-    /// The text in the content of a file, or why there is none.
+    /// Decompresses and normalises a file's content. The error is a message for the user.
     pub(crate) fn new(mut content: Vec<u8>) -> Result<Self, String> {
-        if content.starts_with(GZIP) {
+        if content.starts_with(GZIP_MAGIC) {
             let mut text = Vec::new();
-            let mut unpacked = MultiGzDecoder::new(&content[..]).take(MOST + 1);
-            unpacked.read_to_end(&mut text).map_err(|error| {
+            let mut decoder = MultiGzDecoder::new(&content[..]).take(MAX_BYTES + 1);
+            decoder.read_to_end(&mut text).map_err(|error| {
                 format!("the gzip file is corrupt ({error}); use an intact copy")
             })?;
             content = text;
         }
-        if content.len() as u64 > MOST {
+        if content.len() as u64 > MAX_BYTES {
             return Err("the file contains more than 8 GiB of text; split it".to_owned());
         }
-        if let Some((_, what)) = OTHERS.iter().find(|(begin, _)| content.starts_with(begin)) {
-            return Err((*what).to_owned());
+        if let Some((_, message)) =
+            UNSUPPORTED_FORMATS.iter().find(|(magic, _)| content.starts_with(magic))
+        {
+            return Err((*message).to_owned());
         }
-        let text = utf16(&content).map(|chars| {
+        let text = decode_utf16(&content).map(|chars| {
             chars.map(|char| char.unwrap_or(char::REPLACEMENT_CHARACTER)).collect::<String>()
         });
         if let Some(text) = text {
@@ -66,53 +67,55 @@ impl LogText {
             content.drain(..BYTE_ORDER_MARK.len());
         }
         if !content.contains(&b'\n') {
-            // Old Macs end lines with a carriage return alone.
+            // Classic Mac OS ends lines with CR alone.
             content.iter_mut().filter(|octet| **octet == b'\r').for_each(|octet| *octet = b'\n');
         } else if content.contains(&b'\r') {
-            // Windows ends lines with both. A CSV parser would miscount such lines.
+            // Windows ends lines with CRLF, which would make the CSV parser miscount lines.
             content.dedup_by(|next, octet| {
-                let is_end = *octet == b'\r' && *next == b'\n';
-                if is_end {
+                let is_crlf = *octet == b'\r' && *next == b'\n';
+                if is_crlf {
                     *octet = b'\n';
                 }
-                is_end
+                is_crlf
             });
         }
         Ok(Self(content))
     }
 
-    /// The lines that are not blank, each with its number from 1.
+    /// Returns the non-blank lines with their 1-based line numbers.
     pub(crate) fn lines(&self) -> impl Iterator<Item = (usize, Cow<'_, str>)> {
         let lines = (1..).zip(self.0.split(|octet| *octet == b'\n'));
-        // A crash can leave a piece of zeros in a log.
+        // A crash can leave a run of NUL bytes in a log.
         let is_blank = |octet: &u8| *octet == 0 || octet.is_ascii_whitespace();
         lines.filter_map(move |(number, line)| {
             let first = line.iter().position(|octet| *octet != 0)?;
             let line = &line[first..];
             let line = line.strip_suffix(b"\r").unwrap_or(line);
-            (!line.iter().all(is_blank)).then(|| (number, decoded(line)))
+            (!line.iter().all(is_blank)).then(|| (number, decode_line(line)))
         })
     }
 
-    /// Whether the last line has no line end: a program may still be writing it.
-    pub(crate) fn is_cut(&self) -> bool {
+    /// Returns whether the last line is unterminated, as when a program is still writing it.
+    pub(crate) fn is_truncated(&self) -> bool {
         self.0.last().is_some_and(|octet| *octet != b'\n')
     }
 
-    /// The whole text.
-    pub(crate) fn whole(&self) -> Cow<'_, str> {
+    /// Returns the whole text as UTF-8.
+    pub(crate) fn contents(&self) -> Cow<'_, str> {
         if let Ok(text) = str::from_utf8(&self.0) {
             return text.into();
         }
-        let lines = self.0.split_inclusive(|octet| *octet == b'\n').map(decoded);
+        let lines = self.0.split_inclusive(|octet| *octet == b'\n').map(decode_line);
         lines.collect::<String>().into()
     }
 }
 
-/// The characters of a text in UTF-16, with an error for each that is broken. `None` for other
-/// text. UTF-16 is recognised by its byte-order mark, or by two ASCII characters at the beginning.
-pub(crate) fn utf16(octets: &[u8]) -> Option<impl Iterator<Item = Result<char, &'static str>>> {
-    let (octets, unit): (_, fn([u8; 2]) -> u16) = match octets {
+/// Decodes UTF-16, yielding an error for each invalid character. Returns `None` unless `octets`
+/// start with a UTF-16 byte-order mark or with two ASCII characters in UTF-16.
+pub(crate) fn decode_utf16(
+    octets: &[u8],
+) -> Option<impl Iterator<Item = Result<char, &'static str>>> {
+    let (octets, decode_unit): (_, fn([u8; 2]) -> u16) = match octets {
         [0xff, 0xfe, text @ ..] => (text, u16::from_le_bytes),
         [0xfe, 0xff, text @ ..] => (text, u16::from_be_bytes),
         [1..=0x7f, 0, 1..=0x7f, 0, ..] => (octets, u16::from_le_bytes),
@@ -120,15 +123,15 @@ pub(crate) fn utf16(octets: &[u8]) -> Option<impl Iterator<Item = Result<char, &
         _ => return None,
     };
     let (pairs, rest) = octets.as_chunks();
-    let chars = char::decode_utf16(pairs.iter().map(move |pair| unit(*pair)));
-    let broken = "invalid UTF-16 from this point on; save the file as UTF-8";
-    let half = "the UTF-16 text ends in the middle of a character; save the file as UTF-8";
-    let rest = (!rest.is_empty()).then_some(Err(half));
-    Some(chars.map(move |char| char.map_err(|_| broken)).chain(rest))
+    let chars = char::decode_utf16(pairs.iter().map(move |pair| decode_unit(*pair)));
+    let invalid = "invalid UTF-16 from this point on; save the file as UTF-8";
+    let truncated = "the UTF-16 text ends in the middle of a character; save the file as UTF-8";
+    let rest = (!rest.is_empty()).then_some(Err(truncated));
+    Some(chars.map(move |char| char.map_err(|_| invalid)).chain(rest))
 }
 
-/// UTF-8, or else Latin-1, in which any octets are a text.
-fn decoded(octets: &[u8]) -> Cow<'_, str> {
+/// Decodes `octets` as UTF-8, falling back to Latin-1, which accepts any bytes.
+fn decode_line(octets: &[u8]) -> Cow<'_, str> {
     match str::from_utf8(octets) {
         Ok(text) => text.into(),
         Err(_) => octets.iter().map(|&octet| char::from(octet)).collect::<String>().into(),
@@ -147,61 +150,62 @@ mod tests {
     const TEXT: &str = "Höfen\t1\nHäfen\t2\n";
 
     fn lines(content: &[u8]) -> Vec<(usize, String)> {
-        let text = LogText::new(content.to_vec()).unwrap_or_else(|why| panic!("{why}"));
+        let text = LogText::new(content.to_vec()).unwrap_or_else(|error| panic!("{error}"));
         text.lines().map(|(number, line)| (number, line.into_owned())).collect()
     }
 
-    fn packed(text: &[u8]) -> Vec<u8> {
-        let mut packer = GzEncoder::new(Vec::new(), Compression::fast());
-        packer.write_all(text).unwrap();
-        packer.finish().unwrap()
+    fn gzip(text: &[u8]) -> Vec<u8> {
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+        encoder.write_all(text).unwrap();
+        encoder.finish().unwrap()
     }
 
     #[test]
-    fn a_text_is_the_same_however_it_was_saved() {
+    fn all_encodings_and_line_endings_give_the_same_lines() {
         let expected = [(1, "Höfen\t1".to_owned()), (2, "Häfen\t2".to_owned())];
-        let units =
-            |unit: fn(u16) -> [u8; 2]| TEXT.encode_utf16().flat_map(unit).collect::<Vec<u8>>();
-        let little = units(u16::to_le_bytes);
+        let encode_utf16 = |encode_unit: fn(u16) -> [u8; 2]| {
+            TEXT.encode_utf16().flat_map(encode_unit).collect::<Vec<u8>>()
+        };
+        let utf16_le = encode_utf16(u16::to_le_bytes);
         let latin1: Vec<u8> = TEXT.chars().map(|c| c as u8).collect();
-        let with_mark = |mark: &[u8], text: &[u8]| [mark, text].concat();
+        let with_bom = |bom: &[u8], text: &[u8]| [bom, text].concat();
         for content in [
             TEXT.as_bytes().to_vec(),
-            with_mark(BYTE_ORDER_MARK, TEXT.as_bytes()),
-            with_mark(&[0xff, 0xfe], &little),
-            with_mark(&[0xfe, 0xff], &units(u16::to_be_bytes)),
+            with_bom(BYTE_ORDER_MARK, TEXT.as_bytes()),
+            with_bom(&[0xff, 0xfe], &utf16_le),
+            with_bom(&[0xfe, 0xff], &encode_utf16(u16::to_be_bytes)),
             TEXT.replace('\n', "\r\n").into_bytes(),
             TEXT.replace('\n', "\r").into_bytes(),
-            packed(TEXT.as_bytes()),
-            // Packed one after the other, as `cat` joins them; and one line in another encoding.
-            [packed(&latin1[..8]), packed(&TEXT.as_bytes()[9..])].concat(),
+            gzip(TEXT.as_bytes()),
+            // Two concatenated gzip members, one of them in Latin-1.
+            [gzip(&latin1[..8]), gzip(&TEXT.as_bytes()[9..])].concat(),
             latin1,
         ] {
             assert_eq!(lines(&content), expected, "{content:?}");
         }
         let ascii: Vec<u8> = "a\tb\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
-        assert_eq!(lines(&ascii), [(1, "a\tb".to_owned())], "without a mark");
+        assert_eq!(lines(&ascii), [(1, "a\tb".to_owned())], "UTF-16 without a byte-order mark");
     }
 
     #[test]
-    fn a_line_in_another_encoding_leaves_the_others_alone() {
+    fn encoding_is_detected_per_line() {
         let text = LogText::new(b"H\xc3\xb6fen\nH\xf6fen\n".to_vec())
-            .unwrap_or_else(|why| panic!("{why}"));
-        assert_eq!(text.whole(), "H\u{f6}fen\nH\u{f6}fen\n");
+            .unwrap_or_else(|error| panic!("{error}"));
+        assert_eq!(text.contents(), "H\u{f6}fen\nH\u{f6}fen\n");
     }
 
     #[test]
-    fn blank_lines_and_zeros_are_left_out_and_count() {
+    fn blank_and_nul_lines_are_skipped_but_counted() {
         assert_eq!(lines(b"\n \n\0\0\0a\n\0\0\n"), [(3, "a".to_owned())]);
         assert!(lines(b"").is_empty());
     }
 
     #[test]
-    fn what_is_no_text_is_named() {
-        let why = |content: &[u8]| LogText::new(content.to_vec()).map(|_| ()).unwrap_err();
-        assert!(why(b"\xfd7zXZ\0...").contains("`xz -d`"));
-        assert!(why(b"PK\x03\x04...").contains("as CSV"));
-        let half = packed(TEXT.as_bytes());
-        assert!(why(&half[..half.len() / 2]).contains("corrupt"));
+    fn errors_name_unsupported_or_corrupt_formats() {
+        let error_for = |content: &[u8]| LogText::new(content.to_vec()).map(|_| ()).unwrap_err();
+        assert!(error_for(b"\xfd7zXZ\0...").contains("`xz -d`"));
+        assert!(error_for(b"PK\x03\x04...").contains("as CSV"));
+        let compressed = gzip(TEXT.as_bytes());
+        assert!(error_for(&compressed[..compressed.len() / 2]).contains("corrupt"));
     }
 }

@@ -1,53 +1,52 @@
-//! The meaning of cells in a table of calls: durations, directions, results and numbers. Knows
-//! words, never tables.
+//! Parses the cell values of a CDR table: durations, directions, call results and phone numbers.
 
 use std::borrow::Cow;
 
-use super::call::{Direction, End};
+use super::call::{CallOutcome, Direction};
 use crate::units::Span;
 
-/// A duration: `248`, `248,5`, `4:08`, `0:04:08`, `4 min 8 s`; `None` if it is empty or no
-/// duration. A bare number counts `unit` seconds.
-pub(crate) fn duration(text: &str, unit: f64) -> Option<Span> {
+/// Parses a duration such as `248`, `248,5`, `4:08`, `0:04:08` or `4 min 8 s`. A bare number is
+/// multiplied by `unit_secs`. Returns `None` for empty or invalid text.
+pub(crate) fn parse_duration(text: &str, unit_secs: f64) -> Option<Span> {
     let text = text.trim();
     if let Ok(seconds) = text.parse::<u32>() {
-        return Some(Span::from_secs_f64(f64::from(seconds) * unit));
+        return Some(Span::from_secs_f64(f64::from(seconds) * unit_secs));
     }
     if text.contains(':') {
         let mut seconds = 0.0;
-        let parts = text.split(':').map(|part| number(part).filter(|it| *it >= 0.0));
+        let parts = text.split(':').map(|part| parse_number(part).filter(|it| *it >= 0.0));
         let parts = parts.collect::<Option<Vec<_>>>().filter(|parts| parts.len() <= 3)?;
         for part in &parts {
             seconds = seconds * 60.0 + part;
         }
         return Some(Span::from_secs_f64(seconds));
     }
-    if let Some(number) = number(text) {
-        return (number >= 0.0).then(|| Span::from_secs_f64(number * unit));
+    if let Some(number) = parse_number(text) {
+        return (number >= 0.0).then(|| Span::from_secs_f64(number * unit_secs));
     }
-    // ISO 8601 has PT4M8S; others write 4 min 8 s.
+    // Durations with units: ISO 8601's `PT4M8S`, or `4 min 8 s`.
     let lower = text.to_lowercase();
     let lower = lower.strip_prefix("pt").unwrap_or(&lower);
     let (mut seconds, mut rest) = (0.0, lower.trim());
     while !rest.is_empty() {
-        let digits = rest.find(|c: char| !c.is_ascii_digit() && c != '.' && c != ',')?;
-        let (value, after) = (number(&rest[..digits])?, rest[digits..].trim_start());
-        let letters = after.find(|c: char| !c.is_alphabetic()).unwrap_or(after.len());
+        let number_len = rest.find(|c: char| !c.is_ascii_digit() && c != '.' && c != ',')?;
+        let (value, after) = (parse_number(&rest[..number_len])?, rest[number_len..].trim_start());
+        let unit_len = after.find(|c: char| !c.is_alphabetic()).unwrap_or(after.len());
         seconds += value
-            * match &after[..letters] {
+            * match &after[..unit_len] {
                 "h" | "hr" | "hrs" | "std" | "hour" | "hours" => 3_600.0,
                 "m" | "min" | "mins" | "minute" | "minutes" | "minuten" => 60.0,
                 "s" | "sec" | "secs" | "sek" | "second" | "seconds" | "sekunden" => 1.0,
                 "ms" => 1e-3,
                 _ => return None,
             };
-        rest = after[letters..].trim_start_matches(['.', ',', ' ']);
+        rest = after[unit_len..].trim_start_matches(['.', ',', ' ']);
     }
     (!lower.is_empty()).then(|| Span::from_secs_f64(seconds))
 }
 
-/// A number, perhaps with a decimal comma.
-pub(super) fn number(text: &str) -> Option<f64> {
+/// Parses a number with a decimal point or comma.
+pub(super) fn parse_number(text: &str) -> Option<f64> {
     let text = text.trim();
     if !text.starts_with(|c: char| c.is_ascii_digit() || matches!(c, '-' | '.' | ',')) {
         return None;
@@ -58,31 +57,33 @@ pub(super) fn number(text: &str) -> Option<f64> {
         .filter(|it: &f64| it.is_finite())
 }
 
-/// Which way a call went.
+/// The direction of a call, as seen from the site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Way {
-    Towards(Direction),
-    /// From one of the site's own ends to another.
-    Inside,
+pub(super) enum CallDirection {
+    External(Direction),
+    /// Between two of the site's own numbers.
+    Internal,
 }
 
-/// The direction of a call that a word gives, seen from the site. `is_incoming` says that the cell
-/// answers the question whether the call came in.
-pub(super) fn way(text: &str, is_incoming: bool) -> Option<Way> {
+/// Parses a call direction. If `is_incoming_flag` is set, `text` is a yes/no value that tells
+/// whether the call was incoming.
+pub(super) fn parse_direction(text: &str, is_incoming_flag: bool) -> Option<CallDirection> {
     let text = text.trim().to_lowercase();
-    if is_incoming {
-        return truth(&text).map(|it| if it { INCOMING } else { OUTGOING });
+    if is_incoming_flag {
+        return parse_bool(&text).map(|it| if it { INCOMING } else { OUTGOING });
     }
-    let begins = |words: &[&str]| words.iter().any(|word| text.starts_with(word));
-    let is = |words: &[&str]| words.contains(&&*text);
-    if begins(&["intern", "local", "inside", "lokal"]) {
-        Some(Way::Inside)
-    } else if is(&["in", "i", "rx", "entrada", "mt"])
-        || begins(&["inb", "inc", "eing", "ankomm", "rec", "entr", "empf", "reçu", "arriv"])
+    let starts_with_any = |words: &[&str]| words.iter().any(|word| text.starts_with(word));
+    let equals_any = |words: &[&str]| words.contains(&&*text);
+    if starts_with_any(&["intern", "local", "inside", "lokal"]) {
+        Some(CallDirection::Internal)
+    } else if equals_any(&["in", "i", "rx", "entrada", "mt"])
+        || starts_with_any(&[
+            "inb", "inc", "eing", "ankomm", "rec", "entr", "empf", "reçu", "arriv",
+        ])
     {
         Some(INCOMING)
-    } else if is(&["out", "o", "tx", "mo"])
-        || begins(&[
+    } else if equals_any(&["out", "o", "tx", "mo"])
+        || starts_with_any(&[
             "outb", "outg", "ausg", "abg", "sen", "sort", "sal", "usc", "env", "gesendet", "uitg",
         ])
     {
@@ -92,10 +93,10 @@ pub(super) fn way(text: &str, is_incoming: bool) -> Option<Way> {
     }
 }
 
-const INCOMING: Way = Way::Towards(Direction::Incoming);
-const OUTGOING: Way = Way::Towards(Direction::Outgoing);
+const INCOMING: CallDirection = CallDirection::External(Direction::Incoming);
+const OUTGOING: CallDirection = CallDirection::External(Direction::Outgoing);
 
-fn truth(text: &str) -> Option<bool> {
+fn parse_bool(text: &str) -> Option<bool> {
     match text {
         "1" | "true" | "yes" | "ja" | "t" | "y" => Some(true),
         "0" | "false" | "no" | "nein" | "f" | "n" => Some(false),
@@ -103,52 +104,54 @@ fn truth(text: &str) -> Option<bool> {
     }
 }
 
-/// How a call ended, by one cell. If several cells say so, the last one in this list counts.
+/// A call's result according to one cell. If several cells disagree, the variant declared last
+/// wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Verdict {
-    Fine,
-    /// Something went wrong, before the answer or after.
+pub(super) enum CallStatus {
+    Success,
+    /// An error occurred, before or after the answer.
     Failed,
-    /// Nobody answered, or there was no way to the number.
+    /// The call was not answered or could not be routed.
     NotReached,
     Busy,
 }
 
-/// How a call ended, by a word or code. Codes are those of ITU-T Q.850, as in Cisco's
-/// `destCause_value`, or of SIP responses. `is_success` says that the cell answers the question
-/// whether all went well.
-pub(super) fn verdict(text: &str, is_success: bool) -> Option<Verdict> {
+/// Parses a call result from a word, an ITU-T Q.850 cause code (as in Cisco's `destCause_value`) or
+/// a SIP response code. If `is_success_flag` is set, `text` may be a yes/no value that tells
+/// whether the call succeeded.
+pub(super) fn parse_status(text: &str, is_success_flag: bool) -> Option<CallStatus> {
     let text = text.trim();
     if text.is_empty() {
         return None;
     }
-    // The most frequent ones.
-    if matches!(text, "ANSWERED" | "NORMAL_CLEARING" | "16") && !is_success {
-        return Some(Verdict::Fine);
+    // Fast path for the most common values.
+    if matches!(text, "ANSWERED" | "NORMAL_CLEARING" | "16") && !is_success_flag {
+        return Some(CallStatus::Success);
     }
     if matches!(text, "USER_BUSY" | "BUSY" | "17") {
-        return Some(Verdict::Busy);
+        return Some(CallStatus::Busy);
     }
     let lower = text.to_lowercase();
-    if is_success && let Some(is_fine) = truth(&lower) {
-        return Some(if is_fine { Verdict::Fine } else { Verdict::Failed });
+    if is_success_flag && let Some(succeeded) = parse_bool(&lower) {
+        return Some(if succeeded { CallStatus::Success } else { CallStatus::Failed });
     }
     if let Ok(code) = lower.parse::<u32>() {
         return match code {
-            // No cause; normal clearing. Cisco has others of its own, for calls that were split or redirected.
+            // 0 means no cause and 31 a normal release. Cisco adds its own codes for calls that
+            // were split or redirected.
             0 => None,
-            200 | 31 | 126..=130 | 1_000.. => Some(Verdict::Fine),
-            486 | 600 => Some(Verdict::Busy),
+            200 | 31 | 126..=130 | 1_000.. => Some(CallStatus::Success),
+            486 | 600 => Some(CallStatus::Busy),
             1..=3 | 18..=22 | 27 | 28 | 34 | 404 | 408 | 480 | 484 | 487 | 503 | 603 => {
-                Some(Verdict::NotReached)
+                Some(CallStatus::NotReached)
             }
-            _ => Some(Verdict::Failed),
+            _ => Some(CallStatus::Failed),
         };
     }
-    let has = |words: &[&str]| words.iter().any(|word| lower.contains(word));
-    Some(if has(&["busy", "besetzt", "occup", "ocupad", "engaged", "bezet"]) {
-        Verdict::Busy
-    } else if has(&[
+    let contains_any = |words: &[&str]| words.iter().any(|word| lower.contains(word));
+    Some(if contains_any(&["busy", "besetzt", "occup", "ocupad", "engaged", "bezet"]) {
+        CallStatus::Busy
+    } else if contains_any(&[
         "no answer",
         "no_answer",
         "noanswer",
@@ -177,8 +180,8 @@ pub(super) fn verdict(text: &str, is_success: bool) -> Option<Verdict> {
         "abandon",
         "invalid_number",
     ]) {
-        Verdict::NotReached
-    } else if has(&[
+        CallStatus::NotReached
+    } else if contains_any(&[
         "fail",
         "error",
         "timeout",
@@ -199,64 +202,64 @@ pub(super) fn verdict(text: &str, is_success: bool) -> Option<Verdict> {
         "unsuccessful",
         "not sent",
     ]) {
-        Verdict::Failed
+        CallStatus::Failed
     } else {
-        Verdict::Fine
+        CallStatus::Success
     })
 }
 
-/// How a call ended, by its record.
-pub(super) fn end(is_answered: bool, said: Option<Verdict>) -> End {
-    match (is_answered, said) {
-        (true, None | Some(Verdict::Fine)) => End::Through,
-        (true, _) => End::Broken,
-        (false, Some(Verdict::Busy)) => End::Busy,
-        (false, _) => End::NoAnswer,
+/// Determines a call's outcome from whether it was answered and from its logged status.
+pub(super) fn classify_outcome(is_answered: bool, status: Option<CallStatus>) -> CallOutcome {
+    match (is_answered, status) {
+        (true, None | Some(CallStatus::Success)) => CallOutcome::Completed,
+        (true, _) => CallOutcome::Dropped,
+        (false, Some(CallStatus::Busy)) => CallOutcome::Busy,
+        (false, _) => CallOutcome::NoAnswer,
     }
 }
 
-/// A number without what people and programs write around it: `sip:+49 30/555@host` is `4930555`.
-/// Empty for an unknown caller.
-pub(super) fn phone(text: &str) -> Cow<'_, str> {
+/// Reduces a phone number to its digits: `sip:+49 30/555@host` becomes `4930555`. Returns an empty
+/// string for an unknown caller.
+pub(super) fn normalize_phone(text: &str) -> Cow<'_, str> {
     let text = text.trim();
     if text.bytes().all(|octet| octet.is_ascii_digit()) && !text.starts_with('0') {
         return text.into();
     }
-    if let Some((digits, 0)) = by_powers_of_ten(text) {
+    if let Some((digits, 0)) = parse_scientific(text) {
         return digits.into();
     }
-    // `"Anna" <555>` and `Anna (555)`, but not `(030) 555`.
-    let is_named = text.contains(char::is_alphabetic) && text.ends_with(')');
+    // Strip the name from `"Anna" <555>` and `Anna (555)`, but leave `(030) 555` intact.
+    let has_name = text.contains(char::is_alphabetic) && text.ends_with(')');
     let text = match (text.rsplit_once('<'), text.rsplit_once('(')) {
         (Some((_, number)), _) => number.trim_end_matches('>'),
-        (_, Some((_, number))) if is_named => number.trim_end_matches(')'),
+        (_, Some((_, number))) if has_name => number.trim_end_matches(')'),
         _ => text,
     };
-    // Spreadsheets keep a number as text by `'0555` or `="0555"`.
+    // Spreadsheets mark a number as text with `'0555` or `="0555"`.
     let text = text.trim_start_matches(['\'', '=', '"']).trim_end_matches('"');
     let text = text.rsplit('/').next().filter(|_| text.contains("gateway")).unwrap_or(text);
     let text =
         ["sip:", "sips:", "tel:"].iter().find_map(|it| text.strip_prefix(it)).unwrap_or(text);
     let text = text.split(['@', ';']).next().unwrap_or(text);
-    // Spreadsheets may also take a number for an amount.
+    // Spreadsheets may also format a phone number as a decimal.
     let text = text.strip_suffix(".0").unwrap_or(text);
-    let is_between =
+    let is_separator =
         |c: char| c.is_whitespace() || matches!(c, '-' | '/' | '(' | ')' | '.' | ',' | '+');
-    if text.chars().all(|c| c.is_ascii_digit() || matches!(c, '*' | '#') || is_between(c)) {
-        let digits: String = text.chars().filter(|c| !is_between(*c)).collect();
+    if text.chars().all(|c| c.is_ascii_digit() || matches!(c, '*' | '#') || is_separator(c)) {
+        let digits: String = text.chars().filter(|c| !is_separator(*c)).collect();
         return digits.trim_start_matches('0').to_owned().into();
     }
-    if is_nobody(text) { "".into() } else { text.into() }
+    if is_unknown_party(text) { "".into() } else { text.into() }
 }
 
-/// Whether this is a number that can be dialled, and no name.
-pub(crate) fn is_phone(text: &str) -> bool {
-    let number = phone(text);
+/// Returns whether `text` is a dialable number rather than a name.
+pub(crate) fn is_phone_number(text: &str) -> bool {
+    let number = normalize_phone(text);
     number.len() >= 3 && number.bytes().all(|octet| octet.is_ascii_digit())
 }
 
-/// Words for an unknown number.
-const NOBODY: [&str; 13] = [
+/// Words that logs write in place of an unknown number.
+const UNKNOWN_PARTY_WORDS: [&str; 13] = [
     "unspecified",
     "anonymous",
     "unknown",
@@ -272,30 +275,32 @@ const NOBODY: [&str; 13] = [
     "nan",
 ];
 
-/// Whether this stands for an unknown number or identification: HylaFAX writes `<UNSPECIFIED>`.
-pub(super) fn is_nobody(text: &str) -> bool {
+/// Returns whether `text` is a placeholder for an unknown number or station ID, such as HylaFAX's
+/// `<UNSPECIFIED>`.
+pub(super) fn is_unknown_party(text: &str) -> bool {
     let text = text.trim_matches(|c: char| !c.is_alphanumeric());
-    NOBODY.iter().any(|word| text.eq_ignore_ascii_case(word))
+    UNKNOWN_PARTY_WORDS.iter().any(|word| text.eq_ignore_ascii_case(word))
 }
 
-/// Whether a word names a fax: `Fax`, `RxFAX`, `SendFAX`, T.38.
-pub(super) fn names_fax(text: &str) -> bool {
+/// Returns whether `text` contains `fax` or `t38` in any case, as in `RxFAX` or `SendFAX`.
+pub(super) fn mentions_fax(text: &str) -> bool {
     let octets = text.as_bytes();
     octets.windows(3).any(|it| it.eq_ignore_ascii_case(b"fax") || it.eq_ignore_ascii_case(b"t38"))
 }
 
-/// Whether a spreadsheet has cut a number short: `4.93055E+11`.
-pub(super) fn is_cut_short(text: &str) -> bool {
-    by_powers_of_ten(text).is_some_and(|(_, lacking)| lacking > 0)
+/// Returns whether a spreadsheet has dropped digits from a number, as in `4.93055E+11`.
+pub(super) fn is_truncated_number(text: &str) -> bool {
+    parse_scientific(text).is_some_and(|(_, missing_digits)| missing_digits > 0)
 }
 
-/// The digits of a number that a spreadsheet shows as `5.550266E+06`, and how many of them are lacking.
-fn by_powers_of_ten(text: &str) -> Option<(String, usize)> {
-    let (digits, power) = text.trim().split_once(['E', 'e'])?;
-    let power = power.strip_prefix('+')?.parse::<usize>().ok()?;
-    number(digits)?;
-    let (whole, rest) = digits.split_once(['.', ',']).unwrap_or((digits, ""));
-    Some((format!("{whole}{rest}"), power.checked_sub(rest.len())?))
+/// Parses scientific notation such as `5.550266E+06`. Returns the digits and the number of missing
+/// trailing digits.
+fn parse_scientific(text: &str) -> Option<(String, usize)> {
+    let (digits, exponent) = text.trim().split_once(['E', 'e'])?;
+    let exponent = exponent.strip_prefix('+')?.parse::<usize>().ok()?;
+    parse_number(digits)?;
+    let (integer, fraction) = digits.split_once(['.', ',']).unwrap_or((digits, ""));
+    Some((format!("{integer}{fraction}"), exponent.checked_sub(fraction.len())?))
 }
 
 #[cfg(test)]
@@ -303,7 +308,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_are_read_as_people_write_them() {
+    fn parses_common_duration_formats() {
         for (text, seconds) in [
             ("248", 248.0),
             ("248,5", 248.5),
@@ -315,16 +320,16 @@ mod tests {
             ("PT4M8S", 248.0),
             ("4m8s", 248.0),
         ] {
-            assert_eq!(duration(text, 1.0), Some(Span::from_secs_f64(seconds)), "{text}");
+            assert_eq!(parse_duration(text, 1.0), Some(Span::from_secs_f64(seconds)), "{text}");
         }
-        assert_eq!(duration("4", 60.0), Some(Span::from_secs(240)));
+        assert_eq!(parse_duration("4", 60.0), Some(Span::from_secs(240)));
         for text in ["", "soon", "1:2:3:4", "-5", "4 pages", "2026-05-11"] {
-            assert_eq!(duration(text, 1.0), None, "{text}");
+            assert_eq!(parse_duration(text, 1.0), None, "{text}");
         }
     }
 
     #[test]
-    fn numbers_are_the_same_however_they_are_written() {
+    fn phone_number_formats_normalize_to_the_same_digits() {
         for text in [
             "+49 30 5550",
             "004930/5550",
@@ -333,40 +338,49 @@ mod tests {
             "Anna (49305550)",
             "+49 (30) 5550",
         ] {
-            assert_eq!(phone(text), "49305550", "{text}");
+            assert_eq!(normalize_phone(text), "49305550", "{text}");
         }
         for text in ["", "anonymous", "<UNSPECIFIED>", "Unknown"] {
-            assert_eq!(phone(text), "", "{text}");
+            assert_eq!(normalize_phone(text), "", "{text}");
         }
-        assert!(is_cut_short("4,93055E+11") && !is_cut_short("5550100"));
-        assert!(!is_cut_short("5.550266E+06") && phone("5.550266E+06") == "5550266");
+        assert!(is_truncated_number("4,93055E+11") && !is_truncated_number("5550100"));
+        assert!(
+            !is_truncated_number("5.550266E+06") && normalize_phone("5.550266E+06") == "5550266"
+        );
     }
 
     #[test]
-    fn words_and_codes_say_how_a_call_ended() {
-        let ended = |answered, text| end(answered, verdict(text, false));
+    fn result_words_and_codes_map_to_outcomes() {
+        let outcome = |answered, text| classify_outcome(answered, parse_status(text, false));
         for busy in ["USER_BUSY", "BUSY", "17", "486", "besetzt", "Busy signal detected"] {
-            assert_eq!(ended(false, busy), End::Busy, "{busy}");
+            assert_eq!(outcome(false, busy), CallOutcome::Busy, "{busy}");
         }
         for unanswered in ["NO ANSWER", "NO_USER_RESPONSE", "FAILED", "CONGESTION", "18", ""] {
-            assert_eq!(ended(false, unanswered), End::NoAnswer, "{unanswered}");
+            assert_eq!(outcome(false, unanswered), CallOutcome::NoAnswer, "{unanswered}");
         }
-        for through in ["ANSWERED", "NORMAL_CLEARING", "16", "completed", "OK", "458752", ""] {
-            assert_eq!(ended(true, through), End::Through, "{through}");
+        for completed in ["ANSWERED", "NORMAL_CLEARING", "16", "completed", "OK", "458752", ""] {
+            assert_eq!(outcome(true, completed), CallOutcome::Completed, "{completed}");
         }
-        assert_eq!(ended(true, "MEDIA_TIMEOUT"), End::Broken);
-        assert_eq!(end(true, verdict("0", true)), End::Broken, "`fax_success` of FreeSWITCH");
+        assert_eq!(outcome(true, "MEDIA_TIMEOUT"), CallOutcome::Dropped);
+        assert_eq!(
+            classify_outcome(true, parse_status("0", true)),
+            CallOutcome::Dropped,
+            "`fax_success` of FreeSWITCH"
+        );
     }
 
     #[test]
-    fn words_say_which_way_a_call_went() {
+    fn parses_direction_words() {
         for text in ["inbound", "Incoming", "eingehend", "IN", "Received", "rx"] {
-            assert_eq!(way(text, false), Some(INCOMING), "{text}");
+            assert_eq!(parse_direction(text, false), Some(INCOMING), "{text}");
         }
         for text in ["outbound", "Outgoing", "ausgehend", "abgehend", "Sent", "tx"] {
-            assert_eq!(way(text, false), Some(OUTGOING), "{text}");
+            assert_eq!(parse_direction(text, false), Some(OUTGOING), "{text}");
         }
-        assert_eq!(way("internal", false), Some(Way::Inside));
-        assert_eq!((way("true", true), way("fax", false)), (Some(INCOMING), None));
+        assert_eq!(parse_direction("internal", false), Some(CallDirection::Internal));
+        assert_eq!(
+            (parse_direction("true", true), parse_direction("fax", false)),
+            (Some(INCOMING), None)
+        );
     }
 }

@@ -6,7 +6,7 @@ use std::io::{self, ErrorKind, Read};
 use std::path::{self, Path};
 
 use super::problem::Problem;
-use crate::call_logs::utf16;
+use crate::call_logs::decode_utf16;
 use crate::image;
 
 /// The most megabytes that a scenario file can have.
@@ -76,7 +76,7 @@ fn up_to(path: &Path, most: u64) -> io::Result<Vec<u8>> {
 
 /// The text that these octets are, or the text before the first that are none, and why.
 fn text(octets: Vec<u8>) -> Result<String, (String, &'static str)> {
-    let Some(chars) = utf16(&octets) else {
+    let Some(chars) = decode_utf16(&octets) else {
         return String::from_utf8(octets).map(with_newlines).map_err(|error| {
             let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
             let message = "invalid UTF-8, possibly Latin-1 or Windows-1252; save the file as UTF-8";

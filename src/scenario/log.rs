@@ -13,7 +13,7 @@ use super::reader::Reader;
 use super::replay::StandIns;
 use super::stand_ins::Ends;
 use super::traffic::{Direction, LogRow};
-use crate::call_logs::{LogText, Written, column, duration, is_phone};
+use crate::call_logs::{LogText, ParsedDate, field_start_column, is_phone_number, parse_duration};
 use crate::ids::{FacsimileId, TerminalId};
 use crate::ordering::StableSort as _;
 use crate::units::{Date, Span, Time};
@@ -73,7 +73,7 @@ impl CallTable {
         let mut table = Self::default();
         for path in paths {
             let text = LogText::open(path).map_err(|why| unreadable(path, &why))?;
-            table.add(&path.to_string_lossy(), &text.whole())?;
+            table.add(&path.to_string_lossy(), &text.contents())?;
         }
         Ok(table)
     }
@@ -123,15 +123,16 @@ impl CallTable {
                 return Err(Problem::of(format!("{file}:{line}:1"), message));
             }
             let [at, from, to, document] = header.columns.map(|column| record[column].to_owned());
-            let columns = header.columns.map(|field| column(raw, field, header.delimiter as u8));
+            let columns =
+                header.columns.map(|field| field_start_column(raw, field, header.delimiter as u8));
             let place = RowPosition { file: self.files.len() - 1, line, columns };
             let time = header.duration.and_then(|column| record.get(column));
-            let time = time.and_then(|text| duration(text, 1.0));
+            let time = time.and_then(|text| parse_duration(text, 1.0));
             let pages = header.pages.and_then(|column| record.get(column)?.parse().ok());
             rows.push((at, [from, to, document], (time, pages), place));
         }
-        let dates: Vec<_> = rows.iter().map(|(at, ..)| Written::read(at)).collect();
-        let day_first = dates.iter().flatten().find_map(|date| date.has_day_first());
+        let dates: Vec<_> = rows.iter().map(|(at, ..)| ParsedDate::parse(at)).collect();
+        let day_first = dates.iter().flatten().find_map(|date| date.implied_day_first());
         for ((at, names, (time, pages), place), date) in rows.into_iter().zip(dates) {
             let at = instant(&at, date, day_first);
             let at = at.map_err(|message| self.problem(place, 0, &message))?;
@@ -251,20 +252,20 @@ impl Header {
 }
 
 /// When a document comes.
-fn instant(text: &str, date: Option<Written>, day_first: Option<bool>) -> Result<At, String> {
+fn instant(text: &str, date: Option<ParsedDate>, day_first: Option<bool>) -> Result<At, String> {
     let Some(date) = date else {
         // A spreadsheet may have written a comma in a number.
         let moment =
             text.parse().or_else(|error| text.replace(',', ".").parse().map_err(|_: String| error));
         return moment.map(At::Moment);
     };
-    if date.is_open() && day_first.is_none() {
+    if date.is_ambiguous() && day_first.is_none() {
         let either = [true, false]
-            .map(|day_first| date.date(day_first).map_or(String::new(), Date::format_day));
+            .map(|day_first| date.resolve(day_first).map_or(String::new(), Date::format_day));
         let [one, other] = either;
         return Err(format!("`{text}` could be {one} or {other}; write dates in the form {one}"));
     }
-    let known = date.date(day_first.unwrap_or(true)).map(At::Date);
+    let known = date.resolve(day_first.unwrap_or(true)).map(At::Date);
     known.ok_or_else(|| format!("`{text}` is not a date; use the form 2026-03-04 09:30"))
 }
 
@@ -284,7 +285,7 @@ impl Row {
             At::Date(date) => Time::ZERO + date.since(reader.start_date.unwrap_or(date)),
         };
         let end = |name: &str| {
-            let is_number = reader.names.find(name).is_none() && is_phone(name);
+            let is_number = reader.names.find(name).is_none() && is_phone_number(name);
             let ends = [Kind::Terminal, Kind::Facsimile];
             if is_number { Ok(None) } else { reader.names.resolve(name, &ends).map(Some) }
         };

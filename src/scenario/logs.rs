@@ -16,7 +16,7 @@ use super::problem::{Place, Problem, Source};
 use super::reader::Reader;
 use super::shape::Shape;
 use super::tree::{Node, Table, Value};
-use crate::call_logs::{CallLog, LogText, Reading, Wrong};
+use crate::call_logs::{CallLog, CallLogError, LogText, ReadOptions};
 use crate::units::{Date, Span, Time};
 
 /// The keys that name a log.
@@ -123,8 +123,9 @@ impl Logs {
         let document = if needs_document { defaults::only_document(root) } else { None };
         for traffic in root.tables_mut("traffic") {
             let Ok(Some((Log::Calls(log), _))) = self.of(traffic, source) else { continue };
-            let is_by_time =
-                traffic.get("xferfaxlog").is_none() || log.known.submissions || !log.known.pages;
+            let is_by_time = traffic.get("xferfaxlog").is_none()
+                || log.capabilities.has_submissions
+                || !log.capabilities.has_pages;
             let defaults = [
                 ("logged-call-times", Some(Value::Boolean(is_by_time))),
                 ("redials", Some(Value::Integer(0))),
@@ -209,17 +210,17 @@ impl Log {
     /// Reads these files as one log.
     fn open(
         paths: &[PathBuf],
-        reading: &Reading,
+        reading: &ReadOptions,
         unreadable: &dyn Fn(&Path, &str) -> Problem,
     ) -> Result<Self, Problem> {
         let first = LogText::open(&paths[0]).map_err(|why| unreadable(&paths[0], &why))?;
-        if CallTable::is_in(&first.whole()) {
+        if CallTable::is_in(&first.contents()) {
             return CallTable::open(paths, unreadable).map(|table| Self::Table(Rc::new(table)));
         }
         drop(first);
         let log = CallLog::open(paths, reading).map_err(|wrong| match wrong {
-            Wrong::Unreadable(path, why) => unreadable(&path, &why),
-            wrong @ Wrong::Content { .. } => wrong.into(),
+            CallLogError::Unreadable(path, why) => unreadable(&path, &why),
+            wrong @ CallLogError::Content { .. } => wrong.into(),
         });
         log.map(|log| Self::Calls(Rc::new(log)))
     }
@@ -230,17 +231,17 @@ impl Log {
         match self {
             Self::Calls(log) => log.calls.iter().any(|call| {
                 let end = if kind == Kind::Terminal { call.near } else { call.far };
-                let name = log.text(end.text);
+                let name = log.resolve(end.name);
                 !is_part(name) && !name.split('@').next().is_some_and(is_part)
             }),
-            Self::Table(table) => table.ends().any(crate::call_logs::is_phone),
+            Self::Table(table) => table.ends().any(crate::call_logs::is_phone_number),
         }
     }
 }
 
 /// How the keys of a source of traffic say that its log is to be read.
-fn reading(traffic: &Table, source: &Source) -> Result<Reading, Problem> {
-    let mut reading = Reading::default();
+fn reading(traffic: &Table, source: &Source) -> Result<ReadOptions, Problem> {
+    let mut reading = ReadOptions::default();
     let texts = |key: &str| match traffic.get(key) {
         Some(node) => match &node.value {
             Value::List(nodes) => nodes.iter().collect(),
@@ -248,21 +249,22 @@ fn reading(traffic: &Table, source: &Source) -> Result<Reading, Problem> {
         },
         None => Vec::new(),
     };
-    let mut read = |key: &str, add: &mut dyn FnMut(&mut Reading, &str) -> Result<(), String>| {
-        for node in texts(key) {
-            if let Value::Text(text) = &node.value {
-                add(&mut reading, text).map_err(|why| source.problem(&node.place, why))?;
+    let mut read =
+        |key: &str, add: &mut dyn FnMut(&mut ReadOptions, &str) -> Result<(), String>| {
+            for node in texts(key) {
+                if let Value::Text(text) = &node.value {
+                    add(&mut reading, text).map_err(|why| source.problem(&node.place, why))?;
+                }
             }
-        }
-        Ok::<_, Problem>(())
-    };
-    read("columns", &mut |reading, text| reading.column(text))?;
+            Ok::<_, Problem>(())
+        };
+    read("columns", &mut |reading, text| reading.add_column_mapping(text))?;
     read("fax-numbers", &mut |reading, text| {
-        reading.numbers.push(text.to_owned());
+        reading.fax_numbers.push(text.to_owned());
         Ok(())
     })?;
-    read("date-order", &mut |reading, text| reading.dates(text))?;
-    read("time-zone", &mut |reading, text| reading.time_zone(text))?;
+    read("date-order", &mut |reading, text| reading.set_date_order(text))?;
+    read("time-zone", &mut |reading, text| reading.set_time_zone(text))?;
     Ok(reading)
 }
 

@@ -5,7 +5,7 @@ use std::fmt;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use crate::call_logs::Wrong;
+use crate::call_logs::CallLogError;
 
 /// Some editors begin a file with it; nobody sees it.
 const BYTE_ORDER_MARK: char = '\u{feff}';
@@ -50,13 +50,13 @@ impl fmt::Display for Problem {
 impl std::error::Error for Problem {}
 
 /// What is wrong with a record of calls.
-impl From<Wrong> for Problem {
-    fn from(wrong: Wrong) -> Self {
+impl From<CallLogError> for Problem {
+    fn from(wrong: CallLogError) -> Self {
         match wrong {
-            Wrong::Unreadable(path, why) => {
+            CallLogError::Unreadable(path, why) => {
                 Self::of(path.to_string_lossy(), format!("cannot read the log: {why}"))
             }
-            Wrong::Content { location, message } => Self::of(location, message),
+            CallLogError::Content { location, message } => Self::of(location, message),
         }
     }
 }

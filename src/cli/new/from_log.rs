@@ -8,7 +8,7 @@ use clap::Args;
 use super::super::exit::Failure;
 use super::super::left_out;
 use super::trial;
-use crate::call_logs::{OTHER_CALLS, Reading};
+use crate::call_logs::{OTHER_CALLS, ReadOptions};
 use crate::scenario::SiteLog;
 
 #[derive(Debug, Args)]
@@ -53,7 +53,7 @@ impl FromLog {
             return Ok(None);
         }
         let log = SiteLog::open(&self.logs, &self.reading()?)?;
-        let mut left_out = log.log.left_out();
+        let mut left_out = log.log.skipped_rows();
         // The model has these as other traffic.
         left_out.retain(|(kind, _)| *kind != OTHER_CALLS);
         if !left_out.is_empty() {
@@ -65,13 +65,19 @@ impl FromLog {
     }
 
     /// How the logs are to be read.
-    fn reading(&self) -> Result<Reading, Failure> {
-        let mut reading = Reading::default();
-        reading.numbers.clone_from(&self.fax_numbers);
+    fn reading(&self) -> Result<ReadOptions, Failure> {
+        let mut reading = ReadOptions::default();
+        reading.fax_numbers.clone_from(&self.fax_numbers);
         let usage = |why: String| Failure::new(super::Exit::Usage, why);
-        self.columns.iter().try_for_each(|column| reading.column(column)).map_err(usage)?;
-        self.date_order.iter().try_for_each(|order| reading.dates(order)).map_err(usage)?;
-        self.time_zone.iter().try_for_each(|zone| reading.time_zone(zone)).map_err(usage)?;
+        self.columns
+            .iter()
+            .try_for_each(|column| reading.add_column_mapping(column))
+            .map_err(usage)?;
+        self.date_order
+            .iter()
+            .try_for_each(|order| reading.set_date_order(order))
+            .map_err(usage)?;
+        self.time_zone.iter().try_for_each(|zone| reading.set_time_zone(zone)).map_err(usage)?;
         Ok(reading)
     }
 }

@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use super::super::exit::Failure;
 use super::super::running;
-use crate::call_logs::{Direction, End, Known, Seen};
+use crate::call_logs::{CallOutcome, Direction, LogCapabilities, ObservedCall};
 use crate::protocol::CallEnd;
 use crate::report::{tables, words};
 use crate::scenario::{Measures, Overrides, SiteLog, parse};
@@ -22,17 +22,17 @@ const LEVEL: f64 = 0.99;
 pub(super) fn understood(site: &SiteLog) -> String {
     let (log, known) = (&site.log, site.known());
     let all = site.measures();
-    let busy = log.calls.iter().filter(|call| call.end == End::Busy).count();
+    let busy = log.calls.iter().filter(|call| call.outcome == CallOutcome::Busy).count();
     let count = |number: usize, one: &str, many: &str| {
         format!("{number} {}", if number == 1 { one } else { many })
     };
     let mut text = format!(
         "Read {} ({}): {}",
-        log.forms.join(", "),
+        log.formats.join(", "),
         log.fields.join(", "),
         count(all.faxes() as usize, "fax", "faxes")
     );
-    if known.failures {
+    if known.has_failures {
         let _ = write!(text, ", {} to a busy number", count(busy, "call", "calls"));
     }
     let failed = site.failed_receptions();
@@ -40,14 +40,14 @@ pub(super) fn understood(site: &SiteLog) -> String {
         let calls = count(failed, "incoming call", "incoming calls");
         let _ = write!(text, ", {calls} that failed before the first page");
     }
-    if !log.others.is_empty() {
-        let calls = count(log.others.len(), "other call", "other calls");
+    if !log.other_calls.is_empty() {
+        let calls = count(log.other_calls.len(), "other call", "other calls");
         let _ = write!(text, ", {calls} on the same trunk");
     }
     text.push('\n');
-    if log.numbers.len() > 1 {
+    if log.fax_numbers.len() > 1 {
         let shown = log
-            .numbers
+            .fax_numbers
             .iter()
             .take(3)
             .map(|(number, calls)| format!("{number} ({})", count(*calls, "call", "calls")));
@@ -55,21 +55,21 @@ pub(super) fn understood(site: &SiteLog) -> String {
             text,
             "Your fax numbers: {}{}. If some of these are voice numbers, list only the fax numbers with --fax-numbers.",
             shown.collect::<Vec<_>>().join(", "),
-            if log.numbers.len() > 3 {
-                format!(" and {} more", log.numbers.len() - 3)
+            if log.fax_numbers.len() > 3 {
+                format!(" and {} more", log.fax_numbers.len() - 3)
             } else {
                 String::new()
             },
         );
     }
-    if known.utc {
+    if known.is_utc {
         text += "The log's times are in UTC. For local time, add an option such as --time-zone Europe/Berlin.\n";
     }
     let lacks = [
-        (known.failures, "busy calls and delivery times (it has only answered calls)"),
-        (known.pages, "page counts (call durations are used instead)"),
-        (known.durations, "call durations (estimated from page counts)"),
-        (known.submissions, "queueing time before the first attempt"),
+        (known.has_failures, "busy calls and delivery times (it has only answered calls)"),
+        (known.has_pages, "page counts (call durations are used instead)"),
+        (known.has_durations, "call durations (estimated from page counts)"),
+        (known.has_submissions, "queueing time before the first attempt"),
         (false, "incoming calls blocked because all lines were busy"),
     ];
     let lacks = lacks.into_iter().filter(|(is_known, _)| !is_known).map(|(_, what)| what);
@@ -128,7 +128,7 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
         row("sent", |it| it.sent, words::count),
         row("received", |it| it.received, words::count),
     ];
-    if known.pages {
+    if known.has_pages {
         rows.push(row("pages", |it| it.pages, words::count));
     }
     rows.extend([
@@ -138,8 +138,8 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
         shown("peak concurrent calls", |it| it.at_once, words::count, false),
         shown(&all_busy, |it| it.all_busy, minutes, false),
     ]);
-    if known.failures && all.sent > 0.0 {
-        let since = if known.submissions { "submission" } else { "first attempt" };
+    if known.has_failures && all.sent > 0.0 {
+        let since = if known.has_submissions { "submission" } else { "first attempt" };
         rows.extend([
             row("far-end busy", |it| it.busy, words::share),
             row("delivered within 5 min", |it| it.in_time, words::share),
@@ -186,10 +186,10 @@ fn runs(early: &SiteLog, late: &SiteLog) -> Result<Vec<Measures>, Failure> {
 /// Sees the calls of a run as the log's records would have them.
 struct Watch<'r> {
     site: &'r SiteLog,
-    known: Known,
+    known: LogCapabilities,
     /// When faxes were submitted.
     submitted: HashMap<u32, Time>,
-    calls: Vec<Seen>,
+    calls: Vec<ObservedCall>,
 }
 
 impl<'r> Watch<'r> {
@@ -201,28 +201,32 @@ impl<'r> Watch<'r> {
 impl Observer for Watch<'_> {
     fn see(&mut self, now: Time, happening: &TraceEvent) {
         match happening {
-            TraceEvent::Offered { job, .. } if self.known.submissions => {
+            TraceEvent::Offered { job, .. } if self.known.has_submissions => {
                 self.submitted.insert(job.0, now);
             }
             TraceEvent::CallOver(over) => {
                 let is_sent = over.direction == simulation::Direction::Outgoing;
-                let has_setup = if is_sent { self.known.dialling } else { self.known.ringing };
+                let has_setup = if is_sent {
+                    self.known.includes_dialling
+                } else {
+                    self.known.includes_ringing
+                };
                 let Some(begun) = (if has_setup { Some(over.dialled) } else { over.answered })
                 else {
                     return;
                 };
                 let date = |at: Time| self.site.date(at);
                 let is_through = over.end == CallEnd::Complete;
-                self.calls.push(Seen {
-                    date: date(begun),
+                self.calls.push(ObservedCall {
+                    start: date(begun),
                     submitted: self.submitted.get(&over.job.0).map(|at| date(*at)),
-                    time: self.known.durations.then(|| now.since(begun)),
+                    duration: self.known.has_durations.then(|| now.since(begun)),
                     direction: if is_sent { Direction::Outgoing } else { Direction::Incoming },
-                    end: match over.end {
-                        CallEnd::Complete => End::Through,
-                        CallEnd::Busy => End::Busy,
-                        CallEnd::Broken | CallEnd::Unconfirmed => End::Broken,
-                        _ => End::NoAnswer,
+                    outcome: match over.end {
+                        CallEnd::Complete => CallOutcome::Completed,
+                        CallEnd::Busy => CallOutcome::Busy,
+                        CallEnd::Broken | CallEnd::Unconfirmed => CallOutcome::Dropped,
+                        _ => CallOutcome::NoAnswer,
                     },
                     pages: if is_through { over.pages } else { 0 },
                     job: over.job.0,

@@ -1,7 +1,7 @@
 //! What a log says of its site in a few numbers, the same of a real log and of a run of its model.
 
 use super::{HOUR, SiteLog};
-use crate::call_logs::End;
+use crate::call_logs::CallOutcome;
 use crate::scenario::traffic::Direction;
 use crate::units::{Date, Span};
 
@@ -38,7 +38,7 @@ impl SiteLog {
     pub(crate) fn measures(&self) -> Measures {
         let calls = &self.log.calls;
         let pages: u64 = calls.iter().map(|it| u64::from(it.pages)).sum();
-        let time: f64 = calls.iter().filter_map(|it| it.time).map(Span::as_secs_f64).sum();
+        let time: f64 = calls.iter().filter_map(|it| it.duration).map(Span::as_secs_f64).sum();
 
         let mut by_hour = vec![0_u32; self.hours as usize + 1];
         for fax in &self.faxes {
@@ -49,15 +49,15 @@ impl SiteLog {
         let (mut dials, mut busy) = (0, 0);
         for call in self.dials() {
             dials += 1;
-            busy += u32::from(call.end == End::Busy);
+            busy += u32::from(call.outcome == CallOutcome::Busy);
         }
         let sent = self.faxes(Direction::Outgoing).count();
         let begun = self.begun();
         let mut times: Vec<_> = self
             .faxes(Direction::Outgoing)
             .filter_map(|fax| {
-                let over = begun[fax.last()] + self.success(fax)?.time?;
-                let arrival = self.first(fax).submitted.unwrap_or(begun[fax.first()]);
+                let over = begun[fax.last_call()] + self.success(fax)?.duration?;
+                let arrival = self.first(fax).submitted.unwrap_or(begun[fax.first_call()]);
                 Some(over.since(arrival).as_secs_f64())
             })
             .collect();
@@ -87,15 +87,15 @@ impl SiteLog {
         let middle = |(earliest, latest): (Span, Span)| {
             Span::from_nanos(u64::midpoint(earliest.as_nanos(), latest.as_nanos()))
         };
-        let calls = self.log.calls.iter().zip(self.log.begin());
-        calls.map(|(call, window)| call.date + middle(window)).collect()
+        let calls = self.log.calls.iter().zip(self.log.start_windows());
+        calls.map(|(call, window)| call.start + middle(window)).collect()
     }
 
     /// The most calls at once, and for how many minutes all lines were busy.
     fn at_once(&self, begun: &[Date]) -> (f64, f64) {
         let mut changes = Vec::with_capacity(2 * self.log.calls.len());
         for (call, &begin) in self.log.calls.iter().zip(begun) {
-            let time = call.time.or(self.usual_time(call)).unwrap_or_default();
+            let time = call.duration.or(self.usual_time(call)).unwrap_or_default();
             if time > Span::ZERO {
                 changes.extend([(begin, 1), (begin + time, -1)]);
             }

@@ -14,7 +14,10 @@ pub(crate) use measures::Measures;
 use super::calendar::Clock;
 use super::problem::Problem;
 use super::traffic::Direction;
-use crate::call_logs::{Call, CallLog, End, Fax, Known, Reading, Seen, Servers, Text};
+use crate::call_logs::{
+    Call, CallLog, CallOutcome, LogCapabilities, LogServers, LoggedFax, ObservedCall, ReadOptions,
+    StringId,
+};
 use crate::units::{Date, Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
@@ -28,10 +31,10 @@ const MOST_IDLE: usize = 16;
 /// Records of calls, and what is known of the site that they are from.
 pub(crate) struct SiteLog {
     pub(crate) log: CallLog,
-    faxes: Vec<Fax>,
+    faxes: Vec<LoggedFax>,
     /// Calls that came in and ended before there was a page.
-    failed: Vec<Fax>,
-    servers: Servers,
+    failed: Vec<LoggedFax>,
+    servers: LogServers,
     /// The beginning of its first hour.
     begin: Date,
     /// Whole hours from there to its end.
@@ -42,23 +45,23 @@ pub(crate) struct SiteLog {
 
 impl SiteLog {
     /// Reads these files as one log.
-    pub(crate) fn open(paths: &[PathBuf], reading: &Reading) -> Result<Self, Problem> {
+    pub(crate) fn open(paths: &[PathBuf], reading: &ReadOptions) -> Result<Self, Problem> {
         let log = CallLog::open(paths, reading)?;
         let first = log.calls.iter().map(arrival).min().expect("a log has calls");
         let begin = first - Span::from_nanos(first.since_monday().as_nanos() % HOUR.as_nanos());
-        let last = log.calls[log.calls.len() - 1].date;
+        let last = log.calls[log.calls.len() - 1].start;
         let mut site = Self::new(log, begin, last.since(begin).as_nanos() / HOUR.as_nanos() + 1, 0);
         site.all_lines = site.lines().iter().sum();
         Ok(site)
     }
 
     fn new(log: CallLog, begin: Date, hours: u64, all_lines: u32) -> Self {
-        let is_fax = |fax: &Fax| {
-            let first = &log.calls[fax.first()];
-            first.direction == Direction::Outgoing || fax.through || fax.pages.is_some()
+        let is_fax = |fax: &LoggedFax| {
+            let first = &log.calls[fax.first_call()];
+            first.direction == Direction::Outgoing || fax.is_completed || fax.pages.is_some()
         };
         let (faxes, failed) = log.faxes().into_iter().partition(is_fax);
-        Self { faxes, failed, servers: Servers::new(&log), log, begin, hours, all_lines }
+        Self { faxes, failed, servers: LogServers::new(&log), log, begin, hours, all_lines }
     }
 
     /// Its first days and its last ones, where it has several: a week of at least two, or else the last two fifths.
@@ -71,10 +74,10 @@ impl SiteLog {
         let cut = if to_midnight > 0 { to_midnight + (first - 1) * DAY } else { first * DAY };
         let date = self.begin + HOUR * cut;
         let part = |is_first: bool| {
-            let is_in = |call: &Call| (call.date < date) == is_first;
+            let is_in = |call: &Call| (call.start < date) == is_first;
             let calls = self.log.calls.iter().filter(|it| is_in(it)).copied().collect::<Vec<_>>();
-            let others = self.log.others.iter().filter(|it| (it.0 < date) == is_first);
-            (!calls.is_empty()).then(|| self.log.with(calls, others.copied().collect()))
+            let others = self.log.other_calls.iter().filter(|it| (it.0 < date) == is_first);
+            (!calls.is_empty()).then(|| self.log.with_calls(calls, others.copied().collect()))
         };
         let (early, late) = (part(true)?, part(false)?);
         let lines = self.all_lines;
@@ -85,15 +88,17 @@ impl SiteLog {
     }
 
     /// What a run of a model has seen that was as long as this log and began as it does, as these records would have it.
-    pub(crate) fn of_run(&self, calls: impl Iterator<Item = Seen>) -> Option<Self> {
-        let is_kept = |seen: &Seen| self.log.known.failures || seen.end == End::Through;
-        let log = CallLog::of_calls(calls.filter(is_kept), self.log.known);
+    pub(crate) fn of_run(&self, calls: impl Iterator<Item = ObservedCall>) -> Option<Self> {
+        let is_kept = |seen: &ObservedCall| {
+            self.log.capabilities.has_failures || seen.outcome == CallOutcome::Completed
+        };
+        let log = CallLog::from_observed(calls.filter(is_kept), self.log.capabilities);
         (!log.calls.is_empty()).then(|| Self::new(log, self.begin, self.hours, self.all_lines))
     }
 
     /// What these records know.
-    pub(crate) fn known(&self) -> Known {
-        self.log.known
+    pub(crate) fn known(&self) -> LogCapabilities {
+        self.log.capabilities
     }
 
     /// How many calls came in and ended before there was a page.
@@ -104,7 +109,7 @@ impl SiteLog {
     /// The date so long after its begin, as these records have dates.
     pub(crate) fn date(&self, at: Time) -> Date {
         let at = at.since(Time::ZERO);
-        let unit = if self.known().seconds { Span::from_secs(1) } else { MINUTE };
+        let unit = if self.known().has_seconds { Span::from_secs(1) } else { MINUTE };
         self.begin + Span::from_nanos(at.as_nanos() / unit.as_nanos() * unit.as_nanos())
     }
 
@@ -115,26 +120,26 @@ impl SiteLog {
 
     /// Its first and its last date.
     pub(crate) fn dates(&self) -> (Date, Date) {
-        (self.log.calls[0].date, self.log.calls[self.log.calls.len() - 1].date)
+        (self.log.calls[0].start, self.log.calls[self.log.calls.len() - 1].start)
     }
 
     /// The first call of a fax.
-    fn first(&self, fax: &Fax) -> &Call {
-        &self.log.calls[fax.first()]
+    fn first(&self, fax: &LoggedFax) -> &Call {
+        &self.log.calls[fax.first_call()]
     }
 
     /// When a fax came: when it was submitted, or first called for.
-    fn arrival(&self, fax: &Fax) -> Date {
+    fn arrival(&self, fax: &LoggedFax) -> Date {
         arrival(self.first(fax))
     }
 
     /// The call in which a fax got through, if one did.
-    fn success(&self, fax: &Fax) -> Option<&Call> {
-        fax.through.then(|| &self.log.calls[fax.last()])
+    fn success(&self, fax: &LoggedFax) -> Option<&Call> {
+        fax.is_completed.then(|| &self.log.calls[fax.last_call()])
     }
 
     /// The faxes that went this way.
-    fn faxes(&self, direction: Direction) -> impl Iterator<Item = &Fax> {
+    fn faxes(&self, direction: Direction) -> impl Iterator<Item = &LoggedFax> {
         self.faxes.iter().filter(move |it| self.first(it).direction == direction)
     }
 
@@ -147,13 +152,13 @@ impl SiteLog {
     /// the fewest with which all could begin in theirs.
     fn lines(&self) -> Vec<u32> {
         let slack = self.slack();
-        let mut modems = vec![BTreeMap::<Text, Lines>::new(); self.servers.names.len()];
+        let mut modems = vec![BTreeMap::<StringId, Lines>::new(); self.servers.names.len()];
         let mut all = vec![Lines::default(); self.servers.names.len()];
         for call in &self.log.calls {
-            let server = self.servers.of(call);
-            let time = call.time.or(self.usual_time(call)).unwrap_or_default();
-            modems[server].entry(call.modem).or_default().take(call.date, time, slack);
-            all[server].take(call.date, time, slack);
+            let server = self.servers.index_of(call);
+            let time = call.duration.or(self.usual_time(call)).unwrap_or_default();
+            modems[server].entry(call.modem).or_default().take(call.start, time, slack);
+            all[server].take(call.start, time, slack);
         }
         let lines = modems.into_iter().zip(all).map(|(modems, all)| {
             let needed = all.count.max(1);
@@ -167,13 +172,14 @@ impl SiteLog {
 
     /// How much later than its date a call may have begun.
     fn slack(&self) -> Span {
-        if self.known().seconds { Span::ZERO } else { Span::from_secs(59) }
+        if self.known().has_seconds { Span::ZERO } else { Span::from_secs(59) }
     }
 
     /// How many channels all calls needed, those with faxes and others.
     fn channels(&self) -> u32 {
-        let faxes = self.log.calls.iter().map(|call| (call.date, call.time.unwrap_or_default()));
-        let mut calls: Vec<_> = self.log.others.iter().copied().chain(faxes).collect();
+        let faxes =
+            self.log.calls.iter().map(|call| (call.start, call.duration.unwrap_or_default()));
+        let mut calls: Vec<_> = self.log.other_calls.iter().copied().chain(faxes).collect();
         calls.sort_unstable();
         let mut channels = Lines::default();
         for (date, time) in calls {
@@ -186,12 +192,12 @@ impl SiteLog {
     /// the same.
     fn usual_time(&self, call: &Call) -> Option<Span> {
         let half = Span::from_secs(30);
-        (!self.known().durations).then(|| half + half * u64::from(call.pages.max(1)))
+        (!self.known().has_durations).then(|| half + half * u64::from(call.pages.max(1)))
     }
 }
 
 fn arrival(call: &Call) -> Date {
-    call.submitted.unwrap_or(call.date)
+    call.submitted.unwrap_or(call.start)
 }
 
 /// Lines that calls take one after the other.

@@ -8,7 +8,7 @@ use toml::{Table, Value};
 use super::rates::{self, Stage, stages};
 use super::sizes::{self, Class};
 use super::{DAY, HOUR, SiteLog, WEEK};
-use crate::call_logs::{Call, End, Fax, Text};
+use crate::call_logs::{Call, CallOutcome, LoggedFax, StringId};
 use crate::ordering::CollectByInsertion as _;
 use crate::scenario::calendar::Clock;
 use crate::scenario::traffic::Direction;
@@ -102,9 +102,9 @@ impl SiteLog {
 
     fn servers(&self, names: &[String], draft: &mut Draft) {
         let ends = [
-            ("redial-after-busy", End::Busy),
-            ("redial-after-no-answer", End::NoAnswer),
-            ("redial-after-broken", End::Broken),
+            ("redial-after-busy", CallOutcome::Busy),
+            ("redial-after-no-answer", CallOutcome::NoAnswer),
+            ("redial-after-broken", CallOutcome::Dropped),
         ];
         let pauses = ends.map(|(key, end)| (key, self.pause_after(end)));
         let note = "peak concurrent calls, or the modems named in the log";
@@ -115,7 +115,8 @@ impl SiteLog {
             if let Some(dials) = self.before_giving_up(|_| true) {
                 draft.noted("dials", dials as i64, "call attempts before a fax fails");
             }
-            if let Some(tries) = self.before_giving_up(|call| call.end == End::Broken) {
+            if let Some(tries) = self.before_giving_up(|call| call.outcome == CallOutcome::Dropped)
+            {
                 draft.noted("tries", tries as i64, "dropped calls before a fax fails");
             }
             for (key, pause) in pauses {
@@ -132,11 +133,11 @@ impl SiteLog {
 
     /// What takes channels and is no fax, such as voice.
     fn trunk(&self, draft: &mut Draft) {
-        let mut calls = self.log.others.clone();
+        let mut calls = self.log.other_calls.clone();
         // Those that failed are dialled again until a fax comes, if any does.
         if self.faxes(Direction::Incoming).next().is_none() {
             let failed = self.failed.iter().map(|fax| self.first(fax));
-            calls.extend(failed.map(|call| (call.date, call.time.unwrap_or_default())));
+            calls.extend(failed.map(|call| (call.start, call.duration.unwrap_or_default())));
         }
         let Some(mean) = mean(calls.iter().map(|call| call.1)) else { return };
         let draft = draft.table(&["trunks", "trunk"]);
@@ -164,13 +165,14 @@ impl SiteLog {
             (BTreeMap::<usize, usize>::new(), BTreeMap::<usize, usize>::new());
         for fax in self.faxes(Direction::Outgoing) {
             let calls = fax.calls().map(|call| &self.log.calls[call]);
-            let failures = calls.filter(|call| call.end != End::Through && counts(call)).count();
-            let last = &self.log.calls[fax.last()];
-            let is_last = !fax.through && counts(last);
+            let failures =
+                calls.filter(|call| call.outcome != CallOutcome::Completed && counts(call)).count();
+            let last = &self.log.calls[fax.last_call()];
+            let is_last = !fax.is_completed && counts(last);
             for number in 1..=failures - usize::from(is_last) {
                 *again.entry(number).or_default() += 1;
             }
-            if is_last && last.date < end {
+            if is_last && last.start < end {
                 *given_up.entry(failures).or_default() += 1;
             }
         }
@@ -181,15 +183,15 @@ impl SiteLog {
 
     /// How many seconds after the end of a call that ended like this the next one for its fax begins. Those that are a
     /// minute longer than the median waited for a line.
-    fn pause_after(&self, end: End) -> Option<f64> {
+    fn pause_after(&self, end: CallOutcome) -> Option<f64> {
         let mut pauses = Vec::new();
         for fax in self.faxes(Direction::Outgoing) {
             let pairs = fax.calls().zip(fax.calls().skip(1));
             for (one, next) in pairs {
                 let [one, next]: [&Call; 2] = [one, next].map(|it| &self.log.calls[it]);
-                if one.end == end {
-                    let over = one.time.unwrap_or_default().as_secs_f64();
-                    pauses.push(next.date.since(one.date).as_secs_f64() - over);
+                if one.outcome == end {
+                    let over = one.duration.unwrap_or_default().as_secs_f64();
+                    pauses.push(next.start.since(one.start).as_secs_f64() - over);
                 }
             }
         }
@@ -200,49 +202,50 @@ impl SiteLog {
     }
 
     /// The numbers that were called again and again, and never answered.
-    fn dead_numbers(&self) -> BTreeSet<Text> {
-        let mut calls: BTreeMap<Text, (usize, bool)> = BTreeMap::new();
-        for dial in self.dials().filter(|it| !self.log.text(it.far.text).is_empty()) {
-            let (count, answers) = calls.entry(dial.far.text).or_default();
+    fn dead_numbers(&self) -> BTreeSet<StringId> {
+        let mut calls: BTreeMap<StringId, (usize, bool)> = BTreeMap::new();
+        for dial in self.dials().filter(|it| !self.log.resolve(it.far.name).is_empty()) {
+            let (count, answers) = calls.entry(dial.far.name).or_default();
             *count += 1;
-            *answers |= matches!(dial.end, End::Through | End::Broken);
+            *answers |= matches!(dial.outcome, CallOutcome::Completed | CallOutcome::Dropped);
         }
-        let is_dead = |(number, (count, answers)): (Text, (usize, bool))| {
+        let is_dead = |(number, (count, answers)): (StringId, (usize, bool))| {
             (count >= DEAD && !answers).then_some(number)
         };
         let dead: BTreeSet<_> = calls.into_iter().filter_map(is_dead).collect_by_insertion();
         // Where all are, it is the site that can't call.
-        if self.dials().all(|it| dead.contains(&it.far.text)) { BTreeSet::new() } else { dead }
+        if self.dials().all(|it| dead.contains(&it.far.name)) { BTreeSet::new() } else { dead }
     }
 
     /// All who are called and who call.
-    fn facsimiles(&self, dead: &BTreeSet<Text>, draft: &mut Draft) {
+    fn facsimiles(&self, dead: &BTreeSet<StringId>, draft: &mut Draft) {
         // Rounded down, so that their sum is no more than all.
         let share = |part: usize, all: usize| (part as f64 / all.max(1) as f64 * 1e4).floor() / 1e4;
-        let with_end = |calls: &[&Call], end: End| calls.iter().filter(|it| it.end == end).count();
+        let with_end =
+            |calls: &[&Call], end: CallOutcome| calls.iter().filter(|it| it.outcome == end).count();
         let (to_dead, to_others): (Vec<_>, Vec<_>) =
-            self.dials().partition(|dial| dead.contains(&dial.far.text));
+            self.dials().partition(|dial| dead.contains(&dial.far.name));
         draft.table(&["facsimiles", OTHERS]).noted(
             "lines",
             1_000,
             "all remote fax machines, as one group",
         );
-        if self.known().failures {
+        if self.known().has_failures {
             let all = to_others.len();
             draft.noted(
                 "busy",
-                share(with_end(&to_others, End::Busy), all),
+                share(with_end(&to_others, CallOutcome::Busy), all),
                 "probability that the far end is busy",
             );
-            draft.key("no-answer", share(with_end(&to_others, End::NoAnswer), all));
+            draft.key("no-answer", share(with_end(&to_others, CallOutcome::NoAnswer), all));
         } else {
             draft.noted("busy", 0.0, "the log contains only answered calls");
         }
-        let broken = with_end(&to_others, End::Broken);
+        let broken = with_end(&to_others, CallOutcome::Dropped);
         if broken > 0 {
             let pages: usize = to_others
                 .iter()
-                .map(|it| it.pages.max(u32::from(it.end == End::Through)) as usize)
+                .map(|it| it.pages.max(u32::from(it.outcome == CallOutcome::Completed)) as usize)
                 .sum();
             draft.noted(
                 "fails-in-page",
@@ -260,7 +263,7 @@ impl SiteLog {
             }
         }
         if !to_dead.is_empty() {
-            let busy = share(with_end(&to_dead, End::Busy), to_dead.len());
+            let busy = share(with_end(&to_dead, CallOutcome::Busy), to_dead.len());
             let facsimile = draft.table(&["facsimiles", "dead"]);
             facsimile.noted(
                 "lines",
@@ -274,7 +277,8 @@ impl SiteLog {
     /// Who calls: others than those who are called, where calls with one of them fail.
     fn callers(&self) -> &'static str {
         let is_received = self.faxes(Direction::Incoming).next().is_some();
-        let fails = !self.failed.is_empty() || self.dials().any(|it| it.end == End::Broken);
+        let fails =
+            !self.failed.is_empty() || self.dials().any(|it| it.outcome == CallOutcome::Dropped);
         if is_received && fails { CALLERS } else { OTHERS }
     }
 
@@ -282,9 +286,9 @@ impl SiteLog {
     /// half of the time of one that doesn't, on average. So there are not as many as in the log, but as long ones in all.
     fn failures(&self) -> Option<f64> {
         let failed = self.failed.len() as f64;
-        let time = |fax: &Fax| self.first(fax).time;
+        let time = |fax: &LoggedFax| self.first(fax).duration;
         let received = self.faxes(Direction::Incoming);
-        let usual = mean(received.filter_map(|fax| self.log.calls[fax.last()].time));
+        let usual = mean(received.filter_map(|fax| self.log.calls[fax.last_call()].duration));
         let taken = mean(self.failed.iter().filter_map(time));
         let failures = match (taken, usual) {
             (Some(taken), Some(usual)) => failed * taken * 2.0 / usual,
@@ -305,7 +309,7 @@ impl SiteLog {
                 classes.entry((way, self.class(pages))).or_default().add(pages, time);
             }
         }
-        draft.comment(if self.known().pages {
+        draft.comment(if self.known().has_pages {
             "Faxes grouped by page count, with call durations from the log. The listed durations are equally likely."
         } else {
             "The log has no page counts, so call durations stand in for fax size. The listed durations are \
@@ -322,7 +326,7 @@ impl SiteLog {
                 distribution(pages.iter().map(pair))
             };
             draft.key("count", count);
-            match class.times(!self.known().pages)[..] {
+            match class.times(!self.known().has_pages)[..] {
                 [] => {}
                 [time] => drop(draft.key("holding-time", seconds(time))),
                 ref times => drop(
@@ -335,27 +339,28 @@ impl SiteLog {
 
     /// The class of a fax; all are of one where nothing is known of pages.
     fn class(&self, pages: u32) -> usize {
-        if self.known().pages { sizes::class(pages) } else { 0 }
+        if self.known().has_pages { sizes::class(pages) } else { 0 }
     }
 
     fn class_name(&self, way: &str, class: usize) -> String {
-        if self.known().pages { sizes::name(way, class) } else { format!("fax-{way}") }
+        if self.known().has_pages { sizes::name(way, class) } else { format!("fax-{way}") }
     }
 
     /// The pages of a fax, and how long a call with all of them is, where that is known. Several calls share them.
-    fn size(&self, fax: &Fax) -> Option<(u32, Option<Span>)> {
+    fn size(&self, fax: &LoggedFax) -> Option<(u32, Option<Span>)> {
         let is_received = self.first(fax).direction == Direction::Incoming;
-        if !fax.through && !is_received {
+        if !fax.is_completed && !is_received {
             return None;
         }
         let calls = fax.calls().map(|call| &self.log.calls[call]);
-        let mut with_pages = calls.filter(|call| matches!(call.end, End::Through | End::Broken));
-        let time = with_pages.try_fold(Span::ZERO, |sum, call| Some(sum + call.time?));
+        let mut with_pages = calls
+            .filter(|call| matches!(call.outcome, CallOutcome::Completed | CallOutcome::Dropped));
+        let time = with_pages.try_fold(Span::ZERO, |sum, call| Some(sum + call.duration?));
         // A line is taken while it rings, too, and while the server dials.
         let known = self.known();
-        let has_setup = if is_received { known.ringing } else { known.dialling };
+        let has_setup = if is_received { known.includes_ringing } else { known.includes_dialling };
         let setup = if has_setup { Span::ZERO } else { SETUP };
-        let left_out = if known.seconds { Span::ZERO } else { LEFT_OUT };
+        let left_out = if known.has_seconds { Span::ZERO } else { LEFT_OUT };
         let time = time.filter(|time| *time > Span::ZERO).map(|time| time + left_out + setup);
         Some((fax.pages.unwrap_or(1), time))
     }
@@ -363,17 +368,18 @@ impl SiteLog {
     fn traffic(
         &self,
         names: &[String],
-        dead: &BTreeSet<Text>,
+        dead: &BTreeSet<StringId>,
         classes: &Classes,
         draft: &mut Draft,
     ) {
         let callers = self.callers();
         for (server, name) in names.iter().enumerate() {
             for (direction, way) in WAYS {
-                let its =
-                    self.faxes(direction).filter(|it| self.servers.of(self.first(it)) == server);
+                let its = self
+                    .faxes(direction)
+                    .filter(|it| self.servers.index_of(self.first(it)) == server);
                 let (to_dead, its): (Vec<_>, Vec<_>) =
-                    its.partition(|it| dead.contains(&self.first(it).far.text));
+                    its.partition(|it| dead.contains(&self.first(it).far.name));
                 let is_sent = direction == Direction::Outgoing;
                 let others = if is_sent { OTHERS } else { callers };
                 let (mailings, its) = self.mailings(&its);
@@ -389,18 +395,18 @@ impl SiteLog {
     }
 
     /// Faxes that one sender submitted in one minute, with the others of that minute, sender by sender.
-    fn submitted_together<'f>(&self, its: &[&'f Fax]) -> Vec<Vec<&'f Fax>> {
+    fn submitted_together<'f>(&self, its: &[&'f LoggedFax]) -> Vec<Vec<&'f LoggedFax>> {
         let mut together: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (number, fax) in its.iter().enumerate() {
             let first = self.first(fax);
             let alone = first.submitted.is_none().then_some(number);
-            together.entry((self.arrival(fax), first.near.text, alone)).or_default().push(*fax);
+            together.entry((self.arrival(fax), first.near.name, alone)).or_default().push(*fax);
         }
         together.into_values().collect()
     }
 
     /// Those of these faxes that belong to mailings, and the others.
-    fn mailings<'f>(&self, its: &[&'f Fax]) -> (Vec<&'f Fax>, Vec<&'f Fax>) {
+    fn mailings<'f>(&self, its: &[&'f LoggedFax]) -> (Vec<&'f LoggedFax>, Vec<&'f LoggedFax>) {
         let together = self.submitted_together(its);
         let (mailings, others): (Vec<_>, Vec<_>) =
             together.into_iter().partition(|it| it.len() >= MAILING);
@@ -408,7 +414,7 @@ impl SiteLog {
     }
 
     /// When faxes came together, and how often so many did.
-    fn batches(&self, its: &[&Fax]) -> (Vec<Date>, BTreeMap<i64, i64>) {
+    fn batches(&self, its: &[&LoggedFax]) -> (Vec<Date>, BTreeMap<i64, i64>) {
         let together = self.submitted_together(its);
         let mut sizes = BTreeMap::new();
         for it in &together {
@@ -422,7 +428,7 @@ impl SiteLog {
         &self,
         source: &str,
         (way, server, others): (&str, &str, &str),
-        its: &[&Fax],
+        its: &[&LoggedFax],
         classes: &Classes,
         draft: &mut Draft,
     ) {

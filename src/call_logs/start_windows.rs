@@ -1,0 +1,61 @@
+//! Narrows down when each call started, for logs whose timestamps have no seconds. Relies on the
+//! fact that a modem cannot start a call before its previous call has ended.
+
+use std::collections::HashMap;
+
+use super::{CallLog, StringId};
+use crate::units::{Date, Span};
+
+/// Offset of the last second of a minute.
+const LAST_SECOND: Span = Span::from_secs(59);
+
+impl CallLog {
+    /// Returns the earliest and latest possible start of each call, as offsets from its logged
+    /// start time.
+    pub(crate) fn start_windows(&self) -> Vec<(Span, Span)> {
+        if self.capabilities.has_seconds {
+            return vec![(Span::ZERO, Span::ZERO); self.calls.len()];
+        }
+        let mut all_windows = vec![(Span::ZERO, LAST_SECOND); self.calls.len()];
+        let mut calls_by_modem: HashMap<(u32, StringId), Vec<usize>> = HashMap::new();
+        for (index, call) in self.calls.iter().enumerate() {
+            calls_by_modem.entry((call.file, call.modem)).or_default().push(index);
+        }
+        for calls in calls_by_modem.values() {
+            if let Some(windows) = self.modem_start_windows(calls) {
+                calls.iter().zip(windows).for_each(|(&call, window)| all_windows[call] = window);
+            }
+        }
+        all_windows
+    }
+
+    /// Returns the start windows for the calls of one modem, given by their indices. Returns `None`
+    /// if the calls overlap, which means that several modems share the name.
+    fn modem_start_windows(&self, calls: &[usize]) -> Option<Vec<(Span, Span)>> {
+        let start_and_duration = |&index: &usize| {
+            (self.calls[index].start, self.calls[index].duration.unwrap_or_default())
+        };
+        let mut windows = Vec::with_capacity(calls.len());
+        let mut free_at = None;
+        for (start, duration) in calls.iter().map(start_and_duration) {
+            let earliest = free_at.map_or(Span::ZERO, |free_at: Date| free_at.since(start));
+            if earliest > LAST_SECOND {
+                return None;
+            }
+            windows.push((earliest, LAST_SECOND));
+            free_at = Some(start + earliest + duration);
+        }
+        let mut next_start: Option<Date> = None;
+        for ((start, duration), (earliest, latest)) in
+            calls.iter().map(start_and_duration).zip(&mut windows).rev()
+        {
+            *latest = next_start
+                .map_or(LAST_SECOND, |next_start| {
+                    next_start.since(start + duration).min(LAST_SECOND)
+                })
+                .max(*earliest);
+            next_start = Some(start + *latest);
+        }
+        Some(windows)
+    }
+}
