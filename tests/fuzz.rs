@@ -7,7 +7,7 @@ use std::num::NonZeroUsize;
 use std::process::Command;
 
 use super::pages;
-use faxsim::scenario::{self, Overrides, When};
+use faxsim::scenario::{self, FaultSchedule, Overrides};
 use faxsim::simulation::{self, Outcome as End};
 use faxsim::units::{Span, Time};
 use faxsim::verify::fuzz::campaign::{self, Effort, Outcome, SAME_TWICE};
@@ -367,8 +367,9 @@ fn a_server_that_never_comes_back_is_one_of_two_that_may_fail() {
         let scenario = network.with(&plan).expect("a scenario");
         let storages = |fault: &&&Action| fault.keys["part"].to_string().contains("storage");
         assert_eq!(faults.iter().filter(storages).count(), 0, "{seed}");
-        let is_death =
-            |fault: &&scenario::Fault| matches!(fault.when, When::At { repair_after: None, .. });
+        let is_death = |fault: &&scenario::Fault| {
+            matches!(fault.when, FaultSchedule::At { repair_after: None, .. })
+        };
         let times: Vec<_> =
             scenario.faults.iter().filter(is_death).filter_map(|it| it.when.earliest()).collect();
         // A second server dies only when there has been time to restore all copies.

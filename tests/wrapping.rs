@@ -10,7 +10,7 @@ use faxsim::protocol::{
     Rules, Server, Term,
 };
 use faxsim::record::Record;
-use faxsim::scenario::{self, Loaded, Overrides};
+use faxsim::scenario::{self, LoadedScenario, Overrides};
 use faxsim::simulation;
 use faxsim::systems::{self, Entry};
 use faxsim::units::Span;
@@ -140,11 +140,11 @@ fn wrappable() -> Vec<(&'static str, Rules)> {
     shipped
 }
 
-fn load(text: &str, seed: Option<u64>, set: Vec<String>) -> Loaded {
+fn load(text: &str, seed: Option<u64>, set: Vec<String>) -> LoadedScenario {
     scenario::parse("site.toml", text, &Overrides { seed, set }).expect(text)
 }
 
-fn record(loaded: &Loaded) -> Record {
+fn record(loaded: &LoadedScenario) -> Record {
     let run = simulation::run(&loaded.scenario, &mut (), &mut |_| true);
     run.expect("nobody stops it").record(&loaded.scenario)
 }

@@ -6,7 +6,7 @@ use clap::Args;
 
 use super::spelling;
 use crate::report::origin;
-use crate::scenario::{self, Loaded, Overrides, Problem};
+use crate::scenario::{self, LoadedScenario, Overrides, ScenarioError};
 use crate::study_store::fingerprint::fingerprint;
 
 /// Which scenario, and what is to be different from what its file says.
@@ -24,12 +24,12 @@ pub(super) struct ScenarioArguments {
 }
 
 impl ScenarioArguments {
-    pub(super) fn load(&self) -> Result<Loaded, Problem> {
+    pub(super) fn load(&self) -> Result<LoadedScenario, ScenarioError> {
         load(&self.file, &Overrides { seed: self.seed, set: self.set.clone() })
     }
 
     /// The command of this verb about it.
-    pub(super) fn command(&self, verb: &str, loaded: &Loaded) -> origin::Command {
+    pub(super) fn command(&self, verb: &str, loaded: &LoadedScenario) -> origin::Command {
         let words = [verb.to_owned(), file_name(&self.file)].into_iter();
         let words = words.chain(options("--seed", self.seed)).chain(options("--set", &self.set));
         origin::Command::new(words, Some(fingerprint(loaded, "")))
@@ -37,7 +37,7 @@ impl ScenarioArguments {
 }
 
 /// Loads a scenario, and from then on names policies as its file does.
-pub(super) fn load(path: &Path, overrides: &Overrides) -> Result<Loaded, Problem> {
+pub(super) fn load(path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError> {
     scenario::load(path, overrides).inspect(|loaded| spelling::follow_scenario(loaded.text()))
 }
 

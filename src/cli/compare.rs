@@ -25,7 +25,7 @@ use crate::report::origin::Command;
 use crate::report::page::FILE;
 use crate::report::words;
 use crate::report::{comparison, json};
-use crate::scenario::{Axis, Combine, Constraint, Loaded, Overrides, Scenario, Study};
+use crate::scenario::{Axis, Combine, Constraint, LoadedScenario, Overrides, Scenario, Study};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::origin::{self, Origin};
 use crate::study_store::shard::Shard;
@@ -284,7 +284,12 @@ impl Compare {
     }
 
     /// The study; each variation leaves out so much at the beginning of its runs, where that is given.
-    fn design(&self, loaded: &Loaded, study: &Study, warm_ups: &[Span]) -> Result<Design, Failure> {
+    fn design(
+        &self,
+        loaded: &LoadedScenario,
+        study: &Study,
+        warm_ups: &[Span],
+    ) -> Result<Design, Failure> {
         let usage = |message: String| Failure::new(Exit::Usage, message);
         let known = |option: &str, name: &str| {
             let define =
@@ -361,7 +366,7 @@ impl Compare {
         };
         let own: Vec<_> = self.vary.iter().map(axis).collect::<Result<_, _>>()?;
         for (axis, text) in own.iter().zip(&self.vary) {
-            if let Some(last) = axis.stops_short(text) {
+            if let Some(last) = axis.truncated_range_end(text) {
                 let _ = writeln!(
                     io::stderr(),
                     "note: --vary {text} has a step of 1, so it ends at {last}; give another step after a colon, as in load=0.5..2:0.5"

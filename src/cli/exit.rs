@@ -6,7 +6,7 @@ use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 
 use super::screen::in_own_name;
-use crate::scenario::Problem;
+use crate::scenario::ScenarioError;
 use crate::study_store::StoreError;
 
 /// How a command ended.
@@ -149,9 +149,9 @@ impl Failure {
     }
 }
 
-impl From<Problem> for Failure {
+impl From<ScenarioError> for Failure {
     /// A problem begins with the place where it is, so that editors find it.
-    fn from(problem: Problem) -> Self {
+    fn from(problem: ScenarioError) -> Self {
         Self { exit: Exit::Usage, message: problem.to_string() }
     }
 }

@@ -6,7 +6,7 @@ use super::exit::{Exit, Failure};
 use super::{ScenarioArguments, examples, file_name, screen};
 use crate::report::headline::counted;
 use crate::report::lists;
-use crate::scenario::page_calls;
+use crate::scenario::estimate_calls;
 
 const EXAMPLES: &str = "  faxsim explain office.toml
   faxsim explain office.toml --set server1.lines=6 | grep -- --set
@@ -29,7 +29,7 @@ pub(super) struct Explain {
 impl Explain {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let ScenarioArguments { file, seed, set } = &self.scenario;
-        let Some(calls) = page_calls(file)? else {
+        let Some(calls) = estimate_calls(file)? else {
             return screen::print(&self.scenario.load()?.explain());
         };
         if seed.is_some() || !set.is_empty() {

@@ -21,7 +21,7 @@ use crate::report::origin::Command;
 use crate::report::page::breach::Breach;
 use crate::report::page::campaign as page;
 use crate::report::words::{self, quoted};
-use crate::scenario::{Loaded, Overrides, Scenario};
+use crate::scenario::{LoadedScenario, Overrides, Scenario};
 use crate::simulation;
 use crate::study_store::fingerprint::fingerprint;
 use crate::trace::judged::Judged;
@@ -138,7 +138,7 @@ impl Fuzz {
         self.verdict(&outcome)
     }
 
-    fn command(&self, loaded: &Loaded) -> Command {
+    fn command(&self, loaded: &LoadedScenario) -> Command {
         let required = self.require_marks.then(|| "--require-marks".to_owned());
         let words = ["fuzz".to_owned(), file_name(&self.file)].into_iter();
         let words = match self.time {

@@ -34,14 +34,14 @@ impl Keys {
         if stdout().is_terminal() {
             let row = |key: &ScenarioKey| {
                 let meaning = format!("{} Value: {}.", key.about, key.value);
-                [key.table.clone(), key.name.clone(), key.default_in_words().to_owned(), meaning]
+                [key.table.clone(), key.name.clone(), key.default_label().to_owned(), meaning]
             };
             let rows: Vec<_> = keys.iter().map(row).collect();
             return screen::print(&lists::keys(&rows, screen::width()));
         }
         let line = |key: &ScenarioKey| {
             let ScenarioKey { table, name, value, about, .. } = key;
-            format!("{table}\t{name}\t{}\t{value}\t{about}\n", key.default_in_words())
+            format!("{table}\t{name}\t{}\t{value}\t{about}\n", key.default_label())
         };
         let lines: String = keys.iter().map(line).collect();
         screen::print(&format!("table\tkey\tdefault\tvalue\tmeaning\n{lines}"))

@@ -20,7 +20,7 @@ use crate::live::{self, Company, Mistake, Options, Pictures, Tally, Trouble};
 use crate::ordering::CollectByInsertion as _;
 use crate::report::headline::{counted, grouped};
 use crate::report::{invariants, words};
-use crate::scenario::{self, Loaded, Overrides, Scenario, quoted_list};
+use crate::scenario::{self, LoadedScenario, Overrides, Scenario, quoted_list};
 use crate::simulation::{Observer, Simulation, Step, TraceEvent};
 use crate::units::{Span, Time};
 use crate::verify::fuzz::trial::{self, Trial};
@@ -133,7 +133,7 @@ impl Live {
         }
         let text = with_stops(&loaded, &self.stop);
         let place = Place::new(self.keep.as_deref())?;
-        let lived = self.live(&text, &loaded.pictures()?, place.path())?;
+        let lived = self.live(&text, &loaded.page_images()?, place.path())?;
         screen::print(&lived.to_string())?;
         let wanted: u32 = self.stop.iter().map(|stop| stop.last - stop.first + 1).sum();
         let made = lived.tally.cuts;
@@ -246,7 +246,7 @@ impl Live {
     }
 
     /// Stops each server before each of its outputs, one in each run.
-    fn sweep(&self, loaded: &Loaded) -> Result<(), Failure> {
+    fn sweep(&self, loaded: &LoadedScenario) -> Result<(), Failure> {
         let scenario = &loaded.scenario;
         let mut outputs = Outputs(vec![0; scenario.sites().len()]);
         running::look(scenario, &mut outputs, &|| true)?;
@@ -258,7 +258,7 @@ impl Live {
             })
             .collect();
         let bar = Steps::new(stops.len(), "runs");
-        let (pictures, mut broken) = (loaded.pictures()?, Vec::new());
+        let (pictures, mut broken) = (loaded.page_images()?, Vec::new());
         for (number, stop) in stops.iter().enumerate() {
             let place = Place::new(None)?;
             let text = with_stops(loaded, std::slice::from_ref(stop));
@@ -415,8 +415,8 @@ fn is_a_server(scenario: &Scenario, name: &str) -> Result<(), Failure> {
 }
 
 /// The scenario as a text of its own, with a fault for each stop.
-fn with_stops(loaded: &Loaded, stops: &[Stop]) -> String {
-    let text = loaded.with_rows();
+fn with_stops(loaded: &LoadedScenario, stops: &[Stop]) -> String {
+    let text = loaded.text_with_inline_logs();
     let mut root: toml::Table = toml::from_str(&text).expect("a scenario is TOML");
     let faults = root.entry("faults").or_insert_with(|| toml::Value::Array(Vec::new()));
     for Stop { server, first, last } in stops {

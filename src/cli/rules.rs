@@ -17,7 +17,7 @@ pub(super) fn known(
     define: &str,
 ) -> Result<&'static str, Failure> {
     let known = scenario.rule_names();
-    let written = scenario::as_written(name);
+    let written = scenario::canonical_policy_name(name);
     known.iter().find(|rules| **rules == written).copied().ok_or_else(|| {
         let shown: Vec<_> = known.iter().map(|name| words::policy(name).into_owned()).collect();
         let otherwise = || match written.split_once('/') {
@@ -46,7 +46,7 @@ impl TypedValueParser for Checkable {
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
         let names = scenario::rule_names().into_iter().filter(|name| *name != "ideal-pool");
         Some(Box::new(
-            names.map(|name| PossibleValue::new(scenario::as_offered(name).into_owned())),
+            names.map(|name| PossibleValue::new(scenario::display_policy_name(name).into_owned())),
         ))
     }
 }

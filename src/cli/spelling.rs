@@ -8,7 +8,7 @@ use clap::ArgMatches;
 use toml::Table;
 
 use crate::report::words::set_says_patent;
-use crate::scenario::equivalence::{POLICY_KEYS, each_policy};
+use crate::scenario::equivalence::{POLICY_KEYS, for_each_policy};
 use crate::study_store::origin::Origin;
 
 static IS_SET_BY_OPTIONS: AtomicBool = AtomicBool::new(false);
@@ -33,7 +33,7 @@ pub(super) fn follow_options(options: &ArgMatches) {
 pub(super) fn follow_scenario(text: &str) {
     let Ok(mut table) = text.parse::<Table>() else { return };
     let mut names = Vec::new();
-    each_policy(&mut table, &mut |name| names.push(name.clone()));
+    for_each_policy(&mut table, &mut |name| names.push(name.clone()));
     follow_names(names.iter().map(String::as_str));
 }
 

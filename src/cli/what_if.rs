@@ -7,7 +7,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
 use crate::report::page::what_if;
-use crate::scenario::{Loaded, Overrides, parse};
+use crate::scenario::{LoadedScenario, Overrides, parse};
 use crate::systems;
 use crate::what_if::{Given, Page, carried};
 
@@ -26,7 +26,7 @@ pub(super) struct Varied {
 }
 
 /// The page for a scenario; where there is none, a note says why.
-pub(super) fn page(file: &Path, loaded: &Loaded, asked: Given) -> Option<String> {
+pub(super) fn page(file: &Path, loaded: &LoadedScenario, asked: Given) -> Option<String> {
     let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy();
     // Scripts need not hear each time what their program lacks.
     let is_told = !MODULE.is_empty() || !asked.vary.is_empty() || io::stderr().is_terminal();
@@ -48,7 +48,7 @@ pub(super) fn playground() -> Result<String, String> {
     made(name, &loaded, Given::default())
 }
 
-fn made(name: &str, loaded: &Loaded, asked: Given) -> Result<String, String> {
+fn made(name: &str, loaded: &LoadedScenario, asked: Given) -> Result<String, String> {
     if MODULE.is_empty() {
         let how = "this build does not include the what-if page; rebuild with `cargo install --path . --features what-if`";
         return Err(how.to_owned());

@@ -18,11 +18,13 @@ use crate::network::storage::MeteredStorage;
 use crate::network::transport::Direction;
 use crate::network::transport::Transport;
 use crate::protocol::Input;
+use crate::protocol::Node;
 use crate::protocol::RequestTopic;
 use crate::record::causes::Cause;
 use crate::record::causes::FailureReason;
 use crate::record::causes::TimeByCause;
 use crate::record::time_series::TimeSeries;
+use crate::scenario::Disturbance;
 use crate::simulation::Observer;
 use crate::simulation::Simulation;
 use crate::station::DestinationQueues;
@@ -223,6 +225,14 @@ impl TimeSeries {
     #[deprecated = "renamed to `interval_count`"]
     pub const fn stretches(&self) -> usize {
         self.interval_count()
+    }
+}
+
+#[doc(hidden)]
+impl Disturbance {
+    #[deprecated = "renamed to `applies_to`"]
+    pub fn is_about(&self, now: Time, from: Node, to: Node) -> bool {
+        self.applies_to(now, from, to)
     }
 }
 

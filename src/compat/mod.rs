@@ -138,7 +138,25 @@ pub(crate) mod report_story {
 }
 
 pub(crate) mod scenario {
+    pub use crate::scenario::BuiltinSettings as ShippedSettings;
+    pub use crate::scenario::FaultSchedule as When;
+    pub use crate::scenario::FullTestOverrides as Full;
+    pub use crate::scenario::LoadedScenario as Loaded;
+    pub use crate::scenario::LogHeader as LogHead;
     pub use crate::scenario::MessageFault as Effect;
+    pub use crate::scenario::MetricClaim as Claim;
+    pub use crate::scenario::NetworkHeader as NetworkHead;
+    pub use crate::scenario::PhoneNumber as Number;
+    pub use crate::scenario::RateStage as Stage;
+    pub use crate::scenario::RetryIntervals as Pauses;
+    pub use crate::scenario::ScenarioError as Problem;
+    pub use crate::scenario::SelectionSettings as ChooseSection;
+    pub use crate::scenario::TrafficMix as Mix;
+    pub use crate::scenario::unquote as bare;
+}
+
+pub(crate) mod scenario_hours {
+    pub use crate::scenario::hours::WeeklyHours as Hours;
 }
 
 pub(crate) mod simulation {

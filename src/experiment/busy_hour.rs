@@ -1,7 +1,7 @@
 //! The hour of a run in which most documents are to come, by what its scenario says of them. Draws no number.
 
 use crate::scenario::Scenario;
-use crate::scenario::busy_hour::{busiest, steps};
+use crate::scenario::busy_hour::{busiest_hours, step_times};
 use crate::units::Time;
 
 /// The busiest hour after the warm-up.
@@ -18,11 +18,13 @@ pub struct BusyHour {
 
 /// The busiest hour of a scenario's runs.
 pub fn busy_hour(scenario: &Scenario) -> BusyHour {
-    let steps = steps(scenario);
+    let steps = step_times(scenario);
     let active = || scenario.traffic.iter().filter(|traffic| traffic.active);
-    let until = |&at: &Time| active().map(|traffic| traffic.come_until(scenario.load, at)).sum();
+    let until = |&at: &Time| {
+        active().map(|traffic| traffic.expected_arrivals_until(scenario.load, at)).sum()
+    };
     let come: Vec<f64> = steps.iter().map(until).collect();
-    let (first, last) = busiest(&come)[0];
+    let (first, last) = busiest_hours(&come)[0];
     let (begin, end) = (steps[first], steps[last]);
     let measured = steps[steps.len() - 1].since(steps[0]);
     let share = end.since(begin).as_secs_f64() / measured.as_secs_f64();

@@ -2,7 +2,7 @@
 
 use crate::record::metrics::{self, canonical_name};
 use crate::record::window::{Window, WindowedMetric};
-use crate::scenario::{Claim, Scenario};
+use crate::scenario::{MetricClaim, Scenario};
 
 /// Of the outages in a scenario file, so many are judged: the first ones.
 const MAX_OUTAGES: usize = 32;
@@ -10,7 +10,7 @@ const MAX_OUTAGES: usize = 32;
 /// The targets of a question.
 #[derive(Clone, Debug)]
 pub(crate) struct Targets {
-    pub(crate) claims: Vec<Claim>,
+    pub(crate) claims: Vec<MetricClaim>,
     /// The user has named none. The default ones also hold in the outages that the file schedules, and outside the busy hour.
     pub(crate) are_default: bool,
 }
@@ -48,7 +48,7 @@ pub(crate) struct Check {
 /// All checks of a question, and what each run has to measure for them.
 #[derive(Clone, Debug)]
 pub(crate) struct Criteria {
-    pub(crate) claims: Vec<Claim>,
+    pub(crate) claims: Vec<MetricClaim>,
     /// A target has none if no traffic of its kind is offered in the period.
     pub(crate) checks: Vec<Check>,
     pub(crate) probes: Vec<WindowedMetric>,
@@ -63,7 +63,7 @@ impl Criteria {
         if has_whole_run && targets.are_default {
             outages.extend(scenario.scheduled_outages().into_iter().take(MAX_OUTAGES));
         }
-        let is_even = scenario.traffic.iter().all(|it| !it.active || it.is_even());
+        let is_even = scenario.traffic.iter().all(|it| !it.active || it.is_stationary());
         for (target, claim) in targets.claims.iter().enumerate() {
             let metric = canonical_name(&claim.measure);
             let all_hours = metrics::without_busy_hour(&metric);
@@ -100,7 +100,7 @@ impl Criteria {
         })
     }
 
-    pub(crate) fn claim(&self, check: usize) -> &Claim {
+    pub(crate) fn claim(&self, check: usize) -> &MetricClaim {
         &self.claims[self.checks[check].target]
     }
 

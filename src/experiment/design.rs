@@ -14,7 +14,8 @@ use crate::record::metrics::{MetricSpec, MetricValue, better, canonical_name};
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::{
-    self, Axis, Combine, Constraint, Fault, Overrides, Part, Problem, Scenario, When, bare, hint,
+    self, Axis, Combine, Constraint, Fault, FaultSchedule, Overrides, Part, Scenario,
+    ScenarioError, hint, unquote,
 };
 use crate::simulation;
 use crate::units::{Span, Time};
@@ -66,7 +67,7 @@ impl Design {
     ) -> Result<Self, Trouble> {
         let metrics: Vec<_> = metrics.iter().map(|name| canonical_name(name)).collect();
         let under_all = |variation: &Variation| {
-            let under = |rules| -> Result<_, Problem> {
+            let under = |rules| -> Result<_, ScenarioError> {
                 let rules = format!("rules={rules}");
                 let set = variation.set.iter().cloned().chain([rules]).collect();
                 let mut scenario = load(source, set)?;
@@ -136,7 +137,7 @@ impl Design {
                     name: format!("{server} stops"),
                     part: Part::Server(number.into()),
                     active: true,
-                    when: When::At { instants: vec![at], repair_after: lasts },
+                    when: FaultSchedule::At { instants: vec![at], repair_after: lasts },
                     lines: 1,
                     hangs: false,
                     slows_to: None,
@@ -231,7 +232,7 @@ fn values_of(results: &Results, metrics: &[String]) -> Vec<Option<f64>> {
 }
 
 /// The scenario with these options `--set`.
-pub(super) fn load(source: Source<'_>, set: Vec<String>) -> Result<Scenario, Problem> {
+pub(super) fn load(source: Source<'_>, set: Vec<String>) -> Result<Scenario, ScenarioError> {
     let overrides = Overrides { seed: None, set };
     Ok(scenario::parse(source.name, source.text, &overrides)?.scenario)
 }
@@ -334,7 +335,7 @@ pub fn variations(
         if !held.collect::<Result<Vec<_>, _>>()?.into_iter().all(|holds| holds) {
             continue;
         }
-        let name = values.iter().map(|(path, value)| format!("{path}={}", bare(value)));
+        let name = values.iter().map(|(path, value)| format!("{path}={}", unquote(value)));
         let name: Vec<_> = name.collect();
         let name = if axes.is_empty() { "as it is".to_owned() } else { name.join(", ") };
         let varied = values.iter().map(|(path, value)| format!("{path}={value}"));

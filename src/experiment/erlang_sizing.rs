@@ -1,7 +1,7 @@
 //! The number of lines that Erlang's formulas require for a target: B for blocking, C for delays.
 
 use crate::record::metrics;
-use crate::scenario::{Claim, Comparison};
+use crate::scenario::{Comparison, MetricClaim};
 use crate::statistics::erlang;
 
 /// The largest number of lines that is recommended.
@@ -43,15 +43,15 @@ enum Quantity {
 
 impl ErlangTarget {
     /// The formula for a target, if there is one. Calls take `holding` seconds on average.
-    pub(crate) fn of(claim: &Claim, holding: f64) -> Option<Self> {
+    pub(crate) fn of(claim: &MetricClaim, holding: f64) -> Option<Self> {
         if holding <= 0.0 {
             return None;
         }
-        let Claim { measure, limit, .. } = claim;
+        let MetricClaim { measure, limit, .. } = claim;
         // A delivery time includes the call itself.
         let wait_before = |delivery: f64| ((delivery - holding) / holding).max(0.0);
         let is_blocking = ["blocked", ".busy"].iter().any(|it| measure.contains(it));
-        let (quantity, limit) = match (metrics::span(measure), claim.unit, claim.wants_less()) {
+        let (quantity, limit) = match (metrics::span(measure), claim.unit, claim.is_upper_bound()) {
             (Some(span), _, false) => {
                 (Quantity::WaitBeyond(wait_before(span.as_secs_f64())), 1.0 - limit)
             }

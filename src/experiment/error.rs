@@ -2,19 +2,19 @@
 
 use std::fmt;
 
-use crate::scenario::Problem;
+use crate::scenario::ScenarioError;
 
 /// Why a study can't be made.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Trouble {
     /// Something is wrong with the scenario, a variation or the rules' name.
-    Scenario(Problem),
+    Scenario(ScenarioError),
     /// The scenario's runs have no metric of this name; what may have been meant.
     NoMetric(String, String),
 }
 
-impl From<Problem> for Trouble {
-    fn from(problem: Problem) -> Self {
+impl From<ScenarioError> for Trouble {
+    fn from(problem: ScenarioError) -> Self {
         Self::Scenario(problem)
     }
 }

@@ -1,6 +1,6 @@
 //! How much of each LAN a scenario's documents need, by what it says of them. Draws no number.
 
-use crate::scenario::{Arrivals, DocumentSpec, Mix, Route, Scenario};
+use crate::scenario::{Arrivals, DocumentSpec, Route, Scenario, TrafficMix};
 use crate::units::Time;
 
 /// The documents between terminals and servers, as a share of what each LAN can carry in the time of a run: with more than 1
@@ -31,7 +31,8 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
             | Arrivals::Renewal { mix, .. }
             | Arrivals::Sources { mix, .. } => mix,
         };
-        let octets = traffic.come_until(scenario.load, end) * mean_octets(scenario, mix);
+        let octets =
+            traffic.expected_arrivals_until(scenario.load, end) * mean_octets(scenario, mix);
         let ends: &[(&[_], f64)] = match &mix.route {
             Route::ToFacsimile(terminals, _) | Route::ToTerminal(_, terminals) => {
                 &[(terminals, 1.0)]
@@ -58,7 +59,7 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
 }
 
 /// The mean size of the bitmaps that an arrival brings.
-fn mean_octets(scenario: &Scenario, mix: &Mix) -> f64 {
+fn mean_octets(scenario: &Scenario, mix: &TrafficMix) -> f64 {
     let all: f64 = mix.documents.iter().map(|(_, weight)| weight).sum();
     let documents = mix.documents.iter();
     documents.map(|&(it, weight)| octets(&scenario.documents[it], None) * weight / all).sum()

@@ -86,7 +86,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Trial<'c, R> {
     fn test(&self, case: usize, check: usize, search: &Search) -> TargetVerdict {
         let (claim, sample) = (self.criteria.claim(check), self.sample(case, check));
         let met = search.holds(claim, &sample.above(claim.limit));
-        let allowed = if claim.wants_less() { claim.limit } else { 1.0 - claim.limit };
+        let allowed = if claim.is_upper_bound() { claim.limit } else { 1.0 - claim.limit };
         let is_last =
             search.looks().last().is_some_and(|last| self.runs[case].len() >= last as usize);
         let wanted = if is_last { MIN_EXPECTED_AT_LAST } else { MIN_EXPECTED };
@@ -148,9 +148,9 @@ impl<'c, R: AsRef<[Option<f64>]>> Trial<'c, R> {
         let scored = among.map(|(case, check)| {
             let claim = self.criteria.claim(check);
             let above = self.moments(case, check).mean().map_or(0.0, |it| it - claim.limit);
-            let slack = if claim.wants_less() { -above } else { above };
+            let slack = if claim.is_upper_bound() { -above } else { above };
             // Relative to what the limit allows, so that different targets can be compared.
-            let is_share = self.criteria.checks[check].weight.is_some() && !claim.wants_less();
+            let is_share = self.criteria.checks[check].weight.is_some() && !claim.is_upper_bound();
             let allowed = if is_share { 1.0 - claim.limit } else { claim.limit };
             ((case, check), rank(self.verdicts[case][check]), slack / allowed.max(1e-6))
         });

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use super::stopping::FEWEST;
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::{Claim, Comparison};
+use crate::scenario::{Comparison, MetricClaim};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::statistics::moments::Moments;
 use crate::statistics::significance::{self, Difference, PairedVerdict};
@@ -96,9 +96,9 @@ impl Search {
 
     /// What replications say of a claim about their mean, of which these are the distances above the limit.
     /// Where all are at the limit itself it depends on whether that is allowed.
-    pub fn holds(&self, claim: &Claim, above: &Moments) -> TargetVerdict {
+    pub fn holds(&self, claim: &MetricClaim, above: &Moments) -> TargetVerdict {
         let is_limit_allowed = matches!(claim.comparison, Comparison::AtMost | Comparison::AtLeast);
-        let wants_less = claim.wants_less();
+        let wants_less = claim.is_upper_bound();
         // No measure is below zero: one run above it is enough.
         if claim.limit == 0.0 && wants_less && above.mean().is_some_and(|mean| mean > 0.0) {
             return TargetVerdict::No;
@@ -194,7 +194,7 @@ mod tests {
         assert_eq!(undecided(8, 2, 8), (None, 0..8, 1));
     }
 
-    fn claim(text: &str) -> Claim {
+    fn claim(text: &str) -> MetricClaim {
         let office = "length = \"1 h\"\n[lans.lan]\n[servers.s]\nlan = \"lan\"\n";
         let loaded = scenario::parse("office.toml", office, &Overrides::default()).unwrap();
         loaded.claim(text).unwrap()

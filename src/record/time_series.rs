@@ -81,7 +81,7 @@ pub struct OutagePeriod {
     /// The name of the affected server, LAN or bridge.
     pub of: String,
     /// The kind of outage: `drain`, or the failed part (`server`, `storage`, `line`, `unit`,
-    /// `imaging`, `LAN` or `bridge`).
+    /// `imaging`, `DEFAULT_LAN` or `bridge`).
     pub what: &'static str,
     /// The start, in seconds since the start of the run.
     pub from: f64,

@@ -57,7 +57,7 @@ impl Add for Heard {
 impl Calls {
     /// Beside this measure, where its callers dial again.
     pub(crate) fn beside(asked: &str, scenario: &Scenario) -> Option<Self> {
-        let busy = scenario.calls_beside(asked)?;
+        let busy = scenario.busy_signal_metric(asked)?;
         let made = format!("{}made", busy.strip_suffix("busy")?);
         Some(Self { asked: asked.to_owned(), busy, made })
     }

@@ -3,7 +3,7 @@
 use super::tables::plain;
 use super::words;
 use crate::record::metrics::Metric;
-use crate::scenario::PageCalls;
+use crate::scenario::CallEstimates;
 
 /// Every metric's name, unit and definition; definitions are wrapped to fit into `width` columns.
 pub fn metrics(metrics: impl Iterator<Item = Metric>, width: Option<u16>) -> String {
@@ -27,7 +27,7 @@ pub(crate) fn keys(keys: &[[String; 4]], width: Option<u16>) -> String {
 }
 
 /// How long calls with the pages of a file take, by resolution, coding and modem.
-pub(crate) fn page_calls(calls: &PageCalls) -> String {
+pub(crate) fn page_calls(calls: &CallEstimates) -> String {
     let rows = calls.rows.iter().map(|(names, octets, times)| {
         let times = times.map(|time| words::span(time.as_secs_f64()));
         let names = names.map(str::to_owned);

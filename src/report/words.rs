@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::scenario::as_offered;
+use crate::scenario::display_policy_name;
 use crate::units::{Date, Span, Time};
 
 /// Where something stands in what is shown.
@@ -51,7 +51,7 @@ pub(crate) fn set_says_patent(says_patent: bool) {
 
 /// The display name of a policy, with its selection strategy if it has one. Not for CSV, JSON or file names.
 pub(crate) fn policy(name: &str) -> Cow<'_, str> {
-    if SAYS_PATENT.load(Ordering::Relaxed) { as_offered(name) } else { name.into() }
+    if SAYS_PATENT.load(Ordering::Relaxed) { display_policy_name(name) } else { name.into() }
 }
 
 /// A file on a command line, where no name is taken for an option.

@@ -1,6 +1,6 @@
-//! Logs of actions: a head, which is TOML and says where everything begins, a line `---`, and what
-//! happens, one action a line. After `#` stands what is for people alone. Knows the keys of the
-//! head, never what an action is.
+//! Parses and prints action logs. A log consists of a TOML header that describes the initial state,
+//! a `---` line, and one action per line. `#` starts a comment. The actions are kept as text; the
+//! caller interprets them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -8,104 +8,106 @@ use std::ops::Range;
 use std::path::Path;
 
 use super::calendar::Clock;
-use super::logs::Logs;
-use super::names::{Named, Names};
-use super::policies::{self, PolicyKeys};
-use super::problem::{Place, Problem, Source};
-use super::protocols::to_toml;
-use super::reader::Reader;
-use super::rules::{RulesName, choice_name};
+use super::custom_strategies::{self, PolicyKeys};
+use super::error::{ScenarioError, ScenarioSource, SourceLocation};
+use super::logs::LogCache;
+use super::names::{NameTable, Named};
+use super::parsers::{boolean, inline_table, integer, list, named_tables, quantity, table, text};
+use super::policy_names::{PolicyNameParser, strategy_name};
+use super::protocol_settings::json_to_toml;
+use super::reader::ScenarioReader;
 use super::section::{Section, section};
 use super::settings::Settings;
-use super::shape::{boolean, list, parts, quantity, record, table, text, whole};
 use super::tree::{self, Node, Table, Value};
 use crate::protocol::{OfferRanking, SelectionStrategy};
 use crate::systems;
 use crate::units::Span;
 
-/// Stands between the head and what happens.
+/// The line that separates the header from the actions.
 const SEPARATOR: &str = "---";
 
-/// What begins a remark.
-const REMARK: char = '#';
+const COMMENT_CHAR: char = '#';
 
-/// A log, as a file has it.
+/// An action log, split into its header and its action lines.
 #[derive(Clone, Debug)]
 pub struct ActionLog {
-    /// The whole text.
-    source: Source,
-    head: Table,
+    /// The full text of the log.
+    source: ScenarioSource,
+    header: Table,
     lines: Vec<LogLine>,
 }
 
-/// What happens, as a line of a log has it.
+/// A line of a log that contains an action.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogLine {
-    /// The line of the file, from 1.
+    /// The one-based line number in the file.
     pub number: usize,
-    /// What stands there, without remarks and blanks around it.
+    /// The text of the action, without any comment or surrounding whitespace.
     pub text: String,
-    /// Where that begins, in octets of the file.
-    begin: usize,
+    /// The byte offset of `text` in the file.
+    offset: usize,
 }
 
-/// Where everything begins in a log of the world without time.
+/// The header of a log of the untimed model, which describes the initial state.
 #[derive(Clone, Debug, PartialEq)]
-pub struct LogHead {
-    /// The rules; not those of one dispatcher for all.
+pub struct LogHeader {
+    /// The policy that the servers follow. Policies with a single, infallible dispatcher are not
+    /// allowed.
     pub rules: systems::Rules,
-    /// Servers, each with a terminal of the same number.
+    /// Number of servers. Each has one terminal with the same number.
     pub servers: u32,
-    /// Lines of each server.
+    /// Lines per server.
     pub lines: u32,
-    /// Pages that each storage holds.
+    /// Disk capacity of each server, in pages.
+    #[doc(alias = "disk_capacity")]
     pub room: u32,
-    /// Dials for one job.
+    /// Maximum call attempts per job.
     pub dials: u32,
-    /// Jobs, each in words.
+    /// The textual description of each job.
     pub jobs: Vec<String>,
-    /// After each action the world is made tidy, as an exhaustive search does.
+    /// Whether the state is normalised after each action, as in an exhaustive search.
+    #[doc(alias = "normalised")]
     pub tidied: bool,
-    /// What may go wrong in what follows the log by chance.
+    /// The fault budget for the random continuation of the log.
     pub budget: LogBudget,
 }
 
 section! {
     /// The header of an action log of the untimed model.
-    struct HeadKeys => LogHead, resolve {
+    struct HeaderKeys => LogHeader, resolve_header {
         /// The policy that the servers follow.
-        rules: &'static str = RulesName, required;
+        rules: &'static str = PolicyNameParser, required;
         /// Settings of each policy, by policy name.
         settings: Settings = table::<Settings>(), default "{}";
         /// Custom selection strategies, by name.
-        policies: Vec<Named<OfferRanking>> = parts::<PolicyKeys>(), default "{}";
+        policies: Vec<Named<OfferRanking>> = named_tables::<PolicyKeys>(), default "{}";
         /// Number of servers. Each has one client with the same number.
-        servers: u32 = whole(1, 100), required;
+        servers: u32 = integer(1, 100), required;
         /// Lines per server.
-        lines: u32 = whole(1, 10_000), default "1";
+        lines: u32 = integer(1, 10_000), default "1";
         /// Disk capacity of each server, in pages.
-        room: u32 = whole(1, 1_000_000), required;
+        room: u32 = integer(1, 1_000_000), required;
         /// Call attempts per fax before its client is told that it failed.
-        dials: u32 = whole(1, 1_000), default "1";
+        dials: u32 = integer(1, 1_000), default "1";
         /// The faxes, numbered from 1.
         jobs: Vec<String> = list(text()).at_least(1), required;
         /// Normalise the state after each action, as `faxsim check` does: a heartbeat arrives at
         /// once or never, and identical messages in transit are merged.
         tidied: bool = boolean(), default "false";
         /// Fault budget for the random continuation of the log.
-        budget: LogBudget = record::<LogBudget>(), default "{}";
+        budget: LogBudget = inline_table::<LogBudget>(), default "{}";
     }
 }
 
 section! {
     /// The header of an action log of the timed network model.
-    pub struct NetworkHead {
+    pub struct NetworkHeader {
         /// The scenario file of the network. Its traffic and faults are ignored.
         scenario: String = text(), required;
         /// Overrides of the scenario, as for `--set`.
         set: Vec<String> = list(text()), default "[]";
         /// The random seed of the run.
-        seed: u64 = whole(0, i64::MAX as u64), default "1";
+        seed: u64 = integer(0, i64::MAX as u64), default "1";
         /// Maximum duration of the run.
         length: Span = quantity("1 ms", "36525 d"), required;
     }
@@ -115,22 +117,26 @@ section! {
     /// Maximum number of faults of each kind.
     pub struct LogBudget {
         /// Lost messages, lost faxes and dropped calls.
-        losses: u32 = whole(0, u32::MAX), default "0";
+        losses: u32 = integer(0, u32::MAX), default "0";
         /// Duplicated messages.
-        doubles: u32 = whole(0, u32::MAX), default "0";
+        doubles: u32 = integer(0, u32::MAX), default "0";
         /// Server failures followed by a restart.
-        stops: u32 = whole(0, u32::MAX), default "0";
+        stops: u32 = integer(0, u32::MAX), default "0";
         /// Permanent server failures.
-        deaths: u32 = whole(0, u32::MAX), default "0";
+        deaths: u32 = integer(0, u32::MAX), default "0";
         /// Fax modem failures, rendering failures, congestion and drains.
-        failures: u32 = whole(0, u32::MAX), default "0";
+        failures: u32 = integer(0, u32::MAX), default "0";
         /// Disk failures.
-        storages: u32 = whole(0, u32::MAX), default "0";
+        storages: u32 = integer(0, u32::MAX), default "0";
     }
 }
 
-fn resolve(keys: HeadKeys, table: &Table, reader: &Reader) -> Result<LogHead, Problem> {
-    let HeadKeys {
+fn resolve_header(
+    keys: HeaderKeys,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<LogHeader, ScenarioError> {
+    let HeaderKeys {
         rules: name,
         settings,
         policies,
@@ -142,109 +148,123 @@ fn resolve(keys: HeadKeys, table: &Table, reader: &Reader) -> Result<LogHead, Pr
         tidied,
         budget,
     } = keys;
-    let policy = |name: &str| policies::choose(&policies, name, []);
-    let Some(rules) = settings.rules_of(name, policy).filter(|rules| !rules.are_ideal()) else {
+    let policy = |name: &str| custom_strategies::find_strategy(&policies, name, []);
+    let Some(rules) = settings.resolve_policy(name, policy).filter(|rules| !rules.are_ideal())
+    else {
         let message =
             format!("`{name}` has a single dispatcher that never fails; choose another policy");
-        return Err(reader.problem_of_keys(table, &["rules"], &message));
+        return Err(reader.error_at_keys(table, &["rules"], &message));
     };
-    Ok(LogHead { rules, servers, lines, room, dials, jobs, tidied, budget })
+    Ok(LogHeader { rules, servers, lines, room, dials, jobs, tidied, budget })
 }
 
 impl ActionLog {
-    /// Reads the log at `path`, but not what it says.
-    pub fn load(path: &Path) -> Result<Self, Problem> {
-        let whence = "`faxsim check --out DIR` writes a log for each counterexample";
-        let (name, text) = super::file::read(path, "a log", whence, u64::MAX)?;
+    /// Reads the log at `path`, without interpreting its header or actions.
+    pub fn load(path: &Path) -> Result<Self, ScenarioError> {
+        let missing_hint = "`faxsim check --out DIR` writes a log for each counterexample";
+        let (name, text) = super::file::read_text(path, "a log", missing_hint, u64::MAX)?;
         Self::parse(&name, &text)
     }
 
-    /// Reads a log from `text`; `name` is what problems call it.
-    pub fn parse(name: &str, text: &str) -> Result<Self, Problem> {
-        let source =
-            |text: &str| Source { name: name.to_owned(), text: text.to_owned(), sets: Vec::new() };
-        let (mut offset, mut number) = (0, 0);
+    /// Parses a log from `text`. `name` identifies the file in error messages.
+    pub fn parse(name: &str, text: &str) -> Result<Self, ScenarioError> {
+        let source = |text: &str| ScenarioSource {
+            name: name.to_owned(),
+            text: text.to_owned(),
+            set_options: Vec::new(),
+        };
+        let (mut position, mut number) = (0, 0);
         let mut lines = text.split_inclusive('\n').map(|line| {
-            let begin = offset;
-            offset += line.len();
+            let offset = position;
+            position += line.len();
             number += 1;
-            (number, begin, line)
+            (number, offset, line)
         });
-        let Some((_, end, _)) = lines.by_ref().find(|(.., line)| line.trim_end() == SEPARATOR)
+        let Some((_, header_end, _)) =
+            lines.by_ref().find(|(.., line)| line.trim_end() == SEPARATOR)
         else {
             let message =
                 format!("the `{SEPARATOR}` line between the header and the actions is missing");
-            return Err(source(text).problem(&Place::File(text.len()..text.len()), message));
+            return Err(
+                source(text).error_at(&SourceLocation::File(text.len()..text.len()), message)
+            );
         };
-        let lines = lines.filter_map(|(number, begin, line)| {
-            let action = line.split(REMARK).next().unwrap_or_default();
-            let begin = begin + (action.len() - action.trim_start().len());
+        let lines = lines.filter_map(|(number, offset, line)| {
+            let action = line.split(COMMENT_CHAR).next().unwrap_or_default();
+            let offset = offset + (action.len() - action.trim_start().len());
             let text = action.trim().to_owned();
-            (!text.is_empty()).then_some(LogLine { number, text, begin })
+            (!text.is_empty()).then_some(LogLine { number, text, offset })
         });
         let lines = lines.collect();
-        let head = tree::parse(&source(&text[..end]))?;
-        Ok(Self { source: source(text), head, lines })
+        let header = tree::parse(&source(&text[..header_end]))?;
+        Ok(Self { source: source(text), header, lines })
     }
 
-    /// What problems call it.
+    /// Returns the name that identifies the log in error messages.
     pub fn name(&self) -> &str {
         &self.source.name
     }
 
-    /// What happens.
+    /// Returns the action lines.
     pub fn lines(&self) -> &[LogLine] {
         &self.lines
     }
 
-    /// Where everything begins in a log of the world without time.
-    pub fn head(&self) -> Result<LogHead, Problem> {
-        self.read::<HeadKeys>()
+    /// Parses the header as that of a log of the untimed model.
+    pub fn head(&self) -> Result<LogHeader, ScenarioError> {
+        self.read_header::<HeaderKeys>()
     }
 
-    fn read<S: Section>(&self) -> Result<S::Output, Problem> {
+    fn read_header<S: Section>(&self) -> Result<S::Output, ScenarioError> {
         let source = &self.source;
-        let names = Names::collect(&self.head, BTreeMap::new(), &[], source)?;
-        let (root, start) = (&self.head, Clock::default());
-        let reader =
-            Reader { source, root, names, start, logs: &Logs::default(), start_date: None };
-        S::read(&self.head, &reader)
+        let names = NameTable::collect(&self.header, BTreeMap::new(), &[], source)?;
+        let (root, start) = (&self.header, Clock::default());
+        let reader = ScenarioReader {
+            source,
+            root,
+            names,
+            start,
+            logs: &LogCache::default(),
+            start_date: None,
+        };
+        S::read(&self.header, &reader)
     }
 
-    /// The head of a log of what is done to a network with the models, if it is one.
-    pub fn network(&self) -> Result<Option<NetworkHead>, Problem> {
-        self.head.get("scenario").map(|_| self.read::<NetworkHead>()).transpose()
+    /// Parses the header as that of a log of the timed network model. Returns `None` if it has no
+    /// `scenario` key.
+    pub fn network(&self) -> Result<Option<NetworkHeader>, ScenarioError> {
+        self.header.get("scenario").map(|_| self.read_header::<NetworkHeader>()).transpose()
     }
 
-    /// What is wrong with the job of this number among those of the head, from 0.
-    pub fn problem_of_job(&self, number: usize, message: impl Into<String>) -> Problem {
-        let job = match self.head.get("jobs") {
+    /// Creates an error that points at the header's job with the zero-based index `number`.
+    pub fn problem_of_job(&self, number: usize, message: impl Into<String>) -> ScenarioError {
+        let job = match self.header.get("jobs") {
             Some(Node { value: Value::List(jobs), .. }) => jobs.get(number),
             _ => None,
         };
-        self.source.problem(job.map_or(&self.head.place, |job| &job.place), message)
+        self.source.error_at(job.map_or(&self.header.location, |job| &job.location), message)
     }
 
-    /// What is wrong with the value of this key of the head.
-    pub fn problem_of_key(&self, key: &str, message: impl Into<String>) -> Problem {
-        let node = self.head.get(key);
-        self.source.problem(node.map_or(&self.head.place, |node| &node.place), message)
+    /// Creates an error that points at the value of `key` in the header.
+    pub fn problem_of_key(&self, key: &str, message: impl Into<String>) -> ScenarioError {
+        let node = self.header.get(key);
+        self.source.error_at(node.map_or(&self.header.location, |node| &node.location), message)
     }
 
-    /// What is wrong with these octets of a line's text.
+    /// Creates an error that points at the byte range `octets` of the text of `line`.
     pub fn problem_of_line(
         &self,
         line: &LogLine,
         octets: Range<usize>,
         message: impl Into<String>,
-    ) -> Problem {
-        let octets = line.begin + octets.start..line.begin + octets.end;
-        self.source.problem(&Place::File(octets), message)
+    ) -> ScenarioError {
+        let octets = line.offset + octets.start..line.offset + octets.end;
+        self.source.error_at(&SourceLocation::File(octets), message)
     }
 }
 
-impl fmt::Display for NetworkHead {
-    /// The whole head with the separator; reads back as the same.
+impl fmt::Display for NetworkHeader {
+    /// Writes the header and the separator line. The output parses back to an equal header.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { scenario, set, seed, length } = self;
         writeln!(f, "scenario = {}", toml::Value::from(scenario.as_str()))?;
@@ -255,11 +275,11 @@ impl fmt::Display for NetworkHead {
     }
 }
 
-impl fmt::Display for LogHead {
-    /// The whole head with the separator; reads back as the same.
+impl fmt::Display for LogHeader {
+    /// Writes the header and the separator line. The output parses back to an equal header.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { rules, servers, lines, room, dials, jobs, tidied, budget } = self;
-        let (name, settings) = in_words(rules);
+        let (name, settings) = format_policy(rules);
         writeln!(f, "rules = \"{name}\"")?;
         settings.iter().try_for_each(|setting| writeln!(f, "{setting}"))?;
         writeln!(f, "servers = {servers}\nlines = {lines}\nroom = {room}\ndials = {dials}")?;
@@ -275,7 +295,7 @@ impl fmt::Display for LogHead {
             writeln!(f, "tidied = true")?;
         }
         let LogBudget { losses, doubles, stops, deaths, failures, storages } = budget;
-        let all = [
+        let limits = [
             ("losses", losses),
             ("doubles", doubles),
             ("stops", stops),
@@ -283,24 +303,24 @@ impl fmt::Display for LogHead {
             ("failures", failures),
             ("storages", storages),
         ];
-        let some = all.iter().filter(|(_, often)| **often > 0);
-        let some: Vec<_> = some.map(|(what, often)| format!("{what} = {often}")).collect();
-        if !some.is_empty() {
-            writeln!(f, "budget = {{ {} }}", some.join(", "))?;
+        let entries = limits.iter().filter(|(_, count)| **count > 0);
+        let entries: Vec<_> = entries.map(|(key, count)| format!("{key} = {count}")).collect();
+        if !entries.is_empty() {
+            writeln!(f, "budget = {{ {} }}", entries.join(", "))?;
         }
         writeln!(f, "{SEPARATOR}")
     }
 }
 
-/// The name of rules, and their settings that are not as usual.
-fn in_words(rules: &systems::Rules) -> (String, Vec<String>) {
-    let (name, usual) = (rules.name(), rules.with_default_settings());
-    let [own, others] = [rules, &usual].map(systems::Rules::settings);
-    let differ = own.as_object().into_iter().flatten();
-    let differ = differ.filter(|(key, value)| others.get(key) != Some(value));
-    let line = |(key, value)| format!("settings.{name}.{key} = {}", to_toml(value));
-    let mut settings: Vec<_> = differ.map(line).collect();
-    let Some(choose) = rules.choose().filter(|_| rules.choose() != usual.choose()) else {
+/// Returns the name of the policy, and a TOML line for each setting that differs from its default.
+fn format_policy(rules: &systems::Rules) -> (String, Vec<String>) {
+    let (name, defaults) = (rules.name(), rules.with_default_settings());
+    let [actual_values, default_values] = [rules, &defaults].map(systems::Rules::settings);
+    let changed = actual_values.as_object().into_iter().flatten();
+    let changed = changed.filter(|(key, value)| default_values.get(key) != Some(value));
+    let format_setting = |(key, value)| format!("settings.{name}.{key} = {}", json_to_toml(value));
+    let mut settings: Vec<_> = changed.map(format_setting).collect();
+    let Some(choose) = rules.choose().filter(|_| rules.choose() != defaults.choose()) else {
         return (name.to_owned(), settings);
     };
     match choose {
@@ -311,10 +331,12 @@ fn in_words(rules: &systems::Rules) -> (String, Vec<String>) {
         SelectionStrategy::Gossip(every) => {
             settings.push(format!("settings.choose.gossip-every = \"{every}\""));
         }
-        SelectionStrategy::Policy(policy) => settings.extend(policies::written(policy)),
+        SelectionStrategy::Policy(policy) => {
+            settings.extend(custom_strategies::to_toml_lines(policy))
+        }
         _ => {}
     }
-    (format!("{name}/{}", choice_name(choose)), settings)
+    (format!("{name}/{}", strategy_name(choose)), settings)
 }
 
 #[cfg(test)]
@@ -341,12 +363,12 @@ call job 1   # the first
   page job 1
 ";
 
-    fn head(text: &str) -> Result<LogHead, Problem> {
+    fn parse_header(text: &str) -> Result<LogHeader, ScenarioError> {
         ActionLog::parse("a.log", text)?.head()
     }
 
     #[test]
-    fn a_log_is_a_head_and_lines() {
+    fn log_lines_and_errors_have_source_locations() {
         let log = ActionLog::parse("a.log", LOG).unwrap();
         let lines: Vec<_> =
             log.lines().iter().map(|line| (line.number, line.text.as_str())).collect();
@@ -358,8 +380,8 @@ call job 1   # the first
     }
 
     #[test]
-    fn heads_read_back_as_the_same() {
-        let parsed = head(LOG).unwrap();
+    fn headers_round_trip() {
+        let parsed = parse_header(LOG).unwrap();
         let settings = HardenedSettings {
             choose: SelectionStrategy::DPeers(1),
             misses: 1,
@@ -406,49 +428,50 @@ call job 1   # the first
         ];
         let servers = servers.into_iter().map(systems::Rules::from);
         for rules in servers.chain([systems::Rules::SharedQueue(queue)]) {
-            let head = LogHead { rules, tidied: true, budget: budget.clone(), ..parsed.clone() };
-            assert_eq!(self::head(&head.to_string()), Ok(head.clone()), "{head}");
+            let header =
+                LogHeader { rules, tidied: true, budget: budget.clone(), ..parsed.clone() };
+            assert_eq!(self::parse_header(&header.to_string()), Ok(header.clone()), "{header}");
         }
-        assert_eq!(head(&parsed.to_string()), Ok(parsed));
+        assert_eq!(parse_header(&parsed.to_string()), Ok(parsed));
     }
 
     #[test]
-    fn a_policy_stands_with_the_rules_that_name_it() {
+    fn header_prints_only_the_custom_strategy_in_use() {
         let policies = "\"hardened/mine\"\npolicies.mine = { lowest = 'load * 2', ties = 'first' }\n\
                         policies.other.highest = 'lines'";
-        let parsed = head(&LOG.replace("\"hardened/d-peers\"", policies)).unwrap();
+        let parsed = parse_header(&LOG.replace("\"hardened/d-peers\"", policies)).unwrap();
         let expected = "rules = \"hardened/mine\"\nsettings.hardened.misses = 1\n\
                         policies.mine.lowest = \"load * 2\"\npolicies.mine.ties = \"first\"\nservers";
         assert!(parsed.to_string().starts_with(expected), "{parsed}");
-        assert_eq!(head(&parsed.to_string()), Ok(parsed));
+        assert_eq!(parse_header(&parsed.to_string()), Ok(parsed));
     }
 
     #[test]
-    fn only_what_is_not_usual_is_written() {
-        let head = LogHead {
+    fn default_settings_are_omitted() {
+        let header = LogHeader {
             rules: Rules::Seed(PatentSettings::default()).into(),
             jobs: vec!["1 page from t0".to_owned()],
-            ..head(LOG).unwrap()
+            ..parse_header(LOG).unwrap()
         };
         let expected = "rules = \"seed\"\nservers = 3\nlines = 1\nroom = 4\ndials = 1\n\
                         jobs = [\"1 page from t0\"]\n---\n";
-        assert_eq!(head.to_string(), expected);
+        assert_eq!(header.to_string(), expected);
     }
 
     #[test]
-    fn what_is_wrong_with_a_head_is_said() {
-        let said = |text: &str| head(text).unwrap_err().to_string();
+    fn invalid_headers_are_reported() {
+        let error_for = |text: &str| parse_header(text).unwrap_err().to_string();
         assert_eq!(
-            said("servers = 2"),
+            error_for("servers = 2"),
             "a.log:1:12: the `---` line between the header and the actions is missing\n1 | \
              servers = 2\n  |            ^"
         );
         assert_eq!(
-            said("rules = \"ideal-pool\"\nservers = 2\nroom = 1\njobs = [\"none\"]\n---\n"),
+            error_for("rules = \"ideal-pool\"\nservers = 2\nroom = 1\njobs = [\"none\"]\n---\n"),
             "a.log:1:9: `ideal-pool` has a single dispatcher that never fails; choose another \
              policy\n1 | rules = \"ideal-pool\"\n  |         ^^^^^^^^^^^^"
         );
-        assert!(said("rule = 1\n---\n").contains("unknown key `rule`; did you mean `rules`?"));
-        assert!(said("---\n").contains("`rules` is missing"));
+        assert!(error_for("rule = 1\n---\n").contains("unknown key `rule`; did you mean `rules`?"));
+        assert!(error_for("---\n").contains("`rules` is missing"));
     }
 }

@@ -1,104 +1,115 @@
-//! The busiest hours of a run, by what its scenario says of the documents that come. Draws no number, so that hours are
-//! not taken for busy ones because many came by chance.
+//! Finds the busy hours of a run from the expected arrivals of its scenario. Nothing is sampled, so
+//! a random burst cannot make an hour the busy hour.
 //!
-//! The busy hour is the 60 minutes with the most traffic, wherever they begin (Federal Standard 1037C). Hours in which
-//! equally much is to come are all busiest ones: ITU-T E.500 takes means of several days, too, so that no exceptional
-//! value counts alone.
+//! The busy hour is the 60-minute window with the most traffic, whenever it starts (Federal
+//! Standard 1037C). All hours that tie for the most expected traffic count as busy hours. ITU-T
+//! E.500 likewise averages over several days, so that no single outlier dominates.
 
 use super::Scenario;
 use super::calendar::Moment;
-use super::traffic::{Arrivals, Route, Stage, Traffic};
+use super::traffic::{Arrivals, RateStage, Route, Traffic};
 use crate::units::{Span, Time};
 
-/// Where an hour may begin: after each quarter of one.
+/// The interval between candidate start times of the busy hour.
 const STEP: Span = Span::from_secs(900);
-/// Steps in an hour.
-const STEPS: usize = 4;
-/// By how much an hour is busier than another that comes before it: sums of rates are rounded.
-const MORE: f64 = 1.0 + 1e-9;
+const STEPS_PER_HOUR: usize = 4;
+/// Hours whose traffic is within this factor of the maximum count as tied, which allows for
+/// rounding errors in sums of rates.
+const TIE_TOLERANCE: f64 = 1.0 + 1e-9;
 
-/// The instants from the end of the warm-up to the end of the run between which hours are looked for.
-pub(crate) fn steps(scenario: &Scenario) -> Vec<Time> {
+/// Returns the times, one [`STEP`] apart, from the end of the warm-up to the end of the run.
+pub(crate) fn step_times(scenario: &Scenario) -> Vec<Time> {
     let (begin, end) = (Time::ZERO + scenario.warm_up, Time::ZERO + scenario.length);
-    let steps = end.since(begin).as_nanos().div_ceil(STEP.as_nanos());
-    (0..=steps).map(|step| end.min(begin + STEP * step)).collect()
+    let step_count = end.since(begin).as_nanos().div_ceil(STEP.as_nanos());
+    (0..=step_count).map(|step| end.min(begin + STEP * step)).collect()
 }
 
-/// Where in the list of steps the busiest hours begin and end, in order: `come` says how much has come until each step. A run
-/// of less than an hour is its own busiest one.
-pub(crate) fn busiest(come: &[f64]) -> Vec<(usize, usize)> {
-    let last = come.len() - 1;
-    let hours = (0..=last.saturating_sub(STEPS)).map(|step| (step, last.min(step + STEPS)));
-    let comes = |(begin, end): (usize, usize)| come[end] - come[begin];
-    let most = hours.clone().map(comes).fold(0.0, f64::max);
-    hours.filter(|hour| comes(*hour) * MORE >= most).collect()
+/// Returns the start and end step indices of all busy hours, in order. `cumulative` holds the total
+/// traffic up to each step. A run shorter than an hour is its own busy hour.
+pub(crate) fn busiest_hours(cumulative: &[f64]) -> Vec<(usize, usize)> {
+    let last = cumulative.len() - 1;
+    let hours = (0..=last.saturating_sub(STEPS_PER_HOUR))
+        .map(|step| (step, last.min(step + STEPS_PER_HOUR)));
+    let volume = |(begin, end): (usize, usize)| cumulative[end] - cumulative[begin];
+    let max_volume = hours.clone().map(volume).fold(0.0, f64::max);
+    hours.filter(|hour| volume(*hour) * TIE_TOLERANCE >= max_volume).collect()
 }
 
-/// Those of these hours that don't overlap, in order. The last ones stay: they begin with what makes them busy.
-pub(crate) fn apart(hours: &[(usize, usize)]) -> Vec<(usize, usize)> {
-    let mut apart: Vec<(usize, usize)> = Vec::new();
+/// Returns a non-overlapping subset of `hours`, in order. Of overlapping hours the latest is kept,
+/// because it starts with the traffic that makes it busy.
+pub(crate) fn disjoint_hours(hours: &[(usize, usize)]) -> Vec<(usize, usize)> {
+    let mut disjoint: Vec<(usize, usize)> = Vec::new();
     for hour in hours.iter().rev() {
-        if apart.last().is_none_or(|(begin, _)| hour.1 <= *begin) {
-            apart.push(*hour);
+        if disjoint.last().is_none_or(|(begin, _)| hour.1 <= *begin) {
+            disjoint.push(*hour);
         }
     }
-    apart.reverse();
-    apart
+    disjoint.reverse();
+    disjoint
 }
 
-/// From when to when most documents are to come: hours that are equally busy and follow each other are one time.
-pub(crate) fn busiest_times(scenario: &Scenario) -> Vec<(Time, Time)> {
-    let steps = steps(scenario);
+/// Returns the periods with the most expected arrivals. Adjacent or overlapping busy hours are
+/// merged into one period.
+pub(crate) fn busy_periods(scenario: &Scenario) -> Vec<(Time, Time)> {
+    let steps = step_times(scenario);
     let active = || scenario.traffic.iter().filter(|traffic| traffic.active);
-    let until = |&at: &Time| active().map(|traffic| traffic.come_until(scenario.load, at)).sum();
-    let come: Vec<f64> = steps.iter().map(until).collect();
-    let mut times: Vec<(Time, Time)> = Vec::new();
-    for (begin, end) in busiest(&come) {
+    let total_until = |&at: &Time| {
+        active().map(|traffic| traffic.expected_arrivals_until(scenario.load, at)).sum()
+    };
+    let cumulative: Vec<f64> = steps.iter().map(total_until).collect();
+    let mut periods: Vec<(Time, Time)> = Vec::new();
+    for (begin, end) in busiest_hours(&cumulative) {
         let (begin, end) = (steps[begin], steps[end]);
-        match times.last_mut() {
+        match periods.last_mut() {
             Some(last) if begin <= last.1 => last.1 = end,
-            _ => times.push((begin, end)),
+            _ => periods.push((begin, end)),
         }
     }
-    times
+    periods
 }
 
 impl Traffic {
-    /// Whether as many documents are to come in one hour as in any other.
-    pub(crate) fn is_even(&self) -> bool {
-        let is_even = match &self.arrivals {
+    /// Returns whether the expected number of arrivals is the same in every hour.
+    pub(crate) fn is_stationary(&self) -> bool {
+        let has_constant_rate = match &self.arrivals {
             Arrivals::Poisson { stages, .. } => stages.len() == 1,
             Arrivals::Renewal { .. } | Arrivals::Sources { .. } => true,
             Arrivals::At { .. } | Arrivals::Log(_) => false,
         };
-        is_even && self.at_most.is_none() && self.send_at.is_none()
+        has_constant_rate && self.at_most.is_none() && self.send_at.is_none()
     }
 
-    /// How many documents are to have come that can be sent by an instant of a run of this scenario.
-    pub(crate) fn due_until(&self, scenario: &Scenario, until: Time) -> f64 {
-        let last = |moment: Moment| moment.last(scenario.start, until);
-        let until = self.send_at.map_or(Some(until), last);
-        until.map_or(0.0, |until| self.come_until(scenario.load, until))
+    /// Returns the expected number of documents that have arrived and whose send time (`send-at`)
+    /// has been reached by `until`.
+    pub(crate) fn expected_due_until(&self, scenario: &Scenario, until: Time) -> f64 {
+        let last_send_time = |moment: Moment| moment.last_occurrence(scenario.start, until);
+        let until = self.send_at.map_or(Some(until), last_send_time);
+        until.map_or(0.0, |until| self.expected_arrivals_until(scenario.load, until))
     }
 
-    /// How many documents are to come from the start of a run until an instant, one for each receiver.
-    pub(crate) fn come_until(&self, load: f64, until: Time) -> f64 {
+    /// Returns the expected number of documents that arrive before `until`, counting one per
+    /// recipient.
+    pub(crate) fn expected_arrivals_until(&self, load: f64, until: Time) -> f64 {
         let seconds = until.as_secs_f64();
-        let (times, mix) = match &self.arrivals {
+        let (batches, mix) = match &self.arrivals {
             Arrivals::At { instants, mix } => {
                 (instants.partition_point(|at| *at < until) as f64, mix)
             }
             Arrivals::Poisson { stages, period: None, mix } => {
-                (load * integral(stages, until), mix)
+                (load * integrate_rate(stages, until), mix)
             }
             Arrivals::Poisson { stages, period: Some(period), mix } => {
-                let (whole, rest) =
+                let (full_periods, remainder) =
                     (until.as_nanos() / period.as_nanos(), until.as_nanos() % period.as_nanos());
-                let of_one = integral(stages, Time::ZERO + *period);
-                (load * (whole as f64 * of_one + integral(stages, Time::from_nanos(rest))), mix)
+                let per_period = integrate_rate(stages, Time::ZERO + *period);
+                (
+                    load * (full_periods as f64 * per_period
+                        + integrate_rate(stages, Time::from_nanos(remainder))),
+                    mix,
+                )
             }
             Arrivals::Renewal { interval, mix } => (seconds / interval.mean().max(1e-3), mix),
-            // As many as there would be if each took no time.
+            // An upper bound, which assumes that sending a fax takes no time.
             Arrivals::Sources { sources, think_time, mix } => {
                 (f64::from(*sources) * seconds / think_time.mean().max(1e-3), mix)
             }
@@ -106,21 +117,22 @@ impl Traffic {
                 return replay.rows.partition_point(|row| row.at < until) as f64;
             }
         };
-        let documents = times * self.batch.mean();
-        let most = self.at_most.map_or(f64::INFINITY, |most| most as f64);
-        let receivers = if let Route::ToAll(_, _, to) = &mix.route { to.len() } else { 1 };
-        documents.min(most) * receivers as f64
+        let documents = batches * self.batch.mean();
+        let max_documents =
+            self.at_most.map_or(f64::INFINITY, |max_documents| max_documents as f64);
+        let recipients = if let Route::ToAll(_, _, to) = &mix.route { to.len() } else { 1 };
+        documents.min(max_documents) * recipients as f64
     }
 }
 
-/// How often something happens from the start until an instant, at rates that change in stages.
-fn integral(stages: &[Stage], until: Time) -> f64 {
+/// Integrates a piecewise constant rate from time zero to `until`.
+fn integrate_rate(stages: &[RateStage], until: Time) -> f64 {
     let mut sum = 0.0;
-    for (number, stage) in stages.iter().enumerate() {
+    for (index, stage) in stages.iter().enumerate() {
         if stage.at >= until {
             break;
         }
-        let end = stages.get(number + 1).map_or(until, |next| next.at.min(until));
+        let end = stages.get(index + 1).map_or(until, |next| next.at.min(until));
         sum += stage.rate.per_second() * end.since(stage.at).as_secs_f64();
     }
     sum
@@ -131,15 +143,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hours_that_are_equally_busy_are_all_busiest_ones() {
-        let come = |quarters: &[f64]| -> Vec<f64> {
+    fn tied_hours_all_count_as_busy_hours() {
+        let cumulative = |quarters: &[f64]| -> Vec<f64> {
             let sums = quarters.iter().scan(0.0, |sum, it| {
                 *sum += it;
                 Some(*sum)
             });
             std::iter::once(0.0).chain(sums).collect()
         };
-        let hours = |quarters: &[f64]| apart(&busiest(&come(quarters)));
+        let hours = |quarters: &[f64]| disjoint_hours(&busiest_hours(&cumulative(quarters)));
         assert_eq!(hours(&[1.0; 8]), [(0, 4), (4, 8)]);
         assert_eq!(hours(&[0.0, 0.0, 0.0, 0.0, 3.0, 0.0, 0.0, 0.0]), [(4, 8)]);
         assert_eq!(hours(&[2.0, 2.0, 2.0, 2.0, 1.0, 2.0, 2.0, 2.0, 2.0]), [(0, 4), (5, 9)]);

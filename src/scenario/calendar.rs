@@ -1,8 +1,7 @@
-//! The clock on the wall: weekday and time of day, and the instants of a run that files write
-//! with it ("Tue 09:30") or as a span since the start ("90 s").
+//! Wall-clock time within a week, and points in time as scenario files write them: by the clock
+//! ("Tue 09:30") or as a duration since the start of the run ("90 s").
 //!
-//! A week is all the calendar there is. Knows no time zones, no dates, and nothing of a run but
-//! where on the wall clock it starts.
+//! The calendar is a single repeating week, without dates or time zones.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -20,35 +19,36 @@ pub const DAY: Span = Span::from_secs(24 * 3_600);
 /// Seven days.
 pub const WEEK: Span = Span::from_secs(7 * 24 * 3_600);
 
-/// A weekday and a time of day: how long since Monday 00:00, less than a week.
+/// A weekday and time of day, stored as the time since Monday 00:00 (less than a week).
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Clock {
     since_monday: Span,
-    /// Somebody has said so. Where nobody has, times of day mean nothing to a reader.
-    is_given: bool,
+    /// Whether the time was specified, not defaulted. Times of day based on a default clock are
+    /// meaningless to the user.
+    is_explicit: bool,
 }
 
 impl Clock {
     const fn new(since_monday: Span) -> Self {
-        Self { since_monday, is_given: true }
+        Self { since_monday, is_explicit: true }
     }
 
-    /// How long since Monday 00:00.
+    /// Returns the time since Monday 00:00.
     pub const fn since_monday(self) -> Span {
         self.since_monday
     }
 
-    /// The same, where nobody has said so.
-    pub(super) const fn assumed(self) -> Self {
-        Self { is_given: false, ..self }
+    /// Returns the same time, marked as a default that the user did not specify.
+    pub(super) const fn into_implicit(self) -> Self {
+        Self { is_explicit: false, ..self }
     }
 
-    /// Whether somebody has said so.
-    pub(crate) const fn is_given(self) -> bool {
-        self.is_given
+    /// Returns whether the time was specified, not defaulted.
+    pub(crate) const fn is_explicit(self) -> bool {
+        self.is_explicit
     }
 
-    /// What the clock shows `since_start` into a run that starts when it shows `self`.
+    /// Returns the wall-clock time at `since_start` in a run that starts at `self`.
     #[must_use]
     pub fn after(self, since_start: Time) -> Self {
         let nanos = (self.since_monday + since_start.since(Time::ZERO)).as_nanos();
@@ -83,7 +83,7 @@ impl Hash for Clock {
 }
 
 impl fmt::Display for Clock {
-    /// "Tue 09:30", with seconds only when there are some.
+    /// Formats the time as "Tue 09:30", adding the seconds if they are not zero.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let seconds = self.since_monday.as_nanos() / Span::from_secs(1).as_nanos();
         let weekday = WEEKDAYS[(seconds / 86_400) as usize];
@@ -93,10 +93,10 @@ impl fmt::Display for Clock {
     }
 }
 
-/// An instant as it is written.
+/// A point in time as a scenario file writes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Moment {
-    /// A span since the start of the run.
+    /// A duration since the start of the run.
     Since(Span),
     /// A time of day on any day.
     Daily(Span),
@@ -105,24 +105,24 @@ pub enum Moment {
 }
 
 impl Moment {
-    /// What moments look like.
+    /// Examples of the accepted syntax, for error messages.
     pub(super) const EXAMPLES: &str = "a time since the start such as \"90 s\", or a time of day such as \"09:30\" or \"Tue \
          09:30\"";
 
-    /// The first such instant at or after `now` of a run that starts when the clock shows `start`; a
-    /// span that has passed is `now`.
+    /// Returns the first occurrence at or after `now`, in a run that starts at wall-clock time
+    /// `start`. A [`Self::Since`] time that has already passed yields `now`.
     pub fn next(self, start: Clock, now: Time) -> Time {
         match self {
             Self::Since(span) => now.max(Time::ZERO + span),
             Self::Daily(_) | Self::Weekly(_) => {
-                now + self.first(start.after(now)).since(Time::ZERO)
+                now + self.first_occurrence(start.after(now)).since(Time::ZERO)
             }
         }
     }
 
-    /// The last such instant until `now` of a run that starts when the clock shows `start`, if there was one; a span that
-    /// has passed is `now`.
-    pub(crate) fn last(self, start: Clock, now: Time) -> Option<Time> {
+    /// Returns the last occurrence at or before `now`, if any, in a run that starts at wall-clock
+    /// time `start`. A [`Self::Since`] time that has already passed yields `now`.
+    pub(crate) fn last_occurrence(self, start: Clock, now: Time) -> Option<Time> {
         let next = self.next(start, now);
         let period = match self {
             _ if next == now => return Some(now),
@@ -130,16 +130,15 @@ impl Moment {
             Self::Daily(_) => DAY,
             Self::Weekly(_) => WEEK,
         };
-        let passed = next.since(Time::ZERO);
-        (passed >= period).then(|| Time::ZERO + passed.saturating_sub(period))
+        let next_offset = next.since(Time::ZERO);
+        (next_offset >= period).then(|| Time::ZERO + next_offset.saturating_sub(period))
     }
 
-    /// The first such instant at or after the start of a run that starts when the clock shows
-    /// `start`.
-    pub(super) fn first(self, start: Clock) -> Time {
+    /// Returns the first occurrence in a run that starts at wall-clock time `start`.
+    pub(super) fn first_occurrence(self, start: Clock) -> Time {
         let until = |target: Span, period: Span| {
-            let behind = start.since_monday.as_nanos() % period.as_nanos();
-            Span::from_nanos((target.as_nanos() + period.as_nanos() - behind) % period.as_nanos())
+            let phase = start.since_monday.as_nanos() % period.as_nanos();
+            Span::from_nanos((target.as_nanos() + period.as_nanos() - phase) % period.as_nanos())
         };
         Time::ZERO
             + match self {
@@ -163,7 +162,7 @@ impl FromStr for Moment {
             return text.parse().map(Self::Weekly);
         }
         if text.contains(':') {
-            return time_of_day(text).map(Self::Daily);
+            return parse_time_of_day(text).map(Self::Daily);
         }
         text.parse().map(Self::Since).map_err(|error: QuantityError| match error {
             QuantityError::NoNumber => format!("invalid time; expected {}", Self::EXAMPLES),
@@ -180,23 +179,24 @@ impl FromStr for Clock {
         let Some((weekday, time)) = text.split_once(UNIT_SEPARATORS) else {
             return Err(format!("expected a weekday and a time of day, {example}"));
         };
-        let day = self::weekday(weekday).map_err(|message| format!("{message}, {example}"))?;
-        Ok(Self::new(DAY * day + time_of_day(time)?))
+        let day =
+            self::parse_weekday(weekday).map_err(|message| format!("{message}, {example}"))?;
+        Ok(Self::new(DAY * day + parse_time_of_day(time)?))
     }
 }
 
-/// The number of a weekday, from 0 for Monday.
-pub(super) fn weekday(name: &str) -> Result<u64, String> {
+/// Parses a weekday name into its index, with 0 for Monday.
+pub(super) fn parse_weekday(name: &str) -> Result<u64, String> {
     let day = WEEKDAYS.iter().position(|known| *known == name);
-    let otherwise = || format!("`{name}` is not a weekday; use one of {}", WEEKDAYS.join(", "));
-    day.map(|day| day as u64).ok_or_else(otherwise)
+    let error = || format!("`{name}` is not a weekday; use one of {}", WEEKDAYS.join(", "));
+    day.map(|day| day as u64).ok_or_else(error)
 }
 
-/// Reads "09:30" or "09:30:15" into the span since midnight.
-pub(super) fn time_of_day(text: &str) -> Result<Span, String> {
+/// Parses "09:30" or "09:30:15" into the time since midnight.
+pub(super) fn parse_time_of_day(text: &str) -> Result<Span, String> {
     let error = || format!("`{text}` is not a time of day; use the form \"09:30\" or \"09:30:15\"");
-    let number = |digits: &str, limit: u64, shortest: usize| {
-        let is_number = (shortest..=2).contains(&digits.len())
+    let number = |digits: &str, limit: u64, min_digits: usize| {
+        let is_number = (min_digits..=2).contains(&digits.len())
             && digits.bytes().all(|digit| digit.is_ascii_digit());
         digits.parse().ok().filter(|&number: &u64| is_number && number < limit).ok_or_else(error)
     };
@@ -216,7 +216,7 @@ mod tests {
     use proptest::prelude::*;
 
     fn first(moment: &str, start: &str) -> Time {
-        moment.parse::<Moment>().unwrap().first(start.parse().unwrap())
+        moment.parse::<Moment>().unwrap().first_occurrence(start.parse().unwrap())
     }
 
     fn hours(hours: u64) -> Time {
@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn a_moment_is_the_first_such_instant_at_or_after_the_start() {
+    fn first_occurrence_is_at_or_after_the_start() {
         assert_eq!(first("90 s", "Tue 08:00"), Time::ZERO + Span::from_secs(90));
         assert_eq!(first("08:00", "Tue 08:00"), hours(0));
         assert_eq!(first("09:00", "Tue 08:00"), hours(1));
@@ -237,16 +237,17 @@ mod tests {
     }
 
     #[test]
-    fn a_moment_has_come_before_or_not() {
+    fn last_occurrence_is_none_before_the_first() {
         let start: Clock = "Tue 08:00".parse().unwrap();
-        let last = |text: &str, now| text.parse::<Moment>().unwrap().last(start, hours(now));
+        let last =
+            |text: &str, now| text.parse::<Moment>().unwrap().last_occurrence(start, hours(now));
         assert_eq!((last("22:00", 13), last("22:00", 14)), (None, Some(hours(14))));
         assert_eq!((last("22:00", 40), last("Wed 09:00", 40)), (Some(hours(38)), Some(hours(25))));
         assert_eq!((last("5 h", 4), last("5 h", 6)), (None, Some(hours(6))));
     }
 
     #[test]
-    fn a_moment_comes_again() {
+    fn next_occurrence_repeats_daily_or_weekly() {
         let start: Clock = "Tue 08:00".parse().unwrap();
         let next = |text: &str, now| text.parse::<Moment>().unwrap().next(start, hours(now));
         assert_eq!(next("22:00", 1), hours(14));
@@ -258,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_moment_is_refused() {
+    fn invalid_times_are_rejected() {
         for text in [
             "",
             "soon",
@@ -285,18 +286,18 @@ mod tests {
 
     proptest! {
         #[test]
-        fn clocks_read_what_they_print(seconds in 0..7 * 86_400_u64) {
+        fn clock_round_trips_through_text(seconds in 0..7 * 86_400_u64) {
             let clock = Clock::new(Span::from_secs(seconds));
             prop_assert_eq!(clock.to_string().parse(), Ok(clock));
         }
 
         #[test]
-        fn the_clock_shows_a_moment_when_it_comes(
+        fn clock_at_first_occurrence_equals_the_target(
             start in 0..7 * 86_400_u64,
             target in 0..7 * 86_400_u64,
         ) {
             let [start, target] = [start, target].map(|it| Clock::new(Span::from_secs(it)));
-            prop_assert_eq!(start.after(Moment::Weekly(target).first(start)), target);
+            prop_assert_eq!(start.after(Moment::Weekly(target).first_occurrence(start)), target);
         }
     }
 }

@@ -1,240 +1,265 @@
-//! What a short scenario leaves out: a LAN, clients, somebody to send to, a document, and who sends what to
-//! whom. It becomes part of the tree, with the place "default", so that `explain` shows it and `--set` changes it.
-//! Only what would be an error otherwise is filled in.
+//! Fills in what a minimal scenario omits: a LAN, clients, a remote fax machine, a document, and
+//! the senders and recipients of traffic.
+//!
+//! The defaults are added to the tree with the origin "default", so that `explain` shows them and
+//! `--set` can override them. A value is filled in only if its absence would be an error.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::groups::{self, COUNT};
-use super::kind::Kind;
-use super::names::names_of;
-use super::problem::Place;
-use super::tree::{Entry, Node, Table, Value, quoted};
+use super::error::SourceLocation;
+use super::groups::{self, COUNT_KEY};
+use super::kind::EntityKind;
+use super::names::declared_names;
+use super::tree::{Entry, Node, Table, Value, quote_string};
 use crate::ordering::CollectByInsertion as _;
 
-/// The LAN of a scenario that has none.
-const LAN: (&str, &str) = ("lan", "{}");
-/// The clients of a server.
-const CLIENTS: &str = "clients";
-/// Who faxes come from and go to: as many as there are calls, with what machines of today negotiate at least.
-const FACSIMILE: (&str, &str) =
+/// Name and TOML table of the default LAN.
+const DEFAULT_LAN: (&str, &str) = ("lan", "{}");
+/// The name of the default terminal, or its suffix if there are several servers.
+const CLIENTS_NAME: &str = "clients";
+/// Name and TOML table of the default remote fax machine. It has enough lines for any number of
+/// calls, and the minimum capabilities of a modern machine.
+const DEFAULT_FACSIMILE: (&str, &str) =
     ("remote", r#"{ modem = "14400 V.17", ecm = true, coding = "MMR", lines = 10000 }"#);
-/// What is sent: test charts with little, usual and much on them.
-const DOCUMENT: (&str, &str) =
+/// Name and TOML table of the default document: ITU-T test charts with sparse, typical and dense
+/// content.
+const DEFAULT_DOCUMENT: (&str, &str) =
     ("letter", r#"{ pages = ["itu1", "itu4", "itu5"], count = { geometric = 2 } }"#);
 
-/// Adds the parts that are needed and that a file has none of, before options change them.
-pub(super) fn add_parts(root: &mut Table) {
-    let has_none = |root: &Table, kind: Kind| names_of(root, kind).is_empty();
-    let is_on_default =
-        |server: &Table| server.get("lan").is_none_or(|lan| first_name(&lan.value) == Some(LAN.0));
-    if has_none(root, Kind::Lan) && parts(root, Kind::Server).any(|(_, it)| is_on_default(it)) {
-        add(root, Kind::Lan, LAN.0, LAN.1);
+/// Adds a default entity of each kind that the scenario needs but does not define. Runs before the
+/// overrides are applied.
+pub(super) fn add_missing_entities(root: &mut Table) {
+    let has_none = |root: &Table, kind: EntityKind| declared_names(root, kind).is_empty();
+    let is_on_default_lan = |server: &Table| {
+        server.get("lan").is_none_or(|lan| first_name(&lan.value) == Some(DEFAULT_LAN.0))
+    };
+    if has_none(root, EntityKind::Lan)
+        && entities(root, EntityKind::Server).any(|(_, it)| is_on_default_lan(it))
+    {
+        add_entity(root, EntityKind::Lan, DEFAULT_LAN.0, DEFAULT_LAN.1);
     }
-    // The rows of a log say all this themselves.
+    // Traffic with a `log` takes its endpoints and documents from the rows of the log.
     let lacks = |key: &str| {
-        let mut traffic = root.tables(Kind::Traffic.key()).filter(|it| it.get("log").is_none());
+        let mut traffic =
+            root.tables(EntityKind::Traffic.key()).filter(|it| it.get("log").is_none());
         traffic.any(|it| it.get(key).is_none())
     };
-    let (lacks_ends, lacks_documents) = (lacks("from") || lacks("to"), lacks("documents"));
-    // Who names a part of a short scenario means that.
-    let names = |keys: &[&str], is_it: fn(&str) -> bool| {
-        let traffic = root.tables(Kind::Traffic.key()).collect::<Vec<_>>();
+    let (lacks_endpoints, lacks_documents) = (lacks("from") || lacks("to"), lacks("documents"));
+    // A reference to a default entity by name also causes it to be added.
+    let refers_to = |keys: &[&str], predicate: fn(&str) -> bool| {
+        let traffic = root.tables(EntityKind::Traffic.key()).collect::<Vec<_>>();
         let mut values = traffic.iter().flat_map(|it| keys.iter().filter_map(|key| it.get(key)));
-        values.any(|node| names_in(&node.value).into_iter().any(is_it))
+        values.any(|node| names_in(&node.value).into_iter().any(predicate))
     };
-    let ends = ["from", "to"];
-    let names_clients = names(&ends, |name| name.ends_with(CLIENTS));
-    let names_facsimile = names(&ends, |name| name == FACSIMILE.0);
-    let names_document = names(&["documents"], |name| name == DOCUMENT.0);
-    if (lacks_ends || names_clients) && has_none(root, Kind::Terminal) {
+    let endpoint_keys = ["from", "to"];
+    let uses_clients = refers_to(&endpoint_keys, |name| name.ends_with(CLIENTS_NAME));
+    let uses_facsimile = refers_to(&endpoint_keys, |name| name == DEFAULT_FACSIMILE.0);
+    let uses_document = refers_to(&["documents"], |name| name == DEFAULT_DOCUMENT.0);
+    if (lacks_endpoints || uses_clients) && has_none(root, EntityKind::Terminal) {
         add_clients(root);
     }
-    if (lacks_ends || names_facsimile) && has_none(root, Kind::Facsimile) {
-        add(root, Kind::Facsimile, FACSIMILE.0, FACSIMILE.1);
+    if (lacks_endpoints || uses_facsimile) && has_none(root, EntityKind::Facsimile) {
+        add_entity(root, EntityKind::Facsimile, DEFAULT_FACSIMILE.0, DEFAULT_FACSIMILE.1);
     }
-    if (lacks_documents || names_document) && has_none(root, Kind::Document) {
-        add(root, Kind::Document, DOCUMENT.0, DOCUMENT.1);
+    if (lacks_documents || uses_document) && has_none(root, EntityKind::Document) {
+        add_entity(root, EntityKind::Document, DEFAULT_DOCUMENT.0, DEFAULT_DOCUMENT.1);
     }
 }
 
-/// Who stands in for senders and numbers called, or for numbers dialled and callers, that are no part of the scenario:
-/// those that a short scenario has, which are added where they are not there yet.
-pub(super) fn stand_ins(root: &mut Table, kind: Kind) -> Value {
-    let of_default = |root: &Table| {
-        let parts = parts(root, kind).filter(|(_, part)| part.place == Place::Default);
-        parts.map(|(name, _)| name.to_owned()).collect::<Vec<_>>()
+/// Returns the names of the default terminals or facsimiles, adding them if necessary. They stand
+/// in for the parties in a log that the scenario does not define.
+pub(super) fn ensure_stand_ins(root: &mut Table, kind: EntityKind) -> Value {
+    let default_names = |root: &Table| {
+        let defaults =
+            entities(root, kind).filter(|(_, entity)| entity.location == SourceLocation::Default);
+        defaults.map(|(name, _)| name.to_owned()).collect::<Vec<_>>()
     };
-    if of_default(root).is_empty() {
-        if kind == Kind::Terminal {
+    if default_names(root).is_empty() {
+        if kind == EntityKind::Terminal {
             add_clients(root);
         } else {
-            add(root, kind, FACSIMILE.0, FACSIMILE.1);
+            add_entity(root, kind, DEFAULT_FACSIMILE.0, DEFAULT_FACSIMILE.1);
         }
     }
-    let node = |name: String| Node { value: Value::Text(name), place: Place::Default };
-    Value::List(of_default(root).into_iter().map(node).collect())
+    let node = |name: String| Node { value: Value::Text(name), location: SourceLocation::Default };
+    Value::List(default_names(root).into_iter().map(node).collect())
 }
 
-/// The only document, which is added where there is none.
-pub(super) fn only_document(root: &mut Table) -> Option<Value> {
-    if names_of(root, Kind::Document).is_empty() {
-        add(root, Kind::Document, DOCUMENT.0, DOCUMENT.1);
+/// Returns the name of the only document, adding the default document if there is none. Returns
+/// `None` if there are several.
+pub(super) fn ensure_sole_document(root: &mut Table) -> Option<Value> {
+    if declared_names(root, EntityKind::Document).is_empty() {
+        add_entity(root, EntityKind::Document, DEFAULT_DOCUMENT.0, DEFAULT_DOCUMENT.1);
     }
-    only(root, Kind::Document)
+    sole_name(root, EntityKind::Document)
 }
 
-/// Whether a part of this kind, or a member of a group, is called so.
-pub(super) fn is_part(root: &Table, kind: Kind, name: &str) -> bool {
-    let entries = root.table(kind.key()).map_or(&[][..], |parts| &parts.entries);
+/// Returns whether an entity of `kind`, or a member of a group of that kind, is called `name`.
+pub(super) fn has_entity(root: &Table, kind: EntityKind, name: &str) -> bool {
+    let entries = root.table(kind.key()).map_or(&[][..], |entities| &entities.entries);
     entries.iter().any(|entry| entry.key == name) || groups::is_member(entries, name)
 }
 
-/// Adds the clients of each server.
+/// Adds one terminal for each server.
 fn add_clients(root: &mut Table) {
-    let servers: Vec<_> = parts(root, Kind::Server).map(|(name, _)| name.to_owned()).collect();
+    let servers: Vec<_> =
+        entities(root, EntityKind::Server).map(|(name, _)| name.to_owned()).collect();
     for server in &servers {
         let name = match servers.len() {
-            1 => CLIENTS.to_owned(),
-            _ => format!("{server}-{CLIENTS}"),
+            1 => CLIENTS_NAME.to_owned(),
+            _ => format!("{server}-{CLIENTS_NAME}"),
         };
-        add(root, Kind::Terminal, &name, &format!("{{ server = {} }}", quoted(server)));
+        add_entity(
+            root,
+            EntityKind::Terminal,
+            &name,
+            &format!("{{ server = {} }}", quote_string(server)),
+        );
     }
 }
 
-/// Adds a part, under another name where something else has this one.
-fn add(root: &mut Table, kind: Kind, name: &str, keys: &str) {
+/// Adds an entity defined by `table_toml`. If `name` is taken, a numeric suffix is appended.
+fn add_entity(root: &mut Table, kind: EntityKind, name: &str, table_toml: &str) {
     let is_taken = |name: &str| {
-        Kind::ALL.into_iter().any(|kind| names_of(root, kind).iter().any(|(it, _)| *it == name))
+        EntityKind::ALL
+            .into_iter()
+            .any(|kind| declared_names(root, kind).iter().any(|(it, _)| *it == name))
     };
-    let mut free = name.to_owned();
+    let mut unique_name = name.to_owned();
     let mut number = 2;
-    while is_taken(&free) {
-        free = format!("{name}-{number}");
+    while is_taken(&unique_name) {
+        unique_name = format!("{name}-{number}");
         number += 1;
     }
-    if let Some(parts) = root.table_mut(kind.key(), &Place::Default) {
-        parts.set(&free, Node::default(keys));
+    if let Some(entities) = root.table_or_insert(kind.key(), &SourceLocation::Default) {
+        entities.set(&unique_name, Node::parse_default(table_toml));
     }
 }
 
-/// Gives parts and traffic the keys that follow from the rest of the file, once options have changed it and members
-/// of groups have what their groups say.
-pub(super) fn fill_in(root: &mut Table) {
-    let only_lan = only(root, Kind::Lan);
-    parts_mut(root, Kind::Server).for_each(|server| fill(server, "lan", only_lan.as_ref()));
-    fill_in_terminals(root);
-    fill_in_traffic(root);
+/// Adds the keys of servers, terminals and traffic that can be inferred from the rest of the file.
+/// Runs after the overrides are applied and group members have inherited their group's keys.
+pub(super) fn infer_keys(root: &mut Table) {
+    let only_lan = sole_name(root, EntityKind::Lan);
+    entities_mut(root, EntityKind::Server)
+        .for_each(|server| set_if_absent(server, "lan", only_lan.as_ref()));
+    infer_terminal_keys(root);
+    infer_traffic_keys(root);
 }
 
-/// A terminal belongs to the only server, and is on its server's LAN.
-fn fill_in_terminals(root: &mut Table) {
+/// Defaults each terminal's `server` to the only server, and its `lan` to the LAN of its server.
+fn infer_terminal_keys(root: &mut Table) {
     let value = |table: &Table, key: &str| table.get(key).map(|node| node.value.clone());
-    let only_server = only(root, Kind::Server);
-    let groups_of_lans: BTreeSet<_> = parts(root, Kind::Lan)
-        .filter(|(_, lan)| lan.get(COUNT).is_some())
+    let only_server = sole_name(root, EntityKind::Server);
+    let lan_groups: BTreeSet<_> = entities(root, EntityKind::Lan)
+        .filter(|(_, lan)| lan.get(COUNT_KEY).is_some())
         .map(|(name, _)| name.to_owned())
         .collect_by_insertion();
-    let servers: BTreeMap<_, _> = parts(root, Kind::Server)
-        .map(|(name, server)| (name.to_owned(), (value(server, "lan"), value(server, COUNT))))
+    let servers: BTreeMap<_, _> = entities(root, EntityKind::Server)
+        .map(|(name, server)| (name.to_owned(), (value(server, "lan"), value(server, COUNT_KEY))))
         .collect_by_insertion();
-    let entries = root.table(Kind::Server.key()).map_or_else(Vec::new, |it| it.entries.clone());
-    for terminal in parts_mut(root, Kind::Terminal) {
-        let is_one_of_many = terminal.get(COUNT).is_some();
-        if is_one_of_many || servers.values().all(|(_, count)| count.is_none()) {
-            fill(terminal, "server", only_server.as_ref());
+    let entries =
+        root.table(EntityKind::Server.key()).map_or_else(Vec::new, |it| it.entries.clone());
+    for terminal in entities_mut(root, EntityKind::Terminal) {
+        let is_terminal_group = terminal.get(COUNT_KEY).is_some();
+        if is_terminal_group || servers.values().all(|(_, count)| count.is_none()) {
+            set_if_absent(terminal, "server", only_server.as_ref());
         }
         let server = terminal.get("server").and_then(|server| first_name(&server.value));
         let Some(server) = server else { continue };
         if let Some(Entry { key: group, .. }) = groups::group_of(&entries, server) {
-            // Of a group of LANs each member of the group has the one of its number.
+            // The server is a group member. If its group is on a group of LANs, use the LAN with
+            // the same member number.
             let number = &server[group.len()..];
             let lan = servers.get(group).and_then(|(lan, _)| first_name(lan.as_ref()?));
-            let is_group = |lan: &&str| groups_of_lans.contains(*lan);
-            let member = lan.filter(is_group).map(|lan| format!("{lan}{number}"));
-            let own = member.or_else(|| lan.map(str::to_owned));
-            fill(terminal, "lan", own.map(Value::Text).as_ref());
+            let is_lan_group = |lan: &&str| lan_groups.contains(*lan);
+            let member = lan.filter(is_lan_group).map(|lan| format!("{lan}{number}"));
+            let resolved = member.or_else(|| lan.map(str::to_owned));
+            set_if_absent(terminal, "lan", resolved.map(Value::Text).as_ref());
             continue;
         }
         let Some((lan, count)) = servers.get(server) else { continue };
-        if terminal.place == Place::Default {
-            fill(terminal, COUNT, count.as_ref());
+        if terminal.location == SourceLocation::Default {
+            set_if_absent(terminal, COUNT_KEY, count.as_ref());
         }
-        // Of a group of LANs each member of a group has the one of its number: its server's only where there are as
-        // many servers.
-        let is_group =
-            lan.as_ref().and_then(first_name).is_some_and(|lan| groups_of_lans.contains(lan));
-        let as_many = match (value(terminal, COUNT), count) {
-            (Some(Value::Integer(own)), Some(Value::Integer(count))) => own == *count,
+        // In a group of LANs, terminal n is on LAN n. That is its server's LAN only if the terminal
+        // group and the server group have the same size.
+        let is_lan_group =
+            lan.as_ref().and_then(first_name).is_some_and(|lan| lan_groups.contains(lan));
+        let is_same_size = match (value(terminal, COUNT_KEY), count) {
+            (Some(Value::Integer(resolved)), Some(Value::Integer(count))) => resolved == *count,
             _ => false,
         };
-        if as_many || !is_group {
-            fill(terminal, "lan", lan.as_ref());
+        if is_same_size || !is_lan_group {
+            set_if_absent(terminal, "lan", lan.as_ref());
         }
     }
 }
 
-/// Documents are the only ones, and go from all terminals to all facsimiles, or the other way where one end is given
-/// so.
-fn fill_in_traffic(root: &mut Table) {
-    let only_document = only(root, Kind::Document);
+/// Defaults `documents` to the only document, `from` to all terminals and `to` to all facsimiles.
+/// The direction is reversed if the endpoint that is given implies incoming traffic.
+fn infer_traffic_keys(root: &mut Table) {
+    let only_document = sole_name(root, EntityKind::Document);
     let [terminals, facsimiles] =
-        [Kind::Terminal, Kind::Facsimile].map(|kind| Ends::new(root, kind));
-    for traffic in root.tables_mut(Kind::Traffic.key()).filter(|it| it.get("log").is_none()) {
-        fill(traffic, "documents", only_document.as_ref());
+        [EntityKind::Terminal, EntityKind::Facsimile].map(|kind| EndpointSet::new(root, kind));
+    for traffic in root.tables_mut(EntityKind::Traffic.key()).filter(|it| it.get("log").is_none()) {
+        set_if_absent(traffic, "documents", only_document.as_ref());
         if traffic.get("xferfaxlog").is_some() {
             continue;
         }
-        let end = |key: &str| traffic.get(key).and_then(|end| first_name(&end.value));
-        let comes_in = end("from").is_some_and(|from| facsimiles.has(from))
-            || end("to").is_some_and(|to| terminals.has(to));
-        let is_sent = end("service").is_none_or(|service| service == "send");
+        let first_in =
+            |key: &str| traffic.get(key).and_then(|first_in| first_name(&first_in.value));
+        let is_incoming = first_in("from").is_some_and(|from| facsimiles.contains(from))
+            || first_in("to").is_some_and(|to| terminals.contains(to));
+        let is_plain_send = first_in("service").is_none_or(|service| service == "send");
         let (from, to) =
-            if comes_in { (&facsimiles, &terminals) } else { (&terminals, &facsimiles) };
-        fill(traffic, "from", from.names.as_ref());
-        // Whom a circular goes to nobody can guess.
-        if is_sent {
-            fill(traffic, "to", to.names.as_ref());
+            if is_incoming { (&facsimiles, &terminals) } else { (&terminals, &facsimiles) };
+        set_if_absent(traffic, "from", from.names.as_ref());
+        // The recipients of a broadcast, circulation or bulletin board cannot be inferred.
+        if is_plain_send {
+            set_if_absent(traffic, "to", to.names.as_ref());
         }
     }
 }
 
-/// All who can send and get documents of one kind.
-struct Ends {
+/// All terminals or all facsimiles of a scenario.
+struct EndpointSet {
     entries: Vec<Entry>,
-    /// Their names as traffic has them, if there are any.
+    /// The names of the endpoints, as a value for `from` or `to`. `None` if there are no endpoints.
     names: Option<Value>,
 }
 
-impl Ends {
-    fn new(root: &Table, kind: Kind) -> Self {
+impl EndpointSet {
+    fn new(root: &Table, kind: EntityKind) -> Self {
         let node = |(name, _): (&str, _)| Node {
             value: Value::Text(name.to_owned()),
-            place: Place::Default,
+            location: SourceLocation::Default,
         };
-        let mut names: Vec<_> = parts(root, kind).map(node).collect();
+        let mut names: Vec<_> = entities(root, kind).map(node).collect();
         let names = match names.len() {
             0 | 1 => names.pop().map(|node| node.value),
             _ => Some(Value::List(names)),
         };
-        let entries = root.table(kind.key()).map_or_else(Vec::new, |parts| parts.entries.clone());
+        let entries =
+            root.table(kind.key()).map_or_else(Vec::new, |entities| entities.entries.clone());
         Self { entries, names }
     }
 
-    fn has(&self, name: &str) -> bool {
+    fn contains(&self, name: &str) -> bool {
         self.entries.iter().any(|entry| entry.key == name) || groups::is_member(&self.entries, name)
     }
 }
 
-/// Gives a table a key that it lacks, where there is a value for it.
-fn fill(table: &mut Table, key: &str, value: Option<&Value>) {
+/// Sets `key` to `value` if the key is absent and `value` is `Some`.
+fn set_if_absent(table: &mut Table, key: &str, value: Option<&Value>) {
     if let (None, Some(value)) = (table.get(key), value) {
-        table.set(key, Node { value: value.clone(), place: Place::Default });
+        table.set(key, Node { value: value.clone(), location: SourceLocation::Default });
     }
 }
 
-/// The parts of a kind with their names: groups as one, without tables for single members.
-fn parts(root: &Table, kind: Kind) -> impl Iterator<Item = (&str, &Table)> {
-    let entries = root.table(kind.key()).map_or(&[][..], |parts| &parts.entries);
+/// Returns the entities of `kind` with their names. A group appears once; tables for its individual
+/// members are skipped.
+fn entities(root: &Table, kind: EntityKind) -> impl Iterator<Item = (&str, &Table)> {
+    let entries = root.table(kind.key()).map_or(&[][..], |entities| &entities.entries);
     entries.iter().filter_map(move |entry| match &entry.node.value {
         Value::Table(table) if !groups::is_member(entries, &entry.key) => {
             Some((entry.key.as_str(), table))
@@ -243,11 +268,11 @@ fn parts(root: &Table, kind: Kind) -> impl Iterator<Item = (&str, &Table)> {
     })
 }
 
-/// The tables of a kind's parts, to be changed.
-fn parts_mut(root: &mut Table, kind: Kind) -> impl Iterator<Item = &mut Table> {
+/// Returns the tables of all entities of `kind`, including those of individual group members.
+fn entities_mut(root: &mut Table, kind: EntityKind) -> impl Iterator<Item = &mut Table> {
     let entry = root.entries.iter_mut().find(|entry| entry.key == kind.key());
     let entries = match entry.map(|entry| &mut entry.node.value) {
-        Some(Value::Table(parts)) => &mut parts.entries[..],
+        Some(Value::Table(entities)) => &mut entities.entries[..],
         _ => &mut [],
     };
     entries.iter_mut().filter_map(|entry| match &mut entry.node.value {
@@ -256,14 +281,14 @@ fn parts_mut(root: &mut Table, kind: Kind) -> impl Iterator<Item = &mut Table> {
     })
 }
 
-/// The name of the only part of a kind.
-fn only(root: &Table, kind: Kind) -> Option<Value> {
-    let mut parts = parts(root, kind);
-    let (name, _) = parts.next()?;
-    parts.next().is_none().then(|| Value::Text(name.to_owned()))
+/// Returns the name of the entity of `kind`, if there is exactly one.
+fn sole_name(root: &Table, kind: EntityKind) -> Option<Value> {
+    let mut entities = entities(root, kind);
+    let (name, _) = entities.next()?;
+    entities.next().is_none().then(|| Value::Text(name.to_owned()))
 }
 
-/// All names that a value has: its own, those in its list, or its keys.
+/// Returns the names in a value: a string itself, the names in a list, or the keys of a table.
 fn names_in(value: &Value) -> Vec<&str> {
     match value {
         Value::Text(name) => vec![name],
@@ -273,7 +298,7 @@ fn names_in(value: &Value) -> Vec<&str> {
     }
 }
 
-/// The name that a value is, or the first one in its list.
+/// Returns a string value, or the first name in a list.
 fn first_name(value: &Value) -> Option<&str> {
     match value {
         Value::Text(name) => Some(name),

@@ -1,14 +1,14 @@
-//! Disturbances as a scenario file describes them: messages over the LANs that are lost, come twice or
-//! come late, though every part works. Never what anybody does about it.
+//! The `[[disturbances]]` section: LAN messages that are lost, duplicated or delayed although no
+//! component has failed.
 
 use serde_json::{Value as Json, json};
 
-use super::kind::Kind;
+use super::error::ScenarioError;
+use super::kind::EntityKind;
 use super::names::NAME_PATTERN;
-use super::problem::Problem;
-use super::reader::Reader;
+use super::parsers::{ValueParser, boolean, choice, instant, integer, one_or_many, quantity, text};
+use super::reader::ScenarioReader;
 use super::section::section;
-use super::shape::{Shape, boolean, choice, instant, one_or_many, quantity, text, whole};
 use super::tree::{Node as Value, Value as Content};
 use crate::protocol::Node;
 pub use crate::record::events::MessageFault;
@@ -27,21 +27,21 @@ section! {
         /// which breaks their session. Submissions from clients always arrive.
         effect: MessageFault = choice(&EFFECTS), default r#""lost""#;
         /// The sending servers and clients. Default: all.
-        from: Option<Vec<Node>> = one_or_many(Station), optional;
+        from: Option<Vec<Node>> = one_or_many(NodeNameParser), optional;
         /// The receiving servers and clients. Default: all.
-        to: Option<Vec<Node>> = one_or_many(Station), optional;
+        to: Option<Vec<Node>> = one_or_many(NodeNameParser), optional;
         /// Affects messages that arrive from this time on.
         at: Time = instant(), required;
         /// Its duration.
         r#for: Span = quantity("1 ms", "36525 d"), required;
         /// Affects only this many messages. Default: all.
-        messages: Option<u32> = whole(1, 1_000_000), optional;
+        messages: Option<u32> = integer(1, 1_000_000), optional;
         /// The delay of a late or duplicate message.
         by: Span = quantity("1 ms", "1 d"), default r#""1 s""#;
     }
 }
 
-/// Effects by their names.
+/// The values of the `effect` key.
 const EFFECTS: [(&str, MessageFault); 3] = [
     ("lost", MessageFault::Lost),
     ("doubled", MessageFault::Doubled),
@@ -49,43 +49,43 @@ const EFFECTS: [(&str, MessageFault); 3] = [
 ];
 
 impl Disturbance {
-    /// Whether it is about what arrives at `now` from one node at the other.
-    pub fn is_about(&self, now: Time, from: Node, to: Node) -> bool {
-        let among = |nodes: &Option<Vec<Node>>, node| {
+    /// Returns whether the disturbance affects a message from `from` to `to` that arrives at `now`.
+    pub fn applies_to(&self, now: Time, from: Node, to: Node) -> bool {
+        let includes = |nodes: &Option<Vec<Node>>, node| {
             nodes.as_ref().is_none_or(|nodes| nodes.contains(&node))
         };
         self.active
             && (self.at..self.at + self.r#for).contains(&now)
-            && among(&self.from, from)
-            && among(&self.to, to)
+            && includes(&self.from, from)
+            && includes(&self.to, to)
     }
 }
 
-/// The name of a server, a terminal or the queue.
-struct Station;
+/// Parses the name of a server, a terminal or the queue.
+struct NodeNameParser;
 
-impl Shape for Station {
+impl ValueParser for NodeNameParser {
     type Output = Node;
 
     fn schema(&self) -> Json {
         json!({ "type": "string", "pattern": NAME_PATTERN })
     }
 
-    fn wanted(&self) -> String {
+    fn expected(&self) -> String {
         "the name of a server or client".to_owned()
     }
 
-    fn read(&self, node: &Value, reader: &Reader) -> Result<Node, Problem> {
+    fn read(&self, node: &Value, reader: &ScenarioReader) -> Result<Node, ScenarioError> {
         let Content::Text(text) = &node.value else {
-            return Err(reader.wrong_kind(node, &self.wanted()));
+            return Err(reader.type_error(node, &self.expected()));
         };
-        let kinds = [Kind::Server, Kind::Terminal, Kind::Queue];
+        let kinds = [EntityKind::Server, EntityKind::Terminal, EntityKind::Queue];
         let found = reader.names.resolve(text, &kinds);
-        let (kind, number) = found.map_err(|message| reader.problem(&node.place, message))?;
+        let (kind, index) = found.map_err(|message| reader.error_at(&node.location, message))?;
         Ok(match kind {
-            Kind::Terminal => Node::Terminal(number.into()),
-            Kind::Queue => Node::Server(reader.queue_id()),
-            _ => Node::Server(number.into()),
+            EntityKind::Terminal => Node::Terminal(index.into()),
+            EntityKind::Queue => Node::Server(reader.queue_id()),
+            _ => Node::Server(index.into()),
         })
     }
 }

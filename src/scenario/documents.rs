@@ -1,13 +1,14 @@
-//! Documents and their pages as a scenario file describes them. Knows sizes, never what is on a
-//! page.
+//! The `[pages]` and `[documents]` sections. Pages are described by their sizes only, not by their
+//! content.
 
-use super::page_files::{FilePage, RESOLUTIONS, page_file};
-use super::problem::Problem;
-use super::reader::Reader;
-use super::section::{Section, section};
-use super::shape::{
-    Shape as _, WithUnit, choice, count_distribution, list, page_name, quantity, time_distribution,
+use super::error::ScenarioError;
+use super::page_files::{MeasuredPage, RESOLUTIONS, page_file};
+use super::parsers::{
+    QuantityParser, ValueParser as _, choice, count_distribution, list, page_name, quantity,
+    time_distribution,
 };
+use super::reader::ScenarioReader;
+use super::section::{Section, section};
 use super::tree::Table;
 use crate::engine::Distribution;
 use crate::network::page::{PageSizes, Resolution, charts};
@@ -20,29 +21,29 @@ section! {
         /// A black-and-white TIFF or PBM file, relative to the scenario file. Page sizes are
         /// computed at the document's `resolution`. A multi-page file adds all its pages to a
         /// document, in order.
-        file: Option<Vec<FilePage>> = page_file(), optional;
+        file: Option<Vec<MeasuredPage>> = page_file(), optional;
         /// Size of the bitmap. Without `file`, this and the next three keys are required.
-        raw: Option<Octets> = octets(), optional;
+        raw: Option<Octets> = page_size(), optional;
         /// Size with Modified Huffman encoding (T.4 one-dimensional).
-        mh: Option<Octets> = octets(), optional;
+        mh: Option<Octets> = page_size(), optional;
         /// Size with Modified READ encoding (T.4 two-dimensional).
-        mr: Option<Octets> = octets(), optional;
+        mr: Option<Octets> = page_size(), optional;
         /// Size with Modified Modified READ encoding (T.6).
-        mmr: Option<Octets> = octets(), optional;
+        mmr: Option<Octets> = page_size(), optional;
     }
 }
 
-/// A page kind of the scenario's own, next to the ITU-T test charts itu1 to itu8. That of a file has the sizes of its first
-/// page at standard resolution.
+/// A custom page type, in addition to the ITU-T test charts itu1 to itu8. A type defined by a file
+/// has the sizes of the file's first page at standard resolution.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PageSpec {
     /// Size of the bitmap.
     pub raw: Octets,
-    /// Size when coded by modified Huffman (T.4 one-dimensional).
+    /// Size with Modified Huffman encoding (T.4 one-dimensional).
     pub mh: Octets,
-    /// Size when coded by modified READ (T.4 two-dimensional).
+    /// Size with Modified READ encoding (T.4 two-dimensional).
     pub mr: Octets,
-    /// Size when coded by modified modified READ (T.6).
+    /// Size with Modified Modified READ encoding (T.6).
     pub mmr: Octets,
 }
 
@@ -63,56 +64,61 @@ section! {
     }
 }
 
-/// A kind of document, with its page kinds resolved to sizes.
+/// A document type, with its page types resolved to sizes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DocumentSpec {
     /// Sizes of the pages, at least one.
     pub pages: Vec<PageSizes>,
-    /// How many pages, each drawn from `pages`; when absent exactly `pages`, in order.
+    /// The distribution of the page count; each page is sampled from `pages`. If `None`, the
+    /// document consists of exactly `pages`, in order.
     pub count: Option<Distribution>,
-    /// At which resolution its pages were scanned.
+    /// The scan resolution of the pages.
     pub resolution: Resolution,
-    /// How long a call with it holds a line in all, if that is given.
+    /// The total line holding time of a call with this document, if specified.
     pub holding_time: Option<Distribution>,
 }
 
-fn octets() -> WithUnit<Octets> {
+fn page_size() -> QuantityParser<Octets> {
     quantity("1 B", "1 GiB")
 }
 
-fn resolve_page(keys: PageKeys, table: &Table, reader: &Reader) -> Result<PageSpec, Problem> {
-    const SIZES: [&str; 4] = ["raw", "mh", "mr", "mmr"];
-    let given = SIZES.iter().find(|key| table.get(key).is_some());
+fn resolve_page(
+    keys: PageKeys,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<PageSpec, ScenarioError> {
+    const SIZE_KEYS: [&str; 4] = ["raw", "mh", "mr", "mmr"];
+    let size_key = SIZE_KEYS.iter().find(|key| table.get(key).is_some());
     if let Some(pages) = keys.file {
-        if let Some(key) = given {
+        if let Some(key) = size_key {
             let message = format!("the page sizes come from `file`; remove `{key}`");
-            return Err(reader.problem_of_keys(table, &[key], &message));
+            return Err(reader.error_at_keys(table, &[key], &message));
         }
-        let PageSizes { raw, mh, mr, mmr } = pages[0].at(Resolution::Standard);
+        let PageSizes { raw, mh, mr, mmr } = pages[0].sizes_at(Resolution::Standard);
         return Ok(PageSpec { raw, mh, mr, mmr });
     }
-    if given.is_none() {
+    if size_key.is_none() {
         let message =
             "this page type has no content; add `file = ...` with the path of a TIFF or PBM file";
-        return Err(reader.problem(&table.place, message));
+        return Err(reader.error_at(&table.location, message));
     }
-    let size = |key| reader.required(table, key, &octets());
+    let size = |key| reader.required(table, key, &page_size());
     let page = PageSpec { raw: size("raw")?, mh: size("mh")?, mr: size("mr")?, mmr: size("mmr")? };
-    for (key, coded) in [("mh", page.mh), ("mr", page.mr), ("mmr", page.mmr)] {
-        if coded > page.raw {
+    for (key, encoded) in [("mh", page.mh), ("mr", page.mr), ("mmr", page.mmr)] {
+        if encoded > page.raw {
             let message = format!(
-                "`{key}` ({coded}) exceeds `raw` ({}); an encoded page cannot be larger than its \
+                "`{key}` ({encoded}) exceeds `raw` ({}); an encoded page cannot be larger than its \
                  bitmap",
                 page.raw
             );
-            return Err(reader.problem_of_keys(table, &[key], &message));
+            return Err(reader.error_at_keys(table, &[key], &message));
         }
     }
     Ok(page)
 }
 
 impl PageSpec {
-    /// Its sizes.
+    /// Returns the size of the page in each encoding.
     pub fn sizes(&self) -> PageSizes {
         PageSizes { raw: self.raw, mh: self.mh, mr: self.mr, mmr: self.mmr }
     }
@@ -121,22 +127,22 @@ impl PageSpec {
 fn resolve_document(
     document: DocumentKeys,
     _: &Table,
-    reader: &Reader,
-) -> Result<DocumentSpec, Problem> {
-    let own = |name: &str| reader.root.table("pages").and_then(|pages| pages.table(name));
+    reader: &ScenarioReader,
+) -> Result<DocumentSpec, ScenarioError> {
+    let custom_type = |name: &str| reader.root.table("pages").and_then(|pages| pages.table(name));
     let mut pages = Vec::new();
     for name in &document.pages {
-        let Some(kind) = own(name) else {
+        let Some(page_type) = custom_type(name) else {
             let chart = charts::lookup(name, document.resolution);
-            pages.push(chart.expect("a name that is no page kind's is a test chart's"));
+            pages.push(chart.expect("a page name is either a custom type or a test chart"));
             continue;
         };
-        match kind.get("file") {
+        match page_type.get("file") {
             Some(file) => {
                 let file = page_file().read(file, reader)?;
-                pages.extend(file.iter().map(|page| page.at(document.resolution)));
+                pages.extend(file.iter().map(|page| page.sizes_at(document.resolution)));
             }
-            None => pages.push(PageKeys::read(kind, reader)?.sizes()),
+            None => pages.push(PageKeys::read(page_type, reader)?.sizes()),
         }
     }
     let DocumentKeys { count, resolution, holding_time, .. } = document;

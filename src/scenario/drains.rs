@@ -1,9 +1,9 @@
-//! Drains as a scenario file describes them: which server is taken out of use as planned, when, and
-//! for how long. Never what the server does about it.
+//! The `[[drains]]` section: which server is taken out of service for planned downtime, when, and
+//! for how long.
 
 use super::names::Name;
+use super::parsers::{boolean, instant, name, quantity, text};
 use super::section::section;
-use super::shape::{boolean, instant, name, quantity, text};
 use crate::ids::ServerId;
 use crate::units::{Span, Time};
 

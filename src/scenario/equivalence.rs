@@ -1,30 +1,34 @@
-//! Compares the texts of scenario files without loading them, and finds the policies that they name.
+//! Compares the texts of scenario files without loading them, and finds the policies that they
+//! name.
 
 use toml::{Table, Value};
 
-use super::rules::as_written;
+use super::policy_names::canonical_policy_name;
 
-/// Keys of scenarios, and options, whose values are policies.
+/// The scenario keys and command-line options whose values are policy names.
 pub(crate) const POLICY_KEYS: [&str; 2] = ["rules", "baseline"];
 
-/// Whether two scenario files differ only in comments, layout, title and the name of the patent's policy. The order of tables
-/// counts, since it numbers the servers.
-pub(crate) fn are_equivalent(one: &str, other: &str) -> bool {
+/// Returns whether two scenario files differ only in comments, layout, title and the spelling of
+/// the patent's policy (`seed` or `patent`). The order of tables matters, because it determines the
+/// server IDs.
+pub(crate) fn are_equivalent(left: &str, right: &str) -> bool {
     let normalised = |text: &str| {
         let mut table = text.parse::<Table>().ok()?;
         table.retain(|key, _| key != "title");
-        each_policy(&mut table, &mut |name| *name = as_written(name).into_owned());
+        for_each_policy(&mut table, &mut |name| *name = canonical_policy_name(name).into_owned());
         if let Some(Value::Table(settings)) = table.get_mut("settings") {
-            let renamed = |(name, value): (String, _)| (as_written(&name).into_owned(), value);
+            let renamed =
+                |(name, value): (String, _)| (canonical_policy_name(&name).into_owned(), value);
             *settings = std::mem::take(settings).into_iter().map(renamed).collect();
         }
         Some(table.to_string())
     };
-    normalised(one).is_some_and(|one| Some(one) == normalised(other))
+    normalised(left).is_some_and(|left| Some(left) == normalised(right))
 }
 
-/// Visits the policies that a scenario names: its own, those of its study, and those of its expectations.
-pub(crate) fn each_policy(scenario: &mut Table, visit: &mut dyn FnMut(&mut String)) {
+/// Calls `visit` on each policy name in a scenario: at the top level, in its study and in its
+/// expectations.
+pub(crate) fn for_each_policy(scenario: &mut Table, visit: &mut dyn FnMut(&mut String)) {
     fn items(value: &mut Value) -> &mut [Value] {
         match value {
             Value::Array(items) => items,
@@ -36,7 +40,7 @@ pub(crate) fn each_policy(scenario: &mut Table, visit: &mut dyn FnMut(&mut Strin
             match item {
                 Value::String(name) if POLICY_KEYS.contains(&key.as_str()) => visit(name),
                 Value::Table(table) if key == "study" || key == "expect" => {
-                    each_policy(table, visit);
+                    for_each_policy(table, visit);
                 }
                 _ => {}
             }
@@ -52,7 +56,7 @@ mod tests {
                         [study]\nrules = ['seed', 'hardened']\n[[expect]]\nrules = 'seed'\n";
 
     #[test]
-    fn comments_and_the_policys_other_name_make_no_difference() {
+    fn comments_title_and_policy_alias_are_ignored() {
         let reworded = format!(
             "# A site.\r\ntitle = 'Site'\n{}",
             SITE.replace("seed", "patent").replace('\'', "\"")
@@ -61,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn values_and_the_order_of_servers_do() {
+    fn different_values_or_server_order_are_not_equivalent() {
         for (old, new) in [
             ("x = 1", "x = 2"),
             ("[servers.a]\n[servers.b]", "[servers.b]\n[servers.a]"),

@@ -1,19 +1,19 @@
-//! Expectations as a scenario file describes them: which measure is to be on which side of which
-//! limit. Knows the names and units of measures, never their values.
+//! The `[[expect]]` section: claims that compare a metric with a limit. This module validates
+//! metric names and units; it does not evaluate the claims.
 
 use std::fmt::{self, Write as _};
 
 use serde_json::{Value as Json, json};
 
-use super::kind::Kind;
-use super::problem::{Place, Problem};
-use super::reader::Reader;
-use super::rules::RulesName;
+use super::error::{ScenarioError, SourceLocation};
+use super::hints::{hint, quoted_list};
+use super::kind::EntityKind;
+use super::parsers::{ValueParser, boolean, integer, list, one_or_many, positive_fraction, text};
+use super::policy_names::PolicyNameParser;
+use super::reader::ScenarioReader;
 use super::section::section;
-use super::sequence::MessageText;
-use super::shape::{Shape, boolean, list, one_or_many, share, text, whole};
+use super::sequence::MessageParser;
 use super::tree::{Node, Table, Value};
-use super::words::{hint, quoted_list};
 use crate::record::metrics;
 use crate::units::text::{Quantity, QuantityError};
 use crate::units::{Octets, Span};
@@ -24,24 +24,24 @@ section! {
         /// One or more conditions: a metric from `faxsim metrics`, an operator (`<`, `<=`, `>`,
         /// `>=`, `==` or `!=`) and a limit in the metric's unit, as in `delivery_time.p95 < 120 s`.
         /// `~` requires an exact value to lie in the 99 % confidence interval of the mean.
-        that: Vec<Claim> = one_or_many(ClaimText).at_least(0), default "[]";
+        that: Vec<MetricClaim> = one_or_many(ClaimParser).at_least(0), default "[]";
         /// Messages that some fax must have in this order, with any others in between. Write each
         /// as `faxsim trace --format letters` prints it, or as its letter, as in `["a", "d"]`.
-        messages: Vec<String> = one_or_many(MessageText).at_least(0), default "[]";
+        messages: Vec<String> = one_or_many(MessageParser).at_least(0), default "[]";
         /// Tests the mean of this many runs, with random seeds 1, 2, 3 and so on. It passes if the
         /// whole 95 % confidence interval meets the limit, and fails if none of it does. Default:
         /// one run with the scenario's random seed.
-        replications: Option<u32> = whole(2, 100_000), optional;
+        replications: Option<u32> = integer(2, 100_000), optional;
         /// The policies to test. Default: the scenario's own.
-        rules: Option<Vec<&'static str>> = one_or_many(RulesName), optional;
+        rules: Option<Vec<&'static str>> = one_or_many(PolicyNameParser), optional;
         /// Overrides for its runs, each `path=value` as for `--set`.
         set: Vec<String> = list(text()), default "[]";
         /// With `~` and `faxsim test --full`: maximum half-width of the interval, as a fraction of
         /// the exact value. Default: 0.01, or 0.05 for a probability below 0.01.
-        within: Option<f64> = share(), optional;
+        within: Option<f64> = positive_fraction(), optional;
         /// With `~`: how far the exact value may lie outside the interval, as a fraction of that
         /// value. For theory about systems too large to simulate.
-        allowance: Option<f64> = share(), optional;
+        allowance: Option<f64> = positive_fraction(), optional;
         /// With `~`: check it only in `faxsim test --full`, because a short run is too imprecise.
         only_full: bool = boolean(), default "false";
     }
@@ -49,23 +49,23 @@ section! {
 
 section! {
     /// Overrides that `faxsim test --full` applies to expectations with `~`.
-    pub struct Full {
+    pub struct FullTestOverrides {
         /// Duration of each run. Default: unchanged.
-        length: Option<Span> = super::shape::quantity("1 ms", "36525 d"), optional;
+        length: Option<Span> = super::parsers::quantity("1 ms", "36525 d"), optional;
         /// Number of runs. Default: that of the expectation.
-        replications: Option<u32> = whole(2, 1_000_000), optional;
+        replications: Option<u32> = integer(2, 1_000_000), optional;
     }
 }
 
 fn check_expectation(
     expectation: Expectation,
     table: &Table,
-    reader: &Reader,
-) -> Result<Expectation, Problem> {
+    reader: &ScenarioReader,
+) -> Result<Expectation, ScenarioError> {
     let Expectation { that, messages, replications, rules, set, within, allowance, only_full } =
         &expectation;
-    let agrees = that.iter().any(|claim| claim.comparison == Comparison::Agrees);
-    let problem = |key: &str, message| Err(reader.problem_of_keys(table, &[key], message));
+    let has_approximate = that.iter().any(|claim| claim.comparison == Comparison::Agrees);
+    let problem = |key: &str, message| Err(reader.error_at_keys(table, &[key], message));
     if that.is_empty() && messages.is_empty() {
         return problem(
             "that",
@@ -73,7 +73,7 @@ fn check_expectation(
              \"delivery_time.p95 < 120 s\", or `messages = ...`",
         );
     }
-    if agrees && replications.is_none() {
+    if has_approximate && replications.is_none() {
         return problem(
             "that",
             "comparing a mean with an exact value needs several runs; add `replications = 20`",
@@ -85,75 +85,78 @@ fn check_expectation(
             "`rules` already sets the policy of this expectation; remove it from `set`",
         );
     }
-    let given = [
+    let approximate_only = [
         ("within", within.is_some()),
         ("allowance", allowance.is_some()),
         ("only-full", *only_full),
     ];
-    for (key, given) in given {
-        if given && !agrees {
+    for (key, approximate_only) in approximate_only {
+        if approximate_only && !has_approximate {
             return problem(key, "this key applies only to comparisons with `~`; remove it");
         }
     }
     Ok(expectation)
 }
 
-/// That a measure is on one side of a limit.
+/// A comparison of a metric with a limit, such as `lost == 0`.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Claim {
-    /// The measure's name, with that of its part.
+pub struct MetricClaim {
+    /// The name of the metric, including any prefix such as a server name.
+    #[doc(alias = "metric")]
     pub measure: String,
-    /// Its unit: `1`, `s`, `B` or `erlang`.
+    /// The unit of the metric: `1`, `s`, `B` or `erlang`.
     pub unit: &'static str,
-    /// How it compares with the limit.
+    /// The comparison operator.
     pub comparison: Comparison,
-    /// The limit, in that unit.
+    /// The limit, in `unit`.
     pub limit: f64,
-    /// The limit as the file spells it.
+    /// The limit as written in the file.
     pub limit_text: String,
 }
 
-impl fmt::Display for Claim {
+impl fmt::Display for MetricClaim {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {} {}", self.measure, self.comparison, self.limit_text)
     }
 }
 
-impl Claim {
-    /// Whether the limit is an upper one.
-    pub(crate) const fn wants_less(&self) -> bool {
+impl MetricClaim {
+    pub(crate) const fn is_upper_bound(&self) -> bool {
         matches!(self.comparison, Comparison::Less | Comparison::AtMost)
     }
 
-    /// Why the limit tells nothing: every value of the measure meets it, or all but one do, or none does.
-    pub(crate) fn tells_nothing(&self) -> Option<String> {
+    /// Returns an error message if the claim is trivial: every possible value of the metric meets
+    /// it, all but one do, or none does.
+    pub(crate) fn triviality_error(&self) -> Option<String> {
         let Self { measure, comparison, limit, limit_text, .. } = self;
-        let most = if metrics::is_fraction(measure) { 1.0 } else { f64::INFINITY };
-        let is = |other: f64| limit.total_cmp(&other).is_eq();
-        let who = match comparison {
-            Comparison::AtLeast if is(0.0) => "every result meets",
-            Comparison::More if is(0.0) && most.is_finite() => "every result except 0 % meets",
-            Comparison::Less if is(most) => "every result except 100 % meets",
-            Comparison::AtMost if is(most) => "every result meets",
-            Comparison::Less | Comparison::AtMost if *limit > most => "every result meets",
-            Comparison::More if is(most) => "no result meets",
-            Comparison::More | Comparison::AtLeast if *limit > most => "no result meets",
+        let max_value = if metrics::is_fraction(measure) { 1.0 } else { f64::INFINITY };
+        let limit_is = |other: f64| limit.total_cmp(&other).is_eq();
+        let verdict = match comparison {
+            Comparison::AtLeast if limit_is(0.0) => "every result meets",
+            Comparison::More if limit_is(0.0) && max_value.is_finite() => {
+                "every result except 0 % meets"
+            }
+            Comparison::Less if limit_is(max_value) => "every result except 100 % meets",
+            Comparison::AtMost if limit_is(max_value) => "every result meets",
+            Comparison::Less | Comparison::AtMost if *limit > max_value => "every result meets",
+            Comparison::More if limit_is(max_value) => "no result meets",
+            Comparison::More | Comparison::AtLeast if *limit > max_value => "no result meets",
             _ => return None,
         };
-        let mut said = format!("{who} {self}");
+        let mut message = format!("{verdict} {self}");
         if *limit >= 1.0 && !limit_text.ends_with('%') {
             let percent = limit * 100.0;
             let number = if limit_text == "1" { "one" } else { limit_text };
             let _ = write!(
-                said,
+                message,
                 ": {limit_text} means {percent} %; for {number} per cent, write `{limit_text} %`"
             );
         }
-        Some(said)
+        Some(message)
     }
 }
 
-/// How a measure compares with a limit.
+/// The operator that compares a metric with a limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Comparison {
     /// `<`
@@ -168,12 +171,13 @@ pub enum Comparison {
     Equal,
     /// `!=`
     Unequal,
-    /// `~`: equal but for chance.
+    /// `~`: equal within sampling error.
+    #[doc(alias = "approximately_equal")]
     Agrees,
 }
 
 impl Comparison {
-    /// All; those that begin like others come first.
+    /// All operators with their symbols. Each precedes any operator that is a prefix of it.
     const ALL: [(&'static str, Self); 7] = [
         ("<=", Self::AtMost),
         (">=", Self::AtLeast),
@@ -184,24 +188,23 @@ impl Comparison {
         ("~", Self::Agrees),
     ];
 
-    /// What a text compares, and how.
+    /// Splits `text` into its left operand, operator and right operand.
     pub(super) fn split(text: &str) -> Option<(&str, Self, &str)> {
         let (left, rest) = text.split_at(text.find(['<', '>', '=', '!', '~'])?);
-        let (spelling, comparison) =
-            Self::ALL.iter().find(|(spelling, _)| rest.starts_with(spelling))?;
-        Some((left.trim(), *comparison, rest[spelling.len()..].trim()))
+        let (symbol, comparison) = Self::ALL.iter().find(|(symbol, _)| rest.starts_with(symbol))?;
+        Some((left.trim(), *comparison, rest[symbol.len()..].trim()))
     }
 
-    /// Whether it holds between a value and a limit.
+    /// Returns whether the comparison is true for `value` and `limit`.
     pub fn holds(self, value: f64, limit: f64) -> bool {
         match self {
             Self::Less => value < limit,
             Self::AtMost => value <= limit,
             Self::More => value > limit,
             Self::AtLeast => value >= limit,
-            #[allow(clippy::float_cmp, reason = "who writes == of a mean means exactly that")]
+            #[allow(clippy::float_cmp, reason = "the user asked for exact equality")]
             Self::Equal | Self::Agrees => value == limit,
-            #[allow(clippy::float_cmp, reason = "the same")]
+            #[allow(clippy::float_cmp, reason = "the user asked for exact inequality")]
             Self::Unequal => value != limit,
         }
     }
@@ -209,95 +212,104 @@ impl Comparison {
 
 impl fmt::Display for Comparison {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let spelling = Self::ALL.iter().find(|(_, comparison)| comparison == self);
-        f.pad(spelling.map_or("", |(spelling, _)| spelling))
+        let symbol = Self::ALL.iter().find(|(_, comparison)| comparison == self);
+        f.pad(symbol.map_or("", |(symbol, _)| symbol))
     }
 }
 
-/// The shape of a claim.
-struct ClaimText;
+/// Parses a string into a [`MetricClaim`].
+struct ClaimParser;
 
-/// What is wrong with a piece of a claim, and what would be right.
-struct Wrong<'t> {
-    piece: &'t str,
+/// A parse error in a claim, with the substring that caused it.
+struct ClaimError<'t> {
+    fragment: &'t str,
     message: String,
 }
 
-impl Shape for ClaimText {
-    type Output = Claim;
+impl ValueParser for ClaimParser {
+    type Output = MetricClaim;
 
     fn schema(&self) -> Json {
         json!({ "type": "string", "pattern": r"^\s*[^\s<>=!~][^<>=!~]*(<=|>=|==|!=|<|>|~)\s*\.?[0-9]" })
     }
 
-    fn wanted(&self) -> String {
+    fn expected(&self) -> String {
         "a metric, an operator and a limit, such as \"delivery_time.p95 < 120 s\"".to_owned()
     }
 
-    fn read(&self, node: &Node, reader: &Reader) -> Result<Claim, Problem> {
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<MetricClaim, ScenarioError> {
         let Value::Text(text) = &node.value else {
-            return Err(reader.wrong_kind(node, &self.wanted()));
+            return Err(reader.type_error(node, &self.expected()));
         };
-        claim(text, reader).map_err(|Wrong { piece, message }| {
-            let begin = piece.as_ptr() as usize - text.as_ptr() as usize;
-            reader.problem(&within(&node.place, begin, piece.len(), text, reader), message)
+        parse_claim(text, reader).map_err(|ClaimError { fragment, message }| {
+            let offset = fragment.as_ptr() as usize - text.as_ptr() as usize;
+            reader.error_at(
+                &fragment_location(&node.location, offset, fragment.len(), text, reader),
+                message,
+            )
         })
     }
 }
 
-/// The place of a piece of a text that stands at `place`, where the file spells it as it is.
-fn within(place: &Place, begin: usize, length: usize, text: &str, reader: &Reader) -> Place {
-    let Place::File(span) = place else { return place.clone() };
+/// Narrows `place`, the location of the string `text`, to `length` bytes starting at `offset`.
+/// Returns `place` unchanged unless the file contains `text` verbatim.
+fn fragment_location(
+    place: &SourceLocation,
+    offset: usize,
+    length: usize,
+    text: &str,
+    reader: &ScenarioReader,
+) -> SourceLocation {
+    let SourceLocation::File(span) = place else { return place.clone() };
     let start = span.start + '"'.len_utf8();
     if length > 0 && reader.source.text.get(start..start + text.len()) == Some(text) {
-        return Place::File(start + begin..start + begin + length);
+        return SourceLocation::File(start + offset..start + offset + length);
     }
     place.clone()
 }
 
-/// Every measure of the scenario's runs.
-fn measures(reader: &Reader) -> Vec<String> {
-    let mut all = Vec::new();
-    for measure in metrics::specs() {
-        let name = measure.metric.name;
+/// Returns the names of all metrics of the scenario, with placeholders expanded.
+fn metric_names(reader: &ScenarioReader) -> Vec<String> {
+    let mut names = Vec::new();
+    for metric in metrics::specs() {
+        let name = metric.metric.name;
         let kinds =
-            PLACEHOLDERS.iter().find(|(placeholder, _)| measure.placeholder() == Some(placeholder));
+            PLACEHOLDERS.iter().find(|(placeholder, _)| metric.placeholder() == Some(placeholder));
         match kinds {
             Some((placeholder, kinds)) => {
-                let of_part = |part| name.replacen(placeholder, part, 1);
-                all.extend(reader.names.of(kinds).into_iter().map(of_part));
+                let with_entity = |entity| name.replacen(placeholder, entity, 1);
+                names.extend(reader.names.of_kinds(kinds).into_iter().map(with_entity));
             }
-            None => all.push(name.replace("SPAN", "5 min")),
+            None => names.push(name.replace("SPAN", "5 min")),
         }
     }
-    all
+    names
 }
 
-/// Reads a claim, or says what is wrong with it.
-pub(super) fn read_claim(text: &str, reader: &Reader) -> Result<Claim, String> {
-    claim(text, reader).map_err(|wrong| wrong.message)
+/// Parses a claim, or returns an error message.
+pub(super) fn read_claim(text: &str, reader: &ScenarioReader) -> Result<MetricClaim, String> {
+    parse_claim(text, reader).map_err(|error| error.message)
 }
 
-fn claim<'t>(text: &'t str, reader: &Reader) -> Result<Claim, Wrong<'t>> {
-    let wrong = |piece, message: String| Wrong { piece, message };
-    let Some((measure, comparison, limit)) = Comparison::split(text) else {
+fn parse_claim<'t>(text: &'t str, reader: &ScenarioReader) -> Result<MetricClaim, ClaimError<'t>> {
+    let error = |fragment, message: String| ClaimError { fragment, message };
+    let Some((metric, comparison, limit)) = Comparison::split(text) else {
         let message = "the comparison operator is missing; expected a metric, one of <, <=, >, >=, ==, != \
              and ~, and a limit, such as \"lost == 0\"";
-        return Err(wrong(text, message.to_owned()));
+        return Err(error(text, message.to_owned()));
     };
-    let unit = unit_of(measure, reader).map_err(|message| wrong(measure, message))?;
-    if unit == "1" && limit.ends_with('%') && metrics::is_count(measure) {
-        return Err(wrong(limit, no_share(measure, limit, reader)));
+    let unit = metric_unit(metric, reader).map_err(|message| error(metric, message))?;
+    if unit == "1" && limit.ends_with('%') && metrics::is_count(metric) {
+        return Err(error(limit, percentage_limit_message(metric, limit, reader)));
     }
-    let value = limit_in(unit, limit).map_err(|message| wrong(limit, message))?;
-    if value > 1.0 && metrics::split_argument(measure).is_some() {
-        let message = format!(
-            "`{measure}` is a percentage and cannot exceed 100 %; use a limit such as 95 %"
-        );
-        return Err(wrong(limit, message));
+    let value = parse_limit(unit, limit).map_err(|message| error(limit, message))?;
+    if value > 1.0 && metrics::split_argument(metric).is_some() {
+        let message =
+            format!("`{metric}` is a percentage and cannot exceed 100 %; use a limit such as 95 %");
+        return Err(error(limit, message));
     }
-    Ok(Claim {
-        measure: metrics::canonical_name(measure),
+    Ok(MetricClaim {
+        measure: metrics::canonical_name(metric),
         unit,
         comparison,
         limit: value,
@@ -305,121 +317,133 @@ fn claim<'t>(text: &'t str, reader: &Reader) -> Result<Claim, Wrong<'t>> {
     })
 }
 
-/// That a number of things is no share, and which measure is one.
-fn no_share(measure: &str, limit: &str, reader: &Reader) -> String {
-    let (before, last) = measure.rsplit_once('.').unwrap_or(("", measure));
-    let share = match (before, last) {
+/// Returns the error message for a percentage limit on a metric that is a count. The message
+/// suggests a related metric that is a percentage.
+fn percentage_limit_message(metric: &str, limit: &str, reader: &ScenarioReader) -> String {
+    let (prefix, suffix) = metric.rsplit_once('.').unwrap_or(("", metric));
+    let suggestion = match (prefix, suffix) {
         ("", "late") => {
-            let given = reader.root.get("late-after").and_then(|node| match &node.value {
+            let late_after = reader.root.get("late-after").and_then(|node| match &node.value {
                 Value::Text(text) => text.parse::<Span>().ok(),
                 _ => None,
             });
-            format!("within({}) >= 95 %", given.unwrap_or(Span::from_secs(30 * 60)))
+            format!("within({}) >= 95 %", late_after.unwrap_or(Span::from_secs(30 * 60)))
         }
         ("", "refused") => "accessibility >= 99 %".to_owned(),
-        ("outgoing" | "incoming" | "internal", _) => format!("{before}.within(1 h) >= 95 %"),
+        ("outgoing" | "incoming" | "internal", _) => format!("{prefix}.within(1 h) >= 95 %"),
         ("takeovers", _) | ("", "takeovers") => "takeovers.share < 5 %".to_owned(),
         ("asked", _) => "asked.share < 5 %".to_owned(),
         ("waiting", _) => "wait.too_long < 5 %".to_owned(),
         ("servers_up", _) => "servers_up.all > 99 %".to_owned(),
-        (_, "not_carried") => format!("{before}.calls.busy < 1 %"),
-        (_, "max" | "variance") => format!("{before}.share < 80 %"),
+        (_, "not_carried") => format!("{prefix}.calls.busy < 1 %"),
+        (_, "max" | "variance") => format!("{prefix}.share < 80 %"),
         _ => "within(1 h) >= 95 %".to_owned(),
     };
     format!(
-        "`{measure}` is a number, but {limit} is a percentage; use a number such as 3, or a \
-         metric that is a percentage, as in `{share}`"
+        "`{metric}` is a number, but {limit} is a percentage; use a number such as 3, or a \
+         metric that is a percentage, as in `{suggestion}`"
     )
 }
 
-/// The unit of the measure of this name, or what is wrong with the name.
-pub(super) fn unit_of(measure: &str, reader: &Reader) -> Result<&'static str, String> {
-    let general = match metrics::split_argument(measure) {
-        Some((before, span)) => {
-            quantity::<Span>(span.trim())?;
-            format!("{before}(SPAN)")
+/// Returns the unit of the metric called `metric_name`, or an error message if there is no such
+/// metric.
+pub(super) fn metric_unit(
+    metric_name: &str,
+    reader: &ScenarioReader,
+) -> Result<&'static str, String> {
+    let pattern = match metrics::split_argument(metric_name) {
+        Some((prefix, span)) => {
+            parse_quantity::<Span>(span.trim())?;
+            format!("{prefix}(SPAN)")
         }
-        None => measure.to_owned(),
+        None => metric_name.to_owned(),
     };
-    let (part, rest) = general.split_once('.').unwrap_or((&general, ""));
-    let of_part = reader.names.find(part).and_then(|(kind, _)| {
+    let (prefix, rest) = pattern.split_once('.').unwrap_or((&pattern, ""));
+    let entity_pattern = reader.names.find(prefix).and_then(|(kind, _)| {
         let (placeholder, _) = PLACEHOLDERS.iter().find(|(_, kinds)| kinds.contains(&kind))?;
         Some(format!("{placeholder}.{rest}"))
     });
-    let of_run = Some(general.as_str()).filter(|_| !is_placeholder(part));
-    let is_it = |name| of_part.as_deref() == Some(name) || of_run == Some(name);
-    let found = metrics::all().find(|metric| is_it(metric.name)).map(|metric| metric.unit);
+    let global_pattern = Some(pattern.as_str()).filter(|_| !is_placeholder(prefix));
+    let is_match = |name| entity_pattern.as_deref() == Some(name) || global_pattern == Some(name);
+    let found = metrics::all().find(|metric| is_match(metric.name)).map(|metric| metric.unit);
     found.ok_or_else(|| {
-        format!("unknown metric `{measure}`; {}", nearest(measure, &measures(reader)))
+        format!(
+            "unknown metric `{metric_name}`; {}",
+            suggest_metrics(metric_name, &metric_names(reader))
+        )
     })
 }
 
-/// What stands for a part's name in the names of measures, and the kinds of part that have them.
-const PLACEHOLDERS: [(&str, &[Kind]); 5] = [
-    ("SERVER", &[Kind::Server, Kind::Queue]),
-    ("LAN", &[Kind::Lan]),
-    ("BRIDGE", &[Kind::Bridge]),
-    ("TRUNK", &[Kind::Trunk]),
-    ("TRAFFIC", &[Kind::Traffic]),
+/// The placeholders in metric names, each with the kinds of entity whose names can replace it.
+const PLACEHOLDERS: [(&str, &[EntityKind]); 5] = [
+    ("SERVER", &[EntityKind::Server, EntityKind::Queue]),
+    ("LAN", &[EntityKind::Lan]),
+    ("BRIDGE", &[EntityKind::Bridge]),
+    ("TRUNK", &[EntityKind::Trunk]),
+    ("TRAFFIC", &[EntityKind::Traffic]),
 ];
 
 fn is_placeholder(name: &str) -> bool {
     PLACEHOLDERS.iter().any(|(placeholder, _)| *placeholder == name)
 }
 
-/// Which measures may have been meant.
-fn nearest(measure: &str, names: &[String]) -> String {
-    let below: Vec<_> = names
+/// Returns a hint that suggests which of `names` was meant by the unknown `metric`.
+fn suggest_metrics(metric: &str, names: &[String]) -> String {
+    let completions: Vec<_> = names
         .iter()
-        .filter(|name| name.strip_prefix(measure).is_some_and(|rest| rest.starts_with(['.', '('])))
+        .filter(|name| name.strip_prefix(metric).is_some_and(|rest| rest.starts_with(['.', '('])))
         .collect();
-    if let ([one], false) = (&below[..], measure.is_empty()) {
-        return format!("use a full name such as `{one}`");
+    if let ([completion], false) = (&completions[..], metric.is_empty()) {
+        return format!("use a full name such as `{completion}`");
     }
-    if !measure.is_empty() && !below.is_empty() {
-        return format!("use one of {}", quoted_list(&below));
+    if !metric.is_empty() && !completions.is_empty() {
+        return format!("use one of {}", quoted_list(&completions));
     }
-    let part = measure.split_once('.').map_or("", |(part, _)| part);
-    if is_placeholder(part) {
-        return format!("replace {part} with a name from the scenario");
+    let prefix = metric.split_once('.').map_or("", |(prefix, _)| prefix);
+    if is_placeholder(prefix) {
+        return format!("replace {prefix} with a name from the scenario");
     }
-    hint(measure, names, || "`faxsim metrics` lists all metrics".to_owned())
+    hint(metric, names, || "`faxsim metrics` lists all metrics".to_owned())
 }
 
-/// A limit in a measure's unit, or what is wrong with it.
-fn limit_in(unit: &str, text: &str) -> Result<f64, String> {
+/// Parses a limit and converts it to `unit`, or returns an error message.
+fn parse_limit(unit: &str, text: &str) -> Result<f64, String> {
     if text.is_empty() {
         return Err("the limit is missing; add one after the operator".to_owned());
     }
     match unit {
-        "s" => quantity::<Span>(text).map(Span::as_secs_f64),
-        "B" => quantity::<Octets>(text).map(|octets| octets.get() as f64),
-        "1" => share_or_number(text).ok_or_else(|| {
+        "s" => parse_quantity::<Span>(text).map(Span::as_secs_f64),
+        "B" => parse_quantity::<Octets>(text).map(|octets| octets.get() as f64),
+        "1" => parse_number_or_percent(text).ok_or_else(|| {
             format!(
                 "`{text}` is not a plain number, and this metric has no unit; use a number such \
                  as 0"
             )
         }),
-        unit => text.strip_suffix(unit).and_then(|text| number(text.trim_end())).ok_or_else(|| {
-            format!("`{text}` is not a number with the unit {unit}; use the form \"1.5 {unit}\"")
-        }),
+        unit => text.strip_suffix(unit).and_then(|text| parse_decimal(text.trim_end())).ok_or_else(
+            || {
+                format!(
+                    "`{text}` is not a number with the unit {unit}; use the form \"1.5 {unit}\""
+                )
+            },
+        ),
     }
 }
 
-fn quantity<Q: Quantity>(text: &str) -> Result<Q, String> {
+fn parse_quantity<Q: Quantity>(text: &str) -> Result<Q, String> {
     text.parse().map_err(|error: QuantityError| error.explain::<Q>())
 }
 
-/// A number as it is, or in hundredths.
-fn share_or_number(text: &str) -> Option<f64> {
+/// Parses a plain number, or a percentage as a fraction.
+fn parse_number_or_percent(text: &str) -> Option<f64> {
     match text.strip_suffix('%') {
-        Some(percent) => number(percent.trim_end()).map(|percent| percent / 100.0),
-        None => number(text),
+        Some(percent) => parse_decimal(percent.trim_end()).map(|percent| percent / 100.0),
+        None => parse_decimal(text),
     }
 }
 
-/// A decimal number that is not negative.
-fn number(text: &str) -> Option<f64> {
+/// Parses a non-negative decimal number without a sign or exponent.
+fn parse_decimal(text: &str) -> Option<f64> {
     let is_plain = text.chars().all(|c| c.is_ascii_digit() || c == '.');
     text.parse().ok().filter(|_| is_plain)
 }
@@ -432,13 +456,13 @@ mod tests {
     const OFFICE: &str =
         "length = \"1 h\"\n[lans.lan1]\n[servers.server14]\nlan = \"lan1\"\n[[expect]]\n";
 
-    fn read(expect: &str) -> Result<Vec<Expectation>, String> {
+    fn parse_expectations(expect: &str) -> Result<Vec<Expectation>, String> {
         let loaded = parse("a.toml", &format!("{OFFICE}{expect}"), &Overrides::default());
         loaded.map(|loaded| loaded.scenario.expect).map_err(|problem| problem.to_string())
     }
 
     #[test]
-    fn claims_are_read_with_their_units() {
+    fn claims_are_parsed_with_their_units() {
         let cases = [
             ("lost == 0", "lost", Comparison::Equal, 0.0),
             ("delivery_time.p95<2 min", "delivery_time.p95", Comparison::Less, 120.0),
@@ -454,52 +478,58 @@ mod tests {
             ("lan1.congested > 0.5", "lan1.congested", Comparison::More, 0.5),
             ("queue.pages != 3", "queue.pages", Comparison::Unequal, 3.0),
         ];
-        for (text, measure, comparison, limit) in cases {
-            let read = read(&format!("that = \"{text}\"\n")).unwrap();
-            let Claim { measure: name, comparison: is, limit: value, .. } = &read[0].that[0];
-            assert_eq!((name.as_str(), *is), (measure, comparison), "{text}");
+        for (text, metric, comparison, limit) in cases {
+            let parsed = parse_expectations(&format!("that = \"{text}\"\n")).unwrap();
+            let MetricClaim { measure: name, comparison: operator, limit: value, .. } =
+                &parsed[0].that[0];
+            assert_eq!((name.as_str(), *operator), (metric, comparison), "{text}");
             assert!((value - limit).abs() < 1e-9, "{text}: {value}");
-            assert_eq!((read[0].replications, &read[0].rules), (None, &None));
+            assert_eq!((parsed[0].replications, &parsed[0].rules), (None, &None));
         }
-        let read = read("that = \"late < 1\"\nreplications = 20\nrules = \"seed\"\n").unwrap();
+        let parsed =
+            parse_expectations("that = \"late < 1\"\nreplications = 20\nrules = \"seed\"\n")
+                .unwrap();
         assert_eq!(
-            (read[0].replications, read[0].rules.as_deref()),
+            (parsed[0].replications, parsed[0].rules.as_deref()),
             (Some(20), Some(&["seed"][..]))
         );
-        assert_eq!(read[0].that[0].to_string(), "late < 1");
+        assert_eq!(parsed[0].that[0].to_string(), "late < 1");
     }
 
     #[test]
-    fn a_limit_that_all_values_meet_tells_nothing() {
-        let told = |that: &str| {
-            let read = read(&format!("that = \"{that}\"\n")).unwrap();
-            read[0].that[0].tells_nothing().unwrap_or_default()
+    fn trivial_limits_are_reported() {
+        let error_for = |claim: &str| {
+            let parsed = parse_expectations(&format!("that = \"{claim}\"\n")).unwrap();
+            parsed[0].that[0].triviality_error().unwrap_or_default()
         };
         assert_eq!(
-            told("blocked < 1"),
+            error_for("blocked < 1"),
             "every result except 100 % meets blocked < 1: 1 means 100 %; for one per cent, write \
              `1 %`"
         );
         assert_eq!(
-            told("blocked <= 2.5"),
+            error_for("blocked <= 2.5"),
             "every result meets blocked <= 2.5: 2.5 means 250 %; for 2.5 per cent, write `2.5 %`"
         );
         assert_eq!(
-            told("accessibility >= 99"),
+            error_for("accessibility >= 99"),
             "no result meets accessibility >= 99: 99 means 9900 %; for 99 per cent, write `99 %`"
         );
-        assert_eq!(told("blocked <= 100 %"), "every result meets blocked <= 100 %");
-        assert_eq!(told("within(1 h) > 0"), "every result except 0 % meets within(1 h) > 0");
-        assert_eq!(told("delivery_time.max >= 0 s"), "every result meets delivery_time.max >= 0 s");
-        for that in
+        assert_eq!(error_for("blocked <= 100 %"), "every result meets blocked <= 100 %");
+        assert_eq!(error_for("within(1 h) > 0"), "every result except 0 % meets within(1 h) > 0");
+        assert_eq!(
+            error_for("delivery_time.max >= 0 s"),
+            "every result meets delivery_time.max >= 0 s"
+        );
+        for claim in
             ["within(1 h) >= 1", "blocked < 1 %", "lost < 1", "takeovers > 0", "blocked <= 0"]
         {
-            assert_eq!(told(that), "", "{that}");
+            assert_eq!(error_for(claim), "", "{claim}");
         }
     }
 
     #[test]
-    fn what_is_wrong_is_said_where_it_is() {
+    fn errors_point_at_the_invalid_fragment() {
         let cases = [
             ("lst == 0", 9, "unknown metric `lst`; did you mean `lost`?"),
             (
@@ -556,23 +586,23 @@ mod tests {
             ("lost ==", 8, "the limit is missing; add one after the operator"),
         ];
         for (text, column, message) in cases {
-            let said = read(&format!("that = \"{text}\"\n")).unwrap_err();
-            let first = said.lines().next().unwrap_or_default();
+            let error = parse_expectations(&format!("that = \"{text}\"\n")).unwrap_err();
+            let first = error.lines().next().unwrap_or_default();
             assert_eq!(first, format!("a.toml:6:{column}: {message}"));
         }
     }
 
     #[test]
-    fn rules_are_said_once() {
+    fn policy_in_both_rules_and_set_is_rejected() {
         let twice = "that = \"lost == 0\"\nrules = \"seed\"\nset = [\"rules=hardened\"]\n";
-        let said = read(twice).unwrap_err();
-        assert!(said.starts_with("a.toml:8:7: `rules` already sets the policy"), "{said}");
+        let error = parse_expectations(twice).unwrap_err();
+        assert!(error.starts_with("a.toml:8:7: `rules` already sets the policy"), "{error}");
     }
 
     #[test]
-    fn comparisons_are_as_they_are_written() {
-        let holds = |spelling: &str| {
-            let (_, comparison) = Comparison::ALL.iter().find(|(it, _)| *it == spelling).unwrap();
+    fn operators_compare_as_their_symbols_say() {
+        let holds = |symbol: &str| {
+            let (_, comparison) = Comparison::ALL.iter().find(|(it, _)| *it == symbol).unwrap();
             [1.0, 2.0, 3.0].map(|value| comparison.holds(value, 2.0))
         };
         assert_eq!(holds("<"), [true, false, false]);

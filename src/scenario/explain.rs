@@ -1,99 +1,104 @@
-//! Prints a scenario back: every key, with where its value came from. Follows the description of
-//! the keys, so it knows none itself. What it prints is a scenario file of the same meaning.
+//! Prints a scenario with every key and the origin of each value, driven by the section
+//! descriptions. The output is itself an equivalent scenario file.
 
-use super::problem::{Place, Source};
-use super::section::{Content, Description, Key, Presence};
+use super::error::{ScenarioSource, SourceLocation};
+use super::section::{KeyContent, KeyDescription, Presence, SectionDescription};
 use super::tree::{Node, Table, Value};
 
-/// The whole scenario as TOML.
-pub(super) fn explain(root: &Table, description: &Description, source: &Source) -> String {
+/// Returns the complete scenario as TOML.
+pub(super) fn explain(
+    root: &Table,
+    description: &SectionDescription,
+    source: &ScenarioSource,
+) -> String {
     let mut printer = Printer { source, text: String::new() };
-    printer.section("", root, description);
+    printer.write_section("", root, description);
     printer.text
 }
 
 struct Printer<'a> {
-    source: &'a Source,
+    source: &'a ScenarioSource,
     text: String,
 }
 
 impl Printer<'_> {
-    /// The values of a section, then what stands below it; `path` is that of its header.
-    fn section(&mut self, path: &str, table: &Table, description: &Description) {
-        self.values(table, description);
+    /// Writes the values of the section at `path`, followed by its nested tables.
+    fn write_section(&mut self, path: &str, table: &Table, description: &SectionDescription) {
+        self.write_values(table, description);
         for key in &description.keys {
             let path =
                 if path.is_empty() { key.name.clone() } else { format!("{path}.{}", key.name) };
-            self.below(&path, table, key);
+            self.write_nested_tables(&path, table, key);
         }
     }
 
-    /// The values of a section, with their origins in a column.
-    fn values(&mut self, table: &Table, description: &Description) {
+    /// Writes the values of a section, with their origins as aligned comments.
+    fn write_values(&mut self, table: &Table, description: &SectionDescription) {
         let lines: Vec<_> = description
             .keys
             .iter()
-            .filter(|key| matches!(key.content, Content::Value))
+            .filter(|key| matches!(key.content, KeyContent::Value))
             .filter_map(|key| {
-                let (value, place) = value(table, key)?;
-                Some((format!("{} = {value}", key.name), self.source.origin(&place)))
+                let (value, place) = effective_value(table, key)?;
+                Some((format!("{} = {value}", key.name), self.source.describe_origin(&place)))
             })
             .collect();
         let width = lines.iter().map(|(line, _)| line.chars().count()).max().unwrap_or(0);
         for (line, origin) in lines {
-            self.line(&format!("{line:width$}  # {origin}"));
+            self.write_line(&format!("{line:width$}  # {origin}"));
         }
     }
 
-    /// The tables below a key.
-    fn below(&mut self, path: &str, table: &Table, key: &Key) {
+    /// Writes the tables nested under `key`.
+    fn write_nested_tables(&mut self, path: &str, table: &Table, key: &KeyDescription) {
         match &key.content {
-            Content::Value => {}
-            Content::Table(description) => {
-                let empty = Table::new(Place::Default);
+            KeyContent::Value => {}
+            KeyContent::Table(description) => {
+                let empty = Table::new(SourceLocation::Default);
                 let inner = table.table(&key.name).unwrap_or(&empty);
-                self.header(&format!("[{path}]"), description);
-                self.section(path, inner, description);
+                self.write_header(&format!("[{path}]"), description);
+                self.write_section(path, inner, description);
             }
-            Content::Parts(description) => {
-                let parts = table.table(&key.name).map_or(&[][..], |parts| &parts.entries);
-                for part in parts {
-                    if let Value::Table(table) = &part.node.value {
-                        let path = format!("{path}.{}", part.key);
-                        self.header(&format!("[{path}]"), description);
-                        self.section(&path, table, description);
+            KeyContent::NamedTables(description) => {
+                let entities = table.table(&key.name).map_or(&[][..], |entities| &entities.entries);
+                for entity in entities {
+                    if let Value::Table(table) = &entity.node.value {
+                        let path = format!("{path}.{}", entity.key);
+                        self.write_header(&format!("[{path}]"), description);
+                        self.write_section(&path, table, description);
                     }
                 }
             }
-            Content::Tables(description) => {
+            KeyContent::TableArray(description) => {
                 for item in table.tables(&key.name) {
-                    self.header(&format!("[[{path}]]"), description);
-                    self.section(path, item, description);
+                    self.write_header(&format!("[[{path}]]"), description);
+                    self.write_section(path, item, description);
                 }
             }
         }
     }
 
-    /// The header of a table, when values follow it.
-    fn header(&mut self, header: &str, description: &Description) {
-        if description.keys.iter().any(|key| matches!(key.content, Content::Value)) {
-            self.line("");
-            self.line(header);
+    /// Writes a table header, unless the section contains only nested tables.
+    fn write_header(&mut self, header: &str, description: &SectionDescription) {
+        if description.keys.iter().any(|key| matches!(key.content, KeyContent::Value)) {
+            self.write_line("");
+            self.write_line(header);
         }
     }
 
-    fn line(&mut self, line: &str) {
+    fn write_line(&mut self, line: &str) {
         self.text.push_str(line);
         self.text.push('\n');
     }
 }
 
-/// The value of a key as TOML and where it came from; none when it may be absent and is.
-fn value(table: &Table, key: &Key) -> Option<(String, Place)> {
+/// Returns the value of `key` as TOML, with its origin. Returns `None` if the key is absent and has
+/// no default.
+fn effective_value(table: &Table, key: &KeyDescription) -> Option<(String, SourceLocation)> {
     match (table.get(&key.name), key.presence) {
-        (Some(node), _) => Some((node.to_toml(), node.place.clone())),
+        (Some(node), _) => Some((node.to_toml(), node.location.clone())),
         (None, Presence::Default(default)) => {
-            Some((Node::default(default).to_toml(), Place::Default))
+            Some((Node::parse_default(default).to_toml(), SourceLocation::Default))
         }
         (None, _) => None,
     }

@@ -1,20 +1,20 @@
-//! Faults as a scenario file describes them: which part fails, when, and for how long. Never
-//! what a failure does.
+//! The `[[faults]]` section: which component fails, when, and for how long.
 
 use std::collections::BTreeSet;
 
 use serde_json::{Value as Json, json};
 
 use super::Scenario;
-use super::kind::Kind;
-use super::problem::Problem;
-use super::reader::Reader;
-use super::section::section;
-use super::shape::{
-    Shape, boolean, instants_in_order, interval, one_or_many, quantity, share, text, whole,
+use super::error::ScenarioError;
+use super::hints::{hint, quoted_list};
+use super::kind::EntityKind;
+use super::parsers::{
+    ValueParser, ascending_instants, boolean, integer, interval, one_or_many, positive_fraction,
+    quantity, text,
 };
+use super::reader::ScenarioReader;
+use super::section::section;
 use super::tree::{Node, Table, Value};
-use super::words::{hint, quoted_list};
 pub use crate::ids::Part;
 use crate::ids::ServerId;
 use crate::ordering::CollectByInsertion as _;
@@ -32,17 +32,17 @@ section! {
         /// `server14.unit` (fax modem), `.line`, `.storage` (disk) or `.imaging` (rendering). With
         /// `.hook`, the next line to end a call stays busy until repaired. The queue and its
         /// `.storage` fail only under a policy that has one.
-        part: Part = PartName, required;
+        part: Part = ComponentParser, required;
         /// Whether it is enabled.
         active: bool = boolean(), default "true";
         /// When the outage starts.
-        at: Option<Vec<Time>> = instants_in_order(), optional;
+        at: Option<Vec<Time>> = ascending_instants(), optional;
         /// Fails once, at a uniformly random time in this range.
         between: Option<(Time, Time)> = interval(), optional;
         /// Crashes a server just before each of these outputs. Its messages, calls and timers (not
         /// heartbeats) are numbered from 1. The decision is already in its journal, but the
         /// remaining outputs never happen.
-        before_output: Option<Vec<u32>> = one_or_many(whole(1, u32::MAX)), optional;
+        before_output: Option<Vec<u32>> = one_or_many(integer(1, u32::MAX)), optional;
         /// Downtime after each failure. Default: never repaired.
         repair_after: Option<Span> = quantity("1 ms", "36525 d"), optional;
         /// Mean uptime from the start or a repair to the next failure (MTTF, often quoted as MTBF;
@@ -51,39 +51,41 @@ section! {
         /// Mean downtime per failure (MTTR; exponential). Availability is MTTF / (MTTF + MTTR).
         mean_time_to_repair: Option<Span> = quantity("1 ms", "36525 d"), optional;
         /// For a `.line`: how many lines fail and are repaired together. Default: 1.
-        lines: Option<u32> = whole(1, 10_000), optional;
+        lines: Option<u32> = integer(1, 10_000), optional;
         /// For a `.line`: its modem hangs, so incoming calls ring unanswered and it cannot dial.
         /// For a server: it pauses, as in a VM migration or a long garbage collection, then resumes
         /// with its memory intact.
         hangs: Option<bool> = boolean(), optional;
         /// For `.imaging`: rendering continues at this fraction of its rate. Default: it fails
         /// completely.
-        slows_to: Option<f64> = share(), optional;
+        slows_to: Option<f64> = positive_fraction(), optional;
     }
 }
 
-/// A part that fails.
+/// A component failure and its schedule.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Fault {
-    /// Its name.
+    /// The name of the fault.
     pub name: String,
-    /// What fails.
+    /// The component that fails.
     pub part: Part,
-    /// Whether it happens at all.
+    /// Whether the fault is enabled.
     pub active: bool,
-    /// When.
-    pub when: When,
-    /// How many lines fail at once, where it is about lines.
+    /// When the component fails and is repaired.
+    pub when: FaultSchedule,
+    /// For a line fault, the number of lines that fail together.
     pub lines: u32,
-    /// Lines are not dead, but take calls and let them ring. A server does not stop, but pauses.
+    /// Whether the component hangs instead of failing outright: a line lets incoming calls ring
+    /// unanswered, and a server pauses instead of crashing.
     pub hangs: bool,
-    /// Image processing goes on at this share of its rate; otherwise it fails altogether.
+    /// For a rendering fault, the fraction of the normal rate at which rendering continues. If
+    /// `None`, rendering fails completely.
     pub slows_to: Option<f64>,
 }
 
 impl Fault {
-    /// The server that it pauses, if it is a pause.
-    pub(crate) const fn pauses(&self) -> Option<ServerId> {
+    /// Returns the server that this fault pauses, if it is a pause.
+    pub(crate) const fn paused_server(&self) -> Option<ServerId> {
         match self.part {
             Part::Server(server) if self.hangs => Some(server),
             _ => None,
@@ -92,7 +94,7 @@ impl Fault {
 }
 
 impl Part {
-    /// The name of what it is, or of the server that it belongs to.
+    /// Returns the name of the component, or for a part of a server the name of that server.
     pub fn owner(self, scenario: &Scenario) -> &str {
         match self {
             Self::Lan(id) => &scenario.lans[id.index()].name,
@@ -110,50 +112,50 @@ impl Part {
 }
 
 impl Scenario {
-    /// A part with its name.
+    /// Returns `part` together with the name of its owner, for reports.
     pub(crate) fn component(&self, part: Part) -> Component {
         let is_queue = part.server() == Some(self.queue_id());
         Component { part, owner: part.owner(self).to_owned(), is_queue }
     }
 }
 
-/// When a part fails.
+/// When a component fails and is repaired.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum When {
-    /// At given instants.
+pub enum FaultSchedule {
+    /// Fails at fixed times.
     At {
-        /// In order of time.
+        /// The failure times, in ascending order.
         instants: Vec<Time>,
-        /// How long after each it works again; never when absent.
+        /// Downtime after each failure. If `None`, the component is never repaired.
         repair_after: Option<Span>,
     },
-    /// Once, at an instant between two, each equally likely.
+    /// Fails once, at a uniformly random time in a range.
     Between {
-        /// Not before this.
+        /// The start of the range.
         earliest: Time,
-        /// Not after this.
+        /// The end of the range.
         latest: Time,
-        /// How long after it the part works again; never when absent.
+        /// Downtime after the failure. If `None`, the component is never repaired.
         repair_after: Option<Span>,
     },
-    /// Again and again, after exponential times.
+    /// Fails repeatedly, with exponentially distributed uptimes and downtimes.
     Random {
         /// Mean time from the start or the last repair to a failure.
         mean_time_to_failure: Span,
         /// Mean time from a failure to its repair.
         mean_time_to_repair: Span,
     },
-    /// A server, before it carries out these of its outputs.
+    /// A server crashes just before it performs certain outputs (messages, calls or timers).
     Outputs {
-        /// In ascending order, from 1.
+        /// The one-based sequence numbers of the outputs, in ascending order.
         numbers: Vec<u32>,
-        /// How long after each stop it runs again; never when absent.
+        /// Downtime after each crash. If `None`, the server never restarts.
         repair_after: Option<Span>,
     },
 }
 
-impl When {
-    /// The earliest instant at which the part can fail, where one is given.
+impl FaultSchedule {
+    /// Returns the earliest time at which the component can fail, if the schedule specifies one.
     pub fn earliest(&self) -> Option<Time> {
         match self {
             Self::At { instants, .. } => instants.first().copied(),
@@ -164,7 +166,7 @@ impl When {
 }
 
 /// The parts of a server that can fail, by their names.
-const SERVER_PARTS: [(&str, ServerPart); 5] = [
+const SERVER_PARTS: [(&str, PartConstructor); 5] = [
     ("unit", Part::Unit),
     ("line", Part::Line),
     ("hook", Part::Hook),
@@ -172,13 +174,12 @@ const SERVER_PARTS: [(&str, ServerPart); 5] = [
     ("imaging", Part::Imaging),
 ];
 
-/// Makes a part of a server.
-type ServerPart = fn(ServerId) -> Part;
+type PartConstructor = fn(ServerId) -> Part;
 
-/// The shape of a part's name.
-struct PartName;
+/// Parses a component name such as `server14.unit`.
+struct ComponentParser;
 
-impl Shape for PartName {
+impl ValueParser for ComponentParser {
     type Output = Part;
 
     fn schema(&self) -> Json {
@@ -187,87 +188,103 @@ impl Shape for PartName {
         json!({ "type": "string", "pattern": pattern })
     }
 
-    fn wanted(&self) -> String {
+    fn expected(&self) -> String {
         "a server, LAN, bridge, trunk or remote fax machine, or a component such as \
          \"server14.unit\""
             .to_owned()
     }
 
-    fn read(&self, node: &Node, reader: &Reader) -> Result<Part, Problem> {
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Part, ScenarioError> {
         let Value::Text(text) = &node.value else {
-            return Err(reader.wrong_kind(node, &self.wanted()));
+            return Err(reader.type_error(node, &self.expected()));
         };
-        part_called(text, reader).map_err(|message| reader.problem(&node.place, message))
+        resolve_part(text, reader).map_err(|message| reader.error_at(&node.location, message))
     }
 }
 
-/// The part that `text` names.
-fn part_called(text: &str, reader: &Reader) -> Result<Part, String> {
+/// Returns the component that `text` names.
+fn resolve_part(text: &str, reader: &ScenarioReader) -> Result<Part, String> {
     let Some((server, part)) = text.split_once('.') else {
-        let kinds =
-            [Kind::Server, Kind::Lan, Kind::Bridge, Kind::Queue, Kind::Trunk, Kind::Facsimile];
-        let (kind, number) = reader.names.resolve(text, &kinds)?;
+        let kinds = [
+            EntityKind::Server,
+            EntityKind::Lan,
+            EntityKind::Bridge,
+            EntityKind::Queue,
+            EntityKind::Trunk,
+            EntityKind::Facsimile,
+        ];
+        let (kind, index) = reader.names.resolve(text, &kinds)?;
         return Ok(match kind {
-            Kind::Lan => Part::Lan(number.into()),
-            Kind::Bridge => Part::Bridge(number.into()),
-            Kind::Trunk => Part::Trunk(number.into()),
-            Kind::Facsimile => Part::Facsimile(number.into()),
-            Kind::Queue => Part::Server(reader.queue_id()),
-            _ => Part::Server(number.into()),
+            EntityKind::Lan => Part::Lan(index.into()),
+            EntityKind::Bridge => Part::Bridge(index.into()),
+            EntityKind::Trunk => Part::Trunk(index.into()),
+            EntityKind::Facsimile => Part::Facsimile(index.into()),
+            EntityKind::Queue => Part::Server(reader.queue_id()),
+            _ => Part::Server(index.into()),
         });
     };
-    let (kind, number) = reader.names.resolve(server, &[Kind::Server, Kind::Queue])?;
-    if kind == Kind::Queue {
+    let (kind, index) = reader.names.resolve(server, &[EntityKind::Server, EntityKind::Queue])?;
+    if kind == EntityKind::Queue {
         return match part {
             "storage" => Ok(Part::Storage(reader.queue_id())),
             _ => Err(format!("a queue has no component `{part}`; its only component is `storage`")),
         };
     }
-    if let Some((_, make)) = SERVER_PARTS.iter().find(|(name, _)| *name == part) {
-        return Ok(make(number.into()));
+    if let Some((_, constructor)) = SERVER_PARTS.iter().find(|(name, _)| *name == part) {
+        return Ok(constructor(index.into()));
     }
     let names = SERVER_PARTS.map(|(name, _)| name);
-    let otherwise = || format!("the components of a server are {}", quoted_list(&names));
-    Err(format!("a server has no component `{part}`; {}", hint(part, &names, otherwise)))
+    let fallback = || format!("the components of a server are {}", quoted_list(&names));
+    Err(format!("a server has no component `{part}`; {}", hint(part, &names, fallback)))
 }
 
-fn resolve_fault(fault: FaultKeys, table: &Table, reader: &Reader) -> Result<Fault, Problem> {
-    let when = when(&fault, table, reader)?;
+fn resolve_fault(
+    fault: FaultKeys,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<Fault, ScenarioError> {
+    let schedule = resolve_schedule(&fault, table, reader)?;
     let FaultKeys { name, part, active, lines, hangs, slows_to, .. } = fault;
     if hangs.is_some() && !matches!(part, Part::Line(_) | Part::Server(_)) {
         let message = "only a `.line` or a whole server can hang; remove `hangs`";
-        return Err(reader.problem_of_keys(table, &["hangs"], message));
+        return Err(reader.error_at_keys(table, &["hangs"], message));
     }
     if hangs == Some(true) && matches!(part, Part::Server(_)) {
-        if matches!(when, When::Outputs { .. }) {
+        if matches!(schedule, FaultSchedule::Outputs { .. }) {
             let message = "`before-output` crashes a server and cannot pause it; keep either `hangs` or \
                  `before-output`";
-            return Err(reader.problem_of_keys(table, &["hangs"], message));
+            return Err(reader.error_at_keys(table, &["hangs"], message));
         }
         if matches!(
-            when,
-            When::At { repair_after: None, .. } | When::Between { repair_after: None, .. }
+            schedule,
+            FaultSchedule::At { repair_after: None, .. }
+                | FaultSchedule::Between { repair_after: None, .. }
         ) {
             let message = "a pause must end; set its duration with `repair-after`";
-            return Err(reader.problem_of_keys(table, &["hangs"], message));
+            return Err(reader.error_at_keys(table, &["hangs"], message));
         }
     }
     if lines.is_some() && !matches!(part, Part::Line(_)) {
         let message = "`lines` applies only to a `.line` fault; remove it";
-        return Err(reader.problem_of_keys(table, &["lines"], message));
+        return Err(reader.error_at_keys(table, &["lines"], message));
     }
     if slows_to.is_some() && !matches!(part, Part::Imaging(_)) {
         let message = "`slows-to` applies only to an `.imaging` fault; remove it";
-        return Err(reader.problem_of_keys(table, &["slows-to"], message));
+        return Err(reader.error_at_keys(table, &["slows-to"], message));
     }
     let (lines, hangs) = (lines.unwrap_or(1), hangs == Some(true));
-    Ok(Fault { name, part, active, when, lines, hangs, slows_to })
+    Ok(Fault { name, part, active, when: schedule, lines, hangs, slows_to })
 }
 
-/// What the keys say of the instants: exactly one of three ways.
-fn when(fault: &FaultKeys, table: &Table, reader: &Reader) -> Result<When, Problem> {
-    const RANDOM: [&str; 2] = ["mean-time-to-failure", "mean-time-to-repair"];
-    let problem = |keys: &[&str], message| Err(reader.problem_of_keys(table, keys, message));
+/// Builds the failure schedule. Exactly one of `at`, `between`, `before-output` and the pair of
+/// mean times must be set.
+fn resolve_schedule(
+    fault: &FaultKeys,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<FaultSchedule, ScenarioError> {
+    const RANDOM_KEYS: [&str; 2] = ["mean-time-to-failure", "mean-time-to-repair"];
+    let problem = |keys: &[&str], message| Err(reader.error_at_keys(table, keys, message));
     let repair_after = fault.repair_after;
     let random = (fault.mean_time_to_failure, fault.mean_time_to_repair);
     if let Some(numbers) = &fault.before_output {
@@ -282,22 +299,24 @@ fn when(fault: &FaultKeys, table: &Table, reader: &Reader) -> Result<When, Probl
             return problem(&["before-output"], message);
         }
         let numbers: BTreeSet<_> = numbers.iter().copied().collect_by_insertion();
-        return Ok(When::Outputs { numbers: numbers.into_iter().collect(), repair_after });
+        return Ok(FaultSchedule::Outputs { numbers: numbers.into_iter().collect(), repair_after });
     }
-    let given = fault.at.is_some() || fault.between.is_some();
+    let is_scheduled = fault.at.is_some() || fault.between.is_some();
     match (&fault.at, fault.between, random) {
         (Some(_), Some(_), _) => {
             problem(&["between"], "`at` and `between` both set the failure time; keep only one")
         }
-        (.., (Some(_), _) | (_, Some(_))) if given || repair_after.is_some() => problem(
-            &RANDOM,
+        (.., (Some(_), _) | (_, Some(_))) if is_scheduled || repair_after.is_some() => problem(
+            &RANDOM_KEYS,
             "this fault mixes scheduled and random failures; keep either `at` or `between` with \
              `repair-after`, or `mean-time-to-failure` with `mean-time-to-repair`",
         ),
-        (Some(instants), ..) => Ok(When::At { instants: instants.clone(), repair_after }),
-        (_, Some((earliest, latest)), _) => Ok(When::Between { earliest, latest, repair_after }),
+        (Some(instants), ..) => Ok(FaultSchedule::At { instants: instants.clone(), repair_after }),
+        (_, Some((earliest, latest)), _) => {
+            Ok(FaultSchedule::Between { earliest, latest, repair_after })
+        }
         (.., (Some(mean_time_to_failure), Some(mean_time_to_repair))) => {
-            Ok(When::Random { mean_time_to_failure, mean_time_to_repair })
+            Ok(FaultSchedule::Random { mean_time_to_failure, mean_time_to_repair })
         }
         (.., (None, None)) => problem(
             &[],
@@ -305,7 +324,7 @@ fn when(fault: &FaultKeys, table: &Table, reader: &Reader) -> Result<When, Probl
              `mean-time-to-repair`, or (for a server) `before-output`",
         ),
         _ => problem(
-            &RANDOM,
+            &RANDOM_KEYS,
             "a random fault needs both `mean-time-to-failure` and `mean-time-to-repair`; add the \
              missing one",
         ),

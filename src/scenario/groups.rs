@@ -1,59 +1,61 @@
-//! Groups of like parts: a table with the key `count` stands for so many parts, which have its name and
-//! their number. Here such tables become the parts that they stand for, and names of groups the names of
-//! their members; nobody else knows of groups, but to say that a name is one. Knows which keys hold names,
-//! never what else a part has.
+//! Expands groups of identical entities. A table with a `count` key defines that many members,
+//! named after the group and numbered from 1.
+//!
+//! Expansion replaces each such table with its members, and each reference to a group with
+//! references to its members. Later stages need only the names of the groups.
 
 use std::collections::BTreeMap;
 
-use super::kind::Kind;
-use super::problem::{Place, Problem, Source};
+use super::error::{ScenarioError, ScenarioSource, SourceLocation};
+use super::kind::EntityKind;
 use super::tree::{Entry, Node, Table, Value};
 use crate::ordering::CollectByInsertion as _;
 
-/// The key that says how many parts a table stands for.
-pub(super) const COUNT: &str = "count";
-/// How many there can be.
-const MOST: i128 = 10_000;
-/// What can be so many.
-const KINDS: [Kind; 4] = [Kind::Lan, Kind::Server, Kind::Terminal, Kind::Facsimile];
-/// Keys of such parts that name one other part (a terminal's server may be several): of a group each member
-/// has the one of its own number.
-const OWN: [&str; 4] = ["lan", "server", "number", "proxy"];
-/// Keys that name several parts, and which tables have them: a group is all of its members.
-const SEVERAL: [(Kind, &[&str]); 6] = [
-    (Kind::Bridge, &["joins"]),
-    (Kind::Server, &["peers"]),
-    (Kind::HuntGroup, &["servers"]),
-    (Kind::Trunk, &["servers"]),
-    (Kind::Traffic, &["from", "to", "terminals", "facsimiles", "other-numbers"]),
-    (Kind::Disturbance, &["from", "to"]),
+/// The key that holds the number of members of a group.
+pub(super) const COUNT_KEY: &str = "count";
+const MAX_MEMBERS: i128 = 10_000;
+const GROUPABLE_KINDS: [EntityKind; 4] =
+    [EntityKind::Lan, EntityKind::Server, EntityKind::Terminal, EntityKind::Facsimile];
+/// Keys of a group member that refer to one other entity (a terminal's `server` may be a list). A
+/// group name here resolves to the member with the same number.
+const PAIRED_KEYS: [&str; 4] = ["lan", "server", "number", "proxy"];
+/// Keys that refer to several entities, by the kind of table that has them. A group name here
+/// expands to all its members.
+const LIST_KEYS: [(EntityKind, &[&str]); 6] = [
+    (EntityKind::Bridge, &["joins"]),
+    (EntityKind::Server, &["peers"]),
+    (EntityKind::HuntGroup, &["servers"]),
+    (EntityKind::Trunk, &["servers"]),
+    (EntityKind::Traffic, &["from", "to", "terminals", "facsimiles", "other-numbers"]),
+    (EntityKind::Disturbance, &["from", "to"]),
 ];
-/// Keys of happenings that name what they happen to: to each member of a group by itself.
-const HAPPENS_TO: [(Kind, &str); 2] = [(Kind::Fault, "part"), (Kind::Drain, "server")];
+/// The keys that name the target of a fault or drain. If the target is a group, each member gets
+/// its own copy of the event.
+const TARGET_KEYS: [(EntityKind, &str); 2] =
+    [(EntityKind::Fault, "part"), (EntityKind::Drain, "server")];
 
-/// A table that stands for several parts.
+/// A table that defines several identical entities.
 #[derive(Clone, Debug)]
 pub(super) struct Group {
-    pub(super) kind: Kind,
+    pub(super) kind: EntityKind,
     pub(super) count: usize,
-    /// Where its name was given.
-    pub(super) place: Place,
+    /// The location of the group's name.
+    pub(super) place: SourceLocation,
 }
 
 /// All groups by their names.
 pub(super) type Groups = BTreeMap<String, Group>;
 
-/// The name of the member of this number, from 1.
-pub(super) fn member(group: &str, number: usize) -> String {
+/// Returns the name of the member with the one-based `number`.
+pub(super) fn member_name(group: &str, number: usize) -> String {
     format!("{group}{number}")
 }
 
-/// The groups of a tree.
-fn groups_of(root: &Table) -> Groups {
+fn collect_groups(root: &Table) -> Groups {
     let mut groups = Groups::new();
-    for kind in KINDS {
-        for Entry { key, place, node } in entries(root, kind) {
-            if let Some(count) = count(node) {
+    for kind in GROUPABLE_KINDS {
+        for Entry { key, location: place, node } in entries(root, kind) {
+            if let Some(count) = group_size(node) {
                 groups.insert(key.clone(), Group { kind, count, place: place.clone() });
             }
         }
@@ -61,54 +63,59 @@ fn groups_of(root: &Table) -> Groups {
     groups
 }
 
-/// The key of the table that holds the group of which `name` is a member.
-pub(super) fn holder_of_member(root: &Table, name: &str) -> Option<&'static str> {
-    let has_member = |kind: &Kind| is_member(entries(root, *kind), name);
-    KINDS.into_iter().find(has_member).map(Kind::key)
+/// Returns the top-level key, such as `servers`, of the group that has a member called `name`.
+pub(super) fn section_of_member(root: &Table, name: &str) -> Option<&'static str> {
+    let has_member = |kind: &EntityKind| is_member(entries(root, *kind), name);
+    GROUPABLE_KINDS.into_iter().find(has_member).map(EntityKind::key)
 }
 
-/// Whether one of these tables is a group of which `name` is a member.
-pub(super) fn is_member(parts: &[Entry], name: &str) -> bool {
-    group_of(parts, name).is_some()
+/// Returns whether `name` is a member of one of the groups in `entities`.
+pub(super) fn is_member(entities: &[Entry], name: &str) -> bool {
+    group_of(entities, name).is_some()
 }
 
-/// The group among these of which `name` is a member.
-pub(super) fn group_of<'t>(parts: &'t [Entry], name: &str) -> Option<&'t Entry> {
+/// Returns the group in `entities` that has a member called `name`.
+pub(super) fn group_of<'t>(entities: &'t [Entry], name: &str) -> Option<&'t Entry> {
     let stem = name.trim_end_matches(|c: char| c.is_ascii_digit());
     // A group's own name may end in digits.
     (stem.len()..name.len()).find_map(|end| {
         let (group, digits) = name.split_at_checked(end)?;
         let number: usize = digits.parse().ok().filter(|_| !digits.starts_with('0'))?;
-        let is_it = |entry: &&Entry| {
-            entry.key == group && count(&entry.node).is_some_and(|count| number <= count)
+        let is_match = |entry: &&Entry| {
+            entry.key == group && group_size(&entry.node).is_some_and(|count| number <= count)
         };
-        parts.iter().find(is_it)
+        entities.iter().find(is_match)
     })
 }
 
-/// Gives members with tables of their own what these don't say, and their groups do.
-pub(super) fn fill_in(root: &mut Table, source: &Source) -> Result<(), Problem> {
-    for kind in KINDS {
-        let Some(Value::Table(parts)) = value_mut(root, kind.key()) else { continue };
-        if parts.entries.iter().all(|part| count(&part.node).is_none()) {
+/// Copies a group's keys to each member that has its own table, unless the member overrides them.
+pub(super) fn inherit_group_keys(
+    root: &mut Table,
+    source: &ScenarioSource,
+) -> Result<(), ScenarioError> {
+    for kind in GROUPABLE_KINDS {
+        let Some(Value::Table(entities)) = value_mut(root, kind.key()) else { continue };
+        if entities.entries.iter().all(|entity| group_size(&entity.node).is_none()) {
             continue;
         }
-        for index in 0..parts.entries.len() {
-            let Some(group) = group_of(&parts.entries, &parts.entries[index].key) else { continue };
-            let Value::Table(of_all) = &group.node.value else { continue };
-            let (group, of_all) = (group.key.clone(), of_all.entries.clone());
-            let Entry { key, node, .. } = &mut parts.entries[index];
-            let Value::Table(own) = &mut node.value else { continue };
-            if let Some(count) = own.get(COUNT) {
+        for index in 0..entities.entries.len() {
+            let Some(group) = group_of(&entities.entries, &entities.entries[index].key) else {
+                continue;
+            };
+            let Value::Table(group_keys) = &group.node.value else { continue };
+            let (group, group_keys) = (group.key.clone(), group_keys.entries.clone());
+            let Entry { key, node, .. } = &mut entities.entries[index];
+            let Value::Table(member_table) = &mut node.value else { continue };
+            if let Some(count) = member_table.get(COUNT_KEY) {
                 let message = format!(
                     "`{key}` is a member of the group `{group}` and cannot be a group itself; \
                      remove `count`"
                 );
-                return Err(source.problem(&count.place, message));
+                return Err(source.error_at(&count.location, message));
             }
-            for entry in of_all {
-                if entry.key != COUNT && own.get(&entry.key).is_none() {
-                    own.entries.push(entry);
+            for entry in group_keys {
+                if entry.key != COUNT_KEY && member_table.get(&entry.key).is_none() {
+                    member_table.entries.push(entry);
                 }
             }
         }
@@ -116,91 +123,102 @@ pub(super) fn fill_in(root: &mut Table, source: &Source) -> Result<(), Problem> 
     Ok(())
 }
 
-/// The same scenario without groups, and the groups that there were.
+/// Returns the tree with all groups expanded, and the groups that it contained.
 pub(super) fn expand(root: &Table) -> (Table, Groups) {
-    let groups = groups_of(root);
+    let groups = collect_groups(root);
     let mut root = root.clone();
     if groups.is_empty() {
         return (root, groups);
     }
-    for kind in KINDS {
-        if let Some(Value::Table(parts)) = value_mut(&mut root, kind.key()) {
-            parts.entries = members(std::mem::take(&mut parts.entries), &groups);
+    for kind in GROUPABLE_KINDS {
+        if let Some(Value::Table(entities)) = value_mut(&mut root, kind.key()) {
+            entities.entries = expand_members(std::mem::take(&mut entities.entries), &groups);
         }
     }
-    for (kind, keys) in SEVERAL {
+    for (kind, keys) in LIST_KEYS {
         match value_mut(&mut root, kind.key()) {
-            Some(Value::Table(parts)) => {
-                for Entry { key: own, node, .. } in &mut parts.entries {
-                    all_members(node, keys, own, &groups);
+            Some(Value::Table(entities)) => {
+                for Entry { key: name, node, .. } in &mut entities.entries {
+                    expand_references(node, keys, name, &groups);
                 }
             }
             Some(Value::List(items)) => {
                 for item in items {
-                    all_members(item, keys, "", &groups);
+                    expand_references(item, keys, "", &groups);
                 }
             }
             _ => {}
         }
     }
-    for (kind, key) in HAPPENS_TO {
+    for (kind, key) in TARGET_KEYS {
         if let Some(Value::List(items)) = value_mut(&mut root, kind.key()) {
-            *items = items.drain(..).flat_map(|item| to_each(item, key, &groups)).collect();
+            *items = items.drain(..).flat_map(|item| expand_event(item, key, &groups)).collect();
         }
     }
     (root, groups)
 }
 
-/// Parts, each group as its members: those with tables of their own as these say.
-fn members(parts: Vec<Entry>, groups: &Groups) -> Vec<Entry> {
-    let is_own: Vec<_> = parts.iter().map(|part| is_member(&parts, &part.key)).collect();
-    let (own, parts): (Vec<_>, Vec<_>) =
-        parts.into_iter().zip(is_own).partition(|(_, is_own)| *is_own);
-    let mut own: BTreeMap<_, _> =
-        own.into_iter().map(|(part, _)| (part.key.clone(), part)).collect_by_insertion();
-    let mut all = Vec::new();
-    for (part, _) in parts {
-        let Some(count) = count(&part.node) else {
-            all.push(part);
+/// Replaces each group in `entities` with its members. A member that has its own table uses that
+/// table.
+fn expand_members(entities: Vec<Entry>, groups: &Groups) -> Vec<Entry> {
+    let is_override: Vec<_> =
+        entities.iter().map(|entity| is_member(&entities, &entity.key)).collect();
+    let (overrides, entities): (Vec<_>, Vec<_>) =
+        entities.into_iter().zip(is_override).partition(|(_, is_override)| *is_override);
+    let mut overrides: BTreeMap<_, _> = overrides
+        .into_iter()
+        .map(|(entity, _)| (entity.key.clone(), entity))
+        .collect_by_insertion();
+    let mut expanded = Vec::new();
+    for (entity, _) in entities {
+        let Some(count) = group_size(&entity.node) else {
+            expanded.push(entity);
             continue;
         };
         for number in 1..=count {
-            let key = member(&part.key, number);
-            let mut one = own.remove(&key).unwrap_or_else(|| Entry { key, ..part.clone() });
-            if let Value::Table(table) = &mut one.node.value {
-                table.entries.retain(|entry| entry.key != COUNT);
-                let names = table.entries.iter_mut().filter(|it| OWN.contains(&it.key.as_str()));
-                names.for_each(|entry| of_its_number(&mut entry.node, number, groups));
+            let key = member_name(&entity.key, number);
+            let mut member_entry =
+                overrides.remove(&key).unwrap_or_else(|| Entry { key, ..entity.clone() });
+            if let Value::Table(table) = &mut member_entry.node.value {
+                table.entries.retain(|entry| entry.key != COUNT_KEY);
+                let references =
+                    table.entries.iter_mut().filter(|it| PAIRED_KEYS.contains(&it.key.as_str()));
+                references.for_each(|entry| resolve_paired_member(&mut entry.node, number, groups));
             }
-            all.push(one);
+            expanded.push(member_entry);
         }
     }
-    all
+    expanded
 }
 
-/// A group's name becomes that of the member with this number, counted round where there are fewer.
-fn of_its_number(node: &mut Node, number: usize, groups: &Groups) {
+/// Replaces a group name with the name of member `number`, wrapping around if the group has fewer
+/// members.
+fn resolve_paired_member(node: &mut Node, number: usize, groups: &Groups) {
     match &mut node.value {
         Value::Text(name) => {
             if let Some(group) = groups.get(name) {
-                *name = member(name, (number - 1) % group.count + 1);
+                *name = member_name(name, (number - 1) % group.count + 1);
             }
         }
-        Value::List(nodes) => nodes.iter_mut().for_each(|it| of_its_number(it, number, groups)),
+        Value::List(nodes) => {
+            nodes.iter_mut().for_each(|it| resolve_paired_member(it, number, groups))
+        }
         _ => {}
     }
 }
 
-/// Under these keys of a part called `own` a group's name becomes those of all members but itself.
-fn all_members(node: &mut Node, keys: &[&str], own: &str, groups: &Groups) {
+/// In the values of `keys`, replaces each group name with the names of all its members except
+/// `own_name`.
+fn expand_references(node: &mut Node, keys: &[&str], own_name: &str, groups: &Groups) {
     let Value::Table(table) = &mut node.value else { return };
     for Entry { node, .. } in table.entries.iter_mut().filter(|it| keys.contains(&it.key.as_str()))
     {
         let names = |node: &Node| match &node.value {
             Value::Text(name) if groups.contains_key(name) => {
-                let names = (1..=groups[name].count).map(|number| member(name, number));
-                let node = |name| Node { value: Value::Text(name), place: node.place.clone() };
-                names.filter(|name| name != own).map(node).collect()
+                let names = (1..=groups[name].count).map(|number| member_name(name, number));
+                let node =
+                    |name| Node { value: Value::Text(name), location: node.location.clone() };
+                names.filter(|name| name != own_name).map(node).collect()
             }
             _ => vec![node.clone()],
         };
@@ -212,44 +230,47 @@ fn all_members(node: &mut Node, keys: &[&str], own: &str, groups: &Groups) {
     }
 }
 
-/// What happens to a group happens to each member by itself, under a name with that of the member.
-fn to_each(item: Node, key: &str, groups: &Groups) -> Vec<Node> {
+/// If the target under `key` is a group, returns one copy of the fault or drain per member, with
+/// the member's name appended to the event's name.
+fn expand_event(item: Node, key: &str, groups: &Groups) -> Vec<Node> {
     let Value::Table(table) = &item.value else { return vec![item] };
-    let Some(Node { value: Value::Text(to), place }) = table.get(key) else { return vec![item] };
-    let (group, part) = match to.split_once('.') {
-        Some((group, part)) => (group, format!(".{part}")),
-        None => (to.as_str(), String::new()),
+    let Some(Node { value: Value::Text(target), location: place }) = table.get(key) else {
+        return vec![item];
+    };
+    let (group, suffix) = match target.split_once('.') {
+        Some((group, suffix)) => (group, format!(".{suffix}")),
+        None => (target.as_str(), String::new()),
     };
     let Some(Group { count, .. }) = groups.get(group) else { return vec![item] };
-    let one = |number| {
-        let member = member(group, number);
+    let for_member = |number| {
+        let member = member_name(group, number);
         let mut table = table.clone();
-        if let Some(Node { value: Value::Text(name), place }) = table.get("name").cloned() {
+        if let Some(Node { value: Value::Text(name), location: place }) = table.get("name").cloned()
+        {
             let value = Value::Text(format!("{name}-{member}"));
-            table.set("name", Node { value, place });
+            table.set("name", Node { value, location: place });
         }
-        let value = Value::Text(format!("{member}{part}"));
-        table.set(key, Node { value, place: place.clone() });
-        Node { value: Value::Table(table), place: item.place.clone() }
+        let value = Value::Text(format!("{member}{suffix}"));
+        table.set(key, Node { value, location: place.clone() });
+        Node { value: Value::Table(table), location: item.location.clone() }
     };
-    (1..=*count).map(one).collect()
+    (1..=*count).map(for_member).collect()
 }
 
-/// How many parts a table stands for, where it says so as it should.
-fn count(node: &Node) -> Option<usize> {
+/// Returns the `count` of a table, if it is present and valid.
+fn group_size(node: &Node) -> Option<usize> {
     let Value::Table(table) = &node.value else { return None };
-    match table.get(COUNT)?.value {
-        Value::Integer(count @ 1..=MOST) => Some(count as usize),
+    match table.get(COUNT_KEY)?.value {
+        Value::Integer(count @ 1..=MAX_MEMBERS) => Some(count as usize),
         _ => None,
     }
 }
 
-/// The parts of a kind.
-fn entries(root: &Table, kind: Kind) -> &[Entry] {
-    root.table(kind.key()).map_or(&[][..], |parts| &parts.entries)
+/// Returns the entries of all entities of `kind`.
+fn entries(root: &Table, kind: EntityKind) -> &[Entry] {
+    root.table(kind.key()).map_or(&[][..], |entities| &entities.entries)
 }
 
-/// What stands under a key, to be changed.
 fn value_mut<'t>(table: &'t mut Table, key: &str) -> Option<&'t mut Value> {
     let entry = table.entries.iter_mut().find(|entry| entry.key == key)?;
     Some(&mut entry.node.value)

@@ -1,67 +1,76 @@
-//! Every key of scenario files, as a reference lists them. Follows the description of the keys, so it knows
-//! none itself.
+//! Lists all keys of scenario files for the reference documentation. The list is derived from the
+//! section descriptions.
 
 use super::Scenario;
-use super::section::{Content, Description, Presence, Section as _};
+use super::section::{KeyContent, Presence, Section as _, SectionDescription};
 
-/// A key of scenario files.
+/// A key of a scenario file, as the reference documents it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ScenarioKey {
-    /// The table that it stands in, as a file has it: `[servers.NAME]` or `[[traffic]]`; empty for keys that stand
-    /// before all tables.
+    /// The header of the table that contains the key, such as `[servers.NAME]` or `[[traffic]]`.
+    /// Empty for top-level keys.
     pub table: String,
-    /// Its name.
+    /// The name of the key.
     pub name: String,
-    /// What its value is, in words and often with an example.
+    /// A description of the accepted values, often with an example.
     pub value: String,
-    /// What holds when a file doesn't give it, as TOML; nothing where that is no fixed value.
+    /// The default value as TOML, or `None` if the key has no fixed default.
     pub default: Option<&'static str>,
-    /// Whether a file has to give it.
+    /// Whether the key is required.
     pub required: bool,
-    /// What it means.
+    /// The description of the key.
+    #[doc(alias = "description")]
     pub about: String,
 }
 
 impl ScenarioKey {
-    /// The default as a file would have it, `required`, or nothing where that is no fixed value.
-    pub(crate) fn default_in_words(&self) -> &'static str {
+    /// Returns the default as TOML, `required`, or an empty string if the key has no fixed default.
+    pub(crate) fn default_label(&self) -> &'static str {
         if self.required { "required" } else { self.default.unwrap_or("") }
     }
 }
 
-/// Every key of scenario files, table by table.
+/// Returns all keys of scenario files, grouped by table.
 pub fn keys() -> Vec<ScenarioKey> {
     let mut keys = Vec::new();
-    below("", "", Scenario::description(), &mut keys);
+    collect_keys("", "", Scenario::description(), &mut keys);
     keys
 }
 
-/// The keys of the table at `path`, whose header is `table`, and of the tables below it.
-fn below(path: &str, table: &str, description: Description, keys: &mut Vec<ScenarioKey>) {
-    let mut tables = Vec::new();
+/// Appends the keys of the table at `path`, whose header is `table`, and of its nested tables.
+fn collect_keys(
+    path: &str,
+    table: &str,
+    description: SectionDescription,
+    keys: &mut Vec<ScenarioKey>,
+) {
+    let mut nested = Vec::new();
     for key in description.keys {
-        let inner = if path.is_empty() { key.name.clone() } else { format!("{path}.{}", key.name) };
+        let key_path =
+            if path.is_empty() { key.name.clone() } else { format!("{path}.{}", key.name) };
         match key.content {
-            Content::Value => keys.push(ScenarioKey {
+            KeyContent::Value => keys.push(ScenarioKey {
                 table: table.to_owned(),
                 name: key.name,
-                value: key.wanted,
+                value: key.expected,
                 default: match key.presence {
                     Presence::Default(default) => Some(default),
                     Presence::Required | Presence::Optional | Presence::Filled => None,
                 },
                 required: key.presence == Presence::Required,
-                about: key.about,
+                about: key.doc,
             }),
-            Content::Table(content) => tables.push((format!("[{inner}]"), inner, content)),
-            Content::Parts(content) => {
-                tables.push((format!("[{inner}.NAME]"), format!("{inner}.NAME"), content));
+            KeyContent::Table(content) => nested.push((format!("[{key_path}]"), key_path, content)),
+            KeyContent::NamedTables(content) => {
+                nested.push((format!("[{key_path}.NAME]"), format!("{key_path}.NAME"), content));
             }
-            Content::Tables(content) => tables.push((format!("[[{inner}]]"), inner, content)),
+            KeyContent::TableArray(content) => {
+                nested.push((format!("[[{key_path}]]"), key_path, content))
+            }
         }
     }
-    for (header, path, content) in tables {
-        below(&path, &header, content, keys);
+    for (header, path, content) in nested {
+        collect_keys(&path, &header, content, keys);
     }
 }

@@ -1,8 +1,8 @@
-//! The kinds of named parts in a scenario.
+//! The kinds of named entities in a scenario: servers, LANs, traffic sources and so on.
 
-/// Kinds of things that have names.
+/// A kind of named entity in a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(super) enum EntityKind {
     Lan,
     Bridge,
     Server,
@@ -20,8 +20,8 @@ pub(super) enum Kind {
     Disturbance,
 }
 
-impl Kind {
-    /// All, in the order in which scenarios list them.
+impl EntityKind {
+    /// All kinds, in the order in which scenarios list them.
     pub(super) const ALL: [Self; 15] = [
         Self::Lan,
         Self::Bridge,
@@ -40,7 +40,7 @@ impl Kind {
         Self::Disturbance,
     ];
 
-    /// The top-level key that holds them.
+    /// Returns the top-level key under which entities of this kind are defined.
     pub(super) fn key(self) -> &'static str {
         match self {
             Self::Lan => "lans",
@@ -61,7 +61,7 @@ impl Kind {
         }
     }
 
-    /// One of them, in words.
+    /// Returns the singular noun for this kind, for messages.
     pub(super) fn noun(self) -> &'static str {
         match self {
             Self::Lan => "LAN",
@@ -82,8 +82,9 @@ impl Kind {
         }
     }
 
-    /// Whether they stand in a list and name themselves by a key `name`.
-    pub(super) fn is_listed(self) -> bool {
+    /// Returns whether entities of this kind form an array of tables, each with a `name` key,
+    /// instead of a table keyed by name.
+    pub(super) fn is_array_of_tables(self) -> bool {
         matches!(self, Self::Traffic | Self::Fault | Self::Drain | Self::Disturbance)
     }
 }

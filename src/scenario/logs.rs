@@ -1,5 +1,6 @@
-//! The logs that the traffic of a scenario names. Each is read once, and together they say when a run starts and how
-//! long it is, where the scenario does not. Whoever is in them and no part of the scenario gets parts that stand in.
+//! Loads and caches the logs that a scenario's traffic refers to. The logs supply defaults for the
+//! start and length of a run, and parties in them that the scenario does not define are given
+//! stand-in terminals and facsimiles.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -10,38 +11,39 @@ use serde_json::{Value as Json, json};
 
 use super::calendar::{Clock, Moment};
 use super::defaults;
-use super::kind::Kind;
-use super::log::CallTable;
-use super::problem::{Place, Problem, Source};
-use super::reader::Reader;
-use super::shape::Shape;
+use super::error::{ScenarioError, ScenarioSource, SourceLocation};
+use super::fax_table::FaxTable;
+use super::kind::EntityKind;
+use super::parsers::ValueParser;
+use super::reader::ScenarioReader;
 use super::tree::{Node, Table, Value};
 use crate::call_logs::{CallLog, CallLogError, LogText, ReadOptions};
 use crate::units::{Date, Span, Time};
 
-/// The keys that name a log.
-const KEYS: [&str; 2] = ["log", "xferfaxlog"];
+/// The traffic keys that refer to a log.
+const LOG_KEYS: [&str; 2] = ["log", "xferfaxlog"];
 
-/// What came of reading logs, by the paths of their files and how to read them.
-type Read = BTreeMap<(Vec<PathBuf>, String), Result<Log, Problem>>;
+/// The result of loading each log, keyed by its file paths and its parsing options.
+type LoadResults = BTreeMap<(Vec<PathBuf>, String), Result<TrafficLog, ScenarioError>>;
 
-/// The logs that have been read.
+/// Caches logs, so that each is read only once.
 #[derive(Default)]
-pub(super) struct Logs(RefCell<Read>);
+pub(super) struct LogCache(RefCell<LoadResults>);
 
-/// A log that traffic names.
+/// A log that a traffic source replays.
 #[derive(Clone)]
-pub(super) enum Log {
-    /// Records of a fax server or telephone system.
+pub(super) enum TrafficLog {
+    /// Call detail records from a fax server or telephone system.
     Calls(Rc<CallLog>),
-    /// Documents with names of the scenario's parts.
-    Table(Rc<CallTable>),
+    /// A table of faxes that refers to the scenario's entities by name.
+    Table(Rc<FaxTable>),
 }
 
-/// The path of a log, relative to the scenario file, or those of its files; or the lines of a table themselves.
-pub(super) struct LogFiles;
+/// Accepts the value of a log key: a path relative to the scenario file, a list of such paths, or
+/// the rows of an inline table.
+pub(super) struct LogPathParser;
 
-impl Shape for LogFiles {
+impl ValueParser for LogPathParser {
     type Output = ();
 
     fn schema(&self) -> Json {
@@ -49,154 +51,191 @@ impl Shape for LogFiles {
         json!({ "anyOf": [path, { "type": "array", "items": path, "minItems": 1 }] })
     }
 
-    fn wanted(&self) -> String {
-        WANTED.to_owned()
+    fn expected(&self) -> String {
+        EXPECTED_VALUE.to_owned()
     }
 
-    fn read(&self, _: &Node, _: &Reader) -> Result<(), Problem> {
+    fn read(&self, _: &Node, _: &ScenarioReader) -> Result<(), ScenarioError> {
         Ok(())
     }
 }
 
-const WANTED: &str = "the path of a log, such as HylaFAX's xferfaxlog or a CDR file";
+const EXPECTED_VALUE: &str = "the path of a log, such as HylaFAX's xferfaxlog or a CDR file";
 
-impl Logs {
-    /// The log that a source of traffic names, if it names one, and where.
-    pub(super) fn of<'t>(
+impl LogCache {
+    /// Returns the log that `traffic` refers to, if any, with the node that names it. Loads the log
+    /// on first use.
+    pub(super) fn load_for<'t>(
         &self,
         traffic: &'t Table,
-        source: &Source,
-    ) -> Result<Option<(Log, &'t Node)>, Problem> {
-        let Some(node) = KEYS.iter().find_map(|key| traffic.get(key)) else { return Ok(None) };
+        source: &ScenarioSource,
+    ) -> Result<Option<(TrafficLog, &'t Node)>, ScenarioError> {
+        let Some(node) = LOG_KEYS.iter().find_map(|key| traffic.get(key)) else { return Ok(None) };
         if let Value::Text(rows) = &node.value
             && rows.contains('\n')
         {
             let name = format!("{}, inline log", source.name);
-            let known = (vec![PathBuf::from(rows)], String::new());
-            let read = || CallTable::read(&name, rows).map(|table| Log::Table(Rc::new(table)));
+            let cache = (vec![PathBuf::from(rows)], String::new());
+            let read = || {
+                FaxTable::from_inline(&name, rows).map(|table| TrafficLog::Table(Rc::new(table)))
+            };
             return Ok(Some((
-                self.0.borrow_mut().entry(known).or_insert_with(read).clone()?,
+                self.0.borrow_mut().entry(cache).or_insert_with(read).clone()?,
                 node,
             )));
         }
-        let paths = paths(node, source).ok_or_else(|| {
-            source.problem(&node.place, format!("expected {WANTED}, found {}", node.kind()))
+        let paths = resolve_paths(node, source).ok_or_else(|| {
+            source.error_at(
+                &node.location,
+                format!("expected {EXPECTED_VALUE}, found {}", node.type_name()),
+            )
         })?;
-        let reading = reading(traffic, source)?;
-        let unreadable = |path: &Path, why: &str| {
-            let which =
+        let options = parse_options(traffic, source)?;
+        let unreadable = |path: &Path, reason: &str| {
+            let subject =
                 if paths.len() > 1 { format!("{}", path.display()) } else { "the log".to_owned() };
-            source.problem(&node.place, format!("cannot read {which} ({why}); expected {WANTED}"))
+            source.error_at(
+                &node.location,
+                format!("cannot read {subject} ({reason}); expected {EXPECTED_VALUE}"),
+            )
         };
-        let mut known = self.0.borrow_mut();
-        let log = known
-            .entry((paths.clone(), format!("{reading:?}")))
-            .or_insert_with(|| Log::open(&paths, &reading, &unreadable));
+        let mut cache = self.0.borrow_mut();
+        let log = cache
+            .entry((paths.clone(), format!("{options:?}")))
+            .or_insert_with(|| TrafficLog::open(&paths, &options, &unreadable));
         Ok(Some((log.clone()?, node)))
     }
 
-    /// Gives a scenario what its logs say of it, where it doesn't say that itself: when a run starts, how long it is,
-    /// who stands in for others. Sources that replay records of calls have some keys more.
-    pub(super) fn fill_in(&self, root: &mut Table, source: &Source) -> Result<(), Problem> {
+    /// Fills in the keys that the scenario omits and its logs can supply: the start and length of
+    /// the run, and the stand-ins. Sources that replay call detail records also get defaults for
+    /// `logged-call-times`, `redials` and `documents`.
+    pub(super) fn apply_defaults(
+        &self,
+        root: &mut Table,
+        source: &ScenarioSource,
+    ) -> Result<(), ScenarioError> {
         if root.get("length").is_none() {
-            // That a log can't be read is why.
+            // Report an unreadable log here; otherwise the user would see only that `length` is
+            // missing.
             for traffic in root.tables("traffic") {
-                self.of(traffic, source)?;
+                self.load_for(traffic, source)?;
             }
         }
         if let (None, Some((date, place))) = (root.get("start"), self.first_date(root, source)) {
-            root.set("start", Node { value: Value::Text(clock(date).to_string()), place });
+            root.set(
+                "start",
+                Node { value: Value::Text(wall_clock(date).to_string()), location: place },
+            );
         }
         let start = match root.get("start").map(|node| &node.value) {
             Some(Value::Text(text)) => text.parse().unwrap_or_default(),
             _ => Clock::default(),
         };
         if let (None, Some((length, place))) =
-            (root.get("length"), self.length(root, source, start))
+            (root.get("length"), self.run_length(root, source, start))
         {
-            root.set("length", Node { value: Value::Text(length.to_string()), place });
+            root.set("length", Node { value: Value::Text(length.to_string()), location: place });
         }
         self.add_stand_ins(root, source);
-        let is_of_calls =
-            |traffic: &Table| matches!(self.of(traffic, source), Ok(Some((Log::Calls(_), _))));
-        let needs_document = root.tables("traffic").any(is_of_calls);
-        let document = if needs_document { defaults::only_document(root) } else { None };
+        let replays_calls = |traffic: &Table| {
+            matches!(self.load_for(traffic, source), Ok(Some((TrafficLog::Calls(_), _))))
+        };
+        let needs_document = root.tables("traffic").any(replays_calls);
+        let document = if needs_document { defaults::ensure_sole_document(root) } else { None };
         for traffic in root.tables_mut("traffic") {
-            let Ok(Some((Log::Calls(log), _))) = self.of(traffic, source) else { continue };
-            let is_by_time = traffic.get("xferfaxlog").is_none()
+            let Ok(Some((TrafficLog::Calls(log), _))) = self.load_for(traffic, source) else {
+                continue;
+            };
+            let use_logged_times = traffic.get("xferfaxlog").is_none()
                 || log.capabilities.has_submissions
                 || !log.capabilities.has_pages;
             let defaults = [
-                ("logged-call-times", Some(Value::Boolean(is_by_time))),
+                ("logged-call-times", Some(Value::Boolean(use_logged_times))),
                 ("redials", Some(Value::Integer(0))),
                 ("documents", document.clone()),
             ];
             for (key, value) in defaults.into_iter().filter_map(|(key, value)| Some((key, value?)))
             {
                 if traffic.get(key).is_none() {
-                    traffic.set(key, Node { value, place: Place::Default });
+                    traffic.set(key, Node { value, location: SourceLocation::Default });
                 }
             }
         }
         Ok(())
     }
 
-    /// Names parts that stand in for whoever is in a log and no part of the scenario, where the scenario doesn't.
-    fn add_stand_ins(&self, root: &mut Table, source: &Source) {
-        for kind in [Kind::Terminal, Kind::Facsimile] {
-            let lacks = |traffic: &Table| {
+    /// Sets default stand-ins for each source that names none and whose log has parties that the
+    /// scenario does not define.
+    fn add_stand_ins(&self, root: &mut Table, source: &ScenarioSource) {
+        for kind in [EntityKind::Terminal, EntityKind::Facsimile] {
+            let needs_stand_ins = |traffic: &Table| {
                 traffic.get(kind.key()).is_none()
-                    && self
-                        .of(traffic, source)
-                        .is_ok_and(|log| log.is_some_and(|(log, _)| log.has_strangers(kind, root)))
+                    && self.load_for(traffic, source).is_ok_and(|log| {
+                        log.is_some_and(|(log, _)| log.has_unknown_parties(kind, root))
+                    })
             };
-            let lacking: Vec<_> = root.tables("traffic").map(lacks).collect();
-            if !lacking.contains(&true) {
+            let needed: Vec<_> = root.tables("traffic").map(needs_stand_ins).collect();
+            if !needed.contains(&true) {
                 continue;
             }
-            let names = defaults::stand_ins(root, kind);
-            for (traffic, _) in root.tables_mut("traffic").zip(lacking).filter(|(_, lacks)| *lacks)
+            let names = defaults::ensure_stand_ins(root, kind);
+            for (traffic, _) in root
+                .tables_mut("traffic")
+                .zip(needed)
+                .filter(|(_, needs_stand_ins)| *needs_stand_ins)
             {
-                traffic.set(kind.key(), Node { value: names.clone(), place: Place::Default });
+                traffic.set(
+                    kind.key(),
+                    Node { value: names.clone(), location: SourceLocation::Default },
+                );
             }
         }
     }
 
-    /// Those of a scenario that can be read, each with the place that names it; others are met later.
-    fn all(&self, root: &Table, source: &Source) -> Vec<(Log, Place)> {
-        let log = |traffic| self.of(traffic, source).ok().flatten();
+    /// Returns the scenario's readable logs, each with the location that names it. Errors in the
+    /// others are reported later.
+    fn readable_logs(
+        &self,
+        root: &Table,
+        source: &ScenarioSource,
+    ) -> Vec<(TrafficLog, SourceLocation)> {
+        let log = |traffic| self.load_for(traffic, source).ok().flatten();
         root.tables("traffic")
             .filter_map(log)
-            .map(|(log, node)| (log, node.place.clone()))
+            .map(|(log, node)| (log, node.location.clone()))
             .collect()
     }
 
-    /// The earliest date in any of them, and where the scenario names that log.
-    pub(super) fn first_date(&self, root: &Table, source: &Source) -> Option<(Date, Place)> {
-        let dates = self.all(root, source).into_iter().filter_map(|(log, place)| {
+    /// Returns the earliest date in any log, and the location that names that log.
+    pub(super) fn first_date(
+        &self,
+        root: &Table,
+        source: &ScenarioSource,
+    ) -> Option<(Date, SourceLocation)> {
+        let dates = self.readable_logs(root, source).into_iter().filter_map(|(log, place)| {
             let date = match log {
-                Log::Calls(log) => Some(log.first_date()),
-                Log::Table(log) => log.first_date(),
+                TrafficLog::Calls(log) => Some(log.first_date()),
+                TrafficLog::Table(log) => log.first_date(),
             };
             Some((date?, place))
         });
         dates.min_by_key(|(date, _)| *date)
     }
 
-    /// From the start of a run, when the clock shows `start`, to the end of the hour in which the last of them ends,
-    /// and where the scenario names that.
-    pub(super) fn length(
+    /// Returns the time from the start of the run, at wall-clock time `start`, to the end of the
+    /// hour in which the last log ends. Also returns the location that names that log.
+    pub(super) fn run_length(
         &self,
         root: &Table,
-        source: &Source,
+        source: &ScenarioSource,
         start: Clock,
-    ) -> Option<(Span, Place)> {
-        let first = self.first_date(root, source).map(|(date, _)| start_of_run(date, start));
-        let since = |date: Date| date.since(first.unwrap_or(date));
-        let spans = self.all(root, source).into_iter().map(|(log, place)| {
+    ) -> Option<(Span, SourceLocation)> {
+        let start_date = self.first_date(root, source).map(|(date, _)| start_of_run(date, start));
+        let since_start = |date: Date| date.since(start_date.unwrap_or(date));
+        let spans = self.readable_logs(root, source).into_iter().map(|(log, place)| {
             let span = match log {
-                Log::Calls(log) => since(log.last_date()),
-                Log::Table(log) => log.last(since, start),
+                TrafficLog::Calls(log) => since_start(log.last_date()),
+                TrafficLog::Table(log) => log.last_arrival(since_start, start),
             };
             (span, place)
         });
@@ -206,43 +245,44 @@ impl Logs {
     }
 }
 
-impl Log {
-    /// Reads these files as one log.
+impl TrafficLog {
+    /// Reads the files at `paths` as one log, whose format is detected from the first file.
     fn open(
         paths: &[PathBuf],
-        reading: &ReadOptions,
-        unreadable: &dyn Fn(&Path, &str) -> Problem,
-    ) -> Result<Self, Problem> {
-        let first = LogText::open(&paths[0]).map_err(|why| unreadable(&paths[0], &why))?;
-        if CallTable::is_in(&first.contents()) {
-            return CallTable::open(paths, unreadable).map(|table| Self::Table(Rc::new(table)));
+        options: &ReadOptions,
+        unreadable: &dyn Fn(&Path, &str) -> ScenarioError,
+    ) -> Result<Self, ScenarioError> {
+        let first = LogText::open(&paths[0]).map_err(|reason| unreadable(&paths[0], &reason))?;
+        if FaxTable::has_header(&first.contents()) {
+            return FaxTable::open(paths, unreadable).map(|table| Self::Table(Rc::new(table)));
         }
         drop(first);
-        let log = CallLog::open(paths, reading).map_err(|wrong| match wrong {
-            CallLogError::Unreadable(path, why) => unreadable(&path, &why),
-            wrong @ CallLogError::Content { .. } => wrong.into(),
+        let log = CallLog::open(paths, options).map_err(|error| match error {
+            CallLogError::Unreadable(path, reason) => unreadable(&path, &reason),
+            error @ CallLogError::Content { .. } => error.into(),
         });
         log.map(|log| Self::Calls(Rc::new(log)))
     }
 
-    /// Whether one of its ends on the side of this kind is no part of the scenario.
-    fn has_strangers(&self, kind: Kind, root: &Table) -> bool {
-        let is_part = |name: &str| defaults::is_part(root, kind, name);
+    /// Returns whether the log has a party on the side of `kind` (terminals or facsimiles) that the
+    /// scenario does not define. For a table, any phone number on either side counts.
+    fn has_unknown_parties(&self, kind: EntityKind, root: &Table) -> bool {
+        let is_defined = |name: &str| defaults::has_entity(root, kind, name);
         match self {
             Self::Calls(log) => log.calls.iter().any(|call| {
-                let end = if kind == Kind::Terminal { call.near } else { call.far };
-                let name = log.resolve(end.name);
-                !is_part(name) && !name.split('@').next().is_some_and(is_part)
+                let party = if kind == EntityKind::Terminal { call.near } else { call.far };
+                let name = log.resolve(party.name);
+                !is_defined(name) && !name.split('@').next().is_some_and(is_defined)
             }),
-            Self::Table(table) => table.ends().any(crate::call_logs::is_phone_number),
+            Self::Table(table) => table.parties().any(crate::call_logs::is_phone_number),
         }
     }
 }
 
-/// How the keys of a source of traffic say that its log is to be read.
-fn reading(traffic: &Table, source: &Source) -> Result<ReadOptions, Problem> {
-    let mut reading = ReadOptions::default();
-    let texts = |key: &str| match traffic.get(key) {
+/// Returns the options for parsing a log, from the keys of its traffic source.
+fn parse_options(traffic: &Table, source: &ScenarioSource) -> Result<ReadOptions, ScenarioError> {
+    let mut options = ReadOptions::default();
+    let nodes_of = |key: &str| match traffic.get(key) {
         Some(node) => match &node.value {
             Value::List(nodes) => nodes.iter().collect(),
             _ => vec![node],
@@ -251,41 +291,43 @@ fn reading(traffic: &Table, source: &Source) -> Result<ReadOptions, Problem> {
     };
     let mut read =
         |key: &str, add: &mut dyn FnMut(&mut ReadOptions, &str) -> Result<(), String>| {
-            for node in texts(key) {
+            for node in nodes_of(key) {
                 if let Value::Text(text) = &node.value {
-                    add(&mut reading, text).map_err(|why| source.problem(&node.place, why))?;
+                    add(&mut options, text)
+                        .map_err(|reason| source.error_at(&node.location, reason))?;
                 }
             }
-            Ok::<_, Problem>(())
+            Ok::<_, ScenarioError>(())
         };
-    read("columns", &mut |reading, text| reading.add_column_mapping(text))?;
-    read("fax-numbers", &mut |reading, text| {
-        reading.fax_numbers.push(text.to_owned());
+    read("columns", &mut |options, text| options.add_column_mapping(text))?;
+    read("fax-numbers", &mut |options, text| {
+        options.fax_numbers.push(text.to_owned());
         Ok(())
     })?;
-    read("date-order", &mut |reading, text| reading.set_date_order(text))?;
-    read("time-zone", &mut |reading, text| reading.set_time_zone(text))?;
-    Ok(reading)
+    read("date-order", &mut |options, text| options.set_date_order(text))?;
+    read("time-zone", &mut |options, text| options.set_time_zone(text))?;
+    Ok(options)
 }
 
-/// When a run starts that meets `first` in a log, by a clock that shows `start` then.
+/// Returns the date at which a run starts: the latest date at or before `first` whose wall-clock
+/// time is `start`.
 pub(super) fn start_of_run(first: Date, start: Clock) -> Date {
-    first - Moment::Weekly(clock(first)).first(start).since(Time::ZERO)
+    first - Moment::Weekly(wall_clock(first)).first_occurrence(start).since(Time::ZERO)
 }
 
-/// What the clock shows at a date.
-pub(super) fn clock(date: Date) -> Clock {
+/// Returns the weekday and time of day of `date`.
+pub(super) fn wall_clock(date: Date) -> Clock {
     Clock::default().after(Time::ZERO + date.since_monday())
 }
 
-/// The files that a value names, relative to the scenario file.
-fn paths(node: &Node, source: &Source) -> Option<Vec<PathBuf>> {
-    let beside = |node: &Node| match &node.value {
-        Value::Text(path) => Some(source.beside(path)),
+/// Returns the paths in `node`, resolved relative to the scenario file.
+fn resolve_paths(node: &Node, source: &ScenarioSource) -> Option<Vec<PathBuf>> {
+    let resolve = |node: &Node| match &node.value {
+        Value::Text(path) => Some(source.resolve_path(path)),
         _ => None,
     };
     match &node.value {
-        Value::List(nodes) if !nodes.is_empty() => nodes.iter().map(beside).collect(),
-        _ => beside(node).map(|path| vec![path]),
+        Value::List(nodes) if !nodes.is_empty() => nodes.iter().map(resolve).collect(),
+        _ => resolve(node).map(|path| vec![path]),
     }
 }

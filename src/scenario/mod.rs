@@ -1,24 +1,31 @@
-//! Scenario files: a fax network, its traffic and its faults as TOML. This room parses them,
-//! checks them, explains what is wrong with them, prints them back, and gives their JSON schema.
+//! Scenario files, which describe a fax network, its traffic and its faults in TOML. This module
+//! parses and validates them, reports errors with their locations, prints them back and provides
+//! their JSON schema.
 //!
-//! - Sections stand in `root`, `settings`, `parts`, `queues`, `policies`, `numbers`, `documents`, `traffic`,
-//!   `faults`, `drains`, `disturbances`, `study` and `expect`: one description of every key, from which all of the above come.
-//! - `tree` is the file as values that remember their places; `set` changes it by options, and `groups`
-//!   makes of tables that stand for several parts the parts themselves.
-//! - `defaults` adds what a short scenario leaves out.
-//! - `file` reads text files as people save them.
-//! - `shape` reads values; `reader` and `names` hold what they need for that.
-//! - `draft` writes a scenario file with comments, `edited` changes values in one, and `with_rows` puts logs into it.
-//! - `logs` keeps the logs that traffic names: records of calls, of which `replay` makes traffic, or tables of documents,
-//!   which `log` reads. `stand_ins` are for those in them who are no part of the scenario.
-//! - `page_files` reads the files with pages that page kinds name.
-//! - `from_log` makes a scenario of a site's log, with rates and distributions in the place of rows.
-//! - `others` are settings of protocols that a program adds.
-//! - `reach` checks the whole, `explain` prints it, `keys` lists every key there is.
+//! - `root`, `settings`, `topology`, `queues`, `custom_strategies`, `phone_numbers`, `documents`,
+//!   `traffic`, `faults`, `drains`, `disturbances`, `study` and `expect` declare the sections of a
+//!   file. Each key is declared once; parsing, printing and the schema all derive from that
+//!   declaration.
+//! - `tree` holds the file as TOML values with their source locations. `set` applies command-line
+//!   overrides to the tree, and `groups` expands each table with a `count` into its members.
+//! - `defaults` adds the entities and keys that a minimal scenario omits.
+//! - `file` reads text files in the common encodings.
+//! - `parsers` parses and validates single values, with the context in `reader` and `names`.
+//! - `writer` writes a commented scenario file, `source_edits` changes values in an existing one,
+//!   and `with_rows` inlines its logs.
+//! - `logs` caches the logs that traffic sources refer to. A log is either call detail records,
+//!   which `replay` turns into traffic, or a CSV table of faxes, which `fax_table` parses.
+//!   `stand_ins` maps the parties in a log to the scenario's clients and remote fax machines.
+//! - `page_files` reads the image files that page types refer to.
+//! - `from_log` fits a scenario to a site's call log, replacing its records with rates and
+//!   distributions.
+//! - `protocol_settings` reads protocol settings, including those of user-defined protocols.
+//! - `validation` validates the scenario as a whole, `explain` prints it with every key, and `keys`
+//!   lists all valid keys.
 //! - `equivalence` decides whether two files differ only in wording and layout.
-//! - `action_log` is another file: what happened, one action a line, and where that began.
+//! - `action_log` parses a separate file format: an initial state followed by one action per line.
 //!
-//! It never knows how a run works.
+//! Does not depend on the simulation.
 
 use std::path::Path;
 use std::sync::LazyLock;
@@ -31,258 +38,275 @@ mod tests;
 mod action_log;
 mod arrivals;
 pub(crate) mod busy_hour;
+mod busy_metric;
 pub mod calendar;
-mod callers;
-mod choices;
+mod custom_strategies;
 mod defaults;
 mod disturbances;
 mod documents;
-mod draft;
 mod drains;
-mod edited;
 pub(crate) mod equivalence;
+mod error;
 mod expect;
 mod explain;
 mod faults;
+mod fax_table;
 mod file;
 mod from_log;
 mod groups;
+mod hints;
 pub mod hours;
+mod inline_logs;
 mod keys;
 mod kind;
-mod log;
 mod logs;
 mod names;
-mod numbers;
 mod offered_load;
+mod overrides;
 mod page_files;
-mod parts;
+mod parsers;
 mod peers;
-mod policies;
-mod problem;
-mod protocols;
+mod phone_numbers;
+mod policy_names;
+mod protocol_settings;
 mod queues;
-mod reach;
 mod reader;
 mod replay;
 mod root;
-mod rules;
 mod section;
 mod sequence;
-mod set;
 mod settings;
-mod shape;
+mod source_edits;
 mod stand_ins;
+mod strategy_names;
 mod study;
+mod topology;
 mod traffic;
 mod tree;
 mod trunks;
-mod with_rows;
-mod words;
+mod validation;
+mod writer;
 
-pub use action_log::{ActionLog, LogBudget, LogHead, LogLine, NetworkHead};
+pub use action_log::{ActionLog, LogBudget, LogHeader, LogLine, NetworkHeader};
 pub use disturbances::{Disturbance, MessageFault};
 pub use documents::{DocumentSpec, PageSpec};
-pub(crate) use draft::Draft;
 pub use drains::Drain;
-pub use expect::{Claim, Comparison, Expectation, Full};
-pub use faults::{Fault, Part, When};
+pub use error::ScenarioError;
+pub use expect::{Comparison, Expectation, FullTestOverrides, MetricClaim};
+pub use faults::{Fault, FaultSchedule, Part};
 pub(crate) use file::is_device;
-pub(crate) use from_log::{Measures, SiteLog};
+pub(crate) use from_log::{SiteLog, SiteSummary};
+pub(crate) use hints::{hint, quoted_list};
 pub use keys::{ScenarioKey, keys};
 pub use names::{Name, Named};
-pub(crate) use numbers::which_number;
-pub use numbers::{HuntGroupSpec, Number};
-pub(crate) use page_files::{PageCalls, page_calls};
-pub use parts::{
-    BridgeSpec, FacsimileSpec, LanSpec, OtherTraffic, Pauses, ServerSpec, TerminalSpec,
-};
-pub(crate) use peers::Peers;
-pub use problem::Problem;
+pub use overrides::Overrides;
+pub(crate) use page_files::{CallEstimates, estimate_calls};
+pub use parsers::Endpoint;
+pub(crate) use peers::PeerTopology;
+pub(crate) use phone_numbers::dialled_number_index;
+pub use phone_numbers::{HuntGroupSpec, PhoneNumber};
+pub use policy_names::{SelectionSettings, rule_names};
+pub(crate) use policy_names::{canonical_policy_name, display_policy_name};
 pub use queues::QueueSpec;
 pub use root::Scenario;
-pub use rules::{ChooseSection, rule_names};
-pub(crate) use rules::{as_offered, as_written};
-pub use set::Overrides;
 pub use settings::{
-    ConventionalSettings, HardenedSection, IdealPoolSettings, SeedSection, Settings,
-    SharedQueueSection, ShippedSettings,
+    BuiltinSettings, ConventionalSettings, HardenedSection, IdealPoolSettings, SeedSection,
+    Settings, SharedQueueSection,
 };
-pub use shape::Endpoint;
-pub use study::{Axis, Combine, Constraint, Study, bare};
-pub use traffic::{Arrivals, Direction, LogRow, Mix, Replay, Route, Service, Stage, Traffic};
+pub use study::{Axis, Combine, Constraint, Study, unquote};
+pub use topology::{
+    BridgeSpec, FacsimileSpec, LanSpec, OtherTraffic, RetryIntervals, ServerSpec, TerminalSpec,
+};
+pub use traffic::{
+    Arrivals, Direction, LogRow, RateStage, Replay, Route, Service, Traffic, TrafficMix,
+};
 pub use trunks::{OtherCalls, TrunkSpec, WhenFull};
-pub(crate) use words::{hint, quoted_list};
+pub(crate) use writer::ScenarioWriter;
 
 use crate::image::PageImage;
 use calendar::Clock;
-use logs::Logs;
-use page_files::PageFiles;
-use problem::Source;
-use reader::Reader;
-use section::{Description, Section};
-use shape::Shape;
+use error::ScenarioSource;
+use logs::LogCache;
+use page_files::PageSizeTables;
+use parsers::ValueParser;
+use reader::ScenarioReader;
+use section::{Section, SectionDescription};
 use tree::Table;
 
 #[doc(hidden)]
 pub use crate::compat::scenario::*;
 
-/// A scenario, and the file that it came from.
+/// A parsed scenario together with its source file.
 #[derive(Clone, Debug)]
-pub struct Loaded {
-    /// What the file and the options say.
+pub struct LoadedScenario {
+    /// The scenario, with command-line overrides applied.
     pub scenario: Scenario,
-    source: Source,
+    source: ScenarioSource,
     root: Table,
-    /// Text and tree with the sizes of pages in the places of their files, if it names any.
-    alone: Option<(String, Table)>,
+    /// The text and tree with each page file's path replaced by its page sizes. `None` if the
+    /// scenario refers to no page files.
+    inlined: Option<(String, Table)>,
 }
 
-impl Loaded {
-    /// The whole scenario as TOML with every key, each with where its value came from (file and
-    /// line, default, option). Reads back as the same scenario.
+impl LoadedScenario {
+    /// Returns the scenario as TOML with every key, each annotated with the origin of its value
+    /// (file and line, default or option). The output parses back to the same scenario.
     pub fn explain(&self) -> String {
         explain::explain(&self.root, &DESCRIPTION, &self.source)
     }
 
-    /// The text of the file. Where it names files with pages, their sizes stand in the places of the paths, so that it can be
-    /// read anywhere.
+    /// Returns the text of the file. Paths of page files are replaced by their page sizes, so that
+    /// the text can be parsed without those files.
     pub fn text(&self) -> &str {
-        self.alone.as_ref().map_or(&self.source.text, |(text, _)| text)
+        self.inlined.as_ref().map_or(&self.source.text, |(text, _)| text)
     }
 
-    /// The tree that belongs to [`Self::text`].
+    /// Returns the tree that corresponds to [`Self::text`].
     fn root(&self) -> &Table {
-        self.alone.as_ref().map_or(&self.root, |(_, root)| root)
+        self.inlined.as_ref().map_or(&self.root, |(_, root)| root)
     }
 
-    /// The file as TOML with the options in their places, without comments and defaults.
+    /// Returns the file as TOML with the overrides applied, without comments or defaults.
     pub fn to_toml(&self) -> String {
-        let line = |entry: &tree::Entry| format!("{} = {}\n", entry.key, entry.node.to_toml());
-        self.root().entries.iter().map(line).collect()
+        let format_entry =
+            |entry: &tree::Entry| format!("{} = {}\n", entry.key, entry.node.to_toml());
+        self.root().entries.iter().map(format_entry).collect()
     }
 
-    /// The scenario as a text that needs no other file: what it replays of logs stands in it as rows, without the numbers and
-    /// names in those logs.
-    pub(crate) fn with_rows(&self) -> String {
-        with_rows::text(&self.scenario, self.root().clone())
+    /// Returns the scenario as self-contained text: replayed logs are inlined as table rows,
+    /// without the phone numbers and names that they contain.
+    pub(crate) fn text_with_inline_logs(&self) -> String {
+        inline_logs::to_standalone_text(&self.scenario, self.root().clone())
     }
 
-    /// What is on the pages of each kind of document, in the order of [`DocumentSpec::pages`]; none where no file says it.
-    pub(crate) fn pictures(&self) -> Result<Vec<Vec<Option<PageImage>>>, Problem> {
+    /// Returns the page images of each document type, in the order of [`DocumentSpec::pages`]. A
+    /// page that does not come from a file is `None`.
+    pub(crate) fn page_images(&self) -> Result<Vec<Vec<Option<PageImage>>>, ScenarioError> {
         let documents = self.scenario.documents.iter();
-        let pictures = documents
-            .map(|it| page_files::pictures(&self.root, &self.source, &it.name, it.resolution));
-        let pictures = pictures.collect::<Result<_, _>>();
-        pictures.map_err(|message| Problem::of(self.source.name.clone(), message))
+        let images = documents.map(|it| {
+            page_files::load_page_images(&self.root, &self.source, &it.name, it.resolution)
+        });
+        let images = images.collect::<Result<_, _>>();
+        images.map_err(|message| ScenarioError::new(self.source.name.clone(), message))
     }
 
-    /// The text of the file with the options in their places; without comments where that can't be.
-    pub(crate) fn with_options(&self) -> String {
-        let is_same = |text: &String| {
-            let again = parse(&self.source.name, text, &Overrides::default());
-            again.is_ok_and(|again| again.scenario == self.scenario)
+    /// Returns the text of the file with the overrides applied. Comments are preserved if the text
+    /// can be edited in place, and dropped otherwise.
+    pub(crate) fn text_with_overrides(&self) -> String {
+        let is_same_scenario = |text: &String| {
+            let reparsed = parse(&self.source.name, text, &Overrides::default());
+            reparsed.is_ok_and(|reparsed| reparsed.scenario == self.scenario)
         };
-        let source = Source { text: self.text().to_owned(), ..self.source.clone() };
-        edited::text(&source, self.root()).filter(is_same).unwrap_or_else(|| self.root().to_text())
+        let source = ScenarioSource { text: self.text().to_owned(), ..self.source.clone() };
+        source_edits::apply_overrides(&source, self.root())
+            .filter(is_same_scenario)
+            .unwrap_or_else(|| self.root().to_document())
     }
 
-    /// Reads a claim about the scenario's runs, such as `lost == 0`, or says what is wrong with it; a limit that tells
-    /// nothing is wrong, too.
-    pub fn claim(&self, text: &str) -> Result<Claim, String> {
+    /// Parses a claim about the scenario's metrics, such as `lost == 0`. Returns an error message
+    /// if the claim is invalid or trivially true or false.
+    pub fn claim(&self, text: &str) -> Result<MetricClaim, String> {
         let Self { source, root, .. } = self;
-        let (whole, groups) = groups::expand(root);
-        let logs = Logs::default();
-        let reader =
-            reader(source, &whole, groups, &logs).map_err(|problem| problem.to_string())?;
+        let (expanded, groups) = groups::expand(root);
+        let logs = LogCache::default();
+        let reader = build_reader(source, &expanded, groups, &logs)
+            .map_err(|problem| problem.to_string())?;
         let claim = expect::read_claim(text, &reader)?;
-        claim.tells_nothing().map_or(Ok(claim), Err)
+        claim.triviality_error().map_or(Ok(claim), Err)
     }
 
-    /// The line of the file, from 1, on which a claim stands: the number of its expectation, from 0,
-    /// and its own there.
+    /// Returns the one-based line number of a claim. `expectation` is the zero-based index of its
+    /// `[[expect]]` table, and `claim` its zero-based index in that table.
     pub fn line_of_claim(&self, expectation: usize, claim: usize) -> Option<usize> {
-        let that = self.root.tables("expect").nth(expectation)?.get("that")?;
-        let claim = match &that.value {
+        let claims_node = self.root.tables("expect").nth(expectation)?.get("that")?;
+        let claim = match &claims_node.value {
             tree::Value::List(claims) => claims.get(claim)?,
-            _ => that,
+            _ => claims_node,
         };
-        self.source.line(&claim.place)
+        self.source.line(&claim.location)
     }
 
-    /// The line on which the messages stand that an expectation is about.
+    /// Returns the one-based line number of the `messages` key of the expectation at index
+    /// `expectation`.
     pub(crate) fn line_of_messages(&self, expectation: usize) -> Option<usize> {
         let messages = self.root.tables("expect").nth(expectation)?.get("messages")?;
-        self.source.line(&messages.place)
+        self.source.line(&messages.location)
     }
 }
 
-/// What every key of a scenario is.
-static DESCRIPTION: LazyLock<Description> = LazyLock::new(Scenario::description);
+/// The description of all scenario keys.
+static DESCRIPTION: LazyLock<SectionDescription> = LazyLock::new(Scenario::description);
 
 /// Reads the scenario file at `path`.
-pub fn load(path: &Path, overrides: &Overrides) -> Result<Loaded, Problem> {
-    let whence = "`faxsim new` creates a starter scenario";
-    let (name, text) = file::read(path, "a scenario", whence, file::MOST)?;
+pub fn load(path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError> {
+    let missing_hint = "`faxsim new` creates a starter scenario";
+    let (name, text) = file::read_text(path, "a scenario", missing_hint, file::MAX_SCENARIO_MB)?;
     parse(&name, &text, overrides)
 }
 
-/// Reads a scenario from `text`. `name` is what problems call it, and the path from which logs
-/// are found.
-pub fn parse(name: &str, text: &str, overrides: &Overrides) -> Result<Loaded, Problem> {
-    let source =
-        Source { name: name.to_owned(), text: text.to_owned(), sets: overrides.set.clone() };
+/// Parses a scenario from `text`. `name` identifies the file in error messages, and relative paths
+/// of logs are resolved against it.
+pub fn parse(
+    name: &str,
+    text: &str,
+    overrides: &Overrides,
+) -> Result<LoadedScenario, ScenarioError> {
+    let source = ScenarioSource {
+        name: name.to_owned(),
+        text: text.to_owned(),
+        set_options: overrides.set.clone(),
+    };
     let mut root = tree::parse(&source)?;
     if root.entries.is_empty() {
         let message = "the scenario is empty; `faxsim new` creates a starter scenario";
-        return Err(Problem::of(format!("{name}:1:1"), message));
+        return Err(ScenarioError::new(format!("{name}:1:1"), message));
     }
-    rules::unify_names(&mut root, &source)?;
-    names::number_tables(&mut root);
-    queues::add_default(&mut root);
-    defaults::add_parts(&mut root);
-    policies::add_those_set(&mut root, overrides);
-    set::apply(&mut root, &DESCRIPTION, overrides, &source)?;
-    let logs = Logs::default();
-    logs.fill_in(&mut root, &source)?;
-    groups::fill_in(&mut root, &source)?;
-    defaults::fill_in(&mut root);
-    let alone = PageFiles::read(&root, &source)?.map(|files| files.put_into(&source, &root));
-    let (whole, groups) = groups::expand(alone.as_ref().map_or(&root, |(_, root)| root));
-    let scenario = Scenario::read(&whole, &reader(&source, &whole, groups, &logs)?)?;
-    Ok(Loaded { scenario, source, root, alone })
+    policy_names::normalize_patent_alias(&mut root, &source)?;
+    names::assign_default_names(&mut root);
+    queues::add_default_queue(&mut root);
+    defaults::add_missing_entities(&mut root);
+    custom_strategies::add_tables_for_overrides(&mut root, overrides);
+    overrides::apply(&mut root, &DESCRIPTION, overrides, &source)?;
+    let logs = LogCache::default();
+    logs.apply_defaults(&mut root, &source)?;
+    groups::inherit_group_keys(&mut root, &source)?;
+    defaults::infer_keys(&mut root);
+    let inlined = PageSizeTables::read(&root, &source)?.map(|files| files.embed(&source, &root));
+    let (expanded, groups) = groups::expand(inlined.as_ref().map_or(&root, |(_, root)| root));
+    let scenario = Scenario::read(&expanded, &build_reader(&source, &expanded, groups, &logs)?)?;
+    Ok(LoadedScenario { scenario, source, root, inlined })
 }
 
-/// What reading a tree takes.
-fn reader<'a>(
-    source: &'a Source,
+/// Builds the context for reading values from the tree `root`.
+fn build_reader<'a>(
+    source: &'a ScenarioSource,
     root: &'a Table,
     groups: groups::Groups,
-    logs: &'a Logs,
-) -> Result<Reader<'a>, Problem> {
+    logs: &'a LogCache,
+) -> Result<ScenarioReader<'a>, ScenarioError> {
     let keys: Vec<_> = DESCRIPTION.keys.iter().map(|key| key.name.clone()).collect();
-    let names = names::Names::collect(root, groups, &keys, source)?;
+    let names = names::NameTable::collect(root, groups, &keys, source)?;
     let mut reader =
-        Reader { source, root, names, start: Clock::default(), logs, start_date: None };
+        ScenarioReader { source, root, names, start: Clock::default(), logs, start_date: None };
     if let Some(node) = root.get("start") {
-        reader.start = shape::clock().read(node, &reader)?;
+        reader.start = parsers::clock().read(node, &reader)?;
     }
-    let first = logs.first_date(root, source);
-    reader.start_date = first.map(|(date, _)| logs::start_of_run(date, reader.start));
+    let first_date = logs.first_date(root, source);
+    reader.start_date = first_date.map(|(date, _)| logs::start_of_run(date, reader.start));
     Ok(reader)
 }
 
-/// JSON Schema (draft 2020-12) of scenario files, for editors.
+/// Returns the JSON Schema (draft 2020-12) of scenario files, for editors.
 pub fn schema() -> Json {
     let mut schema = Scenario::description().schema();
     let settings = &mut schema["properties"]["settings"]["properties"];
-    settings[rules::PATENT] = settings["seed"].clone();
+    settings[policy_names::PATENT] = settings["seed"].clone();
     schema["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
     schema["title"] = json!("faxsim scenario");
     schema
 }
 
-/// A scenario with comments, to start from.
+/// Returns a commented starter scenario.
 pub fn template() -> &'static str {
     include_str!("template.toml")
 }

@@ -1,29 +1,29 @@
-//! Names of the parts of a scenario: who has which, and what a name in a value stands for. Knows
-//! kinds of parts, never their keys.
+//! The symbol table of a scenario. Collects and validates the names of its entities (servers, LANs,
+//! traffic sources and so on), and resolves references to them.
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Deref;
 
-use super::choices::is_choice;
+use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 use super::groups::{self, Group, Groups};
-use super::kind::Kind;
-use super::problem::{Place, Problem, Source};
+use super::hints::{hint, join_with_or, quoted_list};
+use super::kind::EntityKind;
+use super::strategy_names::is_builtin_strategy;
 use super::tree::{Node, Table, Value};
-use super::words::{either, hint, quoted_list};
 use crate::ids::{BridgeId, FacsimileId, LanId, ServerId, TerminalId, TrunkId};
 use crate::network::page::charts;
 use crate::record::metrics;
 
-/// What names look like.
+/// The regular expression for valid names.
 pub(super) const NAME_PATTERN: &str = "^[A-Za-z][A-Za-z0-9_-]*$";
 
-/// A part with the name that the file gives it.
+/// An entity of the scenario, such as a server or LAN, with its name.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Named<T> {
-    /// Its name, unique among all parts of the scenario.
+    /// The name, unique among all entities of the scenario.
     pub name: String,
-    /// What the file says of it.
+    /// The entity's configuration.
     pub spec: T,
 }
 
@@ -34,7 +34,7 @@ impl<T> Deref for Named<T> {
     }
 }
 
-/// A name in the file that stands for another part, resolved to that part's identity.
+/// A reference to an entity by name, together with the ID that it resolved to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Name<I> {
     text: String,
@@ -42,12 +42,11 @@ pub struct Name<I> {
 }
 
 impl<I: Copy> Name<I> {
-    /// The name `text` of the part `id`.
     pub(super) fn new(text: &str, id: I) -> Self {
         Self { text: text.to_owned(), id }
     }
 
-    /// The part that it names.
+    /// Returns the ID of the named entity.
     pub fn id(&self) -> I {
         self.id
     }
@@ -59,15 +58,15 @@ impl<I> fmt::Display for Name<I> {
     }
 }
 
-/// An identity whose parts have names.
-pub(super) trait Identity: Copy + From<usize> {
-    /// What kind of part it is.
-    const KIND: Kind;
+/// The ID type of one kind of named entity.
+pub(super) trait EntityId: Copy + From<usize> {
+    /// The kind of entity that the ID refers to.
+    const KIND: EntityKind;
 }
 
 macro_rules! identity {
     ($($id:ident is $kind:ident),*) => {
-        $(impl Identity for $id { const KIND: Kind = Kind::$kind; })*
+        $(impl EntityId for $id { const KIND: EntityKind = EntityKind::$kind; })*
     };
 }
 identity!(
@@ -79,36 +78,38 @@ identity!(
     FacsimileId is Facsimile
 );
 
-/// Every name of a scenario.
-pub(super) struct Names {
-    /// Kind, number among its kind, and where the name was given.
-    known: BTreeMap<String, (Kind, usize, Place)>,
-    /// The names of groups, which are no parts themselves.
+/// All names declared in a scenario.
+pub(super) struct NameTable {
+    /// Maps each name to the entity's kind, its index within that kind, and the location of its
+    /// declaration.
+    entities: BTreeMap<String, (EntityKind, usize, SourceLocation)>,
+    /// Groups (tables with a `count`) by name. A group is not itself an entity.
     groups: Groups,
 }
 
-impl Names {
-    /// Collects the names in a tree, and those of its groups; refuses those that are not names, or given twice, or also
-    /// among `reserved`, the keys of the top level.
+impl NameTable {
+    /// Collects the names of the entities in `root` and of `groups`. Rejects names that are
+    /// malformed, duplicated, or among the top-level keys in `reserved`.
     pub(super) fn collect(
         root: &Table,
         groups: Groups,
         reserved: &[String],
-        source: &Source,
-    ) -> Result<Self, Problem> {
-        let mut names = Self { known: BTreeMap::new(), groups: BTreeMap::new() };
-        for kind in Kind::ALL {
-            for (number, (name, place)) in names_of(root, kind).into_iter().enumerate() {
+        source: &ScenarioSource,
+    ) -> Result<Self, ScenarioError> {
+        let mut names = Self { entities: BTreeMap::new(), groups: BTreeMap::new() };
+        for kind in EntityKind::ALL {
+            for (index, (name, location)) in declared_names(root, kind).into_iter().enumerate() {
                 names
-                    .add(name, kind, number, place, reserved)
-                    .map_err(|message| source.problem(place, message))?;
+                    .add(name, kind, index, location, reserved)
+                    .map_err(|message| source.error_at(location, message))?;
             }
         }
-        for (name, Group { kind, place, .. }) in &groups {
+        for (name, Group { kind, place: location, .. }) in &groups {
+            // Validate the group's name like an entity's, but do not keep it among the entities.
             names
-                .add(name, *kind, 0, place, reserved)
-                .map_err(|message| source.problem(place, message))?;
-            names.known.remove(name);
+                .add(name, *kind, 0, location, reserved)
+                .map_err(|message| source.error_at(location, message))?;
+            names.entities.remove(name);
         }
         names.groups = groups;
         Ok(names)
@@ -117,13 +118,13 @@ impl Names {
     fn add(
         &mut self,
         name: &str,
-        kind: Kind,
-        number: usize,
-        place: &Place,
+        kind: EntityKind,
+        index: usize,
+        location: &SourceLocation,
         reserved: &[String],
     ) -> Result<(), String> {
         let noun = kind.noun();
-        if !is_name(name) {
+        if !is_valid_name(name) {
             return Err(format!(
                 "`{name}` is not a valid {noun} name; start with a letter A to Z and use only \
                  letters, digits, - and _"
@@ -134,24 +135,24 @@ impl Names {
                 "`{name}` is a scenario key and cannot be a {noun} name; choose another name"
             ));
         }
-        let offered = format!("{name}.offered");
-        if kind == Kind::Traffic && metrics::all().any(|metric| metric.name == offered) {
+        let metric_name = format!("{name}.offered");
+        if kind == EntityKind::Traffic && metrics::all().any(|metric| metric.name == metric_name) {
             return Err(format!(
-                "`{offered}` is already a built-in metric; give this {noun} another name"
+                "`{metric_name}` is already a built-in metric; give this {noun} another name"
             ));
         }
-        if kind == Kind::Page && charts::NAMES.contains(&name) {
+        if kind == EntityKind::Page && charts::NAMES.contains(&name) {
             return Err(format!(
                 "`{name}` is already the name of an ITU-T test chart; give this page type \
                  another name"
             ));
         }
-        if kind == Kind::Policy && is_choice(name) {
+        if kind == EntityKind::Policy && is_builtin_strategy(name) {
             return Err(format!(
                 "`{name}` is a built-in selection strategy; give yours another name"
             ));
         }
-        match self.known.insert(name.to_owned(), (kind, number, place.clone())) {
+        match self.entities.insert(name.to_owned(), (kind, index, location.clone())) {
             Some((other, ..)) => Err(format!(
                 "`{name}` is already the name of a {}; give this {noun} another name",
                 other.noun()
@@ -160,26 +161,31 @@ impl Names {
         }
     }
 
-    /// Kind and number of what is called `name`.
-    pub(super) fn find(&self, name: &str) -> Option<(Kind, usize)> {
-        self.known.get(name).map(|&(kind, number, _)| (kind, number))
+    /// Returns the kind and index of the entity called `name`.
+    pub(super) fn find(&self, name: &str) -> Option<(EntityKind, usize)> {
+        self.entities.get(name).map(|&(kind, index, _)| (kind, index))
     }
 
-    /// All names of these kinds.
-    pub(super) fn of(&self, kinds: &[Kind]) -> Vec<&str> {
-        self.known
+    /// Returns the names of all entities of the given kinds.
+    pub(super) fn of_kinds(&self, kinds: &[EntityKind]) -> Vec<&str> {
+        self.entities
             .iter()
             .filter(|(_, (kind, ..))| kinds.contains(kind))
             .map(|(name, _)| name.as_str())
             .collect()
     }
 
-    /// Kind and number of the part of one of these kinds called `name`, or what is wrong.
-    pub(super) fn resolve(&self, name: &str, kinds: &[Kind]) -> Result<(Kind, usize), String> {
+    /// Returns the kind and index of the entity called `name`, or an error message if it is not one
+    /// of `kinds`.
+    pub(super) fn resolve(
+        &self,
+        name: &str,
+        kinds: &[EntityKind],
+    ) -> Result<(EntityKind, usize), String> {
         let nouns: Vec<_> = kinds.iter().map(|kind| kind.noun()).collect();
-        let nouns = either(&nouns);
+        let nouns = join_with_or(&nouns);
         match self.find(name) {
-            Some((kind, number)) if kinds.contains(&kind) => Ok((kind, number)),
+            Some((kind, index)) if kinds.contains(&kind) => Ok((kind, index)),
             Some((kind, _)) => {
                 Err(format!("`{name}` is a {}; expected the name of a {nouns}", kind.noun()))
             }
@@ -188,59 +194,59 @@ impl Names {
                 Err(format!(
                     "`{name}` is a group of {count}; name a single {}, such as `{}`",
                     kind.noun(),
-                    groups::member(name, 1)
+                    groups::member_name(name, 1)
                 ))
             }
             None => {
-                let known = self.of(kinds);
-                let otherwise = || match known.len() {
+                let known = self.of_kinds(kinds);
+                let fallback = || match known.len() {
                     0 => format!("add a table [{}.NAME] for it", kinds[0].key()),
                     _ => format!("the scenario has {}", quoted_list(&known)),
                 };
-                Err(format!("unknown {nouns} `{name}`; {}", hint(name, &known, otherwise)))
+                Err(format!("unknown {nouns} `{name}`; {}", hint(name, &known, fallback)))
             }
         }
     }
 }
 
-/// Gives each table of a list that has no name one of its kind and number.
-pub(super) fn number_tables(root: &mut Table) {
-    for kind in Kind::ALL.into_iter().filter(|kind| kind.is_listed()) {
+/// Names each unnamed table in an array of tables after its kind and position, such as `traffic2`.
+pub(super) fn assign_default_names(root: &mut Table) {
+    for kind in EntityKind::ALL.into_iter().filter(|kind| kind.is_array_of_tables()) {
         let Some(entry) = root.entries.iter_mut().find(|entry| entry.key == kind.key()) else {
             continue;
         };
         let Value::List(nodes) = &mut entry.node.value else {
             continue;
         };
-        for (number, node) in (1..).zip(nodes) {
+        for (ordinal, node) in (1..).zip(nodes) {
             if let Value::Table(table) = &mut node.value
                 && table.get("name").is_none()
             {
-                let name = Value::Text(format!("{}{number}", kind.noun()));
-                table.set("name", Node { value: name, place: Place::Default });
+                let name = Value::Text(format!("{}{ordinal}", kind.noun()));
+                table.set("name", Node { value: name, location: SourceLocation::Default });
             }
         }
     }
 }
 
-/// The names that things of a kind have, in order, and where each was given.
-pub(super) fn names_of(root: &Table, kind: Kind) -> Vec<(&str, &Place)> {
-    if kind.is_listed() {
+/// Returns the names and locations of all entities of `kind`, in file order.
+pub(super) fn declared_names(root: &Table, kind: EntityKind) -> Vec<(&str, &SourceLocation)> {
+    if kind.is_array_of_tables() {
         let name = |table| match Table::get(table, "name") {
-            Some(Node { value: Value::Text(name), place: Place::Default }) => {
-                Some((name.as_str(), &table.place))
+            Some(Node { value: Value::Text(name), location: SourceLocation::Default }) => {
+                Some((name.as_str(), &table.location))
             }
-            Some(Node { value: Value::Text(name), place }) => Some((name.as_str(), place)),
+            Some(Node { value: Value::Text(name), location }) => Some((name.as_str(), location)),
             _ => None,
         };
         return root.tables(kind.key()).filter_map(name).collect();
     }
-    let parts = root.table(kind.key()).map_or(&[][..], |parts| &parts.entries);
-    parts.iter().map(|entry| (entry.key.as_str(), &entry.place)).collect()
+    let entities = root.table(kind.key()).map_or(&[][..], |entities| &entities.entries);
+    entities.iter().map(|entry| (entry.key.as_str(), &entry.location)).collect()
 }
 
-/// Whether `text` has the form of [`NAME_PATTERN`].
-fn is_name(text: &str) -> bool {
+/// Returns whether `text` matches [`NAME_PATTERN`].
+fn is_valid_name(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_alphabetic())
         && text.chars().all(|c| c.is_ascii_alphanumeric() || c == '_' || c == '-')
 }

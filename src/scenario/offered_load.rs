@@ -1,20 +1,22 @@
-//! The load that a scenario offers in a stretch of time, by its rates alone, and the outages that it schedules.
+//! Computes the load that a scenario offers in a time window from its arrival rates, without
+//! simulating, and lists its scheduled outages.
 
 use super::Scenario;
-use super::busy_hour::steps;
-use super::faults::{Fault, Part, When};
-use super::traffic::{Arrivals, Mix, Route, Traffic};
+use super::busy_hour::step_times;
+use super::faults::{Fault, FaultSchedule, Part};
+use super::traffic::{Arrivals, Route, Traffic, TrafficMix};
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
-/// Loads that differ by less than this factor are equal: sums of rates are rounded.
-const EQUAL: f64 = 1.0 + 1e-6;
+/// Loads within this factor of each other count as equal, to absorb rounding errors in sums of
+/// rates.
+const TOLERANCE_FACTOR: f64 = 1.0 + 1e-6;
 
 impl Traffic {
-    /// Its routes and documents; a log has none.
-    pub(crate) const fn mix(&self) -> Option<&Mix> {
+    /// Returns the route and document mix, or `None` for a replayed log.
+    pub(crate) const fn mix(&self) -> Option<&TrafficMix> {
         match &self.arrivals {
             Arrivals::At { mix, .. }
             | Arrivals::Poisson { mix, .. }
@@ -24,60 +26,68 @@ impl Traffic {
         }
     }
 
-    /// The mean length of its calls in seconds, if the scenario gives that.
-    pub(crate) fn call_time(&self, scenario: &Scenario) -> Option<f64> {
+    /// Returns the mean call duration in seconds, if the scenario specifies the duration of every
+    /// call.
+    pub(crate) fn mean_call_secs(&self, scenario: &Scenario) -> Option<f64> {
         if let Arrivals::Log(replay) = &self.arrivals {
             let seconds = replay.rows.iter().map(|row| Some(row.call_time?.as_secs_f64()));
-            let all = seconds.sum::<Option<f64>>().filter(|_| !replay.rows.is_empty())?;
-            return Some(all / replay.rows.len() as f64);
+            let total = seconds.sum::<Option<f64>>().filter(|_| !replay.rows.is_empty())?;
+            return Some(total / replay.rows.len() as f64);
         }
         let documents = &self.mix()?.documents;
-        let weights: f64 = documents.iter().map(|(_, weight)| weight).sum();
-        let time = |(document, weight): &(usize, f64)| {
-            Some(scenario.documents[*document].holding_time.as_ref()?.mean() * weight / weights)
+        let total_weight: f64 = documents.iter().map(|(_, weight)| weight).sum();
+        let weighted_time = |(document, weight): &(usize, f64)| {
+            Some(
+                scenario.documents[*document].holding_time.as_ref()?.mean() * weight / total_weight,
+            )
         };
-        documents.iter().map(time).sum()
+        documents.iter().map(weighted_time).sum()
     }
 
-    /// The expected faxes in a window, of one direction or of any. `until` gives those up to an instant.
-    fn faxes_in(
+    /// Returns the expected number of faxes in `window`, optionally of one `direction` only.
+    /// `count_until` gives the expected cumulative count up to an instant.
+    fn expected_faxes_in(
         &self,
         window: Window,
         direction: Option<Direction>,
-        until: &dyn Fn(Time) -> f64,
+        count_until: &dyn Fn(Time) -> f64,
     ) -> f64 {
-        let is_meant = |own: Direction| direction.is_none_or(|wanted| wanted == own);
+        let is_selected = |actual: Direction| direction.is_none_or(|wanted| wanted == actual);
         if let Arrivals::Log(replay) = &self.arrivals {
             let [first, end] = [window.from, window.until]
                 .map(|at| replay.rows.partition_point(|row| row.at < at));
             let rows = replay.rows[first..end].iter().filter(|row| match row.direction {
-                super::Direction::Outgoing => is_meant(Direction::Outgoing),
-                super::Direction::Incoming => is_meant(Direction::Incoming),
+                super::Direction::Outgoing => is_selected(Direction::Outgoing),
+                super::Direction::Incoming => is_selected(Direction::Incoming),
             });
             return rows.count() as f64;
         }
         let has_direction = self.mix().is_some_and(|mix| match mix.route {
-            Route::ToFacsimile(..) => is_meant(Direction::Outgoing),
-            Route::ToTerminal(..) => is_meant(Direction::Incoming),
-            Route::BetweenTerminals(..) => is_meant(Direction::Internal),
-            Route::ToAll(..) => is_meant(Direction::Outgoing) || is_meant(Direction::Internal),
+            Route::ToFacsimile(..) => is_selected(Direction::Outgoing),
+            Route::ToTerminal(..) => is_selected(Direction::Incoming),
+            Route::BetweenTerminals(..) => is_selected(Direction::Internal),
+            Route::ToAll(..) => {
+                is_selected(Direction::Outgoing) || is_selected(Direction::Internal)
+            }
         });
-        if has_direction { until(window.until) - until(window.from) } else { 0.0 }
+        if has_direction { count_until(window.until) - count_until(window.from) } else { 0.0 }
     }
 
-    /// The expected faxes that become due in a window.
+    /// Returns the expected number of faxes that become due in `window`.
     fn due_in(&self, scenario: &Scenario, window: Window, direction: Option<Direction>) -> f64 {
-        // Faxes that are released at an instant belong to the window that opens then.
-        let before = |at: Time| {
+        // Deferred faxes that are released exactly at a window boundary belong to the later window.
+        let cutoff = |at: Time| {
             Time::from_nanos(at.as_nanos().saturating_sub(self.send_at.is_some().into()))
         };
-        self.faxes_in(window, direction, &|at| self.due_until(scenario, before(at)))
+        self.expected_faxes_in(window, direction, &|at| {
+            self.expected_due_until(scenario, cutoff(at))
+        })
     }
 }
 
 impl Scenario {
-    /// The time after the warm-up.
-    pub(crate) fn measured(&self) -> Window {
+    /// Returns the window from the end of the warm-up to the end of the run.
+    pub(crate) fn measured_window(&self) -> Window {
         Window { from: Time::ZERO + self.warm_up, until: Time::ZERO + self.length }
     }
 
@@ -85,42 +95,48 @@ impl Scenario {
         self.traffic.iter().filter(|traffic| traffic.active)
     }
 
-    /// Whether any fax of this direction, or of any, is expected to be offered or to become due in a window.
+    /// Returns whether any fax (of `direction`, if given) is expected to be offered or to become
+    /// due in `window`.
     pub(crate) fn has_traffic(&self, window: Window, direction: Option<Direction>) -> bool {
         self.active_traffic().any(|traffic| {
-            let offered =
-                traffic.faxes_in(window, direction, &|at| traffic.come_until(self.load, at));
+            let offered = traffic.expected_faxes_in(window, direction, &|at| {
+                traffic.expected_arrivals_until(self.load, at)
+            });
             offered > 0.0 || traffic.due_in(self, window, direction) > 0.0
         })
     }
 
-    /// The hour of highest offered load in a window: the last, if several are equal. `None` if it is no busier than the window as a
-    /// whole. Calls count by their length where the scenario gives that for all traffic.
+    /// Returns the hour with the highest offered load in `window`, preferring the latest on a tie,
+    /// or `None` if no hour is busier than the window's average. Calls are weighted by duration if
+    /// the scenario specifies it for all traffic.
     pub(crate) fn busy_hour_within(
         &self,
         window: Window,
         direction: Option<Direction>,
     ) -> Option<Window> {
         let last_start = window.from + window.length().saturating_sub(HOUR);
-        let times: Option<Vec<f64>> = self.active_traffic().map(|it| it.call_time(self)).collect();
+        let call_times: Option<Vec<f64>> =
+            self.active_traffic().map(|it| it.mean_call_secs(self)).collect();
         let rate = |window: Window| {
-            let loads = self.active_traffic().enumerate().map(|(number, traffic)| {
+            let loads = self.active_traffic().enumerate().map(|(index, traffic)| {
                 traffic.due_in(self, window, direction)
-                    * times.as_ref().map_or(1.0, |it| it[number])
+                    * call_times.as_ref().map_or(1.0, |it| it[index])
             });
             loads.sum::<f64>() / window.length().as_secs_f64()
         };
-        let inner = steps(self).into_iter().filter(|&at| window.from < at && at < last_start);
-        let starts = std::iter::once(window.from).chain(inner).chain([last_start]);
+        let rate_changes =
+            step_times(self).into_iter().filter(|&at| window.from < at && at < last_start);
+        let starts = std::iter::once(window.from).chain(rate_changes).chain([last_start]);
         let hours =
             starts.filter_map(|from| Window { from, until: from + HOUR }.intersection(window));
         let hours: Vec<_> = hours.map(|hour| (hour, rate(hour))).collect();
         let highest = hours.iter().map(|(_, rate)| *rate).fold(0.0, f64::max);
-        let (hour, _) = hours.into_iter().rfind(|(_, rate)| rate * EQUAL >= highest)?;
-        (highest > rate(window) * EQUAL).then_some(hour)
+        let (hour, _) = hours.into_iter().rfind(|(_, rate)| rate * TOLERANCE_FACTOR >= highest)?;
+        (highest > rate(window) * TOLERANCE_FACTOR).then_some(hour)
     }
 
-    /// The outages of servers, their units and disks, and trunks that the file schedules for given instants.
+    /// Returns the outages of servers, fax modems, disks and trunks that are scheduled at fixed
+    /// times.
     pub(crate) fn scheduled_outages(&self) -> Vec<Window> {
         let stops_service = |fault: &&Fault| {
             fault.active
@@ -131,7 +147,7 @@ impl Scenario {
         };
         let mut windows = Vec::new();
         for fault in self.faults.iter().filter(stops_service) {
-            let When::At { instants, repair_after } = &fault.when else { continue };
+            let FaultSchedule::At { instants, repair_after } = &fault.when else { continue };
             for window in instants.iter().filter_map(|&at| self.outage_window(at, *repair_after)) {
                 if !windows.contains(&window) {
                     windows.push(window);
@@ -141,10 +157,11 @@ impl Scenario {
         windows
     }
 
-    /// The measured part of an outage that begins `at` an instant, and lasts so long or to the end.
-    pub(crate) fn outage_window(&self, at: Time, lasts: Option<Span>) -> Option<Window> {
-        let until = lasts.map_or(Time::MAX, |lasts| at + lasts);
-        Window { from: at, until }.intersection(self.measured())
+    /// Returns the window of an outage that starts at `at`, clipped to the measured window. Without
+    /// a `duration`, the outage lasts until the end of the run.
+    pub(crate) fn outage_window(&self, at: Time, duration: Option<Span>) -> Option<Window> {
+        let until = duration.map_or(Time::MAX, |duration| at + duration);
+        Window { from: at, until }.intersection(self.measured_window())
     }
 }
 
@@ -153,7 +170,8 @@ mod tests {
     use super::*;
     use crate::scenario::{Overrides, parse};
 
-    /// The busy hour between two times of a day that begins at midnight, in minutes.
+    /// Returns the start and end of the busy hour within the window `minutes`. All times are in
+    /// minutes since midnight.
     fn busy_hour(
         traffic: &str,
         minutes: [u64; 2],
@@ -170,19 +188,23 @@ mod tests {
                                { at = \"02:00\", rate = \"20 /h\" }, { at = \"03:00\", rate = \"10 /h\" }]\n";
 
     #[test]
-    fn the_busy_hour_lies_within_the_window() {
+    fn busy_hour_lies_within_the_window() {
         assert_eq!(busy_hour(PEAK_AT_TWO, [10, 400], None), Some([120, 180]));
         assert_eq!(busy_hour(PEAK_AT_TWO, [130, 400], None), Some([130, 190]));
         assert_eq!(busy_hour(PEAK_AT_TWO, [10, 140], None), Some([80, 140]));
         assert_eq!(busy_hour(PEAK_AT_TWO, [180, 400], None), None, "all hours are equal");
-        assert_eq!(busy_hour(PEAK_AT_TWO, [100, 150], None), None, "it is shorter than an hour");
+        assert_eq!(
+            busy_hour(PEAK_AT_TWO, [100, 150], None),
+            None,
+            "the window is shorter than an hour"
+        );
     }
 
     #[test]
     fn deferred_faxes_count_when_they_are_due() {
-        let both =
+        let traffic =
             format!("{PEAK_AT_TWO}[[traffic]]\nat = \"1 min\"\nbatch = 100\nsend-at = \"05:00\"\n");
-        assert_eq!(busy_hour(&both, [0, 600], None), Some([300, 360]));
-        assert_eq!(busy_hour(&both, [0, 600], Some(Direction::Incoming)), Some([120, 180]));
+        assert_eq!(busy_hour(&traffic, [0, 600], None), Some([300, 360]));
+        assert_eq!(busy_hour(&traffic, [0, 600], Some(Direction::Incoming)), Some([120, 180]));
     }
 }

@@ -1,39 +1,38 @@
-//! Which servers are peers: all, those that a server lists, or its neighbours in a circle. Never what peers
-//! are for.
+//! Determines the peers of each server: those listed in its `peers` key, its neighbours in a ring,
+//! or all other servers.
 
+use super::error::ScenarioError;
 use super::names::Name;
-use super::problem::Problem;
-use super::reader::Reader;
+use super::reader::ScenarioReader;
 use super::root::Scenario;
 use super::tree::Table;
 use crate::ids::ServerId;
 use crate::ordering::StableSort as _;
 
-/// Who is whose peer.
+/// The peer relation between the servers of a scenario.
 #[derive(Debug)]
-pub(crate) struct Peers<'s> {
+pub(crate) struct PeerTopology<'s> {
     scenario: &'s Scenario,
-    /// Where servers have neighbours: all of them, LAN by LAN.
-    circle: Vec<ServerId>,
-    /// The place of each in it.
-    places: Vec<usize>,
+    /// All servers, ordered by LAN. Empty unless the scenario sets `neighbours`.
+    ring: Vec<ServerId>,
+    /// The position of each server in `ring`, indexed by server ID.
+    ring_positions: Vec<usize>,
 }
 
-impl<'s> Peers<'s> {
-    /// Those of a scenario.
+impl<'s> PeerTopology<'s> {
     pub(crate) fn new(scenario: &'s Scenario) -> Self {
         let count = if scenario.neighbours.is_some() { scenario.servers.len() } else { 0 };
-        let mut circle: Vec<_> = (0..count).map(ServerId::from).collect();
-        circle.stable_sort_by_key(|server| scenario.servers[server.index()].lan.id());
-        let mut places = vec![0; count];
-        for (place, server) in circle.iter().enumerate() {
-            places[server.index()] = place;
+        let mut ring: Vec<_> = (0..count).map(ServerId::from).collect();
+        ring.stable_sort_by_key(|server| scenario.servers[server.index()].lan.id());
+        let mut ring_positions = vec![0; count];
+        for (position, server) in ring.iter().enumerate() {
+            ring_positions[server.index()] = position;
         }
-        Self { scenario, circle, places }
+        Self { scenario, ring, ring_positions }
     }
 
-    /// The peers of a server, in the order in which they are told.
-    pub(crate) fn of(&self, id: ServerId) -> Vec<ServerId> {
+    /// Returns the peers of server `id`, in the order in which it contacts them.
+    pub(crate) fn peers_of(&self, id: ServerId) -> Vec<ServerId> {
         let servers = &self.scenario.servers;
         if let Some(peers) = &servers[id.index()].peers {
             return peers.iter().map(Name::id).collect();
@@ -41,22 +40,22 @@ impl<'s> Peers<'s> {
         let count = servers.len();
         match self.scenario.neighbours {
             Some(neighbours) if (neighbours as usize) < count - 1 => {
-                let place = self.places[id.index()];
+                let position = self.ring_positions[id.index()];
                 let steps = 1..=neighbours as usize / 2;
-                let both = steps.flat_map(|step| [place + step, place + count - step]);
-                both.map(|place| self.circle[place % count]).collect()
+                let positions = steps.flat_map(|step| [position + step, position + count - step]);
+                positions.map(|position| self.ring[position % count]).collect()
             }
             _ => (0..count).map(ServerId::from).filter(|&peer| peer != id).collect(),
         }
     }
 }
 
-/// Neighbours are as many on either side, and nobody says otherwise who is whose peer.
-pub(super) fn neighbours_are_peers(
+/// Checks that `neighbours` is even and is not combined with explicit `peers` lists.
+pub(super) fn check_neighbours(
     scenario: &Scenario,
     table: &Table,
-    reader: &Reader,
-) -> Result<(), Problem> {
+    reader: &ScenarioReader,
+) -> Result<(), ScenarioError> {
     let Some(neighbours) = scenario.neighbours else { return Ok(()) };
     if !neighbours.is_multiple_of(2) {
         let message = format!(
@@ -65,14 +64,14 @@ pub(super) fn neighbours_are_peers(
             neighbours - 1,
             neighbours + 1
         );
-        return Err(reader.problem_of_keys(table, &["neighbours"], &message));
+        return Err(reader.error_at_keys(table, &["neighbours"], &message));
     }
     if let Some(server) = scenario.servers.iter().find(|server| server.peers.is_some()) {
         let message = format!(
             "`neighbours` conflicts with the `peers` of `{}`; remove one of them",
             server.name
         );
-        return Err(reader.problem_of_keys(table, &["neighbours"], &message));
+        return Err(reader.error_at_keys(table, &["neighbours"], &message));
     }
     Ok(())
 }
@@ -82,50 +81,55 @@ mod tests {
     use super::*;
     use crate::scenario::{Overrides, parse};
 
-    /// The peers of each of so many servers, which are on two LANs in turn.
+    /// Returns the peers of each server in a scenario whose servers alternate between two LANs.
     fn peers(servers: u32, neighbours: u32) -> Vec<Vec<u32>> {
         let text = format!(
             "neighbours = {neighbours}\n[lans.lan]\ncount = 2\n[bridges.b]\njoins = [\"lan\"]\n\
              [servers.s]\ncount = {servers}\nlan = \"lan\"\n"
         );
-        let loaded = parse("circle.toml", &text, &Overrides::default()).expect("a scenario");
-        let peers = Peers::new(&loaded.scenario);
-        let of = |id| peers.of(ServerId(id)).into_iter().map(|peer| peer.0).collect();
-        (0..servers).map(of).collect()
+        let loaded =
+            parse("circle.toml", &text, &Overrides::default()).expect("the scenario is valid");
+        let peers = PeerTopology::new(&loaded.scenario);
+        let peer_ids = |id| peers.peers_of(ServerId(id)).into_iter().map(|peer| peer.0).collect();
+        (0..servers).map(peer_ids).collect()
     }
 
     #[test]
-    fn neighbours_are_the_nearest_on_both_sides_lan_by_lan() {
-        // The circle is 0 2 4 6 1 3 5 7.
+    fn neighbours_are_nearest_in_ring_ordered_by_lan() {
+        // The ring is 0 2 4 6 1 3 5 7.
         let peers = peers(8, 4);
         assert_eq!(peers[4], [6, 2, 1, 0]);
         assert_eq!(peers[0], [2, 7, 4, 5]);
     }
 
     #[test]
-    fn neighbours_are_so_in_both_directions() {
+    fn neighbour_relation_is_symmetric() {
         for (servers, neighbours) in [(5, 2), (8, 6), (9, 4), (30, 8)] {
             let peers = peers(servers, neighbours);
-            for (id, its) in (0..).zip(&peers) {
-                assert_eq!(its.len(), neighbours as usize, "{its:?}");
-                assert!(its.iter().all(|&peer| peers[peer as usize].contains(&id)), "{peers:?}");
+            for (id, server_peers) in (0..).zip(&peers) {
+                assert_eq!(server_peers.len(), neighbours as usize, "{server_peers:?}");
+                assert!(
+                    server_peers.iter().all(|&peer| peers[peer as usize].contains(&id)),
+                    "{peers:?}"
+                );
             }
         }
     }
 
     #[test]
-    fn what_contradicts_itself_is_refused() {
+    fn odd_or_conflicting_neighbours_are_rejected() {
         let servers = "[servers.a]\npeers = [\"b\"]\n[servers.b]\n[servers.c]\npeers = []\n";
-        for (neighbours, wanted) in [(3, "use 2 or 4"), (2, "`peers` of `a`; remove one of them")] {
+        for (neighbours, expected) in [(3, "use 2 or 4"), (2, "`peers` of `a`; remove one of them")]
+        {
             let text = format!("length = \"1 d\"\nneighbours = {neighbours}\n{servers}");
-            let problem = parse("circle.toml", &text, &Overrides::default()).expect_err(wanted);
-            let message = problem.to_string();
-            assert!(message.contains("circle.toml:2") && message.contains(wanted), "{message}");
+            let error = parse("circle.toml", &text, &Overrides::default()).expect_err(expected);
+            let message = error.to_string();
+            assert!(message.contains("circle.toml:2") && message.contains(expected), "{message}");
         }
     }
 
     #[test]
-    fn with_neighbours_enough_all_are_peers() {
+    fn large_neighbour_count_makes_all_servers_peers() {
         for neighbours in [4, 6, 100] {
             assert_eq!(peers(5, neighbours)[2], [0, 1, 3, 4]);
         }

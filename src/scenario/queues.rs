@@ -1,13 +1,13 @@
-//! The queue of the rules `shared-queue` as a scenario file describes it: a node like a server, but
-//! without lines. Knows its keys and defaults, never how it behaves.
+//! The `[queues]` section: the central node of the `shared-queue` policy, which is modelled as a
+//! server without lines.
 
-use super::kind::Kind;
-use super::names::{Name, Named, names_of};
-use super::parts::ServerSpec;
-use super::problem::Place;
+use super::error::SourceLocation;
+use super::kind::EntityKind;
+use super::names::{Name, Named, declared_names};
+use super::parsers::{name, quantity};
 use super::root::Scenario;
 use super::section::section;
-use super::shape::{name, quantity};
+use super::topology::ServerSpec;
 use super::tree::{Node, Table, Value};
 use crate::ids::{LanId, ServerId};
 use crate::protocol;
@@ -26,27 +26,37 @@ section! {
     }
 }
 
-/// What the queue is called in a scenario that does not name one.
+/// The name of the queue in a scenario that does not declare one.
 const DEFAULT_NAME: &str = "queue";
 
-/// Adds a queue to a scenario that names none, unless another part has its name.
-pub(super) fn add_default(root: &mut Table) {
-    let names = |kind: Kind| names_of(root, kind).into_iter().any(|(name, _)| name == DEFAULT_NAME);
-    if root.get(Kind::Queue.key()).is_none() && !Kind::ALL.into_iter().any(names) {
-        let place = || Place::Default;
-        let mut queues = Table::new(place());
-        queues.set(DEFAULT_NAME, Node { value: Value::Table(Table::new(place())), place: place() });
-        root.set(Kind::Queue.key(), Node { value: Value::Table(queues), place: place() });
+/// Adds a default queue if the scenario declares none, unless another entity already uses its name.
+pub(super) fn add_default_queue(root: &mut Table) {
+    let uses_default_name = |kind: EntityKind| {
+        declared_names(root, kind).into_iter().any(|(name, _)| name == DEFAULT_NAME)
+    };
+    if root.get(EntityKind::Queue.key()).is_none()
+        && !EntityKind::ALL.into_iter().any(uses_default_name)
+    {
+        let location = || SourceLocation::Default;
+        let mut queues = Table::new(location());
+        queues.set(
+            DEFAULT_NAME,
+            Node { value: Value::Table(Table::new(location())), location: location() },
+        );
+        root.set(
+            EntityKind::Queue.key(),
+            Node { value: Value::Table(queues), location: location() },
+        );
     }
 }
 
 impl Scenario {
-    /// The identity of the queue: that of a server after the last.
+    /// Returns the ID of the shared queue, which follows the ID of the last server.
     pub fn queue_id(&self) -> ServerId {
         self.servers.len().into()
     }
 
-    /// The name of somebody who sends and receives messages.
+    /// Returns the name of a server, queue, terminal or facsimile.
     pub fn name_of(&self, node: protocol::Node) -> &str {
         match node {
             protocol::Node::Server(id) => self.server_name(id),
@@ -55,7 +65,7 @@ impl Scenario {
         }
     }
 
-    /// The name of a server, or of the queue.
+    /// Returns the name of a server or of the queue.
     pub fn server_name(&self, id: ServerId) -> &str {
         match self.servers.get(id.index()) {
             Some(server) => &server.name,
@@ -63,19 +73,20 @@ impl Scenario {
         }
     }
 
-    /// The servers, and after them the queue, as a server without lines, where the rules have one.
+    /// Returns all servers. If the policy uses a shared queue, it is appended as a server without
+    /// lines.
     pub fn sites(&self) -> Vec<Named<ServerSpec>> {
         let mut sites = self.servers.clone();
         if self.rules_of(self.rules).is_some_and(|rules| rules.have_queue()) {
-            sites.extend(self.queue_site());
+            sites.extend(self.queue_as_server());
         }
         sites
     }
 
-    fn queue_site(&self) -> Option<Named<ServerSpec>> {
+    fn queue_as_server(&self) -> Option<Named<ServerSpec>> {
         let Named { name, spec: queue } = self.queues.first()?;
         let first = &self.servers.first()?.spec;
-        let all_rates = || self.servers.iter().map(|server| server.imaging_rate.get()).sum();
+        let total_rate = || self.servers.iter().map(|server| server.imaging_rate.get()).sum();
         let spec = ServerSpec {
             lan: queue.lan.as_ref().unwrap_or(&first.lan).clone(),
             lines: 0,
@@ -83,7 +94,7 @@ impl Scenario {
                 .storage
                 .unwrap_or_else(|| self.servers.iter().map(|server| server.storage).sum()),
             low_water: Octets::ZERO,
-            imaging_rate: queue.imaging_rate.unwrap_or_else(|| BitRate::new(all_rates())),
+            imaging_rate: queue.imaging_rate.unwrap_or_else(|| BitRate::new(total_rate())),
             diagnosis_time: Span::ZERO,
             storage_rate: None,
             clock: 1.0,

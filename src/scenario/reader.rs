@@ -1,136 +1,158 @@
-//! Reads sections from the tree: what is needed besides the tree itself, and how keys that are
-//! missing or unknown are met. Knows no particular key but where a run starts.
+//! The context for reading a scenario from its TOML tree, with helpers that read keys and report
+//! missing or unknown ones.
 
 use std::ops::Range;
 
 use super::calendar::Clock;
-use super::kind::Kind;
-use super::logs::Logs;
-use super::names::Names;
-use super::problem::{Place, Problem, Source};
-use super::shape::Shape;
+use super::error::{ScenarioError, ScenarioSource, SourceLocation};
+use super::hints::{hint, key_for_field, quoted_list};
+use super::kind::EntityKind;
+use super::logs::LogCache;
+use super::names::NameTable;
+use super::parsers::ValueParser;
 use super::tree::{Node, Table};
-use super::words::{hint, quoted_list, spelling};
 use crate::ids::ServerId;
 use crate::units::Date;
 
-/// What shapes need besides the value that they read.
-pub(super) struct Reader<'a> {
-    /// Where the tree came from.
-    pub(super) source: &'a Source,
-    /// The whole tree.
+/// The context that sections and value parsers need to resolve names and times and to report
+/// errors.
+pub(super) struct ScenarioReader<'a> {
+    /// The file and options that the tree was parsed from.
+    pub(super) source: &'a ScenarioSource,
+    /// The root table of the tree.
     pub(super) root: &'a Table,
-    /// Every part's name.
-    pub(super) names: Names,
-    /// What the clock shows at the start of the run.
+    /// The names of all entities in the scenario.
+    pub(super) names: NameTable,
+    /// The weekday and time of day at the start of the run.
     pub(super) start: Clock,
-    /// The logs that its traffic names.
-    pub(super) logs: &'a Logs,
-    /// The date at the start of the run, where a log has dates.
+    /// The call logs that traffic sources refer to.
+    pub(super) logs: &'a LogCache,
+    /// The date at the start of the run, if a call log has dates.
     pub(super) start_date: Option<Date>,
 }
 
-impl Reader<'_> {
-    /// A problem at `place`.
-    pub(super) fn problem(&self, place: &Place, message: impl Into<String>) -> Problem {
-        self.source.problem(place, message)
+impl ScenarioReader<'_> {
+    /// Creates an error that points at `location`.
+    pub(super) fn error_at(
+        &self,
+        location: &SourceLocation,
+        message: impl Into<String>,
+    ) -> ScenarioError {
+        self.source.error_at(location, message)
     }
 
-    /// The identity of the queue: that of a server after the last.
+    /// Returns the ID of the shared queue, which follows the ID of the last server.
     pub(super) fn queue_id(&self) -> ServerId {
-        self.names.of(&[Kind::Server]).len().into()
+        self.names.of_kinds(&[EntityKind::Server]).len().into()
     }
 
-    /// A problem in some octets of a value that is this text: there where the file has it as it is, else at the
-    /// whole value.
-    pub(super) fn problem_in_text(
+    /// Creates an error that points at a byte `range` of `text`, the string value of `node`. Points
+    /// at the whole value if the file does not contain `text` verbatim.
+    pub(super) fn error_in_string(
         &self,
         node: &Node,
         text: &str,
-        octets: Range<usize>,
+        range: Range<usize>,
         message: String,
-    ) -> Problem {
-        if let Place::File(span) = &node.place
-            && let Some(begin) = self.source.text.get(span.clone()).and_then(|it| it.find(text))
+    ) -> ScenarioError {
+        if let SourceLocation::File(span) = &node.location
+            && let Some(text_start) =
+                self.source.text.get(span.clone()).and_then(|it| it.find(text))
         {
-            let begin = span.start + begin;
-            return self.problem(&Place::File(begin + octets.start..begin + octets.end), message);
+            let text_start = span.start + text_start;
+            return self.error_at(
+                &SourceLocation::File(text_start + range.start..text_start + range.end),
+                message,
+            );
         }
-        self.problem(&node.place, message)
+        self.error_at(&node.location, message)
     }
 
-    /// A value that is not of the kind it should be.
-    pub(super) fn wrong_kind(&self, node: &Node, wanted: &str) -> Problem {
-        self.problem(&node.place, format!("expected {wanted}, found {}", node.kind()))
+    /// Creates an error for a value of the wrong type.
+    pub(super) fn type_error(&self, node: &Node, expected: &str) -> ScenarioError {
+        self.error_at(&node.location, format!("expected {expected}, found {}", node.type_name()))
     }
 
-    /// A problem between several keys of a table: stands at the first of them that is given, or
-    /// else at the table.
-    pub(super) fn problem_of_keys(&self, table: &Table, keys: &[&str], message: &str) -> Problem {
-        let given = keys.iter().find_map(|key| table.get(key));
-        self.problem(given.map_or(&table.place, |node| &node.place), message)
+    /// Creates an error that points at the first of `keys` present in `table`, or else at the
+    /// table.
+    pub(super) fn error_at_keys(
+        &self,
+        table: &Table,
+        keys: &[&str],
+        message: &str,
+    ) -> ScenarioError {
+        let first_present = keys.iter().find_map(|key| table.get(key));
+        self.error_at(first_present.map_or(&table.location, |node| &node.location), message)
     }
 
-    /// Refuses keys other than those of `fields`.
-    pub(super) fn only_these_keys(&self, table: &Table, fields: &[&str]) -> Result<(), Problem> {
-        let keys: Vec<_> = fields.iter().map(|field| spelling(field)).collect();
-        self.only_these(table, &keys)
+    /// Rejects keys that do not correspond to one of the Rust field names in `fields`.
+    pub(super) fn reject_unknown_fields(
+        &self,
+        table: &Table,
+        fields: &[&str],
+    ) -> Result<(), ScenarioError> {
+        let keys: Vec<_> = fields.iter().map(|field| key_for_field(field)).collect();
+        self.reject_unknown_keys(table, &keys)
     }
 
-    /// Refuses keys other than these.
-    pub(super) fn only_these(&self, table: &Table, keys: &[String]) -> Result<(), Problem> {
+    /// Rejects keys that are not in `keys`.
+    pub(super) fn reject_unknown_keys(
+        &self,
+        table: &Table,
+        keys: &[String],
+    ) -> Result<(), ScenarioError> {
         match table.entries.iter().find(|entry| !keys.contains(&entry.key)) {
             None => Ok(()),
-            Some(entry) if keys.is_empty() => Err(self.problem(
-                &entry.place,
+            Some(entry) if keys.is_empty() => Err(self.error_at(
+                &entry.location,
                 format!("unknown key `{}`; this table has no keys", entry.key),
             )),
             Some(entry) => {
-                let known = || format!("valid keys are {}", quoted_list(keys));
-                let hint = hint(&entry.key, keys, known);
-                Err(self.problem(&entry.place, format!("unknown key `{}`; {hint}", entry.key)))
+                let list_valid_keys = || format!("valid keys are {}", quoted_list(keys));
+                let hint = hint(&entry.key, keys, list_valid_keys);
+                Err(self.error_at(&entry.location, format!("unknown key `{}`; {hint}", entry.key)))
             }
         }
     }
 
-    /// The value of a key that must be given.
-    pub(super) fn required<S: Shape>(
+    /// Reads a required key.
+    pub(super) fn required<S: ValueParser>(
         &self,
         table: &Table,
         field: &str,
-        shape: &S,
-    ) -> Result<S::Output, Problem> {
-        let key = spelling(field);
+        parser: &S,
+    ) -> Result<S::Output, ScenarioError> {
+        let key = key_for_field(field);
         match table.get(&key) {
-            Some(node) => shape.read(node, self),
-            None => Err(self.problem(
-                &table.place,
-                format!("`{key}` is missing; add `{key} = ...` with {}", shape.wanted()),
+            Some(node) => parser.read(node, self),
+            None => Err(self.error_at(
+                &table.location,
+                format!("`{key}` is missing; add `{key} = ...` with {}", parser.expected()),
             )),
         }
     }
 
-    /// The value of a key that may be left out.
-    pub(super) fn optional<S: Shape>(
+    /// Reads an optional key.
+    pub(super) fn optional<S: ValueParser>(
         &self,
         table: &Table,
         field: &str,
-        shape: &S,
-    ) -> Result<Option<S::Output>, Problem> {
-        table.get(&spelling(field)).map(|node| shape.read(node, self)).transpose()
+        parser: &S,
+    ) -> Result<Option<S::Output>, ScenarioError> {
+        table.get(&key_for_field(field)).map(|node| parser.read(node, self)).transpose()
     }
 
-    /// The value of a key, or its default.
-    pub(super) fn or_default<S: Shape>(
+    /// Reads a key, falling back to the TOML value `default`.
+    pub(super) fn or_default<S: ValueParser>(
         &self,
         table: &Table,
         field: &str,
-        shape: &S,
+        parser: &S,
         default: &str,
-    ) -> Result<S::Output, Problem> {
-        match table.get(&spelling(field)) {
-            Some(node) => shape.read(node, self),
-            None => shape.read(&Node::default(default), self),
+    ) -> Result<S::Output, ScenarioError> {
+        match table.get(&key_for_field(field)) {
+            Some(node) => parser.read(node, self),
+            None => parser.read(&Node::parse_default(default), self),
         }
     }
 }

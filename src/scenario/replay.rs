@@ -1,12 +1,13 @@
-//! What of a record of calls is replayed: each fax comes once, when it was submitted or first called for. Knows
-//! [`CallLog`]s and the parts of a scenario, never what a replay does.
+//! Converts a [`CallLog`] into arrivals to replay. Each fax arrives once, at its submission time or
+//! else at its first call.
 //!
-//! Where a log knows minutes alone, what is of one minute comes evenly over it.
+//! If the log's timestamps have only minute resolution, the faxes of each minute are spread evenly
+//! over that minute.
 
+use super::error::ScenarioError;
 use super::names::Name;
-use super::problem::Problem;
-use super::reader::Reader;
-use super::stand_ins::{self, Ends};
+use super::reader::ScenarioReader;
+use super::stand_ins::{self, EndpointMapper};
 use super::traffic::{LogRow, Replay};
 use crate::call_logs::{Call, CallLog, CallParty, LogServers};
 use crate::ids::{FacsimileId, TerminalId};
@@ -15,74 +16,78 @@ use crate::units::{Span, Time};
 
 const MINUTE: Span = Span::from_secs(60);
 
-/// Who is meant by ends that no part is called like.
+/// The terminals and facsimiles that represent logged endpoints whose names match nothing in the
+/// scenario.
 pub(super) struct StandIns {
     pub(super) terminals: Vec<Name<TerminalId>>,
     pub(super) facsimiles: Vec<Name<FacsimileId>>,
 }
 
-/// What of a log is replayed: of each fax the pages are of this kind. Calls last as long as they did, or as long as
-/// their pages take.
-pub(super) fn replay(
+/// Builds the replay of `log`, using the document type with index `document` for every fax. With
+/// `keep_call_times`, successful calls keep their logged duration; otherwise the duration follows
+/// from the pages.
+pub(super) fn build_replay(
     log: &CallLog,
     stand_ins: &StandIns,
     document: usize,
-    as_long: bool,
-    reader: &Reader,
-) -> Result<Replay, Problem> {
+    keep_call_times: bool,
+    reader: &ScenarioReader,
+) -> Result<Replay, ScenarioError> {
     let start = reader.start_date.expect("a log with calls has a first date");
-    let mut terminals = Ends::new(&stand_ins.terminals, "terminals", reader);
-    let mut facsimiles = Ends::new(&stand_ins.facsimiles, "facsimiles", reader);
+    let mut terminals = EndpointMapper::new(&stand_ins.terminals, "terminals", reader);
+    let mut facsimiles = EndpointMapper::new(&stand_ins.facsimiles, "facsimiles", reader);
     let servers = LogServers::new(log);
-    let begin = begin(log);
+    let offsets = start_offsets(log);
     let mut rows: Vec<LogRow> = Vec::new();
     for fax in log.faxes() {
         let (first, last) = (&log.calls[fax.first_call()], &log.calls[fax.last_call()]);
         let Call { start: date, near, far, .. } = *first;
-        let server = servers.name_of(first).and_then(|name| stand_ins::server(name, reader));
-        let problem =
-            |end: CallParty, said: String| Problem::from(log.party_error(first, end, &said));
-        // Where a log knows minutes, a call may have ended up to one earlier than it seems.
+        let server = servers.name_of(first).and_then(|name| stand_ins::find_server(name, reader));
+        let to_error = |end: CallParty, message: String| {
+            ScenarioError::from(log.party_error(first, end, &message))
+        };
+        // With minute resolution, a call may have ended up to a minute earlier than it appears to.
         let slack = if log.capabilities.has_seconds { Span::ZERO } else { MINUTE };
-        let over = date + first.duration.unwrap_or(Span::ZERO).saturating_sub(slack);
-        let terminal = terminals.find(log.resolve(near.name), (date, date), server);
-        let facsimile = facsimiles.find(log.resolve(far.name), (date, over), None);
+        let call_end = date + first.duration.unwrap_or(Span::ZERO).saturating_sub(slack);
+        let terminal = terminals.resolve(log.resolve(near.name), (date, date), server);
+        let facsimile = facsimiles.resolve(log.resolve(far.name), (date, call_end), None);
         let at = match first.submitted {
             Some(submitted) => Time::ZERO + submitted.since(start),
-            None => Time::ZERO + date.since(start) + begin[fax.first_call()],
+            None => Time::ZERO + date.since(start) + offsets[fax.first_call()],
         };
         rows.push(LogRow {
             at,
             direction: first.direction,
-            terminal: terminal.map_err(|said| problem(near, said))?,
-            facsimile: facsimile.map_err(|said| problem(far, said))?,
+            terminal: terminal.map_err(|message| to_error(near, message))?,
+            facsimile: facsimile.map_err(|message| to_error(far, message))?,
             document,
             pages: fax.pages,
-            call_time: last.duration.filter(|_| as_long && fax.is_completed),
+            call_time: last.duration.filter(|_| keep_call_times && fax.is_completed),
         });
     }
     rows.stable_sort_by_key(|row| row.at);
-    // What was submitted in one minute comes evenly over it.
+    // Spread the faxes submitted in the same minute evenly over that minute.
     if log.capabilities.has_submissions && !log.capabilities.has_seconds {
-        for minute in rows.chunk_by_mut(|one, other| one.at == other.at) {
-            let between = Span::from_nanos(MINUTE.as_nanos() / minute.len() as u64);
-            (0..).zip(minute).for_each(|(number, row)| row.at = row.at + between * number);
+        for minute in rows.chunk_by_mut(|a, b| a.at == b.at) {
+            let spacing = Span::from_nanos(MINUTE.as_nanos() / minute.len() as u64);
+            (0..).zip(minute).for_each(|(index, row)| row.at = row.at + spacing * index);
         }
         rows.stable_sort_by_key(|row| row.at);
     }
     Ok(Replay { rows, start: Some(start), left_out: log.skipped_rows() })
 }
 
-/// How long after its date each call begins: the calls of one minute evenly over it, as far as their modems are free.
-fn begin(log: &CallLog) -> Vec<Span> {
-    let mut begin = Vec::with_capacity(log.calls.len());
+/// Returns the offset from each call's timestamp to its start. Calls in the same minute are spread
+/// evenly over it, as far as the availability of their modems allows.
+fn start_offsets(log: &CallLog) -> Vec<Span> {
+    let mut offsets = Vec::with_capacity(log.calls.len());
     let windows = log.start_windows();
-    for minute in log.calls.chunk_by(|one, other| one.start == other.start) {
-        let between = Span::from_nanos(MINUTE.as_nanos() / minute.len() as u64);
-        for number in 0..minute.len() as u64 {
-            let (earliest, latest) = windows[begin.len()];
-            begin.push((between * number).clamp(earliest, latest));
+    for minute in log.calls.chunk_by(|a, b| a.start == b.start) {
+        let spacing = Span::from_nanos(MINUTE.as_nanos() / minute.len() as u64);
+        for index in 0..minute.len() as u64 {
+            let (earliest, latest) = windows[offsets.len()];
+            offsets.push((spacing * index).clamp(earliest, latest));
         }
     }
-    begin
+    offsets
 }

@@ -1,44 +1,46 @@
-//! A whole scenario: the top level of its file. Knows every section, never how a run works.
+//! The top-level section of a scenario file.
 
 use super::calendar::Clock;
+use super::custom_strategies::PolicyKeys;
 use super::disturbances::Disturbance;
 use super::documents::{DocumentKeys, DocumentSpec, PageKeys, PageSpec};
 use super::drains::Drain;
-use super::expect::{Expectation, Full};
+use super::expect::{Expectation, FullTestOverrides};
 use super::faults::{Fault, FaultKeys};
 use super::names::Named;
-use super::numbers::HuntGroupSpec;
-use super::parts::{BridgeSpec, FacsimileSpec, LanSpec, ServerSpec, TerminalKeys, TerminalSpec};
-use super::policies::PolicyKeys;
+use super::parsers::{
+    boolean, clock, float, integer, named_tables, quantity, table, table_array, text,
+};
+use super::phone_numbers::HuntGroupSpec;
+use super::policy_names::PolicyNameParser;
 use super::queues::QueueSpec;
-use super::reach;
-use super::rules::RulesName;
 use super::section::section;
 use super::settings::Settings;
-use super::shape::{boolean, clock, factor, parts, quantity, table, tables, text, whole};
 use super::study::Study;
+use super::topology::{BridgeSpec, FacsimileSpec, LanSpec, ServerSpec, TerminalKeys, TerminalSpec};
 use super::traffic::{Arrivals, Traffic, TrafficKeys};
 use super::trunks::TrunkSpec;
+use super::validation;
 use crate::protocol::OfferRanking;
 use crate::units::{Date, Span, Time};
 
 section! {
     /// A fax network with its traffic, faults and drains.
-    pub struct Scenario => Self, reach::check_scenario {
+    pub struct Scenario => Self, validation::check_scenario {
         /// The title shown in reports.
         title: String = text(), default r#""""#;
         /// The policy that the servers follow, optionally with a selection strategy for load
         /// balancing after a slash. `seed` is the older name of `patent`, still used in CSV and
         /// JSON.
-        rules: &'static str = RulesName, default r#""seed""#;
+        rules: &'static str = PolicyNameParser, default r#""seed""#;
         /// The random seed.
-        seed: u64 = whole(0, i64::MAX as u64), default "1";
+        seed: u64 = integer(0, i64::MAX as u64), default "1";
         /// Simulated duration of a run.
         length: Span = quantity("1 ms", "36525 d"), default r#""1 d""#;
         /// Initial period that is excluded from metrics.
         warm_up: Span = quantity("0 s", "36525 d"), default r#""0 s""#;
         /// Multiplier for the random arrival rates in `traffic`.
-        load: f64 = factor(0.0, 1_000.0), default "1.0";
+        load: f64 = float(0.0, 1_000.0), default "1.0";
         /// Weekday and time of day at the start.
         start: Clock = clock(), default r#""Mon 00:00""#;
         /// A fax whose result takes longer than this counts as late.
@@ -47,12 +49,12 @@ section! {
         acceptable_wait: Span = quantity("0 s", "36525 d"), default r#""20 s""#;
         /// How many components can be under repair at once. Others wait in order of failure, which
         /// adds downtime. Default: unlimited.
-        repair_crews: Option<u32> = whole(1, 10_000), optional;
+        repair_crews: Option<u32> = integer(1, 10_000), optional;
         /// Number of peers per server: its nearest in a ring of all servers, ordered by LAN, half
         /// on each side. Default: all others, or its `peers`. With second copies for redundancy, a
         /// server accepts faxes only while a peer is up and has free space, so K peers tolerate K -
         /// 1 failures.
-        neighbours: Option<u32> = whole(2, 10_000), optional;
+        neighbours: Option<u32> = integer(2, 10_000), optional;
         /// Whether clients and inbound calls fail over to any running peer when their server is
         /// down or drained, which raises availability. Otherwise clients wait for it and calls go
         /// unanswered.
@@ -64,58 +66,59 @@ section! {
         /// Settings of each policy, by policy name. Settings of unused policies have no effect.
         settings: Settings = table::<Settings>(), default "{}";
         /// Custom selection strategies, by name.
-        policies: Vec<Named<OfferRanking>> = parts::<PolicyKeys>(), default "{}";
+        policies: Vec<Named<OfferRanking>> = named_tables::<PolicyKeys>(), default "{}";
         /// LANs, by name. If no server names one, a LAN called `lan` is created.
-        lans: Vec<Named<LanSpec>> = parts::<LanSpec>(), default "{}";
+        lans: Vec<Named<LanSpec>> = named_tables::<LanSpec>(), default "{}";
         /// Bridges, by name.
-        bridges: Vec<Named<BridgeSpec>> = parts::<BridgeSpec>(), default "{}";
+        bridges: Vec<Named<BridgeSpec>> = named_tables::<BridgeSpec>(), default "{}";
         /// Fax servers, by name.
-        servers: Vec<Named<ServerSpec>> = parts::<ServerSpec>(), default "{}";
+        servers: Vec<Named<ServerSpec>> = named_tables::<ServerSpec>(), default "{}";
         /// The queue of the policy `shared-queue`, by name; other policies have none. Default: one
         /// called `queue`.
-        queues: Vec<Named<QueueSpec>> = parts::<QueueSpec>(), default "{}";
+        queues: Vec<Named<QueueSpec>> = named_tables::<QueueSpec>(), default "{}";
         /// Hunt groups, by name: PSTN numbers that several servers answer.
-        hunt_groups: Vec<Named<HuntGroupSpec>> = parts::<HuntGroupSpec>(), default "{}";
+        hunt_groups: Vec<Named<HuntGroupSpec>> = named_tables::<HuntGroupSpec>(), default "{}";
         /// Trunks, by name: PSTN channels that several servers share.
-        trunks: Vec<Named<TrunkSpec>> = parts::<TrunkSpec>(), default "{}";
+        trunks: Vec<Named<TrunkSpec>> = named_tables::<TrunkSpec>(), default "{}";
         /// Clients, by name. If there are none and traffic omits `from` or `to`, each server gets
         /// one called `clients`.
-        terminals: Vec<Named<TerminalSpec>> = parts::<TerminalKeys>(), default "{}";
+        terminals: Vec<Named<TerminalSpec>> = named_tables::<TerminalKeys>(), default "{}";
         /// Remote fax machines, by name. If there are none and traffic omits `from` or `to`, one
         /// called `remote` with many lines is created.
-        facsimiles: Vec<Named<FacsimileSpec>> = parts::<FacsimileSpec>(), default "{}";
+        facsimiles: Vec<Named<FacsimileSpec>> = named_tables::<FacsimileSpec>(), default "{}";
         /// Page types, by name.
-        pages: Vec<Named<PageSpec>> = parts::<PageKeys>(), default "{}";
+        pages: Vec<Named<PageSpec>> = named_tables::<PageKeys>(), default "{}";
         /// Document types, by name. If there are none and traffic omits `documents`, one called
         /// `letter` is created, with two pages on average.
-        documents: Vec<Named<DocumentSpec>> = parts::<DocumentKeys>(), default "{}";
+        documents: Vec<Named<DocumentSpec>> = named_tables::<DocumentKeys>(), default "{}";
         /// Traffic sources.
-        traffic: Vec<Traffic> = tables::<TrafficKeys>(), default "[]";
+        traffic: Vec<Traffic> = table_array::<TrafficKeys>(), default "[]";
         /// Component failures.
-        faults: Vec<Fault> = tables::<FaultKeys>(), default "[]";
+        faults: Vec<Fault> = table_array::<FaultKeys>(), default "[]";
         /// Planned downtime of servers.
-        drains: Vec<Drain> = tables::<Drain>(), default "[]";
+        drains: Vec<Drain> = table_array::<Drain>(), default "[]";
         /// LAN messages that are lost, duplicated or delayed.
-        disturbances: Vec<Disturbance> = tables::<Disturbance>(), default "[]";
+        disturbances: Vec<Disturbance> = table_array::<Disturbance>(), default "[]";
         /// What `faxsim compare` runs.
         study: Study = table::<Study>(), default "{}";
         /// Expectations that `faxsim test` checks.
-        expect: Vec<Expectation> = tables::<Expectation>(), default "[]";
+        expect: Vec<Expectation> = table_array::<Expectation>(), default "[]";
         /// Longer or more runs for `faxsim test --full`.
-        full: Full = table::<Full>(), default "{}";
+        full: FullTestOverrides = table::<FullTestOverrides>(), default "{}";
     }
 }
 
 impl Scenario {
-    /// What the clock shows at the start, as a time since Monday 00:00, where the file or a log says so.
+    /// Returns the start of the run as a duration since Monday 00:00, if the file or a replayed log
+    /// specifies it.
     pub(crate) fn known_start(&self) -> Option<Span> {
-        let is_log = |traffic: &Traffic| matches!(traffic.arrivals, Arrivals::Log(_));
-        let is_known = self.start.is_given() || self.traffic.iter().any(is_log);
+        let is_replay = |traffic: &Traffic| matches!(traffic.arrivals, Arrivals::Log(_));
+        let is_known = self.start.is_explicit() || self.traffic.iter().any(is_replay);
         is_known.then(|| self.start.since_monday())
     }
 
-    /// The date `at` into the run: by a log that it replays, or else in a run that starts in the week of
-    /// [`Date::MONDAY`].
+    /// Returns the calendar date at simulation time `at`. Uses the dates of a replayed log if there
+    /// is one; otherwise the run starts in the week of [`Date::MONDAY`].
     pub fn date(&self, at: Time) -> Date {
         let start = self.traffic.iter().find_map(|traffic| match &traffic.arrivals {
             Arrivals::Log(replay) => replay.start,

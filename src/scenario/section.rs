@@ -1,85 +1,84 @@
-//! Sections of a scenario file: tables with known keys. The macro [`section`] makes a type from
-//! one description of its keys; reading, defaults, checks, `explain`, `--set` and the JSON schema
-//! all follow that description. Knows no particular key.
+//! Sections of a scenario file: tables with a fixed set of keys. The [`section`] macro generates a
+//! type from a single description of its keys, which drives reading, defaults, validation,
+//! `explain`, `--set` and the JSON schema.
 
 use std::marker::PhantomData;
 
 use serde_json::{Value as Json, json};
 
-use super::problem::Problem;
-use super::reader::Reader;
-use super::shape::Shape;
+use super::error::ScenarioError;
+use super::hints::key_for_field;
+use super::parsers::ValueParser;
+use super::reader::ScenarioReader;
 use super::tree::{Node, Table};
-use super::words::spelling;
 
-/// A table with known keys.
+/// A TOML table with a fixed set of keys.
 pub(super) trait Section: Sized {
-    /// What it is read into.
+    /// The type that reading the section produces.
     type Output;
 
-    /// Its keys.
-    fn description() -> Description;
+    /// Describes the section's keys.
+    fn description() -> SectionDescription;
 
-    /// Reads and checks it.
-    fn read(table: &Table, reader: &Reader) -> Result<Self::Output, Problem>;
+    /// Reads and validates the section from `table`.
+    fn read(table: &Table, reader: &ScenarioReader) -> Result<Self::Output, ScenarioError>;
 }
 
-/// The keys of a section.
-pub(super) struct Description {
-    /// What the section is.
-    pub(super) about: String,
-    /// In the order in which they are explained.
-    pub(super) keys: Vec<Key>,
+/// The documentation and keys of a section.
+pub(super) struct SectionDescription {
+    /// User-facing documentation.
+    pub(super) doc: String,
+    /// The keys, in the order in which `explain` prints them.
+    pub(super) keys: Vec<KeyDescription>,
 }
 
-/// A key of a section.
-pub(super) struct Key {
-    /// As files spell it.
+/// The description of one key of a section.
+pub(super) struct KeyDescription {
+    /// The name as spelled in scenario files.
     pub(super) name: String,
-    /// What it means.
-    pub(super) about: String,
-    /// What holds when a file doesn't give it.
+    /// User-facing documentation.
+    pub(super) doc: String,
     pub(super) presence: Presence,
-    /// JSON schema of its value.
+    /// The JSON schema of the value.
     pub(super) schema: Json,
-    /// What its value is, in words.
-    pub(super) wanted: String,
-    /// What stands below it.
-    pub(super) content: Content,
+    /// Describes the valid values, such as "a whole number from 1 to 10".
+    pub(super) expected: String,
+    pub(super) content: KeyContent,
 }
 
-/// What holds when a file doesn't give a key.
+/// Whether a file must set a key, and what applies if it does not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Presence {
-    /// It must.
+    /// Omitting the key is an error.
     Required,
-    /// Nothing.
+    /// An omitted key has no value.
     Optional,
-    /// What follows from the rest of the file, where something does: it is filled in before reading.
+    /// An omitted key is inferred from the rest of the file, if possible, and filled in before
+    /// reading.
     Filled,
-    /// This TOML value.
+    /// An omitted key has this TOML value.
     Default(&'static str),
 }
 
-/// What stands below a key.
-pub(super) enum Content {
-    /// A value.
+/// Whether a key holds a plain value or nested sections.
+pub(super) enum KeyContent {
+    /// A plain value.
     Value,
-    /// One section.
-    Table(Description),
-    /// Sections by names that the file gives them.
-    Parts(Description),
-    /// A list of sections.
-    Tables(Description),
+    /// One section: `[key]`.
+    Table(SectionDescription),
+    /// Sections with user-chosen names: `[key.NAME]`.
+    NamedTables(SectionDescription),
+    /// An array of sections: `[[key]]`.
+    TableArray(SectionDescription),
 }
 
-impl Description {
-    /// The key called `name`.
-    pub(super) fn key(&self, name: &str) -> Option<&Key> {
+impl SectionDescription {
+    /// Looks up the key called `name`.
+    pub(super) fn key(&self, name: &str) -> Option<&KeyDescription> {
         self.keys.iter().find(|key| key.name == name)
     }
 
-    /// JSON schema of a section.
+    /// Returns the JSON schema of the section.
     pub(super) fn schema(&self) -> Json {
         let properties: serde_json::Map<_, _> =
             self.keys.iter().map(|key| (key.name.clone(), key.full_schema())).collect();
@@ -87,7 +86,7 @@ impl Description {
             self.keys.iter().filter(|key| key.presence == Presence::Required).collect();
         let mut schema = json!({
             "type": "object",
-            "description": self.about,
+            "description": self.doc,
             "properties": properties,
             "additionalProperties": false,
         });
@@ -98,64 +97,69 @@ impl Description {
     }
 }
 
-impl Key {
-    /// The key of a field whose type is that of its shape.
-    pub(super) fn new<S: Shape>(
+impl KeyDescription {
+    /// Describes the key for `field`. The `PhantomData` argument checks at compile time that the
+    /// field's type is the parser's output type.
+    pub(super) fn new<S: ValueParser>(
         presence: Presence,
         field: &str,
-        about: &str,
+        doc: &str,
         _: PhantomData<S::Output>,
-        shape: &S,
+        parser: &S,
     ) -> Self {
-        Self::of_parts(presence, field, about, shape.schema(), shape.wanted(), shape.content())
+        Self::from_parts(presence, field, doc, parser.schema(), parser.expected(), parser.content())
     }
 
-    /// Not generic, so that it is compiled once.
+    /// The non-generic part of [`Self::new`], split off so that it is compiled only once.
     #[inline(never)]
-    fn of_parts(
+    fn from_parts(
         presence: Presence,
         field: &str,
-        about: &str,
+        doc: &str,
         schema: Json,
-        wanted: String,
-        content: Content,
+        expected: String,
+        content: KeyContent,
     ) -> Self {
         Self {
-            name: spelling(field),
-            about: about.trim().to_owned(),
+            name: key_for_field(field),
+            doc: doc.trim().to_owned(),
             presence,
             schema,
-            wanted,
+            expected,
             content,
         }
     }
 
-    /// The key of a field that is `None` when the key is not given.
-    pub(super) fn optional<S: Shape>(
+    /// Describes the key for an `Option` field, which is `None` if the key is omitted.
+    pub(super) fn optional<S: ValueParser>(
         field: &str,
-        about: &str,
+        doc: &str,
         _: PhantomData<Option<S::Output>>,
-        shape: &S,
+        parser: &S,
     ) -> Self {
-        Self::new(Presence::Optional, field, about, PhantomData, shape)
+        Self::new(Presence::Optional, field, doc, PhantomData, parser)
     }
 
-    /// JSON schema of its value, with what it means and its default.
+    /// Returns the JSON schema of the value, including its documentation and default.
     fn full_schema(&self) -> Json {
         let mut schema = self.schema.clone();
-        schema["description"] = self.about.as_str().into();
-        if let (Presence::Default(default), Content::Value) = (self.presence, &self.content) {
-            schema["default"] = Node::default(default).to_json();
+        schema["description"] = self.doc.as_str().into();
+        if let (Presence::Default(default), KeyContent::Value) = (self.presence, &self.content) {
+            schema["default"] = Node::parse_default(default).to_json();
         }
         schema
     }
 }
 
-/// Makes a struct and its [`Section`] from
-/// `field: Type = shape, required | optional | filled | default "TOML";`, each with a doc
-/// comment that goes to the schema as well. With `=> Output, function` after the name, the
-/// function makes the output from the struct, its table and the reader, or says what is wrong. Fields after `with` are
-/// no keys; that function fills them in.
+/// Defines a struct and implements [`Section`] for it.
+///
+/// Each key is declared as `field: Type = parser, PRESENCE;`, where `PRESENCE` is `required`,
+/// `optional`, `filled` or `default "TOML"` (see [`Presence`]). Doc comments also go into the JSON
+/// schema.
+///
+/// With `=> Output, function` after the struct's name, `function` receives the struct, its table
+/// and the reader, and returns the output or an error. Fields in a trailing `with` block are not
+/// keys; `function` fills them in.
 macro_rules! section {
     ($(#[doc = $about:literal])* $vis:vis struct $name:ident $(=> $output:ty, $resolve:path)? {
         $($(#[doc = $doc:literal])* $field:ident: $type:ty = $shape:expr,
@@ -173,10 +177,10 @@ macro_rules! section {
         impl $crate::scenario::section::Section for $name {
             type Output = $crate::scenario::section::section!(@output $($output)?);
 
-            fn description() -> $crate::scenario::section::Description {
+            fn description() -> $crate::scenario::section::SectionDescription {
                 use $crate::scenario::section;
-                section::Description {
-                    about: concat!($($about),*).trim().to_owned(),
+                section::SectionDescription {
+                    doc: concat!($($about),*).trim().to_owned(),
                     keys: vec![$(section::section!(
                         @key $presence, stringify!($field), concat!($($doc),*),
                         std::marker::PhantomData::<$type>, &$shape $(, $default)?
@@ -186,9 +190,9 @@ macro_rules! section {
 
             fn read(
                 table: &$crate::scenario::tree::Table,
-                reader: &$crate::scenario::reader::Reader,
-            ) -> Result<Self::Output, $crate::scenario::problem::Problem> {
-                reader.only_these_keys(table, &[$(stringify!($field)),*])?;
+                reader: &$crate::scenario::reader::ScenarioReader,
+            ) -> Result<Self::Output, $crate::scenario::error::ScenarioError> {
+                reader.reject_unknown_fields(table, &[$(stringify!($field)),*])?;
                 let read = Self {
                     $($field: $crate::scenario::section::section!(
                         @read $presence, reader, table, stringify!($field), &$shape
@@ -206,11 +210,11 @@ macro_rules! section {
     (@resolve $read:ident, $table:ident, $reader:ident, $resolve:path) => {
         $resolve($read, $table, $reader)
     };
-    (@key required, $($about:expr),*) => { section::Key::new(section::Presence::Required, $($about),*) };
-    (@key filled, $($about:expr),*) => { section::Key::new(section::Presence::Filled, $($about),*) };
-    (@key optional, $($about:expr),*) => { section::Key::optional($($about),*) };
+    (@key required, $($about:expr),*) => { section::KeyDescription::new(section::Presence::Required, $($about),*) };
+    (@key filled, $($about:expr),*) => { section::KeyDescription::new(section::Presence::Filled, $($about),*) };
+    (@key optional, $($about:expr),*) => { section::KeyDescription::optional($($about),*) };
     (@key default, $field:expr, $doc:expr, $type:expr, $shape:expr, $default:literal) => {
-        section::Key::new(section::Presence::Default($default), $field, $doc, $type, $shape)
+        section::KeyDescription::new(section::Presence::Default($default), $field, $doc, $type, $shape)
     };
     (@read required, $reader:ident, $($rest:expr),*) => { $reader.required($($rest),*) };
     (@read optional, $reader:ident, $($rest:expr),*) => { $reader.optional($($rest),*) };

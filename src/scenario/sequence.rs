@@ -1,58 +1,62 @@
-//! Messages that are expected of a fax, as a scenario file describes them. Knows names and letters, never what they
-//! say.
+//! Parser for the messages that an expectation lists for a fax, in the patent's letter notation.
 
 use serde_json::{Value as Json, json};
 
-use super::kind::Kind;
-use super::problem::Problem;
-use super::reader::Reader;
-use super::shape::Shape;
+use super::error::ScenarioError;
+use super::kind::EntityKind;
+use super::parsers::ValueParser;
+use super::reader::ScenarioReader;
 use super::tree::{Node, Value};
 
-/// Letters of messages that are about no fax.
-const OF_NO_FAX: [&str; 4] = ["l", "o", "s", "t"];
+/// The letters of messages that do not concern a particular fax.
+const NON_FAX_LETTERS: [&str; 4] = ["l", "o", "s", "t"];
 
-/// The shape of a message: as `faxsim trace --format letters` prints it, or its letter alone.
-pub(super) struct MessageText;
+/// Parses a message in the format of `faxsim trace --format letters`, or just its letter.
+pub(super) struct MessageParser;
 
-impl Shape for MessageText {
+impl ValueParser for MessageParser {
     type Output = String;
 
     fn schema(&self) -> Json {
         json!({ "type": "string", "pattern": r"^\s*([A-Za-z]|\S+\s+\S+\s+[A-Za-z]\s+(lan|pstn))\s*$" })
     }
 
-    fn wanted(&self) -> String {
+    fn expected(&self) -> String {
         "a message such as \"pc52 server14 a lan\", or its letter".to_owned()
     }
 
-    fn read(&self, node: &Node, reader: &Reader) -> Result<String, Problem> {
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<String, ScenarioError> {
         let Value::Text(text) = &node.value else {
-            return Err(reader.wrong_kind(node, &self.wanted()));
+            return Err(reader.type_error(node, &self.expected()));
         };
-        let problem = |message| reader.problem(&node.place, message);
+        let to_error = |message| reader.error_at(&node.location, message);
         let words: Vec<_> = text.split_whitespace().collect();
         let letter = match words[..] {
             [letter] => letter,
             [from, to, letter, "lan" | "pstn"] => {
-                let kinds = [Kind::Terminal, Kind::Server, Kind::Queue, Kind::Facsimile];
+                let kinds = [
+                    EntityKind::Terminal,
+                    EntityKind::Server,
+                    EntityKind::Queue,
+                    EntityKind::Facsimile,
+                ];
                 for name in [from, to] {
-                    reader.names.resolve(name, &kinds).map_err(problem)?;
+                    reader.names.resolve(name, &kinds).map_err(to_error)?;
                 }
                 letter
             }
             _ => {
-                return Err(problem(format!(
+                return Err(to_error(format!(
                     "`{text}` is not a message; expected {}",
-                    self.wanted()
+                    self.expected()
                 )));
             }
         };
         let is_about_fax = letter.len() == 1
             && (letter == "R" || letter.starts_with(|it: char| it.is_ascii_lowercase()))
-            && !OF_NO_FAX.contains(&letter);
+            && !NON_FAX_LETTERS.contains(&letter);
         if !is_about_fax {
-            return Err(problem(format!(
+            return Err(to_error(format!(
                 "no message about a fax has the letter `{letter}`; `faxsim trace --format \
                  letters` prints the messages of a run"
             )));

@@ -1,15 +1,14 @@
-//! Settings of the rules, and which rules a system's name stands for. Knows the keys, never what
-//! servers make of them.
+//! The `[settings]` section, and the resolution of a policy name to a configured policy.
 
 use std::ops::{Deref, DerefMut};
 
-use super::problem::Problem;
-use super::protocols;
-use super::reader::Reader;
+use super::error::ScenarioError;
+use super::parsers::table;
+use super::policy_names::{PATENT, SelectionSettings};
+use super::protocol_settings;
+use super::reader::ScenarioReader;
 use super::root::Scenario;
-use super::rules::{ChooseSection, PATENT};
-use super::section::{Description, Section, section};
-use super::shape::table;
+use super::section::{Section, SectionDescription, section};
 use super::tree::Table;
 pub use crate::protocol::PatentSettings as SeedSection;
 pub use crate::protocol::hardened::Section as HardenedSection;
@@ -17,49 +16,49 @@ use crate::protocol::{self, RankedSettings, SelectionStrategy, hardened};
 use crate::systems::Rules;
 pub use crate::systems::SharedQueueSettings as SharedQueueSection;
 
-/// Settings of the rules, by their names: those of shipped rules are its fields.
+/// The settings of every policy. Dereferences to the settings of the built-in policies.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Settings {
-    shipped: ShippedSettings,
+    builtin: BuiltinSettings,
     /// A setting of `hardened` that [`HardenedSection`] has no field for.
     accept_one_copy: bool,
-    /// All other rules, each with its settings.
-    others: Vec<(&'static str, Rules)>,
+    /// The policies registered by downstream code, by name, each with its settings.
+    custom: Vec<(&'static str, Rules)>,
 }
 
 impl Deref for Settings {
-    type Target = ShippedSettings;
+    type Target = BuiltinSettings;
 
-    fn deref(&self) -> &ShippedSettings {
-        &self.shipped
+    fn deref(&self) -> &BuiltinSettings {
+        &self.builtin
     }
 }
 
 impl DerefMut for Settings {
-    fn deref_mut(&mut self) -> &mut ShippedSettings {
-        &mut self.shipped
+    fn deref_mut(&mut self) -> &mut BuiltinSettings {
+        &mut self.builtin
     }
 }
 
 impl Section for Settings {
     type Output = Self;
 
-    fn description() -> Description {
+    fn description() -> SectionDescription {
         let mut description = SettingsKeys::description();
-        description.keys.extend(protocols::keys());
+        description.keys.extend(protocol_settings::custom_protocol_keys());
         description
     }
 
-    fn read(table: &Table, reader: &Reader) -> Result<Self, Problem> {
-        let others = protocols::read(table, reader)?;
-        if others.is_empty() {
-            return Ok(Self::new(SettingsKeys::read(table, reader)?, others));
+    fn read(table: &Table, reader: &ScenarioReader) -> Result<Self, ScenarioError> {
+        let custom = protocol_settings::read_custom_protocols(table, reader)?;
+        if custom.is_empty() {
+            return Ok(Self::new(SettingsKeys::read(table, reader)?, custom));
         }
         let keys: Vec<_> = Self::description().keys.into_iter().map(|key| key.name).collect();
-        reader.only_these(table, &keys)?;
-        let mut shipped = table.clone();
-        shipped.entries.retain(|entry| others.iter().all(|(name, _)| *name != entry.key));
-        Ok(Self::new(SettingsKeys::read(&shipped, reader)?, others))
+        reader.reject_unknown_keys(table, &keys)?;
+        let mut builtin = table.clone();
+        builtin.entries.retain(|entry| custom.iter().all(|(name, _)| *name != entry.key));
+        Ok(Self::new(SettingsKeys::read(&builtin, reader)?, custom))
     }
 }
 
@@ -71,7 +70,7 @@ section! {
         /// Settings of the policy `patent` (older name: `seed`).
         seed: SeedSection = table::<SeedSection>(), default "{}";
         /// Settings of the selection strategies.
-        choose: ChooseSection = table::<ChooseSection>(), default "{}";
+        choose: SelectionSettings = table::<SelectionSettings>(), default "{}";
         /// Settings of the policy `hardened`.
         hardened: hardened::Settings = table::<hardened::Settings>(), default "{}";
         /// Settings of the policy `ranked`.
@@ -83,22 +82,22 @@ section! {
     }
 }
 
-/// Settings of the rules, by their names.
+/// The settings of the built-in policies.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ShippedSettings {
-    /// Settings of the rules `conventional`, which have none.
+pub struct BuiltinSettings {
+    /// Settings of the `conventional` policy, which has none.
     pub conventional: ConventionalSettings,
-    /// Settings of the rules `seed`.
+    /// Settings of the `patent` policy, whose older name is `seed`.
     pub seed: SeedSection,
-    /// Settings of how a helper is picked.
-    pub choose: ChooseSection,
-    /// Settings of the rules `hardened`.
+    /// Settings of the selection strategies.
+    pub choose: SelectionSettings,
+    /// Settings of the `hardened` policy.
     pub hardened: HardenedSection,
-    /// Settings of the rules `ranked`.
+    /// Settings of the `ranked` policy.
     pub ranked: RankedSettings,
-    /// Settings of the rules `shared-queue`.
+    /// Settings of the `shared-queue` policy.
     pub shared_queue: SharedQueueSection,
-    /// Settings of the rules `ideal-pool`, which have none.
+    /// Settings of the `ideal-pool` policy, which has none.
     pub ideal_pool: IdealPoolSettings,
 }
 
@@ -113,11 +112,11 @@ section! {
 }
 
 impl Settings {
-    fn new(keys: SettingsKeys, others: Vec<(&'static str, Rules)>) -> Self {
+    fn new(keys: SettingsKeys, custom: Vec<(&'static str, Rules)>) -> Self {
         let SettingsKeys { conventional, seed, choose, hardened, ranked, shared_queue, ideal_pool } =
             keys;
         let (accept_one_copy, hardened) = (hardened.accept_one_copy, hardened.into());
-        let shipped = ShippedSettings {
+        let builtin = BuiltinSettings {
             conventional,
             seed,
             choose,
@@ -126,20 +125,19 @@ impl Settings {
             shared_queue,
             ideal_pool,
         };
-        Self { shipped, accept_one_copy, others }
+        Self { builtin, accept_one_copy, custom }
     }
 
-    /// The rules called `name` (one of [`crate::systems::entries`], perhaps with how a helper is picked)
-    /// with these settings for them; `None` when there are no such rules. `policy` knows the scenario's own
-    /// ways of picking one.
-    pub(super) fn rules_of(
+    /// Returns the policy called `name`, configured with these settings, or `None` if the name is
+    /// unknown. `custom_strategy` looks up the scenario's user-defined selection strategies.
+    pub(super) fn resolve_policy(
         &self,
         name: &str,
-        policy: impl FnOnce(&str) -> Option<SelectionStrategy>,
+        custom_strategy: impl FnOnce(&str) -> Option<SelectionStrategy>,
     ) -> Option<Rules> {
         let (system, choose) = match name.split_once('/') {
             Some((system @ ("seed" | PATENT | "hardened"), choose)) => {
-                (system, Some(self.choose.choose(choose).or_else(|| policy(choose))?))
+                (system, Some(self.choose.strategy(choose).or_else(|| custom_strategy(choose))?))
             }
             Some(_) => return None,
             None => (name, None),
@@ -162,15 +160,16 @@ impl Settings {
             "ranked" => Some(protocol::Rules::Ranked(self.ranked).into()),
             "shared-queue" => Some(Rules::SharedQueue(self.shared_queue)),
             "ideal-pool" => Some(Rules::IdealPool),
-            _ => self.others.iter().find(|(other, _)| *other == name).map(|(_, rules)| *rules),
+            _ => self.custom.iter().find(|(other, _)| *other == name).map(|(_, rules)| *rules),
         }
     }
 }
 
 impl Scenario {
-    /// The rules called `name` (one of [`crate::systems::entries`], perhaps with how a helper is picked)
-    /// with this scenario's settings for them; `None` when there are no such rules.
+    /// Returns the policy called `name`, configured with this scenario's settings, or `None` if the
+    /// name is unknown. `name` is one of [`crate::systems::entries`], optionally followed by a
+    /// slash and a selection strategy.
     pub fn rules_of(&self, name: &str) -> Option<Rules> {
-        self.settings.rules_of(name, |name| self.policy(name))
+        self.settings.resolve_policy(name, |name| self.custom_strategy(name))
     }
 }

@@ -1,113 +1,124 @@
-//! Whom the ends in a log stand for in a scenario: the part that is called like one, or else one of those that stand
-//! in for others, in turn. Each is always the same, unless it is in several calls at once: it has as many
-//! stand-ins then. Those without a name are each somebody else.
+//! Maps the endpoints named in a call log to terminals and facsimiles of the scenario.
+//!
+//! An endpoint maps to the entity of the same name if there is one. Otherwise it is assigned a
+//! stand-in in round-robin order, which it keeps for later calls; an endpoint with overlapping
+//! calls gets one stand-in for each. Every unnamed endpoint counts as a different party.
 
 use std::collections::HashMap;
 
 use crate::ids::ServerId;
-use crate::scenario::kind::Kind;
-use crate::scenario::names::{Identity, Name};
-use crate::scenario::reader::Reader;
+use crate::scenario::kind::EntityKind;
+use crate::scenario::names::{EntityId, Name};
+use crate::scenario::reader::ScenarioReader;
 use crate::scenario::tree::Value;
 use crate::units::Date;
 
-/// The server of this name.
-pub(super) fn server(name: &str, reader: &Reader) -> Option<ServerId> {
-    let found = reader.names.find(name).filter(|(kind, _)| *kind == Kind::Server);
-    found.map(|(_, number)| number.into())
+/// Returns the ID of the server called `name`.
+pub(super) fn find_server(name: &str, reader: &ScenarioReader) -> Option<ServerId> {
+    let found = reader.names.find(name).filter(|(kind, _)| *kind == EntityKind::Server);
+    found.map(|(_, index)| index.into())
 }
 
-/// The server whose client the terminal of this name is.
-fn server_of(terminal: &str, reader: &Reader) -> Option<ServerId> {
-    let own = reader.root.table(Kind::Terminal.key())?.table(terminal)?.get("server")?;
-    let first = match &own.value {
+/// Returns the primary server of the terminal called `terminal`.
+fn primary_server(terminal: &str, reader: &ScenarioReader) -> Option<ServerId> {
+    let configured =
+        reader.root.table(EntityKind::Terminal.key())?.table(terminal)?.get("server")?;
+    let first = match &configured.value {
         Value::List(servers) => servers.first()?,
-        _ => own,
+        _ => configured,
     };
     match &first.value {
-        Value::Text(name) => server(name, reader),
+        Value::Text(name) => find_server(name, reader),
         _ => None,
     }
 }
 
-/// The parts that the ends in a log are.
-pub(super) struct Ends<'a, I> {
+/// Maps logged endpoints to entities with the ID type `I`.
+pub(super) struct EndpointMapper<'a, I> {
     stand_ins: &'a [Name<I>],
-    /// The key that gives those.
+    /// The scenario key that lists the stand-ins, for error messages.
     key: &'static str,
-    reader: &'a Reader<'a>,
-    /// The servers of those that are clients of one.
+    reader: &'a ScenarioReader<'a>,
+    /// The primary server of each stand-in that is a terminal.
     servers: Vec<Option<ServerId>>,
-    /// Until when each has calls.
-    until: Vec<Option<Date>>,
-    /// Stand-ins of each name, by their numbers.
-    known: HashMap<String, Vec<usize>>,
-    /// Who is next.
+    /// The end of each stand-in's latest call.
+    busy_until: Vec<Option<Date>>,
+    /// The indices of the stand-ins assigned to each endpoint name.
+    assigned: HashMap<String, Vec<usize>>,
+    /// The index at which the round-robin search for a stand-in starts.
     next: usize,
 }
 
-impl<'a, I: Identity> Ends<'a, I> {
-    pub(super) fn new(stand_ins: &'a [Name<I>], key: &'static str, reader: &'a Reader<'a>) -> Self {
-        let server = |name: &Name<I>| server_of(&name.to_string(), reader);
-        let (until, known) = (vec![None; stand_ins.len()], HashMap::new());
+impl<'a, I: EntityId> EndpointMapper<'a, I> {
+    pub(super) fn new(
+        stand_ins: &'a [Name<I>],
+        key: &'static str,
+        reader: &'a ScenarioReader<'a>,
+    ) -> Self {
+        let server = |name: &Name<I>| primary_server(&name.to_string(), reader);
+        let (busy_until, assigned) = (vec![None; stand_ins.len()], HashMap::new());
         Self {
             stand_ins,
             key,
             reader,
             servers: stand_ins.iter().map(server).collect(),
-            until,
-            known,
+            busy_until,
+            assigned,
             next: 0,
         }
     }
 
-    /// The part that is meant by this end of a call from one date to another. What stands before an `@` is a
-    /// name, too. Clients of `server` are the first to stand in for others.
-    pub(super) fn find(
+    /// Returns the entity that represents `endpoint` in a call from `call_start` to `call_end`. For
+    /// `user@host`, `user` is also tried as a name. Clients of `server` are preferred as stand-ins.
+    pub(super) fn resolve(
         &mut self,
-        end: &str,
-        (begin, over): (Date, Date),
+        endpoint: &str,
+        (call_start, call_end): (Date, Date),
         server: Option<ServerId>,
     ) -> Result<I, String> {
-        let user = end.split('@').next().unwrap_or(end);
-        let is_part = |name| self.reader.names.find(name).filter(|(kind, _)| *kind == I::KIND);
-        if let Some((_, number)) = is_part(end).or_else(|| is_part(user)) {
-            return Ok(I::from(number));
+        let user = endpoint.split('@').next().unwrap_or(endpoint);
+        let find_entity = |name| self.reader.names.find(name).filter(|(kind, _)| *kind == I::KIND);
+        if let Some((_, offset)) = find_entity(endpoint).or_else(|| find_entity(user)) {
+            return Ok(I::from(offset));
         }
         let count = self.stand_ins.len();
         if count == 0 {
             let (noun, key) = (I::KIND.noun(), self.key);
-            let end = if end.is_empty() {
+            let endpoint = if endpoint.is_empty() {
                 "with an empty name".to_owned()
             } else {
-                format!("called `{end}`")
+                format!("called `{endpoint}`")
             };
             return Err(format!(
-                "there is no {noun} {end}; list stand-ins for unknown names in `{key}`"
+                "there is no {noun} {endpoint}; list stand-ins for unknown names in `{key}`"
             ));
         }
-        let is_free = |&at: &usize| self.until[at].is_none_or(|until| until <= begin);
-        let is_near = |at: &usize| server.is_none() || self.servers[*at] == server;
-        let own = self.known.get(end).filter(|_| !end.is_empty()).map_or(&[][..], Vec::as_slice);
-        let in_turn = || (0..count).map(|number| (self.next + number) % count);
-        let (at, is_given) = if let Some(&at) = own.iter().find(|at| is_free(at)) {
-            (at, false)
+        let is_free = |&slot: &usize| self.busy_until[slot].is_none_or(|until| until <= call_start);
+        let is_preferred = |slot: &usize| server.is_none() || self.servers[*slot] == server;
+        let previous = self
+            .assigned
+            .get(endpoint)
+            .filter(|_| !endpoint.is_empty())
+            .map_or(&[][..], Vec::as_slice);
+        let round_robin = || (0..count).map(|offset| (self.next + offset) % count);
+        let (slot, is_new) = if let Some(&slot) = previous.iter().find(|slot| is_free(slot)) {
+            (slot, false)
         } else {
-            let near = in_turn().filter(is_near).find(is_free);
-            let any = near.or_else(|| in_turn().find(is_free));
-            match (any, own.first()) {
-                (Some(at), _) => (at, true),
-                (None, Some(&at)) => (at, false),
+            let preferred = round_robin().filter(is_preferred).find(is_free);
+            let free = preferred.or_else(|| round_robin().find(is_free));
+            match (free, previous.first()) {
+                (Some(slot), _) => (slot, true),
+                (None, Some(&slot)) => (slot, false),
                 (None, None) => (self.next % count, true),
             }
         };
-        if is_given {
-            self.next = (at + 1) % count;
-            if !end.is_empty() {
-                self.known.entry(end.to_owned()).or_default().push(at);
+        if is_new {
+            self.next = (slot + 1) % count;
+            if !endpoint.is_empty() {
+                self.assigned.entry(endpoint.to_owned()).or_default().push(slot);
             }
         }
-        self.until[at] = self.until[at].max(Some(over));
-        Ok(self.stand_ins[at].id())
+        self.busy_until[slot] = self.busy_until[slot].max(Some(call_end));
+        Ok(self.stand_ins[slot].id())
     }
 }

@@ -1,43 +1,43 @@
-//! Studies as a scenario file describes them: which values are varied, how, under which rules, and
-//! what is measured. Knows no value's meaning: each is set like an option `--set`.
+//! The `[study]` section: the parameters to vary, the policies to compare and the metrics to
+//! report. Varied values are kept as text and later applied like `--set` options.
 
 use std::fmt;
 
 use serde_json::{Value as Json, json};
 
-use super::expect::unit_of;
-use super::problem::Problem;
-use super::reader::Reader;
-use super::rules::RulesName;
+use super::error::ScenarioError;
+use super::expect::metric_unit;
+use super::hints::hint;
+use super::parsers::{ValueParser, choice, inline_table, integer, list, one_or_many, text};
+use super::policy_names::PolicyNameParser;
+use super::reader::ScenarioReader;
 use super::section::section;
-use super::shape::{Shape, choice, list, one_or_many, record, text, whole};
 use super::tree::{Node, Table, Value};
-use super::words::hint;
 use crate::record::metrics::canonical_name;
 
 section! {
     /// Defaults for `faxsim compare`; its options override them.
     pub struct Study {
         /// The policies to compare. All get the same arrivals, pages and faults.
-        rules: Option<Vec<&'static str>> = one_or_many(RulesName), optional;
+        rules: Option<Vec<&'static str>> = one_or_many(PolicyNameParser), optional;
         /// The policy that the others are compared with. Default: the first.
-        baseline: Option<&'static str> = RulesName, optional;
+        baseline: Option<&'static str> = PolicyNameParser, optional;
         /// The metrics to compare, as named by `faxsim metrics`.
-        metrics: Option<Vec<String>> = one_or_many(MeasureName), optional;
+        metrics: Option<Vec<String>> = one_or_many(MetricNameParser), optional;
         /// Runs per variation and policy, with random seeds 1, 2, 3 and so on. Default: 20, or 1
         /// with `batches`.
-        replications: Option<u32> = whole(1, 10_000_000), optional;
+        replications: Option<u32> = integer(1, 10_000_000), optional;
         /// Splits the measured time of each run into this many equal batches, each counted as a run
         /// (batch means).
-        batches: Option<u32> = whole(2, 10_000), optional;
+        batches: Option<u32> = integer(2, 10_000), optional;
         /// The parameters to vary.
-        vary: Vec<Axis> = list(record::<AxisKeys>()), default "[]";
+        vary: Vec<Axis> = list(inline_table::<AxisKeys>()), default "[]";
         /// How varied parameters are combined: `cartesian` runs every combination; `lockstep` pairs
         /// the first values, then the second, and so on.
-        combine: Combine = choice(&COMBINE), default r#""cartesian""#;
+        combine: Combine = choice(&COMBINE_MODES), default r#""cartesian""#;
         /// Runs only the variations that meet all these constraints, such as `server14.lines <=
         /// server15.lines`.
-        only: Vec<Constraint> = list(ConstraintText), default "[]";
+        only: Vec<Constraint> = list(ConstraintParser), default "[]";
     }
 }
 
@@ -48,32 +48,33 @@ section! {
         path: String = text(), required;
         /// A list of values, or text such as `"1..8"`, `"10..60:10 /h"` (from, to, step, unit) or
         /// `"1,2,4"`.
-        values: Vec<String> = AxisValues, required;
+        values: Vec<String> = AxisValuesParser, required;
     }
 }
 
-/// A value that is varied, and what it becomes.
+/// A varied parameter and the values that it takes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Axis {
-    /// Where it is.
+    /// The parameter's path, as for `--set`.
     pub path: String,
-    /// Each of them as TOML, or text; at least one.
+    /// The values, each as TOML or as an unquoted string. Never empty.
     pub values: Vec<String>,
 }
 
-/// How several axes go together.
+/// How the values of several axes are combined into variations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Combine {
-    /// Every value of one meets every value of the others; the last axis changes fastest.
+    /// Every combination of values. The last axis changes fastest.
     Cartesian,
-    /// The first meets the first, the second the second, and so on.
+    /// The first values of all axes together, then the second values, and so on.
     Lockstep,
 }
 
-const COMBINE: [(&str, Combine); 2] =
+const COMBINE_MODES: [(&str, Combine); 2] =
     [("cartesian", Combine::Cartesian), ("lockstep", Combine::Lockstep)];
 
-/// A comparison of two things, each the path of an axis or a number with its unit.
+/// A comparison that filters variations. Each side is the path of an axis or a number with an
+/// optional unit.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Constraint {
     left: String,
@@ -82,25 +83,27 @@ pub struct Constraint {
 }
 
 impl Axis {
-    /// Reads the option `--vary`: `path=values`.
+    /// Parses the argument of `--vary`, which has the form `path=values`.
     pub fn parse(option: &str) -> Result<Self, String> {
         let Some((path, text)) = option.split_once('=') else {
             return Err("`=` is missing; expected path=values, such as load=0.5,1,2".to_owned());
         };
-        Ok(Self { path: path.trim().to_owned(), values: values(text)? })
+        Ok(Self { path: path.trim().to_owned(), values: parse_values(text)? })
     }
 
-    /// The last value of the range that this option is, if it names no step and steps of 1 pass over its end.
-    pub(crate) fn stops_short(&self, option: &str) -> Option<&str> {
+    /// Returns the last value if `option` is a range without an explicit step whose end is not
+    /// reached by steps of 1.
+    pub(crate) fn truncated_range_end(&self, option: &str) -> Option<&str> {
         let (_, end) = option.rsplit_once("..")?;
         let last = self.values.last()?;
-        let is_short = !end.contains(':') && number(end.trim())?.0 > number(last)?.0 + 1e-9;
+        let is_short = !end.contains(':')
+            && split_number_and_unit(end.trim())?.0 > split_number_and_unit(last)?.0 + 1e-9;
         is_short.then_some(last)
     }
 }
 
 impl Constraint {
-    /// Reads `left comparison right`.
+    /// Parses a constraint of the form `LEFT OPERATOR RIGHT`.
     pub fn parse(text: &str) -> Result<Self, String> {
         let Some((left, comparison, right)) = super::Comparison::split(text) else {
             return Err(
@@ -113,19 +116,20 @@ impl Constraint {
         Ok(Self { left, comparison, right })
     }
 
-    /// Whether it holds where each path has its value; or what is wrong with it.
+    /// Evaluates the constraint for a variation given as `(path, value)` pairs. Fails if a side is
+    /// not a number or the units differ.
     pub fn holds(&self, values: &[(&str, &str)]) -> Result<bool, String> {
         let value = |side: &str| -> Result<(f64, String), String> {
             let varied = values.iter().find(|(path, _)| *path == side);
             let text = varied.map_or(side, |(_, value)| *value);
-            number(bare(text)).ok_or_else(|| {
+            split_number_and_unit(unquote(text)).ok_or_else(|| {
                 let paths: Vec<_> = values.iter().map(|(path, _)| *path).collect();
-                let otherwise = || "use a number or the path of a varied parameter".to_owned();
-                format!("`{text}` in `{self}` is not a number; {}", hint(side, &paths, otherwise))
+                let fallback = || "use a number or the path of a varied parameter".to_owned();
+                format!("`{text}` in `{self}` is not a number; {}", hint(side, &paths, fallback))
             })
         };
-        let ((left, unit), (right, other)) = (value(&self.left)?, value(&self.right)?);
-        if unit != other {
+        let ((left, left_unit), (right, right_unit)) = (value(&self.left)?, value(&self.right)?);
+        if left_unit != right_unit {
             return Err(format!(
                 "the two sides of `{self}` have different units; use the same unit"
             ));
@@ -140,78 +144,81 @@ impl fmt::Display for Constraint {
     }
 }
 
-/// A number and its unit.
-fn number(text: &str) -> Option<(f64, String)> {
+fn split_number_and_unit(text: &str) -> Option<(f64, String)> {
     let end = text.find(|c: char| !c.is_ascii_digit() && !"+-.".contains(c));
     let (digits, unit) = text.split_at(end.unwrap_or(text.len()));
     Some((digits.parse().ok()?, unit.trim().to_owned()))
 }
 
-/// A value without the quotes that TOML needs around text.
-pub fn bare(value: &str) -> &str {
+/// Strips the double quotes from a TOML string. Returns other values unchanged.
+pub fn unquote(value: &str) -> &str {
     let inner = value.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
     inner.unwrap_or(value)
 }
 
-/// The values of a list such as `1,2,4` or of a range such as `1..8` or `10..60:10 /h`.
-fn values(text: &str) -> Result<Vec<String>, String> {
-    let items: Vec<_> = top_level(text).into_iter().map(str::trim).collect();
+/// Parses a list such as `1,2,4` or a range such as `1..8` or `10..60:10 /h`.
+fn parse_values(text: &str) -> Result<Vec<String>, String> {
+    let items: Vec<_> = split_top_level(text).into_iter().map(str::trim).collect();
     if items.iter().any(|item| item.is_empty()) {
         return Err(format!("a value is missing in `{text}`; use the form 1,2,4 or 1..8"));
     }
     match items[..] {
         [range] if range.contains("..") && !range.starts_with(['[', '{', '"', '\'']) => {
-            self::range(range)
+            self::expand_range(range)
         }
         _ => Ok(items.into_iter().map(str::to_owned).collect()),
     }
 }
 
-/// What stands between the commas that are in no brackets and no quotes.
-fn top_level(text: &str) -> Vec<&str> {
-    let (mut depth, mut quoted) = (0_i32, None);
+/// Splits `text` at the commas that are outside brackets and quotes.
+fn split_top_level(text: &str) -> Vec<&str> {
+    let (mut depth, mut open_quote) = (0_i32, None);
     text.split(|c: char| {
-        match (quoted, c) {
-            (Some(mark), c) if c == mark => quoted = None,
-            (None, '"' | '\'') => quoted = Some(c),
+        match (open_quote, c) {
+            (Some(quote), c) if c == quote => open_quote = None,
+            (None, '"' | '\'') => open_quote = Some(c),
             (None, '[' | '{') => depth += 1,
             (None, ']' | '}') => depth -= 1,
             _ => {}
         }
-        c == ',' && depth == 0 && quoted.is_none()
+        c == ',' && depth == 0 && open_quote.is_none()
     })
     .collect()
 }
 
-/// The most values that a range may have.
-const MOST_VALUES: f64 = 100_000.0;
+const MAX_RANGE_VALUES: f64 = 100_000.0;
 
-/// From, to (included), step (1 when absent) and unit.
-fn range(text: &str) -> Result<Vec<String>, String> {
-    let wrong = |what: &str| {
-        Err(format!("`{text}` is not a valid range: {what}; use the form 1..8 or 10..60:10 /h"))
+/// Expands `LOW..HIGH:STEP UNIT` into its values. `HIGH` is inclusive, the step defaults to 1, and
+/// the unit is optional.
+fn expand_range(text: &str) -> Result<Vec<String>, String> {
+    let fail = |reason: &str| {
+        Err(format!("`{text}` is not a valid range: {reason}; use the form 1..8 or 10..60:10 /h"))
     };
-    let (low, rest) = text.split_once("..").expect("who calls this has seen it");
-    let Some((high, unit)) = number(rest.split(':').next().unwrap_or(rest).trim()) else {
-        return wrong("no number after the dots");
+    let (low, rest) = text.split_once("..").expect("the caller checked for `..`");
+    let Some((high, unit)) = split_number_and_unit(rest.split(':').next().unwrap_or(rest).trim())
+    else {
+        return fail("no number after the dots");
     };
-    let (step, unit) = match rest.split_once(':').map(|(_, step)| number(step.trim())) {
-        None => (1.0, unit),
-        Some(Some((step, of_step))) if unit.is_empty() => (step, of_step),
-        Some(_) => return wrong("no number after the colon"),
-    };
+    let (step, unit) =
+        match rest.split_once(':').map(|(_, step)| split_number_and_unit(step.trim())) {
+            None => (1.0, unit),
+            Some(Some((step, step_unit))) if unit.is_empty() => (step, step_unit),
+            Some(_) => return fail("no number after the colon"),
+        };
     let low_text = low;
-    let Some((low, _)) = number(low.trim()).filter(|(_, unit)| unit.is_empty()) else {
-        return wrong("no number before the dots");
+    let Some((low, _)) = split_number_and_unit(low.trim()).filter(|(_, unit)| unit.is_empty())
+    else {
+        return fail("no number before the dots");
     };
     let count = ((high - low) / step + 1e-9).floor();
     if !(step > 0.0 && count >= 0.0) {
-        return wrong("it has no values");
+        return fail("it has no values");
     }
-    if count >= MOST_VALUES {
-        return wrong("it has too many values");
+    if count >= MAX_RANGE_VALUES {
+        return fail("it has too many values");
     }
-    // As many decimals as were written, so that 0.1..0.3:0.1 has no 0.30000000000000004.
+    // Use as many decimals as the input has, so that 0.1..0.3:0.1 does not yield
+    // 0.30000000000000004.
     let pieces = std::iter::once(low_text).chain(rest.split(':'));
     let decimals = pieces.filter_map(|piece| {
         let (_, decimals) = piece.split_once('.')?;
@@ -223,85 +230,84 @@ fn range(text: &str) -> Result<Vec<String>, String> {
     Ok((0..=count as u32).map(value).collect())
 }
 
-/// An axis as its keys say it.
-#[allow(clippy::unnecessary_wraps, reason = "a section's last step may fail")]
-fn resolve_axis(keys: AxisKeys, _: &Table, _: &Reader) -> Result<Axis, Problem> {
+#[allow(clippy::unnecessary_wraps, reason = "`section!` requires a function that returns `Result`")]
+fn resolve_axis(keys: AxisKeys, _: &Table, _: &ScenarioReader) -> Result<Axis, ScenarioError> {
     Ok(Axis { path: keys.path, values: keys.values })
 }
 
-/// The shape of an axis' values.
-struct AxisValues;
+/// Parses the values of an axis: a TOML list, or a string with a list or range.
+struct AxisValuesParser;
 
-impl Shape for AxisValues {
+impl ValueParser for AxisValuesParser {
     type Output = Vec<String>;
 
     fn schema(&self) -> Json {
         json!({ "anyOf": [{ "type": "string" }, { "type": "array", "minItems": 1 }] })
     }
 
-    fn wanted(&self) -> String {
+    fn expected(&self) -> String {
         "a list of values, or a range such as \"1..8\"".to_owned()
     }
 
-    fn read(&self, node: &Node, reader: &Reader) -> Result<Vec<String>, Problem> {
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Vec<String>, ScenarioError> {
         match &node.value {
             Value::Text(text) => {
-                values(text).map_err(|message| reader.problem(&node.place, message))
+                parse_values(text).map_err(|message| reader.error_at(&node.location, message))
             }
             Value::List(items) if !items.is_empty() => {
                 Ok(items.iter().map(Node::to_toml).collect())
             }
             Value::List(_) => {
-                Err(reader.problem(&node.place, "this list is empty; add at least one value"))
+                Err(reader.error_at(&node.location, "this list is empty; add at least one value"))
             }
-            _ => Err(reader.wrong_kind(node, &self.wanted())),
+            _ => Err(reader.type_error(node, &self.expected())),
         }
     }
 }
 
-/// The shape of a constraint.
-struct ConstraintText;
+/// Parses a [`Constraint`].
+struct ConstraintParser;
 
-impl Shape for ConstraintText {
+impl ValueParser for ConstraintParser {
     type Output = Constraint;
 
     fn schema(&self) -> Json {
         json!({ "type": "string" })
     }
 
-    fn wanted(&self) -> String {
+    fn expected(&self) -> String {
         "a comparison such as \"server14.lines <= server15.lines\"".to_owned()
     }
 
-    fn read(&self, node: &Node, reader: &Reader) -> Result<Constraint, Problem> {
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Constraint, ScenarioError> {
         let Value::Text(text) = &node.value else {
-            return Err(reader.wrong_kind(node, &self.wanted()));
+            return Err(reader.type_error(node, &self.expected()));
         };
-        Constraint::parse(text).map_err(|message| reader.problem(&node.place, message))
+        Constraint::parse(text).map_err(|message| reader.error_at(&node.location, message))
     }
 }
 
-/// The shape of a measure's name.
-struct MeasureName;
+/// Parses and validates the name of a metric.
+struct MetricNameParser;
 
-impl Shape for MeasureName {
+impl ValueParser for MetricNameParser {
     type Output = String;
 
     fn schema(&self) -> Json {
         json!({ "type": "string" })
     }
 
-    fn wanted(&self) -> String {
+    fn expected(&self) -> String {
         "a metric from `faxsim metrics`".to_owned()
     }
 
-    fn read(&self, node: &Node, reader: &Reader) -> Result<String, Problem> {
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<String, ScenarioError> {
         let Value::Text(text) = &node.value else {
-            return Err(reader.wrong_kind(node, &self.wanted()));
+            return Err(reader.type_error(node, &self.expected()));
         };
-        match unit_of(text, reader) {
+        match metric_unit(text, reader) {
             Ok(_) => Ok(canonical_name(text)),
-            Err(message) => Err(reader.problem(&node.place, message)),
+            Err(message) => Err(reader.error_at(&node.location, message)),
         }
     }
 }
@@ -310,12 +316,12 @@ impl Shape for MeasureName {
 mod tests {
     use super::*;
 
-    fn list(option: &str) -> Result<Vec<String>, String> {
+    fn axis_values(option: &str) -> Result<Vec<String>, String> {
         Axis::parse(option).map(|axis| axis.values)
     }
 
     #[test]
-    fn lists_and_ranges_are_values() {
+    fn lists_and_ranges_expand_to_values() {
         let cases: [(&str, &[&str]); 9] = [
             ("load=0.5,1,2", &["0.5", "1", "2"]),
             ("load = 0.5 , 1", &["0.5", "1"]),
@@ -328,12 +334,12 @@ mod tests {
             ("s.peers=[\"a\", \"b\"],[]", &["[\"a\", \"b\"]", "[]"]),
         ];
         for (option, expected) in cases {
-            assert_eq!(list(option).unwrap(), expected, "{option}");
+            assert_eq!(axis_values(option).unwrap(), expected, "{option}");
         }
     }
 
     #[test]
-    fn what_is_wrong_with_values_is_said() {
+    fn invalid_values_give_specific_errors() {
         let cases = [
             ("load", "`=` is missing; "),
             ("load=1,,2", "a value is missing in `1,,2`; "),
@@ -349,8 +355,8 @@ mod tests {
             ),
         ];
         for (option, message) in cases {
-            let said = list(option).unwrap_err();
-            assert!(said.starts_with(message), "{option}: {said}");
+            let error = axis_values(option).unwrap_err();
+            assert!(error.starts_with(message), "{option}: {error}");
         }
     }
 
@@ -365,8 +371,8 @@ mod tests {
             holds("r < 3"),
             Err("the two sides of `r < 3` have different units; use the same unit".to_owned())
         );
-        let said = holds("a.line < 3").unwrap_err();
-        assert_eq!(said, "`a.line` in `a.line < 3` is not a number; did you mean `a.lines`?");
+        let error = holds("a.line < 3").unwrap_err();
+        assert_eq!(error, "`a.line` in `a.line < 3` is not a number; did you mean `a.lines`?");
         assert!(Constraint::parse("a.lines").is_err());
     }
 }

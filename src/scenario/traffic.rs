@@ -1,18 +1,19 @@
-//! Traffic as a scenario file describes it: who sends what to whom, and when. All instants are
-//! resolved to run time; nothing later needs to know of clocks. Never draws a number.
+//! The `[[traffic]]` section: the senders, recipients, documents and arrival times of faxes.
+//! Arrival times are resolved from clock times to simulation time here; random sampling is left to
+//! the simulation.
 
 use super::arrivals;
 use super::calendar::Moment;
-use super::hours::{Hours, hours};
-use super::logs::LogFiles;
+use super::hours::{WeeklyHours, hours};
+use super::logs::LogPathParser;
 use super::names::Name;
-use super::numbers::{Number, number};
-use super::section::section;
-use super::shape::{
-    Endpoint, boolean, chance, choice, count_distribution, document_weights, endpoint,
-    instants_in_order, list, moment, name, one_or_many, quantity, record, text, time_distribution,
-    whole,
+use super::parsers::{
+    Endpoint, ascending_instants, boolean, choice, count_distribution, document_weights, endpoint,
+    inline_table, integer, list, moment, name, one_or_many, probability, quantity, text,
+    time_distribution,
 };
+use super::phone_numbers::{PhoneNumber, phone_number};
+use super::section::section;
 pub use crate::call_logs::Direction;
 use crate::engine::Distribution;
 use crate::ids::{FacsimileId, TerminalId};
@@ -39,14 +40,14 @@ section! {
         service: Service = choice(&SERVICES), default r#""send""#;
         /// Lower values go first wherever faxes queue: for disk space, rendering, a line, a trunk
         /// channel or a number that is already being called.
-        priority: u8 = whole(0, 255), default "127";
+        priority: u8 = integer(0, 255), default "127";
         /// Outbound faxes wait on their server until this time of day, or time since the start.
         /// Default: sent at once.
         send_at: Option<Moment> = moment(), optional;
         /// The send window for outbound faxes, such as "17:00-08:30, Sat, Sun" for off-peak rates.
         /// Faxes not dialled when it closes wait for the next; `expires-after` counts only these
         /// hours. Default: always.
-        hours: Option<Hours> = hours(), optional;
+        hours: Option<WeeklyHours> = hours(), optional;
         /// Timeout, from when a fax is due, after which it is discarded if unsent or unread; a
         /// circulating fax moves on instead. Default: 3 h for outbound faxes, as in HylaFAX; never
         /// for faxes to clients.
@@ -54,31 +55,31 @@ section! {
         /// A document type, or a table of types and weights. Default: the only one.
         documents: Option<Vec<(usize, f64)>> = document_weights(), optional;
         /// One fax at each of these times.
-        at: Option<Vec<Time>> = instants_in_order(), optional;
+        at: Option<Vec<Time>> = ascending_instants(), optional;
         /// Rate of random (Poisson) arrivals.
         rate: Option<EventRate> = quantity("0 /d", "1000 /s"), optional;
         /// Random (Poisson) arrivals whose rate changes at these times, for example to model a busy
         /// hour.
-        stages: Option<Vec<StageKeys>> = list(record::<StageKeys>()).at_least(1), optional;
+        stages: Option<Vec<StageKeys>> = list(inline_table::<StageKeys>()).at_least(1), optional;
         /// Repeats the stages every day or week. Default: the last stage lasts until the end.
-        every: Option<Every> = choice(&EVERY), optional;
+        every: Option<RepeatPeriod> = choice(&REPEAT_PERIODS), optional;
         /// Time between consecutive arrivals (renewal process).
         interval: Option<Distribution> = time_distribution(), optional;
         /// Number of senders, each with at most one fax in progress (finite source). Each submits a
         /// fax `think-time` after the start or after its previous fax ends.
-        sources: Option<u32> = whole(1, 1_000_000), optional;
+        sources: Option<u32> = integer(1, 1_000_000), optional;
         /// With `sources`: how long each sender waits before its next fax.
         think_time: Option<Distribution> = time_distribution(), optional;
         /// Faxes per arrival, each with its own recipient.
         batch: Distribution = count_distribution(), default "1";
         /// Maximum total number of faxes.
-        at_most: Option<u64> = whole(1, 1_000_000_000_000_u64), optional;
+        at_most: Option<u64> = integer(1, 1_000_000_000_000_u64), optional;
         /// Call detail records (CDRs) to replay: fax server or PBX logs, or a table with the header
         /// at,from,to,document. Give paths relative to the scenario file, or the table inline. Each
         /// fax is replayed once. `start` and `length` default to those of the log.
-        log: Option<()> = LogFiles, optional;
+        log: Option<()> = LogPathParser, optional;
         /// Like `log`, for HylaFAX activity logs.
-        xferfaxlog: Option<()> = LogFiles, optional;
+        xferfaxlog: Option<()> = LogPathParser, optional;
         /// Maps log fields (`start`, `duration`, `caller`, `callee` and others) to a column name or
         /// number from 1, as in "start=1". Default: detected.
         columns: Option<Vec<String>> = one_or_many(text()), optional;
@@ -100,96 +101,99 @@ section! {
         facsimiles: Option<Vec<Name<FacsimileId>>> = one_or_many(name()), optional;
         /// Retry limit for an inbound call that was not answered or not completed. For a log the
         /// default is 0, so calls occur only as logged.
-        redials: u32 = whole(0, 1_000), default "3";
+        redials: u32 = integer(0, 1_000), default "3";
         /// Probability that the caller makes each permitted retry.
-        redial_chance: f64 = chance(), default "1";
+        redial_chance: f64 = probability(), default "1";
         /// The caller's retry interval.
         redial_after: Distribution = time_distribution(), default r#""3 min""#;
         /// Trunk channels per call: 2 if the PBX forwards the call in on one channel and out on
         /// another.
-        channels: u32 = whole(1, 100), default "1";
+        channels: u32 = integer(1, 100), default "1";
         /// Alternative numbers (servers or hunt groups) for inbound calls. Each retry dials the
         /// next one, then the client's own number again.
-        other_numbers: Vec<Number> = list(number()), default "[]";
+        other_numbers: Vec<PhoneNumber> = list(phone_number()), default "[]";
     }
 }
 
-/// A source of documents.
+/// A traffic source, which generates documents.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Traffic {
-    /// Its name.
+    /// The name of the source.
     pub name: String,
-    /// Whether its documents come at all.
+    /// Whether the source is enabled.
     pub active: bool,
-    /// When documents come, from whom and to whom.
+    /// The arrival process, with its senders and recipients.
     pub arrivals: Arrivals,
-    /// How many come at once each time.
+    /// The number of documents per arrival.
     pub batch: Distribution,
-    /// How many come in all, at most.
+    /// The maximum total number of documents.
     pub at_most: Option<u64>,
-    /// Which of the documents that wait for a line goes first: the one with the lowest.
+    /// The queueing priority. Lower values go first.
     pub priority: u8,
-    /// When documents are sent, if not at once.
+    /// The time until which sending is deferred, or `None` to send at once.
     pub send_at: Option<Moment>,
-    /// The hours in which documents to facsimiles are sent, if not always.
-    pub hours: Option<Hours>,
-    /// How long after that they are of use, if not 3 h to facsimiles and for ever to terminals.
+    /// The send window for documents to facsimiles, or `None` for any time.
+    pub hours: Option<WeeklyHours>,
+    /// The time after which a due document expires. `None` means 3 h for documents to facsimiles
+    /// and never for documents to terminals.
     pub expires_after: Option<Span>,
-    /// How often an incoming call that was not answered or not finished is dialled again.
+    /// The retry limit for an incoming call that was not answered or not completed.
     pub redials: u32,
-    /// The chance each time that it is dialled again, as far as it may be.
+    /// The probability that the caller makes each permitted retry.
     pub redial_chance: f64,
-    /// How long after such a call it is dialled again.
+    /// The caller's retry interval.
     pub redial_after: Distribution,
-    /// How many channels of a trunk each of its calls takes.
+    /// The number of trunk channels that each call occupies.
     pub channels: u32,
-    /// Numbers that it is dialled again to: after the terminal's number these in turn, then the
-    /// terminal's number again.
-    pub other_numbers: Vec<Number>,
+    /// Alternative numbers for retries. Attempts cycle through the terminal's own number and then
+    /// these.
+    pub other_numbers: Vec<PhoneNumber>,
 }
 
-/// When documents come, from whom and to whom.
+/// The arrival process of a traffic source.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Arrivals {
-    /// One document at each instant.
+    /// One arrival at each of a list of fixed times.
     At {
-        /// In order of time.
+        /// The arrival times, in ascending order.
         instants: Vec<Time>,
-        /// What each arrival draws from.
-        mix: Mix,
+        /// The route and document types that each arrival is sampled from.
+        mix: TrafficMix,
     },
-    /// At random, with a rate that may change.
+    /// A Poisson process with a piecewise constant rate.
     Poisson {
-        /// In order of time; the first begins at [`Time::ZERO`]; each holds until the next.
-        stages: Vec<Stage>,
-        /// The stages come again after this long, counted from the start of the run; otherwise
-        /// the last one holds until the end.
+        /// The rates, in ascending order of time. The first starts at [`Time::ZERO`], and each
+        /// applies until the next.
+        stages: Vec<RateStage>,
+        /// The period with which the stages repeat, counted from the start of the run. If `None`,
+        /// the last stage applies until the end.
         period: Option<Span>,
-        /// What each arrival draws from.
-        mix: Mix,
+        /// The route and document types that each arrival is sampled from.
+        mix: TrafficMix,
     },
-    /// One after the other.
+    /// A renewal process.
     Renewal {
-        /// How long after each other.
+        /// The time between consecutive arrivals.
         interval: Distribution,
-        /// What each arrival draws from.
-        mix: Mix,
+        /// The route and document types that each arrival is sampled from.
+        mix: TrafficMix,
     },
-    /// From senders who have one document under way at most.
+    /// A finite population of senders, each with at most one document in progress.
     Sources {
-        /// How many senders.
+        /// The number of senders.
         sources: u32,
-        /// From the start, or from the end of a sender's last document, to the next.
+        /// The time before a sender's next document, from the end of its previous one or the start
+        /// of the run.
         think_time: Distribution,
-        /// What each arrival draws from.
-        mix: Mix,
+        /// The route and document types that each arrival is sampled from.
+        mix: TrafficMix,
     },
-    /// What is replayed of a log.
+    /// Arrivals replayed from a log.
     Log(Replay),
 }
 
 impl Arrivals {
-    /// When the first document comes, where that is given.
+    /// Returns the time of the first arrival, or `None` if it is random or there are no arrivals.
     pub fn first(&self) -> Option<Time> {
         match self {
             Self::At { instants, .. } => instants.first().copied(),
@@ -199,79 +203,79 @@ impl Arrivals {
     }
 }
 
-/// What is replayed of a log.
+/// The arrivals extracted from a log.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Replay {
-    /// The documents, in order of time.
+    /// One row per document, in ascending order of time.
     pub rows: Vec<LogRow>,
-    /// The date at the start of the run, where the log has dates.
+    /// The date at the start of the run, if the log has dates.
     pub start: Option<Date>,
-    /// How many rows of which kinds are left out.
+    /// The number of skipped log rows, by kind of row.
     pub left_out: Vec<(&'static str, u32)>,
 }
 
-/// What becomes of a document that a terminal submits.
+/// How a document submitted by a terminal is distributed to its recipients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Service {
-    /// One of those that it may go to gets it.
+    /// Sent to one of the possible recipients.
     Send,
-    /// All get it, at once.
+    /// Sent to all recipients at once.
     Broadcast,
-    /// All get it, one after the other.
+    /// Passed to each recipient in turn.
     Circulation,
-    /// All look at it where it is.
+    /// Posted to a bulletin board on the sender's server, where all recipients read it.
     Board,
 }
 
-/// What an arrival draws from.
+/// The senders, recipients and document types that an arrival is sampled from.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Mix {
-    /// From whom to whom.
+pub struct TrafficMix {
+    /// The possible senders and recipients.
     pub route: Route,
-    /// Indices into the scenario's documents with weights, which are not negative and whose sum
-    /// is more than zero.
+    /// Pairs of an index into the scenario's documents and a weight. Weights are non-negative and
+    /// have a positive sum.
     pub documents: Vec<(usize, f64)>,
 }
 
-/// From whom to whom documents go; no list is empty.
+/// The possible senders and recipients of a document. No list is empty.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Route {
-    /// From one of these terminals to one of these facsimiles, each equally likely.
+    /// From a terminal to a facsimile, each chosen uniformly at random.
     ToFacsimile(Vec<TerminalId>, Vec<FacsimileId>),
-    /// From one of these facsimiles to one of these terminals, each equally likely.
+    /// From a facsimile to a terminal, each chosen uniformly at random.
     ToTerminal(Vec<FacsimileId>, Vec<TerminalId>),
-    /// From one of the first terminals to one of the others, each equally likely.
+    /// From a terminal of the first list to one of the second, each chosen uniformly at random.
     BetweenTerminals(Vec<TerminalId>, Vec<TerminalId>),
-    /// From one of these terminals, each equally likely, to all of these, by this service.
+    /// From a terminal chosen uniformly at random to all listed endpoints, using the given service.
     ToAll(Service, Vec<TerminalId>, Vec<Endpoint>),
 }
 
-/// A rate from an instant on.
+/// An arrival rate that applies from a given time on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Stage {
-    /// When it begins: since the start of the run, or of the period where there is one.
+pub struct RateStage {
+    /// The start time, relative to the start of the run, or of the period if the stages repeat.
     pub at: Time,
-    /// Its rate.
+    /// The arrival rate.
     pub rate: EventRate,
 }
 
-/// A row of a log.
+/// One fax of a replayed log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogRow {
-    /// When the document comes.
+    /// The arrival time of the document.
     pub at: Time,
-    /// Which way it goes.
+    /// Whether the fax is outgoing or incoming.
     pub direction: Direction,
-    /// The terminal at one end.
+    /// The terminal that sends or receives the fax.
     pub terminal: TerminalId,
-    /// The facsimile at the other end.
+    /// The facsimile at the far end.
     pub facsimile: FacsimileId,
     /// Index into the scenario's documents.
     pub document: usize,
-    /// How many pages it has; as the document says when absent.
+    /// The page count, or `None` to use that of the document type.
     pub pages: Option<u32>,
-    /// How long its call lasts, as a server logs it: of a document to a facsimile from the dialling on, of one from a
-    /// facsimile from the answer on. As long as its pages take when absent.
+    /// The call duration as a server logs it: from dialling for outgoing faxes, and from the answer
+    /// for incoming ones. If `None`, the duration follows from the pages.
     pub call_time: Option<Span>,
 }
 
@@ -285,16 +289,14 @@ section! {
     }
 }
 
-/// After how long stages come again.
+/// The period with which rate stages repeat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Every {
-    /// Every day.
+pub(super) enum RepeatPeriod {
     Day,
-    /// Every week.
     Week,
 }
 
-/// Services by their names.
+/// The values of the `service` key.
 const SERVICES: [(&str, Service); 4] = [
     ("send", Service::Send),
     ("broadcast", Service::Broadcast),
@@ -302,5 +304,6 @@ const SERVICES: [(&str, Service); 4] = [
     ("board", Service::Board),
 ];
 
-/// Periods by their names.
-const EVERY: [(&str, Every); 2] = [("day", Every::Day), ("week", Every::Week)];
+/// The values of the `every` key.
+const REPEAT_PERIODS: [(&str, RepeatPeriod); 2] =
+    [("day", RepeatPeriod::Day), ("week", RepeatPeriod::Week)];

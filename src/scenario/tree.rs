@@ -1,39 +1,38 @@
-//! A scenario file as a tree of TOML values, each of which remembers where it came from. Knows
-//! TOML, never what a key means.
+//! A TOML syntax tree in which every key and value carries its source location.
 
 use std::fmt::Write as _;
 
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::problem::{Place, Problem, Source};
+use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 
-/// A value and where it came from.
+/// A value with its source location.
 #[derive(Clone, Debug)]
 pub(super) struct Node {
     pub(super) value: Value,
-    pub(super) place: Place,
+    pub(super) location: SourceLocation,
 }
 
 /// A TOML value.
 #[derive(Clone, Debug)]
 pub(super) enum Value {
     Text(String),
-    /// Saturated where TOML text goes beyond.
+    /// Saturates to `i128::MAX` if the literal does not fit.
     Integer(i128),
     Float(f64),
     Boolean(bool),
-    /// As it is written.
+    /// The literal as written in the source.
     Datetime(String),
     List(Vec<Node>),
     Table(Table),
 }
 
-/// A TOML table: keys in the order of the file.
+/// A TOML table that keeps its keys in file order.
 #[derive(Clone, Debug)]
 pub(super) struct Table {
-    /// Its name in its header, or the table itself where it has none.
-    pub(super) place: Place,
+    /// The location of the name in the table's header, or of the whole table if it has no header.
+    pub(super) location: SourceLocation,
     pub(super) entries: Vec<Entry>,
 }
 
@@ -41,13 +40,13 @@ pub(super) struct Table {
 #[derive(Clone, Debug)]
 pub(super) struct Entry {
     pub(super) key: String,
-    pub(super) place: Place,
+    pub(super) location: SourceLocation,
     pub(super) node: Node,
 }
 
 impl Node {
-    /// What kind of value it is, in words.
-    pub(super) fn kind(&self) -> &'static str {
+    /// Returns the name of the value's type, for error messages.
+    pub(super) fn type_name(&self) -> &'static str {
         match &self.value {
             Value::Text(_) => "text",
             Value::Integer(_) => "a whole number",
@@ -59,8 +58,8 @@ impl Node {
         }
     }
 
-    /// The number that it is, whole or not.
-    pub(super) fn number(&self) -> Option<f64> {
+    /// Returns the value of an integer or float.
+    pub(super) fn as_f64(&self) -> Option<f64> {
         match self.value {
             Value::Integer(number) => Some(number as f64),
             Value::Float(number) => Some(number),
@@ -68,24 +67,24 @@ impl Node {
         }
     }
 
-    /// Reads a TOML value that stands at `place` as a whole.
-    pub(super) fn parse(text: &str, place: &Place) -> Option<Self> {
+    /// Parses a single TOML value, assigning `location` to all of its nodes.
+    pub(super) fn parse(text: &str, location: &SourceLocation) -> Option<Self> {
         let value = DeValue::parse(text).ok()?;
-        Some(node(value, text, &|_| place.clone()))
+        Some(convert_value(value, text, &|_| location.clone()))
     }
 
-    /// The value of a default, which is TOML by construction.
-    pub(super) fn default(text: &str) -> Self {
-        Self::parse(text, &Place::Default).expect("defaults are TOML")
+    /// Parses a built-in default value. Panics if `text` is not valid TOML.
+    pub(super) fn parse_default(text: &str) -> Self {
+        Self::parse(text, &SourceLocation::Default).expect("built-in defaults are valid TOML")
     }
 
-    /// The value as TOML text on one line.
+    /// Formats the value as TOML on one line.
     pub(super) fn to_toml(&self) -> String {
         match &self.value {
-            Value::Text(text) => quoted(text),
+            Value::Text(text) => quote_string(text),
             Value::Integer(number) => number.to_string(),
             Value::Float(number) => format!("{number:?}"),
-            Value::Boolean(truth) => truth.to_string(),
+            Value::Boolean(flag) => flag.to_string(),
             Value::Datetime(text) => text.clone(),
             Value::List(nodes) => {
                 let nodes: Vec<_> = nodes.iter().map(Self::to_toml).collect();
@@ -93,15 +92,16 @@ impl Node {
             }
             Value::Table(table) if table.entries.is_empty() => "{}".to_owned(),
             Value::Table(table) => {
-                let pair = |entry: &Entry| format!("{} = {}", entry.key, entry.node.to_toml());
-                let pairs: Vec<_> = table.entries.iter().map(pair).collect();
+                let format_pair =
+                    |entry: &Entry| format!("{} = {}", entry.key, entry.node.to_toml());
+                let pairs: Vec<_> = table.entries.iter().map(format_pair).collect();
                 format!("{{ {} }}", pairs.join(", "))
             }
         }
     }
 
-    /// The same, but text of several lines on as many.
-    fn in_lines(&self) -> String {
+    /// Like [`Self::to_toml`], but formats text with line breaks as a multi-line string.
+    fn to_multiline_toml(&self) -> String {
         match &self.value {
             Value::Text(text) if text.contains('\n') && !text.contains(['\\', '"', '\r']) => {
                 format!("\"\"\"\n{text}\"\"\"")
@@ -110,13 +110,13 @@ impl Node {
         }
     }
 
-    /// The value as JSON.
+    /// Converts the value to JSON.
     pub(super) fn to_json(&self) -> serde_json::Value {
         match &self.value {
             Value::Text(text) | Value::Datetime(text) => text.as_str().into(),
             Value::Integer(number) => (*number as i64).into(),
             Value::Float(number) => (*number).into(),
-            Value::Boolean(truth) => (*truth).into(),
+            Value::Boolean(flag) => (*flag).into(),
             Value::List(nodes) => nodes.iter().map(Self::to_json).collect(),
             Value::Table(table) => table
                 .entries
@@ -128,50 +128,50 @@ impl Node {
 }
 
 impl Table {
-    /// An empty table that stands at `place`.
-    pub(super) fn new(place: Place) -> Self {
-        Self { place, entries: Vec::new() }
+    /// Creates an empty table at `location`.
+    pub(super) fn new(location: SourceLocation) -> Self {
+        Self { location, entries: Vec::new() }
     }
 
-    /// A whole file as TOML text, with a header for each table that stands right in it or in one of its tables.
-    pub(super) fn to_text(&self) -> String {
-        let (mut text, mut below) = (String::new(), String::new());
+    /// Formats the table as a TOML document. Tables in the first two levels get headers; deeper
+    /// ones are inline.
+    pub(super) fn to_document(&self) -> String {
+        let (mut top_level, mut sections) = (String::new(), String::new());
         for Entry { key, node, .. } in &self.entries {
             let tables: Vec<_> = self.tables(key).collect();
             match &node.value {
                 Value::Table(table) => {
                     let is_table = |entry: &&Entry| matches!(entry.node.value, Value::Table(_));
-                    let (parts, own): (Vec<_>, Vec<_>) = table.entries.iter().partition(is_table);
-                    if parts.is_empty() || !own.is_empty() {
-                        write_table(&mut below, &format!("[{key}]"), own);
+                    let (subtables, values): (Vec<_>, Vec<_>) =
+                        table.entries.iter().partition(is_table);
+                    if subtables.is_empty() || !values.is_empty() {
+                        write_table(&mut sections, &format!("[{key}]"), values);
                     }
-                    for Entry { key: part, node, .. } in parts {
+                    for Entry { key: subkey, node, .. } in subtables {
                         let Value::Table(table) = &node.value else { continue };
-                        write_table(&mut below, &format!("[{key}.{part}]"), &table.entries);
+                        write_table(&mut sections, &format!("[{key}.{subkey}]"), &table.entries);
                     }
                 }
                 Value::List(nodes) if !nodes.is_empty() && tables.len() == nodes.len() => {
                     for table in tables {
-                        write_table(&mut below, &format!("[[{key}]]"), &table.entries);
+                        write_table(&mut sections, &format!("[[{key}]]"), &table.entries);
                     }
                 }
-                _ => write_entry(&mut text, key, node),
+                _ => write_entry(&mut top_level, key, node),
             }
         }
-        text + &below
+        top_level + &sections
     }
 
-    /// The entry of a key.
     pub(super) fn entry(&self, key: &str) -> Option<&Entry> {
         self.entries.iter().find(|entry| entry.key == key)
     }
 
-    /// The value of a key.
     pub(super) fn get(&self, key: &str) -> Option<&Node> {
         self.entry(key).map(|entry| &entry.node)
     }
 
-    /// The table under a key, when it is one.
+    /// Returns the value of `key` if it is a table.
     pub(super) fn table(&self, key: &str) -> Option<&Self> {
         match self.get(key) {
             Some(Node { value: Value::Table(table), .. }) => Some(table),
@@ -179,7 +179,7 @@ impl Table {
         }
     }
 
-    /// The tables in the list under a key, when it is one.
+    /// Iterates over the tables in the list under `key`. Yields nothing if there is no such list.
     pub(super) fn tables(&self, key: &str) -> impl Iterator<Item = &Self> {
         let nodes: &[Node] = match self.get(key) {
             Some(Node { value: Value::List(nodes), .. }) => nodes,
@@ -191,7 +191,7 @@ impl Table {
         })
     }
 
-    /// The same, to be changed.
+    /// Mutable version of [`Self::tables`].
     pub(super) fn tables_mut(&mut self, key: &str) -> impl Iterator<Item = &mut Self> {
         let entry = self.entries.iter_mut().find(|entry| entry.key == key);
         let nodes: &mut [Node] = match entry {
@@ -204,25 +204,30 @@ impl Table {
         })
     }
 
-    /// Gives `key` the value `node`, in the place of what it had.
+    /// Sets `key` to `node`, replacing any previous value.
     pub(super) fn set(&mut self, key: &str, node: Node) {
-        let place = node.place.clone();
+        let location = node.location.clone();
         match self.entries.iter_mut().find(|entry| entry.key == key) {
             Some(entry) => entry.node = node,
-            None => self.entries.push(Entry { key: key.to_owned(), place, node }),
+            None => self.entries.push(Entry { key: key.to_owned(), location, node }),
         }
     }
 
-    /// The table under `key`, made when there is nothing; `None` when there is something else.
-    pub(super) fn table_mut(&mut self, key: &str, place: &Place) -> Option<&mut Self> {
+    /// Returns the table under `key`, inserting an empty one if the key is absent. Returns `None`
+    /// if the value is not a table.
+    pub(super) fn table_or_insert(
+        &mut self,
+        key: &str,
+        location: &SourceLocation,
+    ) -> Option<&mut Self> {
         if self.get(key).is_none() {
-            let table = Self::new(place.clone());
-            self.set(key, Node { value: Value::Table(table), place: place.clone() });
+            let table = Self::new(location.clone());
+            self.set(key, Node { value: Value::Table(table), location: location.clone() });
         }
         self.existing_table_mut(key)
     }
 
-    /// The table under `key`, when it is one.
+    /// Mutable version of [`Self::table`].
     pub(super) fn existing_table_mut(&mut self, key: &str) -> Option<&mut Self> {
         let entry = self.entries.iter_mut().find(|entry| entry.key == key)?;
         match &mut entry.node.value {
@@ -238,33 +243,37 @@ fn write_table<'e>(text: &mut String, header: &str, entries: impl IntoIterator<I
 }
 
 fn write_entry(text: &mut String, key: &str, node: &Node) {
-    let _ = writeln!(text, "{key} = {}", node.in_lines());
+    let _ = writeln!(text, "{key} = {}", node.to_multiline_toml());
 }
 
 /// Parses a whole file.
-pub(super) fn parse(source: &Source) -> Result<Table, Problem> {
-    let parsed = DeTable::parse(&source.text).map_err(|error| syntax_problem(source, &error))?;
-    Ok(table(parsed.into_inner(), Place::File(0..0), &source.text, &|span| Place::File(span)))
+pub(super) fn parse(source: &ScenarioSource) -> Result<Table, ScenarioError> {
+    let parsed = DeTable::parse(&source.text).map_err(|error| syntax_error(source, &error))?;
+    Ok(convert_table(parsed.into_inner(), SourceLocation::File(0..0), &source.text, &|span| {
+        SourceLocation::File(span)
+    }))
 }
 
-/// What the TOML parser found, as one line.
-fn syntax_problem(source: &Source, error: &toml::de::Error) -> Problem {
+/// Converts a TOML parser error into a scenario error with a one-line message.
+fn syntax_error(source: &ScenarioSource, error: &toml::de::Error) -> ScenarioError {
     let span = error.span().unwrap_or(0..0);
-    let culprit = source.text.get(span.clone()).unwrap_or_default();
+    let offending_text = source.text.get(span.clone()).unwrap_or_default();
     let message = if error.message().starts_with("duplicate key") {
-        format!("`{culprit}` is set twice; keep only one")
-    } else if let Some(message) = not_typed(source.text.get(span.start..).unwrap_or_default()) {
+        format!("`{offending_text}` is set twice; keep only one")
+    } else if let Some(message) =
+        typographic_character_hint(source.text.get(span.start..).unwrap_or_default())
+    {
         message.to_owned()
     } else {
         let words: Vec<_> = error.message().split_whitespace().collect();
         format!("invalid TOML: {}", words.join(" "))
     };
-    source.problem(&Place::File(span), message)
+    source.error_at(&SourceLocation::File(span), message)
 }
 
-/// What is wrong with text that begins with a character that word processors and web pages put in the place of one
-/// on the keyboard.
-fn not_typed(text: &str) -> Option<&'static str> {
+/// Returns a hint if `text` starts with a typographic quote or a no-break space, as pasted from
+/// word processors and web pages.
+fn typographic_character_hint(text: &str) -> Option<&'static str> {
     match text.chars().next()? {
         '“' | '”' | '„' | '‘' | '’' | '«' | '»' => {
             Some("these are typographic quotes; use straight quotes, as in \"1 d\"")
@@ -274,46 +283,54 @@ fn not_typed(text: &str) -> Option<&'static str> {
     }
 }
 
-/// Turns octets of a text into a place.
-type Locate<'a> = &'a dyn Fn(std::ops::Range<usize>) -> Place;
+/// Maps a byte range of the parsed text to a source location.
+type Locate<'a> = &'a dyn Fn(std::ops::Range<usize>) -> SourceLocation;
 
-fn table(parsed: DeTable<'_>, place: Place, text: &str, locate: Locate) -> Table {
+fn convert_table(
+    parsed: DeTable<'_>,
+    location: SourceLocation,
+    text: &str,
+    locate: Locate,
+) -> Table {
     let entries = parsed.into_iter().map(|(key, value)| {
-        let (place, span) = (locate(key.span()), value.span());
-        let mut node = node(value, text, locate);
-        // A table in braces stands where its braces are; one with a header, where its name is.
+        let (location, span) = (locate(key.span()), value.span());
+        let mut node = convert_value(value, text, locate);
+        // An inline table is located at its braces; a table with a header, at its name.
         if let Value::Table(table) = &mut node.value
             && !text[span].starts_with('{')
         {
-            table.place = place.clone();
-            node.place = place.clone();
+            table.location = location.clone();
+            node.location = location.clone();
         }
-        Entry { key: key.into_inner().into_owned(), place, node }
+        Entry { key: key.into_inner().into_owned(), location, node }
     });
-    Table { place, entries: entries.collect() }
+    Table { location, entries: entries.collect() }
 }
 
-fn node(parsed: Spanned<DeValue<'_>>, text: &str, locate: Locate) -> Node {
+fn convert_value(parsed: Spanned<DeValue<'_>>, text: &str, locate: Locate) -> Node {
     let span = parsed.span();
-    let place = locate(span.clone());
+    let location = locate(span.clone());
     let value = match parsed.into_inner() {
         DeValue::String(text) => Value::Text(text.into_owned()),
         DeValue::Integer(number) => Value::Integer(
             i128::from_str_radix(number.as_str(), number.radix()).unwrap_or(i128::MAX),
         ),
         DeValue::Float(number) => Value::Float(number.as_str().parse().unwrap_or(f64::NAN)),
-        DeValue::Boolean(truth) => Value::Boolean(truth),
+        DeValue::Boolean(flag) => Value::Boolean(flag),
         DeValue::Datetime(_) => Value::Datetime(text[span].to_owned()),
         DeValue::Array(nodes) => {
-            Value::List(nodes.into_iter().map(|value| node(value, text, locate)).collect())
+            Value::List(nodes.into_iter().map(|value| convert_value(value, text, locate)).collect())
         }
-        DeValue::Table(parsed) => Value::Table(table(parsed, place.clone(), text, locate)),
+        DeValue::Table(parsed) => {
+            Value::Table(convert_table(parsed, location.clone(), text, locate))
+        }
     };
-    Node { value, place }
+    Node { value, location }
 }
 
-/// `text` as a TOML basic string: JSON's escapes are TOML's, save that TOML wants one for DEL.
-pub(super) fn quoted(text: &str) -> String {
+/// Quotes `text` as a TOML basic string. TOML uses JSON's escapes, but also requires DEL to be
+/// escaped.
+pub(super) fn quote_string(text: &str) -> String {
     serde_json::Value::from(text).to_string().replace('\u{7f}', "\\u007f")
 }
 
@@ -322,61 +339,66 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn source(text: &str) -> Source {
-        Source { name: "a.toml".to_owned(), text: text.to_owned(), sets: Vec::new() }
+    fn source(text: &str) -> ScenarioSource {
+        ScenarioSource { name: "a.toml".to_owned(), text: text.to_owned(), set_options: Vec::new() }
     }
 
     #[test]
-    fn values_remember_their_places() {
+    fn values_keep_their_source_locations() {
         let source =
             source("[lans.b]\nrate = \"1\"\n[lans.a]\n\n[[traffic]]\nat = [1, { x = 2.5 }]\n");
         let root = parse(&source).unwrap();
         let lans = root.table("lans").unwrap();
         assert_eq!(lans.entries.iter().map(|e| e.key.as_str()).collect::<Vec<_>>(), ["b", "a"]);
-        assert_eq!(lans.table("b").unwrap().place, Place::File(6..7));
-        assert_eq!(lans.table("b").unwrap().get("rate").unwrap().place, Place::File(16..19));
+        assert_eq!(lans.table("b").unwrap().location, SourceLocation::File(6..7));
+        assert_eq!(
+            lans.table("b").unwrap().get("rate").unwrap().location,
+            SourceLocation::File(16..19)
+        );
         let traffic = root.tables("traffic").next().unwrap();
-        let Place::File(span) = &traffic.place else { panic!("a place in the file") };
+        let SourceLocation::File(span) = &traffic.location else {
+            panic!("expected a location in the file")
+        };
         assert!(source.text[span.clone()].starts_with("[[traffic]]"), "{span:?}");
         assert_eq!(traffic.get("at").unwrap().to_toml(), "[1, { x = 2.5 }]");
     }
 
     #[test]
-    fn syntax_errors_take_one_line_and_a_place() {
-        let message = |text: &str| parse(&source(text)).unwrap_err().to_string();
+    fn syntax_errors_have_a_location_and_one_line_message() {
+        let error_for = |text: &str| parse(&source(text)).unwrap_err().to_string();
         assert_eq!(
-            message("a = 1\n b = \n"),
+            error_for("a = 1\n b = \n"),
             "a.toml:2:6: invalid TOML: string values must be quoted, expected literal string\n2 \
              |  b =\n  |      ^"
         );
         assert_eq!(
-            message("length = “1 d”\n"),
+            error_for("length = “1 d”\n"),
             "a.toml:1:10: these are typographic quotes; use straight quotes, as in \"1 d\"\n1 | \
              length = “1 d”\n  |          ^^^^^"
         );
-        let said = message("lines =\u{a0}4\n");
+        let message = error_for("lines =\u{a0}4\n");
         assert!(
-            said.starts_with("a.toml:1:8: this is a no-break space; use an ordinary space\n"),
-            "{said}"
+            message.starts_with("a.toml:1:8: this is a no-break space; use an ordinary space\n"),
+            "{message}"
         );
         assert_eq!(
-            message("[lans.x]\nrate = 1\nrate = 2\n"),
+            error_for("[lans.x]\nrate = 1\nrate = 2\n"),
             "a.toml:3:1: `rate` is set twice; keep only one\n3 | rate = 2\n  | ^^^^"
         );
     }
 
     proptest! {
         #[test]
-        fn text_survives_quoting(text: String) {
-            let node = Node { value: Value::Text(text.clone()), place: Place::Default };
-            let again = Node::default(&node.to_toml());
-            prop_assert!(matches!(again.value, Value::Text(read) if read == text));
+        fn quoted_text_round_trips(text: String) {
+            let node = Node { value: Value::Text(text.clone()), location: SourceLocation::Default };
+            let reparsed = Node::parse_default(&node.to_toml());
+            prop_assert!(matches!(reparsed.value, Value::Text(parsed) if parsed == text));
         }
 
         #[test]
-        fn any_text_is_a_tree_or_a_problem(text: String) {
-            if let Err(problem) = parse(&source(&text)) {
-                prop_assert!(problem.to_string().starts_with("a.toml:"));
+        fn arbitrary_text_parses_or_gives_located_error(text: String) {
+            if let Err(error) = parse(&source(&text)) {
+                prop_assert!(error.to_string().starts_with("a.toml:"));
             }
         }
     }

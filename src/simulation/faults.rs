@@ -11,7 +11,7 @@ use crate::network::facsimile::Coding;
 use crate::network::gauge::TimeWeighted;
 use crate::protocol::{CallEnd, Input, Part};
 use crate::record::findings::PartState;
-use crate::scenario::{self, Scenario, When};
+use crate::scenario::{self, FaultSchedule, Scenario};
 use crate::station;
 use crate::systems::DispatcherAction;
 use crate::units::{Span, Time};
@@ -135,19 +135,19 @@ impl<O: Observer> Simulation<'_, O> {
             }
             let index = index as u32;
             match &fault.when {
-                When::At { instants, .. } => {
+                FaultSchedule::At { instants, .. } => {
                     for &at in instants {
                         self.queue.push(at, SimEvent::Fault { fault: index });
                     }
                 }
-                When::Between { earliest, latest, .. } => {
+                FaultSchedule::Between { earliest, latest, .. } => {
                     let fraction = self.faults.states[index as usize].stream.unit_open();
                     let delay = latest.since(*earliest).as_secs_f64() * fraction;
                     let at = *earliest + Span::from_secs_f64(delay);
                     self.queue.push(at, SimEvent::Fault { fault: index });
                 }
-                When::Random { .. } => self.schedule_next_failure(index),
-                When::Outputs { numbers, .. } => {
+                FaultSchedule::Random { .. } => self.schedule_next_failure(index),
+                FaultSchedule::Outputs { numbers, .. } => {
                     if let (scenario::Part::Server(server), false) =
                         (fault.part, self.assumptions.one_dispatcher)
                     {
@@ -179,7 +179,7 @@ impl<O: Observer> Simulation<'_, O> {
         let repair_after = self.sample_repair_time(index);
         // The ideal pool's dispatcher cannot be paused, so there a pause is treated as a stop.
         if let (Some(server), Some(span), false) =
-            (fault.pauses(), repair_after, self.assumptions.one_dispatcher)
+            (fault.paused_server(), repair_after, self.assumptions.one_dispatcher)
         {
             self.queue.push(self.now + span, SimEvent::PauseEnd { fault: index });
             return self.pause_server(server, self.now + span);
@@ -216,7 +216,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Ends the pause caused by fault `index`. A pause needs no repair crew.
     pub(super) fn on_pause_end(&mut self, index: u32) {
-        if let Some(server) = self.scenario.faults[index as usize].pauses() {
+        if let Some(server) = self.scenario.faults[index as usize].paused_server() {
             self.resume_server(server);
         }
         self.schedule_next_failure(index);
@@ -226,10 +226,10 @@ impl<O: Observer> Simulation<'_, O> {
     /// permanent.
     fn sample_repair_time(&mut self, index: u32) -> Option<Span> {
         match self.scenario.faults[index as usize].when {
-            When::At { repair_after, .. }
-            | When::Between { repair_after, .. }
-            | When::Outputs { repair_after, .. } => repair_after,
-            When::Random { mean_time_to_repair, .. } => Some(sample_exponential(
+            FaultSchedule::At { repair_after, .. }
+            | FaultSchedule::Between { repair_after, .. }
+            | FaultSchedule::Outputs { repair_after, .. } => repair_after,
+            FaultSchedule::Random { mean_time_to_repair, .. } => Some(sample_exponential(
                 mean_time_to_repair,
                 &mut self.faults.states[index as usize].stream,
             )),
@@ -346,7 +346,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     fn schedule_next_failure(&mut self, index: u32) {
         let fault = &self.scenario.faults[index as usize];
-        if let When::Random { mean_time_to_failure, .. } = fault.when {
+        if let FaultSchedule::Random { mean_time_to_failure, .. } = fault.when {
             let stream = &mut self.faults.states[index as usize].stream;
             let delay = sample_exponential(mean_time_to_failure, stream);
             self.queue.push(self.now + delay, SimEvent::Fault { fault: index });

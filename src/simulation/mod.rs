@@ -57,7 +57,7 @@ use crate::ids::{FacsimileId, JobId, LanId, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Coding, negotiate};
 use crate::network::lan::LanEvent;
 use crate::protocol::{Assumptions, ClusterLayout, Input, ServerSetup, Timer};
-use crate::scenario::{Peers, Scenario};
+use crate::scenario::{PeerTopology, Scenario};
 use crate::station::{self, DiagnosisRequest};
 use crate::systems::{DynNode, Rules};
 use crate::units::{Span, Time};
@@ -167,7 +167,7 @@ pub struct Simulation<'s, O> {
     follow_ups: VecDeque<FollowUp>,
     /// The servers, followed by the shared queue if there is one.
     sites: Vec<Site>,
-    peers: Peers<'s>,
+    peers: PeerTopology<'s>,
     step_state: StepState,
     /// Diagnoses in progress, each with its server's incarnation and a reference that keeps its job
     /// alive.
@@ -238,7 +238,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
     fn with_rules(scenario: &'s Scenario, rules: Rules, observer: O) -> Self {
         let streams = RandomStreams::new(scenario.seed, 0);
         let specs = scenario.sites();
-        let peers = Peers::new(scenario);
+        let peers = PeerTopology::new(scenario);
         let setups = servers::site::node_setups(scenario, &rules, &peers);
         let nodes = build_nodes(scenario, &rules, &setups);
         // Heartbeats can be batched only if every node declares the heartbeat it would send.
@@ -530,7 +530,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
 /// the ideal pool.
 pub(crate) fn build_node(scenario: &Scenario, server: ServerId) -> DynNode {
     let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
-    let setups = servers::site::node_setups(scenario, &rules, &Peers::new(scenario));
+    let setups = servers::site::node_setups(scenario, &rules, &PeerTopology::new(scenario));
     build_nodes(scenario, &rules, &setups).swap_remove(server.index())
 }
 

@@ -42,7 +42,7 @@ pub struct Step<'a> {
 
 impl Step<'_> {
     /// Returns the number of actions that count as crash points for
-    /// [`When::Outputs`](crate::scenario::When): all except heartbeat actions.
+    /// [`FaultSchedule::Outputs`](crate::scenario::FaultSchedule): all except heartbeat actions.
     pub fn numbered(&self) -> usize {
         self.acts.iter().filter(|act| is_crash_point(act)).count()
     }

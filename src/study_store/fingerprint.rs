@@ -4,16 +4,16 @@
 use std::fmt::{self, Write as _};
 
 use crate::ids::{FacsimileId, TerminalId};
-use crate::scenario::{self, Arrivals, Direction, Loaded};
+use crate::scenario::{self, Arrivals, Direction, LoadedScenario};
 use crate::units::{Span, Time};
 
 /// BLAKE3 of a scenario file, of what else is read beside it, and of the rows of its logs.
-pub(crate) fn fingerprint(loaded: &Loaded, beside: &str) -> String {
+pub(crate) fn fingerprint(loaded: &LoadedScenario, beside: &str) -> String {
     fingerprint_as(loaded.text(), loaded, beside)
 }
 
 /// The fingerprint that a scenario would have if its file had this text.
-pub(super) fn fingerprint_as(text: &str, loaded: &Loaded, beside: &str) -> String {
+pub(super) fn fingerprint_as(text: &str, loaded: &LoadedScenario, beside: &str) -> String {
     let mut hash = blake3::Hasher::new();
     hash.update(text.as_bytes());
     hash.update(beside.as_bytes());

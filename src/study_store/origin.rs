@@ -19,7 +19,7 @@ use crate::record::study::{ExactValues, StudyMetric, StudyPlan, Variation};
 use crate::report::origin::Command;
 use crate::report::page::study::Source;
 use crate::scenario::equivalence::are_equivalent;
-use crate::scenario::{Loaded, Overrides, load};
+use crate::scenario::{LoadedScenario, Overrides, load};
 
 /// How files begin that are not finished: they get their names when they are.
 pub(crate) const UNFINISHED: &str = ".faxsim-";
@@ -82,7 +82,7 @@ impl Origin {
     /// The study of this plan.
     pub(crate) fn new(
         scenario: &Path,
-        loaded: &Loaded,
+        loaded: &LoadedScenario,
         plan: &StudyPlan,
         replications: u32,
         precision: Option<String>,
@@ -129,7 +129,7 @@ impl Origin {
         mut self,
         there: &Self,
         folder: &Path,
-        scenario: &Loaded,
+        scenario: &LoadedScenario,
     ) -> Result<Result<Self, &'static str>, StoreError> {
         let measured = there.measured();
         if self.blake3 != there.blake3 && !there.has_equivalent(folder, scenario) {
@@ -150,7 +150,7 @@ impl Origin {
     }
 
     /// Whether the study's copy of its scenario differs from this one only in wording and layout, and replays the same rows.
-    fn has_equivalent(&self, folder: &Path, scenario: &Loaded) -> bool {
+    fn has_equivalent(&self, folder: &Path, scenario: &LoadedScenario) -> bool {
         self.scenario_copy(folder).is_some_and(|copy| {
             fingerprint_as(&copy, scenario, "") == self.blake3
                 && are_equivalent(&copy, scenario.text())

@@ -7,7 +7,9 @@ use super::Host;
 use super::find::{Found, GOLDEN, LETTERS, STORY};
 use crate::ordering::CollectByInsertion as _;
 use crate::record::verdict::{belongs_to_file, full_name};
-use crate::scenario::{Comparison, Expectation, Loaded, Overrides, Problem, Scenario};
+use crate::scenario::{
+    Comparison, Expectation, LoadedScenario, Overrides, Scenario, ScenarioError,
+};
 
 /// A scenario file with its checks.
 pub(crate) struct Subject {
@@ -18,7 +20,7 @@ pub(crate) struct Subject {
     /// The options `--set` of the command line.
     set: Vec<String>,
     /// What is in it; nothing when it is wrong.
-    pub(super) loaded: Option<Loaded>,
+    pub(super) loaded: Option<LoadedScenario>,
     /// The same with other values and perhaps longer, as expectations want it.
     variants: Vec<Variant>,
     /// Its checks: what it expects in its order, then its golden records.
@@ -62,7 +64,7 @@ pub(super) struct Case {
 /// What is checked.
 pub(super) enum What {
     /// It can't be: the scenario has this problem.
-    Nothing(Problem),
+    Nothing(ScenarioError),
     /// There is nothing, in a scenario that was named.
     NoChecks,
     /// A claim of the scenario's.
@@ -136,7 +138,7 @@ impl Subject {
         host: &dyn Host,
         number: usize,
         expectation: &Expectation,
-        loaded: &Loaded,
+        loaded: &LoadedScenario,
         full: bool,
     ) {
         let scenario = &loaded.scenario;
@@ -187,7 +189,7 @@ impl Subject {
         host: &dyn Host,
         set: &[String],
         full: bool,
-    ) -> Result<Option<usize>, Problem> {
+    ) -> Result<Option<usize>, ScenarioError> {
         if set.is_empty() && !full {
             return Ok(None);
         }

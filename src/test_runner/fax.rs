@@ -4,7 +4,7 @@ use super::cases::Subject;
 use super::judge::arguments;
 use super::{Host, TestError};
 use crate::ids::JobId;
-use crate::scenario::{Claim, Comparison, Scenario};
+use crate::scenario::{Comparison, MetricClaim, Scenario};
 use crate::trace::{Run, picture, story};
 use crate::units::Time;
 use crate::verify::suspect::Search;
@@ -28,7 +28,11 @@ impl Wrong<'_> {
     }
 
     /// The fax that shows best why this claim is not met by this value, if one alone can.
-    pub(super) fn by_claim(&self, that: &Claim, value: f64) -> Result<Option<JobId>, TestError> {
+    pub(super) fn by_claim(
+        &self,
+        that: &MetricClaim,
+        value: f64,
+    ) -> Result<Option<JobId>, TestError> {
         let scenario = self.scenario();
         let is_large = match that.comparison {
             Comparison::Less | Comparison::AtMost => true,

@@ -12,7 +12,7 @@ use crate::ids::JobId;
 use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
 use crate::report::busy_calls::Calls;
 use crate::report::words::{self, quoted};
-use crate::scenario::{Claim, Comparison, Problem};
+use crate::scenario::{Comparison, MetricClaim, ScenarioError};
 use crate::statistics::interval::{Interval, MeanEstimate};
 use crate::verify::expect::{self, Agreement};
 
@@ -115,7 +115,7 @@ fn forgive_misses(checks: &mut [CheckRecord], agreements: &[Option<Agreement>]) 
 }
 
 /// A scenario that can't be run; one that is not there has left a golden record behind.
-fn nothing(subject: &Subject, problem: &Problem) -> Found {
+fn nothing(subject: &Subject, problem: &ScenarioError) -> Found {
     if subject.path.exists() {
         return Found::wrong(problem.to_string());
     }
@@ -173,7 +173,7 @@ fn claim<'r>(
     let heard = runs.iter().filter_map(|ran| ran.heard(about)).reduce(|one, other| one + other);
     let calls = Calls::beside(&that.measure, subject.scenario(about.variant)).zip(heard);
     let seen = seen + &calls.map_or_else(String::new, |(calls, heard)| calls.after(&heard));
-    let warning = that.tells_nothing().map(|said| format!(" (warning: {said})"));
+    let warning = that.triviality_error().map(|said| format!(" (warning: {said})"));
     let seen = seen + &warning.unwrap_or_default();
     let worst = judgement.worst.filter(|_| is_about_mean);
     let of_mean = about.replications.map_or(String::new(), |of| format!(", the mean of {of} runs"));
@@ -260,8 +260,8 @@ fn messages<'r>(
     Ok(Found { fax, ..Found::new(verdict, seen, report) })
 }
 
-fn mean_in_words(that: &Claim, MeanEstimate { value, interval, .. }: MeanEstimate) -> String {
-    let (amount, level): (fn(&Claim, f64) -> String, _) = match that.comparison {
+fn mean_in_words(that: &MetricClaim, MeanEstimate { value, interval, .. }: MeanEstimate) -> String {
+    let (amount, level): (fn(&MetricClaim, f64) -> String, _) = match that.comparison {
         Comparison::Agrees => (precise, 99),
         _ => (amount, 95),
     };
@@ -273,7 +273,7 @@ fn mean_in_words(that: &Claim, MeanEstimate { value, interval, .. }: MeanEstimat
 }
 
 /// A value with its unit, to five digits.
-fn precise(claim: &Claim, value: f64) -> String {
+fn precise(claim: &MetricClaim, value: f64) -> String {
     let magnitude = if value == 0.0 { 0.0 } else { libm::floor(libm::log10(value.abs())) };
     let decimals = (4.0 - magnitude).clamp(0.0, 12.0) as usize;
     let number = format!("{value:.decimals$}");
@@ -281,7 +281,7 @@ fn precise(claim: &Claim, value: f64) -> String {
 }
 
 /// A value of the claim's measure.
-fn amount(claim: &Claim, value: f64) -> String {
+fn amount(claim: &MetricClaim, value: f64) -> String {
     words::beside_limit(value, claim.unit, claim.limit, &claim.limit_text)
 }
 
@@ -311,7 +311,7 @@ mod tests {
             let measure = String::new();
             let comparison = crate::scenario::Comparison::Less;
             amount(
-                &Claim { measure, unit, comparison, limit: 0.0, limit_text: String::new() },
+                &MetricClaim { measure, unit, comparison, limit: 0.0, limit_text: String::new() },
                 value,
             )
         };

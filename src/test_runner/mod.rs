@@ -15,7 +15,7 @@ mod plan;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::scenario::{Loaded, Overrides, Problem};
+use crate::scenario::{LoadedScenario, Overrides, ScenarioError};
 use crate::simulation::Progress;
 use crate::trace::{Driver, RunError, TraceError};
 pub(crate) use cases::{Subject, select};
@@ -27,7 +27,7 @@ pub(crate) use plan::Ran;
 /// The services that the test runner needs from its caller.
 pub(crate) trait Host: Driver {
     /// Loads a scenario file.
-    fn load(&self, path: &Path, overrides: &Overrides) -> Result<Loaded, Problem>;
+    fn load(&self, path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError>;
 
     /// Calls `run` for each index below `count`, possibly in parallel, and returns the results in order. `run` returns
     /// `None` if its progress callback cancelled it.

@@ -4,7 +4,7 @@
 use crate::record::Record;
 use crate::record::metrics::{self, MetricValue};
 use crate::record::verdict::CheckVerdict;
-use crate::scenario::{Claim, Comparison};
+use crate::scenario::{Comparison, MetricClaim};
 use crate::statistics::binomial::max_chance_failures;
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE, Interval, MeanEstimate};
 use crate::statistics::quantiles::{MAX_EXACT_VALUES, MAX_RELATIVE_ERROR};
@@ -52,7 +52,7 @@ pub fn misses_allowed(values: usize) -> usize {
 
 /// How far the interval of a mean may reach to either side of an exact value. The default is 1 % of
 /// the value, and 5 % of a small probability.
-pub fn width_allowed(claim: &Claim, within: Option<f64>) -> f64 {
+pub fn width_allowed(claim: &MetricClaim, within: Option<f64>) -> f64 {
     let is_small = claim.unit == "1" && claim.limit < 0.01;
     claim.limit * within.unwrap_or(if is_small { 0.05 } else { 0.01 })
 }
@@ -61,7 +61,7 @@ pub fn width_allowed(claim: &Claim, within: Option<f64>) -> f64 {
 /// off by `allowance`, a share of that value. The mean's interval may not reach further to either
 /// side than `width`.
 pub fn agree(
-    claim: &Claim,
+    claim: &MetricClaim,
     allowance: f64,
     width: Option<f64>,
     values: &[(u64, Option<f64>)],
@@ -94,12 +94,12 @@ pub fn agree(
 
 /// A measure's value in a run. `None` if there is nothing to take it from, as in a run without a
 /// fax of the measure's direction or source.
-pub fn value(claim: &Claim, record: &Record) -> Option<f64> {
+pub fn value(claim: &MetricClaim, record: &Record) -> Option<f64> {
     value_among(claim, &record.values())
 }
 
 /// As [`value`], with the values of a run's measures.
-pub(crate) fn value_among(claim: &Claim, values: &[MetricValue]) -> Option<f64> {
+pub(crate) fn value_among(claim: &MetricClaim, values: &[MetricValue]) -> Option<f64> {
     let value = |name: &str| values.iter().find(|value| value.name == name)?.value;
     let offered = value(&metrics::offered_metric(&claim.measure));
     let is_there = offered > Some(0.0) || !metrics::is_about_jobs(&claim.measure);
@@ -113,7 +113,7 @@ pub(crate) fn value_among(claim: &Claim, values: &[MetricValue]) -> Option<f64> 
 }
 
 /// Judges a claim about one run, or about the mean of several, by the runs' seeds and values.
-pub fn judge(claim: &Claim, is_about_mean: bool, values: &[(u64, Option<f64>)]) -> Judgement {
+pub fn judge(claim: &MetricClaim, is_about_mean: bool, values: &[(u64, Option<f64>)]) -> Judgement {
     let seen: Vec<_> =
         values.iter().filter_map(|&(seed, value)| value.map(|value| (seed, value))).collect();
     let sample: Vec<_> = seen.iter().map(|&(_, value)| value).collect();
@@ -148,8 +148,8 @@ pub fn judge(claim: &Claim, is_about_mean: bool, values: &[(u64, Option<f64>)]) 
 
 /// Passed if the whole interval meets the claim, failed if none of it does, and undecided
 /// otherwise.
-fn side(claim: &Claim, Interval { low, high }: Interval) -> CheckVerdict {
-    let Claim { comparison, limit, .. } = *claim;
+fn side(claim: &MetricClaim, Interval { low, high }: Interval) -> CheckVerdict {
+    let MetricClaim { comparison, limit, .. } = *claim;
     let holds_at_ends = [low, high].map(|end| comparison.holds(end, limit));
     let is_inside = low < limit && limit < high;
     match (comparison, holds_at_ends) {
@@ -165,9 +165,9 @@ fn side(claim: &Claim, Interval { low, high }: Interval) -> CheckVerdict {
 mod tests {
     use super::*;
 
-    fn claim(comparison: Comparison, limit: f64) -> Claim {
+    fn claim(comparison: Comparison, limit: f64) -> MetricClaim {
         let (measure, limit_text) = ("late".to_owned(), limit.to_string());
-        Claim { measure, unit: "1", comparison, limit, limit_text }
+        MetricClaim { measure, unit: "1", comparison, limit, limit_text }
     }
 
     fn verdict(comparison: Comparison, limit: f64, values: &[f64]) -> CheckVerdict {

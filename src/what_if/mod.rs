@@ -15,7 +15,7 @@ use serde_json::{Value as Json, json};
 use crate::experiment::answer::growing::{Growing, Known};
 use crate::report::page::what_if::{Shown, controls, outputs};
 use crate::report::{tables, words};
-use crate::scenario::Loaded;
+use crate::scenario::LoadedScenario;
 use crate::simulation;
 use site::Site;
 pub(crate) use site::{Given, carried};
@@ -43,7 +43,7 @@ pub struct Page {
     /// Which choices are made.
     choices: Vec<usize>,
     /// The scenario with these.
-    loaded: Option<Loaded>,
+    loaded: Option<LoadedScenario>,
     /// The answer for it, where there is one.
     growing: Option<Growing>,
     /// What is known of others, by what is chosen beside the number of lines or channels.
@@ -94,7 +94,7 @@ impl Page {
         }
         let known = self.known.remove(&site.beside_supply(&choices));
         self.growing = question.map(|question| Growing::new(question, site.drawn(), known));
-        let text = loaded.with_options();
+        let text = loaded.text_with_overrides();
         (self.loaded, self.choices) = (Some(loaded), choices);
         Ok(json!({ "text": text }))
     }

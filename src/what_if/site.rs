@@ -12,7 +12,8 @@ use crate::record::capacity::{OutageSpec, OutageTarget, SituationKind};
 use crate::report::page::what_if::{Control, Form};
 use crate::report::words;
 use crate::scenario::{
-    Arrivals, Axis, Claim, Fault, Loaded, Overrides, Scenario, Traffic, When, bare, parse,
+    Arrivals, Axis, Fault, FaultSchedule, LoadedScenario, MetricClaim, Overrides, Scenario,
+    Traffic, parse, unquote,
 };
 use crate::systems;
 use crate::units::Time;
@@ -47,14 +48,14 @@ pub(crate) struct Given {
 }
 
 /// The text of a scenario that needs no other file, and how many faxes of logs are in it.
-pub(crate) fn carried(loaded: &Loaded) -> (String, usize) {
+pub(crate) fn carried(loaded: &LoadedScenario) -> (String, usize) {
     let rows = loaded.scenario.traffic.iter().map(|traffic| match &traffic.arrivals {
         Arrivals::Log(replay) => replay.rows.len(),
         _ => 0,
     });
     match rows.sum() {
-        0 => (loaded.with_options(), 0),
-        rows => (loaded.with_rows(), rows),
+        0 => (loaded.text_with_overrides(), 0),
+        rows => (loaded.text_with_inline_logs(), rows),
     }
 }
 
@@ -129,7 +130,7 @@ impl Site {
             let supply = Supply::of_axis(source, &[], axis).ok_or_else(|| {
                 format!("{} is not a number of lines or channels; use --vary for it", axis.path)
             })?;
-            (supply, axis.values.iter().filter_map(|value| bare(value).parse().ok()).collect())
+            (supply, axis.values.iter().filter_map(|value| unquote(value).parse().ok()).collect())
         } else {
             // Where that is not one number, it is that of the first.
             let supply = Supply::of(scenario).unwrap_or_else(|_| match &scenario.trunks[..] {
@@ -230,7 +231,7 @@ impl Site {
         for axis in if asked.is_empty() { own } else { asked } {
             let choice = |value: &String| {
                 let set = format!("{}={value}", axis.path);
-                (bare(value).to_owned(), Change::Set(vec![set]))
+                (unquote(value).to_owned(), Change::Set(vec![set]))
             };
             let mut choices: Vec<_> = axis.values.iter().map(choice).collect();
             let mut now = None;
@@ -251,7 +252,7 @@ impl Site {
     }
 
     /// The scenario with these choices.
-    pub(super) fn with(&self, choices: &[usize]) -> Result<Loaded, String> {
+    pub(super) fn with(&self, choices: &[usize]) -> Result<LoadedScenario, String> {
         let (mut text, mut set) = (self.given.text.clone(), Vec::new());
         for ((control, changes), &choice) in self.controls.iter().zip(&self.changes).zip(choices) {
             match changes.get(choice) {
@@ -269,7 +270,7 @@ impl Site {
         let scenario = read(&self.given, &self.given.text, Vec::new())?.scenario;
         let at = default_failure_time(&scenario);
         let clock = scenario.start.after(at);
-        let is_told = scenario.start.is_given() && at.as_nanos().is_multiple_of(1_000_000_000);
+        let is_told = scenario.start.is_explicit() && at.as_nanos().is_multiple_of(1_000_000_000);
         let at = if is_told { clock.to_string() } else { at.since(Time::ZERO).to_string() };
         let before = if self.given.text.ends_with('\n') { "" } else { "\n" };
         Ok(format!(
@@ -282,7 +283,7 @@ impl Site {
         let mut chosen =
             self.changes.iter().zip(choices).filter_map(|(of, choice)| of.get(*choice));
         let is_down = chosen.any(|change| matches!(change, Change::Down(_)));
-        let Some(Fault { part, when: When::At { instants, repair_after }, .. }) =
+        let Some(Fault { part, when: FaultSchedule::At { instants, repair_after }, .. }) =
             scenario.faults.last().filter(|_| is_down)
         else {
             return Ok(SituationKind::Baseline);
@@ -300,7 +301,7 @@ impl Site {
     }
 
     /// What has to hold.
-    fn claims(&self, loaded: &Loaded) -> Result<Vec<Claim>, String> {
+    fn claims(&self, loaded: &LoadedScenario) -> Result<Vec<MetricClaim>, String> {
         let usual = usual_targets(&loaded.scenario);
         let targets: Vec<_> = match &self.given.targets[..] {
             [] => usual,
@@ -312,7 +313,7 @@ impl Site {
     /// What is asked of this scenario, if there is something to ask.
     pub(super) fn question(
         &self,
-        loaded: &Loaded,
+        loaded: &LoadedScenario,
         choices: &[usize],
     ) -> Result<Option<Question>, String> {
         let Some(supply) = &self.supply else { return Ok(None) };
@@ -338,6 +339,6 @@ impl Site {
     }
 }
 
-fn read(given: &Given, text: &str, set: Vec<String>) -> Result<Loaded, String> {
+fn read(given: &Given, text: &str, set: Vec<String>) -> Result<LoadedScenario, String> {
     parse(&given.name, text, &Overrides { seed: None, set }).map_err(|problem| problem.to_string())
 }

@@ -60,7 +60,7 @@ impl FromLog {
             let rows = left_out::words(&left_out);
             let _ = writeln!(io::stderr(), "note: skipped in the log: {rows}");
         }
-        let text = log.model(self.keep_names);
+        let text = log.fit_scenario(self.keep_names);
         Ok(Some(Model { log, text }))
     }
 

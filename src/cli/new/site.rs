@@ -9,7 +9,7 @@ use toml::{Table, Value};
 
 use crate::cli::exit::{Exit, Failure};
 use crate::report::words;
-use crate::scenario::Draft;
+use crate::scenario::ScenarioWriter;
 
 /// From the beginning of a call to its answer by a machine that lets it ring once: the mean delay until a trunk call rings
 /// (5 s, ITU-T E.721), and a ring with its pause (5 s, E.180). Analogue modems wait 2 s for the dial tone, and dial ten digits in
@@ -183,7 +183,7 @@ impl Site {
 
     /// Its scenario.
     pub(super) fn scenario(&self) -> String {
-        let mut draft = Draft::default();
+        let mut draft = ScenarioWriter::default();
         let mut about = format!("{}.", self.title());
         if !self.assumed.is_empty() {
             let _ = write!(about, " Assumed because not specified: {}.", self.assumed.join(", "));
@@ -192,17 +192,25 @@ impl Site {
         draft.comment(&about);
         draft
             .key("title", self.title())
-            .noted("rules", "conventional", "standalone servers; \"hardened\" adds load sharing")
-            .noted("start", "Mon 00:00", "day and time at which the run starts")
-            .noted("length", "1 d", "simulated duration")
-            .noted(
+            .key_with_note(
+                "rules",
+                "conventional",
+                "standalone servers; \"hardened\" adds load sharing",
+            )
+            .key_with_note("start", "Mon 00:00", "day and time at which the run starts")
+            .key_with_note("length", "1 d", "simulated duration")
+            .key_with_note(
                 "setup-time",
                 SETUP_TIME,
                 "call setup: 5 s until ringing, plus one ring; about 14 s with analogue modems",
             );
         if self.servers > 1 {
-            draft.noted("failover", true, "clients and incoming calls fail over to another server");
-            draft.table(&["settings", "hardened"]).noted(
+            draft.key_with_note(
+                "failover",
+                true,
+                "clients and incoming calls fail over to another server",
+            );
+            draft.table(&["settings", "hardened"]).key_with_note(
                 "ask-in-turn",
                 true,
                 "queued faxes take turns asking peers for a line, instead of each polling",
@@ -213,19 +221,19 @@ impl Site {
             draft
                 .comment("All servers share one trunk to the PSTN.")
                 .table(&["trunks", TRUNK])
-                .noted("channels", channels, "SIP trunk channels or ISDN B channels");
+                .key_with_note("channels", channels, "SIP trunk channels or ISDN B channels");
         }
         draft
             .comment("All remote fax machines, as one group.")
             .table(&["facsimiles", "remote"])
-            .noted("lines", 10_000, "enough that calls never compete for a remote line")
-            .noted("modem", "14400 V.17", "")
+            .key_with_note("lines", 10_000, "enough that calls never compete for a remote line")
+            .key_with_note("modem", "14400 V.17", "")
             .key("ecm", true)
             .key("coding", "MMR")
-            .noted("busy", 0.05, "probability that the far end is busy (assumed)");
+            .key_with_note("busy", 0.05, "probability that the far end is busy (assumed)");
         draft
             .table(&["documents", "letter"])
-            .noted(
+            .key_with_note(
                 "pages",
                 vec!["itu1", "itu4", "itu5"],
                 "ITU-T test charts: a letter, dense text, a technical paper",
@@ -233,9 +241,13 @@ impl Site {
             .key("resolution", "fine");
         if self.pages > 1.0 {
             let geometric = Table::from_iter([("geometric".to_owned(), number(self.pages))]);
-            draft.noted("count", geometric, "mean page count; each page is drawn from the list");
+            draft.key_with_note(
+                "count",
+                geometric,
+                "mean page count; each page is drawn from the list",
+            );
         } else {
-            draft.noted("count", 1, "one page, drawn from the list");
+            draft.key_with_note("count", 1, "one page, drawn from the list");
         }
         let mut about = "The daily traffic profile is an assumption: two peaks, with 13 % of the day's faxes in the busy hour."
             .to_owned();
@@ -247,9 +259,13 @@ impl Site {
             if !about.is_empty() {
                 draft.comment(&std::mem::take(&mut about));
             }
-            draft.item("traffic").key("name", name);
+            draft.array_table("traffic").key("name", name);
             if let Some(from) = from {
-                draft.noted("from", from, "callers retry up to 3 times after a busy signal");
+                draft.key_with_note(
+                    "from",
+                    from,
+                    "callers retry up to 3 times after a busy signal",
+                );
             }
             draft.key("stages", stages(faxes)).key("every", "day");
         }
@@ -258,7 +274,7 @@ impl Site {
             .comment(&format!(
                 "To simulate a server failure in the busy hour, run with --set {FAULT}.active=true."
             ))
-            .item("faults")
+            .array_table("faults")
             .key("name", FAULT)
             .key("active", false)
             .key("part", first)
@@ -290,7 +306,7 @@ impl Site {
     }
 
     /// The servers: a group of like ones, and one by one those that have a line more.
-    fn write_servers(&self, draft: &mut Draft) {
+    fn write_servers(&self, draft: &mut ScenarioWriter) {
         let Self { servers, lines, .. } = *self;
         let (each, more) = (lines / servers, lines % servers);
         if servers > 1 {
@@ -321,9 +337,9 @@ impl Site {
             (None, _) => "PSTN lines per server",
         };
         draft
-            .noted("lines", each, whose)
-            .noted("storage", "20 GiB", "spool for faxes in progress (assumed)")
-            .noted(
+            .key_with_note("lines", each, whose)
+            .key_with_note("storage", "20 GiB", "spool for faxes in progress (assumed)")
+            .key_with_note(
                 "imaging-rate",
                 "400 Mbit/s",
                 "rendering and encoding speed, in bitmap data (assumed)",

@@ -8,7 +8,7 @@ use super::super::running;
 use crate::call_logs::{CallOutcome, Direction, LogCapabilities, ObservedCall};
 use crate::protocol::CallEnd;
 use crate::report::{tables, words};
-use crate::scenario::{Measures, Overrides, SiteLog, parse};
+use crate::scenario::{Overrides, SiteLog, SiteSummary, parse};
 use crate::simulation::{self, Observer, Simulation, TraceEvent};
 use crate::statistics::interval;
 use crate::units::Time;
@@ -20,8 +20,8 @@ const LEVEL: f64 = 0.99;
 
 /// What was understood of a log, and what it doesn't know.
 pub(super) fn understood(site: &SiteLog) -> String {
-    let (log, known) = (&site.log, site.known());
-    let all = site.measures();
+    let (log, known) = (&site.log, site.recorded_details());
+    let all = site.summary();
     let busy = log.calls.iter().filter(|call| call.outcome == CallOutcome::Busy).count();
     let count = |number: usize, one: &str, many: &str| {
         format!("{number} {}", if number == 1 { one } else { many })
@@ -30,7 +30,7 @@ pub(super) fn understood(site: &SiteLog) -> String {
         "Read {} ({}): {}",
         log.formats.join(", "),
         log.fields.join(", "),
-        count(all.faxes() as usize, "fax", "faxes")
+        count(all.total_faxes() as usize, "fax", "faxes")
     );
     if known.has_failures {
         let _ = write!(text, ", {} to a busy number", count(busy, "call", "calls"));
@@ -79,16 +79,16 @@ pub(super) fn understood(site: &SiteLog) -> String {
 
 /// What the log says, and beside it how a model of its first days does on its last ones.
 pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
-    let parts = site.parts();
+    let parts = site.split_holdout();
     let (early, late) = parts.as_ref().map_or((site, site), |(early, late)| (early, late));
     let runs = runs(early, late)?;
-    let all = site.measures();
-    let tried = late.measures();
-    let hours = |part: &SiteLog| part.span().1.as_secs_f64();
+    let all = site.summary();
+    let tried = late.summary();
+    let hours = |part: &SiteLog| part.start_and_length().1.as_secs_f64();
     let doubt = hours(late) / hours(early);
-    let known = site.known();
+    let known = site.recorded_details();
     let shown =
-        |what: &str, value: fn(&Measures) -> f64, words: fn(f64) -> String, is_judged: bool| {
+        |what: &str, value: fn(&SiteSummary) -> f64, words: fn(f64) -> String, is_judged: bool| {
             let sample: Vec<_> = runs.iter().map(value).filter(|value| !value.is_nan()).collect();
             let Some(mean) = interval::mean(&sample, LEVEL) else {
                 return vec![what.to_owned(), words(value(&all))];
@@ -115,16 +115,16 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
             row.extend([words(model), verdict]);
             row
         };
-    let row = |what: &str, value: fn(&Measures) -> f64, words: fn(f64) -> String| {
+    let row = |what: &str, value: fn(&SiteSummary) -> f64, words: fn(f64) -> String| {
         shown(what, value, words, true)
     };
-    let all_busy = match site.all_lines {
+    let all_busy = match site.total_lines {
         1 => "time with the line busy".to_owned(),
         lines => format!("time with all {lines} lines busy"),
     };
     let minutes = |value: f64| words::span(value * 60.0);
     let mut rows = vec![
-        row("faxes", Measures::faxes, words::count),
+        row("faxes", SiteSummary::total_faxes, words::count),
         row("sent", |it| it.sent, words::count),
         row("received", |it| it.received, words::count),
     ];
@@ -133,18 +133,22 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
     }
     rows.extend([
         row("line minutes", |it| it.line_minutes, words::count),
-        row("faxes in the busy hour", |it| it.busiest_hour, words::count),
+        row("faxes in the busy hour", |it| it.busy_hour_faxes, words::count),
         // What is rare differs too much by chance to tell anything.
-        shown("peak concurrent calls", |it| it.at_once, words::count, false),
-        shown(&all_busy, |it| it.all_busy, minutes, false),
+        shown("peak concurrent calls", |it| it.peak_calls, words::count, false),
+        shown(&all_busy, |it| it.all_busy_minutes, minutes, false),
     ]);
     if known.has_failures && all.sent > 0.0 {
         let since = if known.has_submissions { "submission" } else { "first attempt" };
         rows.extend([
-            row("far-end busy", |it| it.busy, words::share),
-            row("delivered within 5 min", |it| it.in_time, words::share),
-            row(&format!("{since} to delivery, median"), |it| it.delivery[0], words::span),
-            row("95th percentile", |it| it.delivery[1], words::span),
+            row("far-end busy", |it| it.busy_fraction, words::share),
+            row("delivered within 5 min", |it| it.on_time_fraction, words::share),
+            row(
+                &format!("{since} to delivery, median"),
+                |it| it.delivery_percentiles[0],
+                words::span,
+            ),
+            row("95th percentile", |it| it.delivery_percentiles[1], words::span),
         ]);
     }
     let days = (hours(late) / 86_400.0).ceil();
@@ -167,19 +171,22 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
 }
 
 /// What runs of a model of `early` say that are as long as `late`.
-fn runs(early: &SiteLog, late: &SiteLog) -> Result<Vec<Measures>, Failure> {
-    let (start, length) = late.span();
+fn runs(early: &SiteLog, late: &SiteLog) -> Result<Vec<SiteSummary>, Failure> {
+    let (start, length) = late.start_and_length();
     let set = vec![format!("start={start}"), format!("length={length}")];
-    let loaded =
-        parse("model.toml", &early.model(false), &Overrides { set, ..Overrides::default() })?;
+    let loaded = parse(
+        "model.toml",
+        &early.fit_scenario(false),
+        &Overrides { set, ..Overrides::default() },
+    )?;
     let seeds: Vec<u64> = (1..=RUNS).collect();
     running::all(&seeds, None, "runs", |&seed, progress: &mut dyn FnMut(Time) -> bool| {
         let mut scenario = loaded.scenario.clone();
         scenario.seed = seed;
         let mut watch = Watch::new(late);
         Simulation::new(&scenario, &mut watch as &mut dyn Observer).run(progress)?;
-        let run = late.of_run(watch.calls.into_iter());
-        Some(run.map_or_else(Measures::default, |run| run.measures()))
+        let run = late.with_simulated_calls(watch.calls.into_iter());
+        Some(run.map_or_else(SiteSummary::default, |run| run.summary()))
     })
 }
 
@@ -194,7 +201,7 @@ struct Watch<'r> {
 
 impl<'r> Watch<'r> {
     fn new(site: &'r SiteLog) -> Self {
-        Self { site, known: site.known(), submitted: HashMap::new(), calls: Vec::new() }
+        Self { site, known: site.recorded_details(), submitted: HashMap::new(), calls: Vec::new() }
     }
 }
 
@@ -215,7 +222,7 @@ impl Observer for Watch<'_> {
                 else {
                     return;
                 };
-                let date = |at: Time| self.site.date(at);
+                let date = |at: Time| self.site.date_at(at);
                 let is_through = over.end == CallEnd::Complete;
                 self.calls.push(ObservedCall {
                     start: date(begun),

@@ -11,7 +11,7 @@ use crate::experiment::criteria::Targets;
 use crate::record::capacity::{CapacityPlan, OutageTarget, SituationKind};
 use crate::report::page::{self, answer as page_of_answer};
 use crate::report::{answer as words, json};
-use crate::scenario::{Axis, Loaded, bare};
+use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::study_store::fingerprint::fingerprint;
 use crate::what_if::Given;
 
@@ -21,7 +21,7 @@ const REPLICATIONS: u32 = 200;
 impl Plan {
     pub(super) fn answer(
         &self,
-        loaded: &Loaded,
+        loaded: &LoadedScenario,
         targets: &Targets,
         axis: Option<&Axis>,
     ) -> Result<(), Failure> {
@@ -72,7 +72,7 @@ impl Plan {
 
     fn question(
         &self,
-        loaded: &Loaded,
+        loaded: &LoadedScenario,
         targets: &Targets,
         axis: Option<&Axis>,
     ) -> Result<Question, Failure> {
@@ -118,7 +118,7 @@ impl Plan {
 fn numbers(axis: &Axis) -> Result<Vec<u32>, Failure> {
     let number = |value: &String| {
         let wrong = || usage(format_args!("--choose {}: {value} is not a whole number", axis.path));
-        bare(value).parse::<u32>().map_err(|_| wrong())
+        unquote(value).parse::<u32>().map_err(|_| wrong())
     };
     let mut numbers = axis.values.iter().map(number).collect::<Result<Vec<_>, _>>()?;
     numbers.sort_unstable();

@@ -19,7 +19,7 @@ use crate::cli::load;
 use crate::experiment::answer::{Run, Seen, Work, usual_targets};
 use crate::experiment::criteria::Targets;
 use crate::report::origin::Command;
-use crate::scenario::{Axis, Claim, Comparison, Loaded, Overrides};
+use crate::scenario::{Axis, Comparison, LoadedScenario, MetricClaim, Overrides};
 use crate::units::Span;
 
 const EXAMPLES: &str = "  faxsim plan office.toml --report answer --open
@@ -115,7 +115,7 @@ impl Plan {
     }
 
     /// What has to hold.
-    fn targets(&self, loaded: &Loaded) -> Result<Targets, Failure> {
+    fn targets(&self, loaded: &LoadedScenario) -> Result<Targets, Failure> {
         let usual =
             if self.targets.is_empty() { usual_targets(&loaded.scenario) } else { Vec::new() };
         let usual = usual.into_iter().map(str::to_owned);
@@ -164,7 +164,7 @@ fn span(text: &str) -> Result<Span, String> {
 }
 
 /// What a target says.
-fn claim(target: &str, loaded: &Loaded) -> Result<Claim, Failure> {
+fn claim(target: &str, loaded: &LoadedScenario) -> Result<MetricClaim, Failure> {
     let wrong = |message: String| usage(format_args!("--target {target}: {message}"));
     let claim = loaded.claim(target).map_err(wrong)?;
     let is_side = matches!(

@@ -19,7 +19,9 @@ use crate::record::metrics::{canonical_name, offered_metric};
 use crate::record::sizing::{ServerOutage, Sizing, TargetVerdict};
 use crate::report::answer::{Clock, effects, verdict};
 use crate::report::{json, sizing, words};
-use crate::scenario::{Axis, Claim, Combine, Loaded, Overrides, Scenario, bare, load};
+use crate::scenario::{
+    Axis, Combine, LoadedScenario, MetricClaim, Overrides, Scenario, load, unquote,
+};
 use crate::study_store::origin::Origin;
 use crate::units::{Span, Time};
 
@@ -40,7 +42,7 @@ impl Plan {
     /// Looks for the least value in a range that meets the targets.
     pub(super) fn search(
         &self,
-        loaded: &Loaded,
+        loaded: &LoadedScenario,
         targets: &Targets,
         axis: &Axis,
     ) -> Result<(), Failure> {
@@ -70,7 +72,7 @@ impl Plan {
             work.known = known_so_far(&search, axis);
             let trial = Trial::make(&mut work, &search, &cases[value], &criteria)?;
             search.tried(value, trial.met());
-            tried.extend(trial.tried(bare(&axis.values[value])));
+            tried.extend(trial.tried(unquote(&axis.values[value])));
             largest.get_or_insert((trial.met(), trial.takeovers()));
         }
         let Some((largest, taken_over)) =
@@ -79,7 +81,7 @@ impl Plan {
             let message = format_args!("no run produced a value for {}", claims[0].measure);
             return Err(Failure::new(Exit::Vacuous, message));
         };
-        let named = |value: usize| bare(&axis.values[value]).to_owned();
+        let named = |value: usize| unquote(&axis.values[value]).to_owned();
         let answer = search.answer();
         let sizing = Sizing {
             target: all_of(claims),
@@ -117,14 +119,14 @@ impl Plan {
     /// value which is too small gives up.
     fn explanation(
         &self,
-        loaded: &Loaded,
+        loaded: &LoadedScenario,
         targets: &Targets,
         axis: &Axis,
         search: &Search,
     ) -> Result<(String, String), Failure> {
         let clock = Clock {
             start: loaded.scenario.start.since_monday(),
-            end: loaded.scenario.measured().until,
+            end: loaded.scenario.measured_window().until,
         };
         let assess = |value: usize| {
             self.assess(loaded, targets, axis, Some(&axis.values[value]), EXPLAINING_RUNS)
@@ -135,7 +137,8 @@ impl Plan {
         let mut say = |value: usize, sentences: &[String]| {
             for sentence in sentences {
                 if heading.replace(value) != Some(value) {
-                    let _ = writeln!(text, "With {} = {}:", axis.path, bare(&axis.values[value]));
+                    let _ =
+                        writeln!(text, "With {} = {}:", axis.path, unquote(&axis.values[value]));
                 }
                 let _ = writeln!(text, "  {sentence}");
             }
@@ -168,7 +171,7 @@ impl Plan {
     /// Judges the baseline and the outage with one value, or with that of the file.
     fn assess(
         &self,
-        loaded: &Loaded,
+        loaded: &LoadedScenario,
         targets: &Targets,
         axis: &Axis,
         value: Option<&str>,
@@ -197,7 +200,7 @@ impl Plan {
 
     fn study(
         &self,
-        loaded: &Loaded,
+        loaded: &LoadedScenario,
         axis: &Axis,
         outage: Option<&ServerOutage>,
         metrics: &[String],
@@ -232,7 +235,7 @@ impl Plan {
 fn busy_calls(
     beside: &Beside,
     (place, design): (&Place, &Design),
-    claims: &[Claim],
+    claims: &[MetricClaim],
     (value, cases): (&str, &[Case]),
 ) -> String {
     let lines = beside.heard(place, &design.plan).into_iter().filter_map(|(calls, heard)| {
@@ -242,7 +245,7 @@ fn busy_calls(
         let (_, worst) =
             heard.max_by(|(_, one), (_, other)| one.share().total_cmp(&other.share()))?;
         let claim = claims.iter().find(|claim| claim.measure == calls.asked)?;
-        let target = Claim { measure: calls.busy.clone(), ..claim.clone() };
+        let target = MetricClaim { measure: calls.busy.clone(), ..claim.clone() };
         let said = worst.in_words();
         Some(format!(
             "Callers redial: with {value}, {said}. To limit busy signals, use --target \"{target}\".\n"
@@ -253,7 +256,7 @@ fn busy_calls(
 
 /// The progress of a search, such as "fax.lines = 6 is enough, 4 is not".
 fn known_so_far(search: &Search, axis: &Axis) -> String {
-    let value = |at: usize| bare(&axis.values[at]);
+    let value = |at: usize| unquote(&axis.values[at]);
     let few = search.undecided().start.checked_sub(1).map(value);
     match (search.answer_so_far().map(value), few) {
         (None, None) => String::new(),
@@ -264,7 +267,7 @@ fn known_so_far(search: &Search, axis: &Axis) -> String {
 }
 
 /// All targets in a sentence.
-fn all_of(claims: &[Claim]) -> String {
+fn all_of(claims: &[MetricClaim]) -> String {
     let claims: Vec<_> = claims.iter().map(ToString::to_string).collect();
     claims.join(" and ")
 }

@@ -11,7 +11,9 @@ use crate::experiment::erlang_sizing::{ErlangTarget, LineGroup};
 use crate::experiment::offered::{LINES, offered, sum};
 use crate::record::sizing::AnalyticEstimates;
 use crate::report::sizing::POOLED;
-use crate::scenario::{Arrivals, Axis, Claim, FacsimileSpec, Loaded, Named, Scenario};
+use crate::scenario::{
+    Arrivals, Axis, FacsimileSpec, LoadedScenario, MetricClaim, Named, Scenario,
+};
 
 /// An hour with so many times the mean traffic is worth a line of its own.
 const BUSIER: f64 = 1.05;
@@ -20,10 +22,10 @@ const BUSIER: f64 = 1.05;
 /// share of documents that another server takes over when there are as many as may be.
 pub(super) fn others(
     file: &Path,
-    loaded: &Loaded,
+    loaded: &LoadedScenario,
     set: &[String],
     axis: &Axis,
-    claims: &[Claim],
+    claims: &[MetricClaim],
     taken_over: f64,
 ) -> Result<Option<AnalyticEstimates>, Failure> {
     let scenario = &loaded.scenario;
@@ -109,7 +111,9 @@ fn left_out(scenario: &Scenario, taken_over: f64) -> Vec<String> {
         all.push("traffic that varies over the day".to_owned());
     }
     let is_engaged = |facsimile: &Named<FacsimileSpec>| facsimile.busy + facsimile.no_answer > 0.0;
-    if scenario.facsimiles.iter().any(is_engaged) || scenario.calls_beside("blocked").is_some() {
+    if scenario.facsimiles.iter().any(is_engaged)
+        || scenario.busy_signal_metric("blocked").is_some()
+    {
         all.push("retries and redials".to_owned());
     }
     if taken_over > 0.0 {

@@ -8,7 +8,7 @@ use crate::experiment::sampling;
 use crate::experiment::sizing::Search;
 use crate::record::sizing::{SizingTrial, TargetVerdict};
 use crate::record::window::WindowedMetric;
-use crate::scenario::Claim;
+use crate::scenario::MetricClaim;
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
 
 /// What says which share of the documents is taken over.
@@ -76,7 +76,7 @@ impl<'a> Trial<'a> {
 
     /// Each target in the case and the window in which it fares worst.
     pub(super) fn tried(&self, value: &str) -> Vec<SizingTrial> {
-        let of_target = |(target, claim): (usize, &Claim)| {
+        let of_target = |(target, claim): (usize, &MetricClaim)| {
             let (case, check) = self.sampled.worst_of(target)?;
             Some(SizingTrial {
                 value: value.to_owned(),

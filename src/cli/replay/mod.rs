@@ -14,7 +14,7 @@ use super::trace;
 use super::{examples, screen};
 use crate::ids::JobId;
 use crate::report::invariants;
-use crate::scenario::{ActionLog, LogLine, Problem};
+use crate::scenario::{ActionLog, LogLine, ScenarioError};
 use crate::trace::replay::entries::Entries;
 use crate::trace::replay::played::{self, Played};
 use crate::trace::{Play, picture, story};
@@ -182,7 +182,7 @@ pub(super) fn shown(name: &str, text: &str) -> Result<(Option<String>, Vec<Strin
 }
 
 /// Where a log begins, and its lines.
-fn read(log: &ActionLog) -> Result<(Start, Vec<Line>), Problem> {
+fn read(log: &ActionLog) -> Result<(Start, Vec<Line>), ScenarioError> {
     let start = Start::read(log)?;
     let lines = log.lines().iter().map(|line| Line::read(log, line, &start.setting));
     let lines = lines.collect::<Result<_, _>>()?;

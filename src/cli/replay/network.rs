@@ -11,7 +11,7 @@ use super::{Format, Replay};
 use crate::cli::load;
 use crate::ids::JobId;
 use crate::report::words;
-use crate::scenario::{ActionLog, LogLine, NetworkHead, Overrides};
+use crate::scenario::{ActionLog, LogLine, NetworkHeader, Overrides};
 use crate::trace::Run;
 use crate::trace::judged::Judged;
 use crate::verify::fuzz::chance;
@@ -20,8 +20,8 @@ use crate::verify::fuzz::trial::{self, Trial};
 use crate::verify::log::remark;
 
 /// Replays a log whose head this is.
-pub(super) fn replay(replay: &Replay, log: &ActionLog, head: NetworkHead) -> Result<(), Failure> {
-    let NetworkHead { scenario, set, seed, length } = head;
+pub(super) fn replay(replay: &Replay, log: &ActionLog, head: NetworkHeader) -> Result<(), Failure> {
+    let NetworkHeader { scenario, set, seed, length } = head;
     let overrides = Overrides { seed: None, set: set.clone() };
     let file = found(&scenario, &replay.log).ok_or_else(|| {
         let message = "scenario not found in the current folder, the log's folder or any folder above the log; \

@@ -21,7 +21,7 @@ use crate::record::{Record, Results};
 use crate::report::origin::{self, Origin};
 use crate::report::page;
 use crate::report::{csv, json, tables};
-use crate::scenario::Loaded;
+use crate::scenario::LoadedScenario;
 use crate::simulation::TimelineRecorder;
 use crate::units::Span;
 use crate::what_if::Given;
@@ -84,7 +84,7 @@ impl Run {
     }
 
     /// Runs and leaves files behind.
-    fn run_into(&self, place: &Path, loaded: &Loaded) -> Result<Results, Failure> {
+    fn run_into(&self, place: &Path, loaded: &LoadedScenario) -> Result<Results, Failure> {
         let scenario = &loaded.scenario;
         let mut command = self.scenario.command("run", loaded);
         command.words.extend(options("--vary", &self.varied.vary));

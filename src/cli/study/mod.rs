@@ -21,7 +21,7 @@ use crate::experiment::findings::Findings;
 use crate::experiment::stopping::Stopping;
 use crate::experiment::{Trouble, workers};
 use crate::record::revision::REVISION;
-use crate::scenario::Loaded;
+use crate::scenario::LoadedScenario;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::journal::{Journal, heads, is_journal};
 use crate::study_store::origin::{Origin, is_read_only};
@@ -50,7 +50,7 @@ impl Keeping {
         &self,
         report: Option<&Path>,
         origin: Origin,
-        scenario: &Loaded,
+        scenario: &LoadedScenario,
     ) -> Result<Place, Failure> {
         Place::new(report.or(self.out.as_deref()), origin, scenario, self.force)
     }
@@ -101,7 +101,7 @@ impl Place {
     fn new(
         folder: Option<&Path>,
         mut origin: Origin,
-        scenario: &Loaded,
+        scenario: &LoadedScenario,
         force: bool,
     ) -> Result<Self, Failure> {
         let Some(folder) = folder else {

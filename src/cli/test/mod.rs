@@ -20,7 +20,7 @@ use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::junit;
 use crate::report::origin::Command;
 use crate::report::page::checks as page;
-use crate::scenario::{Loaded, Overrides, Problem};
+use crate::scenario::{LoadedScenario, Overrides, ScenarioError};
 use crate::simulation::Progress;
 use crate::test_runner::{self, Fax, GOLDEN, Host, LETTERS, Ran, STORY, Subject, TestError};
 use crate::trace::RunError;
@@ -174,7 +174,7 @@ impl Test {
 }
 
 impl Host for Console {
-    fn load(&self, path: &Path, overrides: &Overrides) -> Result<Loaded, Problem> {
+    fn load(&self, path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError> {
         load(path, overrides)
     }
 

@@ -12,7 +12,7 @@ use crate::ids::JobId;
 use crate::report::csv;
 use crate::report::page;
 use crate::report::page::sequence::{self, Described, Sequence};
-use crate::scenario::Loaded;
+use crate::scenario::LoadedScenario;
 use crate::study_store::fingerprint::fingerprint;
 use crate::test_runner::LETTERS;
 use crate::trace::picture::{Picture, draw};
@@ -30,7 +30,7 @@ struct Written {
 
 impl Trace {
     /// Writes the folder, if there is anything to show; how many rows the chart has.
-    pub(super) fn write_report(&self, loaded: &Loaded) -> Result<u64, Failure> {
+    pub(super) fn write_report(&self, loaded: &LoadedScenario) -> Result<u64, Failure> {
         let scenario = &loaded.scenario;
         let written = self.written()?;
         let mut command = self.scenario.command("trace", loaded);

@@ -7,13 +7,13 @@ use crate::experiment::erlang_sizing::{ErlangTarget, LineGroup};
 use crate::record::capacity::{FormulaEstimate, SituationKind, SituationResult};
 use crate::record::metrics;
 use crate::record::window::Window;
-use crate::scenario::{Arrivals, Claim, Direction, FacsimileSpec, Route, Scenario, Traffic};
+use crate::scenario::{Arrivals, Direction, FacsimileSpec, MetricClaim, Route, Scenario, Traffic};
 
 /// The analytic estimate for the limiting target, or for the first target that has a formula. Outages have none.
 pub(super) fn formula(
     scenario: &Scenario,
     supply: &Supply,
-    targets: &[Claim],
+    targets: &[MetricClaim],
     usual: &SituationResult,
 ) -> Option<FormulaEstimate> {
     if usual.kind != SituationKind::Baseline {
@@ -28,8 +28,9 @@ pub(super) fn formula(
     let hour = Window { from: hour.begin, until: hour.end };
     let mut streams = Vec::new();
     for traffic in scenario.traffic.iter().filter(|traffic| traffic.active) {
-        let seconds =
-            traffic.call_time(scenario).unwrap_or_else(|| usual.present.counts.mean_call_seconds());
+        let seconds = traffic
+            .mean_call_secs(scenario)
+            .unwrap_or_else(|| usual.present.counts.mean_call_seconds());
         let per_hour = 3_600.0 / hour.length().as_secs_f64();
         let stream = |(servers, calls): (Vec<usize>, f64)| Stream {
             servers,
@@ -98,7 +99,7 @@ fn calls_by_servers(
         Some(Route::BetweenTerminals(..)) | None => return Vec::new(),
     };
     let [before, after] =
-        [window.from, window.until].map(|at| traffic.come_until(scenario.load, at));
+        [window.from, window.until].map(|at| traffic.expected_arrivals_until(scenario.load, at));
     let each = (after - before) / terminals.len() as f64;
     terminals.iter().map(|terminal| (servers(direction, terminal.index()), each)).collect()
 }
@@ -144,7 +145,7 @@ fn mailing(
     supply: &Supply,
     usual: &SituationResult,
 ) -> Option<FormulaEstimate> {
-    let (calls, seconds) = (usual.expected_faxes, traffic.call_time(scenario)?);
+    let (calls, seconds) = (usual.expected_faxes, traffic.mean_call_secs(scenario)?);
     let is_one = matches!(&traffic.arrivals, Arrivals::At { instants, .. } if instants.len() == 1);
     let target = &usual.present.targets[usual.limiting_target].target;
     let within = metrics::span(&target.metric).filter(|_| is_one && !target.is_upper_bound)?;

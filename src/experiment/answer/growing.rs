@@ -42,7 +42,7 @@ impl Known {
             });
             Some((
                 number,
-                means.reduce(if claims[target].wants_less() { f64::max } else { f64::min })?,
+                means.reduce(if claims[target].is_upper_bound() { f64::max } else { f64::min })?,
             ))
         };
         let curve = |target| numbers.iter().filter_map(|&number| point(target, number)).collect();

@@ -213,7 +213,8 @@ impl SituationResult {
 /// Faxes that are expected after the warm-up.
 fn expected_faxes(scenario: &Scenario) -> f64 {
     let active = scenario.traffic.iter().filter(|traffic| traffic.active);
-    let (measured, until) =
-        (scenario.measured(), |it: &Traffic, at| it.come_until(scenario.load, at));
+    let (measured, until) = (scenario.measured_window(), |it: &Traffic, at| {
+        it.expected_arrivals_until(scenario.load, at)
+    });
     active.map(|traffic| until(traffic, measured.until) - until(traffic, measured.from)).sum()
 }

@@ -10,7 +10,7 @@ use crate::experiment::criteria::{Check, Targets};
 use crate::experiment::design::load;
 use crate::experiment::sampling::Sample;
 use crate::record::capacity::{CapacityPlan, Prices, SituationKind, SituationResult};
-use crate::scenario::busy_hour::busiest_times;
+use crate::scenario::busy_hour::busy_periods;
 use crate::scenario::{Arrivals, Scenario, Traffic};
 
 /// What is asked.
@@ -96,11 +96,11 @@ impl Question {
             current: self.have(),
             formula: formula::formula(usual, &self.supply, &first.criteria.claims, &situations[0]),
             situations,
-            busy_hours: if has_busy_time { busiest_times(usual) } else { Vec::new() },
+            busy_hours: if has_busy_time { busy_periods(usual) } else { Vec::new() },
             has_constant_rate: active().all(has_rate) && hour.ratio <= 1.05,
             start: usual.start.since_monday(),
-            days: usual.measured().length().as_secs_f64() / 86_400.0,
-            end: usual.measured().until,
+            days: usual.measured_window().length().as_secs_f64() / 86_400.0,
+            end: usual.measured_window().until,
             shown_day_start: first.day,
             call_blocking: hear_busy,
             costs: None,
@@ -114,5 +114,5 @@ fn busy_calls_metric(situation: &Situation) -> Option<String> {
         .criteria
         .claims
         .iter()
-        .find_map(|claim| situation.scenario().calls_beside(&claim.measure))
+        .find_map(|claim| situation.scenario().busy_signal_metric(&claim.measure))
 }

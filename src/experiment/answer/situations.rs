@@ -3,7 +3,7 @@
 
 use crate::experiment::busy_hour::busy_hour;
 use crate::record::capacity::{OutageSpec, OutageTarget, SituationKind};
-use crate::scenario::{Arrivals, Fault, Part, Scenario, Traffic, When};
+use crate::scenario::{Arrivals, Fault, FaultSchedule, Part, Scenario, Traffic};
 use crate::units::{Span, Time};
 
 /// What a situation may be.
@@ -97,7 +97,7 @@ pub(crate) fn down(
             at.map(Time::from_nanos).ok_or("the outage starts before the run begins")?
         }
     };
-    if from >= usual.measured().until {
+    if from >= usual.measured_window().until {
         return Err("the outage starts after the run ends".to_owned());
     }
     let window =
@@ -157,7 +157,7 @@ pub(super) fn cases(kind: &SituationKind, mut scenario: Scenario) -> Result<Vec<
             name: format!("{} stops", part.owner(&scenario)),
             part,
             active: true,
-            when: When::At { instants: vec![*at], repair_after: *lasts },
+            when: FaultSchedule::At { instants: vec![*at], repair_after: *lasts },
             lines: 1,
             hangs: false,
             slows_to: None,

@@ -14,7 +14,7 @@ use crate::record::capacity::{
 use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::{Claim, Scenario};
+use crate::scenario::{MetricClaim, Scenario};
 use crate::simulation;
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
 use crate::units::{Span, Time};
@@ -82,7 +82,7 @@ impl Situation {
     pub(super) fn watch(&self, run: &Run, go_on: &mut dyn FnMut() -> bool) -> Option<Seen> {
         let scenario = &run.scenario;
         let outage = self.kind.outage().map(|outage| outage.window);
-        let window = outage.unwrap_or_else(|| scenario.measured());
+        let window = outage.unwrap_or_else(|| scenario.measured_window());
         let deadline =
             self.criteria.claims.iter().filter_map(deadline).min().unwrap_or(DEFAULT_DEADLINE);
         let focus = Focus { window, failed: self.cases[run.case].failed, day: self.day, deadline };
@@ -94,7 +94,7 @@ impl Situation {
             &mut watcher,
             &mut |_| go_on(),
         )?;
-        Some(watcher.finish(scenario.measured().until, values))
+        Some(watcher.finish(scenario.measured_window().until, values))
     }
 
     /// The part that is down in a case.
@@ -105,9 +105,9 @@ impl Situation {
 }
 
 /// The time that a target allows a fax.
-fn deadline(claim: &Claim) -> Option<Span> {
+fn deadline(claim: &MetricClaim) -> Option<Span> {
     let of_time =
-        (claim.unit == "s" && claim.wants_less()).then(|| Span::from_secs_f64(claim.limit));
+        (claim.unit == "s" && claim.is_upper_bound()).then(|| Span::from_secs_f64(claim.limit));
     metrics::span(&claim.measure).or(of_time)
 }
 
@@ -217,7 +217,7 @@ impl<'s> Trial<'s> {
     pub(super) fn assess(&self, search: &Search) -> Assessment {
         let Self { situation, sampled, .. } = self;
         let criteria = &situation.criteria;
-        let held = |(number, claim): (usize, &Claim)| {
+        let held = |(number, claim): (usize, &MetricClaim)| {
             let worst = sampled.worst_of(number);
             let probe = worst.map(|(_, check)| criteria.probe_of(check));
             TargetResult {
@@ -284,13 +284,13 @@ impl<'s> Trial<'s> {
     }
 }
 
-fn target(claim: &Claim) -> ServiceTarget {
-    let Claim { measure, unit, comparison, limit, limit_text } = claim;
+fn target(claim: &MetricClaim) -> ServiceTarget {
+    let MetricClaim { measure, unit, comparison, limit, limit_text } = claim;
     let text = format!("{comparison} {limit_text}");
     ServiceTarget {
         metric: measure.clone(),
         unit,
-        is_upper_bound: claim.wants_less(),
+        is_upper_bound: claim.is_upper_bound(),
         limit: *limit,
         text,
     }

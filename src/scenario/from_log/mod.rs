@@ -1,18 +1,18 @@
-//! A site by its log: what can be measured of it (`measures`), and a scenario that behaves like it (`model`),
-//! with rates (`rates`) and distributions (`sizes`) in the place of the log's rows.
+//! Analyses a site's call log. `summary` computes its metrics, and `model` fits a scenario to it,
+//! replacing the records with arrival rates (`rates`) and size distributions (`sizes`).
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-mod measures;
 mod model;
 mod rates;
 mod sizes;
+mod summary;
 
-pub(crate) use measures::Measures;
+pub(crate) use summary::SiteSummary;
 
 use super::calendar::Clock;
-use super::problem::Problem;
+use super::error::ScenarioError;
 use super::traffic::Direction;
 use crate::call_logs::{
     Call, CallLog, CallOutcome, LogCapabilities, LogServers, LoggedFax, ObservedCall, ReadOptions,
@@ -22,208 +22,232 @@ use crate::units::{Date, Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
 const MINUTE: Span = Span::from_secs(60);
-const DAY: u64 = 24;
-/// Hours of a week.
-const WEEK: u64 = 7 * DAY;
-/// Servers have no more modems than this that are busy for each that is.
-const MOST_IDLE: usize = 16;
+const HOURS_PER_DAY: u64 = 24;
+const HOURS_PER_WEEK: u64 = 7 * HOURS_PER_DAY;
+/// The largest plausible ratio of a server's modems to its peak concurrent calls. Above it, the
+/// modem names in a log are assumed not to identify real modems.
+const MAX_MODEMS_PER_LINE: usize = 16;
 
-/// Records of calls, and what is known of the site that they are from.
+/// A site's call records, with the faxes, servers and time range derived from them.
 pub(crate) struct SiteLog {
     pub(crate) log: CallLog,
     faxes: Vec<LoggedFax>,
-    /// Calls that came in and ended before there was a page.
-    failed: Vec<LoggedFax>,
+    /// Incoming calls that ended before the first page.
+    failed_receptions: Vec<LoggedFax>,
     servers: LogServers,
-    /// The beginning of its first hour.
-    begin: Date,
-    /// Whole hours from there to its end.
+    /// The start of the log's first hour.
+    start: Date,
+    /// The length of the log from `start`, rounded up to whole hours.
     hours: u64,
-    /// The lines of its site.
-    pub(crate) all_lines: u32,
+    /// The number of lines of all servers together.
+    pub(crate) total_lines: u32,
 }
 
 impl SiteLog {
-    /// Reads these files as one log.
-    pub(crate) fn open(paths: &[PathBuf], reading: &ReadOptions) -> Result<Self, Problem> {
+    /// Reads the files at `paths` as one log.
+    pub(crate) fn open(paths: &[PathBuf], reading: &ReadOptions) -> Result<Self, ScenarioError> {
         let log = CallLog::open(paths, reading)?;
-        let first = log.calls.iter().map(arrival).min().expect("a log has calls");
-        let begin = first - Span::from_nanos(first.since_monday().as_nanos() % HOUR.as_nanos());
+        let first = log.calls.iter().map(call_arrival).min().expect("a log has calls");
+        let start = first - Span::from_nanos(first.since_monday().as_nanos() % HOUR.as_nanos());
         let last = log.calls[log.calls.len() - 1].start;
-        let mut site = Self::new(log, begin, last.since(begin).as_nanos() / HOUR.as_nanos() + 1, 0);
-        site.all_lines = site.lines().iter().sum();
+        let mut site = Self::new(log, start, last.since(start).as_nanos() / HOUR.as_nanos() + 1, 0);
+        site.total_lines = site.lines_per_server().iter().sum();
         Ok(site)
     }
 
-    fn new(log: CallLog, begin: Date, hours: u64, all_lines: u32) -> Self {
+    fn new(log: CallLog, start: Date, hours: u64, total_lines: u32) -> Self {
         let is_fax = |fax: &LoggedFax| {
             let first = &log.calls[fax.first_call()];
             first.direction == Direction::Outgoing || fax.is_completed || fax.pages.is_some()
         };
         let (faxes, failed) = log.faxes().into_iter().partition(is_fax);
-        Self { faxes, failed, servers: LogServers::new(&log), log, begin, hours, all_lines }
+        Self {
+            faxes,
+            failed_receptions: failed,
+            servers: LogServers::new(&log),
+            log,
+            start,
+            hours,
+            total_lines,
+        }
     }
 
-    /// Its first days and its last ones, where it has several: a week of at least two, or else the last two fifths.
-    pub(crate) fn parts(&self) -> Option<(Self, Self)> {
-        let to_midnight =
-            (DAY - self.begin.since_monday().as_nanos() / HOUR.as_nanos() % DAY) % DAY;
-        let days = (self.hours + DAY - 1 - to_midnight) / DAY + u64::from(to_midnight > 0);
-        let last = if days >= 14 { 7 } else { (days * 2 + 2) / 5 };
-        let first = days.checked_sub(last).filter(|first| *first > 0 && last > 0)?;
-        let cut = if to_midnight > 0 { to_midnight + (first - 1) * DAY } else { first * DAY };
-        let date = self.begin + HOUR * cut;
-        let part = |is_first: bool| {
-            let is_in = |call: &Call| (call.start < date) == is_first;
-            let calls = self.log.calls.iter().filter(|it| is_in(it)).copied().collect::<Vec<_>>();
-            let others = self.log.other_calls.iter().filter(|it| (it.0 < date) == is_first);
+    /// Splits the log at a midnight into an earlier and a later part. The later part is the last
+    /// week if the log covers at least two weeks, and otherwise about two fifths of the days.
+    /// Returns `None` if either part would be empty.
+    pub(crate) fn split_holdout(&self) -> Option<(Self, Self)> {
+        let to_midnight = (HOURS_PER_DAY
+            - self.start.since_monday().as_nanos() / HOUR.as_nanos() % HOURS_PER_DAY)
+            % HOURS_PER_DAY;
+        let days = (self.hours + HOURS_PER_DAY - 1 - to_midnight) / HOURS_PER_DAY
+            + u64::from(to_midnight > 0);
+        let late_days = if days >= 14 { 7 } else { (days * 2 + 2) / 5 };
+        let early_days =
+            days.checked_sub(late_days).filter(|early_days| *early_days > 0 && late_days > 0)?;
+        let early_hours = if to_midnight > 0 {
+            to_midnight + (early_days - 1) * HOURS_PER_DAY
+        } else {
+            early_days * HOURS_PER_DAY
+        };
+        let split_date = self.start + HOUR * early_hours;
+        let part = |is_early: bool| {
+            let is_in_part = |call: &Call| (call.start < split_date) == is_early;
+            let calls =
+                self.log.calls.iter().filter(|it| is_in_part(it)).copied().collect::<Vec<_>>();
+            let others = self.log.other_calls.iter().filter(|it| (it.0 < split_date) == is_early);
             (!calls.is_empty()).then(|| self.log.with_calls(calls, others.copied().collect()))
         };
         let (early, late) = (part(true)?, part(false)?);
-        let lines = self.all_lines;
+        let lines = self.total_lines;
         Some((
-            Self::new(early, self.begin, cut, lines),
-            Self::new(late, date, self.hours - cut, lines),
+            Self::new(early, self.start, early_hours, lines),
+            Self::new(late, split_date, self.hours - early_hours, lines),
         ))
     }
 
-    /// What a run of a model has seen that was as long as this log and began as it does, as these records would have it.
-    pub(crate) fn of_run(&self, calls: impl Iterator<Item = ObservedCall>) -> Option<Self> {
-        let is_kept = |seen: &ObservedCall| {
-            self.log.capabilities.has_failures || seen.outcome == CallOutcome::Completed
+    /// Builds a log from the calls of a simulated run with the same start and length as this log,
+    /// keeping only the details that this log records. Returns `None` if no calls remain.
+    pub(crate) fn with_simulated_calls(
+        &self,
+        calls: impl Iterator<Item = ObservedCall>,
+    ) -> Option<Self> {
+        let is_recorded = |call: &ObservedCall| {
+            self.log.capabilities.has_failures || call.outcome == CallOutcome::Completed
         };
-        let log = CallLog::from_observed(calls.filter(is_kept), self.log.capabilities);
-        (!log.calls.is_empty()).then(|| Self::new(log, self.begin, self.hours, self.all_lines))
+        let log = CallLog::from_observed(calls.filter(is_recorded), self.log.capabilities);
+        (!log.calls.is_empty()).then(|| Self::new(log, self.start, self.hours, self.total_lines))
     }
 
-    /// What these records know.
-    pub(crate) fn known(&self) -> LogCapabilities {
+    /// Returns which details the records contain.
+    pub(crate) fn recorded_details(&self) -> LogCapabilities {
         self.log.capabilities
     }
 
-    /// How many calls came in and ended before there was a page.
+    /// Returns the number of incoming calls that ended before the first page.
     pub(crate) fn failed_receptions(&self) -> usize {
-        self.failed.len()
+        self.failed_receptions.len()
     }
 
-    /// The date so long after its begin, as these records have dates.
-    pub(crate) fn date(&self, at: Time) -> Date {
+    /// Converts the simulation time `at` to a date, truncated to the resolution of the records.
+    pub(crate) fn date_at(&self, at: Time) -> Date {
         let at = at.since(Time::ZERO);
-        let unit = if self.known().has_seconds { Span::from_secs(1) } else { MINUTE };
-        self.begin + Span::from_nanos(at.as_nanos() / unit.as_nanos() * unit.as_nanos())
+        let resolution =
+            if self.recorded_details().has_seconds { Span::from_secs(1) } else { MINUTE };
+        self.start + Span::from_nanos(at.as_nanos() / resolution.as_nanos() * resolution.as_nanos())
     }
 
-    /// When it begins by the clock, and how long it is.
-    pub(crate) fn span(&self) -> (Clock, Span) {
-        (Clock::default().after(Time::ZERO + self.begin.since_monday()), HOUR * self.hours)
+    /// Returns the wall-clock start and the length of the log.
+    pub(crate) fn start_and_length(&self) -> (Clock, Span) {
+        (Clock::default().after(Time::ZERO + self.start.since_monday()), HOUR * self.hours)
     }
 
-    /// Its first and its last date.
-    pub(crate) fn dates(&self) -> (Date, Date) {
+    /// Returns the dates of the first and the last call.
+    pub(crate) fn date_range(&self) -> (Date, Date) {
         (self.log.calls[0].start, self.log.calls[self.log.calls.len() - 1].start)
     }
 
-    /// The first call of a fax.
-    fn first(&self, fax: &LoggedFax) -> &Call {
+    fn first_call(&self, fax: &LoggedFax) -> &Call {
         &self.log.calls[fax.first_call()]
     }
 
-    /// When a fax came: when it was submitted, or first called for.
+    /// Returns when `fax` was submitted, or the date of its first call if that is unknown.
     fn arrival(&self, fax: &LoggedFax) -> Date {
-        arrival(self.first(fax))
+        call_arrival(self.first_call(fax))
     }
 
-    /// The call in which a fax got through, if one did.
-    fn success(&self, fax: &LoggedFax) -> Option<&Call> {
+    /// Returns the call that completed `fax`, if any.
+    fn successful_call(&self, fax: &LoggedFax) -> Option<&Call> {
         fax.is_completed.then(|| &self.log.calls[fax.last_call()])
     }
 
-    /// The faxes that went this way.
+    /// Returns the faxes in `direction`.
     fn faxes(&self, direction: Direction) -> impl Iterator<Item = &LoggedFax> {
-        self.faxes.iter().filter(move |it| self.first(it).direction == direction)
+        self.faxes.iter().filter(move |it| self.first_call(it).direction == direction)
     }
 
-    /// The calls to facsimiles.
-    fn dials(&self) -> impl Iterator<Item = &Call> {
+    fn outgoing_calls(&self) -> impl Iterator<Item = &Call> {
         self.log.calls.iter().filter(|it| it.direction == Direction::Outgoing)
     }
 
-    /// The lines of each server: as many as calls overlapped on each of its modems. Where calls begin at a minute, it is
-    /// the fewest with which all could begin in theirs.
-    fn lines(&self) -> Vec<u32> {
-        let slack = self.slack();
-        let mut modems = vec![BTreeMap::<StringId, Lines>::new(); self.servers.names.len()];
-        let mut all = vec![Lines::default(); self.servers.names.len()];
+    /// Estimates the lines of each server as the sum, over its modems, of the peak number of
+    /// overlapping calls. If the records have only minute resolution, this is the fewest lines with
+    /// which every call could start within its minute.
+    fn lines_per_server(&self) -> Vec<u32> {
+        let slack = self.start_slack();
+        let mut modems = vec![BTreeMap::<StringId, LineAllocator>::new(); self.servers.names.len()];
+        let mut per_server = vec![LineAllocator::default(); self.servers.names.len()];
         for call in &self.log.calls {
             let server = self.servers.index_of(call);
-            let time = call.duration.or(self.usual_time(call)).unwrap_or_default();
-            modems[server].entry(call.modem).or_default().take(call.start, time, slack);
-            all[server].take(call.start, time, slack);
+            let time = call.duration.or(self.estimated_duration(call)).unwrap_or_default();
+            modems[server].entry(call.modem).or_default().assign_call(call.start, time, slack);
+            per_server[server].assign_call(call.start, time, slack);
         }
-        let lines = modems.into_iter().zip(all).map(|(modems, all)| {
-            let needed = all.count.max(1);
-            // Some programs give each call a name of its own.
-            let is_named = modems.len() <= needed as usize * MOST_IDLE;
-            let named = modems.into_values().map(|lines| lines.count).sum();
-            if is_named { named } else { needed }
+        let lines = modems.into_iter().zip(per_server).map(|(modems, per_server)| {
+            let needed = per_server.count.max(1);
+            // Some programs log a different modem name for every call.
+            let has_real_modems = modems.len() <= needed as usize * MAX_MODEMS_PER_LINE;
+            let modem_lines = modems.into_values().map(|lines| lines.count).sum();
+            if has_real_modems { modem_lines } else { needed }
         });
         lines.collect()
     }
 
-    /// How much later than its date a call may have begun.
-    fn slack(&self) -> Span {
-        if self.known().has_seconds { Span::ZERO } else { Span::from_secs(59) }
+    /// Returns how much later than its recorded date a call may have started.
+    fn start_slack(&self) -> Span {
+        if self.recorded_details().has_seconds { Span::ZERO } else { Span::from_secs(59) }
     }
 
-    /// How many channels all calls needed, those with faxes and others.
-    fn channels(&self) -> u32 {
+    /// Returns the number of channels needed to carry all calls, fax and non-fax.
+    fn channels_needed(&self) -> u32 {
         let faxes =
             self.log.calls.iter().map(|call| (call.start, call.duration.unwrap_or_default()));
         let mut calls: Vec<_> = self.log.other_calls.iter().copied().chain(faxes).collect();
         calls.sort_unstable();
-        let mut channels = Lines::default();
+        let mut channels = LineAllocator::default();
         for (date, time) in calls {
-            channels.take(date, time, self.slack());
+            channels.assign_call(date, time, self.start_slack());
         }
         channels.count
     }
 
-    /// How long a call is that records have no duration of: a page takes half a minute, and what comes before and after
-    /// the same.
-    fn usual_time(&self, call: &Call) -> Option<Span> {
-        let half = Span::from_secs(30);
-        (!self.known().has_durations).then(|| half + half * u64::from(call.pages.max(1)))
+    /// Estimates the duration of `call` as 30 s per page plus 30 s of overhead. Returns `None` if
+    /// the log records durations.
+    fn estimated_duration(&self, call: &Call) -> Option<Span> {
+        let half_minute = Span::from_secs(30);
+        (!self.recorded_details().has_durations)
+            .then(|| half_minute + half_minute * u64::from(call.pages.max(1)))
     }
 }
 
-fn arrival(call: &Call) -> Date {
+fn call_arrival(call: &Call) -> Date {
     call.submitted.unwrap_or(call.start)
 }
 
-/// Lines that calls take one after the other.
+/// Assigns calls to lines in chronological order, to count how many lines they need.
 #[derive(Clone, Default)]
-struct Lines {
+struct LineAllocator {
     count: u32,
-    /// How many are free from which date on.
-    free: BTreeMap<Date, u32>,
+    /// For each date, the number of lines that become free then.
+    free_from: BTreeMap<Date, u32>,
 }
 
-impl Lines {
-    /// A call that begins so much later at most takes a line that is free by then, or one more. The line that is free last
-    /// leaves the others for calls that come sooner.
-    fn take(&mut self, date: Date, time: Span, slack: Span) {
-        let fitting = self.free.range(..=date + slack).next_back().map(|(free, _)| *free);
-        let begin = if let Some(free) = fitting {
-            let lines = self.free.get_mut(&free).expect("it was found");
+impl LineAllocator {
+    /// Assigns a call that starts between `date` and `date + slack` to a line that is free by then,
+    /// or adds a line. Choosing the line that became free last leaves the others for calls that
+    /// must start sooner.
+    fn assign_call(&mut self, date: Date, duration: Span, slack: Span) {
+        let latest_free = self.free_from.range(..=date + slack).next_back().map(|(free, _)| *free);
+        let begin = if let Some(free) = latest_free {
+            let lines = self.free_from.get_mut(&free).expect("the key was just found in the map");
             *lines -= 1;
             if *lines == 0 {
-                self.free.remove(&free);
+                self.free_from.remove(&free);
             }
             free.max(date)
         } else {
             self.count += 1;
             date
         };
-        *self.free.entry(begin + time).or_default() += 1;
+        *self.free_from.entry(begin + duration).or_default() += 1;
     }
 }

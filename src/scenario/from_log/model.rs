@@ -1,271 +1,292 @@
-//! A scenario that behaves like the site of a log, with comments, to be changed.
+//! Fits a scenario to a site's call log and writes it as a commented file that the user can edit.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 
 use toml::{Table, Value};
 
-use super::rates::{self, Stage, stages};
-use super::sizes::{self, Class};
-use super::{DAY, HOUR, SiteLog, WEEK};
+use super::rates::{self, FittedStage, fit_stages};
+use super::sizes::{self, SizeClass};
+use super::{HOUR, HOURS_PER_DAY, HOURS_PER_WEEK, SiteLog};
 use crate::call_logs::{Call, CallOutcome, LoggedFax, StringId};
 use crate::ordering::CollectByInsertion as _;
 use crate::scenario::calendar::Clock;
 use crate::scenario::traffic::Direction;
-use crate::scenario::{DESCRIPTION, Draft};
+use crate::scenario::{DESCRIPTION, ScenarioWriter};
 use crate::units::{Date, Span, Time};
 
-/// From the dialling to the answer, when nothing else is said.
-const SETUP: Span = Span::from_secs(4);
-/// A log leaves out parts of a second: so much, on average.
-const LEFT_OUT: Span = Span::from_millis(500);
-/// After fewer failed calls of a kind nothing is known of how soon the next follows.
-const FEW: usize = 5;
-/// A number is dead that never answered so many calls.
-const DEAD: usize = 3;
-/// Callers who don't get through call again so often.
-const REDIALS: u32 = 20;
-/// So rarely callers give up whose calls fail now and then.
-const RARELY: f64 = 1e-3;
-/// So many faxes that a sender submits at once are a mailing.
-const MAILING: usize = 5;
-/// The facsimiles that are called, and call; and those that call, where they differ.
-const OTHERS: &str = "others";
-const CALLERS: &str = "callers";
-/// The ways of documents, with their names in the model.
-const WAYS: [(Direction, &str); 2] =
+/// The assumed time from dialling to answer, if the logged durations exclude it.
+const DEFAULT_SETUP_TIME: Span = Span::from_secs(4);
+/// The mean error from a log truncating durations to whole seconds.
+const MEAN_TRUNCATION: Span = Span::from_millis(500);
+/// The minimum number of observed retries needed to estimate a retry interval.
+const MIN_RETRY_SAMPLES: usize = 5;
+/// A number is considered dead if it was called at least this often and never answered.
+const DEAD_NUMBER_MIN_CALLS: usize = 3;
+/// The minimum number of redials for callers who do not get through.
+const MIN_REDIALS: u32 = 20;
+/// Callers get enough redials that random call failures make them give up with at most this
+/// probability.
+const MAX_GIVE_UP_PROBABILITY: f64 = 1e-3;
+/// A batch of at least this many faxes from one sender counts as a bulk mailing.
+const MIN_MAILING_SIZE: usize = 5;
+/// The name of the facsimile that represents all remote fax machines.
+const REMOTE_NAME: &str = "others";
+/// The name of a separate facsimile for incoming calls, used if they fail differently from outgoing
+/// calls.
+const CALLERS_NAME: &str = "callers";
+/// Each direction with the label used for it in the names of documents and traffic.
+const DIRECTIONS: [(Direction, &str); 2] =
     [(Direction::Outgoing, "sent"), (Direction::Incoming, "received")];
 
-/// Classes of documents, by their way and size.
-type Classes = BTreeMap<(&'static str, usize), Class>;
+/// Size classes, keyed by direction label and class index.
+type SizeClasses = BTreeMap<(&'static str, usize), SizeClass>;
 
 impl SiteLog {
-    /// The text of the scenario. Its servers have the names that the log gives them, or else numbers.
-    pub(crate) fn model(&self, keep_names: bool) -> String {
-        let names = self.names(keep_names);
-        let mut draft = Draft::default();
-        let (first, last) = self.dates();
-        draft.comment(&format!(
+    /// Returns the text of the fitted scenario. If `keep_names` is set, servers are named as in the
+    /// log; otherwise they are numbered.
+    pub(crate) fn fit_scenario(&self, keep_names: bool) -> String {
+        let names = self.server_names(keep_names);
+        let mut writer = ScenarioWriter::default();
+        let (first, last) = self.date_range();
+        writer.comment(&format!(
             "A model of a fax site, fitted to its call log from {} to {} (faxes: {}, calls: {}). It contains \
              rates and distributions, not the log's records. `faxsim explain` prints every key with its value.",
             first.format_day(), last.format_day(), self.faxes.len(), self.log.calls.len(),
         ));
         let (start, length) = match self.hours {
-            WEEK.. => (Clock::default(), "7 d".to_owned()),
-            hours => (self.span().0, (HOUR * hours).to_string()),
+            HOURS_PER_WEEK.. => (Clock::default(), "7 d".to_owned()),
+            hours => (self.start_and_length().0, (HOUR * hours).to_string()),
         };
-        draft.key("title", "Site fitted to its call records");
-        draft.noted("rules", "conventional", "standalone servers; \"hardened\" adds load sharing");
-        draft.key("start", start.to_string()).key("length", length);
-        draft.noted("load", 1.0, "traffic multiplier: 2 doubles the fax volume");
+        writer.key("title", "Site fitted to its call records");
+        writer.key_with_note(
+            "rules",
+            "conventional",
+            "standalone servers; \"hardened\" adds load sharing",
+        );
+        writer.key("start", start.to_string()).key("length", length);
+        writer.key_with_note("load", 1.0, "traffic multiplier: 2 doubles the fax volume");
         if names.len() > 1 {
-            draft.table(&["settings", "hardened"]).noted(
+            writer.table(&["settings", "hardened"]).key_with_note(
                 "ask-in-turn",
                 true,
                 "queued faxes take turns asking peers for a line, instead of each polling",
             );
         }
-        draft.table(&["lans", "lan"]).key("rate", "1 Gbit/s");
-        self.servers(&names, &mut draft);
-        self.trunk(&mut draft);
+        writer.table(&["lans", "lan"]).key("rate", "1 Gbit/s");
+        self.write_servers(&names, &mut writer);
+        self.write_trunk(&mut writer);
         let dead = self.dead_numbers();
-        self.facsimiles(&dead, &mut draft);
-        let classes = self.classes(&mut draft);
-        self.traffic(&names, &dead, &classes, &mut draft);
-        draft.finish()
+        self.write_facsimiles(&dead, &mut writer);
+        let classes = self.write_documents(&mut writer);
+        self.write_traffic(&names, &dead, &classes, &mut writer);
+        writer.finish()
     }
 
-    /// What the servers are called.
-    fn names(&self, keep_names: bool) -> Vec<String> {
+    /// Returns a valid, unique scenario name for each server.
+    fn server_names(&self, keep_names: bool) -> Vec<String> {
         let mut names: Vec<String> = Vec::new();
         for name in &self.servers.names {
-            let allowed = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
-            let kept: String = name.chars().map(allowed).collect();
-            let kept = kept.trim_matches('-').to_owned();
-            // A name begins with a letter, and is no key and no other part's.
+            let sanitize = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
+            let sanitized: String = name.chars().map(sanitize).collect();
+            let sanitized = sanitized.trim_matches('-').to_owned();
+            // A name must start with a letter and must not clash with a key or another entity.
             let is_free = |name: &String| {
-                let others = ["lan", OTHERS, CALLERS, "dead", "trunk", "queue"];
-                !others.contains(&name.as_str())
+                let reserved = ["lan", REMOTE_NAME, CALLERS_NAME, "dead", "trunk", "queue"];
+                !reserved.contains(&name.as_str())
                     && DESCRIPTION.key(name).is_none()
                     && !names.contains(name)
             };
-            let is_fit = keep_names && kept.starts_with(|c: char| c.is_ascii_alphabetic());
-            let kept = Some(kept).filter(|name| is_fit && is_free(name));
+            let is_usable = keep_names && sanitized.starts_with(|c: char| c.is_ascii_alphabetic());
+            let sanitized = Some(sanitized).filter(|name| is_usable && is_free(name));
             let numbered = || {
                 (names.len() + 1..=usize::MAX).map(|number| format!("server{number}")).find(is_free)
             };
-            let name = kept.or_else(numbered).expect("there is always another number");
+            let name = sanitized.or_else(numbered).expect("some numbered name is unused");
             names.push(name);
         }
         names
     }
 
-    fn servers(&self, names: &[String], draft: &mut Draft) {
-        let ends = [
+    fn write_servers(&self, names: &[String], writer: &mut ScenarioWriter) {
+        let retry_keys = [
             ("redial-after-busy", CallOutcome::Busy),
             ("redial-after-no-answer", CallOutcome::NoAnswer),
             ("redial-after-broken", CallOutcome::Dropped),
         ];
-        let pauses = ends.map(|(key, end)| (key, self.pause_after(end)));
+        let intervals = retry_keys.map(|(key, end)| (key, self.retry_interval(end)));
         let note = "peak concurrent calls, or the modems named in the log";
-        for (name, lines) in names.iter().zip(self.lines()) {
-            draft.table(&["servers", name]).key("lan", "lan");
-            draft.noted("lines", i64::from(lines), note);
-            draft.key("storage", "1000 GiB").key("imaging-rate", "1 Gbit/s");
-            if let Some(dials) = self.before_giving_up(|_| true) {
-                draft.noted("dials", dials as i64, "call attempts before a fax fails");
+        for (name, lines) in names.iter().zip(self.lines_per_server()) {
+            writer.table(&["servers", name]).key("lan", "lan");
+            writer.key_with_note("lines", i64::from(lines), note);
+            writer.key("storage", "1000 GiB").key("imaging-rate", "1 Gbit/s");
+            if let Some(dials) = self.failure_limit(|_| true) {
+                writer.key_with_note("dials", dials as i64, "call attempts before a fax fails");
             }
-            if let Some(tries) = self.before_giving_up(|call| call.outcome == CallOutcome::Dropped)
-            {
-                draft.noted("tries", tries as i64, "dropped calls before a fax fails");
+            if let Some(tries) = self.failure_limit(|call| call.outcome == CallOutcome::Dropped) {
+                writer.key_with_note("tries", tries as i64, "dropped calls before a fax fails");
             }
-            for (key, pause) in pauses {
-                if let Some(pause) = pause {
-                    draft.key(key, seconds(pause.round().max(1.0)));
+            for (key, interval) in intervals {
+                if let Some(interval) = interval {
+                    writer.key(key, format_seconds(interval.round().max(1.0)));
                 }
             }
-            draft
-                .table(&["terminals", &clients(name)])
+            writer
+                .table(&["terminals", &clients_name(name)])
                 .key("lan", "lan")
                 .key("server", name.as_str());
         }
     }
 
-    /// What takes channels and is no fax, such as voice.
-    fn trunk(&self, draft: &mut Draft) {
+    /// Writes a trunk that carries the non-fax traffic, such as voice calls, if there is any.
+    fn write_trunk(&self, writer: &mut ScenarioWriter) {
         let mut calls = self.log.other_calls.clone();
-        // Those that failed are dialled again until a fax comes, if any does.
+        // Failed receptions are normally modelled as failed attempts of incoming faxes. Without any
+        // incoming fax, they count as non-fax calls.
         if self.faxes(Direction::Incoming).next().is_none() {
-            let failed = self.failed.iter().map(|fax| self.first(fax));
+            let failed = self.failed_receptions.iter().map(|fax| self.first_call(fax));
             calls.extend(failed.map(|call| (call.start, call.duration.unwrap_or_default())));
         }
-        let Some(mean) = mean(calls.iter().map(|call| call.1)) else { return };
-        let draft = draft.table(&["trunks", "trunk"]);
-        draft.noted("channels", i64::from(self.channels()), "peak concurrent calls");
-        let stages = stages(calls.iter().map(|call| call.0), self.begin, self.hours);
-        let every = every(self.hours);
-        let load = |it: Stage| {
+        let Some(mean) = mean_secs(calls.iter().map(|call| call.1)) else { return };
+        let writer = writer.table(&["trunks", "trunk"]);
+        writer.key_with_note(
+            "channels",
+            i64::from(self.channels_needed()),
+            "peak concurrent calls",
+        );
+        let stages = fit_stages(calls.iter().map(|call| call.0), self.start, self.hours);
+        let every = period_name(self.hours);
+        let load = |it: FittedStage| {
             let load = it.rate() * mean / HOUR.as_secs_f64();
-            at(it, every, ("load", format!("{} erlang", (load * 1e3).round() / 1e3)))
+            stage_table(it, every, ("load", format!("{} erlang", (load * 1e3).round() / 1e3)))
         };
-        draft.noted(
+        writer.key_with_note(
             "other-traffic",
             stages.into_iter().map(load).collect::<Vec<_>>(),
             "non-fax calls",
         );
-        draft.key("other-call-time", seconds(mean.max(1.0)));
+        writer.key("other-call-time", format_seconds(mean.max(1.0)));
     }
 
-    /// After how many failed calls of a kind most faxes are given up, if they are.
-    fn before_giving_up(&self, counts: impl Fn(&Call) -> bool) -> Option<usize> {
-        // Of the last ones nobody knows whether they were tried again.
-        let end = self.begin + HOUR * self.hours.saturating_sub(3);
-        // By the number of failures: after how many of them a fax was tried again, and was not.
-        let (mut again, mut given_up) =
+    /// Estimates the retry limit: the smallest number of failed calls matching `is_tracked` after
+    /// which more faxes were abandoned than retried.
+    fn failure_limit(&self, is_counted: impl Fn(&Call) -> bool) -> Option<usize> {
+        // Faxes in the last three hours may have been retried after the log ends.
+        let cutoff = self.start + HOUR * self.hours.saturating_sub(3);
+        // For each number of failures, how many faxes were then retried and how many abandoned.
+        let (mut retried, mut abandoned) =
             (BTreeMap::<usize, usize>::new(), BTreeMap::<usize, usize>::new());
         for fax in self.faxes(Direction::Outgoing) {
             let calls = fax.calls().map(|call| &self.log.calls[call]);
-            let failures =
-                calls.filter(|call| call.outcome != CallOutcome::Completed && counts(call)).count();
+            let failures = calls
+                .filter(|call| call.outcome != CallOutcome::Completed && is_counted(call))
+                .count();
             let last = &self.log.calls[fax.last_call()];
-            let is_last = !fax.is_completed && counts(last);
-            for number in 1..=failures - usize::from(is_last) {
-                *again.entry(number).or_default() += 1;
+            let ends_in_failure = !fax.is_completed && is_counted(last);
+            for number in 1..=failures - usize::from(ends_in_failure) {
+                *retried.entry(number).or_default() += 1;
             }
-            if is_last && last.start < end {
-                *given_up.entry(failures).or_default() += 1;
+            if ends_in_failure && last.start < cutoff {
+                *abandoned.entry(failures).or_default() += 1;
             }
         }
-        let is_most =
-            |&(number, faxes): &(&usize, &usize)| again.get(number).is_none_or(|it| it < faxes);
-        given_up.iter().find(is_most).map(|(number, _)| (*number).min(1_000))
+        let is_mostly_abandoned =
+            |&(number, faxes): &(&usize, &usize)| retried.get(number).is_none_or(|it| it < faxes);
+        abandoned.iter().find(is_mostly_abandoned).map(|(number, _)| (*number).min(1_000))
     }
 
-    /// How many seconds after the end of a call that ended like this the next one for its fax begins. Those that are a
-    /// minute longer than the median waited for a line.
-    fn pause_after(&self, end: CallOutcome) -> Option<f64> {
-        let mut pauses = Vec::new();
+    /// Estimates the mean time, in seconds, from the end of a call with outcome `end` to the next
+    /// call for the same fax. Intervals more than a minute above the median are excluded, because
+    /// those retries waited for a line.
+    fn retry_interval(&self, end: CallOutcome) -> Option<f64> {
+        let mut intervals = Vec::new();
         for fax in self.faxes(Direction::Outgoing) {
             let pairs = fax.calls().zip(fax.calls().skip(1));
-            for (one, next) in pairs {
-                let [one, next]: [&Call; 2] = [one, next].map(|it| &self.log.calls[it]);
-                if one.outcome == end {
-                    let over = one.duration.unwrap_or_default().as_secs_f64();
-                    pauses.push(next.start.since(one.start).as_secs_f64() - over);
+            for (call, next) in pairs {
+                let [call, next]: [&Call; 2] = [call, next].map(|it| &self.log.calls[it]);
+                if call.outcome == end {
+                    let duration = call.duration.unwrap_or_default().as_secs_f64();
+                    intervals.push(next.start.since(call.start).as_secs_f64() - duration);
                 }
             }
         }
-        pauses.sort_unstable_by(f64::total_cmp);
-        let median = *pauses.get(pauses.len() / 2).filter(|_| pauses.len() >= FEW)?;
-        pauses.retain(|pause| *pause <= median + 60.0);
-        Some(pauses.iter().sum::<f64>() / pauses.len() as f64)
+        intervals.sort_unstable_by(f64::total_cmp);
+        let median =
+            *intervals.get(intervals.len() / 2).filter(|_| intervals.len() >= MIN_RETRY_SAMPLES)?;
+        intervals.retain(|interval| *interval <= median + 60.0);
+        Some(intervals.iter().sum::<f64>() / intervals.len() as f64)
     }
 
-    /// The numbers that were called again and again, and never answered.
+    /// Returns the numbers that were called repeatedly and never answered.
     fn dead_numbers(&self) -> BTreeSet<StringId> {
         let mut calls: BTreeMap<StringId, (usize, bool)> = BTreeMap::new();
-        for dial in self.dials().filter(|it| !self.log.resolve(it.far.name).is_empty()) {
-            let (count, answers) = calls.entry(dial.far.name).or_default();
+        for dial in self.outgoing_calls().filter(|it| !self.log.resolve(it.far.name).is_empty()) {
+            let (count, has_answered) = calls.entry(dial.far.name).or_default();
             *count += 1;
-            *answers |= matches!(dial.outcome, CallOutcome::Completed | CallOutcome::Dropped);
+            *has_answered |= matches!(dial.outcome, CallOutcome::Completed | CallOutcome::Dropped);
         }
-        let is_dead = |(number, (count, answers)): (StringId, (usize, bool))| {
-            (count >= DEAD && !answers).then_some(number)
+        let is_dead = |(number, (count, has_answered)): (StringId, (usize, bool))| {
+            (count >= DEAD_NUMBER_MIN_CALLS && !has_answered).then_some(number)
         };
         let dead: BTreeSet<_> = calls.into_iter().filter_map(is_dead).collect_by_insertion();
-        // Where all are, it is the site that can't call.
-        if self.dials().all(|it| dead.contains(&it.far.name)) { BTreeSet::new() } else { dead }
+        // If every number looks dead, the site itself cannot make calls.
+        if self.outgoing_calls().all(|it| dead.contains(&it.far.name)) {
+            BTreeSet::new()
+        } else {
+            dead
+        }
     }
 
-    /// All who are called and who call.
-    fn facsimiles(&self, dead: &BTreeSet<StringId>, draft: &mut Draft) {
-        // Rounded down, so that their sum is no more than all.
-        let share = |part: usize, all: usize| (part as f64 / all.max(1) as f64 * 1e4).floor() / 1e4;
-        let with_end =
+    /// Writes the remote fax machines: recipients, callers and dead numbers.
+    fn write_facsimiles(&self, dead: &BTreeSet<StringId>, writer: &mut ScenarioWriter) {
+        // Round down, so that the probabilities sum to at most 1.
+        let fraction =
+            |count: usize, total: usize| (count as f64 / total.max(1) as f64 * 1e4).floor() / 1e4;
+        let count_ending =
             |calls: &[&Call], end: CallOutcome| calls.iter().filter(|it| it.outcome == end).count();
-        let (to_dead, to_others): (Vec<_>, Vec<_>) =
-            self.dials().partition(|dial| dead.contains(&dial.far.name));
-        draft.table(&["facsimiles", OTHERS]).noted(
+        let (to_dead, to_live): (Vec<_>, Vec<_>) =
+            self.outgoing_calls().partition(|dial| dead.contains(&dial.far.name));
+        writer.table(&["facsimiles", REMOTE_NAME]).key_with_note(
             "lines",
             1_000,
             "all remote fax machines, as one group",
         );
-        if self.known().has_failures {
-            let all = to_others.len();
-            draft.noted(
+        if self.recorded_details().has_failures {
+            let total = to_live.len();
+            writer.key_with_note(
                 "busy",
-                share(with_end(&to_others, CallOutcome::Busy), all),
+                fraction(count_ending(&to_live, CallOutcome::Busy), total),
                 "probability that the far end is busy",
             );
-            draft.key("no-answer", share(with_end(&to_others, CallOutcome::NoAnswer), all));
+            writer.key("no-answer", fraction(count_ending(&to_live, CallOutcome::NoAnswer), total));
         } else {
-            draft.noted("busy", 0.0, "the log contains only answered calls");
+            writer.key_with_note("busy", 0.0, "the log contains only answered calls");
         }
-        let broken = with_end(&to_others, CallOutcome::Dropped);
+        let broken = count_ending(&to_live, CallOutcome::Dropped);
         if broken > 0 {
-            let pages: usize = to_others
+            let pages: usize = to_live
                 .iter()
                 .map(|it| it.pages.max(u32::from(it.outcome == CallOutcome::Completed)) as usize)
                 .sum();
-            draft.noted(
+            writer.key_with_note(
                 "fails-in-page",
-                share(broken, pages + broken),
+                fraction(broken, pages + broken),
                 "probability per page that the call drops; the retry resumes at that page",
             );
         }
-        if self.callers() != OTHERS {
-            let facsimile = draft.table(&["facsimiles", CALLERS]);
-            facsimile.noted("lines", 1_000, "the remote fax machines that call this site");
-            if let Some(failures) = self.failures() {
+        if self.caller_name() != REMOTE_NAME {
+            let facsimile = writer.table(&["facsimiles", CALLERS_NAME]);
+            facsimile.key_with_note("lines", 1_000, "the remote fax machines that call this site");
+            if let Some(failures) = self.reception_failure_probability() {
                 let note =
                     "probability per call, fitted to the line time of failed calls in the log";
-                facsimile.noted("fails-before-page", failures, note);
+                facsimile.key_with_note("fails-before-page", failures, note);
             }
         }
         if !to_dead.is_empty() {
-            let busy = share(with_end(&to_dead, CallOutcome::Busy), to_dead.len());
-            let facsimile = draft.table(&["facsimiles", "dead"]);
-            facsimile.noted(
+            let busy = fraction(count_ending(&to_dead, CallOutcome::Busy), to_dead.len());
+            let facsimile = writer.table(&["facsimiles", "dead"]);
+            facsimile.key_with_note(
                 "lines",
                 1_000,
                 &format!("numbers that never answer ({} in the log)", dead.len()),
@@ -274,81 +295,98 @@ impl SiteLog {
         }
     }
 
-    /// Who calls: others than those who are called, where calls with one of them fail.
-    fn callers(&self) -> &'static str {
-        let is_received = self.faxes(Direction::Incoming).next().is_some();
-        let fails =
-            !self.failed.is_empty() || self.dials().any(|it| it.outcome == CallOutcome::Dropped);
-        if is_received && fails { CALLERS } else { OTHERS }
+    /// Returns the name of the facsimile that originates incoming calls. It is separate from the
+    /// recipients if calls fail in either direction, so that each direction has its own failure
+    /// rate.
+    fn caller_name(&self) -> &'static str {
+        let has_incoming = self.faxes(Direction::Incoming).next().is_some();
+        let has_failures = !self.failed_receptions.is_empty()
+            || self.outgoing_calls().any(|it| it.outcome == CallOutcome::Dropped);
+        if has_incoming && has_failures { CALLERS_NAME } else { REMOTE_NAME }
     }
 
-    /// The share of incoming calls that fail before the first page, if some did. A call of the model that does so takes
-    /// half of the time of one that doesn't, on average. So there are not as many as in the log, but as long ones in all.
-    fn failures(&self) -> Option<f64> {
-        let failed = self.failed.len() as f64;
-        let time = |fax: &LoggedFax| self.first(fax).duration;
+    /// Returns the probability that an incoming call fails before the first page, if any did.
+    ///
+    /// A failed call in the model takes half as long as a successful one on average. The
+    /// probability is therefore fitted to the total line time of the failed calls, not to their
+    /// number.
+    fn reception_failure_probability(&self) -> Option<f64> {
+        let failed = self.failed_receptions.len() as f64;
+        let time = |fax: &LoggedFax| self.first_call(fax).duration;
         let received = self.faxes(Direction::Incoming);
-        let usual = mean(received.filter_map(|fax| self.log.calls[fax.last_call()].duration));
-        let taken = mean(self.failed.iter().filter_map(time));
-        let failures = match (taken, usual) {
-            (Some(taken), Some(usual)) => failed * taken * 2.0 / usual,
+        let mean_success_secs =
+            mean_secs(received.filter_map(|fax| self.log.calls[fax.last_call()].duration));
+        let mean_failure_secs = mean_secs(self.failed_receptions.iter().filter_map(time));
+        let failures = match (mean_failure_secs, mean_success_secs) {
+            (Some(mean_failure_secs), Some(mean_success_secs)) => {
+                failed * mean_failure_secs * 2.0 / mean_success_secs
+            }
             _ => failed,
         };
         let received = self.faxes(Direction::Incoming).count() as f64;
-        let share = (failures / (failures + received)).min(0.99);
-        let share = (share * 1e4).round() / 1e4;
-        (0.0 < share && received > 0.0).then_some(share)
+        let probability = (failures / (failures + received)).min(0.99);
+        let probability = (probability * 1e4).round() / 1e4;
+        (0.0 < probability && received > 0.0).then_some(probability)
     }
 
-    /// Kinds of documents by their pages, each way; and which there are.
-    fn classes(&self, draft: &mut Draft) -> Classes {
-        let mut classes = Classes::new();
-        for (direction, way) in WAYS {
+    /// Writes a document type for each direction and size class, and returns the classes.
+    fn write_documents(&self, writer: &mut ScenarioWriter) -> SizeClasses {
+        let mut classes = SizeClasses::new();
+        for (direction, label) in DIRECTIONS {
             for fax in self.faxes(direction) {
-                let Some((pages, time)) = self.size(fax) else { continue };
-                classes.entry((way, self.class(pages))).or_default().add(pages, time);
+                let Some((pages, time)) = self.pages_and_duration(fax) else { continue };
+                classes.entry((label, self.class_index(pages))).or_default().add(pages, time);
             }
         }
-        draft.comment(if self.known().has_pages {
+        writer.comment(if self.recorded_details().has_pages {
             "Faxes grouped by page count, with call durations from the log. The listed durations are equally likely."
         } else {
             "The log has no page counts, so call durations stand in for fax size. The listed durations are \
              equally likely."
         });
-        for ((way, number), class) in &classes {
-            draft.table(&["documents", &self.class_name(way, *number)]).key("pages", vec!["itu1"]);
-            let pages: Vec<_> = class.pages.iter().collect();
+        for ((label, index), class) in &classes {
+            writer
+                .table(&["documents", &self.class_name(label, *index)])
+                .key("pages", vec!["itu1"]);
+            let pages: Vec<_> = class.page_histogram.iter().collect();
             let count = if let [(pages, _)] = pages[..] {
                 Value::from(i64::from(*pages))
             } else {
                 let pair =
                     |&(pages, count): &(&u32, &u32)| [*pages, *count].map(i64::from).to_vec();
-                distribution(pages.iter().map(pair))
+                empirical_distribution(pages.iter().map(pair))
             };
-            draft.key("count", count);
-            match class.times(!self.known().has_pages)[..] {
+            writer.key("count", count);
+            match class.binned_durations(!self.recorded_details().has_pages)[..] {
                 [] => {}
-                [time] => drop(draft.key("holding-time", seconds(time))),
-                ref times => drop(
-                    draft.key("holding-time", distribution(times.iter().copied().map(seconds))),
-                ),
+                [time] => drop(writer.key("holding-time", format_seconds(time))),
+                ref times => drop(writer.key(
+                    "holding-time",
+                    empirical_distribution(times.iter().copied().map(format_seconds)),
+                )),
             }
         }
         classes
     }
 
-    /// The class of a fax; all are of one where nothing is known of pages.
-    fn class(&self, pages: u32) -> usize {
-        if self.known().has_pages { sizes::class(pages) } else { 0 }
+    /// Returns the size class for a page count. All faxes share one class if the log has no page
+    /// counts.
+    fn class_index(&self, pages: u32) -> usize {
+        if self.recorded_details().has_pages { sizes::class_index(pages) } else { 0 }
     }
 
-    fn class_name(&self, way: &str, class: usize) -> String {
-        if self.known().has_pages { sizes::name(way, class) } else { format!("fax-{way}") }
+    fn class_name(&self, label: &str, class: usize) -> String {
+        if self.recorded_details().has_pages {
+            sizes::class_name(label, class)
+        } else {
+            format!("fax-{label}")
+        }
     }
 
-    /// The pages of a fax, and how long a call with all of them is, where that is known. Several calls share them.
-    fn size(&self, fax: &LoggedFax) -> Option<(u32, Option<Span>)> {
-        let is_received = self.first(fax).direction == Direction::Incoming;
+    /// Returns the page count of `fax` and, if known, the total duration of the calls that carried
+    /// its pages. Returns `None` for an outgoing fax that was not delivered.
+    fn pages_and_duration(&self, fax: &LoggedFax) -> Option<(u32, Option<Span>)> {
+        let is_received = self.first_call(fax).direction == Direction::Incoming;
         if !fax.is_completed && !is_received {
             return None;
         }
@@ -356,162 +394,183 @@ impl SiteLog {
         let mut with_pages = calls
             .filter(|call| matches!(call.outcome, CallOutcome::Completed | CallOutcome::Dropped));
         let time = with_pages.try_fold(Span::ZERO, |sum, call| Some(sum + call.duration?));
-        // A line is taken while it rings, too, and while the server dials.
-        let known = self.known();
+        // A line is also occupied while it rings and while the server dials.
+        let known = self.recorded_details();
         let has_setup = if is_received { known.includes_ringing } else { known.includes_dialling };
-        let setup = if has_setup { Span::ZERO } else { SETUP };
-        let left_out = if known.has_seconds { Span::ZERO } else { LEFT_OUT };
-        let time = time.filter(|time| *time > Span::ZERO).map(|time| time + left_out + setup);
+        let setup = if has_setup { Span::ZERO } else { DEFAULT_SETUP_TIME };
+        let truncation = if known.has_seconds { Span::ZERO } else { MEAN_TRUNCATION };
+        let time = time.filter(|time| *time > Span::ZERO).map(|time| time + truncation + setup);
         Some((fax.pages.unwrap_or(1), time))
     }
 
-    fn traffic(
+    fn write_traffic(
         &self,
         names: &[String],
         dead: &BTreeSet<StringId>,
-        classes: &Classes,
-        draft: &mut Draft,
+        classes: &SizeClasses,
+        writer: &mut ScenarioWriter,
     ) {
-        let callers = self.callers();
+        let callers = self.caller_name();
         for (server, name) in names.iter().enumerate() {
-            for (direction, way) in WAYS {
-                let its = self
+            for (direction, label) in DIRECTIONS {
+                let faxes = self
                     .faxes(direction)
-                    .filter(|it| self.servers.index_of(self.first(it)) == server);
-                let (to_dead, its): (Vec<_>, Vec<_>) =
-                    its.partition(|it| dead.contains(&self.first(it).far.name));
+                    .filter(|it| self.servers.index_of(self.first_call(it)) == server);
+                let (to_dead, faxes): (Vec<_>, Vec<_>) =
+                    faxes.partition(|it| dead.contains(&self.first_call(it).far.name));
                 let is_sent = direction == Direction::Outgoing;
-                let others = if is_sent { OTHERS } else { callers };
-                let (mailings, its) = self.mailings(&its);
-                self.source(&format!("{way}-{name}"), (way, name, others), &its, classes, draft);
+                let remote = if is_sent { REMOTE_NAME } else { callers };
+                let (mailings, faxes) = self.split_mailings(&faxes);
+                self.write_source(
+                    &format!("{label}-{name}"),
+                    (label, name, remote),
+                    &faxes,
+                    classes,
+                    writer,
+                );
                 let source = format!("mailings-{name}");
-                self.source(&source, (way, name, others), &mailings, classes, draft);
+                self.write_source(&source, (label, name, remote), &mailings, classes, writer);
                 if is_sent {
                     let source = format!("to-dead-numbers-{name}");
-                    self.source(&source, (way, name, "dead"), &to_dead, classes, draft);
+                    self.write_source(&source, (label, name, "dead"), &to_dead, classes, writer);
                 }
             }
         }
     }
 
-    /// Faxes that one sender submitted in one minute, with the others of that minute, sender by sender.
-    fn submitted_together<'f>(&self, its: &[&'f LoggedFax]) -> Vec<Vec<&'f LoggedFax>> {
-        let mut together: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for (number, fax) in its.iter().enumerate() {
-            let first = self.first(fax);
-            let alone = first.submitted.is_none().then_some(number);
-            together.entry((self.arrival(fax), first.near.name, alone)).or_default().push(*fax);
+    /// Groups `faxes` by sender and submission time. A fax without a submission time forms its own
+    /// batch.
+    fn group_into_batches<'f>(&self, faxes: &[&'f LoggedFax]) -> Vec<Vec<&'f LoggedFax>> {
+        let mut batches: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for (index, fax) in faxes.iter().enumerate() {
+            let first = self.first_call(fax);
+            let unique_key = first.submitted.is_none().then_some(index);
+            batches.entry((self.arrival(fax), first.near.name, unique_key)).or_default().push(*fax);
         }
-        together.into_values().collect()
+        batches.into_values().collect()
     }
 
-    /// Those of these faxes that belong to mailings, and the others.
-    fn mailings<'f>(&self, its: &[&'f LoggedFax]) -> (Vec<&'f LoggedFax>, Vec<&'f LoggedFax>) {
-        let together = self.submitted_together(its);
-        let (mailings, others): (Vec<_>, Vec<_>) =
-            together.into_iter().partition(|it| it.len() >= MAILING);
-        (mailings.concat(), others.concat())
+    /// Splits `faxes` into those that belong to bulk mailings and the rest.
+    fn split_mailings<'f>(
+        &self,
+        faxes: &[&'f LoggedFax],
+    ) -> (Vec<&'f LoggedFax>, Vec<&'f LoggedFax>) {
+        let batches = self.group_into_batches(faxes);
+        let (mailings, regular): (Vec<_>, Vec<_>) =
+            batches.into_iter().partition(|it| it.len() >= MIN_MAILING_SIZE);
+        (mailings.concat(), regular.concat())
     }
 
-    /// When faxes came together, and how often so many did.
-    fn batches(&self, its: &[&LoggedFax]) -> (Vec<Date>, BTreeMap<i64, i64>) {
-        let together = self.submitted_together(its);
+    /// Returns the arrival date of each batch, and a histogram of the batch sizes.
+    fn batch_arrivals(&self, faxes: &[&LoggedFax]) -> (Vec<Date>, BTreeMap<i64, i64>) {
+        let batches = self.group_into_batches(faxes);
         let mut sizes = BTreeMap::new();
-        for it in &together {
-            *sizes.entry(it.len() as i64).or_default() += 1;
+        for batch in &batches {
+            *sizes.entry(batch.len() as i64).or_default() += 1;
         }
-        (together.iter().map(|it| self.arrival(it[0])).collect(), sizes)
+        (batches.iter().map(|batch| self.arrival(batch[0])).collect(), sizes)
     }
 
-    /// A source of these faxes: which way they go, at which server, and who is at the other end.
-    fn source(
+    /// Writes the traffic source called `source` for `faxes`. The tuple holds the direction label,
+    /// the name of the server and the name of the remote fax machine.
+    fn write_source(
         &self,
         source: &str,
-        (way, server, others): (&str, &str, &str),
-        its: &[&LoggedFax],
-        classes: &Classes,
-        draft: &mut Draft,
+        (label, server, remote): (&str, &str, &str),
+        faxes: &[&LoggedFax],
+        classes: &SizeClasses,
+        writer: &mut ScenarioWriter,
     ) {
-        if its.is_empty() {
+        if faxes.is_empty() {
             return;
         }
-        let is_sent = way == WAYS[0].1;
-        let (clients, others) = (clients(server), others.to_owned());
-        let (from, to) = if is_sent { (clients, others) } else { (others, clients) };
-        draft.item("traffic").key("name", source);
-        draft.key("from", from).key("to", to);
+        let is_sent = label == DIRECTIONS[0].1;
+        let (clients, remote) = (clients_name(server), remote.to_owned());
+        let (from, to) = if is_sent { (clients, remote) } else { (remote, clients) };
+        writer.array_table("traffic").key("name", source);
+        writer.key("from", from).key("to", to);
         let mut weights: BTreeMap<usize, i64> = BTreeMap::new();
-        for (pages, _) in its.iter().filter_map(|it| self.size(it)) {
-            *weights.entry(self.class(pages)).or_default() += 1;
+        for (pages, _) in faxes.iter().filter_map(|it| self.pages_and_duration(it)) {
+            *weights.entry(self.class_index(pages)).or_default() += 1;
         }
         if weights.is_empty() {
-            // None of its own got through: as those of all.
-            let all = classes.iter().filter(|((its_way, _), _)| *its_way == way);
-            weights = all
-                .map(|((_, class), it)| (*class, it.pages.values().copied().map(i64::from).sum()))
+            // No fax of this source was delivered, so use the size distribution of all faxes in
+            // this direction.
+            let same_direction =
+                classes.iter().filter(|((class_label, _), _)| *class_label == label);
+            weights = same_direction
+                .map(|((_, class), it)| {
+                    (*class, it.page_histogram.values().copied().map(i64::from).sum())
+                })
                 .collect_by_insertion();
         }
         if !weights.is_empty() {
             let weights = weights
                 .into_iter()
-                .map(|(class, count)| (self.class_name(way, class), Value::from(count)));
-            draft.key("documents", weights.collect::<Table>());
+                .map(|(class, count)| (self.class_name(label, class), Value::from(count)));
+            writer.key("documents", weights.collect::<Table>());
         }
         if !is_sent {
-            // Nearly all have to get through in the end.
-            let failures =
-                self.failures().map_or(0.0, |share| libm::log(RARELY) / libm::log(share));
-            let redials = i64::from(REDIALS).max(failures.ceil().min(1e3) as i64);
-            draft.noted(
+            // Allow enough redials that nearly every fax eventually gets through.
+            let failures = self.reception_failure_probability().map_or(0.0, |probability| {
+                libm::log(MAX_GIVE_UP_PROBABILITY) / libm::log(probability)
+            });
+            let redials = i64::from(MIN_REDIALS).max(failures.ceil().min(1e3) as i64);
+            writer.key_with_note(
                 "redials",
                 redials,
                 "retries per caller; blocked calls do not appear in the log",
             );
         }
-        let (dates, sizes) = self.batches(its);
+        let (dates, sizes) = self.batch_arrivals(faxes);
         if sizes.keys().any(|size| *size > 1) {
             let sizes = sizes.iter().map(|(size, count)| vec![*size, *count]);
-            draft.noted("batch", distribution(sizes), "faxes that one sender submits at a time");
+            writer.key_with_note(
+                "batch",
+                empirical_distribution(sizes),
+                "faxes that one sender submits at a time",
+            );
         }
         let dates = dates.into_iter();
-        let every = every(self.hours);
-        let stages = stages(dates, self.begin, self.hours);
-        draft.key("every", every);
-        let rate =
-            |it: Stage| at(it, every, ("rate", format!("{} /h", (it.rate() * 1e3).round() / 1e3)));
-        draft.key("stages", stages.into_iter().map(rate).collect::<Vec<_>>());
+        let every = period_name(self.hours);
+        let stages = fit_stages(dates, self.start, self.hours);
+        writer.key("every", every);
+        let rate = |it: FittedStage| {
+            stage_table(it, every, ("rate", format!("{} /h", (it.rate() * 1e3).round() / 1e3)))
+        };
+        writer.key("stages", stages.into_iter().map(rate).collect::<Vec<_>>());
     }
 }
 
-fn clients(server: &str) -> String {
+fn clients_name(server: &str) -> String {
     format!("clients-of-{server}")
 }
 
-/// A span of so many seconds, to a tenth.
-fn seconds(seconds: f64) -> String {
+/// Formats a duration in seconds, rounded to a tenth.
+fn format_seconds(seconds: f64) -> String {
     format!("{} s", (seconds * 10.0).round() / 10.0)
 }
 
-/// One of these values.
-fn distribution<V: Into<Value>>(values: impl Iterator<Item = V>) -> Value {
+/// Returns the TOML table for an empirical distribution over `values`.
+fn empirical_distribution<V: Into<Value>>(values: impl Iterator<Item = V>) -> Value {
     let values = Value::Array(values.map(Into::into).collect());
     Value::Table(iter::once(("empirical".to_owned(), values)).collect())
 }
 
-/// How many seconds these calls took on average, if there are some that took time.
-fn mean(times: impl Iterator<Item = Span>) -> Option<f64> {
+/// Returns the mean of `times` in seconds, or `None` if their sum is zero.
+fn mean_secs(times: impl Iterator<Item = Span>) -> Option<f64> {
     let (count, sum) =
         times.fold((0.0, 0.0), |(count, sum), time| (count + 1.0, sum + time.as_secs_f64()));
     (sum > 0.0).then(|| sum / count)
 }
 
-/// After which period the rates of a log of so many hours come again.
-fn every(hours: u64) -> &'static str {
-    if rates::period(hours) == DAY { "day" } else { "week" }
+/// Returns the value of the `every` key for a log of `hours` hours.
+fn period_name(hours: u64) -> &'static str {
+    if rates::period_hours(hours) == HOURS_PER_DAY { "day" } else { "week" }
 }
 
-/// A value from an hour of the week or day on.
-fn at(stage: Stage, every: &str, (key, value): (&str, String)) -> Value {
+/// Returns the TOML table for a stage: its start time in the week or day, and `key = value`.
+fn stage_table(stage: FittedStage, every: &str, (key, value): (&str, String)) -> Value {
     let clock = Clock::default().after(Time::ZERO + HOUR * stage.hour).to_string();
     let at = if every == "day" { clock[4..].to_owned() } else { clock };
     let pairs = [("at", at), (key, value)];

@@ -1,63 +1,66 @@
-//! How many pages documents have, and how long their calls take: both together, in classes by pages.
+//! The joint distribution of page count and call duration, represented by grouping documents into
+//! classes by page count.
 
 use std::collections::BTreeMap;
 
 use crate::units::Span;
 
-/// The most pages of the documents of each class but the last.
-const CLASSES: [u32; 8] = [1, 2, 3, 4, 6, 9, 14, 24];
-/// Times of calls that a class has, and those of one that has all faxes: its longest ones differ more.
-const TIMES: usize = 10;
-const TIMES_OF_ALL: usize = 40;
+/// The maximum page count of each class except the last, which is unbounded.
+const CLASS_MAX_PAGES: [u32; 8] = [1, 2, 3, 4, 6, 9, 14, 24];
+/// The number of bins for the call durations of a class. A single class that holds all faxes gets
+/// more bins, because its longest calls vary more.
+const DURATION_BINS: usize = 10;
+const SINGLE_CLASS_DURATION_BINS: usize = 40;
 
-/// The documents of a class.
+/// The documents whose page counts fall in one range.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Class {
-    /// How many documents have so many pages.
-    pub(super) pages: BTreeMap<u32, u32>,
-    /// How long their calls took, in seconds.
-    times: Vec<f64>,
+pub(super) struct SizeClass {
+    /// The number of documents with each page count.
+    pub(super) page_histogram: BTreeMap<u32, u32>,
+    /// Call durations, in seconds.
+    durations: Vec<f64>,
 }
 
-/// The class of documents with so many pages.
-pub(super) fn class(pages: u32) -> usize {
-    CLASSES.partition_point(|most| *most < pages)
+/// Returns the index of the class of a document with `pages` pages.
+pub(super) fn class_index(pages: u32) -> usize {
+    CLASS_MAX_PAGES.partition_point(|max_pages| *max_pages < pages)
 }
 
-/// What the documents of a class are called that went this way: `sent-5-to-6`.
-pub(super) fn name(way: &str, class: usize) -> String {
-    let least = if class == 0 { 1 } else { CLASSES[class - 1] + 1 };
-    match CLASSES.get(class) {
-        Some(most) if *most == least => format!("{way}-{most}"),
-        Some(most) => format!("{way}-{least}-to-{most}"),
-        None => format!("{way}-{least}-or-more"),
+/// Returns the document name for a class, such as `sent-5-to-6` for the prefix `sent`.
+pub(super) fn class_name(prefix: &str, class: usize) -> String {
+    let min_pages = if class == 0 { 1 } else { CLASS_MAX_PAGES[class - 1] + 1 };
+    match CLASS_MAX_PAGES.get(class) {
+        Some(max_pages) if *max_pages == min_pages => format!("{prefix}-{max_pages}"),
+        Some(max_pages) => format!("{prefix}-{min_pages}-to-{max_pages}"),
+        None => format!("{prefix}-{min_pages}-or-more"),
     }
 }
 
-impl Class {
+impl SizeClass {
     pub(super) fn add(&mut self, pages: u32, time: Option<Span>) {
-        *self.pages.entry(pages).or_default() += 1;
-        self.times.extend(time.map(Span::as_secs_f64));
+        *self.page_histogram.entry(pages).or_default() += 1;
+        self.durations.extend(time.map(Span::as_secs_f64));
     }
 
-    /// The times of its calls in parts of the same size, from the shortest on: the mean of each, so that the mean of
-    /// all is theirs. It may be the only class.
-    pub(super) fn times(&self, is_only: bool) -> Vec<f64> {
-        let mut times = self.times.clone();
+    /// Splits the sorted call durations into bins of equal weight and returns the mean of each,
+    /// which preserves the overall mean. `is_only_class` selects the larger number of bins.
+    pub(super) fn binned_durations(&self, is_only_class: bool) -> Vec<f64> {
+        let mut times = self.durations.clone();
         times.sort_unstable_by(f64::total_cmp);
-        let parts = times.len().min(if is_only { TIMES_OF_ALL } else { TIMES });
-        let size = times.len() as f64 / parts as f64;
-        let mean = |part: usize| {
-            let (begin, end) = (part as f64 * size, (part + 1) as f64 * size);
-            let within = |(at, time): (usize, &f64)| {
+        let bins =
+            times.len().min(if is_only_class { SINGLE_CLASS_DURATION_BINS } else { DURATION_BINS });
+        let bin_size = times.len() as f64 / bins as f64;
+        let mean = |bin: usize| {
+            let (begin, end) = (bin as f64 * bin_size, (bin + 1) as f64 * bin_size);
+            let weighted = |(at, time): (usize, &f64)| {
                 let (from, to) = (begin.max(at as f64), end.min(at as f64 + 1.0));
                 (to - from).max(0.0) * time
             };
             let first = begin as usize;
             let last = (end.ceil() as usize).min(times.len());
-            (first..last).map(|at| within((at, &times[at]))).sum::<f64>() / size
+            (first..last).map(|at| weighted((at, &times[at]))).sum::<f64>() / bin_size
         };
-        (0..parts).map(mean).collect()
+        (0..bins).map(mean).collect()
     }
 }
 
@@ -66,8 +69,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn classes_have_names_that_say_their_pages() {
-        let names = [1, 2, 5, 6, 7, 24, 25, 900].map(|pages| name("sent", class(pages)));
+    fn class_names_show_the_page_range() {
+        let names =
+            [1, 2, 5, 6, 7, 24, 25, 900].map(|pages| class_name("sent", class_index(pages)));
         let expected = [
             "sent-1",
             "sent-2",
@@ -82,16 +86,16 @@ mod tests {
     }
 
     #[test]
-    fn parts_of_times_have_the_mean_of_all() {
-        let mut class = Class::default();
-        assert!(class.times(false).is_empty());
+    fn binning_preserves_the_mean_duration() {
+        let mut class = SizeClass::default();
+        assert!(class.binned_durations(false).is_empty());
         for seconds in (1..=25).rev() {
             class.add(1, Some(Span::from_secs(seconds)));
         }
-        let times = class.times(false);
+        let times = class.binned_durations(false);
         assert_eq!(times.len(), 10);
         assert!((times[0] - 1.8).abs() < 1e-9, "1, 2 and half of 3: {times:?}");
         assert!((times.iter().sum::<f64>() / 10.0 - 13.0).abs() < 1e-9);
-        assert_eq!(class.times(true).len(), 25);
+        assert_eq!(class.binned_durations(true).len(), 25);
     }
 }

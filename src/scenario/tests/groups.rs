@@ -1,13 +1,13 @@
-//! Groups of like parts: what they are read into, and what is refused.
+//! Tests of groups (tables with a `count`): their expansion into members, and their errors.
 
-use super::options::explains_itself;
+use super::options::assert_explain_round_trips;
 use crate::ids::{LanId, ServerId, TerminalId};
 use crate::protocol::Node;
 use crate::scenario::{
-    Arrivals, Loaded, Name, Named, Overrides, Part, Problem, Route, Scenario, parse,
+    Arrivals, LoadedScenario, Name, Named, Overrides, Part, Route, Scenario, ScenarioError, parse,
 };
 
-/// Three like branches, but for the second, and a server of its own before them.
+/// A central server and three branches, which are identical except that the second has more lines.
 const BRANCHES: &str = r#"
 length = "1 h"
 
@@ -71,13 +71,13 @@ for = "1 min"
 that = "s3.lines_busy.mean < 2 erlang"
 "#;
 
-fn with_set(options: &[&str]) -> Result<Loaded, Problem> {
+fn load_with(options: &[&str]) -> Result<LoadedScenario, ScenarioError> {
     let set = options.iter().map(|option| (*option).to_owned()).collect();
     parse("office.toml", BRANCHES, &Overrides { seed: None, set })
 }
 
-fn changed(options: &[&str]) -> Scenario {
-    with_set(options).unwrap_or_else(|problem| panic!("{problem}")).scenario
+fn scenario_with(options: &[&str]) -> Scenario {
+    load_with(options).unwrap_or_else(|error| panic!("{error}")).scenario
 }
 
 fn names<T>(parts: &[Named<T>]) -> Vec<&str> {
@@ -85,30 +85,36 @@ fn names<T>(parts: &[Named<T>]) -> Vec<&str> {
 }
 
 #[test]
-fn a_table_with_a_count_is_so_many_parts() {
-    let scenario = changed(&[]);
+fn table_with_count_expands_to_numbered_members() {
+    let scenario = scenario_with(&[]);
     assert_eq!(names(&scenario.lans), ["main", "branch1", "branch2", "branch3"]);
     assert_eq!(names(&scenario.servers), ["centre", "s1", "s2", "s3"]);
     let lines: Vec<_> = scenario.servers.iter().map(|server| server.lines).collect();
-    assert_eq!(lines, [8, 2, 5, 2], "a member's own table goes before the group's");
+    assert_eq!(lines, [8, 2, 5, 2], "a member's table overrides the group's");
     let lans: Vec<_> = scenario.servers.iter().map(|server| server.lan.id()).collect();
-    assert_eq!(lans, [0, 1, 2, 3].map(LanId), "each is on the LAN of its number");
+    assert_eq!(lans, [0, 1, 2, 3].map(LanId), "each member is on the LAN with the same number");
     assert!(scenario.servers.iter().all(|server| server.count.is_none()));
 }
 
 #[test]
-fn a_group_that_is_named_is_the_member_of_the_same_number_or_all_or_each() {
-    let scenario = changed(&[]);
+fn group_reference_expands_according_to_its_key() {
+    let scenario = scenario_with(&[]);
     let servers: Vec<_> = scenario.terminals.iter().map(|terminal| &terminal.servers[..]).collect();
-    let own = [1, 2, 3, 1, 2, 3, 1].map(|number| [ServerId(number), ServerId(0)]);
-    assert_eq!(servers, own, "where there are fewer they are counted round");
+    let expected = [1, 2, 3, 1, 2, 3, 1].map(|number| [ServerId(number), ServerId(0)]);
+    assert_eq!(servers, expected, "references to a smaller group wrap around");
     assert_eq!(scenario.terminals[4].number.servers, [ServerId(2)]);
-    let all: Vec<_> = scenario.hunt_groups[0].servers.iter().map(Name::id).collect();
-    assert_eq!(all, [1, 2, 3, 0].map(ServerId));
+    let hunt_group: Vec<_> = scenario.hunt_groups[0].servers.iter().map(Name::id).collect();
+    assert_eq!(hunt_group, [1, 2, 3, 0].map(ServerId));
     assert_eq!(scenario.bridges[0].joins.len(), 4);
-    let Arrivals::Poisson { mix, .. } = &scenario.traffic[0].arrivals else { panic!("a rate") };
-    let Route::ToFacsimile(from, _) = &mix.route else { panic!("to a facsimile") };
-    assert_eq!(*from, (0..7).map(TerminalId).collect::<Vec<_>>(), "each document is from any");
+    let Arrivals::Poisson { mix, .. } = &scenario.traffic[0].arrivals else {
+        panic!("expected Poisson arrivals")
+    };
+    let Route::ToFacsimile(from, _) = &mix.route else { panic!("expected a route to facsimiles") };
+    assert_eq!(
+        *from,
+        (0..7).map(TerminalId).collect::<Vec<_>>(),
+        "every member is a possible sender"
+    );
     let faults: Vec<_> = scenario.faults.iter().map(|it| (it.name.as_str(), it.part)).collect();
     let unit = |number| Part::Unit(ServerId(number));
     assert_eq!(faults, [("fault1-s1", unit(1)), ("fault1-s2", unit(2)), ("fault1-s3", unit(3))]);
@@ -116,58 +122,65 @@ fn a_group_that_is_named_is_the_member_of_the_same_number_or_all_or_each() {
     assert_eq!(drains, [1, 2, 3].map(ServerId));
     let disturbed = [1, 2, 3].map(|number| Node::Server(ServerId(number)));
     assert_eq!(scenario.disturbances[0].from, Some(disturbed.to_vec()));
-    let peers = changed(&["s.peers=[\"s\", \"centre\"]"]).servers[2].peers.clone();
+    let peers = scenario_with(&["s.peers=[\"s\", \"centre\"]"]).servers[2].peers.clone();
     let peers: Vec<_> = peers.iter().flatten().map(Name::id).collect();
     assert_eq!(peers, [1, 3, 0].map(ServerId), "all but the server itself");
-    let to = changed(&["traffic1.to=[\"pc2\", \"pc5\"]"]);
-    let Arrivals::Poisson { mix, .. } = &to.traffic[0].arrivals else { panic!("a rate") };
-    let Route::BetweenTerminals(_, to) = &mix.route else { panic!("to terminals") };
+    let to = scenario_with(&["traffic1.to=[\"pc2\", \"pc5\"]"]);
+    let Arrivals::Poisson { mix, .. } = &to.traffic[0].arrivals else {
+        panic!("expected Poisson arrivals")
+    };
+    let Route::BetweenTerminals(_, to) = &mix.route else {
+        panic!("expected a route between terminals")
+    };
     assert_eq!(*to, [1, 4].map(TerminalId));
 }
 
 #[test]
 fn options_change_groups_and_their_members() {
     let lines = |options: &[&str]| {
-        let scenario = changed(options);
+        let scenario = scenario_with(options);
         scenario.servers.iter().map(|server| server.lines).collect::<Vec<_>>()
     };
     assert_eq!(lines(&["s.lines=4"]), [8, 4, 5, 4]);
     assert_eq!(lines(&["s3.lines=4"]), [8, 2, 5, 4]);
     assert_eq!(lines(&["servers.s3.lines=4", "s.lines=3"]), [8, 3, 5, 4]);
     assert_eq!(lines(&["s.count=4"]), [8, 2, 5, 2, 2]);
-    let said = |option: &str| with_set(&[option]).unwrap_err().to_string();
+    let error_for = |option: &str| load_with(&[option]).unwrap_err().to_string();
     assert!(
-        said("s4.lines=2").contains("`s4` is neither a key nor a name"),
+        error_for("s4.lines=2").contains("`s4` is neither a key nor a name"),
         "{}",
-        said("s4.lines=2")
+        error_for("s4.lines=2")
     );
-    assert!(said("s03.lines=2").contains("`s03` is neither a key nor a name"));
-    assert!(said("s.count=0").starts_with("--set s.count=0: out of range"));
-    assert!(said("s3.line=2").contains("did you mean `lines`?"));
+    assert!(error_for("s03.lines=2").contains("`s03` is neither a key nor a name"));
+    assert!(error_for("s.count=0").starts_with("--set s.count=0: out of range"));
+    assert!(error_for("s3.line=2").contains("did you mean `lines`?"));
 }
 
 #[test]
-fn groups_are_explained_as_they_are_written() {
-    let loaded = with_set(&["s3.lines=4"]).unwrap();
-    explains_itself(&loaded);
+fn explain_keeps_groups_unexpanded() {
+    let loaded = load_with(&["s3.lines=4"]).unwrap();
+    assert_explain_round_trips(&loaded);
     let explained = loaded.explain();
     assert!(explained.contains("\n[servers.s]\ncount = 3 "), "{explained}");
-    let member = explained.split("\n[servers.s3]\n").nth(1).expect("it has a table");
+    let member = explained
+        .split("\n[servers.s3]\n")
+        .nth(1)
+        .expect("the overridden member has its own table");
     assert!(member.starts_with("lan = \"branch\" "), "{member}");
     assert!(member.contains("\nlines = 4 "), "{member}");
     assert!(!explained.contains("[servers.s1]"), "{explained}");
 }
 
 #[test]
-fn the_page_about_groups_is_right() {
+fn documented_group_example_behaves_as_described() {
     let page = include_str!("../../../docs/scenarios.md");
-    let (_, groups) = page.split_once("\n## Groups\n").expect("there is a section");
-    let (_, rest) = groups.split_once("```toml\n").expect("there is an example");
-    let (example, _) = rest.split_once("```").expect("it ends");
+    let (_, groups) = page.split_once("\n## Groups\n").expect("the page has a Groups section");
+    let (_, rest) = groups.split_once("```toml\n").expect("the section has a TOML example");
+    let (example, _) = rest.split_once("```").expect("the code fence is closed");
     let read = |set: &[&str]| {
         let set = set.iter().map(|option| (*option).to_owned()).collect();
         let loaded = parse("example.toml", example, &Overrides { seed: None, set });
-        loaded.unwrap_or_else(|problem| panic!("{problem}")).scenario
+        loaded.unwrap_or_else(|error| panic!("{error}")).scenario
     };
     let scenario = read(&[]);
     assert_eq!((scenario.servers.len(), scenario.terminals.len()), (10, 200));
@@ -180,8 +193,9 @@ fn the_page_about_groups_is_right() {
     assert_eq!(read(&["s.count=20"]).servers.len(), 20);
 }
 
-/// Each way to spoil the branches: what is replaced, by what, and what is said.
-const SPOILED: &[(&str, &str, &str)] = &[
+/// Edits that make [`BRANCHES`] invalid: the original text, its replacement, and the expected
+/// error.
+const INVALID_EDITS: &[(&str, &str, &str)] = &[
     (
         "count = 3\nlan = \"branch\"",
         "count = 0\nlan = \"branch\"",
@@ -238,12 +252,12 @@ const SPOILED: &[(&str, &str, &str)] = &[
 ];
 
 #[test]
-fn what_is_wrong_with_groups_is_said_where_it_stands() {
-    for (right, wrong, expected) in SPOILED {
-        assert!(BRANCHES.contains(right), "nothing to replace: {right}");
-        let text = BRANCHES.replacen(right, wrong, 1);
-        let said = parse("office.toml", &text, &Overrides::default()).map(|_| ());
-        let said = said.expect_err(wrong).to_string();
-        assert_eq!(said.lines().next(), Some(*expected));
+fn group_errors_point_at_their_location() {
+    for (original, replacement, expected) in INVALID_EDITS {
+        assert!(BRANCHES.contains(original), "nothing to replace: {original}");
+        let text = BRANCHES.replacen(original, replacement, 1);
+        let error = parse("office.toml", &text, &Overrides::default()).map(|_| ());
+        let error = error.expect_err(replacement).to_string();
+        assert_eq!(error.lines().next(), Some(*expected));
     }
 }

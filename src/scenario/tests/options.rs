@@ -1,115 +1,121 @@
-//! Options that change a scenario, and that what is explained loads again.
+//! Tests of `--set` and `--seed` overrides, and of reloading the output of `explain`.
 
 use proptest::prelude::*;
 
-use super::{FULL, from, hours};
+use super::{FULL_SCENARIO, at_hour, parse_text};
 use crate::ids::{LanId, ServerId};
 use crate::protocol::Mutant;
-use crate::scenario::{Arrivals, Loaded, Overrides, Problem, Scenario, parse, template};
+use crate::scenario::{
+    Arrivals, LoadedScenario, Overrides, Scenario, ScenarioError, parse, template,
+};
 use crate::units::{Octets, Span};
 
-fn with_set(options: &[&str]) -> Result<Loaded, Problem> {
+fn load_with(options: &[&str]) -> Result<LoadedScenario, ScenarioError> {
     let set = options.iter().map(|option| (*option).to_owned()).collect();
-    parse("office.toml", FULL, &Overrides { seed: None, set })
+    parse("office.toml", FULL_SCENARIO, &Overrides { seed: None, set })
 }
 
-fn changed(option: &str) -> Scenario {
-    with_set(&[option]).unwrap_or_else(|problem| panic!("{problem}")).scenario
+fn scenario_with(option: &str) -> Scenario {
+    load_with(&[option]).unwrap_or_else(|error| panic!("{error}")).scenario
 }
 
 #[test]
-fn options_set_keys_and_parts() {
-    assert_eq!(changed("server14.lines=6").servers[0].lines, 6);
-    assert_eq!(changed("servers.server14.lines = 6").servers[0].lines, 6);
-    assert_eq!(changed("server15.storage=30 MiB").servers[1].storage, Octets::new(30 << 20));
-    assert_eq!(changed("server15.storage=\"30 MiB\"").servers[1].storage, Octets::new(30 << 20));
-    assert_eq!(changed("server15.lan=lan11").servers[1].lan.id(), LanId(1));
-    assert_eq!(changed("rules=conventional").rules, "conventional");
-    let settings = changed("settings.seed.answer-time=7 s").settings;
+fn set_overrides_top_level_keys_and_named_entities() {
+    assert_eq!(scenario_with("server14.lines=6").servers[0].lines, 6);
+    assert_eq!(scenario_with("servers.server14.lines = 6").servers[0].lines, 6);
+    assert_eq!(scenario_with("server15.storage=30 MiB").servers[1].storage, Octets::new(30 << 20));
+    assert_eq!(
+        scenario_with("server15.storage=\"30 MiB\"").servers[1].storage,
+        Octets::new(30 << 20)
+    );
+    assert_eq!(scenario_with("server15.lan=lan11").servers[1].lan.id(), LanId(1));
+    assert_eq!(scenario_with("rules=conventional").rules, "conventional");
+    let settings = scenario_with("settings.seed.answer-time=7 s").settings;
     assert_eq!(settings.seed.answer_time, Span::from_secs(7));
-    assert_eq!(changed("start=Mon 07:00").start.to_string(), "Mon 07:00");
-    assert_eq!(changed("morning.redials=7").traffic[0].redials, 7);
-    assert_eq!(changed("traffic.morning.redials=7").traffic[0].redials, 7);
-    assert_eq!(changed("traffic.2.redials=7").traffic[1].redials, 7);
-    assert_eq!(changed("traffic2.redials=7").traffic[1].redials, 7);
-    assert!(changed("once.active=true").traffic[2].active);
-    assert!(changed("slow.active=true").faults[8].active);
-    assert!(changed("holiday.active=true").drains[1].active);
-    assert_eq!(changed("drain1.for=5 min").drains[0].r#for, Span::from_secs(300));
-    assert_eq!(changed("ward.servers=[\"server15\"]").hunt_groups[0].servers.len(), 1);
-    assert_eq!(changed("pc52.server=server15").terminals[0].servers, [ServerId(1)]);
-    let bridges = changed("bridge13.joins=['lan12', \"lan11\"]").bridges;
+    assert_eq!(scenario_with("start=Mon 07:00").start.to_string(), "Mon 07:00");
+    assert_eq!(scenario_with("morning.redials=7").traffic[0].redials, 7);
+    assert_eq!(scenario_with("traffic.morning.redials=7").traffic[0].redials, 7);
+    assert_eq!(scenario_with("traffic.2.redials=7").traffic[1].redials, 7);
+    assert_eq!(scenario_with("traffic2.redials=7").traffic[1].redials, 7);
+    assert!(scenario_with("once.active=true").traffic[2].active);
+    assert!(scenario_with("slow.active=true").faults[8].active);
+    assert!(scenario_with("holiday.active=true").drains[1].active);
+    assert_eq!(scenario_with("drain1.for=5 min").drains[0].r#for, Span::from_secs(300));
+    assert_eq!(scenario_with("ward.servers=[\"server15\"]").hunt_groups[0].servers.len(), 1);
+    assert_eq!(scenario_with("pc52.server=server15").terminals[0].servers, [ServerId(1)]);
+    let bridges = scenario_with("bridge13.joins=['lan12', \"lan11\"]").bridges;
     assert_eq!(bridges[0].joins[0].id(), LanId(0));
-    let Arrivals::At { instants, .. } = &changed("once.at=09:00").traffic[2].arrivals else {
-        panic!("instants")
+    let Arrivals::At { instants, .. } = &scenario_with("once.at=09:00").traffic[2].arrivals else {
+        panic!("expected fixed arrival times")
     };
-    assert_eq!(*instants, [hours(1)]);
-    let twice = with_set(&["server14.lines=6", "server14.lines=7"]).unwrap();
-    assert_eq!(twice.scenario.servers[0].lines, 7, "the last one holds");
+    assert_eq!(*instants, [at_hour(1)]);
+    let twice = load_with(&["server14.lines=6", "server14.lines=7"]).unwrap();
+    assert_eq!(twice.scenario.servers[0].lines, 7, "the last option wins");
 }
 
-/// The rules after the patent have two names, of which the first is written.
+/// Both names select the same policy, and `seed` is the canonical one.
 #[test]
-fn rules_may_be_called_by_the_patent() {
-    assert_eq!(changed("rules=patent").rules, "seed");
-    assert_eq!(changed("rules=patent/most-free").rules, "seed/most-free");
-    let problem = with_set(&["rules=patent/most-fre"]).unwrap_err().to_string();
-    assert!(problem.contains("did you mean `patent/most-free`?"), "{problem}");
-    let settings = changed("settings.patent.answer-time=7 s").settings;
+fn patent_is_an_alias_of_the_seed_policy() {
+    assert_eq!(scenario_with("rules=patent").rules, "seed");
+    assert_eq!(scenario_with("rules=patent/most-free").rules, "seed/most-free");
+    let error = load_with(&["rules=patent/most-fre"]).unwrap_err().to_string();
+    assert!(error.contains("did you mean `patent/most-free`?"), "{error}");
+    let settings = scenario_with("settings.patent.answer-time=7 s").settings;
     assert_eq!(settings.seed.answer_time, Span::from_secs(7));
-    let scenario = changed("seed=1");
+    let scenario = scenario_with("seed=1");
     assert_eq!(scenario.rules_of("patent/random"), scenario.rules_of("seed/random"));
     assert!(scenario.rules_of("patent").is_some());
 
     let read = |text: &str| parse("office.toml", text, &Overrides::default());
-    let seed = format!("{}[settings.seed]\nanswer-time = \"7 s\"\n", template());
-    let in_file = seed.replace("[settings.seed]", "[settings.patent]");
-    let loaded = read(&in_file).unwrap();
-    assert_eq!(loaded.scenario, read(&seed).unwrap().scenario);
+    let with_seed_key = format!("{}[settings.seed]\nanswer-time = \"7 s\"\n", template());
+    let with_patent_key = with_seed_key.replace("[settings.seed]", "[settings.patent]");
+    let loaded = read(&with_patent_key).unwrap();
+    assert_eq!(loaded.scenario, read(&with_seed_key).unwrap().scenario);
     assert_eq!(read(&loaded.explain()).unwrap().scenario, loaded.scenario);
-    let problem = read(&(in_file + "[settings.seed]\n")).unwrap_err().to_string();
-    assert!(problem.contains("`settings.seed` configure the same policy"), "{problem}");
+    let error = read(&(with_patent_key + "[settings.seed]\n")).unwrap_err().to_string();
+    assert!(error.contains("`settings.seed` configure the same policy"), "{error}");
 }
 
 #[test]
-fn a_terminal_says_how_closely_it_prints_and_how_often_it_searches() {
-    let as_before = &changed("seed=1").terminals[0];
-    assert_eq!((as_before.resolution, as_before.search_every), (None, None));
+fn terminal_resolution_and_poll_interval_can_be_set() {
+    let unchanged = &scenario_with("seed=1").terminals[0];
+    assert_eq!((unchanged.resolution, unchanged.search_every), (None, None));
     for resolution in ["72 dpi", "300x600 dpi"] {
         let set = format!("pc52.resolution={resolution}");
-        let said = changed(&set).terminals[0].resolution.map(|dots| dots.to_string());
-        assert_eq!(said.as_deref(), Some(resolution));
-        assert!(with_set(&[&set]).unwrap().explain().contains(&format!("\"{resolution}\"")));
+        let text = scenario_with(&set).terminals[0].resolution.map(|dots| dots.to_string());
+        assert_eq!(text.as_deref(), Some(resolution));
+        assert!(load_with(&[&set]).unwrap().explain().contains(&format!("\"{resolution}\"")));
     }
-    let searches = changed("pc52.search-every=30 min").terminals[0].search_every;
-    assert_eq!(searches, Some(Span::from_secs(1_800)));
-    let wanted = "expected dots per inch from 1 to 10000, such as \"72 dpi\" or \"300x600 dpi\" \
+    let poll_interval = scenario_with("pc52.search-every=30 min").terminals[0].search_every;
+    assert_eq!(poll_interval, Some(Span::from_secs(1_800)));
+    let expected = "expected dots per inch from 1 to 10000, such as \"72 dpi\" or \"300x600 dpi\" \
                   (horizontal x vertical)";
-    for wrong in ["300 dots", "0 dpi", "300x20000 dpi", "fine"] {
-        let said = with_set(&[&format!("pc52.resolution={wrong}")]).unwrap_err().to_string();
-        assert!(said.contains(&format!("invalid resolution; {wanted}")), "{said}");
+    for invalid in ["300 dots", "0 dpi", "300x20000 dpi", "fine"] {
+        let text = load_with(&[&format!("pc52.resolution={invalid}")]).unwrap_err().to_string();
+        assert!(text.contains(&format!("invalid resolution; {expected}")), "{text}");
     }
-    let said = with_set(&["pc52.resolution=300"]).unwrap_err().to_string();
-    assert!(said.contains(wanted), "{said}");
+    let text = load_with(&["pc52.resolution=300"]).unwrap_err().to_string();
+    assert!(text.contains(expected), "{text}");
 }
 
 #[test]
-fn a_fault_can_be_built_into_the_rules_hardened() {
-    let mutant = |it: &Scenario| it.rules_of("hardened").unwrap().hardened().unwrap().mutant;
-    assert_eq!(mutant(&changed("seed=1")), None);
+fn hardened_policy_accepts_a_mutant_setting() {
+    let mutant =
+        |scenario: &Scenario| scenario.rules_of("hardened").unwrap().hardened().unwrap().mutant;
+    assert_eq!(mutant(&scenario_with("seed=1")), None);
     for &known in Mutant::ALL {
         let set = format!("settings.hardened.mutant={known}");
-        assert_eq!(mutant(&changed(&set)), Some(known));
-        assert!(with_set(&[&set]).unwrap().explain().contains(&format!("mutant = \"{known}\"")));
+        assert_eq!(mutant(&scenario_with(&set)), Some(known));
+        assert!(load_with(&[&set]).unwrap().explain().contains(&format!("mutant = \"{known}\"")));
     }
-    let said = with_set(&["settings.hardened.mutant=send-again"]).unwrap_err().to_string();
-    assert!(said.contains("did you mean `sent-again`?"), "{said}");
+    let message = load_with(&["settings.hardened.mutant=send-again"]).unwrap_err().to_string();
+    assert!(message.contains("did you mean `sent-again`?"), "{message}");
 }
 
 #[test]
-fn the_option_seed_holds_over_all_others() {
+fn seed_option_takes_precedence_over_set() {
     let overrides = Overrides { seed: Some(9), set: vec!["seed=8".to_owned()] };
-    let loaded = parse("office.toml", FULL, &overrides).unwrap();
+    let loaded = parse("office.toml", FULL_SCENARIO, &overrides).unwrap();
     assert_eq!(loaded.scenario.seed, 9);
     assert!(
         loaded
@@ -118,15 +124,15 @@ fn the_option_seed_holds_over_all_others() {
             .any(|line| { line.starts_with("seed = 9 ") && line.ends_with("  # --seed") })
     );
     let too_large = Overrides { seed: Some(u64::MAX), set: Vec::new() };
-    let said = parse("office.toml", FULL, &too_large).unwrap_err().to_string();
-    assert!(said.starts_with("--seed: out of range"), "{said}");
+    let message = parse("office.toml", FULL_SCENARIO, &too_large).unwrap_err().to_string();
+    assert!(message.starts_with("--seed: out of range"), "{message}");
 }
 
 #[test]
-fn a_table_that_the_file_lacks_is_made() {
-    let start = FULL.find("[settings.conventional]").unwrap();
-    let end = FULL.find("[lans.lan12]").unwrap();
-    let mut text = FULL.to_owned();
+fn set_creates_missing_tables() {
+    let start = FULL_SCENARIO.find("[settings.conventional]").unwrap();
+    let end = FULL_SCENARIO.find("[lans.lan12]").unwrap();
+    let mut text = FULL_SCENARIO.to_owned();
     text.replace_range(start..end, "");
     let overrides = Overrides { seed: None, set: vec!["settings.seed.answer-time=7 s".to_owned()] };
     let loaded = parse("office.toml", &text, &overrides).unwrap();
@@ -134,7 +140,7 @@ fn a_table_that_the_file_lacks_is_made() {
 }
 
 #[test]
-fn options_that_are_wrong_name_themselves() {
+fn errors_quote_the_invalid_option() {
     let options = [
         "server14.lines",
         "server14.lines=x",
@@ -162,19 +168,19 @@ fn options_that_are_wrong_name_themselves() {
         "traffic.2.name=server14",
         "fax57.coding=MMX",
     ];
-    let mut said = Vec::new();
+    let mut messages = Vec::new();
     for option in options {
-        match with_set(&[option]) {
+        match load_with(&[option]) {
             Ok(_) => panic!("this should have been refused: {option}"),
-            Err(problem) => said.push(problem.to_string()),
+            Err(error) => messages.push(error.to_string()),
         }
     }
-    insta::assert_snapshot!(said.join("\n"));
+    insta::assert_snapshot!(messages.join("\n"));
 }
 
 #[test]
-fn rules_have_their_usual_settings_where_a_scenario_says_nothing() {
-    // (What `faxsim new` writes has this one.)
+fn unconfigured_policies_use_default_settings() {
+    // The template enables `ask-in-turn`, so reset it to its default.
     let set = vec!["settings.hardened.ask-in-turn=false".to_owned()];
     let set = Overrides { set, ..Overrides::default() };
     let scenario = crate::scenario::parse("a.toml", template(), &set).unwrap().scenario;
@@ -188,54 +194,54 @@ fn rules_have_their_usual_settings_where_a_scenario_says_nothing() {
     }
 }
 
-/// Explains, loads that, and compares.
-pub(super) fn explains_itself(loaded: &Loaded) {
+/// Asserts that the output of `explain` loads as the same scenario, with the same values.
+pub(super) fn assert_explain_round_trips(loaded: &LoadedScenario) {
     let explained = loaded.explain();
-    let again = from(&explained).unwrap_or_else(|problem| panic!("{problem}\n{explained}"));
-    assert_eq!(again.scenario, loaded.scenario, "{explained}");
+    let reloaded = parse_text(&explained).unwrap_or_else(|error| panic!("{error}\n{explained}"));
+    assert_eq!(reloaded.scenario, loaded.scenario, "{explained}");
     let values = |text: &str| {
         let value = |line: &str| {
             line.rsplit_once("  # ").map_or(line, |(value, _)| value).trim_end().to_owned()
         };
         text.lines().map(value).collect::<Vec<_>>()
     };
-    assert_eq!(values(&again.explain()), values(&explained));
+    assert_eq!(values(&reloaded.explain()), values(&explained));
 }
 
 #[test]
-fn what_is_explained_loads_again() {
-    explains_itself(&from(FULL).unwrap());
-    explains_itself(&from(template()).unwrap());
-    explains_itself(&with_set(&["server14.lines=6", "title='a \" # \\ b'"]).unwrap());
-    insta::assert_snapshot!(with_set(&["server14.lines=6"]).unwrap().explain());
+fn explain_output_round_trips() {
+    assert_explain_round_trips(&parse_text(FULL_SCENARIO).unwrap());
+    assert_explain_round_trips(&parse_text(template()).unwrap());
+    assert_explain_round_trips(&load_with(&["server14.lines=6", "title='a \" # \\ b'"]).unwrap());
+    insta::assert_snapshot!(load_with(&["server14.lines=6"]).unwrap().explain());
 }
 
 proptest! {
     #[test]
-    fn any_option_is_taken_or_refused(path in "[a-z0-9.=-]{0,20}", value in ".{0,10}") {
-        if let Err(problem) = with_set(&[&format!("{path}={value}")]) {
-            let said = problem.to_string();
-            prop_assert!(said.starts_with("--set ") || said.starts_with("office.toml:"), "{said}");
+    fn arbitrary_option_is_applied_or_gives_located_error(path in "[a-z0-9.=-]{0,20}", value in ".{0,10}") {
+        if let Err(error) = load_with(&[&format!("{path}={value}")]) {
+            let message = error.to_string();
+            prop_assert!(message.starts_with("--set ") || message.starts_with("office.toml:"), "{message}");
         }
     }
 
     #[test]
-    fn any_title_survives_explaining(title: String) {
+    fn arbitrary_title_round_trips_through_explain(title: String) {
         let quoted = serde_json::Value::from(title.as_str()).to_string();
         let quoted = quoted.replace('\u{7f}', "\\u007f");
-        let loaded = from(&FULL.replace("\"Everything at once\"", &quoted)).unwrap();
+        let loaded = parse_text(&FULL_SCENARIO.replace("\"Everything at once\"", &quoted)).unwrap();
         prop_assert_eq!(&loaded.scenario.title, &title);
-        let again = from(&loaded.explain()).unwrap();
-        prop_assert_eq!(again.scenario, loaded.scenario);
+        let reloaded = parse_text(&loaded.explain()).unwrap();
+        prop_assert_eq!(reloaded.scenario, loaded.scenario);
     }
 
     #[test]
-    fn a_file_with_a_hole_is_read_or_refused(start in 0..FULL.len(), length in 0..40_usize) {
-        let mut text = FULL.to_owned();
-        text.replace_range(start..(start + length).min(FULL.len()), "");
-        match from(&text) {
-            Ok(loaded) => explains_itself(&loaded),
-            Err(problem) => prop_assert!(problem.to_string().starts_with("office.toml:")),
+    fn file_with_deleted_range_loads_or_gives_located_error(start in 0..FULL_SCENARIO.len(), length in 0..40_usize) {
+        let mut text = FULL_SCENARIO.to_owned();
+        text.replace_range(start..(start + length).min(FULL_SCENARIO.len()), "");
+        match parse_text(&text) {
+            Ok(loaded) => assert_explain_round_trips(&loaded),
+            Err(error) => prop_assert!(error.to_string().starts_with("office.toml:")),
         }
     }
 }

@@ -1,4 +1,5 @@
-//! Editors mark what the JSON Schema refuses, so it takes every scenario that runs.
+//! Tests that the JSON Schema accepts every scenario that loads, because editors flag whatever the
+//! schema rejects.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -6,25 +7,27 @@ use std::path::{Path, PathBuf};
 use regex_lite::Regex;
 use serde_json::Value as Json;
 
-use super::{FULL, from};
+use super::{FULL_SCENARIO, parse_text};
 use crate::scenario::schema;
 
-/// What of a value is not as a schema says, if anything. Panics where the schema has a keyword that is not known here.
-fn misfit(schema: &Json, value: &Json, path: &str) -> Option<String> {
+/// A minimal JSON Schema validator. Returns the first violation of `schema` in `value`, if any.
+/// Panics on an unsupported keyword.
+fn find_violation(schema: &Json, value: &Json, path: &str) -> Option<String> {
     let length = value.as_array().map_or(0, Vec::len) as f64;
     let items = || value.as_array().into_iter().flatten().enumerate();
     let members = || value.as_object().into_iter().flatten();
-    let inner = |schema: &Json, value: &Json, at: &dyn std::fmt::Display| {
-        misfit(schema, value, &format!("{path}.{at}"))
+    let check_child = |schema: &Json, value: &Json, key_or_index: &dyn std::fmt::Display| {
+        find_violation(schema, value, &format!("{path}.{key_or_index}"))
     };
-    let limit = |is_held: &dyn Fn(f64, f64) -> bool, value: Option<f64>, limit: &Json| {
-        let is_held = value.is_none_or(|it| is_held(it, limit.as_f64().expect("a limit")));
-        (!is_held).then(|| format!("{path}: {value:?} is beyond {limit}"))
+    let limit = |is_satisfied: &dyn Fn(f64, f64) -> bool, value: Option<f64>, limit: &Json| {
+        let is_satisfied =
+            value.is_none_or(|it| is_satisfied(it, limit.as_f64().expect("the limit is a number")));
+        (!is_satisfied).then(|| format!("{path}: {value:?} is beyond {limit}"))
     };
-    let known = schema.as_object().expect("a schema").iter();
-    let mut misfits = known.filter_map(|(keyword, said)| match keyword.as_str() {
+    let entries = schema.as_object().expect("the schema is an object").iter();
+    let mut violations = entries.filter_map(|(keyword, argument)| match keyword.as_str() {
         "type" => {
-            let is_it = match said.as_str().expect("a type") {
+            let has_type = match argument.as_str().expect("`type` is a string") {
                 "string" => value.is_string(),
                 "integer" => value.is_i64() || value.is_u64(),
                 "number" => value.is_number(),
@@ -33,83 +36,102 @@ fn misfit(schema: &Json, value: &Json, path: &str) -> Option<String> {
                 "object" => value.is_object(),
                 other => panic!("type {other}"),
             };
-            (!is_it).then(|| format!("{path}: {value} is no {said}"))
+            (!has_type).then(|| format!("{path}: {value} is no {argument}"))
         }
         "anyOf" => {
-            let all = said.as_array().expect("schemas").iter();
-            all.map(|schema| misfit(schema, value, path)).collect::<Option<Vec<_>>>()?.pop()
+            let alternatives = argument.as_array().expect("`anyOf` is an array").iter();
+            alternatives
+                .map(|schema| find_violation(schema, value, path))
+                .collect::<Option<Vec<_>>>()?
+                .pop()
         }
         "enum" => {
-            let is_there = said.as_array().expect("values").contains(value);
-            (!is_there).then(|| format!("{path}: {value} is none of {said}"))
+            let is_listed = argument.as_array().expect("`enum` is an array").contains(value);
+            (!is_listed).then(|| format!("{path}: {value} is none of {argument}"))
         }
         "pattern" => {
-            let pattern = Regex::new(said.as_str().expect("a pattern")).expect("a pattern");
+            let pattern = Regex::new(argument.as_str().expect("a pattern")).expect("a pattern");
             let fits = value.as_str().is_none_or(|text| pattern.is_match(text));
-            (!fits).then(|| format!("{path}: {value} is not like {said}"))
+            (!fits).then(|| format!("{path}: {value} is not like {argument}"))
         }
-        "minimum" => limit(&|it, least| it >= least, value.as_f64(), said),
-        "exclusiveMinimum" => limit(&|it, least| it > least, value.as_f64(), said),
-        "maximum" => limit(&|it, most| it <= most, value.as_f64(), said),
-        "exclusiveMaximum" => limit(&|it, most| it < most, value.as_f64(), said),
-        "minItems" => limit(&|it, least| it >= least, value.is_array().then_some(length), said),
-        "maxItems" => limit(&|it, most| it <= most, value.is_array().then_some(length), said),
-        "items" => items().find_map(|(at, item)| inner(said, item, &at)),
+        "minimum" => limit(&|it, min| it >= min, value.as_f64(), argument),
+        "exclusiveMinimum" => limit(&|it, min| it > min, value.as_f64(), argument),
+        "maximum" => limit(&|it, max| it <= max, value.as_f64(), argument),
+        "exclusiveMaximum" => limit(&|it, max| it < max, value.as_f64(), argument),
+        "minItems" => limit(&|it, min| it >= min, value.is_array().then_some(length), argument),
+        "maxItems" => limit(&|it, max| it <= max, value.is_array().then_some(length), argument),
+        "items" => {
+            items().find_map(|(key_or_index, item)| check_child(argument, item, &key_or_index))
+        }
         "prefixItems" => {
-            let schemas = said.as_array().expect("schemas").iter();
-            items().zip(schemas).find_map(|((at, item), schema)| inner(schema, item, &at))
+            let schemas = argument.as_array().expect("`prefixItems` is an array").iter();
+            items()
+                .zip(schemas)
+                .find_map(|((key_or_index, item), schema)| check_child(schema, item, &key_or_index))
         }
-        "properties" => members().find_map(|(key, it)| inner(said.get(key)?, it, key)),
-        "additionalProperties" => members().find_map(|(key, it)| match said {
-            _ if schema.get("properties").is_some_and(|known| known.get(key).is_some()) => None,
+        "properties" => members().find_map(|(key, it)| check_child(argument.get(key)?, it, key)),
+        "additionalProperties" => members().find_map(|(key, it)| match argument {
+            _ if schema.get("properties").is_some_and(|entries| entries.get(key).is_some()) => None,
             Json::Bool(true) => None,
             Json::Bool(false) => Some(format!("{path}: {key} is not known")),
-            schema => inner(schema, it, key),
+            schema => check_child(schema, it, key),
         }),
-        "propertyNames" => members().find_map(|(key, _)| inner(said, &Json::from(&**key), key)),
+        "propertyNames" => {
+            members().find_map(|(key, _)| check_child(argument, &Json::from(&**key), key))
+        }
         "required" => {
-            let mut keys = said.as_array().expect("keys").iter().filter_map(Json::as_str);
+            let mut keys = argument
+                .as_array()
+                .expect("`required` is an array")
+                .iter()
+                .filter_map(Json::as_str);
             keys.find_map(|key| value.get(key).is_none().then(|| format!("{path}: no {key}")))
         }
         "$schema" | "title" | "description" | "default" => None,
         other => panic!("the schema has the keyword {other}"),
     });
-    misfits.next()
+    violations.next()
 }
 
-fn scenarios(folder: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("it").path());
-    let below = |path: PathBuf| if path.is_dir() { scenarios(&path) } else { vec![path] };
-    entries.flat_map(below).filter(|path| path.extension().is_some_and(|it| it == "toml")).collect()
+fn scenario_files(folder: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(folder)
+        .expect("the folder is readable")
+        .map(|entry| entry.expect("the entry is readable").path());
+    let expand = |path: PathBuf| if path.is_dir() { scenario_files(&path) } else { vec![path] };
+    entries
+        .flat_map(expand)
+        .filter(|path| path.extension().is_some_and(|it| it == "toml"))
+        .collect()
 }
 
-fn misfit_of(schema: &Json, text: &str) -> Option<String> {
-    let table: toml::Table = text.parse().expect("TOML");
-    misfit(schema, &serde_json::to_value(table).expect("a value"), "")
+fn find_violation_in_toml(schema: &Json, text: &str) -> Option<String> {
+    let table: toml::Table = text.parse().expect("the text is valid TOML");
+    find_violation(schema, &serde_json::to_value(table).expect("TOML converts to JSON"), "")
 }
 
 #[test]
-fn the_schema_takes_every_scenario() {
+fn schema_accepts_every_scenario_in_the_repository() {
     let schema = schema();
-    assert_eq!(misfit_of(&schema, FULL), None);
+    assert_eq!(find_violation_in_toml(&schema, FULL_SCENARIO), None);
     let folders = ["scenarios", "tests/scenarios", "tests/fixtures"].map(Path::new);
-    let paths: Vec<_> = folders.into_iter().flat_map(scenarios).collect();
+    let paths: Vec<_> = folders.into_iter().flat_map(scenario_files).collect();
     assert!(paths.len() > 100, "{paths:?}");
     for path in paths {
-        let text = fs::read_to_string(&path).expect("a scenario");
-        assert_eq!(misfit_of(&schema, &text), None, "{}", path.display());
+        let text = fs::read_to_string(&path).expect("the file is readable");
+        assert_eq!(find_violation_in_toml(&schema, &text), None, "{}", path.display());
     }
 }
 
-/// What runs though it is written in another way, and what does not run.
+/// Covers unusual but valid spellings, and invalid values.
 #[test]
-fn the_schema_takes_what_runs_and_marks_what_does_not() {
+fn schema_agrees_with_the_loader_on_edge_cases() {
     let schema = schema();
-    let scenario = |lines: &str| {
-        let [root, server] = if lines.starts_with("storage") { ["", lines] } else { [lines, ""] };
+    let scenario = |snippet: &str| {
+        let [root, server] =
+            if snippet.starts_with("storage") { ["", snippet] } else { [snippet, ""] };
         format!("{root}\n[servers.s]\n{server}\n[[traffic]]\nrate = \"10 /h\"\n")
     };
-    for lines in [
+    for snippet in [
         "length = \"3\u{a0}h\"",
         "length = \"1\u{202f}h 30\u{a0}min\"",
         "start = \"Mon\u{a0}08:00\"",
@@ -118,16 +140,20 @@ fn the_schema_takes_what_runs_and_marks_what_does_not() {
         "expect = [{ that = \"within(5\u{a0}min) >= 95\u{a0}%\" }]",
         "lans.l.count = 2\nbridges.line.joins = [\"l\"]\nservers.a.lan = \"l1\"\nservers.b.lan = \"l2\"",
     ] {
-        let text = if lines.starts_with("lans") {
-            format!("{lines}\n[[traffic]]\nrate = \"10 /h\"\n")
+        let text = if snippet.starts_with("lans") {
+            format!("{snippet}\n[[traffic]]\nrate = \"10 /h\"\n")
         } else {
-            scenario(lines)
+            scenario(snippet)
         };
-        assert_eq!(from(&text).map(drop), Ok(()), "{text}");
-        assert_eq!(misfit_of(&schema, &text), None, "{text}");
+        assert_eq!(parse_text(&text).map(drop), Ok(()), "{text}");
+        assert_eq!(find_violation_in_toml(&schema, &text), None, "{text}");
     }
-    for lines in ["length = \"3 hours\"", "length = 3", "start = \"Monday\"", "storage = \"20\""] {
-        let text = scenario(lines);
-        assert!(from(&text).is_err() && misfit_of(&schema, &text).is_some(), "{text}");
+    for snippet in ["length = \"3 hours\"", "length = 3", "start = \"Monday\"", "storage = \"20\""]
+    {
+        let text = scenario(snippet);
+        assert!(
+            parse_text(&text).is_err() && find_violation_in_toml(&schema, &text).is_some(),
+            "{text}"
+        );
     }
 }

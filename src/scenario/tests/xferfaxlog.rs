@@ -1,11 +1,12 @@
-//! Activity logs of HylaFAX: what of them is replayed, when, and what is refused.
+//! Tests of replaying HylaFAX activity logs (`xferfaxlog`): row selection, arrival times and
+//! errors.
 
 use crate::ids::{FacsimileId, TerminalId};
-use crate::scenario::{Arrivals, Direction, Loaded, Overrides, Replay, parse};
+use crate::scenario::{Arrivals, Direction, LoadedScenario, Overrides, Replay, parse};
 use crate::units::{Span, Time};
 
 /// Four rows of a real log; see `tests/fixtures/README.md`.
-const REAL: &str = include_str!("../../../tests/fixtures/xferfaxlog");
+const REAL_LOG: &str = include_str!("../../../tests/fixtures/xferfaxlog");
 
 const NETWORK: &str = r#"
 length = "1 d"
@@ -27,53 +28,64 @@ pages = ["itu1", "itu4"]
 const TRAFFIC: &str = "[[traffic]]\nxferfaxlog = \"first\"\nterminals = [\"pc52\", \"pc53\"]\n\
                        facsimiles = [\"fax57\", \"fax58\"]\ndocuments = \"letter\"\n";
 
-/// The scenario with these keys at its top, this traffic, and these logs, called first, second and
-/// so on.
-fn with(top: &str, traffic: &str, logs: &[&str]) -> Result<Loaded, String> {
+/// Loads [`NETWORK`] with the given top-level keys and traffic. The `logs` are written to files
+/// called `first` and `second`.
+fn load_with_logs(
+    top_level_keys: &str,
+    traffic: &str,
+    logs: &[&str],
+) -> Result<LoadedScenario, String> {
     let directory = tempfile::tempdir().unwrap();
     for (name, log) in ["first", "second"].iter().zip(logs) {
         std::fs::write(directory.path().join(name), log).unwrap();
     }
     let name = directory.path().join("office.toml").display().to_string();
-    let text = format!("{top}{NETWORK}{traffic}");
-    parse(&name, &text, &Overrides::default()).map_err(|problem| {
-        problem.to_string().replace(&directory.path().display().to_string(), "DIRECTORY")
+    let text = format!("{top_level_keys}{NETWORK}{traffic}");
+    parse(&name, &text, &Overrides::default()).map_err(|error| {
+        error.to_string().replace(&directory.path().display().to_string(), "DIRECTORY")
     })
 }
 
-fn replays(loaded: &Loaded) -> Vec<&Replay> {
+fn replays(loaded: &LoadedScenario) -> Vec<&Replay> {
     let traffic = loaded.scenario.traffic.iter();
     let replay = traffic.map(|traffic| match &traffic.arrivals {
         Arrivals::Log(replay) => replay,
-        _ => panic!("a log"),
+        _ => panic!("expected replayed traffic"),
     });
     replay.collect()
 }
 
-/// When the documents of this log come, in seconds, and their pages.
+/// Returns the arrival time in seconds and the page count of each document in `log`.
 fn times_and_pages(log: &str) -> Vec<(f64, Option<u32>)> {
-    let loaded = with("", TRAFFIC, &[log]).unwrap();
+    let loaded = load_with_logs("", TRAFFIC, &[log]).unwrap();
     replays(&loaded)[0].rows.iter().map(|row| (row.at.as_secs_f64(), row.pages)).collect()
 }
 
-/// A row with these values of its first 14 fields that matter.
-fn row(date: &str, kind: &str, job: &str, ends: [&str; 3], pages: u32, reason: &str) -> String {
-    let [sender, number, station] = ends;
+/// Formats a 14-field log row, with fixed values for the fields that the tests do not vary.
+fn row(
+    date: &str,
+    kind: &str,
+    job: &str,
+    endpoints: [&str; 3],
+    pages: u32,
+    reason: &str,
+) -> String {
+    let [sender, number, station] = endpoints;
     format!(
         "03/30/08 {date}\t{kind}\t000000001\tttyS0\t{job}\t\"\"\t{sender}\t\"{number}\"\t\"{station}\"\t\
          0\t{pages}\t0:57\t0:42\t\"{reason}\"\n"
     )
 }
 
-fn send(date: &str, job: &str, pages: u32, reason: &str) -> String {
+fn send_row(date: &str, job: &str, pages: u32, reason: &str) -> String {
     row(date, "SEND", job, ["anna@host", "555", ""], pages, reason)
 }
 
 #[test]
-fn a_real_log_is_replayed() {
-    // As an editor may save it, with a byte-order mark.
-    let loaded = with("", TRAFFIC, &[&format!("\u{feff}{REAL}")]).unwrap();
-    assert_eq!(loaded.scenario.start.to_string(), "Sun 03:09", "that of the log");
+fn real_log_is_replayed() {
+    // Prepend a byte order mark, as some editors do.
+    let loaded = load_with_logs("", TRAFFIC, &[&format!("\u{feff}{REAL_LOG}")]).unwrap();
+    assert_eq!(loaded.scenario.start.to_string(), "Sun 03:09", "the start is taken from the log");
     let replay = replays(&loaded)[0];
     let rows: Vec<_> = replay
         .rows
@@ -99,22 +111,22 @@ fn a_real_log_is_replayed() {
 #[test]
 fn attempts_of_one_job_are_one_document() {
     let log = [
-        send("08:00", "7", 0, "Busy signal detected"),
-        send("08:03", "7", 2, "No carrier detected"),
-        send("08:05", "8", 4, ""),
-        send("08:06", "7", 3, ""),
-        send("08:09", "7", 5, ""),
+        send_row("08:00", "7", 0, "Busy signal detected"),
+        send_row("08:03", "7", 2, "No carrier detected"),
+        send_row("08:05", "8", 4, ""),
+        send_row("08:06", "7", 3, ""),
+        send_row("08:09", "7", 5, ""),
     ];
-    // What follows after it got through is another document of the same number.
+    // A row with the same job ID after a successful delivery is a new document.
     let expected = [(0.0, Some(5)), (300.0, Some(4)), (540.0, Some(5))];
     assert_eq!(times_and_pages(&log.concat()), expected);
 }
 
-/// Numbers of jobs begin anew one day, and each server counts its own.
+/// Job IDs eventually wrap around, and each server assigns its own.
 #[test]
-fn a_job_to_another_number_is_another_job() {
+fn same_job_id_to_another_number_is_a_separate_document() {
     let other = row("08:01", "SEND", "7", ["anna@host", "556", ""], 1, "");
-    let log = send("08:00", "7", 1, "") + &other;
+    let log = send_row("08:00", "7", 1, "") + &other;
     assert_eq!(times_and_pages(&log), [(0.0, Some(1)), (60.0, Some(1))]);
 }
 
@@ -124,42 +136,42 @@ fn each_file_received_is_a_document() {
     let log = [
         receive("08:00", "fax1.tif", ""),
         receive("08:01", "fax2.tif", "T.30 T2 timeout"),
-        // Before HylaFAX 4.2 there was no name.
+        // HylaFAX before 4.2 did not log the file name.
         receive("08:02", "", ""),
         receive("08:03", "", ""),
     ]
     .concat();
-    let loaded = with("", TRAFFIC, &[&log]).unwrap();
+    let loaded = load_with_logs("", TRAFFIC, &[&log]).unwrap();
     let rows = &replays(&loaded)[0].rows;
     assert_eq!(rows.len(), 4);
     assert!(rows.iter().all(|row| row.direction == Direction::Incoming));
 }
 
 #[test]
-fn jobinfo_knows_all_pages() {
+fn jobinfo_field_supplies_total_page_count() {
     let fields = "\t\"\"\t\"\"\t\"\"\t\"anna\"\t\"\"\t9/1/1/1/12/1/3\n";
-    let log = send("08:00", "7", 2, "No carrier detected").replace('\n', fields);
+    let log = send_row("08:00", "7", 2, "No carrier detected").replace('\n', fields);
     assert_eq!(times_and_pages(&log), [(0.0, Some(9))]);
 }
 
 #[test]
-fn documents_of_one_minute_come_evenly_over_it() {
+fn arrivals_within_a_minute_are_spread_evenly() {
     let log = [
-        send("08:01", "1", 1, ""),
-        send("08:00", "2", 2, ""),
-        send("08:00", "3", 3, ""),
-        send("08:00", "4", 4, ""),
+        send_row("08:01", "1", 1, ""),
+        send_row("08:00", "2", 2, ""),
+        send_row("08:00", "3", 3, ""),
+        send_row("08:00", "4", 4, ""),
     ];
     let expected = [(0.0, Some(2)), (20.0, Some(3)), (40.0, Some(4)), (60.0, Some(1))];
     assert_eq!(times_and_pages(&log.concat()), expected);
 }
 
 #[test]
-fn ends_called_like_parts_are_those() {
+fn endpoints_map_to_entities_of_the_same_name() {
     let log = row("08:00", "SEND", "1", ["pc53@office", "fax58", ""], 1, "")
         + &row("08:01", "RECV", "f", ["fax", "pc53", "fax58"], 1, "");
     let traffic = "[[traffic]]\nxferfaxlog = \"first\"\ndocuments = \"letter\"\n";
-    let loaded = with("", traffic, &[&log]).unwrap();
+    let loaded = load_with_logs("", traffic, &[&log]).unwrap();
     for row in &replays(&loaded)[0].rows {
         assert_eq!((row.terminal, row.facsimile), (TerminalId(1), FacsimileId(1)));
     }
@@ -169,35 +181,35 @@ fn ends_called_like_parts_are_those() {
 fn rows_of_other_kinds_are_counted() {
     let call = row("07:59", "CALL", "", ["fax", "100", ""], 0, "");
     let submit = "03/30/08 08:00\tSUBMIT\t\"\"\t\"\"\t7\n";
-    let log = [&call, submit, &call, &send("08:00", "7", 1, "")].concat();
-    let loaded = with("", TRAFFIC, &[&log]).unwrap();
+    let log = [&call, submit, &call, &send_row("08:00", "7", 1, "")].concat();
+    let loaded = load_with_logs("", TRAFFIC, &[&log]).unwrap();
     let replay = replays(&loaded)[0];
     assert_eq!(replay.left_out, [("CALL", 2)]);
     assert_eq!(replay.rows[0].at, Time::ZERO + Span::from_secs(60), "the log begins with a call");
 }
 
-/// HylaFAX+ writes when a job is submitted.
+/// HylaFAX+ logs a `SUBMIT` row when a job is submitted.
 #[test]
-fn a_fax_comes_when_it_is_submitted() {
+fn fax_arrives_at_its_submission_time() {
     let submit =
         |time: &str, job: u32| format!("03/30/08 {time}\tSUBMIT\t\t\t{job}\t\"\"\tanna@host\n");
     let log = [
         submit("08:00", 7),
         submit("08:00", 8),
-        send("08:00", "7", 1, ""),
-        send("08:20", "8", 2, ""),
-        send("08:30", "9", 3, ""),
+        send_row("08:00", "7", 1, ""),
+        send_row("08:20", "8", 2, ""),
+        send_row("08:30", "9", 3, ""),
         submit("09:00", 7),
-        send("09:10", "7", 4, ""),
+        send_row("09:10", "7", 4, ""),
     ];
     let expected = [(0.0, Some(1)), (30.0, Some(2)), (1_800.0, Some(3)), (3_600.0, Some(4))];
     assert_eq!(times_and_pages(&log.concat()), expected);
 }
 
-/// A modem that has one call after the other begins none before the last is over.
+/// A modem does not start a call before its previous call has ended.
 #[test]
-fn calls_of_a_modem_follow_each_other() {
-    let short = |time: &str, job: &str| send(time, job, 1, "").replace("0:57", "0:40");
+fn calls_on_one_modem_do_not_overlap() {
+    let short = |time: &str, job: &str| send_row(time, job, 1, "").replace("0:57", "0:40");
     let other = |time: &str, job: &str| short(time, job).replace("ttyS0", "ttyS1");
     let log = short("08:00", "1") + &short("08:00", "2") + &other("08:00", "3");
     let times: Vec<_> = times_and_pages(&log).into_iter().map(|(time, _)| time).collect();
@@ -205,38 +217,39 @@ fn calls_of_a_modem_follow_each_other() {
 }
 
 #[test]
-fn who_is_no_part_of_the_scenario_is_made_as_needed() {
-    let log = send("08:00", "1", 1, "") + &row("08:01", "RECV", "f", ["fax", "100", "555"], 2, "");
-    let loaded = with("", "[[traffic]]\nxferfaxlog = \"first\"\n", &[&log]).unwrap();
+fn unknown_endpoints_get_default_stand_ins() {
+    let log =
+        send_row("08:00", "1", 1, "") + &row("08:01", "RECV", "f", ["fax", "100", "555"], 2, "");
+    let loaded = load_with_logs("", "[[traffic]]\nxferfaxlog = \"first\"\n", &[&log]).unwrap();
     let scenario = &loaded.scenario;
     for row in &replays(&loaded)[0].rows {
         assert_eq!(scenario.terminals[row.terminal.index()].name, "clients");
         assert_eq!(scenario.facsimiles[row.facsimile.index()].name, "remote");
     }
-    assert_eq!(scenario.traffic[0].redials, 0, "the log has each call");
+    assert_eq!(scenario.traffic[0].redials, 0, "the log already contains every retry");
 }
 
 #[test]
-fn logs_of_several_servers_have_one_calendar() {
+fn logs_of_several_servers_share_one_start_date() {
     let second = TRAFFIC.replace("first", "second");
-    let logs = [&*send("08:30", "1", 1, ""), &*send("08:10", "1", 1, "")];
+    let logs = [&*send_row("08:30", "1", 1, ""), &*send_row("08:10", "1", 1, "")];
     let traffic = format!("{TRAFFIC}{second}");
-    let loaded = with("", &traffic, &logs).unwrap();
-    let at = |loaded: &Loaded| {
+    let loaded = load_with_logs("", &traffic, &logs).unwrap();
+    let first_arrivals = |loaded: &LoadedScenario| {
         let minutes = |replay: &&Replay| replay.rows[0].at.as_secs_f64() / 60.0;
         replays(loaded).iter().map(minutes).collect::<Vec<_>>()
     };
     assert_eq!(loaded.scenario.start.to_string(), "Sun 08:10");
-    assert_eq!(at(&loaded), [20.0, 0.0]);
-    let loaded = with("start = \"Sun 08:00\"\n", &traffic, &logs).unwrap();
-    assert_eq!(at(&loaded), [30.0, 10.0]);
+    assert_eq!(first_arrivals(&loaded), [20.0, 0.0]);
+    let loaded = load_with_logs("start = \"Sun 08:00\"\n", &traffic, &logs).unwrap();
+    assert_eq!(first_arrivals(&loaded), [30.0, 10.0]);
     assert_eq!(loaded.scenario.date(Time::ZERO).to_string(), "03/30/08 08:00");
     assert!(loaded.explain().contains("xferfaxlog = \"second\""));
 }
 
 #[test]
-fn what_is_wrong_with_a_log_is_said_with_line_and_column() {
-    let good = send("08:00", "1", 1, "");
+fn log_errors_include_line_and_column() {
+    let good = send_row("08:00", "1", 1, "");
     let bad = good.replace("\t1\t0:57", "\tone\t0:57");
     let call = row("07:59", "CALL", "", ["fax", "100", ""], 0, "");
     let with_key = |key: &str| format!("{TRAFFIC}{key}\n");
@@ -258,6 +271,7 @@ fn what_is_wrong_with_a_log_is_said_with_line_and_column() {
         (with_key("rate = \"1 /h\""), good.clone()),
         (without("xferfaxlog"), good),
     ];
-    let said = cases.iter().map(|(traffic, log)| with("", traffic, &[log]).unwrap_err());
-    insta::assert_snapshot!(said.collect::<Vec<_>>().join("\n"));
+    let messages =
+        cases.iter().map(|(traffic, log)| load_with_logs("", traffic, &[log]).unwrap_err());
+    insta::assert_snapshot!(messages.collect::<Vec<_>>().join("\n"));
 }

@@ -34,7 +34,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// behind one that fits nowhere.
     pub(crate) fn refer_clients(&mut self, server: ServerId) {
         self.sites[server.index()].is_referral_scheduled = false;
-        let mut peers = self.peers.of(server);
+        let mut peers = self.peers.peers_of(server);
         // Skip peers that cannot make calls: they would fill up with faxes that they must hand
         // over, crowding out second copies.
         peers.retain(|&peer| {
@@ -101,7 +101,7 @@ impl<O: Observer> Simulation<'_, O> {
         if octets <= self.max_document_size(server) || !self.sites[server.index()].accepts_jobs() {
             return server;
         }
-        let peers = self.peers.of(server).into_iter();
+        let peers = self.peers.peers_of(server).into_iter();
         let large_peers = peers.filter(|&peer| octets <= self.max_document_size(peer));
         large_peers.min_by_key(|&peer| !self.sites[peer.index()].accepts_jobs()).unwrap_or(server)
     }

@@ -191,7 +191,7 @@ impl<O: Observer> Simulation<'_, O> {
             return None;
         }
         let mut first_failure = None;
-        for peer in self.peers.of(server) {
+        for peer in self.peers.peers_of(server) {
             let failure = self.failure_to_reach(server, peer)?;
             first_failure.get_or_insert(failure);
         }
@@ -204,7 +204,7 @@ impl<O: Observer> Simulation<'_, O> {
         if self.assumptions.copies < 2 || self.is_shared_queue(server) {
             return None;
         }
-        self.peers.of(server).into_iter().find_map(|peer| self.failure_to_reach(server, peer))
+        self.peers.peers_of(server).into_iter().find_map(|peer| self.failure_to_reach(server, peer))
     }
 
     /// Returns the failed part that keeps the faxes on a server's full disk from leaving it.

@@ -5,7 +5,9 @@ use super::jobs::{Direction, NewJob};
 use crate::engine::{Distribution, RandomStream, choose_weighted};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{JobOptions, Output};
-use crate::scenario::{self, Arrivals, Endpoint, LogRow, Mix, Route, Service, Stage, Traffic};
+use crate::scenario::{
+    self, Arrivals, Endpoint, LogRow, RateStage, Route, Service, Traffic, TrafficMix,
+};
 use crate::simulation::observer::Observer;
 use crate::simulation::{SimEvent, Simulation};
 use crate::units::{Span, Time};
@@ -43,7 +45,7 @@ const DEFAULT_EXPIRY: Span = Span::from_secs(3 * 3_600);
 pub(crate) fn next_poisson_arrival(
     from: Time,
     load: f64,
-    stages: &[Stage],
+    stages: &[RateStage],
     period: Option<Span>,
     stream: &mut RandomStream,
 ) -> Option<Time> {
@@ -97,7 +99,7 @@ fn sample_weighted(choices: &[(usize, f64)], stream: &mut RandomStream) -> usize
 }
 
 /// Samples the endpoints and the document type of a new job.
-fn sample_mix<'a>(mix: &'a Mix, stream: &mut RandomStream) -> (JobEndpoints<'a>, usize) {
+fn sample_mix<'a>(mix: &'a TrafficMix, stream: &mut RandomStream) -> (JobEndpoints<'a>, usize) {
     let endpoints = match &mix.route {
         Route::ToFacsimile(from, to) => {
             JobEndpoints::Outgoing(sample_uniform(from, stream), sample_uniform(to, stream))

@@ -46,7 +46,7 @@ impl<O: Observer> Simulation<'_, O> {
             let is_applicable = disturbance.effect == MessageFault::Lost || !transfer.is_document();
             if is_below_limit
                 && is_applicable
-                && disturbance.is_about(self.now, transfer.from, transfer.to)
+                && disturbance.applies_to(self.now, transfer.from, transfer.to)
             {
                 *count += 1;
                 return Some((disturbance.effect, disturbance.by));

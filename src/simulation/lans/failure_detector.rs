@@ -139,7 +139,7 @@ impl HeartbeatScheduler {
         peers: impl Iterator<Item = &'p [ServerId]>,
     ) -> Self {
         // Disturbances and pauses affect heartbeats individually, which rules out batching.
-        let has_pauses = scenario.faults.iter().any(|it| it.active && it.pauses().is_some());
+        let has_pauses = scenario.faults.iter().any(|it| it.active && it.paused_server().is_some());
         let can_batch = scenario.disturbances.is_empty() && !has_pauses;
         let Some((interval, misses)) = period.filter(|_| can_batch) else {
             return Self::default();

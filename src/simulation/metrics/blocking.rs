@@ -13,7 +13,7 @@ use super::endpoints::EndpointIndex;
 use crate::ids::ServerId;
 use crate::record::events::UnansweredCall;
 use crate::record::{CallCounts, CallStats, ExtendedMetrics};
-use crate::scenario::{Number, Scenario};
+use crate::scenario::{PhoneNumber, Scenario};
 use crate::simulation::observer::{DialAttempt, DialOutcome};
 use crate::units::Time;
 
@@ -62,7 +62,7 @@ impl CallGrouping {
             let next = numbers.len();
             numbers.entry(&number.servers).or_insert(next);
         }
-        let endpoint = |number: &Number| numbers[&number.servers[..]];
+        let endpoint = |number: &PhoneNumber| numbers[&number.servers[..]];
         let endpoints = EndpointIndex {
             terminals: terminals.map(endpoint).collect(),
             other_numbers: other_numbers

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::endpoints::EndpointIndex;
 use crate::ids::TerminalId;
 use crate::ordering::CollectByInsertion as _;
-use crate::scenario::busy_hour::{apart, busiest, steps};
+use crate::scenario::busy_hour::{busiest_hours, disjoint_hours, step_times};
 use crate::scenario::{Arrivals, Direction, Replay, Route, Scenario};
 use crate::units::Time;
 
@@ -81,9 +81,9 @@ pub(crate) struct BusyHourFinder {
 
 impl BusyHourFinder {
     pub(crate) fn new(scenario: &Scenario, endpoints: &EndpointIndex) -> Self {
-        let is_time_varying = scenario.traffic.iter().any(|it| it.active && !it.is_even());
+        let is_time_varying = scenario.traffic.iter().any(|it| it.active && !it.is_stationary());
         let mut finder = Self {
-            steps: if is_time_varying { steps(scenario) } else { Vec::new() },
+            steps: if is_time_varying { step_times(scenario) } else { Vec::new() },
             profiles: Vec::new(),
             by_endpoint: BTreeMap::new(),
             by_traffic: vec![Vec::new(); scenario.traffic.len()],
@@ -91,7 +91,7 @@ impl BusyHourFinder {
             intervals: vec![BusyIntervals::default()],
         };
         for (index, traffic) in scenario.traffic.iter().enumerate() {
-            if !traffic.active || traffic.is_even() {
+            if !traffic.active || traffic.is_stationary() {
                 continue;
             }
             match &traffic.arrivals {
@@ -100,7 +100,8 @@ impl BusyHourFinder {
                 | Arrivals::Poisson { mix, .. }
                 | Arrivals::Renewal { mix, .. }
                 | Arrivals::Sources { mix, .. } => {
-                    let profile = finder.steps.iter().map(|at| traffic.due_until(scenario, *at));
+                    let profile =
+                        finder.steps.iter().map(|at| traffic.expected_due_until(scenario, *at));
                     let profile = profile.collect();
                     let calling = |it: &TerminalId| {
                         endpoints.calling(scenario.terminals[it.index()].servers[0])
@@ -198,7 +199,7 @@ impl BusyHourFinder {
                 .zip(&self.profiles[*profile])
                 .for_each(|(sum, it)| *sum += weight * it);
         }
-        let intervals = apart(&busiest(&cumulative))
+        let intervals = disjoint_hours(&busiest_hours(&cumulative))
             .into_iter()
             .map(|(from, to)| (self.steps[from], self.steps[to]));
         self.intervals.push(BusyIntervals(intervals.collect()));

@@ -1,7 +1,7 @@
 //! Indexes the endpoints at which calls are counted.
 
 use crate::ids::{ServerId, TerminalId};
-use crate::scenario::which_number;
+use crate::scenario::dialled_number_index;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::DialAttempt;
 
@@ -32,7 +32,7 @@ impl EndpointIndex {
             return self.calling(dial.server);
         }
         let other_numbers = &self.other_numbers[dial.flow as usize];
-        match which_number(other_numbers.len(), dial.number) {
+        match dialled_number_index(other_numbers.len(), dial.number) {
             0 => self.called(dial.terminal),
             attempt => other_numbers[attempt - 1],
         }

@@ -26,7 +26,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     pub(crate) fn peers_of(&self, server: ServerId) -> Vec<ServerId> {
-        self.peers.of(server)
+        self.peers.peers_of(server)
     }
 
     /// Returns whether `server` is up and not paused.
@@ -90,7 +90,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let (first, second) = (Node::Server(first), Node::Server(second));
         let mut disturbances = self.scenario.disturbances.iter();
-        !disturbances.any(|it| it.is_about(at, first, second) || it.is_about(at, second, first))
+        !disturbances.any(|it| it.applies_to(at, first, second) || it.applies_to(at, second, first))
     }
 
     /// Returns whether everything works at time `at`, except for servers that have stopped

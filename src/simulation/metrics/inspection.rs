@@ -198,7 +198,7 @@ impl<O: Observer> Simulation<'_, O> {
         if self.is_gone_for_good(server) {
             return 0;
         }
-        let peers = self.peers.of(server);
+        let peers = self.peers.peers_of(server);
         let is_candidate = |id: ServerId| {
             id == server || peers.contains(&id) || id.index() >= self.scenario.servers.len()
         };

@@ -8,7 +8,7 @@
 use crate::record::metrics::{DEFAULT_LIMITS, span};
 use crate::record::{OnTimeCounts, ServiceLevel};
 use crate::scenario::calendar::{Clock, Moment};
-use crate::scenario::hours::Hours;
+use crate::scenario::hours::WeeklyHours;
 use crate::scenario::{Scenario, Traffic};
 use crate::simulation::faxes::jobs::{Direction, Outcome};
 use crate::simulation::observer::Settlement;
@@ -19,7 +19,7 @@ use crate::units::{Span, Time};
 pub(crate) struct OnTimeCounter {
     start: Clock,
     /// The `send-at` time and `hours` of each traffic source.
-    deferrals: Vec<(Option<Moment>, Option<Hours>)>,
+    deferrals: Vec<(Option<Moment>, Option<WeeklyHours>)>,
     from: Time,
     until: Time,
     limits: Vec<Span>,

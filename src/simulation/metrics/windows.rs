@@ -45,7 +45,8 @@ pub(crate) fn measure_probes(
     let mut observers = (&mut collectors, observer);
     let mut run = Simulation::new(scenario, &mut observers as &mut dyn Observer);
     let mut resources = None;
-    if let Some(Window { from, until }) = outage.and_then(|it| it.intersection(scenario.measured()))
+    if let Some(Window { from, until }) =
+        outage.and_then(|it| it.intersection(scenario.measured_window()))
     {
         run.run_until(from, progress)?;
         run.reset_all_metrics();

@@ -14,7 +14,9 @@ use crate::network::lan::{BridgeConfig, LanConfig};
 use crate::network::pstn::TrunkGroup;
 use crate::network::storage::Occupancy;
 use crate::protocol::{Mutant, RetryPolicy, ServerSetup};
-use crate::scenario::{BridgeSpec, FacsimileSpec, LanSpec, Name, Peers, Scenario, ServerSpec};
+use crate::scenario::{
+    BridgeSpec, FacsimileSpec, LanSpec, Name, PeerTopology, Scenario, ServerSpec,
+};
 use crate::simulation::faxes::backlog::Backlog;
 use crate::simulation::faxes::jobs::JournalPin;
 use crate::simulation::faxes::references::JobRef;
@@ -194,11 +196,11 @@ pub(crate) fn node_setup(id: ServerId, peers: Vec<ServerId>, scenario: &Scenario
 pub(crate) fn node_setups(
     scenario: &Scenario,
     rules: &Rules,
-    peers: &Peers<'_>,
+    peers: &PeerTopology<'_>,
 ) -> Vec<ServerSetup> {
     let knows_peers = rules.assumptions().knows_peers;
     let ids = (0..scenario.servers.len()).map(ServerId::from);
-    let peers = |id| if knows_peers { peers.of(id) } else { Vec::new() };
+    let peers = |id| if knows_peers { peers.peers_of(id) } else { Vec::new() };
     ids.map(|id| node_setup(id, peers(id), scenario)).collect()
 }
 

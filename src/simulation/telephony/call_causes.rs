@@ -38,7 +38,7 @@ impl<O: Observer> Simulation<'_, O> {
             return;
         }
         let job = self.faxes.get(id);
-        let hunt_group = &self.scenario.number_called(job.flow, job.terminal, job.dials).servers;
+        let hunt_group = &self.scenario.dialled_number(job.flow, job.terminal, job.dials).servers;
         let mut skipped = hunt_group.iter().take_while(|&&server| server != answering);
         if let Some(part) = skipped.find_map(|&server| self.failure_to_answer(server)) {
             self.faxes.get_mut(id).attribution.affected_by = Some(part);
@@ -138,7 +138,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// it, if any.
     fn obstacle_to_answer(&self, id: JobId, first_server: ServerId) -> (Obstacle, Option<Part>) {
         let job = self.faxes.get(id);
-        let hunt_group = &self.scenario.number_called(job.flow, job.terminal, job.dials).servers;
+        let hunt_group = &self.scenario.dialled_number(job.flow, job.terminal, job.dials).servers;
         let failed = hunt_group.iter().find_map(|&server| self.failure_to_answer(server));
         let alternatives = if self.assumptions.one_dispatcher {
             self.servers_starting_with(hunt_group).skip(hunt_group.len()).collect()

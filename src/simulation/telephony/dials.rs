@@ -48,7 +48,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns the outcome of an incoming call that no server answered.
     pub(crate) fn unanswered_dial_outcome(&self, id: JobId) -> DialOutcome {
         let job = self.faxes.get(id);
-        let hunt_group = &self.scenario.number_called(job.flow, job.terminal, job.dials).servers;
+        let hunt_group = &self.scenario.dialled_number(job.flow, job.terminal, job.dials).servers;
         let best_outcome = |servers: &[ServerId]| {
             servers
                 .iter()

@@ -42,7 +42,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns the peers of `server` that accept jobs, in the order in which the client or caller
     /// of job `id` tries them. The starting point is random for each job.
     pub(crate) fn failover_peers(&self, server: ServerId, id: JobId) -> Vec<ServerId> {
-        let mut peers = self.peers.of(server);
+        let mut peers = self.peers.peers_of(server);
         peers.retain(|peer| self.sites[peer.index()].accepts_jobs());
         if peers.len() > 1 {
             let first = self
@@ -115,7 +115,7 @@ impl<O: Observer> Simulation<'_, O> {
         without_channel: &mut Option<ServerId>,
     ) -> Result<(ServerId, u32), ServerId> {
         let job = self.faxes.get(id);
-        let number = self.scenario.number_called(job.flow, job.terminal, job.dials);
+        let number = self.scenario.dialled_number(job.flow, job.terminal, job.dials);
         for &server in &number.servers {
             if let Some(line) = self.try_seize_incoming_line(server, (id, call_id), without_channel)
             {

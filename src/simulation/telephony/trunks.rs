@@ -7,7 +7,7 @@ use crate::engine::{Distribution, RandomStream, RandomStreams};
 use crate::ids::{JobId, ServerId, TrunkId};
 use crate::network::gauge::TimeWeighted;
 use crate::protocol::{CallEnd, Input, Output, Part};
-use crate::scenario::{Scenario, Stage, WhenFull};
+use crate::scenario::{RateStage, Scenario, WhenFull};
 use crate::simulation::faxes::traffic::next_poisson_arrival;
 use crate::simulation::observer::{Observer, TraceEvent};
 use crate::simulation::{FollowUp, SimEvent, Simulation};
@@ -83,7 +83,7 @@ struct Trunk {
 /// The arrival process of a trunk's non-fax calls.
 #[derive(Debug)]
 struct BackgroundCalls {
-    stages: Vec<Stage>,
+    stages: Vec<RateStage>,
     period: Option<Span>,
     stream: RandomStream,
 }
@@ -142,10 +142,12 @@ impl TrunkTable {
             next_server: 0,
             used: [0; 3],
             is_up: true,
-            background: spec.other_calls(scenario.start).map(|(stages, period)| BackgroundCalls {
-                stages,
-                period,
-                stream: streams.stream(&format!("other calls {}", spec.name)),
+            background: spec.background_stages(scenario.start).map(|(stages, period)| {
+                BackgroundCalls {
+                    stages,
+                    period,
+                    stream: streams.stream(&format!("other calls {}", spec.name)),
+                }
             }),
             busy: TimeWeighted::default(),
             all_busy: TimeWeighted::default(),
@@ -456,7 +458,8 @@ impl<O: Observer> Simulation<'_, O> {
             if self.assumptions.has_queue || self.assumptions.one_dispatcher {
                 servers().any(can_call)
             } else {
-                self.assumptions.knows_peers && self.peers.of(server).into_iter().any(can_call)
+                self.assumptions.knows_peers
+                    && self.peers.peers_of(server).into_iter().any(can_call)
             }
         };
         let cut_off = servers()

@@ -8,7 +8,7 @@ use super::plan::Network;
 use super::shrink::Breach;
 use super::trial::{self, Trial};
 use crate::experiment::in_order;
-use crate::scenario::Problem;
+use crate::scenario::ScenarioError;
 use crate::verify::invariants::Violation;
 
 /// Of so many passing runs, one is repeated.
@@ -67,7 +67,7 @@ pub fn run(
     network: &Network,
     effort: Effort,
     go_on: &mut dyn FnMut(&Outcome) -> bool,
-) -> Result<Outcome, Problem> {
+) -> Result<Outcome, ScenarioError> {
     let Effort { seed, runs, threads, only_first } = effort;
     let mut outcome = Outcome::default();
     while outcome.runs < runs && go_on(&outcome) && (!only_first || outcome.broken.is_empty()) {
@@ -92,7 +92,7 @@ pub fn run(
 }
 
 /// The run of one seed, and whether it was repeated.
-fn one(network: &Network, seed: u64) -> Result<(Trial, bool), Problem> {
+fn one(network: &Network, seed: u64) -> Result<(Trial, bool), ScenarioError> {
     let mut trial = breach(network, seed)?.trial;
     let twice = trial.broken.is_some() || seed.is_multiple_of(TWICE);
     if twice {
@@ -109,7 +109,7 @@ fn one(network: &Network, seed: u64) -> Result<(Trial, bool), Problem> {
 }
 
 /// The plan of one seed, and its run.
-pub fn breach(network: &Network, seed: u64) -> Result<Breach, Problem> {
+pub fn breach(network: &Network, seed: u64) -> Result<Breach, ScenarioError> {
     let plan = chance::plan(network, seed);
     let trial = trial::run(network, &plan)?;
     Ok(Breach { plan, trial })

@@ -8,7 +8,7 @@ use super::plan::{Action, Kind, Network, Plan};
 use super::random::Dice;
 use super::{situations, trial};
 use crate::engine::RandomStreams;
-use crate::scenario::{Problem, Scenario};
+use crate::scenario::{Scenario, ScenarioError};
 use crate::systems::Rules;
 use crate::units::{Span, Time};
 
@@ -167,7 +167,12 @@ fn stops_within_steps(scenario: &Scenario, seed: u64) -> Vec<Action> {
 
 /// Adds `count` random actions after those of a plan, and makes the run long enough for them. Fails
 /// if the plan makes no valid scenario of the network.
-pub fn tail(network: &Network, plan: &mut Plan, seed: u64, count: u32) -> Result<(), Problem> {
+pub fn tail(
+    network: &Network,
+    plan: &mut Plan,
+    seed: u64,
+    count: u32,
+) -> Result<(), ScenarioError> {
     let calm = trial::calm_from(&network.with(plan)?);
     plan.length = plan.length.max(calm.since(Time::ZERO) + LENGTH);
     let begin = calm.as_nanos() / 1_000_000;

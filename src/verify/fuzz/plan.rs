@@ -6,7 +6,7 @@ use std::{fmt, iter};
 
 use toml::{Table, Value};
 
-use crate::scenario::{self, Loaded, NetworkHead, Overrides, Problem, Scenario};
+use crate::scenario::{self, LoadedScenario, NetworkHeader, Overrides, Scenario, ScenarioError};
 use crate::units::Span;
 
 /// The network that plans act on: a scenario without its traffic and its faults.
@@ -35,7 +35,7 @@ const OF_PLANS: [&str; 10] = [
 
 impl Network {
     /// The network of a scenario.
-    pub fn new(name: &str, loaded: &Loaded) -> Self {
+    pub fn new(name: &str, loaded: &LoadedScenario) -> Self {
         let mut base: Table = toml::from_str(&loaded.to_toml()).expect("what was read is TOML");
         for key in OF_PLANS {
             base.remove(key);
@@ -65,7 +65,7 @@ impl Network {
     }
 
     /// The scenario that a plan makes of this network.
-    pub fn with(&self, plan: &Plan) -> Result<Scenario, Problem> {
+    pub fn with(&self, plan: &Plan) -> Result<Scenario, ScenarioError> {
         let loaded = scenario::parse(&self.name, &self.text(plan, ""), &Overrides::default())?;
         Ok(loaded.scenario)
     }
@@ -119,7 +119,7 @@ impl Plan {
     /// actions, one a line.
     pub fn log(&self, scenario: &str, set: &[String]) -> String {
         let (scenario, set) = (scenario.to_owned(), set.to_vec());
-        let head = NetworkHead { scenario, set, seed: self.seed, length: self.length };
+        let head = NetworkHeader { scenario, set, seed: self.seed, length: self.length };
         let lines = self.actions.iter().map(|action| format!("{action}\n"));
         iter::once(head.to_string()).chain(lines).collect()
     }

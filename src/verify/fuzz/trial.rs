@@ -9,7 +9,7 @@ use super::monitor::Monitor;
 use super::plan::{Network, Plan};
 use super::watch::Watch;
 use crate::engine::Digest;
-use crate::scenario::{Arrivals, Problem, Scenario, Traffic, When};
+use crate::scenario::{Arrivals, FaultSchedule, Scenario, ScenarioError, Traffic};
 use crate::simulation::Simulation;
 use crate::units::{Span, Time};
 use crate::verify::invariants::Violation;
@@ -35,7 +35,7 @@ pub struct Trial {
 }
 
 /// Runs a plan on a network. Fails if the plan makes no valid scenario of it.
-pub fn run(network: &Network, plan: &Plan) -> Result<Trial, Problem> {
+pub fn run(network: &Network, plan: &Plan) -> Result<Trial, ScenarioError> {
     Ok(run_scenario(&network.with(plan)?))
 }
 
@@ -57,7 +57,7 @@ pub fn run_whole(scenario: &Scenario) -> Trial {
             && !scenario
                 .faults
                 .iter()
-                .any(|it| it.active && matches!(it.when, When::Random { .. }));
+                .any(|it| it.active && matches!(it.when, FaultSchedule::Random { .. }));
         if has_end { judge(run, monitor, scenario) } else { Ok(()) }
     })
 }
@@ -143,13 +143,13 @@ pub(super) fn calm_from(scenario: &Scenario) -> Time {
         Arrivals::Poisson { .. } | Arrivals::Renewal { .. } | Arrivals::Sources { .. } => None,
     });
     let faults = scenario.faults.iter().filter_map(|fault| match &fault.when {
-        When::At { instants, repair_after } => {
+        FaultSchedule::At { instants, repair_after } => {
             Some(*instants.last()? + repair_after.unwrap_or(Span::ZERO))
         }
-        When::Between { latest, repair_after, .. } => {
+        FaultSchedule::Between { latest, repair_after, .. } => {
             Some(*latest + repair_after.unwrap_or(Span::ZERO))
         }
-        When::Random { .. } | When::Outputs { .. } => None,
+        FaultSchedule::Random { .. } | FaultSchedule::Outputs { .. } => None,
     });
     let drains = scenario.drains.iter().map(|drain| drain.at + drain.r#for);
     let disturbances = scenario.disturbances.iter().map(|it| it.at + it.r#for + it.by);

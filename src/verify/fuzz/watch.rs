@@ -7,7 +7,7 @@ use super::marks::{Marker, Marks, Situation};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Delivery, Guarantees, Node};
 use crate::record::events::{Annotation, AnnotationKind};
-use crate::scenario::{Part, Scenario, When};
+use crate::scenario::{FaultSchedule, Part, Scenario};
 use crate::simulation::{Direction, Observer, Outcome, Simulation, TraceEvent};
 use crate::systems::Rules;
 use crate::units::{Span, Time};
@@ -81,10 +81,9 @@ impl Watch {
             calls: BTreeMap::new(),
             takes_back_dials: rules.is_some_and(|rules| rules.assumptions().takes_back_dials),
             have_left: BTreeSet::new(),
-            may_lose_dials: scenario
-                .faults
-                .iter()
-                .any(|it| matches!(it.when, When::Outputs { .. }) || it.pauses().is_some()),
+            may_lose_dials: scenario.faults.iter().any(|it| {
+                matches!(it.when, FaultSchedule::Outputs { .. }) || it.paused_server().is_some()
+            }),
             has_single_copies: false,
             all_lost: Vec::new(),
             last_change: Time::ZERO,

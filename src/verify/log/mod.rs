@@ -13,7 +13,7 @@ use self::shape::Wrong;
 use super::invariants::Violation;
 use super::replay::Replay;
 use super::world::{Action, Budget, Offered, Setting};
-use crate::scenario::{ActionLog, LogBudget, LogHead, LogLine, Problem};
+use crate::scenario::{ActionLog, LogBudget, LogHeader, LogLine, ScenarioError};
 
 /// Where a log begins.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,8 +60,8 @@ impl Taken {
 
 impl Start {
     /// Reads the head of a log.
-    pub fn read(log: &ActionLog) -> Result<Self, Problem> {
-        let LogHead { rules, servers, lines, room, dials, jobs, tidied, budget } = log.head()?;
+    pub fn read(log: &ActionLog) -> Result<Self, ScenarioError> {
+        let LogHeader { rules, servers, lines, room, dials, jobs, tidied, budget } = log.head()?;
         let job = |(number, job): (usize, &String)| {
             let wrong = |what: &str| log.problem_of_job(number, format!("invalid job; {what}"));
             let offered: Offered = job.parse().map_err(wrong)?;
@@ -81,13 +81,13 @@ impl Start {
         Ok(Self { setting, tidied })
     }
 
-    fn head(&self) -> LogHead {
+    fn head(&self) -> LogHeader {
         let Setting { rules, servers, lines, room, attempts: dials, ref jobs, budget } =
             self.setting;
         let Budget { losses, doubles, stops, deaths, failures, storages } = budget;
         let budget = LogBudget { losses, doubles, stops, deaths, failures, storages };
         let jobs = jobs.iter().map(ToString::to_string).collect();
-        LogHead { rules, servers, lines, room, dials, jobs, tidied: self.tidied, budget }
+        LogHeader { rules, servers, lines, room, dials, jobs, tidied: self.tidied, budget }
     }
 }
 
@@ -145,7 +145,7 @@ impl Line {
 
     /// Reads a line of a log, if it is written as an action of this world can be. The action may
     /// still be unable to happen.
-    pub fn read(log: &ActionLog, line: &LogLine, setting: &Setting) -> Result<Self, Problem> {
+    pub fn read(log: &ActionLog, line: &LogLine, setting: &Setting) -> Result<Self, ScenarioError> {
         let wrong = |(octets, message): Wrong| log.problem_of_line(line, octets, message);
         let read = Self::parse(&line.text).map_err(wrong)?;
         shape::check(&read.action, setting).map_err(wrong)?;

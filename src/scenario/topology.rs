@@ -1,19 +1,19 @@
-//! The parts of the network as a scenario file describes them: LANs, bridges, FAX servers,
-//! terminals, facsimiles. Knows their keys and defaults, never how they behave.
+//! The scenario sections that describe the network: LANs, bridges, fax servers, terminals and
+//! facsimiles.
 
 use serde_json::Value as Json;
 
-use super::hours::{Hours, hours};
+use super::error::ScenarioError;
+use super::hours::{WeeklyHours, hours};
 use super::names::Name;
-use super::numbers::{Number, number};
-use super::problem::Problem;
-use super::reader::Reader;
-use super::section::section;
-use super::shape::{
-    List, Shape, WithUnit, boolean, chance, displayed, dots_per_inch, factor, in_order, instant,
-    list, name, once_each, one_or_many, part_of_one, quantity, record, share, time_distribution,
-    whole,
+use super::parsers::{
+    ListParser, QuantityParser, ValueParser, boolean, check_ascending, choice_of, dots_per_inch,
+    float, fraction_below_one, inline_table, instant, integer, list, name, one_or_many,
+    positive_fraction, probability, quantity, reject_duplicates, time_distribution,
 };
+use super::phone_numbers::{PhoneNumber, phone_number};
+use super::reader::ScenarioReader;
+use super::section::section;
 use super::tree::{Node, Table, Value};
 use crate::engine::Distribution;
 use crate::ids::{LanId, ServerId};
@@ -26,7 +26,7 @@ section! {
     pub struct LanSpec => Self, check_lan {
         /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
         /// Default: one, called `NAME`.
-        count: Option<u32> = whole(1, 10_000), optional;
+        count: Option<u32> = integer(1, 10_000), optional;
         /// Transfers of any size take no time, as queueing theory assumes. The other keys are then
         /// ignored, and no bridge can join this LAN.
         ideal: bool = boolean(), default "false";
@@ -34,18 +34,18 @@ section! {
         rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""10 Mbit/s""#;
         /// Fraction of the bandwidth that carries payload. The default is for full TCP segments on
         /// Ethernet: 2 x 1,460 bytes in 2 x 1,538, plus an acknowledgement of 84.
-        efficiency: f64 = share(), default "0.92";
+        efficiency: f64 = positive_fraction(), default "0.92";
         /// One-way latency of a frame, end to end.
         delay: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
         /// Background load: the fraction of the bandwidth that other stations use from each time
         /// on. Zero before the first entry.
-        other_traffic: Vec<OtherTraffic> = list(record::<OtherTraffic>()), default "[]";
+        other_traffic: Vec<OtherTraffic> = list(inline_table::<OtherTraffic>()), default "[]";
         /// The LAN counts as congested when a new transfer would get less than this fraction of the
         /// bandwidth.
-        congested_below: f64 = share(), default "0.02";
+        congested_below: f64 = positive_fraction(), default "0.02";
         /// The LAN counts as clear when a new transfer would get more than this fraction of the
         /// bandwidth.
-        clear_above: f64 = share(), default "0.05";
+        clear_above: f64 = positive_fraction(), default "0.05";
         /// How long it must stay below `congested-below` to count as congested.
         congested_after: Span = quantity("0 s", "1 d"), default r#""2 s""#;
         /// How long it must stay above `clear-above` to count as clear again.
@@ -59,7 +59,7 @@ section! {
         /// Start time.
         at: Time = instant(), required;
         /// Fraction of the LAN's bandwidth in use, less than 1.
-        load: f64 = part_of_one(), required;
+        load: f64 = fraction_below_one(), required;
     }
 }
 
@@ -80,7 +80,7 @@ section! {
     pub struct ServerSpec => Self, check_server {
         /// Number of identical servers, for capacity or redundancy: `count = 3` turns `NAME` into
         /// `NAME1`, `NAME2` and `NAME3`. Default: one, called `NAME`.
-        count: Option<u32> = whole(1, 10_000), optional;
+        count: Option<u32> = integer(1, 10_000), optional;
         /// Its LAN. Default: the only one.
         lan: Name<LanId> = name(), filled;
         /// The peers that it shares load with, in this order. Default: all other servers.
@@ -92,14 +92,14 @@ section! {
         /// as the waiting time worth spending to avoid it.
         call_cost: Span = quantity("0 s", "30 d"), default r#""0 s""#;
         /// Lines (ports) to the PSTN. Too few cause blocking and a backlog.
-        lines: u32 = whole(1, 10_000), default "1";
+        lines: u32 = integer(1, 10_000), default "1";
         /// Idle lines reserved for its own clients: it takes over a fax only while more are idle
         /// (trunk reservation).
-        own_lines: u32 = whole(0, 10_000), default "0";
+        own_lines: u32 = integer(0, 10_000), default "0";
         /// Maximum backlog of faxes waiting for a line. A further fax is rejected at once, unless
         /// the policy is `patent` and a peer that was asked can queue it. Default: unlimited.
         /// Ignored by `shared-queue` and `ideal-pool`.
-        waiting_room: Option<u32> = whole(0, 1_000_000), optional;
+        waiting_room: Option<u32> = integer(0, 1_000_000), optional;
         /// Size of its spool disk.
         storage: Octets = quantity("1 B", "1000000 GiB"), default r#""20 MiB""#;
         /// The spool counts as full when free space is at or below this.
@@ -112,72 +112,75 @@ section! {
         storage_rate: Option<BitRate> = quantity("1 kbit/s", "1000 Gbit/s"), optional;
         /// Speed of its clock; 1 is exact. It scales all its timeouts, but not times of day such as
         /// `send-at`.
-        clock: f64 = factor(0.1, 10.0), default "1";
+        clock: f64 = float(0.1, 10.0), default "1";
         /// The fastest mode of its fax modem.
-        modem: Modem = displayed(&Modem::ALL), default r#""14400 V.17""#;
+        modem: Modem = choice_of(&Modem::ALL), default r#""14400 V.17""#;
         /// Whether it supports error correction mode (T.30 Annex A).
         ecm: bool = boolean(), default "true";
         /// Retry limit: maximum call attempts per outbound fax. This and the next four keys have
         /// HylaFAX's defaults.
-        dials: u32 = whole(1, 1_000), default "12";
+        dials: u32 = integer(1, 1_000), default "12";
         /// Retry limit: maximum calls per fax that connect and then drop.
-        tries: u32 = whole(1, 1_000), default "3";
+        tries: u32 = integer(1, 1_000), default "3";
         /// Retry interval after a busy signal. This and the next two keys can be lists with one
         /// interval per attempt; the last one repeats.
-        redial_after_busy: Span = first_pause(), default r#""180 s""#;
+        redial_after_busy: Span = first_interval(), default r#""180 s""#;
         /// Retry interval after an unanswered call.
-        redial_after_no_answer: Span = first_pause(), default r#""300 s""#;
+        redial_after_no_answer: Span = first_interval(), default r#""300 s""#;
         /// Retry interval after a dropped call.
-        redial_after_broken: Span = first_pause(), default r#""60 s""#;
+        redial_after_broken: Span = first_interval(), default r#""60 s""#;
     } with {
         /// All pauses where a list gives them.
-        pauses: Pauses,
+        pauses: RetryIntervals,
     }
 }
 
-/// The pauses before a document is dialled again, dial by dial; none where they are all the same.
+/// The retry interval after each call attempt, by outcome. A list is empty if a single interval
+/// applies to all attempts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Pauses {
-    /// After a call that found the facsimile busy.
+pub struct RetryIntervals {
+    /// Intervals after a busy signal.
     pub after_busy: Vec<Span>,
-    /// After a call that nobody answered.
+    /// Intervals after an unanswered call.
     pub after_no_answer: Vec<Span>,
-    /// After a call that broke off.
+    /// Intervals after a dropped call.
     pub after_broken: Vec<Span>,
 }
 
-impl Pauses {
-    /// The pause after this dial, counted from 1, which ended so; `None` where they are all the same.
-    pub fn after(&self, end: CallEnd, dial: u32) -> Option<Span> {
-        let pauses = match end {
+impl RetryIntervals {
+    /// Returns the retry interval after the 1-based `attempt`, whose outcome was `end`. The last
+    /// interval of a list repeats. Returns `None` if a single interval applies to all attempts.
+    pub fn after(&self, end: CallEnd, attempt: u32) -> Option<Span> {
+        let intervals = match end {
             CallEnd::Busy => &self.after_busy,
             CallEnd::NoAnswer => &self.after_no_answer,
             _ => &self.after_broken,
         };
-        pauses.get(dial.saturating_sub(1) as usize).or(pauses.last()).copied()
+        intervals.get(attempt.saturating_sub(1) as usize).or(intervals.last()).copied()
     }
 }
 
-/// The first of one or several pauses.
-struct FirstPause(List<WithUnit<Span>>);
+/// Accepts one retry interval or a list, and yields the first. [`check_server`] reads the full
+/// list.
+struct FirstIntervalParser(ListParser<QuantityParser<Span>>);
 
-fn first_pause() -> FirstPause {
-    FirstPause(one_or_many(quantity("1 s", "30 d")))
+fn first_interval() -> FirstIntervalParser {
+    FirstIntervalParser(one_or_many(quantity("1 s", "30 d")))
 }
 
-impl Shape for FirstPause {
+impl ValueParser for FirstIntervalParser {
     type Output = Span;
 
     fn schema(&self) -> Json {
         self.0.schema()
     }
 
-    fn wanted(&self) -> String {
-        self.0.wanted()
+    fn expected(&self) -> String {
+        self.0.expected()
     }
 
-    fn read(&self, node: &Node, reader: &Reader) -> Result<Span, Problem> {
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Span, ScenarioError> {
         Ok(self.0.read(node, reader)?[0])
     }
 }
@@ -187,7 +190,7 @@ section! {
     pub(super) struct TerminalKeys => TerminalSpec, resolve_terminal {
         /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
         /// Default: one, called `NAME`.
-        count: Option<u32> = whole(1, 10_000), optional;
+        count: Option<u32> = integer(1, 10_000), optional;
         /// The client's LAN. Default: that of its server.
         lan: Name<LanId> = name(), filled;
         /// The only server that the client uses. With the policy `hardened` it can be a failover
@@ -196,7 +199,7 @@ section! {
         server: Vec<Name<ServerId>> = one_or_many(name::<ServerId>()), filled;
         /// The server or hunt group whose number is dialled for the client's inbound faxes.
         /// Default: its own server.
-        number: Option<Number> = number(), optional;
+        number: Option<PhoneNumber> = phone_number(), optional;
         /// Time from the notification of a fax to the client's request to view it.
         read_after: Distribution = time_distribution(), default r#""5 min""#;
         /// Timeout after which the client repeats an unanswered request.
@@ -211,23 +214,23 @@ section! {
     }
 }
 
-/// A client of a FAX server: a PC or workstation (52 to 55).
+/// A client of a fax server: a PC or workstation (52 to 55 in the patent).
 #[derive(Clone, Debug, PartialEq)]
 pub struct TerminalSpec {
-    /// The LAN it is on.
+    /// The LAN that the terminal is attached to.
     pub lan: Name<LanId>,
-    /// Its own server, and those to which it turns, with the rules `hardened`, when the ones
-    /// before are down or drained.
+    /// The terminal's primary server, followed by its failover servers. Under the `hardened`
+    /// policy, the terminal uses the first one that is neither down nor drained.
     pub servers: Vec<ServerId>,
-    /// The number that is called with documents for it.
-    pub number: Number,
-    /// From the notice that a document has come to the request to see it.
+    /// The number that callers dial to send a fax to this terminal.
+    pub number: PhoneNumber,
+    /// The time from the notification of a fax to the request to view it.
     pub read_after: Distribution,
-    /// How long after an unanswered request it asks again.
+    /// The timeout after which the terminal repeats an unanswered request.
     pub ask_again_after: Span,
-    /// How often it asks what has come for it, if it does.
+    /// The interval at which the terminal polls for new faxes, if it polls.
     pub search_every: Option<Span>,
-    /// The resolution that images for it are scaled to, if they are.
+    /// The resolution that images are scaled to for this terminal, if any.
     pub resolution: Option<DotsPerInch>,
 }
 
@@ -236,26 +239,26 @@ section! {
     pub struct FacsimileSpec => Self, check_facsimile {
         /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
         /// Default: one, called `NAME`.
-        count: Option<u32> = whole(1, 10_000), optional;
+        count: Option<u32> = integer(1, 10_000), optional;
         /// Its fastest modem mode.
-        modem: Modem = displayed(&Modem::ALL), default r#""9600 V.29""#;
+        modem: Modem = choice_of(&Modem::ALL), default r#""9600 V.29""#;
         /// Whether it supports error correction mode (T.30 Annex A).
         ecm: bool = boolean(), default "false";
         /// Its best encoding. MMR needs `ecm = true`.
-        coding: Coding = displayed(&Coding::ALL), default r#""MH""#;
+        coding: Coding = choice_of(&Coding::ALL), default r#""MH""#;
         /// Its number of lines.
-        lines: u32 = whole(1, 10_000), default "1";
+        lines: u32 = integer(1, 10_000), default "1";
         /// When it is switched on, such as "Mon-Fri 08:00-18:00". At other times it does not
         /// answer, and its own faxes wait. Default: always.
-        hours: Option<Hours> = hours(), optional;
+        hours: Option<WeeklyHours> = hours(), optional;
         /// Probability that it is busy with a third party's call (far-end busy).
-        busy: f64 = chance(), default "0";
+        busy: f64 = probability(), default "0";
         /// Probability that a call is not answered.
-        no_answer: f64 = chance(), default "0";
+        no_answer: f64 = probability(), default "0";
         /// Probability that a call to or from it drops between the answer and the first page.
-        fails_before_page: f64 = chance(), default "0";
+        fails_before_page: f64 = probability(), default "0";
         /// Probability per page that the call drops during that page.
-        fails_in_page: f64 = chance(), default "0";
+        fails_in_page: f64 = probability(), default "0";
         /// Whether its retry after a dropped call sends only the remaining pages. Otherwise it
         /// restarts from the first page.
         resumes: bool = boolean(), default "false";
@@ -265,23 +268,31 @@ section! {
     }
 }
 
-fn check_lan(lan: LanSpec, table: &Table, reader: &Reader) -> Result<LanSpec, Problem> {
+fn check_lan(
+    lan: LanSpec,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<LanSpec, ScenarioError> {
     if lan.clear_above <= lan.congested_below {
         let message = format!(
             "`clear-above` ({}) must be greater than `congested-below` ({})",
             lan.clear_above, lan.congested_below
         );
-        return Err(reader.problem_of_keys(table, &["clear-above", "congested-below"], &message));
+        return Err(reader.error_at_keys(table, &["clear-above", "congested-below"], &message));
     }
     if let Some(node) = table.get("other-traffic") {
         let instants: Vec<_> = lan.other_traffic.iter().map(|change| change.at).collect();
-        in_order(&instants, node, reader)?;
+        check_ascending(&instants, node, reader)?;
     }
     Ok(lan)
 }
 
-fn check_bridge(bridge: BridgeSpec, table: &Table, reader: &Reader) -> Result<BridgeSpec, Problem> {
-    once_each(&bridge.joins, "joins", table, reader)?;
+fn check_bridge(
+    bridge: BridgeSpec,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<BridgeSpec, ScenarioError> {
+    reject_duplicates(&bridge.joins, "joins", table, reader)?;
     let lans = reader.root.table("lans");
     let is_ideal = |lan: &&Name<LanId>| {
         let lan = lans.and_then(|lans| lans.table(&lan.to_string()));
@@ -291,7 +302,7 @@ fn check_bridge(bridge: BridgeSpec, table: &Table, reader: &Reader) -> Result<Br
     if let Some(lan) = bridge.joins.iter().find(is_ideal) {
         let message =
             format!("`{lan}` is an ideal LAN and cannot be bridged; merge the LANs into one");
-        return Err(reader.problem_of_keys(table, &["joins"], &message));
+        return Err(reader.error_at_keys(table, &["joins"], &message));
     }
     Ok(bridge)
 }
@@ -299,19 +310,19 @@ fn check_bridge(bridge: BridgeSpec, table: &Table, reader: &Reader) -> Result<Br
 fn check_server(
     mut server: ServerSpec,
     table: &Table,
-    reader: &Reader,
-) -> Result<ServerSpec, Problem> {
-    let pauses = |key: &str| match table.get(key) {
-        Some(node) if matches!(node.value, Value::List(_)) => first_pause().0.read(node, reader),
+    reader: &ScenarioReader,
+) -> Result<ServerSpec, ScenarioError> {
+    let read_intervals = |key: &str| match table.get(key) {
+        Some(node) if matches!(node.value, Value::List(_)) => first_interval().0.read(node, reader),
         _ => Ok(Vec::new()),
     };
-    server.pauses = Pauses {
-        after_busy: pauses("redial-after-busy")?,
-        after_no_answer: pauses("redial-after-no-answer")?,
-        after_broken: pauses("redial-after-broken")?,
+    server.pauses = RetryIntervals {
+        after_busy: read_intervals("redial-after-busy")?,
+        after_no_answer: read_intervals("redial-after-no-answer")?,
+        after_broken: read_intervals("redial-after-broken")?,
     };
     if let Some(peers) = &server.peers {
-        once_each(peers, "peers", table, reader)?;
+        reject_duplicates(peers, "peers", table, reader)?;
     }
     if server.low_water <= server.storage {
         return Ok(server);
@@ -320,37 +331,37 @@ fn check_server(
         "`low-water` ({}) must not exceed `storage` ({})",
         server.low_water, server.storage
     );
-    Err(reader.problem_of_keys(table, &["low-water", "storage"], &message))
+    Err(reader.error_at_keys(table, &["low-water", "storage"], &message))
 }
 
 fn resolve_terminal(
     keys: TerminalKeys,
     table: &Table,
-    reader: &Reader,
-) -> Result<TerminalSpec, Problem> {
-    once_each(&keys.server, "server", table, reader)?;
+    reader: &ScenarioReader,
+) -> Result<TerminalSpec, ScenarioError> {
+    reject_duplicates(&keys.server, "server", table, reader)?;
     let TerminalKeys { lan, server, number, read_after, .. } = keys;
     let TerminalKeys { ask_again_after, search_every, resolution, .. } = keys;
     let servers: Vec<_> = server.iter().map(Name::id).collect();
-    let number = number.unwrap_or_else(|| Number { servers: vec![servers[0]] });
+    let number = number.unwrap_or_else(|| PhoneNumber { servers: vec![servers[0]] });
     Ok(TerminalSpec { lan, servers, number, read_after, ask_again_after, search_every, resolution })
 }
 
 fn check_facsimile(
     facsimile: FacsimileSpec,
     table: &Table,
-    reader: &Reader,
-) -> Result<FacsimileSpec, Problem> {
+    reader: &ScenarioReader,
+) -> Result<FacsimileSpec, ScenarioError> {
     if facsimile.busy + facsimile.no_answer > 1.0 {
         let message = format!(
             "the sum of `busy` ({}) and `no-answer` ({}) must not exceed 1",
             facsimile.busy, facsimile.no_answer
         );
-        return Err(reader.problem_of_keys(table, &["no-answer", "busy"], &message));
+        return Err(reader.error_at_keys(table, &["no-answer", "busy"], &message));
     }
     if facsimile.coding != Coding::Mmr || facsimile.ecm {
         return Ok(facsimile);
     }
     let message = "MMR needs error correction mode (T.30); set `ecm = true` or `coding = \"MR\"`";
-    Err(reader.problem_of_keys(table, &["coding"], message))
+    Err(reader.error_at_keys(table, &["coding"], message))
 }

@@ -1,14 +1,15 @@
 //! The names of the built-in selection strategies.
 
-/// The name of a choice, and of the rules that make it.
+/// Pairs each strategy name with the full names of the two policies that can use it.
 macro_rules! with_choices {
     ($($choose:literal),*) => {
         [$(($choose, [concat!("seed/", $choose), concat!("hardened/", $choose)])),*]
     };
 }
 
-/// How helpers may be picked, by name.
-pub(super) const CHOICES: [(&str, [&str; 2]); 10] = with_choices![
+/// The built-in strategies for selecting a helper, each with its `seed/` and `hardened/` policy
+/// name.
+pub(super) const STRATEGIES: [(&str, [&str; 2]); 10] = with_choices![
     "first-offer",
     "nearest",
     "most-free",
@@ -21,7 +22,6 @@ pub(super) const CHOICES: [(&str, [&str; 2]); 10] = with_choices![
     "gossip"
 ];
 
-/// Whether a way of picking a helper that needs no policy has this name.
-pub(super) fn is_choice(name: &str) -> bool {
-    CHOICES.iter().any(|(choice, _)| *choice == name)
+pub(super) fn is_builtin_strategy(name: &str) -> bool {
+    STRATEGIES.iter().any(|(strategy, _)| *strategy == name)
 }

@@ -1,14 +1,14 @@
-//! What is refused, and in which words. The words of each case stand in the snapshots.
+//! Tests of invalid scenarios and their error messages. Most messages are stored as snapshots.
 
-use super::{FULL, from};
+use super::{FULL_SCENARIO, parse_text};
 use crate::ids::{FacsimileId, TerminalId};
 use crate::scenario::{
     Arrivals, Direction, LogRow, Overrides, Replay, Scenario, load, parse, template,
 };
 
-/// Each way to spoil the full scenario: what is replaced, and by what.
-const SPOILED: &[(&str, &str)] = &[
-    // Keys and their kinds.
+/// Edits that make the full scenario invalid: the original text and its replacement.
+const INVALID_EDITS: &[(&str, &str)] = &[
+    // Unknown keys and wrong types.
     ("seed = 42", "sede = 42"),
     ("lines = 4", "line = 4"),
     ("lines = 4", "colour = \"red\""),
@@ -57,7 +57,7 @@ const SPOILED: &[(&str, &str)] = &[
     ("misses = 5", "misses = 0"),
     ("copies = 2", "copies = 3"),
     ("heartbeat = \"2 s\"", "heartbeat = \"0 s\""),
-    // What is expected.
+    // Expectations.
     ("delivery_time.p95 < 2 min", "delivery_time.p59 < 2 min"),
     ("delivery_time.p95 < 2 min", "delivery_time.p95 < 2 MiB"),
     ("delivery_time.p95 < 2 min", "delivery_time.p95"),
@@ -65,7 +65,7 @@ const SPOILED: &[(&str, &str)] = &[
     ("that = \"delivery_time.p95 < 2 min\"\n", ""),
     ("replications = 20", "replications = 1"),
     ("rules = [\"seed\", \"hardened\"]", "rules = [\"sede\"]"),
-    // What belongs together.
+    // Constraints between keys.
     ("ecm = true\ncoding", "ecm = false\ncoding"),
     ("low-water = \"512 KiB\"", "low-water = \"30 MiB\""),
     ("peers = [\"server15\"]", "peers = [\"server15\", \"server15\"]"),
@@ -190,7 +190,7 @@ const SPOILED: &[(&str, &str)] = &[
     ("waits-at = \"shortest-queue\"", "waits-at = \"nowhere\""),
     ("waiting-threshold = 2", "waiting-threshold = -1"),
     ("repair-crews = 3", "repair-crews = 0"),
-    // Exact values.
+    // Expectations of exact values.
     ("replications = 10\n", ""),
     ("[\"blocked ~ 0.2\", \"morning.offered ~ 300\"]", "\"lost == 0\""),
     ("within = 0.02\nallowance = 0.01", "within = 0"),
@@ -272,84 +272,87 @@ const SPOILED: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn what_is_wrong_is_said_with_what_would_be_right() {
-    let mut said = Vec::new();
+fn invalid_scenarios_give_actionable_errors() {
+    let mut messages = Vec::new();
     let mut accepted = Vec::new();
-    for (right, wrong) in SPOILED {
-        assert!(FULL.contains(right), "nothing to replace: {right}");
-        match from(&FULL.replacen(right, wrong, 1)) {
-            Ok(_) => accepted.push(wrong),
-            Err(problem) => said.push(problem.to_string()),
+    for (original, replacement) in INVALID_EDITS {
+        assert!(FULL_SCENARIO.contains(original), "nothing to replace: {original}");
+        match parse_text(&FULL_SCENARIO.replacen(original, replacement, 1)) {
+            Ok(_) => accepted.push(replacement),
+            Err(error) => messages.push(error.to_string()),
         }
     }
     assert!(accepted.is_empty(), "these should have been refused: {accepted:#?}");
-    assert!(said.iter().all(|problem| problem.starts_with("office.toml:")));
-    insta::assert_snapshot!(said.join("\n\n"));
+    assert!(messages.iter().all(|error| error.starts_with("office.toml:")));
+    insta::assert_snapshot!(messages.join("\n\n"));
 }
 
 #[test]
-fn a_scenario_without_servers_is_refused() {
-    let said = |text| from(text).unwrap_err().to_string();
+fn scenario_without_servers_is_rejected() {
+    let error_for = |text| parse_text(text).unwrap_err().to_string();
     assert_eq!(
-        said("length = \"1 h\"\n"),
+        error_for("length = \"1 h\"\n"),
         "office.toml:1:1: the scenario has no server; add a table [servers.NAME]\n\
          1 | length = \"1 h\"\n  | ^"
     );
     for empty in ["", "\n", "# nothing\n"] {
         assert_eq!(
-            said(empty),
+            error_for(empty),
             "office.toml:1:1: the scenario is empty; `faxsim new` creates a starter scenario"
         );
     }
 }
 
-/// What is said of the file called `name` with this content.
-fn said_of_file(name: &str, content: Option<&[u8]>) -> String {
+/// Returns the error from loading a file called `name`. Without `content`, the file is not created.
+fn error_for_file(name: &str, content: Option<&[u8]>) -> String {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join(name);
     if let Some(content) = content {
         std::fs::write(&path, content).unwrap();
     }
-    let said = load(&path, &Overrides::default()).unwrap_err().to_string();
-    said.replace(&directory.path().display().to_string(), "DIRECTORY")
+    let message = load(&path, &Overrides::default()).unwrap_err().to_string();
+    message.replace(&directory.path().display().to_string(), "DIRECTORY")
 }
 
 #[test]
-fn files_that_are_no_text_are_refused() {
+fn missing_and_non_text_files_are_rejected() {
     assert_eq!(
-        said_of_file("none.toml", None),
+        error_for_file("none.toml", None),
         "DIRECTORY/none.toml: file not found; `faxsim new` creates a starter scenario"
     );
-    assert_eq!(said_of_file("", None), "DIRECTORY/: this is a directory; expected a scenario file");
     assert_eq!(
-        said_of_file("latin1.toml", Some(b"# fine\ntitle = \"B\xfcro\"\n")),
+        error_for_file("", None),
+        "DIRECTORY/: this is a directory; expected a scenario file"
+    );
+    assert_eq!(
+        error_for_file("latin1.toml", Some(b"# fine\ntitle = \"B\xfcro\"\n")),
         "DIRECTORY/latin1.toml:2:11: invalid UTF-8, possibly Latin-1 or Windows-1252; save the \
          file as UTF-8"
     );
 }
 
 #[test]
-fn a_file_that_is_too_large_is_not_read() {
+fn oversized_file_is_rejected() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("large.toml");
     let file = std::fs::File::create(&path).unwrap();
-    let said = |length| {
-        // A file with a hole takes no room.
+    let error_for_size = |length| {
+        // A sparse file takes no disk space.
         file.set_len(length).unwrap();
         load(&path, &Overrides::default()).unwrap_err().message().to_owned()
     };
     let too_large = "this file exceeds the limit of 64 MB for a scenario; use a smaller file";
-    assert_eq!(said(2_000_000_000), too_large);
-    assert_eq!(said(64_000_001), too_large);
-    assert_ne!(said(1_000), too_large);
+    assert_eq!(error_for_size(2_000_000_000), too_large);
+    assert_eq!(error_for_size(64_000_001), too_large);
+    assert_ne!(error_for_size(1_000), too_large);
 }
 
 #[test]
-fn files_are_read_as_people_save_them() {
-    let text = FULL.replace("Everything at once", "Büro 🖷");
+fn common_encodings_and_line_endings_are_accepted() {
+    let text = FULL_SCENARIO.replace("Everything at once", "Büro 🖷");
     let utf16 = |unit: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(unit).collect::<Vec<_>>();
     let [little, big] = [utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)];
-    let saved = [
+    let encodings = [
         [b"\xff\xfe", &little[..]].concat(),
         [b"\xfe\xff", &big[..]].concat(),
         little,
@@ -360,65 +363,72 @@ fn files_are_read_as_people_save_them() {
     ];
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("office.toml");
-    for (number, octets) in saved.iter().enumerate() {
+    for (index, octets) in encodings.iter().enumerate() {
         std::fs::write(&path, octets).unwrap();
         let loaded = load(&path, &Overrides::default());
-        let scenario = loaded.unwrap_or_else(|problem| panic!("{number}: {problem}")).scenario;
-        assert_eq!(scenario, from(&text).unwrap().scenario, "{number}");
+        let scenario = loaded.unwrap_or_else(|error| panic!("{index}: {error}")).scenario;
+        assert_eq!(scenario, parse_text(&text).unwrap().scenario, "{index}");
     }
     for (octets, line_and_column) in [(&b"a\0\n\0b\0\0\xd8"[..], "2:2"), (b"a\0\n\0b", "2:1")] {
-        let said = said_of_file("office.toml", Some(octets));
-        assert!(said.starts_with(&format!("DIRECTORY/office.toml:{line_and_column}: ")), "{said}");
-        assert!(said.contains("UTF-16"), "{said}");
+        let message = error_for_file("office.toml", Some(octets));
+        assert!(
+            message.starts_with(&format!("DIRECTORY/office.toml:{line_and_column}: ")),
+            "{message}"
+        );
+        assert!(message.contains("UTF-16"), "{message}");
     }
 }
 
 #[test]
-fn sections_in_the_wrong_brackets_are_refused() {
-    let said = from(&template().replace("[[faults]]", "[faults]")).unwrap_err().to_string();
+fn single_brackets_for_table_array_are_rejected() {
+    let message =
+        parse_text(&template().replace("[[faults]]", "[faults]")).unwrap_err().to_string();
     let expected = ":2: expected tables in double brackets, such as [[traffic]], found a table\n";
-    assert!(said.contains(expected), "{said}");
+    assert!(message.contains(expected), "{message}");
 }
 
 #[test]
-fn deep_nesting_is_refused() {
-    let said = from(&format!("title = {}", "[".repeat(100_000))).unwrap_err().to_string();
-    assert!(said.starts_with("office.toml:1:"), "{said}");
+fn deep_nesting_is_rejected() {
+    let message = parse_text(&format!("title = {}", "[".repeat(100_000))).unwrap_err().to_string();
+    assert!(message.starts_with("office.toml:1:"), "{message}");
 }
 
 #[test]
-fn crlf_and_a_byte_order_mark_do_no_harm() {
-    assert!(from(&FULL.replace('\n', "\r\n")).is_ok());
-    assert!(from(&format!("\u{feff}{FULL}")).is_ok());
-    let said = from(&FULL.replace("seed = 42", "sede = 42").replace('\n', "\r\n"));
+fn crlf_and_byte_order_mark_are_accepted() {
+    assert!(parse_text(&FULL_SCENARIO.replace('\n', "\r\n")).is_ok());
+    assert!(parse_text(&format!("\u{feff}{FULL_SCENARIO}")).is_ok());
+    let message =
+        parse_text(&FULL_SCENARIO.replace("seed = 42", "sede = 42").replace('\n', "\r\n"));
     assert_eq!(
-        said.unwrap_err().to_string(),
+        message.unwrap_err().to_string(),
         "office.toml:3:1: unknown key `sede`; did you mean `seed`?\n3 | sede = 42\n  | ^^^^"
     );
 }
 
-/// What comes of the full scenario with one of its sources replaced by this log.
-fn with_log(content: &[u8]) -> Result<Scenario, String> {
+/// Loads the full scenario with one traffic source replaced by a CSV log with this `content`.
+fn load_with_log(content: &[u8]) -> Result<Scenario, String> {
     let directory = tempfile::tempdir().unwrap();
     std::fs::write(directory.path().join("calls.csv"), content).unwrap();
     let name = directory.path().join("office.toml").display().to_string();
     let source = "from = \"pc52\"\nto = \"fax57\"\ndocuments = \"letter\"\nrate = \"0.5 /min\"";
-    let text = FULL.replace(source, "log = \"calls.csv\"");
+    let text = FULL_SCENARIO.replace(source, "log = \"calls.csv\"");
     let loaded = parse(&name, &text, &Overrides::default());
-    loaded.map(|loaded| loaded.scenario).map_err(|problem| {
-        problem.to_string().replace(&directory.path().display().to_string(), "DIRECTORY")
+    loaded.map(|loaded| loaded.scenario).map_err(|error| {
+        error.to_string().replace(&directory.path().display().to_string(), "DIRECTORY")
     })
 }
 
 #[test]
-fn logs_are_read() {
+fn csv_log_rows_are_parsed() {
     let log = b"at,from,to,document\n90 s,pc52,fax57,letter\n  \n\
                 Tue 08:00, fax57 ,pc53,\"paper\"\n,,,\n";
-    let scenario = with_log(log).unwrap();
-    let Arrivals::Log(Replay { rows, .. }) = &scenario.traffic[1].arrivals else { panic!("a log") };
+    let scenario = load_with_log(log).unwrap();
+    let Arrivals::Log(Replay { rows, .. }) = &scenario.traffic[1].arrivals else {
+        panic!("expected replayed traffic")
+    };
     assert_eq!(rows.len(), 2);
     let expected = LogRow {
-        at: super::hours(24),
+        at: super::at_hour(24),
         direction: Direction::Incoming,
         terminal: TerminalId(1),
         facsimile: FacsimileId(0),
@@ -430,7 +440,7 @@ fn logs_are_read() {
 }
 
 #[test]
-fn bad_rows_of_logs_are_refused() {
+fn invalid_log_rows_are_rejected() {
     let logs: [&[u8]; 10] = [
         b"",
         b"at,from,to\n",
@@ -443,16 +453,16 @@ fn bad_rows_of_logs_are_refused() {
         b"at,from,to,document\n90 s,pc52,fax57,leter\n",
         b"at,from,to,document\n90 s,pc52,fax57,\xff\n",
     ];
-    let said: Vec<_> = logs.iter().map(|content| with_log(content).unwrap_err()).collect();
-    insta::assert_snapshot!(said.join("\n"));
+    let messages: Vec<_> = logs.iter().map(|content| load_with_log(content).unwrap_err()).collect();
+    insta::assert_snapshot!(messages.join("\n"));
 }
 
 #[test]
-fn a_log_says_itself_who_sends_what() {
+fn from_key_conflicts_with_a_log() {
     let directory = tempfile::tempdir().unwrap();
     let log = directory.path().join("calls.csv");
     std::fs::write(&log, "at,from,to,document\n").unwrap();
-    let text = FULL.replace("rate = \"0.5 /min\"", &format!("log = '{}'", log.display()));
-    let said = from(&text).unwrap_err().to_string();
-    assert!(said.contains(": `from` comes from the rows of the log; remove it\n"), "{said}");
+    let text = FULL_SCENARIO.replace("rate = \"0.5 /min\"", &format!("log = '{}'", log.display()));
+    let message = parse_text(&text).unwrap_err().to_string();
+    assert!(message.contains(": `from` comes from the rows of the log; remove it\n"), "{message}");
 }

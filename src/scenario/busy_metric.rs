@@ -1,0 +1,46 @@
+//! Finds the busy-signal metric that corresponds to a `blocked` metric.
+//!
+//! Users who ask about blocked faxes often mean calls that get a busy signal. The two differ when
+//! callers redial.
+
+use super::Scenario;
+use super::traffic::{Arrivals, Direction, Route, Traffic};
+
+impl Traffic {
+    /// Returns whether this traffic causes incoming and outgoing calls, as `[incoming, outgoing]`.
+    fn call_directions(&self) -> [bool; 2] {
+        match &self.arrivals {
+            Arrivals::At { mix, .. }
+            | Arrivals::Poisson { mix, .. }
+            | Arrivals::Renewal { mix, .. }
+            | Arrivals::Sources { mix, .. } => match mix.route {
+                Route::ToTerminal(..) => [true, false],
+                Route::ToFacsimile(..) | Route::ToAll(..) => [false, true],
+                Route::BetweenTerminals(..) => [false, false],
+            },
+            Arrivals::Log(replay) => [Direction::Incoming, Direction::Outgoing]
+                .map(|direction| replay.rows.iter().any(|row| row.direction == direction)),
+        }
+    }
+}
+
+impl Scenario {
+    /// Returns the name of the metric that counts busy signals for the same traffic as `metric`.
+    /// Returns `None` unless `metric` is a `blocked` metric and some of that traffic's callers
+    /// redial.
+    pub(crate) fn busy_signal_metric(&self, metric: &str) -> Option<String> {
+        let prefix = metric.strip_suffix("blocked")?;
+        let is_covered = |traffic: &&Traffic| {
+            traffic.active && prefix.strip_suffix('.').is_none_or(|name| traffic.name == name)
+        };
+        let covered = || self.traffic.iter().filter(is_covered);
+        let has_redials = |traffic: &Traffic| {
+            traffic.call_directions()[0] && traffic.redials > 0 && traffic.redial_chance > 0.0
+        };
+        let is_outgoing = |traffic: &Traffic| traffic.call_directions()[1];
+        covered().any(has_redials).then(|| match prefix {
+            "" if covered().any(is_outgoing) => "calls.incoming.busy".to_owned(),
+            _ => format!("{prefix}calls.busy"),
+        })
+    }
+}

@@ -1,0 +1,162 @@
+//! The `[policies]` section: user-defined selection strategies, which pick a helper by evaluating
+//! an expression for each offer.
+
+use serde_json::{Value as Json, json};
+
+use super::error::{ScenarioError, SourceLocation};
+use super::hints::{hint, quoted_list};
+use super::kind::EntityKind;
+use super::names::{Named, declared_names};
+use super::overrides::Overrides;
+use super::parsers::{ValueParser, choice};
+use super::reader::ScenarioReader;
+use super::root::Scenario;
+use super::section::section;
+use super::tree::{Node, Table, Value, quote_string};
+use crate::protocol::{
+    CustomPolicy, Expression, ExpressionError, OfferRanking, POLICY_VARIABLES, SelectionStrategy,
+};
+use crate::units::Span;
+
+/// The values of the `ties` key, each with whether it breaks ties at random.
+const TIE_BREAKERS: [(&str, bool); 2] = [("chance", true), ("first", false)];
+
+section! {
+    /// A custom selection strategy, used as in `hardened/NAME`.
+    pub(super) struct PolicyKeys => OfferRanking, resolve_strategy {
+        /// Custom load balancing: of the peers that offer to take a fax, selects the one for which
+        /// this expression is highest. `faxsim facts` lists its variables.
+        highest: Option<Expression> = ExpressionParser, optional;
+        /// Like `highest`, but selects the lowest value.
+        lowest: Option<Expression> = ExpressionParser, optional;
+        /// How ties are broken: at random (`chance`) or by the earliest offer (`first`).
+        ties: bool = choice(&TIE_BREAKERS), default r#""chance""#;
+    }
+}
+
+fn resolve_strategy(
+    keys: PolicyKeys,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<OfferRanking, ScenarioError> {
+    match keys {
+        PolicyKeys { highest: Some(expression), lowest: None, ties } => {
+            Ok(OfferRanking::new(expression, true, ties))
+        }
+        PolicyKeys { highest: None, lowest: Some(expression), ties } => {
+            Ok(OfferRanking::new(expression, false, ties))
+        }
+        PolicyKeys { highest: Some(_), .. } => {
+            let message = "`highest` and `lowest` are both set; keep only one";
+            Err(reader.error_at_keys(table, &["lowest"], message))
+        }
+        PolicyKeys { .. } => {
+            let message = format!(
+                "`highest` or `lowest` is missing; add one with {}",
+                ExpressionParser.expected()
+            );
+            Err(reader.error_at(&table.location, message))
+        }
+    }
+}
+
+/// Formats a strategy as TOML lines for the header of an action log.
+pub(super) fn to_toml_lines(policy: CustomPolicy) -> Vec<String> {
+    let (name, order) = (policy.name(), policy.order());
+    let key = if order.is_highest { "highest" } else { "lowest" };
+    let expression = quote_string(&order.expression.to_string());
+    let mut lines = vec![format!("policies.{name}.{key} = {expression}")];
+    if !order.by_chance {
+        lines.push(format!("policies.{name}.ties = \"first\""));
+    }
+    lines
+}
+
+/// Returns the strategy called `name` in `policies`. `call_costs` holds the cost of a call at each
+/// server.
+pub(super) fn find_strategy(
+    policies: &[Named<OfferRanking>],
+    name: &str,
+    call_costs: impl IntoIterator<Item = Span>,
+) -> Option<SelectionStrategy> {
+    let order = &policies.iter().find(|policy| policy.name == name)?.spec;
+    let mut call_costs: Vec<_> = call_costs.into_iter().collect();
+    // Missing entries mean zero cost, so trim trailing zeros.
+    call_costs.truncate(call_costs.iter().rposition(|&it| it > Span::ZERO).map_or(0, |it| it + 1));
+    Some(SelectionStrategy::Policy(CustomPolicy::new(name, order, call_costs)))
+}
+
+/// Adds an empty table for each strategy that is defined only by `--set` options. A name that is
+/// close to one in the file is treated as a typo and not added.
+pub(super) fn add_tables_for_overrides(root: &mut Table, overrides: &Overrides) {
+    let key = EntityKind::Policy.key();
+    let in_file: Vec<_> = declared_names(root, EntityKind::Policy)
+        .into_iter()
+        .map(|(name, _)| name.to_owned())
+        .collect();
+    for (index, option) in overrides.set.iter().enumerate() {
+        let path = option.split('=').next().unwrap_or_default().trim();
+        let mut path = path.split('.');
+        if path.next() != Some(key) {
+            continue;
+        }
+        if let (Some(name), Some(_)) = (path.next(), path.next())
+            && hint(name, &in_file, String::new).is_empty()
+            && let Some(policies) = root.table_or_insert(key, &SourceLocation::SetOption(index))
+        {
+            policies.table_or_insert(name, &SourceLocation::SetOption(index));
+        }
+    }
+}
+
+/// Parses the scoring expression of a strategy.
+struct ExpressionParser;
+
+impl ValueParser for ExpressionParser {
+    type Output = Expression;
+
+    fn schema(&self) -> Json {
+        json!({ "type": "string" })
+    }
+
+    fn expected(&self) -> String {
+        "an expression such as \"idle_lines * 1000 / lines\"".to_owned()
+    }
+
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Expression, ScenarioError> {
+        let Value::Text(text) = &node.value else {
+            return Err(reader.type_error(node, &self.expected()));
+        };
+        let fact_index = |name: &str| POLICY_VARIABLES.iter().position(|fact| fact.name == name);
+        Expression::parse(text, &fact_index).map_err(|error| {
+            let (range, message) = match error {
+                ExpressionError::Syntax(range, message) => (range, message),
+                ExpressionError::UnknownVariable(range) => {
+                    // Users may write a fact with hyphens, like a key, but hyphens parse as minus
+                    // signs. Report the whole name in that case.
+                    let rest = &text[range.start..];
+                    let end = rest.find(|c: char| !c.is_alphanumeric() && !"_-".contains(c));
+                    let hyphenated = &rest[..end.unwrap_or(rest.len())];
+                    let name = if fact_index(&hyphenated.replace('-', "_")).is_some() {
+                        hyphenated
+                    } else {
+                        &text[range.clone()]
+                    };
+                    let known = POLICY_VARIABLES.map(|fact| fact.name);
+                    let list_facts = || format!("`faxsim facts` lists {}", quoted_list(&known));
+                    let hint = hint(&name.replace('-', "_"), &known, list_facts);
+                    let message = format!("unknown fact `{name}`; {hint}");
+                    (range.start..range.start + name.len(), message)
+                }
+            };
+            reader.error_in_string(node, text, range, message)
+        })
+    }
+}
+
+impl Scenario {
+    /// Returns the user-defined selection strategy called `name`.
+    pub(super) fn custom_strategy(&self, name: &str) -> Option<SelectionStrategy> {
+        find_strategy(&self.policies, name, self.servers.iter().map(|server| server.call_cost))
+    }
+}

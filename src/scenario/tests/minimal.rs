@@ -1,0 +1,99 @@
+//! Tests of minimal scenarios and the defaults that complete them.
+
+use super::options::assert_explain_round_trips;
+use super::parse_text;
+use crate::ids::{FacsimileId, ServerId, TerminalId};
+use crate::scenario::{Arrivals, LoadedScenario, Overrides, Route, Scenario, parse, schema};
+
+/// The smallest scenario with any traffic.
+const MINIMAL: &str = "[servers.fax]\nlines = 4\n[[traffic]]\nrate = \"100 /h\"\n";
+
+fn load_checked(text: &str) -> LoadedScenario {
+    let loaded = parse_text(text).unwrap_or_else(|error| panic!("{error}"));
+    assert_explain_round_trips(&loaded);
+    loaded
+}
+
+/// Returns the route of the traffic source with index `source`.
+fn route(scenario: &Scenario, source: usize) -> &Route {
+    match &scenario.traffic[source].arrivals {
+        Arrivals::Poisson { mix, .. } => &mix.route,
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn one_server_and_a_rate_suffice() {
+    let loaded = load_checked(MINIMAL);
+    let scenario = &loaded.scenario;
+    assert_eq!(scenario.length.to_string(), "1 d");
+    assert_eq!(*route(scenario, 0), Route::ToFacsimile(vec![TerminalId(0)], vec![FacsimileId(0)]));
+    let explained = loaded.explain();
+    for line in
+        ["length = \"1 d\"", "lan = \"lan\"", "from = \"clients\"", "documents = \"letter\""]
+    {
+        let is_default_line = |shown: &str| shown.starts_with(line) && shown.ends_with("# default");
+        assert!(explained.lines().any(is_default_line), "{line}\n{explained}");
+    }
+}
+
+#[test]
+fn default_entities_can_be_referenced_and_overridden() {
+    let text = format!("{MINIMAL}[[traffic]]\nfrom = \"remote\"\nrate = \"1 /h\"\n");
+    let set = ["fax.count=3", "clients.read-after=1 min", "remote.busy=0.5", "letter.count=3"];
+    let overrides = Overrides { seed: None, set: set.map(str::to_owned).to_vec() };
+    let scenario = parse("office.toml", &text, &overrides).unwrap().scenario;
+    let terminals = vec![TerminalId(0), TerminalId(1), TerminalId(2)];
+    assert_eq!(*route(&scenario, 1), Route::ToTerminal(vec![FacsimileId(0)], terminals));
+    let servers: Vec<_> = scenario.terminals.iter().map(|terminal| terminal.servers[0]).collect();
+    assert_eq!(servers, [ServerId(0), ServerId(1), ServerId(2)], "each server has clients");
+    assert!(scenario.facsimiles[0].busy > 0.4);
+}
+
+#[test]
+fn each_server_has_clients_on_its_own_lan() {
+    let lans = "[lans.a]\n[lans.b]\n[bridges.x]\njoins = [\"a\", \"b\"]\n";
+    let servers = "[servers.north]\nlan = \"a\"\n[servers.south]\nlan = \"b\"\n";
+    let scenario = load_checked(&format!("{lans}{servers}[[traffic]]\nrate = \"1 /h\"\n")).scenario;
+    let clients = scenario.terminals.iter().map(|it| (it.name.as_str(), it.lan.to_string()));
+    let expected = [("north-clients", "a".to_owned()), ("south-clients", "b".to_owned())];
+    assert_eq!(clients.collect::<Vec<_>>(), expected);
+}
+
+/// Default entities avoid the names used in the file, and are only created if needed.
+#[test]
+fn declared_entities_take_precedence_over_defaults() {
+    let name_clash = MINIMAL.replace("servers.fax", "servers.lan");
+    assert_eq!(load_checked(&name_clash).scenario.lans[0].name, "lan-2");
+    let declared = "[facsimiles.shop]\n[documents.order]\npages = [\"itu1\"]\n";
+    let scenario = load_checked(&format!("{MINIMAL}{declared}")).scenario;
+    assert_eq!((scenario.facsimiles.len(), scenario.documents.len()), (1, 1));
+    let idle = load_checked("[lans.a]\n[servers.fax]\nlan = \"a\"\n").scenario;
+    assert!(idle.terminals.is_empty() && idle.facsimiles.is_empty() && idle.documents.is_empty());
+}
+
+#[test]
+fn ambiguous_keys_are_reported_as_missing() {
+    let error_for = |text: String| parse_text(&text).unwrap_err().to_string();
+    let two_lans = error_for(format!("{MINIMAL}[lans.a]\n[lans.b]\n"));
+    assert!(
+        two_lans.starts_with("office.toml:1:10: `lan` is missing; add `lan = ...`"),
+        "{two_lans}"
+    );
+    let board = error_for(format!("{MINIMAL}service = \"board\"\n"));
+    assert!(board.starts_with("office.toml:3:1: `to` is missing; "), "{board}");
+    let documents = "[documents.a]\npages = [\"itu1\"]\n[documents.b]\npages = [\"itu1\"]\n";
+    let documents = error_for(format!("{MINIMAL}{documents}"));
+    assert!(documents.starts_with("office.toml:3:1: `documents` is missing; "), "{documents}");
+}
+
+#[test]
+fn schema_allows_minimal_scenarios() {
+    let schema = schema();
+    assert_eq!(schema.get("required"), None);
+    for key in ["servers", "terminals", "traffic"] {
+        let section = &schema["properties"][key];
+        let section = section.get("additionalProperties").unwrap_or(&section["items"]);
+        assert!(section["properties"].is_object() && section.get("required").is_none(), "{key}");
+    }
+}

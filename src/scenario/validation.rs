@@ -1,0 +1,219 @@
+//! Validation that spans several sections of a scenario: servers and peers, warm-up time, line
+//! faults, and connectivity between LANs.
+
+use super::error::ScenarioError;
+use super::faults::Part;
+use super::names::Named;
+use super::peers::{self, PeerTopology};
+use super::reader::ScenarioReader;
+use super::root::Scenario;
+use super::topology::{BridgeSpec, ServerSpec};
+use super::tree::Table;
+use crate::ids::LanId;
+
+/// Checks the constraints that no single section can check.
+pub(super) fn check_scenario(
+    scenario: Scenario,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<Scenario, ScenarioError> {
+    if scenario.servers.is_empty() {
+        let message = "the scenario has no server; add a table [servers.NAME]";
+        return Err(reader.error_at_keys(table, &["servers"], message));
+    }
+    if scenario.warm_up >= scenario.length {
+        let message = format!(
+            "`warm-up` ({}) must be shorter than `length` ({})",
+            scenario.warm_up, scenario.length
+        );
+        return Err(reader.error_at_keys(table, &["warm-up", "length"], &message));
+    }
+    if scenario.full.length.is_some_and(|length| scenario.warm_up >= length) {
+        let message = "`length` must be longer than `warm-up`";
+        let full = table.table("full").unwrap_or(table);
+        return Err(reader.error_at_keys(full, &["length"], message));
+    }
+    check_mirror_peers(&scenario, table, reader)?;
+    peers::check_neighbours(&scenario, table, reader)?;
+    check_peer_lists(&scenario, table, reader)?;
+    check_proxies(&scenario, table, reader)?;
+    check_queue(&scenario, table, reader)?;
+    check_line_faults(&scenario, table, reader)?;
+    check_connectivity(&scenario, table, reader)?;
+    Ok(scenario)
+}
+
+/// Checks that every server has a peer to hold the second copy, if the policy keeps two copies.
+fn check_mirror_peers(
+    scenario: &Scenario,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<(), ScenarioError> {
+    let rules = scenario.rules_of(scenario.rules);
+    if rules.is_none_or(|rules| rules.assumptions().copies < 2) {
+        return Ok(());
+    }
+    if scenario.servers.len() < 2 {
+        let message = "`copies` is 2, but there is no other server to hold the second copy; add a server \
+             or set `copies = 1`";
+        let settings = table.table("settings").and_then(|settings| settings.table("hardened"));
+        return Err(reader.error_at_keys(settings.unwrap_or(table), &["copies"], message));
+    }
+    let has_no_peers =
+        |server: &&Named<ServerSpec>| server.peers.as_ref().is_some_and(Vec::is_empty);
+    if let Some(server) = scenario.servers.iter().find(has_no_peers) {
+        let message = "`copies` is 2, but this server has no peer to hold the second copy; add one to \
+             `peers`";
+        let server_table = table.table("servers").and_then(|tables| tables.table(&server.name));
+        return Err(reader.error_at_keys(server_table.unwrap_or(table), &["peers"], message));
+    }
+    Ok(())
+}
+
+/// Checks that no server lists itself as a peer. Also checks that the peer relation is symmetric if
+/// the policy assumes so, because peers are connected in advance (patent \[0022\]).
+fn check_peer_lists(
+    scenario: &Scenario,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<(), ScenarioError> {
+    let rules = scenario.rules_of(scenario.rules);
+    let must_be_mutual = rules.is_none_or(|rules| rules.assumptions().peers_are_mutual);
+    if scenario.servers.iter().all(|server| server.peers.is_none()) {
+        return Ok(());
+    }
+    let servers = 0..scenario.servers.len();
+    let has_peer = |server: usize, other: usize| {
+        let listed = scenario.servers[server].peers.as_ref();
+        listed.is_none_or(|peers| peers.iter().any(|name| name.id().index() == other))
+    };
+    for server in servers.clone() {
+        let name = &scenario.servers[server].name;
+        let is_one_sided = |&other: &usize| has_peer(server, other) && !has_peer(other, server);
+        let message = if scenario.servers[server].peers.is_some() && has_peer(server, server) {
+            format!("`{name}` cannot be its own peer; remove it from the list")
+        } else if let Some(other) =
+            servers.clone().find(|other| must_be_mutual && is_one_sided(other))
+        {
+            let other = &scenario.servers[other].name;
+            format!(
+                "`{other}` does not list `{name}` as a peer; add it there, or remove `{other}` \
+                 here"
+            )
+        } else {
+            continue;
+        };
+        let server_table =
+            table.table("servers").and_then(|tables| tables.table(name)).unwrap_or(table);
+        return Err(reader.error_at_keys(server_table, &["peers"], &message));
+    }
+    Ok(())
+}
+
+/// Checks that each server's proxy is one of its peers.
+fn check_proxies(
+    scenario: &Scenario,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<(), ScenarioError> {
+    let peers = PeerTopology::new(scenario);
+    for (id, server) in scenario.servers.iter().enumerate() {
+        let Some(proxy) = &server.proxy else { continue };
+        if !peers.peers_of(id.into()).contains(&proxy.id()) {
+            let message =
+                format!("`{proxy}` is not a peer of `{}`; choose one of its peers", server.name);
+            let server_table = table.table("servers").and_then(|tables| tables.table(&server.name));
+            return Err(reader.error_at_keys(server_table.unwrap_or(table), &["proxy"], &message));
+        }
+    }
+    Ok(())
+}
+
+/// Checks that there is at most one queue, and exactly one if the policy needs it.
+fn check_queue(
+    scenario: &Scenario,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<(), ScenarioError> {
+    if scenario.queues.len() > 1 {
+        let message = "the scenario has more than one queue; keep only one";
+        return Err(reader.error_at_keys(table, &["queues"], message));
+    }
+    let rules = scenario.rules_of(scenario.rules);
+    if rules.is_some_and(|rules| rules.have_queue()) && scenario.queues.is_empty() {
+        let message = "this policy needs a queue; add a table [queues.NAME]";
+        return Err(reader.error_at_keys(table, &["rules"], message));
+    }
+    Ok(())
+}
+
+/// Checks that no fault takes down more lines than its server has.
+fn check_line_faults(
+    scenario: &Scenario,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<(), ScenarioError> {
+    for (fault, table) in scenario.faults.iter().zip(table.tables("faults")) {
+        if let Part::Line(server) = fault.part {
+            let server = &scenario.servers[server.index()];
+            if fault.lines > server.lines {
+                let message = format!(
+                    "this fault takes down {} lines, but `{}` has only {}; reduce `lines`",
+                    fault.lines, server.name, server.lines
+                );
+                return Err(reader.error_at_keys(table, &["lines"], &message));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Checks that all servers and the queue can reach each other, and that each terminal can reach its
+/// primary server.
+fn check_connectivity(
+    scenario: &Scenario,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<(), ScenarioError> {
+    let component = connected_components(scenario.lans.len(), &scenario.bridges);
+    let are_disconnected = |a: LanId, b: LanId| component[a.index()] != component[b.index()];
+    let first = &scenario.servers[0];
+    let server_links =
+        scenario.servers.iter().map(|server| ("servers", &server.name, &server.lan, first));
+    let terminal_links = scenario.terminals.iter().map(|terminal| {
+        let server = &scenario.servers[terminal.servers[0].index()];
+        ("terminals", &terminal.name, &terminal.lan, server)
+    });
+    let queue_links = scenario.queues.iter().filter_map(|queue| {
+        let lan = queue.lan.as_ref()?;
+        Some(("queues", &queue.name, lan, first))
+    });
+    let mut links = server_links.chain(terminal_links).chain(queue_links);
+    let Some((key, name, lan, server)) =
+        links.find(|(_, _, lan, server)| are_disconnected(lan.id(), server.lan.id()))
+    else {
+        return Ok(());
+    };
+    let message = format!(
+        "`{name}` on `{lan}` cannot reach `{}` on `{}`; add a bridge that joins these LANs",
+        server.name, server.lan
+    );
+    let entity_table = table.table(key).and_then(|entities| entities.table(name)).unwrap_or(table);
+    Err(reader.error_at_keys(entity_table, &["lan"], &message))
+}
+
+/// Labels each LAN with the lowest index among the LANs that it is bridged to, directly or
+/// indirectly.
+fn connected_components(lan_count: usize, bridges: &[Named<BridgeSpec>]) -> Vec<usize> {
+    let mut component: Vec<_> = (0..lan_count).collect();
+    for bridge in bridges {
+        let joined: Vec<_> = bridge.joins.iter().map(|lan| component[lan.id().index()]).collect();
+        let lowest = joined.iter().copied().min().unwrap_or_default();
+        for lan in &mut component {
+            if joined.contains(lan) {
+                *lan = lowest;
+            }
+        }
+    }
+    component
+}
