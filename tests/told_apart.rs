@@ -5,7 +5,7 @@
 use std::num::NonZeroUsize;
 use std::thread;
 
-use faxsim::experiment::design::{Design, Unit};
+use faxsim::experiment::design::{Design, WorkUnit};
 use faxsim::experiment::{Source, Variation, in_order};
 use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
 use faxsim::statistics::moments::Moments;
@@ -27,7 +27,7 @@ fn values(design: &Design, seeds: std::ops::Range<u32>) -> Vec<f64> {
     let seeds: Vec<_> = seeds.collect();
     let threads = thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
     in_order::map(&seeds, threads, |&replication| {
-        let outcome = design.run(Unit { variation: 0, replication }, &mut || true);
+        let outcome = design.run(WorkUnit { variation: 0, replication }, &mut || true);
         outcome.expect("nobody stops it")[0][0].expect("something is offered")
     })
 }

@@ -17,7 +17,7 @@ use super::study::{Keeping, Place, Work, output, shard, units, wrong};
 use super::{examples, file_name, load, options, queues, running, screen};
 use crate::experiment::Source;
 use crate::experiment::design::{Design, path_of, variations};
-use crate::experiment::stopping::{Precision, Stopping};
+use crate::experiment::stopping::{Precision, StoppingRule};
 use crate::experiment::warm_up::WarmUp;
 use crate::record::metrics::canonical_name;
 use crate::record::study::{Finding, StudyPlan, Variation};
@@ -183,7 +183,7 @@ impl Compare {
         }
         let metrics = design.plan.metrics.iter().map(|it| &*it.name);
         let beside = Beside::new(metrics, &loaded.scenario);
-        design.also_measures(beside.metrics());
+        design.request_extra_metrics(beside.metrics());
         let stopping = self.stopping(study, &design.plan)?;
         if self.list {
             return screen::print(&self.listed(&design.plan, &stopping));
@@ -383,7 +383,7 @@ impl Compare {
         variations(&study.vary, combine, &all_only, &self.all_set())
     }
 
-    fn stopping(&self, study: &Study, plan: &StudyPlan) -> Result<Stopping, Failure> {
+    fn stopping(&self, study: &Study, plan: &StudyPlan) -> Result<StoppingRule, Failure> {
         let said = self.replications;
         let Some(text) = &self.precision else {
             let usual = if plan.batches > 1 { 1 } else { REPLICATIONS };
@@ -392,7 +392,7 @@ impl Compare {
                 let message = "a single run gives no confidence interval; raise --replications, or use --batches";
                 return Err(Failure::new(Exit::Usage, message));
             }
-            return Ok(Stopping { most, precision: None });
+            return Ok(StoppingRule { most, precision: None });
         };
         let wrong =
             |what: String| Failure::new(Exit::Usage, format_args!("--precision {text}: {what}"));
@@ -411,10 +411,10 @@ impl Compare {
         let share = share
             .ok_or_else(|| wrong("the precision must be a percentage, such as 5%".to_owned()))?;
         let most = said.unwrap_or(MOST_REPLICATIONS);
-        Ok(Stopping { most, precision: Some(Precision { metric, share }) })
+        Ok(StoppingRule { most, precision: Some(Precision { metric, share }) })
     }
 
-    fn listed(&self, plan: &StudyPlan, stopping: &Stopping) -> String {
+    fn listed(&self, plan: &StudyPlan, stopping: &StoppingRule) -> String {
         let mut text = String::new();
         for (number, variation) in plan.variations.iter().enumerate() {
             let _ = writeln!(text, "{:>6}  {}", number + 1, variation.name);

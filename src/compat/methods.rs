@@ -2,6 +2,9 @@
 
 use smallvec::SmallVec;
 
+use crate::experiment::findings::Findings;
+use crate::experiment::sizing::Search;
+use crate::experiment::stopping::StoppingRule;
 use crate::ids::FacsimileId;
 use crate::ids::JobId;
 use crate::ids::LanId;
@@ -23,6 +26,8 @@ use crate::protocol::RequestTopic;
 use crate::record::causes::Cause;
 use crate::record::causes::FailureReason;
 use crate::record::causes::TimeByCause;
+use crate::record::sizing::TargetVerdict;
+use crate::record::study::Finding;
 use crate::record::time_series::TimeSeries;
 use crate::scenario::Disturbance;
 use crate::simulation::Observer;
@@ -38,6 +43,7 @@ use crate::station::Storage;
 use crate::station::TransferKey;
 use crate::station::VolatileState;
 use crate::statistics::autocorrelation::SuccessiveDifferences;
+use crate::statistics::moments::Moments;
 use crate::systems::Entry;
 use crate::systems::Rules;
 use crate::units::Erlangs;
@@ -45,6 +51,46 @@ use crate::units::EventRate;
 use crate::units::Octets;
 use crate::units::Span;
 use crate::units::Time;
+
+#[doc(hidden)]
+impl Findings {
+    #[deprecated = "renamed to `finding_at`"]
+    pub fn one(&self, at: [usize; 3], level: f64) -> Finding {
+        self.finding_at(at, level)
+    }
+}
+
+#[doc(hidden)]
+impl Search {
+    #[deprecated = "renamed to `with_checks`"]
+    #[must_use]
+    pub const fn with_questions(self, questions: usize) -> Self {
+        self.with_checks(questions)
+    }
+
+    #[deprecated = "renamed to `record`"]
+    pub fn tried(&mut self, value: usize, met: TargetVerdict) {
+        self.record(value, met)
+    }
+
+    #[deprecated = "renamed to `checkpoints`"]
+    pub fn looks(&self) -> impl Iterator<Item = u32> {
+        self.checkpoints()
+    }
+
+    #[deprecated = "renamed to `evaluate`"]
+    pub fn judge(&self, above: &Moments, wants_less: bool) -> TargetVerdict {
+        self.evaluate(above, wants_less)
+    }
+}
+
+#[doc(hidden)]
+impl StoppingRule {
+    #[deprecated = "renamed to `target_replications`"]
+    pub fn wanted(&self, findings: &Findings, variation: usize, made: u32, level: f64) -> u32 {
+        self.target_replications(findings, variation, made, level)
+    }
+}
 
 #[doc(hidden)]
 impl CallTimes {

@@ -16,6 +16,27 @@ pub(crate) mod engine {
     pub use crate::engine::choose_weighted as by_weight;
 }
 
+pub(crate) mod experiment {
+    pub use crate::experiment::StudyError as Trouble;
+}
+
+pub(crate) mod experiment_design {
+    pub use crate::experiment::design::WorkUnit as Unit;
+}
+
+pub(crate) mod experiment_offered {
+    pub use crate::experiment::offered::OfferedLoad as Offered;
+    pub use crate::experiment::offered::UNLIMITED_LINES as LINES;
+}
+
+pub(crate) mod experiment_stopping {
+    pub use crate::experiment::stopping::StoppingRule as Stopping;
+}
+
+pub(crate) mod experiment_workers {
+    pub use crate::experiment::workers::run_parallel as work_off;
+}
+
 pub(crate) mod network {
     pub use crate::network::gauge as measure;
 }

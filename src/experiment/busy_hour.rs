@@ -1,35 +1,40 @@
-//! The hour of a run in which most documents are to come, by what its scenario says of them. Draws no number.
+//! Finds the busy hour of a scenario from its expected arrivals, without simulating or drawing
+//! random numbers.
 
 use crate::scenario::Scenario;
 use crate::scenario::busy_hour::{busiest_hours, step_times};
 use crate::units::Time;
 
-/// The busiest hour after the warm-up.
+/// The hour with the most expected arrivals after the warm-up.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct BusyHour {
-    /// When it begins; the first of those that are equally busy.
+    /// The start of the hour. If several hours are equally busy, this is the earliest.
     pub begin: Time,
-    /// When it ends: earlier than after an hour where the run does.
+    /// The end of the hour, or the end of the run if that is earlier.
     pub end: Time,
-    /// How many times as many documents come in it as in the mean of all the time after the warm-up.
+    /// The arrival rate in this hour, divided by the mean rate after the warm-up.
     pub ratio: f64,
 }
 
-/// The busiest hour of a scenario's runs.
+/// Returns the busy hour of `scenario`.
 pub fn busy_hour(scenario: &Scenario) -> BusyHour {
     let steps = step_times(scenario);
     let active = || scenario.traffic.iter().filter(|traffic| traffic.active);
-    let until = |&at: &Time| {
+    let arrivals_until = |&at: &Time| {
         active().map(|traffic| traffic.expected_arrivals_until(scenario.load, at)).sum()
     };
-    let come: Vec<f64> = steps.iter().map(until).collect();
-    let (first, last) = busiest_hours(&come)[0];
+    let cumulative: Vec<f64> = steps.iter().map(arrivals_until).collect();
+    let (first, last) = busiest_hours(&cumulative)[0];
     let (begin, end) = (steps[first], steps[last]);
     let measured = steps[steps.len() - 1].since(steps[0]);
-    let share = end.since(begin).as_secs_f64() / measured.as_secs_f64();
-    let all = come[come.len() - 1] - come[0];
-    let ratio = if all > 0.0 { (come[last] - come[first]) / all / share } else { 1.0 };
+    let time_fraction = end.since(begin).as_secs_f64() / measured.as_secs_f64();
+    let total_arrivals = cumulative[cumulative.len() - 1] - cumulative[0];
+    let ratio = if total_arrivals > 0.0 {
+        (cumulative[last] - cumulative[first]) / total_arrivals / time_fraction
+    } else {
+        1.0
+    };
     BusyHour { begin, end, ratio }
 }
 
@@ -38,7 +43,8 @@ mod tests {
     use super::*;
     use crate::scenario::{Overrides, parse};
 
-    fn of(traffic: &str) -> (u64, u64, f64) {
+    /// Returns the start and end of the busy hour in minutes, and its rounded ratio.
+    fn busy_hour_of(traffic: &str) -> (u64, u64, f64) {
         let text = format!(
             "length = \"3 d\"\nwarm-up = \"30 min\"\nstart = \"Mon 06:00\"\n[lans.lan]\n[servers.s]\nlan = \"lan\"\n\
              [terminals.pc]\nlan = \"lan\"\nserver = \"s\"\n[facsimiles.fax]\n[documents.letter]\n\
@@ -51,13 +57,19 @@ mod tests {
     }
 
     #[test]
-    fn it_is_the_first_of_those_with_most_documents() {
-        assert_eq!(of("rate = \"20 /h\""), (30, 90, 1.0));
+    fn busy_hour_is_earliest_hour_with_most_arrivals() {
+        assert_eq!(busy_hour_of("rate = \"20 /h\""), (30, 90, 1.0));
         let day = "every = \"day\"\nstages = [{ at = \"09:00\", rate = \"10 /h\" }, { at = \"10:15\", rate = \
                    \"30 /h\" }, { at = \"12:00\", rate = \"0 /h\" }]";
-        // 65 a day; what comes in the warm-up is nothing.
-        assert_eq!(of(day), (255, 315, (30.0 * 71.5 / 195.0 * 100.0_f64).round() / 100.0));
-        assert_eq!(of("at = [\"10 min\", \"11 min\", \"5 h\", \"310 min\"]"), (255, 315, 71.5));
-        assert_eq!(of("rate = \"20 /h\"\nat-most = 5"), (30, 90, 1.0));
+        // 65 arrivals a day, none of them in the warm-up.
+        assert_eq!(
+            busy_hour_of(day),
+            (255, 315, (30.0 * 71.5 / 195.0 * 100.0_f64).round() / 100.0)
+        );
+        assert_eq!(
+            busy_hour_of("at = [\"10 min\", \"11 min\", \"5 h\", \"310 min\"]"),
+            (255, 315, 71.5)
+        );
+        assert_eq!(busy_hour_of("rate = \"20 /h\"\nat-most = 5"), (30, 90, 1.0));
     }
 }

@@ -1,27 +1,29 @@
-//! What has to hold of a candidate: each target, over each window in which it is judged.
+//! The criteria that a candidate configuration must meet: each target, in each time window in which
+//! it is evaluated.
 
 use crate::record::metrics::{self, canonical_name};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::{MetricClaim, Scenario};
 
-/// Of the outages in a scenario file, so many are judged: the first ones.
+/// Maximum number of scheduled outages to evaluate. Later ones are ignored.
 const MAX_OUTAGES: usize = 32;
 
-/// The targets of a question.
+/// The service targets for capacity planning.
 #[derive(Clone, Debug)]
 pub(crate) struct Targets {
     pub(crate) claims: Vec<MetricClaim>,
-    /// The user has named none. The default ones also hold in the outages that the file schedules, and outside the busy hour.
+    /// Whether the user gave no targets. Default targets must also hold during the scenario's
+    /// scheduled outages and outside the busy hour.
     pub(crate) are_default: bool,
 }
 
-/// The part of a run in which targets are judged.
+/// The part of a run in which targets are evaluated.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Period {
     WholeRun,
-    /// This outage and its busy hour.
+    /// An outage and the busy hour within it.
     Outage(Window),
-    /// Both.
+    /// The whole run, plus an outage and the busy hour within it.
     RunAndOutage(Window),
 }
 
@@ -34,23 +36,25 @@ impl Period {
     }
 }
 
-/// One target in one window. Its numbers are positions among the probes.
+/// One target in one time window.
 #[derive(Clone, Debug)]
-pub(crate) struct Check {
+pub(crate) struct TargetCheck {
+    /// Index into `Criteria::claims`.
     pub(crate) target: usize,
+    /// Index of the probe that measures the target's metric.
     pub(crate) value: usize,
-    /// The number of calls or faxes of which the value is a share.
+    /// If the metric is a fraction, the index of the probe for its denominator (calls or faxes).
     pub(crate) weight: Option<usize>,
-    /// Runs in which this count is zero say nothing about the target.
+    /// Index of the probe that counts offered faxes. Runs that offer none are ignored.
     pub(crate) offered: Option<usize>,
 }
 
-/// All checks of a question, and what each run has to measure for them.
+/// The checks for all targets, and the probes that each run must measure for them.
 #[derive(Clone, Debug)]
 pub(crate) struct Criteria {
     pub(crate) claims: Vec<MetricClaim>,
-    /// A target has none if no traffic of its kind is offered in the period.
-    pub(crate) checks: Vec<Check>,
+    /// A target has no checks if the period has no traffic of its kind.
+    pub(crate) checks: Vec<TargetCheck>,
     pub(crate) probes: Vec<WindowedMetric>,
 }
 
@@ -63,17 +67,20 @@ impl Criteria {
         if has_whole_run && targets.are_default {
             outages.extend(scenario.scheduled_outages().into_iter().take(MAX_OUTAGES));
         }
-        let is_even = scenario.traffic.iter().all(|it| !it.active || it.is_stationary());
+        let has_constant_rate = scenario.traffic.iter().all(|it| !it.active || it.is_stationary());
         for (target, claim) in targets.claims.iter().enumerate() {
             let metric = canonical_name(&claim.measure);
-            let all_hours = metrics::without_busy_hour(&metric);
-            for window in outages.iter().flat_map(|&outage| windows(scenario, all_hours, outage)) {
-                criteria.add_check(target, all_hours, Some(window));
+            let all_hours_metric = metrics::without_busy_hour(&metric);
+            for window in outages
+                .iter()
+                .flat_map(|&outage| outage_windows(scenario, all_hours_metric, outage))
+            {
+                criteria.add_check(target, all_hours_metric, Some(window));
             }
             if has_whole_run {
                 criteria.add_check(target, &metric, None);
-                if targets.are_default && !is_even {
-                    criteria.add_check(target, all_hours, None);
+                if targets.are_default && !has_constant_rate {
+                    criteria.add_check(target, all_hours_metric, None);
                 }
             }
         }
@@ -81,20 +88,20 @@ impl Criteria {
     }
 
     fn add_check(&mut self, target: usize, metric: &str, window: Option<Window>) {
-        let value = self.probe(metric, window);
+        let value = self.ensure_probe(metric, window);
         if self.checks.iter().any(|check| (check.target, check.value) == (target, value)) {
             return;
         }
-        let weight = metrics::denominator(metric).map(|count| self.probe(&count, window));
+        let weight = metrics::denominator(metric).map(|count| self.ensure_probe(&count, window));
         let needs_jobs = window.is_none() && metrics::is_about_jobs(metric);
-        let offered = needs_jobs.then(|| self.probe(&metrics::offered_metric(metric), None));
-        self.checks.push(Check { target, value, weight, offered });
+        let offered = needs_jobs.then(|| self.ensure_probe(&metrics::offered_metric(metric), None));
+        self.checks.push(TargetCheck { target, value, weight, offered });
     }
 
-    /// The position of a probe, which is added if it is new.
-    pub(crate) fn probe(&mut self, metric: &str, window: Option<Window>) -> usize {
+    /// Returns the index of the probe for `metric` in `window`, adding the probe if it is new.
+    pub(crate) fn ensure_probe(&mut self, metric: &str, window: Option<Window>) -> usize {
         let probe = WindowedMetric { metric: metric.to_owned(), window };
-        self.probes.iter().position(|known| *known == probe).unwrap_or_else(|| {
+        self.probes.iter().position(|existing| *existing == probe).unwrap_or_else(|| {
             self.probes.push(probe);
             self.probes.len() - 1
         })
@@ -104,25 +111,26 @@ impl Criteria {
         &self.claims[self.checks[check].target]
     }
 
-    /// What a check measures.
+    /// Returns the probe that measures the value of `check`.
     pub(crate) fn probe_of(&self, check: usize) -> &WindowedMetric {
         &self.probes[self.checks[check].value]
     }
 
-    /// The checks of a target.
+    /// Returns the indices of the checks for `target`.
     pub(crate) fn checks_of(&self, target: usize) -> impl Iterator<Item = usize> + Clone {
         (0..self.checks.len()).filter(move |&check| self.checks[check].target == target)
     }
 }
 
-/// The windows in which a metric is judged for an outage: all of it, and for shares and times also its busy hour. The hour of the
-/// metric's own direction may be another one than that of all traffic.
-fn windows(scenario: &Scenario, metric: &str, outage: Window) -> Vec<Window> {
+/// Returns the windows in which `metric` is evaluated for `outage`: the whole outage and, for
+/// fractions and durations, also its busy hour. The busy hour of the metric's direction may differ
+/// from that of all traffic, so both are included.
+fn outage_windows(scenario: &Scenario, metric: &str, outage: Window) -> Vec<Window> {
     if metrics::is_count(metric) || !metrics::is_about_jobs(metric) {
         return vec![outage];
     }
     let direction = metrics::direction(metric);
-    let hours = [None, direction].map(|load| scenario.busy_hour_within(outage, load));
-    let all = std::iter::once(outage).chain(hours.into_iter().flatten());
-    all.filter(|&window| scenario.has_traffic(window, direction)).collect()
+    let busy_hours = [None, direction].map(|load| scenario.busy_hour_within(outage, load));
+    let candidates = std::iter::once(outage).chain(busy_hours.into_iter().flatten());
+    candidates.filter(|&window| scenario.has_traffic(window, direction)).collect()
 }

@@ -1,10 +1,10 @@
-//! What a study runs: variations, rules and metrics, and the unit of its work. Knows no files and no
-//! screens.
+//! The design of a study: its variations, policies and metrics, and the units of work into which it
+//! is split. This module does no I/O.
 
 use std::collections::BTreeSet;
 use std::fmt;
 
-use super::error::Trouble;
+use super::error::StudyError;
 use super::source::Source;
 use super::theory;
 use super::warm_up::{WarmUp, warm_up};
@@ -20,96 +20,116 @@ use crate::scenario::{
 use crate::simulation;
 use crate::units::{Span, Time};
 
-/// A study that can be run: every scenario of it has been read and found right.
+#[doc(hidden)]
+pub use crate::compat::experiment_design::*;
+
+/// A study that is ready to run: all of its scenarios have been parsed and validated.
 #[derive(Clone, Debug)]
 pub struct Design {
-    /// What is compared.
+    /// The variations, policies and metrics to compare.
     pub plan: StudyPlan,
-    /// Every metric that its runs have, those of the plan first.
-    pub(crate) known: Vec<String>,
-    /// How many of these are asked for: those of the plan, and what is told beside them.
-    pub(crate) asked: usize,
-    /// By variation, then by rules.
+    /// The names of all metrics that the runs produce, starting with those of the plan.
+    pub(crate) metric_names: Vec<String>,
+    /// The number of leading `metric_names` that were requested: the plan's metrics, then any extra
+    /// ones to report.
+    pub(crate) requested_count: usize,
+    /// Indexed by variation, then by policy.
     scenarios: Vec<Vec<Scenario>>,
-    /// Where each variation is one of those with a server down: of which, and which server.
+    /// After [`Self::with_outages`], one entry for each variation: the index of its base variation
+    /// and the server fault to inject. Empty otherwise.
     outages: Vec<(usize, Fault)>,
-    /// Metrics of the plan that are measured in windows, and the outage among these windows.
+    /// The plan's metrics that are measured in time windows, and the outage window, if any.
     windows: (Vec<WindowedMetric>, Option<Window>),
 }
 
-/// A variation in which a server stops.
+/// A variation in which one server fails.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Outage {
-    /// The variation of which it is one.
+    /// The index of the base variation from which this one was derived.
+    #[doc(alias = "base_variation")]
     pub of: usize,
-    /// The server's name.
+    /// The name of the failing server.
     pub server: String,
 }
 
-/// The unit of work: one replication of one variation, under all rules, on the same random numbers.
+/// The unit of work: one replication of one variation under all policies, with common random
+/// numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct Unit {
-    /// The variation's place.
+pub struct WorkUnit {
+    /// The index of the variation.
     pub variation: u32,
-    /// Which replication: 1, 2, 3 and so on, which is its seed.
+    /// The replication number, counted from 1. It is also the random seed.
     pub replication: u32,
 }
 
 impl Design {
-    /// Reads every scenario of a study, and makes sure that its runs have these metrics.
+    /// Parses every scenario of the study and checks that its runs produce `metrics`.
     pub fn new(
         source: Source<'_>,
         variations: Vec<Variation>,
         rules: &[&str],
         baseline: usize,
         metrics: &[&str],
-    ) -> Result<Self, Trouble> {
+    ) -> Result<Self, StudyError> {
         let metrics: Vec<_> = metrics.iter().map(|name| canonical_name(name)).collect();
-        let under_all = |variation: &Variation| {
-            let under = |rules| -> Result<_, ScenarioError> {
+        let load_variation = |variation: &Variation| {
+            let load_with_policy = |rules| -> Result<_, ScenarioError> {
                 let rules = format!("rules={rules}");
                 let set = variation.set.iter().cloned().chain([rules]).collect();
-                let mut scenario = load(source, set)?;
-                // Its runs tell of what it names.
+                let mut scenario = parse_with_overrides(source, set)?;
+                // Runs produce a parameterized metric only if their scenario names it.
                 scenario.study.metrics = Some(metrics.clone());
                 Ok(scenario)
             };
-            rules.iter().map(under).collect()
+            rules.iter().map(load_with_policy).collect()
         };
-        let scenarios: Vec<Vec<_>> = variations.iter().map(under_all).collect::<Result<_, _>>()?;
-        let (mut metrics, known) = match scenarios.first() {
-            Some(first) => measured(metrics, first)?,
+        let scenarios: Vec<Vec<_>> =
+            variations.iter().map(load_variation).collect::<Result<_, _>>()?;
+        let (mut metrics, metric_names) = match scenarios.first() {
+            Some(first) => resolve_metrics(metrics, first)?,
             None => Default::default(),
         };
         for metric in &mut metrics {
-            metric.exact = exact(&metric.name, &scenarios);
+            metric.exact = analytic_values(&metric.name, &scenarios);
         }
         let rules = rules.iter().map(|&rules| rules.to_owned()).collect();
-        let asked = metrics.len();
+        let requested_count = metrics.len();
         let plan = StudyPlan { variations, rules, baseline, metrics, batches: 1 };
-        Ok(Self { plan, known, asked, scenarios, outages: Vec::new(), windows: Default::default() })
+        Ok(Self {
+            plan,
+            metric_names,
+            requested_count,
+            scenarios,
+            outages: Vec::new(),
+            windows: Default::default(),
+        })
     }
 
-    /// Has these metrics measured, too, though they are not compared.
-    pub(crate) fn also_measures<'m>(&mut self, metrics: impl IntoIterator<Item = &'m String>) {
+    /// Requests `metrics` in addition to those of the plan. They are measured but not compared.
+    pub(crate) fn request_extra_metrics<'m>(
+        &mut self,
+        metrics: impl IntoIterator<Item = &'m String>,
+    ) {
         for metric in metrics {
-            let others = &self.known[self.asked..];
-            if let Some(at) = others.iter().position(|name| name == metric) {
-                self.known[self.asked..=self.asked + at].rotate_right(1);
-                self.asked += 1;
+            let unrequested = &self.metric_names[self.requested_count..];
+            if let Some(index) = unrequested.iter().position(|name| name == metric) {
+                self.metric_names[self.requested_count..=self.requested_count + index]
+                    .rotate_right(1);
+                self.requested_count += 1;
             }
         }
     }
 
-    /// Adds metrics in windows to the plan. Each is a metric that its runs have.
+    /// Adds the probes that have a time window to the plan. Each probe must name a metric that the
+    /// runs produce.
     pub(crate) fn measure_in_windows(&mut self, probes: &[WindowedMetric], outage: Option<Window>) {
         let probes: Vec<_> =
             probes.iter().filter(|probe| probe.window.is_some()).cloned().collect();
         for probe in &probes {
             let unit = MetricSpec::find(&probe.metric).map_or("1", |measure| measure.metric.unit);
-            self.known.insert(self.plan.metrics.len(), probe.name());
-            self.asked += 1;
+            self.metric_names.insert(self.plan.metrics.len(), probe.name());
+            self.requested_count += 1;
             self.plan.metrics.push(StudyMetric {
                 name: probe.name(),
                 unit,
@@ -120,61 +140,74 @@ impl Design {
         self.windows = (probes, outage);
     }
 
-    /// The same, but each variation as often as it has servers: another one stops each time, `at` this instant,
-    /// and stays down for so long, or for good. Also says which variation is which.
+    /// Replaces each variation with one variation for each of its servers, in which that server
+    /// fails at time `at`. The outage lasts for `duration`, or until the end of the run if that is
+    /// `None`. Also returns the base variation and failing server of each new variation.
     #[must_use]
-    pub fn with_outages(mut self, at: Time, lasts: Option<Span>) -> (Self, Vec<Outage>) {
-        let mut named = Vec::new();
+    pub fn with_outages(mut self, at: Time, duration: Option<Span>) -> (Self, Vec<Outage>) {
+        let mut outages = Vec::new();
         let mut variations = Vec::new();
-        for (of, variation) in self.plan.variations.iter().enumerate() {
-            for (number, server) in self.scenarios[of][0].servers.iter().enumerate() {
+        for (base, variation) in self.plan.variations.iter().enumerate() {
+            for (index, server) in self.scenarios[base][0].servers.iter().enumerate() {
                 let server = server.name.clone();
-                let down = lasts.map_or_else(String::new, |lasts| format!(" for {lasts}"));
+                let duration_text =
+                    duration.map_or_else(String::new, |duration| format!(" for {duration}"));
                 let after = at.since(Time::ZERO);
-                let name = format!("{}, {server} stops after {after}{down}", variation.name);
+                let name =
+                    format!("{}, {server} stops after {after}{duration_text}", variation.name);
                 variations.push(Variation { name, set: variation.set.clone() });
                 let fault = Fault {
                     name: format!("{server} stops"),
-                    part: Part::Server(number.into()),
+                    part: Part::Server(index.into()),
                     active: true,
-                    when: FaultSchedule::At { instants: vec![at], repair_after: lasts },
+                    when: FaultSchedule::At { instants: vec![at], repair_after: duration },
                     lines: 1,
                     hangs: false,
                     slows_to: None,
                 };
-                self.outages.push((of, fault));
-                named.push(Outage { of, server });
+                self.outages.push((base, fault));
+                outages.push(Outage { of: base, server });
             }
         }
         self.plan.variations = variations;
-        // No formula knows of outages.
+        // The analytic formulas do not model outages.
         self.plan.metrics.iter_mut().for_each(|metric| metric.exact = None);
-        (self, named)
+        (self, outages)
     }
 
-    /// How long the runs of a variation still show how they began, for as long as `go_on` says so.
-    pub fn warm_up(&self, variation: usize, go_on: &mut dyn FnMut() -> bool) -> Option<WarmUp> {
-        warm_up(self.scenarios_of(variation), go_on)
+    /// Estimates the warm-up period of a variation from pilot runs. Returns `None` if
+    /// `should_continue` cancels them.
+    pub fn warm_up(
+        &self,
+        variation: usize,
+        should_continue: &mut dyn FnMut() -> bool,
+    ) -> Option<WarmUp> {
+        warm_up(self.scenarios_of(variation), should_continue)
     }
 
-    /// A variation's scenarios, by rules; a server's outage is not yet in them.
+    /// Returns a variation's scenarios, one for each policy, without the injected server fault.
     fn scenarios_of(&self, variation: usize) -> &[Scenario] {
-        let of = self.outages.get(variation).map_or(variation, |(of, _)| *of);
-        &self.scenarios[of]
+        let base = self.outages.get(variation).map_or(variation, |(base, _)| *base);
+        &self.scenarios[base]
     }
 
-    /// Runs a unit, for as long as `go_on` says so.
-    pub fn run(&self, unit: Unit, go_on: &mut dyn FnMut() -> bool) -> Option<ReplicationValues> {
+    /// Runs `unit` and returns the values of the plan's metrics, or `None` if `should_continue`
+    /// cancels the run.
+    pub fn run(
+        &self,
+        unit: WorkUnit,
+        should_continue: &mut dyn FnMut() -> bool,
+    ) -> Option<ReplicationValues> {
         let metrics: Vec<_> = self.plan.metrics.iter().map(|metric| metric.name.clone()).collect();
-        self.run_for(&metrics, unit, go_on)
+        self.run_with_metrics(&metrics, unit, should_continue)
     }
 
-    /// The same, with these metrics for an outcome.
-    pub(crate) fn run_for(
+    /// Like [`Self::run`], but returns the values of `metrics`.
+    pub(crate) fn run_with_metrics(
         &self,
         metrics: &[String],
-        unit: Unit,
-        go_on: &mut dyn FnMut() -> bool,
+        unit: WorkUnit,
+        should_continue: &mut dyn FnMut() -> bool,
     ) -> Option<ReplicationValues> {
         let seed = u64::from(unit.replication);
         let outage = self.outages.get(unit.variation as usize);
@@ -183,119 +216,136 @@ impl Design {
             scenario.faults.extend(outage.map(|(_, fault)| fault.clone()));
             scenario
         });
-        let (in_windows, outage) = &self.windows;
-        if !in_windows.is_empty() {
+        let (window_probes, outage) = &self.windows;
+        if !window_probes.is_empty() {
             let probe = |name: &String| {
-                let known =
-                    in_windows.iter().find(|probe| name.contains('@') && probe.name() == *name);
-                known
+                let window_probe =
+                    window_probes.iter().find(|probe| name.contains('@') && probe.name() == *name);
+                window_probe
                     .cloned()
                     .unwrap_or_else(|| WindowedMetric { metric: name.clone(), window: None })
             };
             let probes: Vec<_> = metrics.iter().map(probe).collect();
-            let measure =
-                |it| simulation::measure_probes(&it, &probes, *outage, &mut (), &mut |_| go_on());
+            let measure = |scenario| {
+                simulation::measure_probes(&scenario, &probes, *outage, &mut (), &mut |_| {
+                    should_continue()
+                })
+            };
             return scenarios.map(measure).collect();
         }
-        let under_all: Vec<_> =
-            scenarios.map(|it| self.results(&it, go_on)).collect::<Option<_>>()?;
+        let by_policy: Vec<_> = scenarios
+            .map(|scenario| self.run_batches(&scenario, should_continue))
+            .collect::<Option<_>>()?;
         let batches = 0..self.plan.batches as usize;
-        let all = batches.flat_map(|batch| under_all.iter().map(move |results| &results[batch]));
-        Some(all.map(|results| values_of(results, metrics)).collect())
+        let by_batch =
+            batches.flat_map(|batch| by_policy.iter().map(move |results| &results[batch]));
+        Some(by_batch.map(|results| metric_values(results, metrics)).collect())
     }
 
-    /// The results of a run, one for each batch.
-    fn results(
+    /// Runs `scenario` and returns one set of results for each batch.
+    fn run_batches(
         &self,
         scenario: &Scenario,
-        go_on: &mut dyn FnMut() -> bool,
+        should_continue: &mut dyn FnMut() -> bool,
     ) -> Option<Vec<Results>> {
         match self.plan.batches {
-            1 => Some(vec![results(scenario, go_on)?]),
-            batches => simulation::results_in_batches(scenario, batches, &mut |_| go_on()),
+            1 => Some(vec![run_scenario(scenario, should_continue)?]),
+            batches => {
+                simulation::results_in_batches(scenario, batches, &mut |_| should_continue())
+            }
         }
     }
 }
 
-/// The values of these metrics in a run's results.
-fn values_of(results: &Results, metrics: &[String]) -> Vec<Option<f64>> {
+/// Looks up the value of each of `metrics` in a run's results.
+fn metric_values(results: &Results, metrics: &[String]) -> Vec<Option<f64>> {
     let values = results.values();
-    // Most stand in the order of the results; where one stands depends on the nodes that the rules have.
+    // Most metrics are in the same order as the results, so try the next position first. Positions
+    // are not fixed: they depend on the nodes that the policy creates.
     let mut next = 0;
     let value = |name: &String| {
         let is_next = values.get(next).is_some_and(|value| value.name == *name);
-        let at = if is_next { next } else { values.iter().position(|it| it.name == *name)? };
-        next = at + 1;
-        values[at].value
+        let index = if is_next { next } else { values.iter().position(|it| it.name == *name)? };
+        next = index + 1;
+        values[index].value
     };
     metrics.iter().map(value).collect()
 }
 
-/// The scenario with these options `--set`.
-pub(super) fn load(source: Source<'_>, set: Vec<String>) -> Result<Scenario, ScenarioError> {
+/// Parses the scenario with the `--set` options in `set` applied.
+pub(super) fn parse_with_overrides(
+    source: Source<'_>,
+    set: Vec<String>,
+) -> Result<Scenario, ScenarioError> {
     let overrides = Overrides { seed: None, set };
     Ok(scenario::parse(source.name, source.text, &overrides)?.scenario)
 }
 
-/// The results of a run, for as long as `go_on` says so.
-pub(super) fn results(scenario: &Scenario, go_on: &mut dyn FnMut() -> bool) -> Option<Results> {
-    Some(simulation::run(scenario, &mut (), &mut |_| go_on())?.results(scenario))
+/// Runs `scenario` and returns its results, or `None` if `should_continue` cancels the run.
+pub(super) fn run_scenario(
+    scenario: &Scenario,
+    should_continue: &mut dyn FnMut() -> bool,
+) -> Option<Results> {
+    Some(simulation::run(scenario, &mut (), &mut |_| should_continue())?.results(scenario))
 }
 
-/// The metrics of these names, and the names of all that the runs have, these first. A run of next to no length under each
-/// of the rules says so before all the others are made.
-fn measured(
+/// Resolves `names` to metrics, and also returns the names of all available metrics, with `names`
+/// first. A 1 ns run under each policy reveals the available metrics before the real runs start.
+fn resolve_metrics(
     names: Vec<String>,
     scenarios: &[Scenario],
-) -> Result<(Vec<StudyMetric>, Vec<String>), Trouble> {
+) -> Result<(Vec<StudyMetric>, Vec<String>), StudyError> {
     let length = Span::from_nanos(1);
     let values: Vec<_> = scenarios
         .iter()
         .flat_map(|scenario| {
             let scenario = Scenario { length, warm_up: Span::ZERO, ..scenario.clone() };
-            results(&scenario, &mut || true).expect("nobody stops it").values()
+            run_scenario(&scenario, &mut || true).expect("the run cannot be cancelled").values()
         })
         .collect();
     let metric = |name: &String| {
         let found = values.iter().find(|value| value.name == *name);
-        let unit = found.ok_or_else(|| no_metric(name, &values))?.unit;
+        let unit = found.ok_or_else(|| unknown_metric_error(name, &values))?.unit;
         Ok(StudyMetric { name: name.clone(), unit, better: better(name), exact: None })
     };
-    let measured = names.iter().map(metric).collect::<Result<_, Trouble>>()?;
-    let mut known = names;
-    let mut seen: BTreeSet<String> = known.iter().cloned().collect_by_insertion();
-    known.extend(values.into_iter().map(|it| it.name).filter(|name| seen.insert(name.clone())));
-    Ok((measured, known))
+    let measured = names.iter().map(metric).collect::<Result<_, StudyError>>()?;
+    let mut all_names = names;
+    let mut listed: BTreeSet<String> = all_names.iter().cloned().collect_by_insertion();
+    all_names
+        .extend(values.into_iter().map(|it| it.name).filter(|name| listed.insert(name.clone())));
+    Ok((measured, all_names))
 }
 
-fn no_metric(name: &str, values: &[MetricValue]) -> Trouble {
-    let known: Vec<_> = values.iter().map(|value| &value.name).collect();
-    let hint = hint(name, &known, || "`faxsim metrics` lists all metrics".to_owned());
-    Trouble::NoMetric(name.to_owned(), hint)
+fn unknown_metric_error(name: &str, values: &[MetricValue]) -> StudyError {
+    let names: Vec<_> = values.iter().map(|value| &value.name).collect();
+    let hint = hint(name, &names, || "`faxsim metrics` lists all metrics".to_owned());
+    StudyError::NoMetric(name.to_owned(), hint)
 }
 
-/// What theory knows of a metric, by one formula, under the first of the rules of each variation of which it
-/// knows anything: those others make no difference to it.
-fn exact(metric: &str, scenarios: &[Vec<Scenario>]) -> Option<ExactValues> {
-    let known =
-        scenarios.iter().map(|under_all| under_all.iter().find_map(|it| theory::exact(it, metric)));
-    let known: Vec<_> = known.collect();
-    let formula = known.iter().flatten().map(|(formula, _)| *formula).next()?;
-    let values = known.into_iter().map(|it| it.filter(|it| it.0 == formula).map(|it| it.1));
+/// Returns the analytic value of `metric` for each variation, from the first policy to which a
+/// formula applies; the choice of policy does not affect the value. Only values from the same
+/// formula as the first one are kept.
+fn analytic_values(metric: &str, scenarios: &[Vec<Scenario>]) -> Option<ExactValues> {
+    let solutions =
+        scenarios.iter().map(|by_policy| by_policy.iter().find_map(|it| theory::exact(it, metric)));
+    let solutions: Vec<_> = solutions.collect();
+    let formula = solutions.iter().flatten().map(|(formula, _)| *formula).next()?;
+    let values = solutions.into_iter().map(|it| it.filter(|it| it.0 == formula).map(|it| it.1));
     Some(ExactValues { formula: formula.to_owned(), values: values.collect() })
 }
 
-/// The path in an option `--set`.
+/// Returns the key path of a `--set` option, which is the text before `=`.
 pub fn path_of(option: &str) -> &str {
     option.split_once('=').map_or(option, |(path, _)| path).trim()
 }
 
-/// The variations that come of axes: each combination for which every constraint holds. Without axes
-/// there is one, `as it is`. All of them `set` these options first.
+/// Expands `axes` into variations: one for each combination of values that satisfies all
+/// `constraints`. Without axes, the result is a single variation named `as it is`. Every variation
+/// applies the options in `set` first.
 pub fn variations(
     axes: &[Axis],
     combine: Combine,
-    only: &[Constraint],
+    constraints: &[Constraint],
     set: &[String],
 ) -> Result<Vec<Variation>, String> {
     let mut varied = axes.iter().map(|axis| axis.path.as_str());
@@ -311,9 +361,9 @@ pub fn variations(
         Combine::Cartesian => axes
             .iter()
             .try_fold(1_usize, |count, axis| count.checked_mul(axis.values.len()))
-            .filter(|&count| count <= MOST_VARIATIONS)
+            .filter(|&count| count <= MAX_VARIATIONS)
             .ok_or_else(|| {
-                format!("there are more than {MOST_VARIATIONS} variations; vary fewer values")
+                format!("there are more than {MAX_VARIATIONS} variations; vary fewer values")
             })?,
         Combine::Lockstep => {
             let first = axes.first().map_or(1, |axis| axis.values.len());
@@ -328,37 +378,36 @@ pub fn variations(
             first
         }
     };
-    let mut made = Vec::new();
-    for number in 0..count {
-        let values = combination(axes, combine, number);
-        let held = only.iter().map(|only| only.holds(&values));
-        if !held.collect::<Result<Vec<_>, _>>()?.into_iter().all(|holds| holds) {
+    let mut variations = Vec::new();
+    for index in 0..count {
+        let values = combination(axes, combine, index);
+        let satisfied = constraints.iter().map(|constraint| constraint.holds(&values));
+        if !satisfied.collect::<Result<Vec<_>, _>>()?.into_iter().all(|holds| holds) {
             continue;
         }
         let name = values.iter().map(|(path, value)| format!("{path}={}", unquote(value)));
         let name: Vec<_> = name.collect();
         let name = if axes.is_empty() { "as it is".to_owned() } else { name.join(", ") };
         let varied = values.iter().map(|(path, value)| format!("{path}={value}"));
-        made.push(Variation { name, set: set.iter().cloned().chain(varied).collect() });
+        variations.push(Variation { name, set: set.iter().cloned().chain(varied).collect() });
     }
-    Ok(made)
+    Ok(variations)
 }
 
-/// The most variations of a study.
-const MOST_VARIATIONS: usize = 100_000;
+const MAX_VARIATIONS: usize = 100_000;
 
-/// The value of each axis in the combination of this number; the last axis changes fastest.
+/// Returns the path and value of each axis in combination `number`. The last axis changes fastest.
 fn combination(axes: &[Axis], combine: Combine, number: usize) -> Vec<(&str, &str)> {
-    let mut left = number;
+    let mut remaining = number;
     let mut values: Vec<_> = axes
         .iter()
         .rev()
         .map(|axis| {
             let index = match combine {
                 Combine::Lockstep => number,
-                Combine::Cartesian => left % axis.values.len(),
+                Combine::Cartesian => remaining % axis.values.len(),
             };
-            left /= axis.values.len();
+            remaining /= axis.values.len();
             (axis.path.as_str(), axis.values[index].as_str())
         })
         .collect();
@@ -366,7 +415,7 @@ fn combination(axes: &[Axis], combine: Combine, number: usize) -> Vec<(&str, &st
     values
 }
 
-impl fmt::Display for Unit {
+impl fmt::Display for WorkUnit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "replication {} of variation {}", self.replication, self.variation + 1)
     }
@@ -380,43 +429,44 @@ mod tests {
         Axis::parse(option).unwrap()
     }
 
-    fn names(axes: &[Axis], combine: Combine, only: &[&str]) -> Result<Vec<String>, String> {
-        let only: Vec<_> = only.iter().map(|text| Constraint::parse(text).unwrap()).collect();
-        let made = variations(axes, combine, &only, &["title=T".to_owned()])?;
-        assert!(made.iter().all(|variation| variation.set[0] == "title=T"));
-        Ok(made.into_iter().map(|variation| variation.name).collect())
+    fn names(axes: &[Axis], combine: Combine, constraints: &[&str]) -> Result<Vec<String>, String> {
+        let constraints: Vec<_> =
+            constraints.iter().map(|text| Constraint::parse(text).unwrap()).collect();
+        let expanded = variations(axes, combine, &constraints, &["title=T".to_owned()])?;
+        assert!(expanded.iter().all(|variation| variation.set[0] == "title=T"));
+        Ok(expanded.into_iter().map(|variation| variation.name).collect())
     }
 
     #[test]
-    fn every_value_meets_every_other_one_or_its_neighbour_alone() {
+    fn axes_combine_as_cartesian_product_or_in_lockstep() {
         let axes = [axis("a.lines=1..2"), axis("load=0.5,1")];
-        let all = ["a.lines=1, load=0.5", "a.lines=1, load=1", "a.lines=2, load=0.5"];
+        let expected = ["a.lines=1, load=0.5", "a.lines=1, load=1", "a.lines=2, load=0.5"];
         let found = names(&axes, Combine::Cartesian, &[]).unwrap();
-        assert_eq!((&found[..3], found.len()), (&all.map(str::to_owned)[..], 4));
+        assert_eq!((&found[..3], found.len()), (&expected.map(str::to_owned)[..], 4));
         let found = names(&axes, Combine::Lockstep, &[]).unwrap();
         assert_eq!(found, ["a.lines=1, load=0.5", "a.lines=2, load=1"]);
         assert_eq!(names(&[], Combine::Cartesian, &[]).unwrap(), ["as it is"]);
     }
 
     #[test]
-    fn constraints_leave_variations_out() {
+    fn constraints_filter_variations() {
         let axes = [axis("a.lines=1..3"), axis("b.lines=1..3")];
         let found = names(&axes, Combine::Cartesian, &["a.lines < b.lines", "b.lines == 3"]);
         assert_eq!(found.unwrap(), ["a.lines=1, b.lines=3", "a.lines=2, b.lines=3"]);
     }
 
     #[test]
-    fn what_does_not_go_together_is_said() {
+    fn invalid_axes_are_rejected_with_a_message() {
         let axes = [axis("a.lines=1..3"), axis("load=1,2")];
-        let said = names(&axes, Combine::Lockstep, &[]).unwrap_err();
+        let message = names(&axes, Combine::Lockstep, &[]).unwrap_err();
         assert_eq!(
-            said,
+            message,
             "in lockstep, all lists must have the same number of values: `load` has 2, `a.lines` has 3"
         );
-        let many = [axis("a=1..1000"), axis("b=1..1000")];
-        let said = names(&many, Combine::Cartesian, &[]).unwrap_err();
-        assert_eq!(said, "there are more than 100000 variations; vary fewer values");
-        let said = names(&[axis("seed=1..3")], Combine::Cartesian, &[]).unwrap_err();
-        assert!(said.starts_with("`seed` cannot be set or varied"), "{said}");
+        let large_axes = [axis("a=1..1000"), axis("b=1..1000")];
+        let message = names(&large_axes, Combine::Cartesian, &[]).unwrap_err();
+        assert_eq!(message, "there are more than 100000 variations; vary fewer values");
+        let message = names(&[axis("seed=1..3")], Combine::Cartesian, &[]).unwrap_err();
+        assert!(message.starts_with("`seed` cannot be set or varied"), "{message}");
     }
 }

@@ -11,45 +11,46 @@ const MAX_LINES: u32 = 100_000;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct LineGroup {
     pub(crate) erlangs: f64,
-    /// How many times the group has the number of lines that is sought: once for each of its servers.
+    /// The number of servers in the group that each get the line count being sized.
     pub(crate) servers: u32,
-    /// Lines that it has besides.
+    /// Lines of the group's other servers, which are not being sized.
     pub(crate) fixed_lines: u32,
 }
 
 impl LineGroup {
-    /// All traffic on one set of lines.
+    /// Creates a group that carries all traffic on one set of lines.
     pub(crate) const fn single(erlangs: f64) -> Self {
         Self { erlangs, servers: 1, fixed_lines: 0 }
     }
 }
 
-/// A target as an upper limit on a quantity that a formula gives.
+/// A target, expressed as an upper limit on a quantity that an Erlang formula computes.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ErlangTarget {
     quantity: Quantity,
     limit: f64,
-    is_limit_allowed: bool,
+    is_inclusive: bool,
 }
 
-/// Times are multiples of the mean holding time.
+/// A quantity that an Erlang formula computes. Times are multiples of the mean holding time.
 #[derive(Clone, Copy, Debug)]
 enum Quantity {
     Blocking,
-    /// The share of calls that wait longer than this.
+    /// The fraction of calls that wait longer than the given time.
     WaitBeyond(f64),
     MeanWait,
 }
 
 impl ErlangTarget {
-    /// The formula for a target, if there is one. Calls take `holding` seconds on average.
-    pub(crate) fn of(claim: &MetricClaim, holding: f64) -> Option<Self> {
-        if holding <= 0.0 {
+    /// Converts `claim` to an Erlang target, or returns `None` if no formula applies.
+    /// `holding_time` is the mean call duration in seconds.
+    pub(crate) fn from_claim(claim: &MetricClaim, holding_time: f64) -> Option<Self> {
+        if holding_time <= 0.0 {
             return None;
         }
         let MetricClaim { measure, limit, .. } = claim;
         // A delivery time includes the call itself.
-        let wait_before = |delivery: f64| ((delivery - holding) / holding).max(0.0);
+        let wait_before = |delivery: f64| ((delivery - holding_time) / holding_time).max(0.0);
         let is_blocking = ["blocked", ".busy"].iter().any(|it| measure.contains(it));
         let (quantity, limit) = match (metrics::span(measure), claim.unit, claim.is_upper_bound()) {
             (Some(span), _, false) => {
@@ -60,7 +61,7 @@ impl ErlangTarget {
             (_, "s", true) => {
                 let (time, statistic) = measure.rsplit_once('.')?;
                 let wait =
-                    if time.ends_with("wait") { limit / holding } else { wait_before(*limit) };
+                    if time.ends_with("wait") { limit / holding_time } else { wait_before(*limit) };
                 match statistic {
                     "mean" => (Quantity::MeanWait, wait),
                     "p50" => (Quantity::WaitBeyond(wait), 0.50),
@@ -71,11 +72,11 @@ impl ErlangTarget {
             }
             _ => return None,
         };
-        let is_limit_allowed = matches!(claim.comparison, Comparison::AtMost | Comparison::AtLeast);
-        Some(Self { quantity, limit, is_limit_allowed })
+        let is_inclusive = matches!(claim.comparison, Comparison::AtMost | Comparison::AtLeast);
+        Some(Self { quantity, limit, is_inclusive })
     }
 
-    /// The name of the formula.
+    /// Returns the name of the formula.
     pub(crate) const fn name(self) -> &'static str {
         match self.quantity {
             Quantity::Blocking => "Erlang B",
@@ -83,8 +84,9 @@ impl ErlangTarget {
         }
     }
 
-    /// The fewest lines per server with which the traffic of all groups together meets the target.
-    pub(crate) fn required(self, groups: &[LineGroup]) -> Option<u32> {
+    /// Returns the fewest lines per server with which the combined traffic of `groups` meets the
+    /// target.
+    pub(crate) fn required_lines(self, groups: &[LineGroup]) -> Option<u32> {
         let total: f64 = groups.iter().map(|group| group.erlangs).sum();
         erlang::min_lines(MAX_LINES, |lines| {
             let weighted = |group: &LineGroup| {
@@ -92,7 +94,7 @@ impl ErlangTarget {
                 group.erlangs / total * self.quantity.value(lines, group.erlangs)
             };
             let value: f64 = groups.iter().filter(|it| it.erlangs > 0.0).map(weighted).sum();
-            if self.is_limit_allowed { value <= self.limit } else { value < self.limit }
+            if self.is_inclusive { value <= self.limit } else { value < self.limit }
         })
     }
 }
@@ -112,24 +114,24 @@ mod tests {
     use super::*;
     use crate::scenario::{Overrides, parse};
 
-    fn required(target: &str, groups: &[LineGroup]) -> Option<u32> {
+    fn required_lines(target: &str, groups: &[LineGroup]) -> Option<u32> {
         let site = parse("site.toml", "[servers.fax]", &Overrides::default()).unwrap();
-        ErlangTarget::of(&site.claim(target).unwrap(), 60.0)?.required(groups)
+        ErlangTarget::from_claim(&site.claim(target).unwrap(), 60.0)?.required_lines(groups)
     }
 
     /// One line blocks exactly half of one erlang.
     #[test]
-    fn the_comparison_of_the_target_decides_at_the_limit() {
-        let one = [LineGroup::single(1.0)];
-        assert_eq!(required("calls.busy <= 50 %", &one), Some(1));
-        assert_eq!(required("calls.busy < 50 %", &one), Some(2));
+    fn only_inclusive_target_is_met_exactly_at_the_limit() {
+        let group = [LineGroup::single(1.0)];
+        assert_eq!(required_lines("calls.busy <= 50 %", &group), Some(1));
+        assert_eq!(required_lines("calls.busy < 50 %", &group), Some(2));
     }
 
     /// B(6, 2) is 1.2 %, B(7, 2) is 0.3 %, and B(10, 4) is 0.5 %.
     #[test]
     fn separate_groups_need_more_lines_than_one_pool() {
         let pooled = LineGroup { erlangs: 4.0, servers: 2, fixed_lines: 0 };
-        assert_eq!(required("calls.busy <= 1 %", &[pooled]), Some(5));
-        assert_eq!(required("calls.busy <= 1 %", &[LineGroup::single(2.0); 2]), Some(7));
+        assert_eq!(required_lines("calls.busy <= 1 %", &[pooled]), Some(5));
+        assert_eq!(required_lines("calls.busy <= 1 %", &[LineGroup::single(2.0); 2]), Some(7));
     }
 }

@@ -4,22 +4,22 @@ use std::fmt;
 
 use crate::scenario::ScenarioError;
 
-/// Why a study can't be made.
+/// The reason why a study cannot be set up.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Trouble {
-    /// Something is wrong with the scenario, a variation or the rules' name.
+pub enum StudyError {
+    /// The scenario, a variation or a policy name is invalid.
     Scenario(ScenarioError),
-    /// The scenario's runs have no metric of this name; what may have been meant.
+    /// The scenario has no such metric. Holds the unknown name and a hint for the user.
     NoMetric(String, String),
 }
 
-impl From<ScenarioError> for Trouble {
+impl From<ScenarioError> for StudyError {
     fn from(problem: ScenarioError) -> Self {
         Self::Scenario(problem)
     }
 }
 
-impl fmt::Display for Trouble {
+impl fmt::Display for StudyError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Scenario(problem) => problem.fmt(f),
@@ -28,4 +28,4 @@ impl fmt::Display for Trouble {
     }
 }
 
-impl std::error::Error for Trouble {}
+impl std::error::Error for StudyError {}

@@ -1,5 +1,5 @@
-//! What the replications of a study say together, added up as they come: memory does not grow with their
-//! number. Knows no files and no screens.
+//! Accumulates the statistics of a study one replication at a time, in memory that does not grow
+//! with the number of replications.
 
 use crate::record::study::{Finding, ReplicationValues, StudyPlan};
 use crate::statistics::autocorrelation::SuccessiveDifferences;
@@ -7,51 +7,57 @@ use crate::statistics::interval;
 use crate::statistics::moments::Moments;
 use crate::statistics::significance;
 
-/// What is known so far.
+/// The running statistics of a study.
 #[derive(Clone, Debug)]
 pub struct Findings {
     plan: StudyPlan,
-    /// By variation, rules and metric.
+    /// Indexed by variation, then policy, then metric.
     cells: Vec<Cell>,
 }
 
+/// The statistics of one metric of one variation under one policy.
 #[derive(Clone, Copy, Debug, Default)]
 struct Cell {
     value: Moments,
-    /// From the baseline.
+    /// Paired differences from the baseline policy.
     difference: Moments,
-    /// Of one batch to the next of its run.
-    succession: SuccessiveDifferences,
+    /// Correlation between successive batches of a run.
+    autocorrelation: SuccessiveDifferences,
 }
 
 impl Findings {
-    /// Nothing is known yet.
+    /// Creates empty statistics for `plan`.
     pub fn new(plan: StudyPlan) -> Self {
         let cells = plan.variations.len() * plan.rules.len() * plan.metrics.len();
         Self { plan, cells: vec![Cell::default(); cells] }
     }
 
-    /// What is compared.
+    /// Returns the variations, policies and metrics being compared.
     pub const fn plan(&self) -> &StudyPlan {
         &self.plan
     }
 
-    /// One replication of a variation more. The order of a variation's replications may change the last
-    /// bits.
+    /// Adds one replication of `variation`. Because of rounding, the order in which replications
+    /// are added may affect the last bits of the results.
     ///
     /// # Panics
     ///
-    /// Panics if the outcome is that of another plan.
+    /// Panics if `outcome` does not have the shape that the plan requires.
     pub fn add(&mut self, variation: usize, outcome: &ReplicationValues) {
         let StudyPlan { rules, metrics, baseline, batches, .. } = &self.plan;
-        let size = rules.len() * metrics.len();
-        let of_variation = &mut self.cells[variation * size..][..size];
-        assert_eq!(outcome.len(), rules.len() * *batches as usize, "one for each of the rules");
+        let cells_per_variation = rules.len() * metrics.len();
+        let variation_cells =
+            &mut self.cells[variation * cells_per_variation..][..cells_per_variation];
+        assert_eq!(
+            outcome.len(),
+            rules.len() * *batches as usize,
+            "one row for each policy and batch"
+        );
         for batch in outcome.chunks(rules.len()) {
-            for (values, cells) in batch.iter().zip(of_variation.chunks_mut(metrics.len())) {
+            for (values, cells) in batch.iter().zip(variation_cells.chunks_mut(metrics.len())) {
                 assert_eq!(values.len(), metrics.len(), "a value for each metric");
                 for ((cell, value), base) in cells.iter_mut().zip(values).zip(&batch[*baseline]) {
-                    cell.succession.add(*value);
+                    cell.autocorrelation.add(*value);
                     if let Some(value) = value {
                         cell.value.add(*value);
                         if let Some(base) = base {
@@ -61,36 +67,36 @@ impl Findings {
                 }
             }
         }
-        for cell in of_variation {
-            cell.succession.end_sequence();
+        for cell in variation_cells {
+            cell.autocorrelation.end_sequence();
         }
     }
 
-    /// Everything that is known, by variation, then metric, then rules. Means have intervals at this
-    /// level each; differences at this level all together.
+    /// Returns all findings, ordered by variation, then metric, then policy. The confidence `level`
+    /// applies to each mean individually, and to all differences jointly.
     pub fn all(&self, level: f64) -> impl Iterator<Item = Finding> {
         let StudyPlan { variations, rules, metrics, .. } = &self.plan;
         let (variations, rules, metrics) = (variations.len(), rules.len(), metrics.len());
         (0..variations).flat_map(move |variation| {
             (0..metrics).flat_map(move |metric| {
-                (0..rules).map(move |rules| self.one([variation, rules, metric], level))
+                (0..rules).map(move |policy| self.finding_at([variation, policy, metric], level))
             })
         })
     }
 
-    /// What came of one metric of one variation under one set of rules.
-    pub fn one(&self, at: [usize; 3], level: f64) -> Finding {
+    /// Returns the finding at the indices `[variation, policy, metric]`.
+    pub fn finding_at(&self, at: [usize; 3], level: f64) -> Finding {
         let StudyPlan { rules, metrics, baseline, .. } = &self.plan;
-        let [variation, under, metric] = at;
-        let cell = &self.cells[(variation * rules.len() + under) * metrics.len() + metric];
-        let family = self.plan.comparisons();
+        let [variation, policy, metric] = at;
+        let cell = &self.cells[(variation * rules.len() + policy) * metrics.len() + metric];
+        let comparisons = self.plan.comparisons();
         Finding {
             at,
             mean: interval::mean_from_moments(&cell.value, level),
-            difference: (under != *baseline)
-                .then(|| significance::difference(&cell.difference, level, family))
+            difference: (policy != *baseline)
+                .then(|| significance::difference(&cell.difference, level, comparisons))
                 .flatten(),
-            correlation: cell.succession.correlation(&cell.value, level, self.cells.len()),
+            correlation: cell.autocorrelation.correlation(&cell.value, level, self.cells.len()),
         }
     }
 }
@@ -102,7 +108,7 @@ mod tests {
     use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
     #[test]
-    fn only_replications_that_have_both_are_compared() {
+    fn paired_difference_skips_replications_with_a_missing_value() {
         let names = |names: &[&str]| names.iter().map(|&name| name.to_owned()).collect();
         let plan = StudyPlan {
             variations: vec![Variation { name: "as it is".to_owned(), set: Vec::new() }],
@@ -124,16 +130,17 @@ mod tests {
             (Some(4.0), None),
             (Some(3_000.0), Some(2_999.0)),
         ];
-        for (one, other) in pairs {
-            findings.add(0, &vec![vec![one], vec![other]]);
+        for (value, baseline) in pairs {
+            findings.add(0, &vec![vec![value], vec![baseline]]);
         }
         let found: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
         assert_eq!(found.iter().map(|it| it.at).collect::<Vec<_>>(), [[0, 0, 0], [0, 1, 0]]);
         assert_eq!([0, 1].map(|it| found[it].mean.unwrap().count), [4, 4]);
-        // What both share, as much as it differs between replications, is out of the interval.
+        // Pairing removes the variance that both policies have in common, so the interval has zero
+        // width.
         let difference = found[0].difference.unwrap();
         let interval = difference.interval.unwrap();
         assert_eq!((difference.value, interval.low, interval.high), (1.0, 1.0, 1.0));
-        assert_eq!(found[1].difference, None, "the baseline itself");
+        assert_eq!(found[1].difference, None, "the baseline has no difference from itself");
     }
 }

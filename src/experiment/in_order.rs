@@ -1,28 +1,28 @@
-//! A list worked off by several threads, with the outcomes in the order of the list. Never knows
-//! what the work is.
+//! A parallel map that returns its results in input order.
 
 use std::num::NonZeroUsize;
 
-use super::workers::work_off;
+use super::workers::run_parallel;
 
-/// What `work` makes of each item, in the items' order, by at most `threads` threads.
+/// Applies `work` to each item on at most `threads` threads, and returns the results in the order
+/// of `items`.
 pub fn map<T: Sync, R: Send>(
     items: &[T],
     threads: NonZeroUsize,
     work: impl Fn(&T) -> R + Sync,
 ) -> Vec<R> {
-    let numbers: Vec<usize> = (0..items.len()).collect();
-    let mut done: Vec<Option<R>> = items.iter().map(|_| None).collect();
-    work_off(
-        &numbers,
+    let indices: Vec<usize> = (0..items.len()).collect();
+    let mut results: Vec<Option<R>> = items.iter().map(|_| None).collect();
+    run_parallel(
+        &indices,
         threads,
-        |&number| Some(work(&items[number])),
-        |&number, outcome| {
-            done[number] = Some(outcome);
+        |&index| Some(work(&items[index])),
+        |&index, result| {
+            results[index] = Some(result);
             true
         },
     );
-    done.into_iter().map(|outcome| outcome.expect("every item is done")).collect()
+    results.into_iter().map(|result| result.expect("every item was processed")).collect()
 }
 
 #[cfg(test)]
@@ -30,7 +30,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn outcomes_are_in_the_order_of_the_items() {
+    fn results_are_in_input_order() {
         let items: Vec<u64> = (0..100).collect();
         let squares: Vec<u64> = items.iter().map(|item| item * item).collect();
         for threads in [1, 2, 7, 200] {
@@ -42,7 +42,7 @@ mod tests {
 
     #[test]
     #[should_panic(expected = "item 3")]
-    fn a_panic_is_passed_on() {
+    fn worker_panic_is_propagated() {
         let threads = NonZeroUsize::new(2).expect("not zero");
         map(&[1, 2, 3, 4], threads, |item| assert_ne!(*item, 3, "item 3"));
     }

@@ -1,9 +1,9 @@
-//! Many runs of one scenario, and what they say together: its variations, under several rules,
-//! each replicated with the same seeds, so that all meet the same arrivals, pages and faults.
-//! Knows no files and no screens.
+//! Studies: many runs of one scenario and their combined statistics. Each variation runs under
+//! several policies, and every combination uses the same seeds (common random numbers), so all see
+//! the same arrivals, pages and faults. This module does no I/O.
 
-pub(crate) mod answer;
 pub mod busy_hour;
+pub(crate) mod capacity;
 pub(crate) mod criteria;
 pub mod design;
 pub(crate) mod erlang_sizing;
@@ -22,73 +22,78 @@ pub mod workers;
 
 use std::num::{NonZeroU32, NonZeroUsize};
 
-use design::{Design, Unit};
-pub use error::Trouble;
+use design::{Design, WorkUnit};
+pub use error::StudyError;
 pub use source::Source;
 
 pub use crate::record::study::Variation;
 use crate::statistics::interval::{self, MeanEstimate};
 
-/// How much is run, and by how many at once.
+#[doc(hidden)]
+pub use crate::compat::experiment::*;
+
+/// The number of replications to run, and the number of threads to run them on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Effort {
-    /// Runs of each variation, with the seeds 1, 2, 3 and so on.
+    /// Replications of each variation, with the seeds 1, 2, 3 and so on.
     pub replications: NonZeroU32,
-    /// Runs at the same time. They change nothing but how long it takes.
+    /// Number of parallel runs. This affects only the wall-clock time, not the results.
     pub threads: NonZeroUsize,
 }
 
-/// Who stops these runs.
-const NOBODY: &str = "nobody stops it";
+/// The `expect` message for runs that cannot be cancelled.
+const NOT_CANCELLED: &str = "nobody stops it";
 
-/// A metric's value in every replication, by seed; `None` where there was nothing to take it from.
+/// A metric's value in every replication, in seed order; `None` where a run had no observations.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sample(pub Vec<Option<f64>>);
 
 impl Sample {
-    /// The mean of those replications that have a value, with its interval; `None` if none has.
+    /// Returns the mean of the replications that have a value, with its confidence interval at
+    /// `level`; `None` if no replication has a value.
     pub fn mean(&self, level: f64) -> Option<MeanEstimate> {
         interval::mean(&self.0.iter().copied().flatten().collect::<Vec<_>>(), level)
     }
 }
 
-/// What came of one variation under one set of rules.
+/// The results of one variation under one policy.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Row {
     /// The variation's name.
     pub variation: String,
-    /// The rules' name.
+    /// The policy's name.
+    #[doc(alias = "policy")]
     pub rules: String,
-    /// The metrics, in the order in which they were asked for.
+    /// One sample for each metric, in the order requested.
     pub samples: Vec<Sample>,
 }
 
-/// Runs every variation under every one of these rules, and takes these metrics: variation by
-/// variation, in the order of the rules.
+/// Runs every variation under every policy in `policies` and collects `metrics`. The rows are
+/// ordered by variation, then by policy.
 pub fn study(
     source: Source<'_>,
     variations: &[Variation],
-    rules: &[&str],
+    policies: &[&str],
     metrics: &[&str],
     effort: Effort,
-) -> Result<Vec<Row>, Trouble> {
-    let design = Design::new(source, variations.to_vec(), rules, 0, metrics)?;
+) -> Result<Vec<Row>, StudyError> {
+    let design = Design::new(source, variations.to_vec(), policies, 0, metrics)?;
     let replications = effort.replications.get();
     let units: Vec<_> = (0..variations.len() as u32)
         .flat_map(|variation| {
-            (1..=replications).map(move |replication| Unit { variation, replication })
+            (1..=replications).map(move |replication| WorkUnit { variation, replication })
         })
         .collect();
     let outcomes = in_order::map(&units, effort.threads, |&unit| {
-        design.run(unit, &mut || true).expect(NOBODY)
+        design.run(unit, &mut || true).expect(NOT_CANCELLED)
     });
-    let of_each = variations.iter().zip(outcomes.chunks(replications as usize));
-    let rows = of_each.flat_map(|(variation, outcomes)| {
-        rules.iter().enumerate().map(move |(under, &rules)| Row {
+    let by_variation = variations.iter().zip(outcomes.chunks(replications as usize));
+    let rows = by_variation.flat_map(|(variation, outcomes)| {
+        policies.iter().enumerate().map(move |(policy_index, &policy)| Row {
             variation: variation.name.clone(),
-            rules: rules.to_owned(),
+            rules: policy.to_owned(),
             samples: (0..metrics.len())
-                .map(|metric| Sample(outcomes.iter().map(|it| it[under][metric]).collect()))
+                .map(|metric| Sample(outcomes.iter().map(|it| it[policy_index][metric]).collect()))
                 .collect(),
         })
     });
@@ -141,18 +146,18 @@ mod tests {
     }
 
     #[test]
-    fn threads_change_nothing() {
+    fn results_do_not_depend_on_thread_count() {
         let metrics = ["offered", "outgoing.delivery_time.mean"];
         let rows = |threads| {
             study(OFFICE, &variations(), &["seed"], &metrics, effort(4, threads)).unwrap()
         };
-        let one = rows(1);
-        assert_ne!(one[0].samples, one[1].samples);
-        assert_eq!(one, rows(3));
+        let single_threaded = rows(1);
+        assert_ne!(single_threaded[0].samples, single_threaded[1].samples);
+        assert_eq!(single_threaded, rows(3));
     }
 
     #[test]
-    fn every_variation_has_a_row_under_every_rules() {
+    fn every_variation_has_a_row_for_every_policy() {
         let rules = ["conventional", "seed"];
         let metrics = ["offered", "takeovers", "server15.sent", "reading_time.mean"];
         let rows = study(OFFICE, &variations(), &rules, &metrics, effort(3, 2)).unwrap();
@@ -165,42 +170,43 @@ mod tests {
             ("busier", "seed"),
         ];
         assert_eq!(names, expected);
-        let [alone, together, ..] = &rows[..] else { panic!("four rows") };
-        // The same seeds bring the same jobs; only those who know peers are helped.
-        assert_eq!(together.samples[0], alone.samples[0]);
-        assert_eq!(alone.samples[1], Sample(vec![Some(0.0); 3]));
-        let taken_over = together.samples[1].mean(DEFAULT_CONFIDENCE).unwrap();
-        assert!(taken_over.value > 0.0 && taken_over.interval.is_some());
-        assert_eq!(together.samples[1].0.len(), 3);
+        let [standalone, load_sharing, ..] = &rows[..] else { panic!("four rows") };
+        // The same seeds produce the same jobs. Takeovers occur only under the load-sharing policy.
+        assert_eq!(load_sharing.samples[0], standalone.samples[0]);
+        assert_eq!(standalone.samples[1], Sample(vec![Some(0.0); 3]));
+        let takeovers = load_sharing.samples[1].mean(DEFAULT_CONFIDENCE).unwrap();
+        assert!(takeovers.value > 0.0 && takeovers.interval.is_some());
+        assert_eq!(load_sharing.samples[1].0.len(), 3);
         assert_eq!(
-            together.samples[2].mean(DEFAULT_CONFIDENCE),
-            together.samples[1].mean(DEFAULT_CONFIDENCE)
+            load_sharing.samples[2].mean(DEFAULT_CONFIDENCE),
+            load_sharing.samples[1].mean(DEFAULT_CONFIDENCE)
         );
         assert_eq!(
-            together.samples[3].mean(DEFAULT_CONFIDENCE),
+            load_sharing.samples[3].mean(DEFAULT_CONFIDENCE),
             None,
-            "nothing is received, so nothing read"
+            "no fax is received, so there is no reading time"
         );
     }
 
     #[test]
-    fn what_is_wrong_is_said_before_anything_runs() {
-        let trouble = |set: &str, rules, metric| {
-            let odd = Variation { name: "odd".to_owned(), set: vec![set.to_owned()] };
-            study(OFFICE, &[odd], &[rules], &[metric], effort(1, 1)).unwrap_err().to_string()
+    fn invalid_input_is_reported_before_any_run() {
+        let error_message = |set: &str, rules, metric| {
+            let invalid = Variation { name: "odd".to_owned(), set: vec![set.to_owned()] };
+            study(OFFICE, &[invalid], &[rules], &[metric], effort(1, 1)).unwrap_err().to_string()
         };
-        let no_metric = "this scenario has no metric `server14.sen`; did you mean `server14.sent`?";
-        assert_eq!(trouble("load=1", "seed", "server14.sen"), no_metric);
-        let no_rules = trouble("load=1", "none", "offered");
-        assert!(no_rules.starts_with("--set rules=none: "), "{no_rules}");
-        let no_part = trouble("server99.lines=1", "seed", "offered");
-        assert!(no_part.starts_with("--set server99.lines=1: "), "{no_part}");
+        let unknown_metric =
+            "this scenario has no metric `server14.sen`; did you mean `server14.sent`?";
+        assert_eq!(error_message("load=1", "seed", "server14.sen"), unknown_metric);
+        let unknown_policy = error_message("load=1", "none", "offered");
+        assert!(unknown_policy.starts_with("--set rules=none: "), "{unknown_policy}");
+        let unknown_server = error_message("server99.lines=1", "seed", "offered");
+        assert!(unknown_server.starts_with("--set server99.lines=1: "), "{unknown_server}");
     }
 
     #[test]
-    fn a_replication_without_a_value_is_left_out() {
-        let one = Sample(vec![Some(1.0), None, Some(3.0), Some(5.0)]);
+    fn mean_skips_replications_without_a_value() {
+        let sample = Sample(vec![Some(1.0), None, Some(3.0), Some(5.0)]);
         let mean = |mean: Option<MeanEstimate>| mean.map(|mean| (mean.count, mean.value));
-        assert_eq!(mean(one.mean(DEFAULT_CONFIDENCE)), Some((3, 3.0)));
+        assert_eq!(mean(sample.mean(DEFAULT_CONFIDENCE)), Some((3, 3.0)));
     }
 }

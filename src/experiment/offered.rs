@@ -1,5 +1,5 @@
-//! The traffic that is offered to the lines of each server: what they carry where there are lines for all of
-//! it, so that nothing is refused, waits or goes to a peer. Knows no files and no screens.
+//! Measures the traffic offered to each server's lines. This is the traffic that they carry when
+//! capacity is unlimited, so that no call is rejected, queued or passed to a peer.
 
 use std::ops::AddAssign;
 
@@ -8,29 +8,34 @@ use crate::scenario::Scenario;
 use crate::simulation::{Observer, Simulation, TraceEvent};
 use crate::units::{Octets, Span, Time};
 
-/// Lines of each server: none has ever too few.
-pub const LINES: u32 = 10_000;
-/// The same of its storage.
-const STORAGE: Octets = Octets::new(1 << 50);
-/// For how long runs go on after the time that is measured, at most, so that its calls come to their ends.
-const LONGEST_CALL: Span = Span::from_secs(3 * 3_600);
-/// Calls that are seen, so that their mean is known to 1 %, if so many runs have them.
-const ENOUGH: f64 = 10_000.0;
-const MOST_RUNS: u64 = 10;
+#[doc(hidden)]
+pub use crate::compat::experiment_offered::*;
 
-/// What comes to the lines of a server after the warm-up.
+/// A line count that is large enough for no server ever to run out of lines.
+pub const UNLIMITED_LINES: u32 = 10_000;
+/// A disk size that is large enough for no server ever to run out of space.
+const UNLIMITED_STORAGE: Octets = Octets::new(1 << 50);
+/// Maximum time by which a run is extended past the measured period, so that calls in progress can
+/// finish.
+const LONGEST_CALL: Span = Span::from_secs(3 * 3_600);
+/// The number of calls needed to estimate the mean to about 1 %. Sampling stops there, or after
+/// `MAX_RUNS` runs.
+const TARGET_CALLS: f64 = 10_000.0;
+const MAX_RUNS: u64 = 10;
+
+/// The load offered to a server's lines after the warm-up.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 #[non_exhaustive]
-pub struct Offered {
-    /// The traffic, mean over time.
+pub struct OfferedLoad {
+    /// The mean traffic, in erlangs.
     pub erlang: f64,
-    /// Calls in a second.
+    /// Calls per second.
     pub calls: f64,
-    /// Pages in a second.
+    /// Pages per second.
     pub pages: f64,
 }
 
-impl AddAssign for Offered {
+impl AddAssign for OfferedLoad {
     fn add_assign(&mut self, other: Self) {
         self.erlang += other.erlang;
         self.calls += other.calls;
@@ -38,80 +43,85 @@ impl AddAssign for Offered {
     }
 }
 
-/// What is offered to each server, for as long as `go_on` says so. Where theory knows how much it is in all, it
-/// is that much.
-pub fn offered(scenario: &Scenario, go_on: &mut dyn FnMut() -> bool) -> Option<Vec<Offered>> {
-    let ample = with_lines_for_all(scenario);
-    let measured = scenario.length.saturating_sub(scenario.warm_up).as_secs_f64();
-    let mut of_servers = vec![Offered::default(); scenario.servers.len()];
-    let mut all = Offered::default();
-    let given = theory::traffic(scenario);
-    // Runs say no more then than how it is shared out.
-    let most = if given.is_some() && of_servers.len() == 1 { 1 } else { MOST_RUNS };
+/// Returns the load offered to each server, or `None` if `should_continue` cancels the pilot runs.
+/// If the total load is known analytically, the results are scaled to match it.
+pub fn offered(
+    scenario: &Scenario,
+    should_continue: &mut dyn FnMut() -> bool,
+) -> Option<Vec<OfferedLoad>> {
+    let unconstrained = with_unlimited_capacity(scenario);
+    let measured_secs = scenario.length.saturating_sub(scenario.warm_up).as_secs_f64();
+    let mut per_server = vec![OfferedLoad::default(); scenario.servers.len()];
+    let mut total = OfferedLoad::default();
+    let analytic = theory::total_traffic(scenario);
+    // If the total is known, the runs only determine how it is divided among the servers.
+    let max_runs = if analytic.is_some() && per_server.len() == 1 { 1 } else { MAX_RUNS };
     let mut runs = 0;
-    while runs < most && all.calls < ENOUGH {
-        // As with other pilot runs, seeds are not those of replications.
+    while runs < max_runs && total.calls < TARGET_CALLS {
+        // As in other pilot runs, the seeds differ from those of the replications.
         let seed = i64::MAX as u64 - runs;
-        let run = Scenario { seed, ..ample.clone() };
-        let mut calls = Calls { end: Time::ZERO + scenario.length, of_servers };
-        // The simulation is compiled once for all who watch it so.
-        Simulation::new(&run, &mut calls as &mut dyn Observer).run(&mut |_| go_on())?;
-        of_servers = calls.of_servers;
-        all = sum(&of_servers);
+        let run = Scenario { seed, ..unconstrained.clone() };
+        let mut calls = CallObserver { end: Time::ZERO + scenario.length, per_server };
+        // Use a trait object, so that the simulation is not compiled again for this observer type.
+        Simulation::new(&run, &mut calls as &mut dyn Observer).run(&mut |_| should_continue())?;
+        per_server = calls.per_server;
+        total = sum(&per_server);
         runs += 1;
     }
-    let scale = runs as f64 * measured;
-    let given = given.filter(|_| all.calls > 0.0);
-    let (erlang, calls) = given.map_or((1.0 / scale, 1.0 / scale), |(erlang, calls)| {
-        (erlang / all.erlang, calls / all.calls)
+    let scale = runs as f64 * measured_secs;
+    let analytic = analytic.filter(|_| total.calls > 0.0);
+    let (erlang, calls) = analytic.map_or((1.0 / scale, 1.0 / scale), |(erlang, calls)| {
+        (erlang / total.erlang, calls / total.calls)
     });
-    for of_server in &mut of_servers {
-        of_server.erlang *= erlang;
-        of_server.calls *= calls;
-        of_server.pages *= calls;
+    for load in &mut per_server {
+        load.erlang *= erlang;
+        load.calls *= calls;
+        load.pages *= calls;
     }
-    Some(of_servers)
+    Some(per_server)
 }
 
-/// What is offered to all together.
-pub fn sum(of_servers: &[Offered]) -> Offered {
-    of_servers.iter().fold(Offered::default(), |mut sum, it| {
+/// Returns the total load offered to all servers.
+pub fn sum(per_server: &[OfferedLoad]) -> OfferedLoad {
+    per_server.iter().fold(OfferedLoad::default(), |mut sum, it| {
         sum += *it;
         sum
     })
 }
 
-/// The same traffic where nothing is short and nothing fails, and each server makes its own calls.
-fn with_lines_for_all(scenario: &Scenario) -> Scenario {
-    let mut ample = scenario.clone();
-    for server in &mut ample.servers {
+/// Returns a copy of `scenario` with the same traffic but unlimited capacity and no faults, in
+/// which each server makes its own calls.
+fn with_unlimited_capacity(scenario: &Scenario) -> Scenario {
+    let mut unconstrained = scenario.clone();
+    for server in &mut unconstrained.servers {
         let spec = &mut server.spec;
-        (spec.lines, spec.own_lines, spec.storage) = (LINES, 0, STORAGE);
+        (spec.lines, spec.own_lines, spec.storage) = (UNLIMITED_LINES, 0, UNLIMITED_STORAGE);
     }
-    if theory::has_one_room(scenario) {
-        ample.rules = "conventional";
+    if theory::has_shared_queue(scenario) {
+        unconstrained.rules = "conventional";
     }
-    ample.trunks.clear();
-    ample.faults.clear();
-    ample.drains.clear();
-    ample.disturbances.clear();
-    ample.length = ample.length + ample.length.min(LONGEST_CALL);
-    ample
+    unconstrained.trunks.clear();
+    unconstrained.faults.clear();
+    unconstrained.drains.clear();
+    unconstrained.disturbances.clear();
+    unconstrained.length = unconstrained.length + unconstrained.length.min(LONGEST_CALL);
+    unconstrained
 }
 
-/// Watches calls between servers and facsimiles that begin before the end: seconds on lines, calls and pages.
-struct Calls {
+/// Sums the line seconds, calls and pages of the calls between servers and facsimiles that begin
+/// before `end`.
+struct CallObserver {
     end: Time,
-    of_servers: Vec<Offered>,
+    per_server: Vec<OfferedLoad>,
 }
 
-impl Observer for Calls {
-    fn see(&mut self, now: Time, happening: &TraceEvent) {
-        let TraceEvent::CallOver(call) = happening else { return };
+impl Observer for CallObserver {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        let TraceEvent::CallOver(call) = event else { return };
         if call.dialled < self.end {
             let erlang = now.since(call.dialled).as_secs_f64();
             let pages = if call.is_complete() { f64::from(call.pages) } else { 0.0 };
-            self.of_servers[call.server.index()] += Offered { erlang, calls: 1.0, pages };
+            self.per_server[call.server.index()] += OfferedLoad { erlang, calls: 1.0, pages };
         }
     }
 }

@@ -1,120 +1,133 @@
-//! The least of a thing with which a target is met: which values are tried, how often each is run, and how
-//! sure the answer is. Knows no files and no screens.
+//! Searches for the smallest value of a parameter that meets a target: chooses the values to try,
+//! the replications for each, and the confidence of each verdict. The caller supplies the runs.
 
 use std::ops::Range;
 
-use super::stopping::FEWEST;
+use super::stopping::MIN_REPLICATIONS;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Comparison, MetricClaim};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::statistics::moments::Moments;
 use crate::statistics::significance::{self, Difference, PairedVerdict};
 
-/// A search among values of which each serves the target at least as well as the ones before it.
+/// A bisection search over candidate values, identified by index. Each candidate must perform at
+/// least as well as the ones before it.
 #[derive(Clone, Debug)]
 pub struct Search {
-    /// How many values there are.
+    /// The number of candidates.
     count: usize,
-    /// The first that is not known to miss the target.
-    first: usize,
-    /// The least that is known to meet it; as many as there are when none is.
-    least: usize,
-    /// The lowest and the highest between these that was tried and is not decided.
+    /// The first index that is not known to miss the target.
+    lower_bound: usize,
+    /// The first index that is known to meet the target, or `count` if there is none yet.
+    upper_bound: usize,
+    /// The lowest and highest index between the bounds whose result was inconclusive.
     undecided: Option<(usize, usize)>,
-    /// Replications of each value, at most.
-    most: u32,
-    /// What is asked of each value: all of it is to hold.
-    questions: usize,
+    /// Maximum replications of each candidate.
+    max_replications: u32,
+    /// The number of checks that each candidate must pass.
+    checks: usize,
 }
 
 impl Search {
-    /// A search among so many values, with so many replications of each at most.
-    pub fn new(count: usize, most: u32) -> Self {
-        Self { count, first: 0, least: count, undecided: None, most, questions: 1 }
+    /// Creates a search over `count` candidates, with at most `max_replications` for each.
+    pub fn new(count: usize, max_replications: u32) -> Self {
+        Self {
+            count,
+            lower_bound: 0,
+            upper_bound: count,
+            undecided: None,
+            max_replications,
+            checks: 1,
+        }
     }
 
-    /// The same, where a value meets the target only when so many things hold of it.
+    /// Sets the number of checks that a candidate must pass to meet the target. The confidence
+    /// level is corrected for it.
     #[must_use]
-    pub const fn with_questions(self, questions: usize) -> Self {
-        Self { questions, ..self }
+    pub const fn with_checks(self, checks: usize) -> Self {
+        Self { checks, ..self }
     }
 
-    /// The value that is to be tried next: the last first, then by halves, above what is not decided and then
-    /// below it. `None` when there is nothing more to find.
+    /// Returns the index to try next, or `None` when the search is finished. The last candidate is
+    /// tried first; then the search bisects, first above the inconclusive range and then below it.
     pub fn next(&self) -> Option<usize> {
-        if self.least == self.count {
-            let is_first = self.first == 0 && self.undecided.is_none();
-            return is_first.then(|| self.count - 1);
+        if self.upper_bound == self.count {
+            let is_first_try = self.lower_bound == 0 && self.undecided.is_none();
+            return is_first_try.then(|| self.count - 1);
         }
         let (lowest, highest) = self.undecided.unzip();
-        let above = highest.map_or(self.first, |highest| highest + 1)..self.least;
-        let below = self.first..lowest.unwrap_or(self.least);
-        let left = [above, below].into_iter().find(|left| !left.is_empty())?;
-        Some(left.start.midpoint(left.end))
+        let above = highest.map_or(self.lower_bound, |highest| highest + 1)..self.upper_bound;
+        let below = self.lower_bound..lowest.unwrap_or(self.upper_bound);
+        let remaining = [above, below].into_iter().find(|remaining| !remaining.is_empty())?;
+        Some(remaining.start.midpoint(remaining.end))
     }
 
-    /// What came of that value.
-    pub fn tried(&mut self, value: usize, met: TargetVerdict) {
-        let (lowest, highest) = self.undecided.unwrap_or((value, value));
+    /// Records the verdict for the candidate at `index`.
+    pub fn record(&mut self, index: usize, met: TargetVerdict) {
+        let (lowest, highest) = self.undecided.unwrap_or((index, index));
         match met {
             TargetVerdict::Undecided => {
-                self.undecided = Some((lowest.min(value), highest.max(value)))
+                self.undecided = Some((lowest.min(index), highest.max(index)))
             }
             TargetVerdict::Yes => {
-                self.least = value;
-                self.undecided = self.undecided.filter(|_| highest < value);
+                self.upper_bound = index;
+                self.undecided = self.undecided.filter(|_| highest < index);
             }
             TargetVerdict::No => {
-                self.first = value + 1;
-                self.undecided = self.undecided.filter(|_| lowest > value);
+                self.lower_bound = index + 1;
+                self.undecided = self.undecided.filter(|_| lowest > index);
             }
         }
     }
 
-    /// The least value that is known to meet the target.
+    /// Returns the first index that is known to meet the target; `None` if there is none or the
+    /// search is unfinished.
     pub fn answer(&self) -> Option<usize> {
-        (self.next().is_none() && self.least < self.count).then_some(self.least)
+        (self.next().is_none() && self.upper_bound < self.count).then_some(self.upper_bound)
     }
 
-    /// The least value so far that is known to meet the target.
-    pub(crate) fn answer_so_far(&self) -> Option<usize> {
-        (self.least < self.count).then_some(self.least)
+    /// Returns the first index that is known to meet the target, even if the search is unfinished.
+    pub(crate) fn best_so_far(&self) -> Option<usize> {
+        (self.upper_bound < self.count).then_some(self.upper_bound)
     }
 
-    /// Smaller values than the answer that may meet the target, too: the one before them is known to miss it.
+    /// Returns the indices below the answer that may also meet the target. The index just before
+    /// this range is known to miss it.
     pub fn undecided(&self) -> Range<usize> {
-        self.first..self.least
+        self.lower_bound..self.upper_bound
     }
 
-    /// The numbers of replications at which a value is judged.
-    pub fn looks(&self) -> impl Iterator<Item = u32> {
-        let most = self.most;
-        std::iter::successors(Some(FEWEST.min(most)), move |&made| {
-            (made < most).then(|| (made + made / 2).min(most))
+    /// Returns the replication counts at which a candidate is evaluated.
+    pub fn checkpoints(&self) -> impl Iterator<Item = u32> {
+        let max_replications = self.max_replications;
+        std::iter::successors(Some(MIN_REPLICATIONS.min(max_replications)), move |&completed| {
+            (completed < max_replications)
+                .then(|| (completed + completed / 2).min(max_replications))
         })
     }
 
-    /// What replications say of a claim about their mean, of which these are the distances above the limit.
-    /// Where all are at the limit itself it depends on whether that is allowed.
-    pub fn holds(&self, claim: &MetricClaim, above: &Moments) -> TargetVerdict {
-        let is_limit_allowed = matches!(claim.comparison, Comparison::AtMost | Comparison::AtLeast);
+    /// Tests a claim about a mean. `excess` holds each replication's value minus the limit. If all
+    /// values equal the limit, the verdict depends on whether the comparison is inclusive.
+    pub fn holds(&self, claim: &MetricClaim, excess: &Moments) -> TargetVerdict {
+        let is_inclusive = matches!(claim.comparison, Comparison::AtMost | Comparison::AtLeast);
         let wants_less = claim.is_upper_bound();
-        // No measure is below zero: one run above it is enough.
-        if claim.limit == 0.0 && wants_less && above.mean().is_some_and(|mean| mean > 0.0) {
+        // Metrics are never negative, so a single run above zero disproves the claim.
+        if claim.limit == 0.0 && wants_less && excess.mean().is_some_and(|mean| mean > 0.0) {
             return TargetVerdict::No;
         }
-        if (above.mean(), above.variance()) == (Some(0.0), Some(0.0)) {
-            // As sure as with any other value that all runs have.
-            let all = (0..above.count()).map(|_| 1.0).collect();
-            return self.judge(&all, !is_limit_allowed);
+        if (excess.mean(), excess.variance()) == (Some(0.0), Some(0.0)) {
+            // Require as many replications as for any other constant result.
+            let constant = (0..excess.count()).map(|_| 1.0).collect();
+            return self.evaluate(&constant, !is_inclusive);
         }
-        self.judge(above, wants_less)
+        self.evaluate(excess, wants_less)
     }
 
-    /// What replications say, of which these are the distances above the limit. All answers of a search hold at
-    /// once at the usual level, however often it looks.
-    pub fn judge(&self, above: &Moments, wants_less: bool) -> TargetVerdict {
-        let found = self.difference(above);
+    /// Tests whether a mean is on the wanted side of its limit. `excess` holds each replication's
+    /// value minus the limit. The confidence level is corrected for multiple testing, so that it
+    /// applies to all verdicts of a search jointly.
+    pub fn evaluate(&self, excess: &Moments, wants_less: bool) -> TargetVerdict {
+        let found = self.difference(excess);
         match (found.map(|Difference { verdict, .. }| verdict), wants_less) {
             (Some(PairedVerdict::Less), true) | (Some(PairedVerdict::More), false) => {
                 TargetVerdict::Yes
@@ -126,18 +139,18 @@ impl Search {
         }
     }
 
-    /// How far a mean has to be from the limit to be decided.
+    /// Returns how far a mean must be from the limit for a conclusive verdict.
     pub(crate) fn margin(&self, values: &Moments) -> Option<f64> {
         let interval = self.difference(values)?.interval?;
         Some((interval.high - interval.low) / 2.0)
     }
 
     fn difference(&self, values: &Moments) -> Option<Difference> {
-        let tries = 2 * self.count.ilog2() as usize + 3;
+        let max_tries = 2 * self.count.ilog2() as usize + 3;
         significance::difference(
             values,
             DEFAULT_CONFIDENCE,
-            tries * self.looks().count() * self.questions,
+            max_tries * self.checkpoints().count() * self.checks,
         )
     }
 }
@@ -148,38 +161,44 @@ mod tests {
     use crate::scenario::{self, Overrides};
     use proptest::prelude::*;
 
-    /// The answer where every value from `threshold` on meets the target, and what was tried.
+    /// Searches `count` candidates, of which those from `threshold` on meet the target. Returns the
+    /// answer and the indices tried.
     fn search(count: usize, threshold: usize) -> (Option<usize>, Vec<usize>) {
         let mut search = Search::new(count, 100);
         let mut tried = Vec::new();
         while let Some(value) = search.next() {
             tried.push(value);
             let met = if value >= threshold { TargetVerdict::Yes } else { TargetVerdict::No };
-            search.tried(value, met);
+            search.record(value, met);
         }
         (search.answer(), tried)
     }
 
     #[test]
-    fn the_last_is_tried_first() {
+    fn last_candidate_is_tried_first() {
         assert_eq!(search(1, 0), (Some(0), vec![0]));
         assert_eq!(search(1, 1), (None, vec![0]));
         assert_eq!(search(8, 9), (None, vec![7]));
         assert_eq!(search(8, 3), (Some(3), vec![7, 3, 1, 2]));
     }
 
-    /// The values that may be the least where those before `fails` miss the target, and those from `meets` on
-    /// meet it.
-    fn undecided(count: usize, fails: usize, meets: usize) -> (Option<usize>, Range<usize>, usize) {
+    /// Searches `count` candidates, of which those before `misses_below` miss the target and those
+    /// from `meets_from` on meet it. Returns the answer, the inconclusive range and the number of
+    /// tries.
+    fn search_with_inconclusive_range(
+        count: usize,
+        misses_below: usize,
+        meets_from: usize,
+    ) -> (Option<usize>, Range<usize>, usize) {
         let mut search = Search::new(count, 100);
         let mut tries = 0;
         while let Some(value) = search.next() {
             tries += 1;
-            search.tried(
+            search.record(
                 value,
                 match value {
-                    _ if value < fails => TargetVerdict::No,
-                    _ if value < meets => TargetVerdict::Undecided,
+                    _ if value < misses_below => TargetVerdict::No,
+                    _ if value < meets_from => TargetVerdict::Undecided,
                     _ => TargetVerdict::Yes,
                 },
             );
@@ -188,10 +207,10 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_decided_stands_beside_the_answer() {
-        assert_eq!(undecided(26, 13, 14), (Some(14), 13..14, 6));
-        assert_eq!(undecided(8, 0, 7), (Some(7), 0..7, 6));
-        assert_eq!(undecided(8, 2, 8), (None, 0..8, 1));
+    fn inconclusive_range_is_reported_with_the_answer() {
+        assert_eq!(search_with_inconclusive_range(26, 13, 14), (Some(14), 13..14, 6));
+        assert_eq!(search_with_inconclusive_range(8, 0, 7), (Some(7), 0..7, 6));
+        assert_eq!(search_with_inconclusive_range(8, 2, 8), (None, 0..8, 1));
     }
 
     fn claim(text: &str) -> MetricClaim {
@@ -201,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_limit_that_every_run_has_is_met_where_it_is_allowed() {
+    fn values_equal_to_the_limit_meet_only_inclusive_targets() {
         let search = Search::new(4, 30);
         let at_limit: Moments = [0.0; 15].into_iter().collect();
         for (text, met) in [
@@ -212,52 +231,52 @@ mod tests {
         ] {
             assert_eq!(search.holds(&claim(text), &at_limit), met, "{text}");
         }
-        let few: Moments = [0.0; 3].into_iter().collect();
-        assert_eq!(search.holds(&claim("late <= 2"), &few), TargetVerdict::Undecided);
-        // What is never below zero is above it in the mean when it is in one run.
-        let once: Moments = [0.0, 0.0, 1.0].into_iter().collect();
-        assert_eq!(search.holds(&claim("late <= 0"), &once), TargetVerdict::No);
-        assert_eq!(search.holds(&claim("late <= 2"), &once), TargetVerdict::Undecided);
+        let too_few_runs: Moments = [0.0; 3].into_iter().collect();
+        assert_eq!(search.holds(&claim("late <= 2"), &too_few_runs), TargetVerdict::Undecided);
+        // A non-negative metric has a positive mean as soon as one run is positive.
+        let one_positive: Moments = [0.0, 0.0, 1.0].into_iter().collect();
+        assert_eq!(search.holds(&claim("late <= 0"), &one_positive), TargetVerdict::No);
+        assert_eq!(search.holds(&claim("late <= 2"), &one_positive), TargetVerdict::Undecided);
     }
 
     #[test]
-    fn it_is_judged_at_few_numbers_of_replications() {
-        assert_eq!(Search::new(4, 30).looks().collect::<Vec<_>>(), [10, 15, 22, 30]);
-        assert_eq!(Search::new(4, 5).looks().collect::<Vec<_>>(), [5]);
+    fn checkpoints_grow_geometrically_up_to_the_maximum() {
+        assert_eq!(Search::new(4, 30).checkpoints().collect::<Vec<_>>(), [10, 15, 22, 30]);
+        assert_eq!(Search::new(4, 5).checkpoints().collect::<Vec<_>>(), [5]);
     }
 
     #[test]
-    fn what_is_far_from_the_limit_is_decided() {
+    fn mean_far_from_the_limit_is_conclusive() {
         let search = Search::new(4, 30);
         let near: Moments = [-0.1, 0.1, -0.2, 0.3].into_iter().collect();
-        assert_eq!(search.judge(&near, true), TargetVerdict::Undecided);
+        assert_eq!(search.evaluate(&near, true), TargetVerdict::Undecided);
         let far: Moments = (0..30).map(|it| -5.0 + f64::from(it % 3)).collect();
         assert_eq!(
-            (search.judge(&far, true), search.judge(&far, false)),
+            (search.evaluate(&far, true), search.evaluate(&far, false)),
             (TargetVerdict::Yes, TargetVerdict::No)
         );
-        // Runs in which nothing happens at all say something only when there are enough of them.
-        let never: Moments = [-0.01; 5].into_iter().collect();
-        assert_eq!(search.judge(&never, true), TargetVerdict::Undecided);
-        let never: Moments = [-0.01; 15].into_iter().collect();
-        assert_eq!(search.judge(&never, true), TargetVerdict::Yes);
+        // Runs without any event are conclusive only when there are enough of them.
+        let no_events: Moments = [-0.01; 5].into_iter().collect();
+        assert_eq!(search.evaluate(&no_events, true), TargetVerdict::Undecided);
+        let no_events: Moments = [-0.01; 15].into_iter().collect();
+        assert_eq!(search.evaluate(&no_events, true), TargetVerdict::Yes);
     }
 
     proptest! {
         #[test]
-        fn the_least_is_found(count in 1_usize..200, threshold in 0_usize..220) {
+        fn finds_the_first_passing_candidate(count in 1_usize..200, threshold in 0_usize..220) {
             let (answer, tried) = search(count, threshold);
             prop_assert_eq!(answer, (threshold < count).then_some(threshold));
             prop_assert!(tried.len() <= count.ilog2() as usize + 2);
         }
 
         #[test]
-        fn all_that_is_not_decided_is_found(
-            count in 1_usize..200, one in 0_usize..200, other in 0_usize..200,
+        fn finds_the_whole_inconclusive_range(
+            count in 1_usize..200, a in 0_usize..200, b in 0_usize..200,
         ) {
-            let (fails, meets) = (one.min(other).min(count - 1), one.max(other).min(count - 1));
-            let (answer, between, tries) = undecided(count, fails, meets);
-            prop_assert_eq!((answer, between), (Some(meets), fails..meets));
+            let (misses_below, meets_from) = (a.min(b).min(count - 1), a.max(b).min(count - 1));
+            let (answer, between, tries) = search_with_inconclusive_range(count, misses_below, meets_from);
+            prop_assert_eq!((answer, between), (Some(meets_from), misses_below..meets_from));
             prop_assert!(tries <= 2 * count.ilog2() as usize + 3);
         }
     }

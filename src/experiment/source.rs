@@ -1,10 +1,10 @@
 //! The text of the scenario that a study varies.
 
-/// A scenario file that has been read.
+/// The name and contents of a scenario file.
 #[derive(Clone, Copy, Debug)]
 pub struct Source<'a> {
-    /// Its path, or what problems are to call it.
+    /// The file's path, or another name to show in error messages.
     pub name: &'a str,
-    /// What is in it.
+    /// The file's contents.
     pub text: &'a str,
 }

@@ -1,48 +1,62 @@
-//! When enough replications have been made: a number of them, or as many as a relative precision needs.
+//! The stopping rule of a study: a fixed number of replications, or as many as a given relative
+//! precision requires.
 
 use super::findings::Findings;
 use crate::statistics::interval::MeanEstimate;
 
-/// The relative precision that is wanted of a metric's mean.
+#[doc(hidden)]
+pub use crate::compat::experiment_stopping::*;
+
+/// The required relative precision of a metric's mean.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Precision {
-    /// The place of the metric in the plan.
+    /// The index of the metric in the plan.
     pub metric: usize,
-    /// The interval's half-width as a share of the mean's size, at most.
+    /// The maximum half-width of the confidence interval, as a fraction of the mean's magnitude.
+    #[doc(alias = "relative_half_width")]
     pub share: f64,
 }
 
-/// Replications before a precision is judged for the first time: an interval of fewer is often much too
-/// narrow.
-pub(super) const FEWEST: u32 = 10;
+/// Replications before precision is first checked. Confidence intervals from fewer are often far
+/// too narrow.
+pub(super) const MIN_REPLICATIONS: u32 = 10;
 
-/// How many replications a variation gets.
+/// Decides how many replications each variation gets.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Stopping {
-    /// At most so many; exactly so many where no precision is asked for.
+pub struct StoppingRule {
+    /// The maximum number of replications, or the exact number if `precision` is `None`.
+    #[doc(alias = "max_replications")]
     pub most: u32,
-    /// Each variation stops when its mean is known so well under all rules.
+    /// If set, each variation stops once its mean has this precision under every policy.
     pub precision: Option<Precision>,
 }
 
-impl Stopping {
-    /// How many replications a variation is to have, when it has had `made`; no more than it has when it
-    /// is done. Precision is judged at few, fixed numbers of replications, each half as much again as the
-    /// last: an interval that is looked at after every replication is narrow by luck sooner or later
-    /// (Law 2015, Simulation Modeling and Analysis, section 9.4.1).
-    pub fn wanted(&self, findings: &Findings, variation: usize, made: u32, level: f64) -> u32 {
+impl StoppingRule {
+    /// Returns the total number of replications that `variation` should reach, given that it has
+    /// `completed`. The result equals `completed` when the variation is finished.
+    ///
+    /// Precision is checked only at a few fixed counts, each 1.5 times the previous one, because an
+    /// interval that is checked after every replication sooner or later becomes narrow by luck (Law
+    /// 2015, Simulation Modeling and Analysis, section 9.4.1).
+    pub fn target_replications(
+        &self,
+        findings: &Findings,
+        variation: usize,
+        completed: u32,
+        level: f64,
+    ) -> u32 {
         let Some(precision) = &self.precision else { return self.most };
-        if made == 0 {
-            return FEWEST.min(self.most);
+        if completed == 0 {
+            return MIN_REPLICATIONS.min(self.most);
         }
         if is_precise(findings, variation, precision, level) {
-            made
+            completed
         } else {
-            (made + made / 2).min(self.most)
+            (completed + completed / 2).min(self.most)
         }
     }
 
-    /// Whether every variation is as precise as was asked for.
+    /// Returns whether every variation has reached the required precision.
     pub fn is_met(&self, findings: &Findings, level: f64) -> bool {
         self.precision.as_ref().is_none_or(|precision| {
             let variations = findings.plan().variations.len();
@@ -51,16 +65,17 @@ impl Stopping {
     }
 }
 
-/// Whether a variation's mean is known so well under all rules.
-fn is_precise(findings: &Findings, variation: usize, wanted: &Precision, level: f64) -> bool {
-    (0..findings.plan().rules.len()).all(|rules| {
-        let mean = findings.one([variation, rules, wanted.metric], level).mean;
+/// Returns whether a variation's mean has the `required` precision under every policy.
+fn is_precise(findings: &Findings, variation: usize, required: &Precision, level: f64) -> bool {
+    (0..findings.plan().rules.len()).all(|policy| {
+        let mean = findings.finding_at([variation, policy, required.metric], level).mean;
         let reached = mean.as_ref().and_then(relative_half_width);
-        reached.is_some_and(|share| share <= wanted.share)
+        reached.is_some_and(|half_width| half_width <= required.share)
     })
 }
 
-/// The interval's half-width as a share of the mean's size; `None` without an interval.
+/// Returns the interval's half-width as a fraction of the mean's magnitude; `None` without an
+/// interval.
 fn relative_half_width(mean: &MeanEstimate) -> Option<f64> {
     let half = mean.interval?.high - mean.value;
     Some(if half == 0.0 { 0.0 } else { half / mean.value.abs() })

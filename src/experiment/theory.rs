@@ -1,34 +1,37 @@
-//! What teletraffic theory knows exactly of a scenario, where it is simple enough for that.
+//! Exact results from teletraffic theory, for scenarios that are simple enough.
 
 use crate::engine::Distribution;
 use crate::scenario::{Arrivals, Route, Scenario, Traffic};
 use crate::statistics::erlang;
 use crate::units::{BitRate, Span};
 
-/// What is waited for that takes no longer than this is no wait.
-const NEXT_TO_NOTHING: Span = Span::from_millis(1);
+/// Delays up to this length are treated as zero.
+const NEGLIGIBLE_DELAY: Span = Span::from_millis(1);
 
-/// The formula for a metric, and its value: Erlang's, for Poisson traffic to facsimiles that always answer,
-/// on lines that never fail, with given holding times, where nothing else takes time. Of several servers
-/// whose calls are lost it is that of all their lines together, which servers that help one another at once
-/// are under.
+/// Returns the name of the Erlang formula for `metric` and its value, if one applies.
+///
+/// The formulas require Poisson traffic to facsimiles that always answer, lines that never fail,
+/// explicit holding times and no other delays. For several servers without queues, the value is
+/// that of all their lines as one pool, which is the bound for servers that share load instantly.
 pub fn exact(scenario: &Scenario, metric: &str) -> Option<(&'static str, f64)> {
     let lines: u32 = scenario.servers.iter().map(|server| server.lines).sum();
-    let offered = offered(scenario, lines)?;
-    let rooms = || scenario.servers.iter().map(|server| server.waiting_room);
-    if rooms().all(|room| room == Some(0)) {
+    let offered = analytic_load(scenario, lines)?;
+    let queue_limits = || scenario.servers.iter().map(|server| server.waiting_room);
+    if queue_limits().all(|limit| limit == Some(0)) {
         let blocked = erlang::loss(lines, offered.erlang);
         return match (&scenario.servers[..], metric) {
             ([_], "blocked") => Some(("Erlang B", blocked)),
-            ([one], _) if metric.strip_prefix(one.name.as_str()) == Some(".lines_busy.mean") => {
+            ([server], _)
+                if metric.strip_prefix(server.name.as_str()) == Some(".lines_busy.mean") =>
+            {
                 Some(("Erlang B", offered.erlang * (1.0 - blocked)))
             }
             (_, "blocked") => Some(("Erlang B, all lines as one", blocked)),
             _ => None,
         };
     }
-    let holding = offered.exponential?;
-    if scenario.servers.len() > 1 || rooms().any(|room| room.is_some()) {
+    let holding = offered.exponential_mean?;
+    if scenario.servers.len() > 1 || queue_limits().any(|limit| limit.is_some()) {
         return None;
     }
     let wait = erlang::mean_wait(lines, offered.erlang)?;
@@ -39,30 +42,31 @@ pub fn exact(scenario: &Scenario, metric: &str) -> Option<(&'static str, f64)> {
     }
 }
 
-/// The traffic that is offered in all, in erlang and in calls a second, where it is known exactly.
-pub(super) fn traffic(scenario: &Scenario) -> Option<(f64, f64)> {
+/// Returns the total offered traffic in erlangs and in calls per second, if it is known exactly.
+pub(super) fn total_traffic(scenario: &Scenario) -> Option<(f64, f64)> {
     let lines = scenario.servers.iter().map(|server| server.lines).sum();
-    offered(scenario, lines).map(|offered| (offered.erlang, offered.calls))
+    analytic_load(scenario, lines).map(|offered| (offered.erlang, offered.calls))
 }
 
-/// Whether documents wait in one room for all servers, of any size.
-pub(super) fn has_one_room(scenario: &Scenario) -> bool {
+/// Returns whether documents wait in a single unbounded queue for all servers.
+pub(super) fn has_shared_queue(scenario: &Scenario) -> bool {
     let rules = scenario.rules_of(scenario.rules);
     rules.is_some_and(|rules| rules.have_queue() || rules.are_ideal())
 }
 
-/// Traffic.
-struct Offered {
+/// The offered load, computed from the scenario's rates and holding times.
+struct AnalyticLoad {
     erlang: f64,
-    /// In a second.
+    /// Calls per second.
     calls: f64,
-    /// The mean holding time in seconds, where holding times are exponential.
-    exponential: Option<f64>,
+    /// The mean holding time in seconds, if all holding times have the same exponential
+    /// distribution.
+    exponential_mean: Option<f64>,
 }
 
-/// What is offered, where nothing but that and so many lines decides what comes of it.
-fn offered(scenario: &Scenario, lines: u32) -> Option<Offered> {
-    let is_undisturbed = !has_one_room(scenario)
+/// The offered load, or `None` if results depend on more than load and line count.
+fn analytic_load(scenario: &Scenario, lines: u32) -> Option<AnalyticLoad> {
+    let is_undisturbed = !has_shared_queue(scenario)
         && scenario.lans.iter().all(|lan| lan.ideal)
         && scenario.setup_time == Span::ZERO
         && scenario.servers.iter().all(|it| it.diagnosis_time == Span::ZERO && it.own_lines == 0)
@@ -73,7 +77,7 @@ fn offered(scenario: &Scenario, lines: u32) -> Option<Offered> {
     if !is_undisturbed {
         return None;
     }
-    let mut laws: Vec<&Distribution> = Vec::new();
+    let mut distributions: Vec<&Distribution> = Vec::new();
     let (mut erlang, mut calls) = (0.0, 0.0);
     for traffic in scenario.traffic.iter().filter(|traffic| traffic.active) {
         let Traffic { arrivals: Arrivals::Poisson { stages, mix, .. }, .. } = traffic else {
@@ -85,25 +89,25 @@ fn offered(scenario: &Scenario, lines: u32) -> Option<Offered> {
             && traffic.priority == scenario.traffic[0].priority
             && matches!(mix.route, Route::ToFacsimile(..));
         let ([stage], true) = (&stages[..], is_plain) else { return None };
-        let weights: f64 = mix.documents.iter().map(|(_, weight)| weight).sum();
+        let total_weight: f64 = mix.documents.iter().map(|(_, weight)| weight).sum();
         for (document, weight) in &mix.documents {
             let document = &scenario.documents[*document];
             let largest = document.pages.iter().map(|page| page.raw).max()?;
-            let slow = |rate: BitRate| rate.time_for(largest) > NEXT_TO_NOTHING;
-            if scenario.servers.iter().any(|server| slow(server.imaging_rate)) {
+            let is_slow = |rate: BitRate| rate.time_for(largest) > NEGLIGIBLE_DELAY;
+            if scenario.servers.iter().any(|server| is_slow(server.imaging_rate)) {
                 return None;
             }
-            let law = document.holding_time.as_ref()?;
-            let rate = stage.rate.per_second() * scenario.load * weight / weights;
-            erlang += rate * law.mean();
+            let distribution = document.holding_time.as_ref()?;
+            let rate = stage.rate.per_second() * scenario.load * weight / total_weight;
+            erlang += rate * distribution.mean();
             calls += rate;
-            laws.push(law);
+            distributions.push(distribution);
         }
     }
-    let first = *laws.first()?;
-    let is_one = laws.iter().all(|law| *law == first);
-    let exponential = matches!(first, Distribution::Exponential { .. }).then(|| first.mean());
-    Some(Offered { erlang, calls, exponential: exponential.filter(|_| is_one) })
+    let first = *distributions.first()?;
+    let all_equal = distributions.iter().all(|distribution| *distribution == first);
+    let exponential_mean = matches!(first, Distribution::Exponential { .. }).then(|| first.mean());
+    Some(AnalyticLoad { erlang, calls, exponential_mean: exponential_mean.filter(|_| all_equal) })
 }
 
 #[cfg(test)]
@@ -111,7 +115,7 @@ mod tests {
     use super::*;
     use crate::scenario::{Overrides, load};
 
-    fn of(file: &str, set: &[&str], metric: &str) -> Option<(&'static str, f64)> {
+    fn exact_for(file: &str, set: &[&str], metric: &str) -> Option<(&'static str, f64)> {
         let set = set.iter().map(|&it| it.to_owned()).collect();
         let path = format!("tests/scenarios/reference/{file}.toml");
         let loaded = load(path.as_ref(), &Overrides { seed: None, set }).unwrap();
@@ -119,31 +123,43 @@ mod tests {
     }
 
     #[track_caller]
-    fn assert_is(found: Option<(&'static str, f64)>, formula: &str, value: f64) {
-        let (name, found) = found.expect("theory knows it");
+    fn assert_formula(found: Option<(&'static str, f64)>, formula: &str, value: f64) {
+        let (name, found) = found.expect("a formula applies");
         assert_eq!(name, formula);
         assert!((found / value - 1.0).abs() < 1e-6, "{found} is not {value}");
     }
 
     #[test]
-    fn it_is_known_where_the_reference_has_it() {
-        let five = "O02-erlang-b-5-lines";
-        assert_is(of(five, &[], "blocked"), "Erlang B", 0.110_054_347_826);
-        assert_is(of(five, &[], "s.lines_busy.mean"), "Erlang B", 2.669_836_956_52);
+    fn formulas_match_the_reference_scenarios() {
+        let five_lines = "O02-erlang-b-5-lines";
+        assert_formula(exact_for(five_lines, &[], "blocked"), "Erlang B", 0.110_054_347_826);
+        assert_formula(
+            exact_for(five_lines, &[], "s.lines_busy.mean"),
+            "Erlang B",
+            2.669_836_956_52,
+        );
         let constant = ["call.holding-time=\"1 min\""];
-        assert_is(of(five, &constant, "blocked"), "Erlang B", 0.110_054_347_826);
-        let three = "O06-erlang-c-3-lines";
-        assert_is(of(three, &[], "wait.share"), "Erlang C", 0.290_751_380_312);
-        assert_is(of(three, &[], "wait.mean"), "Erlang C", 12.863_545_9);
-        let all = "Erlang B, all lines as one";
-        assert_is(of("O16-takeover-by-any", &[], "blocked"), all, 0.097_803_255_220_4);
-        let twice = ["load=2", "s.lines=10"];
-        assert_is(of(five, &twice, "blocked"), "Erlang B", erlang::loss(10, 6.0));
+        assert_formula(exact_for(five_lines, &constant, "blocked"), "Erlang B", 0.110_054_347_826);
+        let three_lines = "O06-erlang-c-3-lines";
+        assert_formula(exact_for(three_lines, &[], "wait.share"), "Erlang C", 0.290_751_380_312);
+        assert_formula(exact_for(three_lines, &[], "wait.mean"), "Erlang C", 12.863_545_9);
+        let pooled = "Erlang B, all lines as one";
+        assert_formula(
+            exact_for("O16-takeover-by-any", &[], "blocked"),
+            pooled,
+            0.097_803_255_220_4,
+        );
+        let double_size = ["load=2", "s.lines=10"];
+        assert_formula(
+            exact_for(five_lines, &double_size, "blocked"),
+            "Erlang B",
+            erlang::loss(10, 6.0),
+        );
     }
 
     #[test]
-    fn it_is_not_where_anything_else_matters() {
-        let five = "O02-erlang-b-5-lines";
+    fn no_formula_applies_when_an_assumption_is_violated() {
+        let five_lines = "O02-erlang-b-5-lines";
         for set in [
             "rules=ideal-pool",
             "setup-time=\"4 s\"",
@@ -156,11 +172,11 @@ mod tests {
             "calls.batch=2",
             "calls.at-most=7",
         ] {
-            assert_eq!(of(five, &[set], "blocked"), None, "{set}");
+            assert_eq!(exact_for(five_lines, &[set], "blocked"), None, "{set}");
         }
-        assert_eq!(of(five, &[], "late"), None);
-        let three = "O06-erlang-c-3-lines";
-        assert_eq!(of(three, &["call.holding-time=\"1 min\""], "wait.mean"), None);
-        assert_eq!(of("O26-threshold", &[], "blocked"), None);
+        assert_eq!(exact_for(five_lines, &[], "late"), None);
+        let three_lines = "O06-erlang-c-3-lines";
+        assert_eq!(exact_for(three_lines, &["call.holding-time=\"1 min\""], "wait.mean"), None);
+        assert_eq!(exact_for("O26-threshold", &[], "blocked"), None);
     }
 }

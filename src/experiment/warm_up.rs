@@ -1,5 +1,5 @@
-//! How long a run still shows how it began: from pilot runs, by the delivery times of their jobs. Knows no
-//! files and no screens.
+//! Estimates the warm-up period (the initial transient) by applying MSER-5 to the delivery times of
+//! pilot runs.
 
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, TraceEvent};
@@ -7,29 +7,32 @@ use crate::statistics::warm_up::mser5;
 use crate::units::{Span, Time};
 
 /// Pilot runs of each scenario.
-const PILOTS: u64 = 3;
+const PILOT_RUNS: u64 = 3;
 
-/// What came of pilot runs.
+/// The warm-up period estimated from pilot runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WarmUp {
-    /// So long, in whole seconds.
+    /// The length of the warm-up, rounded up to whole seconds.
     Lasts(Span),
-    /// The runs have too few jobs, or don't settle down.
+    /// No estimate: the runs have too few jobs, or do not reach a steady state.
     NotOver,
 }
 
-/// How long these scenarios, which are to be compared, all show how they began: the longest that any pilot
-/// run does. Their seeds are the largest there are, not those of replications. `None` when `go_on` says no.
-pub fn warm_up(scenarios: &[Scenario], go_on: &mut dyn FnMut() -> bool) -> Option<WarmUp> {
+/// Estimates a common warm-up for `scenarios`: the longest found in any pilot run. Pilot runs use
+/// the largest seeds, which no replication uses. Returns `None` if `should_continue` cancels them.
+pub fn warm_up(
+    scenarios: &[Scenario],
+    should_continue: &mut dyn FnMut() -> bool,
+) -> Option<WarmUp> {
     let mut longest = Span::ZERO;
     for scenario in scenarios {
-        for pilot in 0..PILOTS {
+        for pilot in 0..PILOT_RUNS {
             let seed = i64::MAX as u64 - pilot;
             let scenario = Scenario { seed, warm_up: Span::ZERO, ..scenario.clone() };
-            let mut deliveries = Deliveries::default();
-            simulation::run(&scenario, &mut deliveries, &mut |_| go_on())?;
-            match deliveries.settles() {
-                Some(after) => longest = longest.max(after),
+            let mut deliveries = DeliveryObserver::default();
+            simulation::run(&scenario, &mut deliveries, &mut |_| should_continue())?;
+            match deliveries.warm_up_length() {
+                Some(length) => longest = longest.max(length),
                 None => return Some(WarmUp::NotOver),
             }
         }
@@ -37,28 +40,28 @@ pub fn warm_up(scenarios: &[Scenario], go_on: &mut dyn FnMut() -> bool) -> Optio
     Some(WarmUp::Lasts(longest))
 }
 
-/// Watches when documents are delivered, and how long that has taken.
+/// Records the time of each delivery and the job's delivery time in seconds.
 #[derive(Debug, Default)]
-struct Deliveries {
-    at: Vec<Time>,
-    took: Vec<f64>,
+struct DeliveryObserver {
+    delivered_at: Vec<Time>,
+    durations: Vec<f64>,
 }
 
-impl Observer for Deliveries {
-    fn see(&mut self, now: Time, happening: &TraceEvent) {
-        if let TraceEvent::Delivered(_, span) = happening {
-            self.at.push(now);
-            self.took.push(span.as_secs_f64());
+impl Observer for DeliveryObserver {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        if let TraceEvent::Delivered(_, span) = event {
+            self.delivered_at.push(now);
+            self.durations.push(span.as_secs_f64());
         }
     }
 }
 
-impl Deliveries {
-    fn settles(&self) -> Option<Span> {
-        match mser5(&self.took)? {
+impl DeliveryObserver {
+    fn warm_up_length(&self) -> Option<Span> {
+        match mser5(&self.durations)? {
             0 => Some(Span::ZERO),
-            left_out => {
-                let until = self.at[left_out - 1].since(Time::ZERO);
+            truncated => {
+                let until = self.delivered_at[truncated - 1].since(Time::ZERO);
                 Some(Span::from_secs(until.as_nanos().div_ceil(1_000_000_000)))
             }
         }

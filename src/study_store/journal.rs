@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 
 use super::StoreError;
 use super::shard::Shard;
-use crate::experiment::design::Unit;
+use crate::experiment::design::WorkUnit;
 use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyMetric, StudyPlan};
@@ -61,7 +61,7 @@ pub(crate) struct Journal {
     /// Rules in all batches.
     rules: usize,
     files: Vec<Kept>,
-    units: BTreeMap<Unit, LinePosition>,
+    units: BTreeMap<WorkUnit, LinePosition>,
     own: Option<Own>,
 }
 
@@ -197,17 +197,17 @@ impl Journal {
     }
 
     /// Whether a unit has been finished.
-    pub(crate) fn has(&self, unit: Unit) -> bool {
+    pub(crate) fn has(&self, unit: WorkUnit) -> bool {
         self.units.contains_key(&unit)
     }
 
     /// What came of a finished unit.
-    pub(crate) fn outcome(&mut self, unit: Unit) -> Result<ReplicationValues, StoreError> {
+    pub(crate) fn outcome(&mut self, unit: WorkUnit) -> Result<ReplicationValues, StoreError> {
         self.outcome_at(self.units[&unit])
     }
 
     /// What came of all units that have been finished.
-    pub(crate) fn all(&mut self) -> Result<Vec<(Unit, ReplicationValues)>, StoreError> {
+    pub(crate) fn all(&mut self) -> Result<Vec<(WorkUnit, ReplicationValues)>, StoreError> {
         let units: Vec<_> = self.units.iter().map(|(unit, place)| (*unit, *place)).collect();
         units.into_iter().map(|(unit, place)| Ok((unit, self.outcome_at(place)?))).collect()
     }
@@ -232,7 +232,7 @@ impl Journal {
     }
 
     /// A line of this file, with the values of the study's metrics.
-    fn parse(&self, file: usize, line: &str) -> Option<(Unit, ReplicationValues)> {
+    fn parse(&self, file: usize, line: &str) -> Option<(WorkUnit, ReplicationValues)> {
         let Kept { head, places, .. } = &self.files[file];
         let (unit, outcome) = parse(line.trim_end(), [self.rules, head.metrics.len()])?;
         let asked = |values: Vec<_>| places.iter().map(|&place| values[place]).collect();
@@ -250,14 +250,14 @@ impl Journal {
     }
 
     /// The units of a file in their order.
-    pub(crate) fn units_of(&self, file: usize) -> Vec<Unit> {
+    pub(crate) fn units_of(&self, file: usize) -> Vec<WorkUnit> {
         self.units.iter().filter(|(_, place)| place.file == file).map(|(unit, _)| *unit).collect()
     }
 
     /// All that a file says of a finished unit, by the names of its metrics.
     pub(crate) fn whole(
         &mut self,
-        unit: Unit,
+        unit: WorkUnit,
     ) -> Result<(Vec<String>, ReplicationValues), StoreError> {
         let place = self.units[&unit];
         let text = self.line(place)?;
@@ -291,7 +291,7 @@ impl Journal {
     /// A unit is finished.
     pub(crate) fn write(
         &mut self,
-        unit: Unit,
+        unit: WorkUnit,
         outcome: &ReplicationValues,
     ) -> Result<(), StoreError> {
         let own = self.own.as_mut().expect("a journal that was opened for writing");
@@ -395,7 +395,7 @@ pub(crate) fn is_journal(path: &Path) -> bool {
 
 /// A line: variation (from 1), replication, then the values by rules and metric, each as the shortest text
 /// that reads back as the same number.
-fn row(unit: Unit, outcome: &ReplicationValues) -> String {
+fn row(unit: WorkUnit, outcome: &ReplicationValues) -> String {
     let values = outcome.iter().flatten().map(|value| match value {
         Some(value) => format!(",{value}"),
         None => ",".to_owned(),
@@ -403,7 +403,7 @@ fn row(unit: Unit, outcome: &ReplicationValues) -> String {
     format!("{},{}{}\n", unit.variation + 1, unit.replication, values.collect::<String>())
 }
 
-fn parse(line: &str, [rules, metrics]: [usize; 2]) -> Option<(Unit, ReplicationValues)> {
+fn parse(line: &str, [rules, metrics]: [usize; 2]) -> Option<(WorkUnit, ReplicationValues)> {
     let mut cells = line.split(',');
     let variation = cells.next()?.parse::<u32>().ok()?.checked_sub(1)?;
     let replication = cells.next()?.parse().ok().filter(|&number| number > 0)?;
@@ -413,7 +413,7 @@ fn parse(line: &str, [rules, metrics]: [usize; 2]) -> Option<(Unit, ReplicationV
     let is_whole = values.len() == rules * metrics;
     is_whole.then(|| {
         let outcome = values.chunks(metrics.max(1)).map(<[_]>::to_vec).collect();
-        (Unit { variation, replication }, outcome)
+        (WorkUnit { variation, replication }, outcome)
     })
 }
 
@@ -451,7 +451,7 @@ mod tests {
             values in prop::collection::vec(prop::option::of(any::<f64>().prop_filter("a number", |x| !x.is_nan())), 6),
             variation in 0_u32..1_000, replication in 1_u32..,
         ) {
-            let unit = Unit { variation, replication };
+            let unit = WorkUnit { variation, replication };
             let outcome: ReplicationValues = values.chunks(3).map(<[_]>::to_vec).collect();
             let line = row(unit, &outcome);
             prop_assert_eq!(parse(line.trim_end(), [2, 3]), Some((unit, outcome)));

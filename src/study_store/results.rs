@@ -6,7 +6,7 @@ use std::path::Path;
 use super::StoreError;
 use super::journal::Journal;
 use super::origin::{is_read_only, replace};
-use crate::experiment::design::Unit;
+use crate::experiment::design::WorkUnit;
 use crate::record::study::{Finding, StudyPlan};
 use crate::report::better::Found;
 use crate::report::figure::Size;
@@ -42,7 +42,7 @@ pub(crate) fn write(
         let mut rows = comparison::Runs::of(plan, out)?;
         for (variation, made) in made.iter().enumerate() {
             for replication in 1..=*made {
-                let unit = Unit { variation: variation as u32, replication };
+                let unit = WorkUnit { variation: variation as u32, replication };
                 match journal.outcome(unit) {
                     Ok(outcome) => rows.write(plan, variation, replication, &outcome)?,
                     Err(failure) => {
@@ -85,7 +85,7 @@ pub(crate) fn write_report<E: From<StoreError>>(
     let found = Found::new(plan, found);
     let variation = found.conclusion.variation as u32;
     let shown = 1..=made[found.conclusion.variation].min(RUNS);
-    let outcomes = shown.map(|replication| journal.outcome(Unit { variation, replication }));
+    let outcomes = shown.map(|replication| journal.outcome(WorkUnit { variation, replication }));
     let runs = page::runs(&found, &outcomes.collect::<Result<Vec<_>, _>>()?);
     for (_, picture) in &runs {
         let path = folder.join(format!("{}.svg", picture.name));

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use super::StoreError;
 use super::journal::Journal;
-use crate::experiment::design::Unit;
+use crate::experiment::design::WorkUnit;
 use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
 use crate::record::study::ReplicationValues;
@@ -15,7 +15,7 @@ use crate::record::study::ReplicationValues;
 const SAME: f64 = 1e-6;
 
 /// A finished unit, the names of its metrics, and its outcome in the journal.
-pub(crate) type StoredRun = (Unit, Vec<String>, ReplicationValues);
+pub(crate) type StoredRun = (WorkUnit, Vec<String>, ReplicationValues);
 
 /// Runs stored units again, and returns their new outcomes in the same order.
 pub(crate) type Rerun<'a, E> = &'a dyn Fn(&[StoredRun]) -> Result<Vec<ReplicationValues>, E>;

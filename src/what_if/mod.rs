@@ -1,9 +1,12 @@
-//! The simulator behind the page `what-if.html`: what can be changed of a site, and the answer to each change. A browser calls it,
-//! so that requests and answers are texts (JSON) and nothing here needs a clock, a thread or a file.
+//! The simulator behind the page `what-if.html`: what can be changed of a site, and the answer to
+//! each change. A browser calls it, so that requests and answers are texts (JSON) and nothing here
+//! needs a clock, a thread or a file.
 //!
-//! - `site` is a scenario with what can be changed of it, each thing an option `--set` or a fault more.
-//! - The answer grows with each run: `experiment::answer::growing`.
-//! - What the page shows is made here, too, by `report::page::what_if`; its script only puts it in place.
+//! - `site` is a scenario with what can be changed of it, each thing an option `--set` or a fault
+//!   more.
+//! - The answer grows with each run: `experiment::answer::incremental`.
+//! - What the page shows is made here, too, by `report::page::what_if`; its script only puts it in
+//!   place.
 
 mod site;
 
@@ -12,7 +15,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
-use crate::experiment::answer::growing::{Growing, Known};
+use crate::experiment::capacity::incremental::{IncrementalPlanner, RunCache};
 use crate::report::page::what_if::{Shown, controls, outputs};
 use crate::report::{tables, words};
 use crate::scenario::LoadedScenario;
@@ -45,9 +48,9 @@ pub struct Page {
     /// The scenario with these.
     loaded: Option<LoadedScenario>,
     /// The answer for it, where there is one.
-    growing: Option<Growing>,
+    growing: Option<IncrementalPlanner>,
     /// What is known of others, by what is chosen beside the number of lines or channels.
-    known: BTreeMap<Vec<usize>, Known>,
+    known: BTreeMap<Vec<usize>, RunCache>,
 }
 
 impl Page {
@@ -57,7 +60,7 @@ impl Page {
             Ok(Request::Open(given)) => self.open(&given),
             Ok(Request::Set { choices }) => self.set(choices),
             Ok(Request::Run) => {
-                Ok(json!({ "more": self.growing.as_mut().is_some_and(Growing::run) }))
+                Ok(json!({ "more": self.growing.as_mut().is_some_and(IncrementalPlanner::step) }))
             }
             Ok(Request::Show) => Ok(self.show()),
             Ok(Request::Print) => Ok(self.print()),
@@ -90,10 +93,11 @@ impl Page {
         let loaded = site.with(&choices)?;
         let question = site.question(&loaded, &choices)?;
         if let Some(growing) = self.growing.take() {
-            self.known.insert(site.beside_supply(&self.choices), growing.into_known());
+            self.known.insert(site.beside_supply(&self.choices), growing.into_cache());
         }
         let known = self.known.remove(&site.beside_supply(&choices));
-        self.growing = question.map(|question| Growing::new(question, site.drawn(), known));
+        self.growing =
+            question.map(|question| IncrementalPlanner::new(question, site.drawn(), known));
         let text = loaded.text_with_overrides();
         (self.loaded, self.choices) = (Some(loaded), choices);
         Ok(json!({ "text": text }))
@@ -108,7 +112,7 @@ impl Page {
         let (answer, is_whole) = growing.answer();
         let own: Vec<_> = site.controls.iter().map(|control| control.now).collect();
         let own = self.known.get(&site.beside_supply(&own));
-        let own = own.map(|known| growing.curves_of(known));
+        let own = own.map(|known| growing.curves_from(known));
         let shown = Shown {
             answer: &answer,
             is_whole,

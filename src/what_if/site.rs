@@ -4,9 +4,9 @@
 use serde::{Deserialize, Serialize};
 
 use crate::experiment::Source;
-use crate::experiment::answer::situations::default_failure_time;
-use crate::experiment::answer::supply::Supply;
-use crate::experiment::answer::{Question, usual_targets};
+use crate::experiment::capacity::resource::SizedResource;
+use crate::experiment::capacity::situations::default_failure_time;
+use crate::experiment::capacity::{CapacityRequest, default_targets};
 use crate::experiment::criteria::Targets;
 use crate::record::capacity::{OutageSpec, OutageTarget, SituationKind};
 use crate::report::page::what_if::{Control, Form};
@@ -76,7 +76,7 @@ pub(super) struct Site {
     /// By control, then by choice.
     changes: Vec<Vec<Change>>,
     /// What is to be enough; nothing where there is no such question.
-    supply: Option<Supply>,
+    supply: Option<SizedResource>,
 }
 
 impl Site {
@@ -127,34 +127,37 @@ impl Site {
         let source = Source { name: &self.given.name, text: &self.given.text };
         let axis = self.given.choose.as_deref().map(Axis::parse).transpose()?;
         let (supply, mut numbers) = if let Some(axis) = &axis {
-            let supply = Supply::of_axis(source, &[], axis).ok_or_else(|| {
+            let supply = SizedResource::from_axis(source, &[], axis).ok_or_else(|| {
                 format!("{} is not a number of lines or channels; use --vary for it", axis.path)
             })?;
             (supply, axis.values.iter().filter_map(|value| unquote(value).parse().ok()).collect())
         } else {
             // Where that is not one number, it is that of the first.
-            let supply = Supply::of(scenario).unwrap_or_else(|_| match &scenario.trunks[..] {
-                [] => Supply::Lines(vec![0]),
-                _ => Supply::Channels(0),
+            let supply = SizedResource::from_scenario(scenario).unwrap_or_else(|_| match &scenario
+                .trunks[..]
+            {
+                [] => SizedResource::Lines(vec![0]),
+                _ => SizedResource::Channels(0),
             });
             (supply, Vec::new())
         };
-        let have = supply.have(scenario);
+        let have = supply.capacity(scenario);
         if numbers.is_empty() {
             let most = (2 * have).max(have + 6);
             let step = most.div_ceil(100);
-            numbers =
-                (supply.least(scenario)..=most).filter(|it| it.is_multiple_of(step)).collect();
+            numbers = (supply.min_capacity(scenario)..=most)
+                .filter(|it| it.is_multiple_of(step))
+                .collect();
         }
         numbers.push(have);
         numbers.sort_unstable();
         numbers.dedup();
         let paths: Vec<_> = match (&supply, axis) {
             (_, Some(axis)) => vec![axis.path],
-            (Supply::Channels(trunk), None) => {
+            (SizedResource::Channels(trunk), None) => {
                 vec![format!("{}.channels", scenario.trunks[*trunk].name)]
             }
-            (Supply::Lines(servers), None) => servers
+            (SizedResource::Lines(servers), None) => servers
                 .iter()
                 .map(|server| format!("{}.lines", scenario.servers[*server].name))
                 .collect(),
@@ -165,10 +168,12 @@ impl Site {
         };
         let choices = numbers.iter().map(|number| (number.to_string(), set(number)));
         let label = match &supply {
-            Supply::Channels(_) => "Channels".to_owned(),
-            Supply::Lines(servers) if servers.len() > 1 => "Lines per server".to_owned(),
-            Supply::Lines(_) if scenario.servers.len() == 1 => "Lines".to_owned(),
-            Supply::Lines(servers) => format!("Lines of {}", scenario.servers[servers[0]].name),
+            SizedResource::Channels(_) => "Channels".to_owned(),
+            SizedResource::Lines(servers) if servers.len() > 1 => "Lines per server".to_owned(),
+            SizedResource::Lines(_) if scenario.servers.len() == 1 => "Lines".to_owned(),
+            SizedResource::Lines(servers) => {
+                format!("Lines of {}", scenario.servers[servers[0]].name)
+            }
         };
         let choices = choices.collect();
         self.add(supply.noun(), &label, Form::Supply, now, choices);
@@ -302,7 +307,7 @@ impl Site {
 
     /// What has to hold.
     fn claims(&self, loaded: &LoadedScenario) -> Result<Vec<MetricClaim>, String> {
-        let usual = usual_targets(&loaded.scenario);
+        let usual = default_targets(&loaded.scenario);
         let targets: Vec<_> = match &self.given.targets[..] {
             [] => usual,
             targets => targets.iter().map(String::as_str).collect(),
@@ -315,13 +320,14 @@ impl Site {
         &self,
         loaded: &LoadedScenario,
         choices: &[usize],
-    ) -> Result<Option<Question>, String> {
+    ) -> Result<Option<CapacityRequest>, String> {
         let Some(supply) = &self.supply else { return Ok(None) };
         let targets =
             Targets { claims: self.claims(loaded)?, are_default: self.given.targets.is_empty() };
         let situations = vec![(self.kind(&loaded.scenario, choices)?, targets)];
         let source = Source { name: &self.given.name, text: loaded.text() };
-        Question::new(source, &[], &loaded.scenario, supply.clone(), situations, MOST).map(Some)
+        CapacityRequest::new(source, &[], &loaded.scenario, supply.clone(), situations, MOST)
+            .map(Some)
     }
 
     /// The choices apart from that of lines or channels.

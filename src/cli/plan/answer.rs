@@ -5,8 +5,8 @@ use crate::cli::exit::{Exit, Failure};
 use crate::cli::reporting::Report;
 use crate::cli::{screen, what_if};
 use crate::experiment::Source;
-use crate::experiment::answer::supply::Supply;
-use crate::experiment::answer::{Question, answer, situations};
+use crate::experiment::capacity::resource::SizedResource;
+use crate::experiment::capacity::{CapacityRequest, plan_capacity, situations};
 use crate::experiment::criteria::Targets;
 use crate::record::capacity::{CapacityPlan, OutageTarget, SituationKind};
 use crate::report::page::{self, answer as page_of_answer};
@@ -35,7 +35,8 @@ impl Plan {
         let begin = |place| Report::begin(place, self.keeping.force, &command);
         let report = self.report.as_deref().map(begin).transpose()?;
         let question = self.question(loaded, targets, axis)?;
-        let answer = answer(&question, &mut |known, runs, work| self.make_runs(known, runs, work))?;
+        let answer =
+            plan_capacity(&question, &mut |known, runs, work| self.make_runs(known, runs, work))?;
         if answer.situations[0].expected_faxes <= 0.0 {
             return Err(Failure::new(
                 Exit::Vacuous,
@@ -75,23 +76,23 @@ impl Plan {
         loaded: &LoadedScenario,
         targets: &Targets,
         axis: Option<&Axis>,
-    ) -> Result<Question, Failure> {
+    ) -> Result<CapacityRequest, Failure> {
         let scenario = &loaded.scenario;
         let name = self.file.display().to_string();
         let source = Source { name: &name, text: loaded.text() };
         let supply = match axis {
-            Some(axis) => Supply::of_axis(source, &self.set, axis).ok_or_else(|| {
+            Some(axis) => SizedResource::from_axis(source, &self.set, axis).ok_or_else(|| {
                 usage(format!(
                     "--report, --also and costs can size only lines or channels, not {}",
                     axis.path
                 ))
             })?,
-            None => Supply::of(scenario).map_err(usage)?,
+            None => SizedResource::from_scenario(scenario).map_err(usage)?,
         };
         let mut situations = vec![(SituationKind::Baseline, targets.clone())];
         for text in &self.also {
             let wrong = |message: String| usage(format_args!("--also \"{text}\": {message}"));
-            let (kind, own) = situations::read(text, scenario).map_err(wrong)?;
+            let (kind, own) = situations::parse(text, scenario).map_err(wrong)?;
             let claims: Vec<_> =
                 own.into_iter().map(|target| claim(target, loaded)).collect::<Result<_, _>>()?;
             let own = if claims.is_empty() {
@@ -103,14 +104,20 @@ impl Plan {
         }
         if let Some(lasts) = self.survive_server {
             let outage =
-                situations::down(OutageTarget::EachServer, None, lasts, scenario).map_err(usage)?;
+                situations::schedule_outage(OutageTarget::EachServer, None, lasts, scenario)
+                    .map_err(usage)?;
             situations.push((SituationKind::Outage(outage), targets.clone()));
         }
         let most = self.replications.unwrap_or(REPLICATIONS);
-        let question = Question::new(source, &self.set, scenario, supply, situations, most);
+        let question = CapacityRequest::new(source, &self.set, scenario, supply, situations, most);
         let (curves, prices) = (self.report.is_some(), self.prices.of(axis)?);
         let numbers = axis.map(numbers).transpose()?.unwrap_or_default();
-        Ok(Question { numbers, prices, curves, ..question.map_err(usage)? })
+        Ok(CapacityRequest {
+            candidates: numbers,
+            prices,
+            wants_curves: curves,
+            ..question.map_err(usage)?
+        })
     }
 }
 

@@ -1,7 +1,7 @@
 //! Each rule that chooses a sentence of an answer: runs after which it has to be said, and others after which it must not.
 
-use crate::experiment::answer::Question;
-use crate::experiment::answer::tests::{ask, callers, of, question};
+use crate::experiment::capacity::CapacityRequest;
+use crate::experiment::capacity::tests::{answer_for, build_request, inbound_scenario, solve};
 use crate::record::capacity::{CapacityPlan, Headroom, PlanningInput, Prices};
 use crate::report::answer::costs;
 use crate::report::answer::effects::{self, busiest, formula, headroom, main_wait};
@@ -13,7 +13,7 @@ use crate::units::Span;
 const BUSY: [&str; 1] = ["calls.busy <= 2 %"];
 
 fn said(text: &str, targets: &[&str], also: &[&str]) -> String {
-    headline(&of(text, targets, also)).join(" ")
+    headline(&answer_for(text, targets, also)).join(" ")
 }
 
 /// The notes of all situations.
@@ -25,7 +25,7 @@ fn harms(answer: &CapacityPlan) -> Vec<String> {
 fn three_callers(lines: u32) -> String {
     let random = "rate = \"1 /h\"";
     let at_once = "at = [\"60 s\", \"61 s\", \"62 s\"]";
-    callers(lines, "1 /h", "redials = 0").replace(random, at_once)
+    inbound_scenario(lines, "1 /h", "redials = 0").replace(random, at_once)
 }
 
 #[test]
@@ -49,7 +49,8 @@ fn what_no_number_is_enough_for_is_said() {
 #[test]
 fn a_borderline_result_is_inconclusive_with_its_margin() {
     // Erlang B: 15 lines turn away 2.0 % of 9 erlangs, and fewer in a run that begins idle.
-    let near = of(&callers(15, "180 /h", "redials = 0"), &["calls.busy <= 1.6 %"], &[]);
+    let near =
+        answer_for(&inbound_scenario(15, "180 /h", "redials = 0"), &["calls.busy <= 1.6 %"], &[]);
     let said = headline(&near).join(" ");
     assert!(said.starts_with("It is inconclusive whether 15 lines are enough ("), "{said}");
     assert!(said.contains(" % against a target of 98.4 %)"), "{said}");
@@ -58,15 +59,15 @@ fn a_borderline_result_is_inconclusive_with_its_margin() {
 
 #[test]
 fn missed_situations_come_first() {
-    let ample = callers(40, "180 /h", "redials = 0");
+    let ample = inbound_scenario(40, "180 /h", "redials = 0");
     assert_eq!(
         said(&ample, &BUSY, &["40 % more"]),
         "40 lines are enough, even with 40 % more faxes."
     );
-    let more = said(&callers(20, "180 /h", "redials = 0"), &BUSY, &["300 % more"]);
+    let more = said(&inbound_scenario(20, "180 /h", "redials = 0"), &BUSY, &["300 % more"]);
     assert!(more.starts_with("With 300 % more faxes, 20 lines are too few: "), "{more}");
     assert!(more.ends_with(" are needed. In the baseline, 20 lines are enough."), "{more}");
-    let fewer = said(&callers(8, "180 /h", "redials = 0"), &BUSY, &["90 % fewer"]);
+    let fewer = said(&inbound_scenario(8, "180 /h", "redials = 0"), &BUSY, &["90 % fewer"]);
     assert!(fewer.ends_with(" are needed. With 90 % fewer faxes, 8 lines are enough."), "{fewer}");
 }
 
@@ -80,7 +81,7 @@ fn an_outage_without_traffic_is_not_met() {
 fn default_targets_hold_in_the_outages_of_the_file() {
     let fault =
         "redials = 0\n[[faults]]\npart = \"fax\"\nat = \"30 min\"\nrepair-after = \"10 min\"";
-    let said = said(&callers(20, "60 /h", fault), &[], &[]);
+    let said = said(&inbound_scenario(20, "60 /h", fault), &[], &[]);
     assert!(
         said.starts_with(
             "During the scenario\u{2019}s outage, from 00:30 to 00:40, the target is missed"
@@ -92,7 +93,7 @@ fn default_targets_hold_in_the_outages_of_the_file() {
 #[test]
 fn what_is_needed_stands_beside_what_there_is() {
     let needed = |lines, targets: &[&str]| {
-        let answer = of(&three_callers(lines), targets, &[]);
+        let answer = answer_for(&three_callers(lines), targets, &[]);
         needed(&answer, &answer.situations[0])
     };
     assert_eq!(needed(4, &BUSY), ["3 needed", "1 to spare"]);
@@ -121,7 +122,7 @@ fn quick(text: &str) -> String {
 #[test]
 fn the_main_wait_is_named() {
     let why = |text: &str| {
-        let answer = of(text, &[], &[]);
+        let answer = answer_for(text, &[], &[]);
         main_wait(&answer.situations[0])
     };
     let stops = "[[faults]]\npart = \"fax1\"\nat = \"1 h\"\nrepair-after = \"1 h\"";
@@ -136,12 +137,12 @@ fn the_main_wait_is_named() {
         let said = why(&text).unwrap();
         assert!(said.contains(says), "{said}");
     }
-    assert_eq!(why(&callers(20, "60 /h", "")), None, "none is sent");
+    assert_eq!(why(&inbound_scenario(20, "60 /h", "")), None, "none is sent");
 }
 
 #[test]
 fn the_busiest_time_is_told_where_there_is_one() {
-    let busiest = |arrivals: &str| busiest(&of(&sent(20, 0.0, arrivals), &[], &[]));
+    let busiest = |arrivals: &str| busiest(&answer_for(&sent(20, 0.0, arrivals), &[], &[]));
     let day = "stages = [{ at = \"00:00\", rate = \"10 /h\" }, { at = \"01:00\", rate = \"60 /h\" }, \
                { at = \"02:00\", rate = \"5 /h\" }]";
     assert_eq!(busiest(day).as_deref(), Some("Traffic peaks from 01:00 to 02:00"));
@@ -153,26 +154,29 @@ fn faxes_that_wait_for_a_server_are_told_of() {
     let target = ["outgoing.within(10 min) >= 20 %"];
     let busier = "40 % more: outgoing.within(10 min) >= 20 %";
     let text = sent(20, 0.0, EVEN);
-    let stops = harms(&of(&text, &target, &[busier, "server down at 01:00"]));
+    let stops = harms(&answer_for(&text, &target, &[busier, "server down at 01:00"]));
     assert!(
         stops.iter().any(|it| it.contains("faxes are lost") && it.contains("faxes are delayed")),
         "{stops:?}"
     );
-    assert_eq!(harms(&of(&text, &target, &[busier])), [""; 0]);
+    assert_eq!(harms(&answer_for(&text, &target, &[busier])), [""; 0]);
 }
 
 #[test]
 fn a_formula_is_told_with_what_it_leaves_out() {
-    let formula = |text: &str| formula(&of(text, &BUSY, &[])).unwrap();
+    let formula = |text: &str| formula(&answer_for(text, &BUSY, &[])).unwrap();
     let says = "180 calls of 3 min 00 s in one hour are 9.0 erlangs. For this traffic, Erlang B gives 15 lines.";
-    let [heading, text] = formula(&callers(20, "180 /h", "redials = 0"));
+    let [heading, text] = formula(&inbound_scenario(20, "180 /h", "redials = 0"));
     assert!(heading.ends_with(" agrees") && text == says, "{heading}: {text}");
-    let [_, text] = formula(&callers(20, "180 /h", "redials = 9"));
+    let [_, text] = formula(&inbound_scenario(20, "180 /h", "redials = 9"));
     assert!(text.starts_with(says), "{text}");
     // No formula is about three who come at once.
-    assert_eq!(effects::formula(&of(&three_callers(4), &BUSY, &[])), None);
-    let mailing =
-        of(&sent(4, 0.0, "at = \"1 min\"\nbatch = 60"), &["outgoing.within(1 h) >= 100 %"], &[]);
+    assert_eq!(effects::formula(&answer_for(&three_callers(4), &BUSY, &[])), None);
+    let mailing = answer_for(
+        &sent(4, 0.0, "at = \"1 min\"\nbatch = 60"),
+        &["outgoing.within(1 h) >= 100 %"],
+        &[],
+    );
     let [heading, text] = effects::formula(&mailing).unwrap();
     let says = "60 calls of 3 min 00 s take 3 hours in total. Finishing within 1 hour requires 2 lines per server.";
     assert_eq!((&*heading, &*text), ("A simple calculation agrees", says));
@@ -180,7 +184,7 @@ fn a_formula_is_told_with_what_it_leaves_out() {
 
 #[test]
 fn faxes_that_no_line_saves_are_told_of() {
-    let harms = |text: &str, target| harms(&of(text, &[target], &[]));
+    let harms = |text: &str, target| harms(&answer_for(text, &[target], &[]));
     let in_time = "outgoing.within(10 min) >= 95 %";
     let hurried = sent(1, 0.0, &format!("{EVEN}\nexpires-after = \"20 min\""));
     let [expired] = &harms(&hurried, in_time)[..] else { panic!("one") };
@@ -203,7 +207,8 @@ fn faxes_that_no_line_saves_are_told_of() {
 #[test]
 fn callers_who_dial_again_or_give_up_are_told_of() {
     let harms = |redials, also: &[&str]| {
-        harms(&of(&callers(6, "120 /h", redials), &["blocked <= 90 %"], also)).join(" ")
+        harms(&answer_for(&inbound_scenario(6, "120 /h", redials), &["blocked <= 90 %"], also))
+            .join(" ")
     };
     let again = harms("redials = 3", &[]);
     assert!(
@@ -219,8 +224,8 @@ fn callers_who_dial_again_or_give_up_are_told_of() {
 #[test]
 fn a_page_says_how_sure_it_is() {
     let page = |text: &str, target| {
-        let asked = question(text, &[target], &[]);
-        let answer = ask(&Question { curves: true, ..asked });
+        let asked = build_request(text, &[target], &[]);
+        let answer = solve(&CapacityRequest { wants_curves: true, ..asked });
         let source = Source { title: "", name: "office.toml", text };
         html(&answer, &source, &Command::new(["plan".to_owned()], None), &[])
     };
@@ -229,13 +234,13 @@ fn a_page_says_how_sure_it_is() {
         clear.contains("<h2>Calls that get a busy signal</h2>") && !clear.contains("inconclusive"),
         "{clear}"
     );
-    let near = page(&callers(15, "180 /h", "redials = 0"), "calls.busy <= 1.6 %");
+    let near = page(&inbound_scenario(15, "180 /h", "redials = 0"), "calls.busy <= 1.6 %");
     assert!(near.contains(": the sampling error is ± "), "{near}");
 }
 
 #[test]
 fn headroom_is_a_range_between_what_is_met_and_missed() {
-    let answer = of(&three_callers(4), &BUSY, &[]);
+    let answer = answer_for(&three_callers(4), &BUSY, &[]);
     let say = |met_at, missed_at| {
         headroom(
             &answer,
@@ -260,12 +265,15 @@ fn the_number_that_costs_least_is_said() {
     let text = |redials: &str| {
         let seconds = (1..=10).map(|it| format!("\"{it} s\"")).collect::<Vec<_>>().join(", ");
         let at_once = format!("at = [{seconds}]");
-        callers(4, "1 /h", redials).replace("rate = \"1 /h\"", &at_once)
+        inbound_scenario(4, "1 /h", redials).replace("rate = \"1 /h\"", &at_once)
     };
     let cost = |line: f64, redials: &str| {
         let prices =
             Some(Prices { per_line: line, period: Span::from_secs(36_000), per_lost_fax: 1.0 });
-        ask(&Question { prices, ..question(&text(redials), &["calls.busy <= 90 %"], &[]) })
+        solve(&CapacityRequest {
+            prices,
+            ..build_request(&text(redials), &["calls.busy <= 90 %"], &[])
+        })
     };
     // In ten hours a line saves ten faxes.
     let worth_it = cost(9.0, "redials = 0");

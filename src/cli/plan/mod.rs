@@ -16,7 +16,7 @@ use super::study::Keeping;
 use super::what_if::Varied;
 use super::{examples, file_name, options, running};
 use crate::cli::load;
-use crate::experiment::answer::{Run, Seen, Work, usual_targets};
+use crate::experiment::capacity::{RunFn, RunObservation, RunSpec, default_targets};
 use crate::experiment::criteria::Targets;
 use crate::report::origin::Command;
 use crate::scenario::{Axis, Comparison, LoadedScenario, MetricClaim, Overrides};
@@ -117,7 +117,7 @@ impl Plan {
     /// What has to hold.
     fn targets(&self, loaded: &LoadedScenario) -> Result<Targets, Failure> {
         let usual =
-            if self.targets.is_empty() { usual_targets(&loaded.scenario) } else { Vec::new() };
+            if self.targets.is_empty() { default_targets(&loaded.scenario) } else { Vec::new() };
         let usual = usual.into_iter().map(str::to_owned);
         let targets: Vec<_> = self.targets.iter().cloned().chain(usual).collect();
         if targets.is_empty() {
@@ -131,8 +131,13 @@ impl Plan {
     }
 
     /// Makes runs side by side, and shows what is `known` meanwhile.
-    fn make_runs(&self, known: &str, runs: &[Run], work: Work<'_>) -> Result<Vec<Seen>, Failure> {
-        let work = |run: &Run, go_on: &mut dyn FnMut(()) -> bool| work(run, &mut || go_on(()));
+    fn make_runs(
+        &self,
+        known: &str,
+        runs: &[RunSpec],
+        work: RunFn<'_>,
+    ) -> Result<Vec<RunObservation>, Failure> {
+        let work = |run: &RunSpec, go_on: &mut dyn FnMut(()) -> bool| work(run, &mut || go_on(()));
         running::all(runs, self.keeping.jobs, &format!("runs ({known})"), work)
     }
 

@@ -9,8 +9,8 @@ use crate::cli::exit::{Exit, Failure};
 use crate::cli::screen;
 use crate::cli::study::{Place, Work, wrong};
 use crate::experiment::Source;
-use crate::experiment::answer::supply::Supply;
-use crate::experiment::answer::{Situation, assess, situations};
+use crate::experiment::capacity::resource::SizedResource;
+use crate::experiment::capacity::{Situation, assess, situations};
 use crate::experiment::criteria::{Criteria, Period, Targets};
 use crate::experiment::design::{Design, variations};
 use crate::experiment::sizing::Search;
@@ -56,22 +56,22 @@ impl Plan {
             self.study(loaded, axis, outage.as_ref(), &metrics(&criteria))?;
         design.measure_in_windows(&criteria.probes, window);
         let beside = Beside::new(claims.iter().map(|it| &*it.measure), scenario);
-        design.also_measures(beside.metrics());
+        design.request_extra_metrics(beside.metrics());
         let replications = self.replications.unwrap_or(REPLICATIONS);
         let origin =
             Origin::new(&self.file, loaded, &design.plan, replications, None, &self.command());
         let place = self.keeping.place(None, origin, loaded)?;
         let mut work = Work::new(&design, &place, None, self.keeping.jobs)?;
         let most = cases.iter().map(Vec::len).max().unwrap_or(0);
-        let mut search = Search::new(axis.values.len(), replications)
-            .with_questions(criteria.checks.len() * most);
+        let mut search =
+            Search::new(axis.values.len(), replications).with_checks(criteria.checks.len() * most);
         let mut tried = Vec::new();
         // Of the first value, which is the largest.
         let mut largest = None;
         while let Some(value) = search.next() {
             work.known = known_so_far(&search, axis);
             let trial = Trial::make(&mut work, &search, &cases[value], &criteria)?;
-            search.tried(value, trial.met());
+            search.record(value, trial.met());
             tried.extend(trial.tried(unquote(&axis.values[value])));
             largest.get_or_insert((trial.met(), trial.takeovers()));
         }
@@ -181,10 +181,11 @@ impl Plan {
         let set = self.set.iter().cloned().chain(chosen).collect();
         let scenario = load(&self.file, &Overrides { seed: None, set })?.scenario;
         let name = self.file.display().to_string();
-        let supply = Supply::of_axis(Source { name: &name, text: loaded.text() }, &self.set, axis);
-        let outage = self
-            .survive_server
-            .map(|lasts| situations::down(OutageTarget::EachServer, None, lasts, &loaded.scenario));
+        let supply =
+            SizedResource::from_axis(Source { name: &name, text: loaded.text() }, &self.set, axis);
+        let outage = self.survive_server.map(|lasts| {
+            situations::schedule_outage(OutageTarget::EachServer, None, lasts, &loaded.scenario)
+        });
         let kinds = std::iter::once(SituationKind::Baseline)
             .chain(outage.into_iter().flatten().map(SituationKind::Outage));
         let assess = |kind: SituationKind| {
@@ -258,7 +259,7 @@ fn busy_calls(
 fn known_so_far(search: &Search, axis: &Axis) -> String {
     let value = |at: usize| unquote(&axis.values[at]);
     let few = search.undecided().start.checked_sub(1).map(value);
-    match (search.answer_so_far().map(value), few) {
+    match (search.best_so_far().map(value), few) {
         (None, None) => String::new(),
         (None, Some(few)) => format!("{} = {few} is not enough", axis.path),
         (Some(enough), None) => format!("{} = {enough} is enough", axis.path),
@@ -301,9 +302,9 @@ mod tests {
         let axis = Axis::parse("fax.lines=1..8").unwrap();
         let mut search = Search::new(8, 100);
         assert_eq!(known_so_far(&search, &axis), "");
-        search.tried(7, TargetVerdict::Yes);
+        search.record(7, TargetVerdict::Yes);
         assert_eq!(known_so_far(&search, &axis), "fax.lines = 8 is enough");
-        search.tried(3, TargetVerdict::No);
+        search.record(3, TargetVerdict::No);
         assert_eq!(known_so_far(&search, &axis), "fax.lines = 8 is enough, 4 is not");
     }
 }

@@ -5,10 +5,10 @@ use std::path::Path;
 use crate::cli::exit::Failure;
 use crate::cli::running;
 use crate::experiment::Source;
-use crate::experiment::answer::supply::Supply;
 use crate::experiment::busy_hour::busy_hour;
+use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::erlang_sizing::{ErlangTarget, LineGroup};
-use crate::experiment::offered::{LINES, offered, sum};
+use crate::experiment::offered::{UNLIMITED_LINES, offered, sum};
 use crate::record::sizing::AnalyticEstimates;
 use crate::report::sizing::POOLED;
 use crate::scenario::{
@@ -31,12 +31,12 @@ pub(super) fn others(
     let scenario = &loaded.scenario;
     let name = file.display().to_string();
     let source = Source { name: &name, text: loaded.text() };
-    let (trunk, chosen) = match Supply::of_axis(source, set, axis) {
-        Some(Supply::Channels(trunk)) => {
+    let (trunk, chosen) = match SizedResource::from_axis(source, set, axis) {
+        Some(SizedResource::Channels(trunk)) => {
             let carries = |server: &usize| scenario.trunk_of((*server).into()) == Some(trunk);
             (Some(trunk), (0..scenario.servers.len()).filter(carries).collect())
         }
-        Some(Supply::Lines(servers)) => (None, servers),
+        Some(SizedResource::Lines(servers)) => (None, servers),
         None => (None, Vec::new()),
     };
     let Some(first) = chosen.first() else { return Ok(None) };
@@ -60,9 +60,9 @@ pub(super) fn others(
     };
     let mut answers = Vec::new();
     let busiest = Some(busy_hour(scenario).ratio).filter(|ratio| *ratio > BUSIER);
-    for target in claims.iter().filter_map(|claim| ErlangTarget::of(claim, holding)) {
+    for target in claims.iter().filter_map(|claim| ErlangTarget::from_claim(claim, holding)) {
         let formula = target.name();
-        let least = |erlangs: f64| target.required(&[LineGroup::single(erlangs)]);
+        let least = |erlangs: f64| target.required_lines(&[LineGroup::single(erlangs)]);
         let busier = busiest.map(|ratio| (ratio, " in the busy hour"));
         for (times, when) in [(1.0, "")].into_iter().chain(busier) {
             let whose = if trunk.is_some() { "all traffic of " } else { "" };
@@ -88,7 +88,7 @@ pub(super) fn others(
     answers.push(("square-root rule".to_owned(), Some(by_root)));
     Ok(Some(AnalyticEstimates {
         server,
-        with: LINES.to_string(),
+        with: UNLIMITED_LINES.to_string(),
         own: own_erlang,
         all,
         other_lines,

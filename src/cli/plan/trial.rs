@@ -3,7 +3,7 @@
 use crate::cli::exit::Failure;
 use crate::cli::study::Work;
 use crate::experiment::criteria::Criteria;
-use crate::experiment::design::Unit;
+use crate::experiment::design::WorkUnit;
 use crate::experiment::sampling;
 use crate::experiment::sizing::Search;
 use crate::record::sizing::{SizingTrial, TargetVerdict};
@@ -27,7 +27,7 @@ pub(super) struct Trial<'a> {
     cases: &'a [Case],
     criteria: &'a Criteria,
     /// Each run has the values of the probes, and then those of [`TAKEOVERS`].
-    sampled: sampling::Trial<'a, Vec<Option<f64>>>,
+    sampled: sampling::SequentialTest<'a, Vec<Option<f64>>>,
 }
 
 impl<'a> Trial<'a> {
@@ -43,9 +43,9 @@ impl<'a> Trial<'a> {
         let metrics = &work.design.plan.metrics;
         let places: Vec<_> =
             names.map(|name| metrics.iter().position(|it| it.name == name)).collect();
-        let mut sampled = sampling::Trial::new(criteria, cases.len());
+        let mut sampled = sampling::SequentialTest::new(criteria, cases.len());
         sampled.decide(search, &mut |runs| {
-            let unit = |&(case, replication): &(usize, u32)| Unit {
+            let unit = |&(case, replication): &(usize, u32)| WorkUnit {
                 variation: cases[case].variation,
                 replication,
             };
@@ -77,7 +77,7 @@ impl<'a> Trial<'a> {
     /// Each target in the case and the window in which it fares worst.
     pub(super) fn tried(&self, value: &str) -> Vec<SizingTrial> {
         let of_target = |(target, claim): (usize, &MetricClaim)| {
-            let (case, check) = self.sampled.worst_of(target)?;
+            let (case, check) = self.sampled.worst_for_target(target)?;
             Some(SizingTrial {
                 value: value.to_owned(),
                 target: claim.to_string(),

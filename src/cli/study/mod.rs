@@ -16,10 +16,10 @@ use tempfile::TempDir;
 use super::exit::{Exit, Failure};
 use super::folder::is_nobodys;
 use super::running::{self, Steps};
-use crate::experiment::design::{Design, Unit};
+use crate::experiment::design::{Design, WorkUnit};
 use crate::experiment::findings::Findings;
-use crate::experiment::stopping::Stopping;
-use crate::experiment::{Trouble, workers};
+use crate::experiment::stopping::StoppingRule;
+use crate::experiment::{StudyError, workers};
 use crate::record::revision::REVISION;
 use crate::scenario::LoadedScenario;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
@@ -81,9 +81,9 @@ impl Place {
     /// What its journals have measured that don't say that themselves, and what those measure that are begun: only of runs
     /// that are kept others may be asked for later.
     fn metrics<'a>(&'a self, design: &'a Design) -> (&'a [String], &'a [String]) {
-        let asked = &design.known[..design.asked];
+        let asked = &design.metric_names[..design.requested_count];
         match self {
-            Self::Users(_, unnamed, _) => (unnamed, &design.known),
+            Self::Users(_, unnamed, _) => (unnamed, &design.metric_names),
             Self::Ours(_) => (asked, asked),
         }
     }
@@ -157,13 +157,13 @@ impl Place {
 }
 
 /// The units that bring each variation from so many replications to so many, replication by replication.
-pub(super) fn units(made: &[u32], wanted: &[u32]) -> Vec<Unit> {
+pub(super) fn units(made: &[u32], wanted: &[u32]) -> Vec<WorkUnit> {
     let most = wanted.iter().copied().max().unwrap_or(0);
     let mut units = Vec::new();
     for replication in 1..=most {
         let due = made.iter().zip(wanted).zip(0..);
         let due = due.filter(|((made, wanted), _)| (**made + 1..=**wanted).contains(&replication));
-        units.extend(due.map(|(_, variation)| Unit { variation, replication }));
+        units.extend(due.map(|(_, variation)| WorkUnit { variation, replication }));
     }
     units
 }
@@ -212,14 +212,14 @@ impl<'a> Work<'a> {
     }
 
     /// Runs as many replications as are wanted; what they say, and how many each variation has.
-    pub(super) fn all(&mut self, stopping: &Stopping) -> Result<(Findings, Vec<u32>), Failure> {
+    pub(super) fn all(&mut self, stopping: &StoppingRule) -> Result<(Findings, Vec<u32>), Failure> {
         let mut findings = Findings::new(self.design.plan.clone());
         let mut made = vec![0; self.design.plan.variations.len()];
         loop {
             let wanted = made.iter().enumerate();
             let wanted: Vec<_> = wanted
                 .map(|(variation, made)| {
-                    stopping.wanted(&findings, variation, *made, DEFAULT_CONFIDENCE)
+                    stopping.target_replications(&findings, variation, *made, DEFAULT_CONFIDENCE)
                 })
                 .collect();
             if wanted == made {
@@ -235,7 +235,7 @@ impl<'a> Work<'a> {
     }
 
     /// Runs those units that have not been run.
-    pub(super) fn work_off(&mut self, units: &[Unit]) -> Result<(), Failure> {
+    pub(super) fn work_off(&mut self, units: &[WorkUnit]) -> Result<(), Failure> {
         let todo = |journal: &Journal| -> Vec<_> {
             units.iter().copied().filter(|unit| !journal.has(*unit)).collect()
         };
@@ -257,15 +257,16 @@ impl<'a> Work<'a> {
         };
         // A short run may never ask.
         let metrics = journal.metrics().to_vec();
-        let work = |unit: &Unit| {
-            if go_on() { design.run_for(&metrics, *unit, &mut &go_on) } else { None }
+        let work = |unit: &WorkUnit| {
+            if go_on() { design.run_with_metrics(&metrics, *unit, &mut &go_on) } else { None }
         };
-        let is_done = workers::work_off(&todo, running::threads(*jobs), work, |unit, outcome| {
-            let written = journal.write(*unit, &outcome);
-            steps.one_more();
-            count += 1;
-            written.map_err(|error| trouble = Some(error)).is_ok()
-        });
+        let is_done =
+            workers::run_parallel(&todo, running::threads(*jobs), work, |unit, outcome| {
+                let written = journal.write(*unit, &outcome);
+                steps.one_more();
+                count += 1;
+                written.map_err(|error| trouble = Some(error)).is_ok()
+            });
         steps.remove();
         match trouble {
             Some(error) => Err(error.into()),
@@ -299,7 +300,7 @@ pub(super) fn check_revisions(
     let rerun = design.map(|design| {
         move |stored: &[StoredRun]| {
             running::all(stored, jobs, "replications repeated", |(unit, metrics, _), go_on| {
-                design.run_for(metrics, *unit, &mut || go_on(()))
+                design.run_with_metrics(metrics, *unit, &mut || go_on(()))
             })
         }
     });
@@ -308,10 +309,10 @@ pub(super) fn check_revisions(
 }
 
 /// What is wrong with a study.
-pub(super) fn wrong(trouble: Trouble) -> Failure {
+pub(super) fn wrong(trouble: StudyError) -> Failure {
     match trouble {
-        Trouble::Scenario(problem) => problem.into(),
-        Trouble::NoMetric(..) => Failure::new(Exit::Usage, trouble),
+        StudyError::Scenario(problem) => problem.into(),
+        StudyError::NoMetric(..) => Failure::new(Exit::Usage, trouble),
     }
 }
 
@@ -348,7 +349,7 @@ mod tests {
     fn units_go_replication_by_replication() {
         let units: Vec<_> = units(&[1, 2, 0], &[2, 2, 3])
             .into_iter()
-            .map(|Unit { variation, replication }| (variation, replication))
+            .map(|WorkUnit { variation, replication }| (variation, replication))
             .collect();
         assert_eq!(units, [(2, 1), (0, 2), (2, 2), (2, 3)]);
     }

@@ -1,139 +1,148 @@
-//! Situations as people name them: "40 % more faxes", "server down at 10:00 for 4 h", "provider down", or values of the file
-//! that are different.
+//! Parses what-if situations, such as "40 % more faxes", "server down at 10:00 for 4 h", "provider
+//! down" or `key=value` overrides, and expands them into scenarios.
 
 use crate::experiment::busy_hour::busy_hour;
 use crate::record::capacity::{OutageSpec, OutageTarget, SituationKind};
 use crate::scenario::{Arrivals, Fault, FaultSchedule, Part, Scenario, Traffic};
 use crate::units::{Span, Time};
 
-/// What a situation may be.
+/// The hint in the error for an unknown situation.
 const EXAMPLES: &str = "use a form such as \"40 % more\", \"server down\", \"server down at 10:00 for 4 h\", \"provider down for \
                         30 min\" or \"remote.busy=0.2\"";
 
-/// What a text says: what is different, and what has to hold then, where that is something else.
-pub(crate) fn read<'t>(
+/// Parses `SITUATION` or `SITUATION: TARGET, TARGET`. Returns the situation and its own targets, if
+/// it has any.
+pub(crate) fn parse<'t>(
     text: &'t str,
-    usual: &Scenario,
+    baseline: &Scenario,
 ) -> Result<(SituationKind, Vec<&'t str>), String> {
-    let (what, targets) = text.split_once(": ").unwrap_or((text, ""));
+    let (description, targets) = text.split_once(": ").unwrap_or((text, ""));
     let targets = targets.split(", ").map(str::trim).filter(|target| !target.is_empty());
-    Ok((kind(what.trim(), usual)?, targets.collect()))
+    Ok((parse_kind(description.trim(), baseline)?, targets.collect()))
 }
 
-fn kind(what: &str, usual: &Scenario) -> Result<SituationKind, String> {
-    if what.contains('=') {
+fn parse_kind(description: &str, baseline: &Scenario) -> Result<SituationKind, String> {
+    if description.contains('=') {
         return Ok(SituationKind::Overrides(
-            what.split(" and ").map(|set| set.trim().to_owned()).collect(),
+            description.split(" and ").map(|set| set.trim().to_owned()).collect(),
         ));
     }
-    let wrong = || format!("unknown situation; {EXAMPLES}");
-    if let Some((share, rest)) = what.split_once('%') {
-        let share: f64 = share.trim().parse().map_err(|_| wrong())?;
-        let times = match rest.split_whitespace().next() {
-            Some("more") if share.is_finite() && share > 0.0 => 1.0 + share / 100.0,
-            Some("fewer" | "less") if share > 0.0 && share < 100.0 => 1.0 - share / 100.0,
-            _ => return Err(wrong()),
+    let unknown = || format!("unknown situation; {EXAMPLES}");
+    if let Some((percent, rest)) = description.split_once('%') {
+        let percent: f64 = percent.trim().parse().map_err(|_| unknown())?;
+        let factor = match rest.split_whitespace().next() {
+            Some("more") if percent.is_finite() && percent > 0.0 => 1.0 + percent / 100.0,
+            Some("fewer" | "less") if percent > 0.0 && percent < 100.0 => 1.0 - percent / 100.0,
+            _ => return Err(unknown()),
         };
-        return Ok(SituationKind::HigherLoad(times));
+        return Ok(SituationKind::HigherLoad(factor));
     }
     let mut words =
-        what.split_whitespace().filter(|word| !["a", "one", "the", "is"].contains(word));
+        description.split_whitespace().filter(|word| !["a", "one", "the", "is"].contains(word));
     let part = match words.next() {
         Some("server") => OutageTarget::EachServer,
         Some("provider" | "trunk") => OutageTarget::EachTrunk,
-        _ => return Err(wrong()),
+        _ => return Err(unknown()),
     };
     if words.next() != Some("down") {
-        return Err(wrong());
+        return Err(unknown());
     }
-    let (mut at, mut lasts) = (None, None);
+    let (mut at, mut duration) = (None, None);
     let mut words = words.peekable();
     while let Some(word) = words.next() {
         match word {
-            "at" => at = Some(time_of_day(words.next().unwrap_or_default()).ok_or_else(wrong)?),
+            "at" => {
+                at = Some(parse_time_of_day(words.next().unwrap_or_default()).ok_or_else(unknown)?)
+            }
             "for" => {
                 let mut text = words.next().unwrap_or_default().to_owned();
-                while let Some(more) = words.next_if(|word| *word != "at") {
-                    text = format!("{text} {more}");
+                while let Some(continuation) = words.next_if(|word| *word != "at") {
+                    text = format!("{text} {continuation}");
                 }
-                lasts = Some(text.parse::<Span>().map_err(|error| error.explain::<Span>())?);
+                duration = Some(text.parse::<Span>().map_err(|error| error.explain::<Span>())?);
             }
-            _ => return Err(wrong()),
+            _ => return Err(unknown()),
         }
     }
-    down(part, at, lasts, usual).map(SituationKind::Outage)
+    schedule_outage(part, at, duration, baseline).map(SituationKind::Outage)
 }
 
-/// Such as "10:00", since midnight.
-fn time_of_day(text: &str) -> Option<Span> {
+/// Parses a time such as "10:00" into the time since midnight.
+fn parse_time_of_day(text: &str) -> Option<Span> {
     let (hours, minutes) = text.split_once(':')?;
     let [hours, minutes] = [hours.parse::<u64>().ok()?, minutes.parse::<u64>().ok()?];
     (hours < 24 && minutes < 60).then(|| Span::from_secs(hours * 3_600 + minutes * 60))
 }
 
-/// A quarter into the busy hour, when a server has work in hand.
+/// Returns the time a quarter into the busy hour, when the servers have work in progress.
 pub(crate) fn default_failure_time(scenario: &Scenario) -> Time {
     let hour = busy_hour(scenario);
     hour.begin + Span::from_nanos(hour.end.since(hour.begin).as_nanos() / 4)
 }
 
-/// Something is down from this time of the busiest day on, or from the default time.
-pub(crate) fn down(
+/// Creates an outage that starts at the time of day `at` on the day of the busy hour, or at
+/// [`default_failure_time`] if `at` is `None`.
+pub(crate) fn schedule_outage(
     part: OutageTarget,
     at: Option<Span>,
-    lasts: Option<Span>,
-    usual: &Scenario,
+    duration: Option<Span>,
+    baseline: &Scenario,
 ) -> Result<OutageSpec, String> {
-    let hour = busy_hour(usual);
+    let hour = busy_hour(baseline);
     let from = match at {
-        None => default_failure_time(usual),
+        None => default_failure_time(baseline),
         Some(at) => {
             const DAY: u64 = 86_400_000_000_000;
             let midnight = (hour.begin.as_nanos() + DAY)
-                .checked_sub(usual.start.after(hour.begin).since_monday().as_nanos() % DAY);
+                .checked_sub(baseline.start.after(hour.begin).since_monday().as_nanos() % DAY);
             let at = midnight
                 .map(|midnight| midnight + at.as_nanos())
                 .and_then(|at| at.checked_sub(DAY));
             at.map(Time::from_nanos).ok_or("the outage starts before the run begins")?
         }
     };
-    if from >= usual.measured_window().until {
+    if from >= baseline.measured_window().until {
         return Err("the outage starts after the run ends".to_owned());
     }
-    let window =
-        usual.outage_window(from, lasts).ok_or("the outage lies outside the measured period")?;
-    Ok(OutageSpec { part, at: from, duration: lasts, window })
+    let window = baseline
+        .outage_window(from, duration)
+        .ok_or("the outage lies outside the measured period")?;
+    Ok(OutageSpec { part, at: from, duration, window })
 }
 
-/// One scenario of a situation.
+/// One scenario of a situation. For example, "server down" has one case for each server.
 #[derive(Clone, Debug)]
 pub(super) struct Case {
     pub(super) scenario: Scenario,
-    /// The part whose outage is asked about.
+    /// The part that fails in this case.
     pub(super) failed: Option<Part>,
 }
 
-/// Whether a source has a rate, which can be higher.
+/// Returns whether `traffic` has an arrival rate that can be scaled.
 pub(super) const fn has_rate(traffic: &Traffic) -> bool {
     matches!(traffic.arrivals, Arrivals::Poisson { .. })
 }
 
-/// The cases of a situation, of which the worst counts.
-pub(super) fn cases(kind: &SituationKind, mut scenario: Scenario) -> Result<Vec<Case>, String> {
-    let OutageSpec { part, at, duration: lasts, .. } = match kind {
+/// Returns the cases of a situation. The worst case decides its verdict.
+pub(super) fn expand_cases(
+    kind: &SituationKind,
+    mut scenario: Scenario,
+) -> Result<Vec<Case>, String> {
+    let OutageSpec { part, at, duration, .. } = match kind {
         SituationKind::Outage(outage) => outage,
         SituationKind::Baseline | SituationKind::Overrides(_) => {
             return Ok(vec![Case { scenario, failed: None }]);
         }
-        SituationKind::HigherLoad(times) => {
-            if let Some(other) = scenario.traffic.iter().find(|it| it.active && !has_rate(it)) {
+        SituationKind::HigherLoad(factor) => {
+            if let Some(unscalable) = scenario.traffic.iter().find(|it| it.active && !has_rate(it))
+            {
                 return Err(format!(
                     "the traffic {} has no `rate` that could be scaled; `faxsim new --from-log` turns a log into a \
                      model with rates",
-                    other.name
+                    unscalable.name
                 ));
             }
-            scenario.load *= times;
+            scenario.load *= factor;
             return Ok(vec![Case { scenario, failed: None }]);
         }
     };
@@ -157,7 +166,7 @@ pub(super) fn cases(kind: &SituationKind, mut scenario: Scenario) -> Result<Vec<
             name: format!("{} stops", part.owner(&scenario)),
             part,
             active: true,
-            when: FaultSchedule::At { instants: vec![*at], repair_after: *lasts },
+            when: FaultSchedule::At { instants: vec![*at], repair_after: *duration },
             lines: 1,
             hangs: false,
             slows_to: None,

@@ -1,0 +1,90 @@
+//! Finds the number of lines or channels with the lowest total cost. An extra line pays off as long
+//! as the faxes that it saves are worth more than its price. Each line saves fewer faxes than the
+//! previous one, so the first that does not pay off marks the optimum.
+
+use super::formula::has_redials;
+use super::planner::Planner;
+use super::trial::MIN_REPORTED_RUNS;
+use crate::experiment::sizing::Search;
+use crate::record::capacity::{CostAnalysis, CostEstimate, Counter, Prices, SituationKind};
+use crate::record::sizing::TargetVerdict;
+use crate::statistics::moments::Moments;
+
+impl<E> Planner<'_, '_, E> {
+    /// Finds the cheapest capacity for the baseline situation.
+    pub(super) fn optimize_costs(&mut self, prices: Prices) -> Result<CostAnalysis, E> {
+        let scenario = self.request.situations[0].scenario();
+        let resource = &self.request.resource;
+        let candidates = self.candidate_capacities(&SituationKind::Baseline);
+        let measured = scenario.length.saturating_sub(scenario.warm_up);
+        // Scales the measured length of one run to the period that the prices refer to.
+        let runs_per_period = prices.period.as_secs_f64() / measured.as_secs_f64();
+        let line_cost =
+            |capacity: u32| prices.per_line * f64::from(capacity * resource.server_count());
+        let noun = resource.noun();
+        let mut search =
+            Search::new(candidates.len().saturating_sub(1).max(1), self.request.max_runs);
+        while let (Some(index), Some(_)) = (search.next(), candidates.get(1)) {
+            let [capacity, next_capacity] = [candidates[index], candidates[index + 1]];
+            let progress = match search.best_so_far().map(|index| candidates[index]) {
+                Some(enough) => format!("more than {enough} {noun} do not pay off"),
+                None => "costs".to_owned(),
+            };
+            let mut met = TargetVerdict::Undecided;
+            for checkpoint in search.checkpoints() {
+                let [losses, next_losses] = [
+                    self.lost_faxes(capacity, checkpoint, &progress)?,
+                    self.lost_faxes(next_capacity, checkpoint, &progress)?,
+                ];
+                let saved = losses
+                    .iter()
+                    .zip(&next_losses)
+                    .map(|(current, next)| (current - next) * prices.per_lost_fax);
+                let net_gain: Moments = saved
+                    .map(|saved| {
+                        saved * runs_per_period - (line_cost(next_capacity) - line_cost(capacity))
+                    })
+                    .collect();
+                met = search.evaluate(&net_gain, true);
+                if met != TargetVerdict::Undecided {
+                    break;
+                }
+            }
+            search.record(index, met);
+        }
+        let cheapest = search.answer().map(|index| candidates[index]);
+        let inconclusive =
+            cheapest.map_or_else(Vec::new, |_| candidates[search.undecided()].to_vec());
+        let center =
+            candidates.iter().position(|it| Some(*it) == cheapest).unwrap_or(candidates.len() - 1);
+        let listed =
+            center.saturating_sub(inconclusive.len() + 2)..(center + 3).min(candidates.len());
+        let mut rows = Vec::new();
+        for &capacity in &candidates[listed] {
+            let lost =
+                self.lost_faxes(capacity, self.request.max_runs.min(MIN_REPORTED_RUNS), "costs")?;
+            let faxes = runs_per_period * lost.iter().sum::<f64>() / lost.len() as f64;
+            rows.push(CostEstimate {
+                capacity,
+                capacity_price: line_cost(capacity),
+                lost_faxes: faxes,
+                loss_price: faxes * prices.per_lost_fax,
+            });
+        }
+        let callers_redial = scenario.traffic.iter().any(has_redials);
+        Ok(CostAnalysis {
+            prices,
+            cheapest,
+            undecided: inconclusive,
+            by_capacity: rows,
+            callers_redial,
+        })
+    }
+
+    /// Returns the number of faxes lost in each run at `capacity`, from at least `min_runs` runs.
+    fn lost_faxes(&mut self, capacity: u32, min_runs: u32, progress: &str) -> Result<Vec<f64>, E> {
+        let (trial, executor) = self.trial(0, capacity);
+        trial.extend_all(min_runs, executor, progress)?;
+        Ok(trial.samples.runs(0).iter().map(|run| run.counts.get(Counter::Undelivered)).collect())
+    }
+}

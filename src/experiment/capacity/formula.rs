@@ -1,0 +1,219 @@
+//! An analytic cross-check of the simulated capacity, from inputs that a reader can verify: the
+//! expected calls in the busy hour and the mean call duration.
+
+use super::resource::SizedResource;
+use crate::experiment::busy_hour::busy_hour;
+use crate::experiment::erlang_sizing::{ErlangTarget, LineGroup};
+use crate::record::capacity::{FormulaEstimate, SituationKind, SituationResult};
+use crate::record::metrics;
+use crate::record::window::Window;
+use crate::scenario::{Arrivals, Direction, FacsimileSpec, MetricClaim, Route, Scenario, Traffic};
+
+/// Returns the analytic estimate for the limiting target, or else for the first target that has a
+/// formula. Only the baseline situation has an estimate.
+pub(super) fn analytic_estimate(
+    scenario: &Scenario,
+    resource: &SizedResource,
+    targets: &[MetricClaim],
+    baseline: &SituationResult,
+) -> Option<FormulaEstimate> {
+    if baseline.kind != SituationKind::Baseline {
+        return None;
+    }
+    let mut sources = scenario.traffic.iter().filter(|traffic| traffic.active);
+    if sources.clone().any(|traffic| matches!(traffic.arrivals, Arrivals::At { .. })) {
+        let source = sources.next().filter(|_| sources.next().is_none())?;
+        return broadcast_estimate(scenario, source, resource, baseline);
+    }
+    let hour = busy_hour(scenario);
+    let hour = Window { from: hour.begin, until: hour.end };
+    let mut streams = Vec::new();
+    for traffic in scenario.traffic.iter().filter(|traffic| traffic.active) {
+        let seconds = traffic
+            .mean_call_secs(scenario)
+            .unwrap_or_else(|| baseline.present.counts.mean_call_seconds());
+        let per_hour = 3_600.0 / hour.length().as_secs_f64();
+        let stream = |(servers, calls): (Vec<usize>, f64)| CallStream {
+            servers,
+            calls: calls * per_hour,
+            seconds,
+        };
+        streams.extend(calls_by_servers(scenario, traffic, hour).into_iter().map(stream));
+    }
+    let calls: f64 = streams.iter().map(|stream| stream.calls).sum();
+    let seconds = streams.iter().map(|stream| stream.calls * stream.seconds).sum::<f64>() / calls;
+    if !(calls > 0.0 && seconds > 0.0) {
+        return None;
+    }
+    let groups = line_groups(scenario, resource, &streams)?;
+    let mut claims = std::iter::once(&targets[baseline.limiting_target]).chain(targets);
+    let (name, required) = claims.find_map(|claim| {
+        let target = ErlangTarget::from_claim(claim, seconds)?;
+        Some((target.name(), target.required_lines(&groups)?))
+    })?;
+    let ignored = ignored_features(scenario);
+    Some(FormulaEstimate {
+        name,
+        calls,
+        seconds,
+        within: None,
+        required,
+        groups: groups.len(),
+        ignored_features: ignored,
+    })
+}
+
+/// Calls that can be carried by the same set of servers.
+struct CallStream {
+    servers: Vec<usize>,
+    /// Calls per hour.
+    calls: f64,
+    /// Mean call duration.
+    seconds: f64,
+}
+
+/// Returns the expected calls of `traffic` in `window`, each count paired with the servers that can
+/// carry those calls.
+fn calls_by_servers(
+    scenario: &Scenario,
+    traffic: &Traffic,
+    window: Window,
+) -> Vec<(Vec<usize>, f64)> {
+    let assumptions = scenario.rules_of(scenario.rules).map(|rules| rules.assumptions());
+    let is_pool = assumptions.is_some_and(|it| it.one_dispatcher);
+    let shares_lines = is_pool || assumptions.is_some_and(|it| it.knows_peers || it.has_queue);
+    let servers = |direction: Direction, terminal: usize| {
+        let terminal = &scenario.terminals[terminal];
+        match direction {
+            Direction::Outgoing if !shares_lines => vec![terminal.servers[0].index()],
+            Direction::Incoming if !is_pool => {
+                terminal.number.servers.iter().map(|it| it.index()).collect()
+            }
+            _ => (0..scenario.servers.len()).collect(),
+        }
+    };
+    if let Arrivals::Log(replay) = &traffic.arrivals {
+        let rows = replay.rows.iter().filter(|row| window.contains(row.at));
+        return rows.map(|row| (servers(row.direction, row.terminal.index()), 1.0)).collect();
+    }
+    let (direction, terminals) = match route(traffic) {
+        Some(Route::ToFacsimile(from, _) | Route::ToAll(_, from, _)) => (Direction::Outgoing, from),
+        Some(Route::ToTerminal(_, to)) => (Direction::Incoming, to),
+        Some(Route::BetweenTerminals(..)) | None => return Vec::new(),
+    };
+    let [before, after] =
+        [window.from, window.until].map(|at| traffic.expected_arrivals_until(scenario.load, at));
+    let per_terminal = (after - before) / terminals.len() as f64;
+    terminals.iter().map(|terminal| (servers(direction, terminal.index()), per_terminal)).collect()
+}
+
+/// Returns the groups of lines to size, with their traffic. Servers that share any traffic form one
+/// group. Returns `None` if some traffic does not use the resource being sized.
+fn line_groups(
+    scenario: &Scenario,
+    resource: &SizedResource,
+    streams: &[CallStream],
+) -> Option<Vec<LineGroup>> {
+    let erlangs = |stream: &CallStream| stream.calls * stream.seconds / 3_600.0;
+    let SizedResource::Lines(sized_servers) = resource else {
+        let single_group = vec![LineGroup::single(streams.iter().map(erlangs).sum())];
+        let is_shared =
+            (0..scenario.servers.len()).all(|server| resource.is_used_by(scenario, server));
+        return (is_shared && scenario.trunks.len() == 1).then_some(single_group);
+    };
+    // Find the connected groups: each server is labelled with a representative of its group.
+    let mut labels: Vec<usize> = (0..scenario.servers.len()).collect();
+    for CallStream { servers, .. } in streams {
+        for &server in &servers[1..] {
+            let (from, to) = (labels[server], labels[servers[0]]);
+            if from != to {
+                labels.iter_mut().filter(|label| **label == from).for_each(|label| *label = to);
+            }
+        }
+    }
+    let mut groups = vec![LineGroup { erlangs: 0.0, servers: 0, fixed_lines: 0 }; labels.len()];
+    for (server, &label) in labels.iter().enumerate() {
+        if sized_servers.contains(&server) {
+            groups[label].servers += 1;
+        } else {
+            groups[label].fixed_lines += scenario.servers[server].lines;
+        }
+    }
+    for stream in streams {
+        groups[labels[stream.servers[0]]].erlangs += erlangs(stream);
+    }
+    groups.retain(|group| group.erlangs > 0.0);
+    groups.iter().all(|group| group.servers > 0).then_some(groups)
+}
+
+/// Estimates the lines needed to send a batch of faxes, all submitted at once, back to back within
+/// the deadline.
+fn broadcast_estimate(
+    scenario: &Scenario,
+    traffic: &Traffic,
+    resource: &SizedResource,
+    baseline: &SituationResult,
+) -> Option<FormulaEstimate> {
+    let (calls, seconds) = (baseline.expected_faxes, traffic.mean_call_secs(scenario)?);
+    let is_single_batch =
+        matches!(&traffic.arrivals, Arrivals::At { instants, .. } if instants.len() == 1);
+    let target = &baseline.present.targets[baseline.limiting_target].target;
+    let within =
+        metrics::span(&target.metric).filter(|_| is_single_batch && !target.is_upper_bound)?;
+    let lines = (calls * seconds * target.limit / within.as_secs_f64()).ceil() as u32;
+    let required = lines.div_ceil(resource.server_count());
+    let (within, ignored) = (Some(within), Vec::new());
+    Some(FormulaEstimate {
+        name: "Arithmetic",
+        calls,
+        seconds,
+        within,
+        required,
+        groups: 1,
+        ignored_features: ignored,
+    })
+}
+
+/// Returns the features of `scenario` that the Erlang formulas ignore.
+fn ignored_features(scenario: &Scenario) -> Vec<&'static str> {
+    let [has_outgoing, has_incoming] = traffic_directions(scenario);
+    let can_fail =
+        |it: &FacsimileSpec| it.busy + it.no_answer + it.fails_before_page + it.fails_in_page > 0.0;
+    let features = [
+        (has_outgoing && has_incoming, "queued faxes that take a free line before the next caller"),
+        (scenario.traffic.iter().any(has_redials), "redials by blocked callers"),
+        (scenario.facsimiles.iter().any(|it| can_fail(it)), "retries of failed calls"),
+        (scenario.faults.iter().any(|fault| fault.active), "the faults in the scenario"),
+    ];
+    features
+        .into_iter()
+        .filter(|(is_present, _)| *is_present)
+        .map(|(_, description)| description)
+        .collect()
+}
+
+/// Returns whether callers redial after a busy signal.
+pub(super) fn has_redials(traffic: &Traffic) -> bool {
+    traffic.active && is_incoming(traffic) && traffic.redials > 0
+}
+
+/// Returns whether the scenario has `[outgoing, incoming]` fax calls.
+pub(super) fn traffic_directions(scenario: &Scenario) -> [bool; 2] {
+    let is_outgoing = |traffic: &Traffic| match &traffic.arrivals {
+        Arrivals::Log(replay) => replay.rows.iter().any(|row| row.direction == Direction::Outgoing),
+        _ => matches!(route(traffic), Some(Route::ToFacsimile(..) | Route::ToAll(..))),
+    };
+    let active = || scenario.traffic.iter().filter(|traffic| traffic.active);
+    [active().any(is_outgoing), active().any(is_incoming)]
+}
+
+fn is_incoming(traffic: &Traffic) -> bool {
+    match &traffic.arrivals {
+        Arrivals::Log(replay) => replay.rows.iter().any(|row| row.direction == Direction::Incoming),
+        _ => matches!(route(traffic), Some(Route::ToTerminal(..))),
+    }
+}
+
+fn route(traffic: &Traffic) -> Option<&Route> {
+    traffic.mix().map(|mix| &mix.route)
+}

@@ -1,0 +1,124 @@
+//! Finds the headroom: how far the fax volume, page count and call duration can change before the
+//! verdict changes.
+
+use super::situations::has_rate;
+use super::trial::{RunExecutor, Situation, Trial};
+use crate::engine::Distribution;
+use crate::experiment::sizing::Search;
+use crate::record::capacity::{Headroom, PlanningInput, SituationKind};
+use crate::record::sizing::TargetVerdict;
+use crate::scenario::Scenario;
+
+/// Maximum runs for each scaled input.
+const MAX_RUNS: u32 = 50;
+
+/// Finds the headroom of one case of a situation, given its verdict `met` and its expected number
+/// of `faxes`.
+///
+/// For the baseline, every input is varied: upwards if the targets are met, downwards if they are
+/// missed. For an outage, only the volume is varied, and only if the targets are met.
+pub(super) fn find_headroom<E>(
+    (situation, case): (&Situation, usize),
+    (met, faxes): (TargetVerdict, f64),
+    max_runs: u32,
+    executor: RunExecutor<'_, E>,
+) -> Result<Vec<Headroom>, E> {
+    let inputs: &[PlanningInput] = match (&situation.kind, met) {
+        (SituationKind::Baseline, TargetVerdict::Yes | TargetVerdict::No) => {
+            &[PlanningInput::Faxes, PlanningInput::Pages, PlanningInput::CallTime]
+        }
+        (SituationKind::Outage(_), TargetVerdict::Yes) => &[PlanningInput::Faxes],
+        _ => &[],
+    };
+    // Scale factors in steps of 0.1, from the heaviest load to the lightest.
+    let tenths = if met == TargetVerdict::Yes { 10..=30 } else { 1..=9 };
+    let factors: Vec<f64> = tenths.rev().map(|tenths| f64::from(tenths) / 10.0).collect();
+    let mut results = Vec::new();
+    for &input in inputs {
+        let Some(current) = current_value(input, situation.scenario(), faxes) else { continue };
+        let checks = situation.criteria.checks.len();
+        let mut search = Search::new(factors.len(), MAX_RUNS.min(max_runs)).with_checks(checks);
+        if met == TargetVerdict::Yes {
+            search.record(factors.len() - 1, TargetVerdict::Yes);
+        }
+        while let Some(index) = search.next() {
+            let mut trial = Trial::for_cases(situation, case..case + 1, &|it| {
+                scale_input(input, factors[index], it)
+            });
+            search.record(index, trial.decide(&search, executor, "headroom")?);
+        }
+        let missed_at = search.undecided().start.checked_sub(1).map(|index| factors[index]);
+        let missed_at = missed_at.or((met == TargetVerdict::No).then_some(1.0));
+        results.extend(search.answer().map(|index| Headroom {
+            input,
+            current,
+            met_at: factors[index],
+            missed_at,
+        }));
+    }
+    Ok(results)
+}
+
+/// Returns the configured value of `input`; `None` if it cannot be scaled or has several different
+/// values.
+fn current_value(input: PlanningInput, scenario: &Scenario, faxes: f64) -> Option<f64> {
+    let documents = scenario.documents.iter().map(|document| &document.spec);
+    match input {
+        PlanningInput::Faxes => {
+            scenario.traffic.iter().filter(|it| it.active).all(has_rate).then_some(faxes)
+        }
+        PlanningInput::Pages => {
+            common_value(documents.map(|it| match (&it.holding_time, &it.count) {
+                (None, Some(count)) => scale_distribution(count, 1.0).map(|_| count.mean()),
+                _ => None,
+            }))
+        }
+        PlanningInput::CallTime => common_value(documents.map(|it| {
+            let time = it.holding_time.as_ref()?;
+            scale_distribution(time, 1.0).map(|_| time.mean())
+        })),
+    }
+}
+
+/// Multiplies `input` in `scenario` by `factor`.
+fn scale_input(input: PlanningInput, factor: f64, scenario: &mut Scenario) {
+    let change = |distribution: &mut Option<Distribution>| {
+        *distribution = distribution.as_ref().and_then(|it| scale_distribution(it, factor));
+    };
+    match input {
+        PlanningInput::Faxes => scenario.load *= factor,
+        PlanningInput::Pages => {
+            scenario.documents.iter_mut().for_each(|it| change(&mut it.spec.count))
+        }
+        PlanningInput::CallTime => {
+            scenario.documents.iter_mut().for_each(|it| change(&mut it.spec.holding_time));
+        }
+    }
+}
+
+/// Returns the value if all `values` are present and equal.
+fn common_value(mut values: impl Iterator<Item = Option<f64>>) -> Option<f64> {
+    let first = values.next()??;
+    values.all(|value| value == Some(first)).then_some(first)
+}
+
+/// Returns `distribution` with its mean multiplied by `factor`; `None` for an empirical
+/// distribution.
+fn scale_distribution(distribution: &Distribution, factor: f64) -> Option<Distribution> {
+    let mut scaled = distribution.clone();
+    match &mut scaled {
+        Distribution::Constant(value) => *value *= factor,
+        Distribution::Exponential { mean }
+        | Distribution::Erlang { mean, .. }
+        | Distribution::Hyperexponential { mean, .. }
+        | Distribution::Lognormal { mean, .. }
+        | Distribution::Weibull { mean, .. } => *mean *= factor,
+        Distribution::Geometric { mean } => *mean = (*mean * factor).max(1.0),
+        Distribution::Uniform { low, high } => {
+            *low *= factor;
+            *high *= factor;
+        }
+        Distribution::Empirical { .. } => return None,
+    }
+    Some(scaled)
+}

@@ -1,0 +1,214 @@
+//! Capacity planning for interactive use, refined one run at a time: first at the current capacity,
+//! then at others. All capacities use common random numbers, and cached runs are reused by the next
+//! request for the same site.
+
+use std::collections::BTreeMap;
+use std::convert::Infallible;
+
+use super::observer::RunObservation;
+use super::planner::MIN_CURVE_RUNS;
+use super::trial::MIN_REPORTED_RUNS;
+use super::{CapacityRequest, RunFn, RunSpec, plan_capacity, preliminary_answer};
+use crate::experiment::criteria::Criteria;
+use crate::experiment::sampling::WeightedSample;
+use crate::record::capacity::CapacityPlan;
+
+/// Runs of each capacity on the curves before the search for the required capacity starts.
+const INITIAL_CURVE_RUNS: u64 = 2;
+
+/// The completed runs of one site.
+pub(crate) struct RunCache {
+    /// The criteria that define the values of each run.
+    criteria: Criteria,
+    /// Keyed by capacity (lines or channels) and seed.
+    runs: BTreeMap<(u32, u64), RunObservation>,
+}
+
+impl RunCache {
+    /// Returns the number of cached runs at `capacity` with consecutive seeds from 1.
+    fn run_count(&self, capacity: u32) -> u32 {
+        (1..=u32::MAX)
+            .take_while(|seed| self.runs.contains_key(&(capacity, (*seed).into())))
+            .count() as u32
+    }
+
+    /// Returns a curve for each target: its mean in the worst window, at each of `capacities`. All
+    /// points use the same number of runs.
+    fn curves(&self, capacities: &[u32]) -> Vec<Vec<(u32, f64)>> {
+        let runs: u64 =
+            capacities.iter().map(|&capacity| self.run_count(capacity)).min().unwrap_or(0).into();
+        let Criteria { claims, checks, .. } = &self.criteria;
+        let point = |target: usize, capacity: u32| {
+            let means = self.criteria.checks_of(target).filter_map(|check| {
+                let mut values = (1..=runs).map(|seed| self.runs[&(capacity, seed)].as_ref());
+                WeightedSample::new(&checks[check], &mut values).excess_over(0.0).mean()
+            });
+            Some((
+                capacity,
+                means.reduce(if claims[target].is_upper_bound() { f64::max } else { f64::min })?,
+            ))
+        };
+        let curve =
+            |target| capacities.iter().filter_map(|&capacity| point(target, capacity)).collect();
+        (0..claims.len()).map(curve).collect()
+    }
+}
+
+/// A capacity planner that advances one run at a time and can report preliminary results.
+pub(crate) struct IncrementalPlanner {
+    request: CapacityRequest,
+    /// The capacities at which the curves have a point.
+    curve_capacities: Vec<u32>,
+    current_capacity: u32,
+    cache: RunCache,
+    /// The answer, once the search has finished.
+    final_answer: Option<CapacityPlan>,
+}
+
+impl IncrementalPlanner {
+    /// Creates a planner for a request that has one situation with one case. `cache` holds earlier
+    /// runs of the same site, if there are any.
+    pub(crate) fn new(
+        request: CapacityRequest,
+        curve_capacities: Vec<u32>,
+        cache: Option<RunCache>,
+    ) -> Self {
+        let criteria = request.situations[0].criteria.clone();
+        let cache = cache.unwrap_or(RunCache { criteria, runs: BTreeMap::new() });
+        let request = CapacityRequest {
+            wants_curves: false,
+            varies_other_inputs: false,
+            prices: None,
+            ..request
+        };
+        Self {
+            current_capacity: request.current_capacity(),
+            request,
+            curve_capacities,
+            cache,
+            final_answer: None,
+        }
+    }
+
+    pub(crate) fn into_cache(self) -> RunCache {
+        self.cache
+    }
+
+    /// Executes the most useful missing run. Returns `false` if no run is missing.
+    pub(crate) fn step(&mut self) -> bool {
+        let Some((capacity, seed)) = self.next_run() else { return false };
+        let situation = &self.request.situations[0];
+        let mut scenario = situation.scenario().clone();
+        self.request.resource.set_capacity(&mut scenario, capacity);
+        scenario.seed = seed;
+        let run = situation.simulate(&RunSpec { case: 0, scenario }, &mut || true);
+        self.cache.runs.insert((capacity, seed), run.expect("the run cannot be cancelled"));
+        true
+    }
+
+    /// Returns the capacity and seed of the next run to execute.
+    fn next_run(&mut self) -> Option<(u32, u64)> {
+        let first_missing = |capacities: &[u32], runs: u64| {
+            let required = (1..=runs)
+                .flat_map(|seed| capacities.iter().map(move |capacity| (*capacity, seed)));
+            required.into_iter().find(|run| !self.cache.runs.contains_key(run))
+        };
+        let initial = first_missing(&[self.current_capacity], MIN_REPORTED_RUNS.into())
+            .or_else(|| first_missing(&self.curve_capacities, INITIAL_CURVE_RUNS));
+        if initial.is_some() {
+            return initial;
+        }
+        if self.final_answer.is_none() {
+            match self.plan_from_cache() {
+                Ok(final_answer) => self.final_answer = Some(final_answer),
+                Err(missing) => return Some(missing),
+            }
+        }
+        first_missing(&self.curve_capacities, MIN_CURVE_RUNS.into())
+    }
+
+    /// Returns the answer, or the capacity and seed of the first run that the cache lacks.
+    fn plan_from_cache(&self) -> Result<CapacityPlan, (u32, u64)> {
+        let resource = &self.request.resource;
+        let mut executor = |_: &str, batch: &[RunSpec], _: RunFn<'_>| {
+            let observations = batch.iter().map(|RunSpec { scenario, .. }| {
+                let run = (resource.capacity(scenario), scenario.seed);
+                self.cache.runs.get(&run).cloned().ok_or(run)
+            });
+            observations.collect()
+        };
+        plan_capacity(&self.request, &mut executor)
+    }
+
+    /// Returns the number of runs completed at the current capacity.
+    pub(crate) fn completed_runs(&self) -> u32 {
+        self.cache.run_count(self.current_capacity)
+    }
+
+    /// Returns the answer and whether it is final. Requires at least one completed run.
+    pub(crate) fn answer(&self) -> (CapacityPlan, bool) {
+        if let Some(final_answer) = &self.final_answer {
+            return (final_answer.clone(), true);
+        }
+        let mut executor = |_: &str, batch: &[RunSpec], _: RunFn<'_>| {
+            let observations = batch
+                .iter()
+                .map(|run| self.cache.runs[&(self.current_capacity, run.scenario.seed)].clone());
+            Ok::<_, Infallible>(observations.collect())
+        };
+        let Ok(answer) = preliminary_answer(&self.request, self.completed_runs(), &mut executor);
+        (answer, false)
+    }
+
+    /// Returns a curve for each target: its mean at each plotted capacity, from equally many runs.
+    pub(crate) fn curves(&self) -> Vec<Vec<(u32, f64)>> {
+        self.curves_from(&self.cache)
+    }
+
+    /// Like [`Self::curves`], but from the runs of another site with the same targets.
+    pub(crate) fn curves_from(&self, cache: &RunCache) -> Vec<Vec<(u32, f64)>> {
+        cache.curves(&self.curve_capacities)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::experiment::capacity::tests::{build_request, inbound_scenario, solve};
+    use crate::record::sizing::TargetVerdict;
+
+    #[test]
+    fn incremental_answer_converges_to_the_batch_answer() {
+        let text = inbound_scenario(8, "120 /h", "redials = 0");
+        let expected = solve(&build_request(&text, &["calls.busy <= 5 %"], &[]));
+        let mut planner = IncrementalPlanner::new(
+            build_request(&text, &["calls.busy <= 5 %"], &[]),
+            vec![4, 8],
+            None,
+        );
+        assert!(planner.step());
+        let (preliminary, is_final) = planner.answer();
+        assert_eq!(
+            (
+                preliminary.situations[0].present.met,
+                preliminary.situations[0].present.runs,
+                is_final
+            ),
+            (TargetVerdict::Undecided, 1, false)
+        );
+        while planner.step() {}
+        assert_eq!(planner.answer(), (expected, true));
+        let [busy] = &planner.curves()[..] else { panic!("one target") };
+        assert!(busy[0].0 == 4 && busy[0].1 > busy[1].1, "{busy:?}");
+        // A second request for the same site needs no new runs.
+        let cache = planner.into_cache();
+        assert!(
+            !IncrementalPlanner::new(
+                build_request(&text, &["calls.busy <= 5 %"], &[]),
+                vec![4, 8],
+                Some(cache)
+            )
+            .step()
+        );
+    }
+}

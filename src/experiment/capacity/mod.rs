@@ -1,0 +1,177 @@
+//! Capacity planning: decides whether a site has enough lines or trunk channels. For each situation
+//! (baseline, growth, outage), it finds the required capacity, the bottleneck if no capacity is
+//! enough, and the headroom of the inputs. This module does no I/O.
+
+mod blind_spots;
+mod costs;
+pub(crate) mod formula;
+mod headroom;
+pub(crate) mod incremental;
+mod observer;
+mod planner;
+#[cfg(test)]
+mod property_tests;
+mod remedy;
+mod request;
+pub(crate) mod resource;
+pub(crate) mod situations;
+mod trial;
+
+pub(crate) use self::observer::RunObservation;
+pub(crate) use self::request::CapacityRequest;
+pub(crate) use self::trial::{RunExecutor, RunFn, RunSpec, Situation};
+use crate::record::capacity::{Assessment, Bottleneck, CapacityPlan, SituationResult};
+use crate::record::sizing::TargetVerdict;
+use crate::scenario::Scenario;
+use planner::Planner;
+use trial::Trial;
+
+/// Returns the targets that apply if the user gives none: inbound calls are answered and outbound
+/// faxes are delivered in time. Each applies only if the scenario has traffic in that direction.
+pub(crate) fn default_targets(scenario: &Scenario) -> Vec<&'static str> {
+    let [has_outgoing, has_incoming] = formula::traffic_directions(scenario);
+    let incoming_target = has_incoming.then_some("calls.incoming.answered.busiest_hour >= 99 %");
+    incoming_target
+        .into_iter()
+        .chain(has_outgoing.then_some("outgoing.within(10 min) >= 95 %"))
+        .collect()
+}
+
+/// Evaluates every situation of `request`, and the costs if it has prices.
+pub(crate) fn plan_capacity<E>(
+    request: &CapacityRequest,
+    executor: RunExecutor<'_, E>,
+) -> Result<CapacityPlan, E> {
+    let mut planner = Planner::new(request, executor);
+    let situations = (0..request.situations.len()).map(|index| planner.evaluate_situation(index));
+    let situations = situations.collect::<Result<_, _>>()?;
+    let answer = request.build_answer(situations, planner.trial(0, request.current_capacity()).0);
+    let costs = request.prices.map(|prices| planner.optimize_costs(prices)).transpose()?;
+    Ok(CapacityPlan { costs, ..answer })
+}
+
+/// Returns a preliminary answer for the first situation, from `completed_runs` runs at the current
+/// capacity.
+fn preliminary_answer<E>(
+    request: &CapacityRequest,
+    completed_runs: u32,
+    executor: RunExecutor<'_, E>,
+) -> Result<CapacityPlan, E> {
+    let situation = &request.situations[0];
+    let search = situation.new_search(1, request.max_runs);
+    let mut trial = Trial::new(situation, &|_| {});
+    for checkpoint in search.checkpoints().take_while(|checkpoint| *checkpoint <= completed_runs) {
+        trial.extend_all(checkpoint, executor, "")?;
+        trial.samples.update_verdicts(&search);
+    }
+    trial.extend_all(completed_runs, executor, "")?;
+    let found = SituationResult::for_current_capacity(
+        situation,
+        trial.assess(&search),
+        request.current_capacity(),
+    );
+    Ok(request.build_answer(vec![found], &trial))
+}
+
+/// Evaluates a situation at its current capacity, with at most `max_runs` runs. If a target is
+/// missed because of something other than the resource being sized, also returns that bottleneck.
+pub(crate) fn assess<E>(
+    situation: &Situation,
+    max_runs: u32,
+    executor: RunExecutor<'_, E>,
+) -> Result<(Assessment, Option<Bottleneck>), E> {
+    let mut trial = Trial::new(situation, &|_| {});
+    let assessment = trial.run_and_assess(max_runs, executor, "causes")?;
+    let missed = assessment.targets.iter().position(|result| result.met == TargetVerdict::No);
+    let bottleneck =
+        missed.and_then(|target| remedy::find_bottleneck(&trial, target)).filter(|bottleneck| {
+            !situation
+                .resource
+                .as_ref()
+                .is_some_and(|it| remedy::is_sized_resource(bottleneck, it, situation.scenario()))
+        });
+    Ok((assessment, bottleneck))
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use std::convert::Infallible;
+
+    use super::resource::SizedResource;
+    use super::*;
+    use crate::experiment::Source;
+    use crate::experiment::criteria::Targets;
+    use crate::record::capacity::SituationKind;
+    use crate::scenario::{Overrides, parse};
+
+    /// Plans capacity for the scenario `text` with `targets`, in the baseline and in
+    /// `extra_situations`.
+    pub(crate) fn answer_for(
+        text: &str,
+        targets: &[&str],
+        extra_situations: &[&str],
+    ) -> CapacityPlan {
+        solve(&build_request(text, targets, extra_situations))
+    }
+
+    /// Builds the request that `answer_for` solves.
+    pub(crate) fn build_request(
+        text: &str,
+        targets: &[&str],
+        extra_situations: &[&str],
+    ) -> CapacityRequest {
+        let loaded = parse("office.toml", text, &Overrides::default()).unwrap();
+        let baseline = &loaded.scenario;
+        let claim = |target: &&str| loaded.claim(target).unwrap();
+        let explicit = |texts: &[&str]| Targets {
+            claims: texts.iter().map(claim).collect(),
+            are_default: false,
+        };
+        let targets = match targets {
+            [] => Targets { are_default: true, ..explicit(&default_targets(baseline)) },
+            _ => explicit(targets),
+        };
+        let mut situations = vec![(SituationKind::Baseline, targets.clone())];
+        for text in extra_situations {
+            let (kind, own_targets) = situations::parse(text, baseline).unwrap();
+            situations.push((
+                kind,
+                if own_targets.is_empty() { targets.clone() } else { explicit(&own_targets) },
+            ));
+        }
+        let source = Source { name: "office.toml", text };
+        let resource = SizedResource::from_scenario(baseline).unwrap();
+        let mut request =
+            CapacityRequest::new(source, &[], baseline, resource, situations, 15).unwrap();
+        (request.wants_curves, request.varies_other_inputs) = (false, false);
+        request
+    }
+
+    pub(crate) fn solve(request: &CapacityRequest) -> CapacityPlan {
+        let mut executor = |_: &str, batch: &[RunSpec], work: RunFn<'_>| {
+            let observations = batch.iter().map(|run| work(run, &mut || true).unwrap());
+            Ok::<_, Infallible>(observations.collect())
+        };
+        plan_capacity(request, &mut executor).unwrap()
+    }
+
+    /// Returns a scenario with `lines` lines and inbound calls of three minutes.
+    pub(crate) fn inbound_scenario(lines: u32, rate: &str, extra_toml: &str) -> String {
+        format!(
+            "length = \"1 h\"\n[servers.fax]\nlines = {lines}\n[documents.letter]\npages = [\"itu1\"]\n\
+             holding-time = \"3 min\"\n[[traffic]]\nname = \"calls\"\nfrom = \"remote\"\nrate = \"{rate}\"\n{extra_toml}"
+        )
+    }
+
+    #[test]
+    fn required_lines_match_the_erlang_b_table() {
+        let answer =
+            answer_for(&inbound_scenario(20, "180 /h", "redials = 0"), &["calls.busy <= 2 %"], &[]);
+        let formula = answer.formula.unwrap();
+        assert_eq!((formula.name, formula.required), ("Erlang B", 15));
+        assert!((formula.erlangs() - 9.0).abs() < 1e-9, "{}", formula.erlangs());
+        let needed = &answer.situations[0].needed;
+        assert!(needed.min_sufficient == Some(15) || needed.undecided.contains(&15), "{needed:?}");
+        assert_eq!(answer.situations[0].present.met, TargetVerdict::Yes);
+    }
+}

@@ -1,0 +1,316 @@
+//! Observes what the metrics of a run do not show: hourly usage of lines or channels, counts of
+//! failed and delayed faxes, and the obstacles that calls and faxes encounter.
+
+use super::resource::SizedResource;
+use crate::record::capacity::{Counter, Counters};
+use crate::record::causes::{Cause, FailureReason, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
+use crate::record::events::{Annotation, AnnotationKind, Obstacle};
+use crate::record::window::Window;
+use crate::scenario::{Part, Scenario};
+use crate::simulation::{
+    CallParties, Direction, FinishedCall, Observer, Outcome, Settlement, TraceEvent,
+};
+use crate::units::{Span, Time};
+
+const HOURS_PER_DAY: usize = 24;
+
+const HOUR: Span = Span::from_secs(3_600);
+
+/// The observations from one run.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct RunObservation {
+    /// The value of each probe, in the order of the probes.
+    pub(super) values: Vec<Option<f64>>,
+    pub(super) counts: Counters,
+    /// How many calls or faxes encountered each obstacle.
+    pub(super) obstacles: Vec<(Affected, Obstacle, u32)>,
+    /// The `[mean, peak]` number of lines or channels in use, for each hour of the busiest day.
+    pub(super) in_use: Vec<[f64; 2]>,
+}
+
+impl AsRef<[Option<f64>]> for RunObservation {
+    fn as_ref(&self) -> &[Option<f64>] {
+        &self.values
+    }
+}
+
+/// The kind of traffic that an obstacle affects.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Affected {
+    /// An inbound call that is not answered.
+    Call,
+    /// A fax that fails or is late.
+    Fax(Direction),
+}
+
+/// The period, failed part and deadline that an observer uses.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ObservationScope {
+    /// The outage, or the whole measured period if there is none.
+    pub(super) window: Window,
+    /// The part that is down during the outage.
+    pub(super) failed: Option<Part>,
+    /// The start of the day for which hourly usage is recorded.
+    pub(super) day_start: Time,
+    /// A fax that takes longer misses a target.
+    pub(super) deadline: Span,
+}
+
+/// The usage of lines or channels in one hour.
+#[derive(Clone, Copy, Debug, Default)]
+struct HourlyUsage {
+    /// Busy time, summed over all lines.
+    busy_secs: f64,
+    /// The largest number in use at once.
+    peak: f64,
+}
+
+pub(super) struct CapacityObserver {
+    /// For each server, whether its calls use the resource being sized.
+    uses_resource: Vec<bool>,
+    scope: ObservationScope,
+    now: Time,
+    in_use: u32,
+    hours: [HourlyUsage; HOURS_PER_DAY],
+    counts: Counters,
+    obstacles: Vec<(Affected, Obstacle, u32)>,
+}
+
+impl CapacityObserver {
+    pub(super) fn new(
+        scenario: &Scenario,
+        resource: Option<&SizedResource>,
+        scope: ObservationScope,
+    ) -> Self {
+        let is_user =
+            |server| resource.is_some_and(|resource| resource.is_used_by(scenario, server));
+        Self {
+            uses_resource: (0..scenario.servers.len()).map(is_user).collect(),
+            scope,
+            now: Time::ZERO,
+            in_use: 0,
+            hours: [HourlyUsage::default(); HOURS_PER_DAY],
+            counts: Counters::default(),
+            obstacles: Vec::new(),
+        }
+    }
+
+    /// Ends the observation at `end`, and attaches the probe `values`.
+    pub(super) fn finish(mut self, end: Time, values: Vec<Option<f64>>) -> RunObservation {
+        self.advance_to(end);
+        let in_use = self.hours.iter().map(|hour| [hour.busy_secs / HOUR.as_secs_f64(), hour.peak]);
+        RunObservation {
+            values,
+            counts: self.counts,
+            in_use: in_use.collect(),
+            obstacles: self.obstacles,
+        }
+    }
+
+    fn count_if(&mut self, counter: Counter, condition: bool) {
+        self.counts.add(counter, f64::from(u8::from(condition)));
+    }
+
+    fn record_obstacle(&mut self, affected: Affected, obstacle: Obstacle) {
+        match self.obstacles.iter_mut().find(|it| (it.0, it.1) == (affected, obstacle)) {
+            Some((.., count)) => *count += 1,
+            None => self.obstacles.push((affected, obstacle, 1)),
+        }
+    }
+
+    /// Advances the clock to `until`, adding the current usage to each hour on the way.
+    fn advance_to(&mut self, until: Time) {
+        let in_use = f64::from(self.in_use);
+        while self.now < until {
+            let Some(elapsed) = self.now.as_nanos().checked_sub(self.scope.day_start.as_nanos())
+            else {
+                self.now = until.min(self.scope.day_start);
+                continue;
+            };
+            let hour = elapsed / HOUR.as_nanos();
+            let next = until.min(self.scope.day_start + HOUR * (hour + 1));
+            let Some(usage) = self.hours.get_mut(hour as usize) else { break };
+            usage.busy_secs += in_use * next.since(self.now).as_secs_f64();
+            usage.peak = usage.peak.max(in_use);
+            self.now = next;
+        }
+        self.now = until;
+    }
+
+    fn update_usage(&mut self, now: Time, caller: CallParties, is_start: bool) {
+        self.advance_to(now);
+        let servers = [Some(caller.server), caller.peer].into_iter().flatten();
+        let count = servers.filter(|server| self.uses_resource.get(server.index()) == Some(&true));
+        let count = count.count() as u32;
+        self.in_use =
+            if is_start { self.in_use + count } else { self.in_use.saturating_sub(count) };
+    }
+
+    fn on_call_over(&mut self, now: Time, call: &FinishedCall) {
+        if call.is_complete() {
+            self.counts.add(Counter::Calls, 1.0);
+            self.counts.add(Counter::CallSeconds, now.since(call.dialled).as_secs_f64());
+        }
+    }
+
+    fn count_failure_or_delay(&mut self, job: &Settlement, breakdown: &LatencyBreakdown) {
+        let is_incoming = job.direction == Direction::Incoming;
+        let category = match job.outcome {
+            Some(Outcome::Lost)
+                if is_incoming && breakdown.end == Some(FailureReason::ServerDown) =>
+            {
+                Counter::Unread
+            }
+            Some(Outcome::Lost) => Counter::Lost,
+            Some(Outcome::Refused | Outcome::Abandoned) if is_incoming => Counter::GaveUp,
+            Some(Outcome::Refused | Outcome::Abandoned) => Counter::SendFailed,
+            Some(Outcome::Delivered) | None
+                if breakdown.spent.on(Cause::Down) >= MIN_NOTICEABLE_DELAY =>
+            {
+                Counter::Delayed
+            }
+            Some(Outcome::Delivered) | None => return,
+        };
+        self.counts.add(category, 1.0);
+        let is_cut_off =
+            breakdown.end == Some(FailureReason::CallerBroken) && breakdown.failed_part.is_some();
+        self.count_if(Counter::CutOff, is_cut_off);
+        for (count, end) in [
+            (Counter::Expired, FailureReason::Expired),
+            (Counter::TooLarge, FailureReason::TooLarge),
+        ] {
+            self.count_if(count, category == Counter::SendFailed && breakdown.end == Some(end));
+        }
+    }
+
+    fn count_waits(&mut self, breakdown: &LatencyBreakdown) {
+        let spent = |causes: &[Cause]| {
+            causes.iter().fold(Span::ZERO, |sum, &it| sum + breakdown.spent.on(it))
+        };
+        let at_server = spent(&[Cause::Coding, Cause::Storage, Cause::SecondCopy]);
+        self.counts.add(Counter::Sent, 1.0);
+        self.count_if(
+            Counter::HeldByNumber,
+            spent(&[Cause::Pause, Cause::Number]) >= MIN_NOTICEABLE_DELAY,
+        );
+        self.count_if(
+            Counter::HeldByLines,
+            spent(&[Cause::Line, Cause::Channel]) >= MIN_NOTICEABLE_DELAY,
+        );
+        self.count_if(Counter::HeldByOutage, spent(&[Cause::Down]) >= MIN_NOTICEABLE_DELAY);
+        // Every fax is rendered, so time at the server counts as a wait only if it is at least a
+        // tenth of the call time.
+        self.count_if(
+            Counter::HeldByServer,
+            at_server >= MIN_NOTICEABLE_DELAY && at_server * 10 >= spent(&[Cause::Call]),
+        );
+    }
+}
+
+/// Returns the obstacle that made a fax fail or miss `deadline`. Unanswered inbound calls are
+/// counted as calls instead.
+fn find_obstacle(
+    job: &Settlement,
+    breakdown: &LatencyBreakdown,
+    deadline: Span,
+) -> Option<Obstacle> {
+    let spent = breakdown.until_arrival.as_ref().unwrap_or(&breakdown.spent);
+    let has_failed = matches!(job.outcome, Some(Outcome::Refused | Outcome::Abandoned));
+    if !has_failed && job.arrived + spent.total() <= breakdown.due + deadline {
+        return None;
+    }
+    let cause = match (breakdown.end, breakdown.failed_part) {
+        (Some(FailureReason::TooLarge), _) => Cause::Storage,
+        (Some(FailureReason::NoLine), _) => Cause::Line,
+        (Some(FailureReason::TrunkFull), _) => Cause::Channel,
+        (Some(FailureReason::Outage), Some(part)) => return Some(Obstacle::Outage(part)),
+        (Some(FailureReason::Busy | FailureReason::NoAnswer | FailureReason::Broken), _) => {
+            Cause::Pause
+        }
+        _ => spent.main_delay()?,
+    };
+    Some(match (cause, breakdown.outage) {
+        (Cause::Caller | Cause::Down, _) if job.direction == Direction::Incoming => return None,
+        (Cause::Call, _) if has_failed => return None,
+        (Cause::Down, Some(outage)) if outage.lacked_copy => Obstacle::SecondCopy,
+        (Cause::Down, Some(outage)) if outage.in_backlog * 2 > spent.on(Cause::Down) => {
+            if outage.lacked_channel { Obstacle::Channels(None) } else { Obstacle::Lines(None) }
+        }
+        (Cause::Down, _) if job.stranded => Obstacle::NoFailover,
+        (Cause::Down, Some(outage)) => Obstacle::Outage(outage.part),
+        // If the fax also waited for a line, the disk filled up because of the lines and is not the
+        // bottleneck.
+        (Cause::Storage, _) if spent.on(Cause::Line) >= MIN_NOTICEABLE_DELAY => {
+            Obstacle::Lines(None)
+        }
+        (Cause::Storage, _) if spent.on(Cause::Channel) >= MIN_NOTICEABLE_DELAY => {
+            Obstacle::Channels(None)
+        }
+        (Cause::Line, _) => Obstacle::Lines(None),
+        (Cause::Channel, _) => Obstacle::Channels(None),
+        (Cause::Storage, _) => Obstacle::Disk(job.home),
+        (Cause::SecondCopy, _) => Obstacle::SecondCopy,
+        (cause, _) => Obstacle::Other(cause),
+    })
+}
+
+impl Observer for CapacityObserver {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        match *event {
+            TraceEvent::CallBegins(caller) => self.update_usage(now, caller, true),
+            TraceEvent::CallEnds(caller) => self.update_usage(now, caller, false),
+            TraceEvent::CallOver(ref call) => self.on_call_over(now, call),
+            TraceEvent::Dialled(ref dial) => {
+                self.count_if(Counter::IncomingCalls, dial.direction == Direction::Incoming);
+            }
+            _ => {}
+        }
+    }
+
+    fn needs_heartbeats_in_order(&self) -> bool {
+        false
+    }
+
+    fn annotate(&mut self, now: Time, annotation: &Annotation) {
+        let ObservationScope { window, failed, .. } = self.scope;
+        match annotation.0 {
+            AnnotationKind::Unanswered(call) => {
+                self.counts.add(Counter::Unanswered, 1.0);
+                if window.contains(call.dialled_at) {
+                    self.record_obstacle(Affected::Call, call.obstacle);
+                }
+            }
+            AnnotationKind::Duplicate { is_result: false, failed_part: during, .. } => {
+                self.count_if(
+                    Counter::Duplicates,
+                    window.contains(now) || failed.is_some() && during == failed,
+                );
+            }
+            AnnotationKind::Duplicate { .. }
+            | AnnotationKind::TimedCall(_)
+            | AnnotationKind::OneCopy
+            | AnnotationKind::Referred => {}
+        }
+    }
+
+    fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
+        let line_wait = breakdown.spent.on(Cause::Line) + breakdown.spent.on(Cause::Channel);
+        let is_undelivered =
+            job.outcome.map_or(line_wait >= MIN_NOTICEABLE_DELAY, |it| it != Outcome::Delivered);
+        self.count_if(Counter::Undelivered, is_undelivered);
+        let ObservationScope { window, failed, deadline, .. } = self.scope;
+        let is_offered = window.contains(job.arrived) || window.contains(breakdown.due);
+        let causes = [breakdown.failed_part, breakdown.outage.map(|outage| outage.part)];
+        if is_offered || failed.is_some() && causes.contains(&failed) {
+            self.count_failure_or_delay(job, breakdown);
+        }
+        if is_offered {
+            if job.direction == Direction::Outgoing {
+                self.count_waits(breakdown);
+            }
+            if let Some(obstacle) = find_obstacle(job, breakdown, deadline) {
+                self.record_obstacle(Affected::Fax(job.direction), obstacle);
+            }
+        }
+    }
+}

@@ -1,0 +1,284 @@
+//! Finds the number of lines or channels that each situation needs.
+
+use std::collections::BTreeMap;
+
+use super::headroom::find_headroom;
+use super::remedy;
+use super::request::CapacityRequest;
+use super::trial::{RunExecutor, Situation, Trial};
+use crate::record::capacity::{
+    Assessment, Bottleneck, Remedy, RequiredCapacity, SituationKind, SituationResult,
+};
+use crate::record::sizing::TargetVerdict;
+use crate::scenario::{Scenario, Traffic};
+
+/// Minimum runs for each point of a curve.
+pub(super) const MIN_CURVE_RUNS: u32 = 10;
+/// Approximate number of points on a curve.
+const CURVE_POINTS: u32 = 12;
+/// Maximum recommendation, as a multiple of current capacity.
+const MAX_FACTOR: u32 = 4;
+/// Maximum recommendation, in lines or channels.
+const MAX_CAPACITY: u32 = 10_000;
+
+/// Searches for the required capacity, and keeps each trial so that its runs can be reused.
+pub(super) struct Planner<'q, 'r, E> {
+    pub(super) request: &'q CapacityRequest,
+    /// The number of lines or channels in the scenario.
+    pub(super) current_capacity: u32,
+    /// Keyed by situation index and capacity.
+    trials: BTreeMap<(usize, u32), Trial<'q>>,
+    executor: RunExecutor<'r, E>,
+}
+
+impl<'q, 'r, E> Planner<'q, 'r, E> {
+    pub(super) fn new(request: &'q CapacityRequest, executor: RunExecutor<'r, E>) -> Self {
+        Self {
+            request,
+            current_capacity: request.current_capacity(),
+            trials: BTreeMap::new(),
+            executor,
+        }
+    }
+
+    /// Returns the trial of a situation at `capacity`, creating it if necessary, along with the
+    /// executor for its runs.
+    pub(super) fn trial(
+        &mut self,
+        index: usize,
+        capacity: u32,
+    ) -> (&mut Trial<'q>, RunExecutor<'_, E>) {
+        let situation = &self.request.situations[index];
+        let resource = situation
+            .resource
+            .as_ref()
+            .expect("every situation of a request has a resource to size");
+        let new = || Trial::new(situation, &|scenario| resource.set_capacity(scenario, capacity));
+        (self.trials.entry((index, capacity)).or_insert_with(new), &mut *self.executor)
+    }
+
+    /// Returns the capacities to search in a situation of this `kind`, in ascending order.
+    pub(super) fn candidate_capacities(&self, kind: &SituationKind) -> Vec<u32> {
+        let CapacityRequest { candidates, resource, situations, .. } = self.request;
+        let min_capacity = resource.min_capacity(situations[0].scenario());
+        if candidates.is_empty() {
+            let growth =
+                if let SituationKind::HigherLoad(factor) = kind { factor.ceil() as u32 } else { 1 };
+            let max_capacity = self
+                .current_capacity
+                .saturating_mul(MAX_FACTOR)
+                .saturating_mul(growth)
+                .max(self.current_capacity + 8);
+            return (min_capacity..=max_capacity.min(MAX_CAPACITY.max(self.current_capacity)))
+                .collect();
+        }
+        candidates.iter().copied().filter(|capacity| *capacity >= min_capacity).collect()
+    }
+
+    /// Evaluates the situation at `index`: its verdict, required capacity, remedy, curve and
+    /// headroom.
+    pub(super) fn evaluate_situation(&mut self, index: usize) -> Result<SituationResult, E> {
+        let (request, current) = (self.request, self.current_capacity);
+        let situation = &request.situations[index];
+        let (trial, executor) = self.trial(index, current);
+        let assessment = trial.run_and_assess(
+            request.max_runs,
+            executor,
+            &format!("are {current} {} enough?", request.resource.noun()),
+        )?;
+        let worst_case = trial.samples.worst_case();
+        let mut found = SituationResult::for_current_capacity(situation, assessment, current);
+        if found.present.is_vacuous() {
+            return Ok(found);
+        }
+        found.needed = self.find_required_capacity(index, found.present.met)?;
+        let too_few =
+            found.needed.max_insufficient.map(|capacity| &self.trials[&(index, capacity)]);
+        let missed = too_few.and_then(|trial| trial.samples.missed_target());
+        found.limiting_target =
+            missed.or_else(|| found.present.targets.iter().position(|it| it.applies)).unwrap_or(0);
+        if found.needed.is_out_of_reach() {
+            found.remedy =
+                self.find_remedy(index, found.needed.max_tried, found.limiting_target)?;
+        }
+        if request.wants_curves {
+            found.curve = self.compute_curve(index, &found)?;
+        }
+        if request.varies_other_inputs && found.remedy.is_none() {
+            let verdict_and_faxes = (found.present.met, found.expected_faxes);
+            found.headroom = find_headroom(
+                (situation, worst_case),
+                verdict_and_faxes,
+                request.max_runs,
+                self.executor,
+            )?;
+        }
+        Ok(found)
+    }
+
+    /// Searches below the current capacity if its `verdict` is that the targets are met, above it
+    /// if they are missed, and on both sides otherwise.
+    fn find_required_capacity(
+        &mut self,
+        index: usize,
+        verdict: TargetVerdict,
+    ) -> Result<RequiredCapacity, E> {
+        let (request, current) = (self.request, self.current_capacity);
+        let (situation, noun) = (&request.situations[index], request.resource.noun());
+        let mut candidates = self.candidate_capacities(&situation.kind);
+        candidates.retain(|&capacity| match verdict {
+            TargetVerdict::Yes => capacity < current,
+            TargetVerdict::No => capacity > current,
+            TargetVerdict::Undecided => capacity != current,
+        });
+        candidates.push(current);
+        candidates.sort_unstable();
+        let mut search = situation.new_search(candidates.len(), request.max_runs);
+        while let Some(position) = search.next() {
+            let too_few =
+                search.undecided().start.checked_sub(1).map(|position| candidates[position]);
+            let progress =
+                match (search.best_so_far().map(|position| candidates[position]), too_few) {
+                    (None, _) => format!("how many {noun} are enough?"),
+                    (Some(enough), None) => format!("{enough} {noun} are enough"),
+                    (Some(enough), Some(too_few)) => {
+                        format!("{enough} {noun} are enough, {too_few} are not")
+                    }
+                };
+            let (trial, executor) = self.trial(index, candidates[position]);
+            let met = if candidates[position] == current {
+                verdict
+            } else {
+                trial.decide(&search, executor, &progress)?
+            };
+            search.record(position, met);
+        }
+        let inconclusive = search.undecided();
+        let insufficient = inconclusive.start.checked_sub(1).map(|position| candidates[position]);
+        let insufficient = insufficient.or((verdict == TargetVerdict::No).then_some(current));
+        let inconclusive = candidates[inconclusive]
+            .iter()
+            .copied()
+            .filter(|&capacity| Some(capacity) > insufficient)
+            .collect();
+        Ok(RequiredCapacity {
+            min_sufficient: search.answer().map(|position| candidates[position]),
+            max_insufficient: insufficient,
+            undecided: inconclusive,
+            max_tried: candidates[candidates.len() - 1],
+        })
+    }
+
+    /// Finds the remedy for a situation in which `target` is missed even at `max_capacity`.
+    fn find_remedy(
+        &mut self,
+        index: usize,
+        max_capacity: u32,
+        target: usize,
+    ) -> Result<Option<Remedy>, E> {
+        let request = self.request;
+        let situation = &request.situations[index];
+        let bottleneck = remedy::find_bottleneck(&self.trials[&(index, max_capacity)], target);
+        let resource = situation.resource.as_ref().unwrap_or(&request.resource);
+        let Some(bottleneck) =
+            bottleneck.filter(|it| !remedy::is_sized_resource(it, resource, situation.scenario()))
+        else {
+            return Ok(None);
+        };
+        let mut relaxed = situation.clone();
+        if bottleneck == Bottleneck::NoFailover {
+            relaxed.cases.iter_mut().for_each(|case| case.scenario.failover = true);
+        } else {
+            relaxed.resource = remedy::resource_for(&bottleneck, situation.scenario());
+        }
+        let Some(resource) = relaxed.resource.clone().filter(|_| request.varies_other_inputs)
+        else {
+            return Ok(Some(Remedy { bottleneck, capacities: None, next: None }));
+        };
+        let candidates = if bottleneck == Bottleneck::NoFailover {
+            request.candidates.clone()
+        } else {
+            Vec::new()
+        };
+        let situations = vec![relaxed];
+        let request = CapacityRequest {
+            resource,
+            situations,
+            candidates,
+            prices: None,
+            wants_curves: false,
+            varies_other_inputs: false,
+            ..*request
+        };
+        let mut planner = Planner::new(&request, &mut *self.executor);
+        let SituationResult { needed, remedy, .. } = planner.evaluate_situation(0)?;
+        let next = remedy.map(|it| it.bottleneck).filter(|next| *next != bottleneck);
+        Ok(Some(Remedy { bottleneck, capacities: Some((planner.current_capacity, needed)), next }))
+    }
+
+    /// Returns the limiting target's metric at capacities around the required and the current one.
+    fn compute_curve(
+        &mut self,
+        index: usize,
+        found: &SituationResult,
+    ) -> Result<Vec<(u32, f64)>, E> {
+        let (request, current) = (self.request, self.current_capacity);
+        let required = found.needed.min_sufficient.unwrap_or(current);
+        let padding = (required / 3).max(3);
+        let low = required
+            .min(current)
+            .saturating_sub(padding)
+            .max(request.resource.min_capacity(request.situations[0].scenario()));
+        let high = required.max(current) + padding / 2;
+        let step = (high - low).div_ceil(CURVE_POINTS).max(1);
+        let is_plotted =
+            |it: &u32| (it - low).is_multiple_of(step) || [current, required].contains(it);
+        let mut curve = Vec::new();
+        for capacity in (low..=high).filter(is_plotted) {
+            let (trial, executor) = self.trial(index, capacity);
+            trial.extend_all(MIN_CURVE_RUNS, executor, "chart")?;
+            let worst = trial.samples.worst_for_target(found.limiting_target);
+            let mean = worst.and_then(|(case, check)| trial.samples.moments(case, check).mean());
+            curve.extend(mean.map(|mean| (capacity, mean)));
+        }
+        Ok(curve)
+    }
+}
+
+impl SituationResult {
+    /// Creates the result of a situation before any other capacity has been tried.
+    pub(super) fn for_current_capacity(
+        situation: &Situation,
+        assessment: Assessment,
+        current: u32,
+    ) -> Self {
+        Self {
+            kind: situation.kind.clone(),
+            present: assessment,
+            needed: RequiredCapacity {
+                min_sufficient: None,
+                undecided: Vec::new(),
+                max_insufficient: None,
+                max_tried: current,
+            },
+            limiting_target: 0,
+            curve: Vec::new(),
+            remedy: None,
+            headroom: Vec::new(),
+            expected_faxes: expected_faxes(situation.scenario()),
+        }
+    }
+}
+
+/// Returns the expected number of faxes after the warm-up.
+fn expected_faxes(scenario: &Scenario) -> f64 {
+    let active = scenario.traffic.iter().filter(|traffic| traffic.active);
+    let (measured, arrivals_until) = (scenario.measured_window(), |it: &Traffic, at| {
+        it.expected_arrivals_until(scenario.load, at)
+    });
+    active
+        .map(|traffic| {
+            arrivals_until(traffic, measured.until) - arrivals_until(traffic, measured.from)
+        })
+        .sum()
+}

@@ -1,0 +1,285 @@
+//! Checks the planner's verdicts on generated sites against the Erlang formulas, and against total
+//! outages. The formulas here share no code with the simulator's.
+
+use std::fmt::Write as _;
+
+use rand::seq::IndexedRandom as _;
+use rand::{RngExt as _, SeedableRng as _};
+use rand_chacha::ChaCha8Rng;
+
+use super::CapacityRequest;
+use super::tests::{build_request, solve};
+use crate::record::capacity::SituationResult;
+use crate::record::sizing::TargetVerdict;
+
+/// Maximum runs for each capacity, as in `faxsim plan`.
+const MAX_RUNS: u32 = 200;
+/// A case is clear, as opposed to borderline, only if its exact value is more than this many
+/// standard errors from the limit.
+const CLEAR_STD_ERRORS: f64 = 8.0;
+/// A clear case must also differ from the limit by at least this factor.
+const CLEAR_FACTOR: f64 = 1.6;
+/// The factor by which the steady-state formulas may be off during an outage: callers find idle
+/// lines when the outage starts, and a busy hour starts with the calls of the previous hour.
+const TRANSIENT_TOLERANCE: f64 = 1.15;
+
+fn erlang_b(lines: u32, erlangs: f64) -> f64 {
+    let terms = (0..=lines)
+        .scan(1.0, |term, k| Some(std::mem::replace(term, *term * erlangs / f64::from(k + 1))));
+    let terms: Vec<f64> = terms.collect();
+    terms[lines as usize] / terms.iter().sum::<f64>()
+}
+
+/// Returns the probability that a call has to wait.
+fn erlang_c(lines: u32, erlangs: f64) -> f64 {
+    let (blocking, lines) = (erlang_b(lines, erlangs), f64::from(lines));
+    if erlangs >= lines { 1.0 } else { lines * blocking / (lines - erlangs * (1.0 - blocking)) }
+}
+
+/// A generated site whose last situation has an exact solution.
+struct TestSite {
+    text: String,
+    target: Option<String>,
+    extra_situation: Option<String>,
+    capacity: u32,
+    /// The fraction of calls that may fail.
+    allowed: f64,
+    /// The exact fraction that fails, as a function of the number of lines or channels.
+    exact: Box<dyn Fn(u32) -> f64>,
+    /// The factor by which `exact` may be off.
+    tolerance: f64,
+    /// The effective number of independent calls per run in the shortest evaluated window. It is
+    /// below the actual number, because calls fail and wait in bursts.
+    samples: f64,
+}
+
+/// Generates a loss system without redials: pooled lines, separate lines, a trunk, or the servers
+/// that survive an outage.
+fn loss_system(rng: &mut ChaCha8Rng) -> TestSite {
+    let servers: u32 = rng.random_range(1..=3);
+    let per_hour: u32 = rng.random_range(30..=150);
+    let allowed = *[0.01, 0.01, 0.05, 0.1].choose(rng).unwrap();
+    let holding = *["\"2 min\"", "{ exponential = \"2 min\" }"].choose(rng).unwrap();
+    let layout = *["pooled", "separate", "trunk", "outage", "outage"]
+        [..if servers > 1 { 5 } else { 3 }]
+        .choose(rng)
+        .unwrap();
+    // With a peak, the outage lies outside the day's busy hour and has a busy hour of its own.
+    let has_peak = layout == "outage" && rng.random_bool(0.5);
+    let erlangs = f64::from(per_hour) / 30.0;
+    let exact = move |number: u32| match layout {
+        "pooled" => erlang_b(number * servers, erlangs),
+        "separate" => erlang_b(number, erlangs / f64::from(servers)),
+        "trunk" => erlang_b(number, erlangs),
+        _ => erlang_b(number * (servers - 1), erlangs),
+    };
+    let needed = (1..100).find(|number| exact(*number) <= allowed).unwrap();
+    let capacity = (needed + rng.random_range(0..=4)).saturating_sub(2).max(1);
+    let lines = if layout == "trunk" { 60 } else { capacity };
+    let mut text = format!(
+        "start = \"Mon 08:00\"\nrules = \"conventional\"\nfailover = true\nlength = \"6 h\"\nwarm-up = \"20 min\"\n\
+         setup-time = \"0 s\"\n[servers.fax]\ncount = {servers}\nlines = {lines}\n[documents.letter]\npages = [\"itu1\"]\n\
+         holding-time = {holding}\n[[traffic]]\nfrom = \"remote\"\nredials = 0\n"
+    );
+    if has_peak {
+        let stages = [
+            ("08:00", per_hour + 10),
+            ("10:00", per_hour / 2),
+            ("12:00", per_hour),
+            ("13:00", per_hour / 2),
+        ];
+        let stages = stages.map(|(at, rate)| format!("{{ at = \"{at}\", rate = \"{rate} /h\" }}"));
+        writeln!(text, "stages = [{}]", stages.join(", ")).unwrap();
+    } else {
+        writeln!(text, "rate = \"{per_hour} /h\"").unwrap();
+    }
+    if layout != "separate" && servers > 1 {
+        text += "[hunt-groups.main]\nservers = [\"fax\"]\n[terminals.office]\nserver = \"fax1\"\nnumber = \"main\"\n";
+    }
+    if layout == "trunk" {
+        writeln!(text, "[trunks.sip]\nchannels = {capacity}").unwrap();
+    }
+    let target = (allowed > 0.01)
+        .then(|| format!("calls.incoming.answered >= {:.0} %", 100.0 * (1.0 - allowed)));
+    let extra_situation = (layout == "outage").then(|| "server down at 10:30 for 3 h".to_owned());
+    let tolerance = if extra_situation.is_some() { TRANSIENT_TOLERANCE } else { 1.0 };
+    TestSite {
+        text,
+        target,
+        extra_situation,
+        capacity,
+        allowed,
+        exact: Box::new(exact),
+        tolerance,
+        samples: f64::from(per_hour) / 2.5,
+    }
+}
+
+/// Generates a delay system in which faxes wait only for a line.
+fn delay_system(rng: &mut ChaCha8Rng) -> TestSite {
+    let per_hour: u32 = rng.random_range(30..=240);
+    let allowed = *[0.05, 0.1, 0.2].choose(rng).unwrap();
+    let exact = move |lines: u32| erlang_c(lines, f64::from(per_hour) / 60.0);
+    let capacity =
+        (1..100).find(|lines| exact(*lines) <= allowed).unwrap() + rng.random_range(0..=2) - 1;
+    let text = format!(
+        "rules = \"conventional\"\nlength = \"6 h\"\nwarm-up = \"1 h\"\nsetup-time = \"0 s\"\nacceptable-wait = \"10 ms\"\n\
+         [lans.lan]\nideal = true\n[servers.fax]\nlines = {capacity}\nimaging-rate = \"1000 Gbit/s\"\ndiagnosis-time = \"0 s\"\n\
+         [facsimiles.far]\nlines = 500\n[pages.dot]\nraw = \"1 B\"\nmh = \"1 B\"\nmr = \"1 B\"\nmmr = \"1 B\"\n[documents.call]\n\
+         pages = [\"dot\"]\nholding-time = {{ exponential = \"1 min\" }}\n[[traffic]]\nto = \"far\"\nrate = \"{per_hour} /h\"\n"
+    );
+    let target = Some(format!("wait.too_long <= {:.0} %", 100.0 * allowed));
+    TestSite {
+        text,
+        target,
+        extra_situation: None,
+        capacity,
+        allowed,
+        exact: Box::new(exact),
+        tolerance: 1.0,
+        samples: f64::from(per_hour) / 2.0,
+    }
+}
+
+/// Returns the result for a site's last situation, with at most `max_runs` runs for each capacity.
+fn plan_last_situation(
+    text: &str,
+    target: Option<&str>,
+    extra_situation: Option<&str>,
+    max_runs: u32,
+) -> SituationResult {
+    let mut request = CapacityRequest {
+        max_runs,
+        ..build_request(text, target.as_slice(), extra_situation.as_slice())
+    };
+    request.situations.drain(..usize::from(extra_situation.is_some()));
+    solve(&request).situations.remove(0)
+}
+
+/// Checks the site generated from `seed`, and panics if a clear case is decided wrongly. Returns
+/// whether the site is borderline, and whether any verdict was wrong.
+fn check_against_erlang(seed: u64) -> [bool; 2] {
+    let mut rng = ChaCha8Rng::seed_from_u64(seed);
+    let site = if seed % 4 == 3 { delay_system(&mut rng) } else { loss_system(&mut rng) };
+    let TestSite { text, target, extra_situation, capacity, allowed, exact, tolerance, samples } =
+        &site;
+    let found = plan_last_situation(text, target.as_deref(), extra_situation.as_deref(), MAX_RUNS);
+    let result = &found.present.targets[0];
+    let context =
+        format!("seed {seed}: {} fail where {allowed} may\n{text}\n{found:#?}", exact(*capacity));
+    let is_clear = |number: u32| {
+        let error = (exact(number) / (samples * f64::from(MAX_RUNS))).sqrt();
+        let is_far = !(allowed / CLEAR_FACTOR..allowed * CLEAR_FACTOR).contains(&exact(number));
+        is_far && (exact(number) - allowed).abs() > CLEAR_STD_ERRORS * error
+    };
+    if found.present.met == TargetVerdict::Undecided {
+        let distance = (result.mean.unwrap().value - result.target.limit).abs();
+        assert!(
+            distance <= result.margin.unwrap() && !is_clear(*capacity),
+            "inconclusive outside the margin, {context}"
+        );
+    }
+    let needed = (1..100).find(|number| exact(*number) <= *allowed).unwrap();
+    let required =
+        found.needed.min_sufficient.unwrap_or_else(|| panic!("no capacity is enough, {context}"));
+    assert!(
+        !found.needed.undecided.iter().copied().any(is_clear),
+        "a clear case is inconclusive, {context}"
+    );
+    let present = [(found.present.met != TargetVerdict::Undecided)
+        .then_some((*capacity, found.present.met == TargetVerdict::Yes))];
+    let verdicts = present
+        .into_iter()
+        .chain([Some((required, true)), found.needed.max_insufficient.map(|it| (it, false))]);
+    let mut is_wrong = false;
+    for (number, is_enough) in verdicts.flatten() {
+        let is_contradicted = if is_enough {
+            exact(number) > allowed * tolerance
+        } else {
+            exact(number) < allowed / tolerance
+        };
+        assert!(!(is_contradicted && is_clear(number)), "wrong about {number}, {context}");
+        is_wrong |= is_contradicted;
+    }
+    [!is_clear(needed) || !is_clear(needed - 1), is_wrong]
+}
+
+/// Runs `check` for each seed, on two threads.
+fn for_seeds<T: Send>(seeds: std::ops::Range<u64>, check: fn(u64) -> T) -> Vec<T> {
+    std::thread::scope(|scope| {
+        let half = |first| seeds.clone().skip(first).step_by(2);
+        let halves = [half(0), half(1)]
+            .map(|seeds| scope.spawn(move || seeds.map(check).collect::<Vec<_>>()));
+        halves.into_iter().flat_map(|half| half.join().unwrap()).collect()
+    })
+}
+
+fn assert_agrees_with_erlang(seeds: std::ops::Range<u64>) {
+    let results = for_seeds(seeds, check_against_erlang);
+    let [borderline, wrong] = [0, 1].map(|index| results.iter().filter(|it| it[index]).count());
+    println!("{} sites, {borderline} borderline, {wrong} with a wrong statement", results.len());
+    assert!(borderline * 4 >= results.len(), "only {borderline} borderline cases");
+    assert!(wrong * 20 <= borderline, "{wrong} of {borderline} borderline cases are wrong");
+}
+
+#[test]
+fn verdicts_and_capacities_agree_with_erlang() {
+    assert_agrees_with_erlang(0..24);
+}
+
+#[test]
+#[ignore = "sizes five hundred sites"]
+fn verdicts_and_capacities_agree_with_erlang_on_many_sites() {
+    assert_agrees_with_erlang(1_000..1_500);
+}
+
+/// Fails the only server or the only trunk, with a random policy, start time and duration.
+fn assert_total_outage_misses_targets(seed: u64) {
+    let mut rng = ChaCha8Rng::seed_from_u64(seed);
+    let rules = *["conventional", "seed", "hardened", "shared-queue", "ideal-pool"]
+        .choose(&mut rng)
+        .unwrap();
+    let is_trunk = rng.random_bool(0.5);
+    let servers = if is_trunk { rng.random_range(1..=3) } else { 1 };
+    let stages = (8..12).map(|hour| {
+        format!("{{ at = \"{hour:02}:00\", rate = \"{} /h\" }}", rng.random_range(20..80))
+    });
+    let stages = stages.collect::<Vec<_>>().join(", ");
+    let (lines, redials) = (rng.random_range(6..=12), rng.random_range(0..=3));
+    let mut text = format!(
+        "start = \"Mon 08:00\"\nrules = \"{rules}\"\nfailover = {}\nlength = \"4 h\"\n[servers.fax]\ncount = {servers}\n\
+         lines = {lines}\n[documents.letter]\npages = [\"itu1\"]\nholding-time = \"1 min\"\n[[traffic]]\nfrom = \"remote\"\n\
+         stages = [{stages}]\nredials = {redials}\n",
+        rng.random_bool(0.5),
+    );
+    if is_trunk {
+        writeln!(text, "[trunks.sip]\nchannels = {lines}").unwrap();
+    }
+    let part = if is_trunk { "provider" } else { "server" };
+    let duration = ["", " for 5 min", " for 45 min", " for 2 h"].choose(&mut rng).unwrap();
+    let extra_situation = format!(
+        "{part} down at {:02}:{:02}{duration}",
+        rng.random_range(8..12),
+        rng.random_range(0..50)
+    );
+    let found = plan_last_situation(&text, None, Some(&extra_situation), 30);
+    assert!(
+        found.present.met == TargetVerdict::No && found.needed.min_sufficient.is_none(),
+        "seed {seed}: {extra_situation}\n{text}\n{found:#?}"
+    );
+    let bottleneck = found.remedy.map(|remedy| remedy.bottleneck);
+    let is_single_point =
+        matches!(bottleneck, Some(crate::record::capacity::Bottleneck::SinglePoint(_)));
+    assert!(is_single_point, "seed {seed}: {extra_situation}\n{text}\n{bottleneck:?}");
+}
+
+#[test]
+fn total_outage_never_meets_targets() {
+    for_seeds(0..30, assert_total_outage_misses_targets);
+}
+
+#[test]
+#[ignore = "judges two thousand sites"]
+fn total_outage_never_meets_targets_on_many_sites() {
+    for_seeds(1_000..3_000, assert_total_outage_misses_targets);
+}

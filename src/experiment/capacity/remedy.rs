@@ -1,0 +1,125 @@
+//! Identifies the bottleneck when more lines or channels do not help: the obstacle that affects the
+//! most calls and faxes in the runs.
+
+use super::observer::Affected;
+use super::resource::SizedResource;
+use super::trial::Trial;
+use crate::record::capacity::{Bottleneck, Counter};
+use crate::record::events::{Direction, Obstacle};
+use crate::record::metrics;
+use crate::scenario::Scenario;
+
+/// Returns the bottleneck that keeps `target` from being met in its worst case; `None` if the runs
+/// do not reveal one.
+pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottleneck> {
+    let (case, _) = trial.samples.worst_for_target(target)?;
+    let (runs, scenario) = (trial.samples.runs(case), &trial.situation.cases[case].scenario);
+    let metric = &trial.situation.criteria.claims[target].measure;
+    let policy = scenario.rules_of(scenario.rules);
+    if metric.ends_with("lost") {
+        let has_one_copy = policy.is_some_and(|policy| policy.assumptions().copies < 2);
+        let has_losses = runs
+            .iter()
+            .any(|run| run.counts.get(Counter::Unread) + run.counts.get(Counter::Lost) > 0.0);
+        return (has_one_copy && has_losses && trial.situation.kind.outage().is_some())
+            .then_some(Bottleneck::SingleCopy);
+    }
+    let mut totals: Vec<(Obstacle, u64)> = Vec::new();
+    for &(_, obstacle, count) in
+        runs.iter().flat_map(|run| &run.obstacles).filter(|it| affects_metric(it.0, metric))
+    {
+        match totals.iter_mut().find(|(existing, _)| *existing == obstacle) {
+            Some((_, total)) => *total += u64::from(count),
+            None => totals.push((obstacle, count.into())),
+        }
+    }
+    let (dominant, count) = totals.iter().copied().max_by_key(|(_, count)| *count)?;
+    // A full disk may be a symptom: faxes that expire waiting for disk space hide that the faxes on
+    // the disk are waiting for lines.
+    let queues =
+        totals.iter().filter(|it| matches!(it.0, Obstacle::Lines(_) | Obstacle::Channels(_)));
+    let queue = queues
+        .max_by_key(|it| it.1)
+        .filter(|it| matches!(dominant, Obstacle::Disk(_)) && it.1 * 4 >= count);
+    Some(to_bottleneck(queue.map_or(dominant, |it| it.0), scenario))
+}
+
+/// Returns whether obstacles to `subject` make `metric` worse.
+fn affects_metric(subject: Affected, metric: &str) -> bool {
+    const SERVICE_METRICS: [&str; 9] = [
+        "within",
+        "delivery_time",
+        "wait.",
+        "late",
+        "blocked",
+        "refused",
+        "abandoned",
+        "delivered",
+        "accessibility",
+    ];
+    let direction = metrics::direction(metric);
+    match subject {
+        _ if metric.contains("calls.") => subject == Affected::Call && !metric.contains("engaged"),
+        _ if !SERVICE_METRICS.iter().any(|word| metric.contains(word)) => false,
+        Affected::Call => direction.is_none_or(|measured| measured == Direction::Incoming),
+        Affected::Fax(fax_direction) => direction.is_none_or(|measured| measured == fax_direction),
+    }
+}
+
+fn to_bottleneck(obstacle: Obstacle, scenario: &Scenario) -> Bottleneck {
+    match obstacle {
+        Obstacle::Outage(part) if scenario.faults.iter().filter(|it| it.active).count() == 1 => {
+            Bottleneck::SinglePoint(scenario.component(part))
+        }
+        Obstacle::Outage(part) => Bottleneck::Outage(scenario.component(part)),
+        Obstacle::NoFailover => Bottleneck::NoFailover,
+        Obstacle::Lines(server) => {
+            Bottleneck::Lines(server.map(|it| scenario.server_name(it).to_owned()))
+        }
+        Obstacle::Channels(trunk) => {
+            let only_trunk = (scenario.trunks.len() == 1).then_some(0);
+            Bottleneck::Channels(
+                trunk
+                    .map_or(only_trunk, |it| Some(it.index()))
+                    .map(|it| scenario.trunks[it].name.clone()),
+            )
+        }
+        Obstacle::Disk(server) => Bottleneck::Disk(scenario.server_name(server).to_owned()),
+        Obstacle::SecondCopy => Bottleneck::SecondCopy,
+        Obstacle::Other(cause) => Bottleneck::Delay(cause),
+    }
+}
+
+/// Returns whether `bottleneck` is, or may be, the resource that is being sized.
+pub(super) fn is_sized_resource(
+    bottleneck: &Bottleneck,
+    resource: &SizedResource,
+    scenario: &Scenario,
+) -> bool {
+    match (bottleneck, resource) {
+        (Bottleneck::Lines(None), SizedResource::Lines(_))
+        | (Bottleneck::Channels(None), SizedResource::Channels(_)) => true,
+        (Bottleneck::Lines(Some(name)), SizedResource::Lines(servers)) => {
+            servers.iter().any(|&server| scenario.servers[server].name == *name)
+        }
+        (Bottleneck::Channels(Some(name)), SizedResource::Channels(trunk)) => {
+            scenario.trunks[*trunk].name == *name
+        }
+        _ => false,
+    }
+}
+
+/// Returns the resource that relieves `bottleneck`, if a single number sizes it: the lines of
+/// identical servers, or the channels of one trunk.
+pub(super) fn resource_for(bottleneck: &Bottleneck, scenario: &Scenario) -> Option<SizedResource> {
+    match bottleneck {
+        Bottleneck::Lines(_) => {
+            let are_equal = scenario.servers.iter().all(|it| it.lines == scenario.servers[0].lines);
+            are_equal.then(|| SizedResource::Lines((0..scenario.servers.len()).collect()))
+        }
+        Bottleneck::Channels(Some(name)) => {
+            scenario.trunks.iter().position(|it| it.name == *name).map(SizedResource::Channels)
+        }
+        _ => None,
+    }
+}

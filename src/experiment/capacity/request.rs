@@ -1,0 +1,135 @@
+//! The input of capacity planning: the resource to size, the situations, and the limits of the
+//! search.
+
+use super::formula;
+use super::resource::SizedResource;
+use super::situations::has_rate;
+use super::trial::{Situation, Trial};
+use crate::experiment::Source;
+use crate::experiment::busy_hour::busy_hour;
+use crate::experiment::criteria::{TargetCheck, Targets};
+use crate::experiment::design::parse_with_overrides;
+use crate::experiment::sampling::WeightedSample;
+use crate::record::capacity::{CapacityPlan, Prices, SituationKind, SituationResult};
+use crate::scenario::busy_hour::busy_periods;
+use crate::scenario::{Arrivals, Scenario, Traffic};
+
+/// A capacity planning problem.
+#[derive(Clone, Debug)]
+pub(crate) struct CapacityRequest {
+    /// The lines or channels to size.
+    pub(crate) resource: SizedResource,
+    /// The situations to evaluate. The first is the baseline.
+    pub(crate) situations: Vec<Situation>,
+    /// The capacities to consider, in ascending order. If empty, the planner chooses a range.
+    pub(crate) candidates: Vec<u32>,
+    /// If set, the planner also finds the cheapest capacity.
+    pub(crate) prices: Option<Prices>,
+    /// Maximum runs for each capacity.
+    pub(crate) max_runs: u32,
+    /// Whether to compute the limiting metric as a function of capacity.
+    pub(crate) wants_curves: bool,
+    /// Whether to vary inputs other than the capacity, to find headroom and to size remedies.
+    pub(crate) varies_other_inputs: bool,
+}
+
+impl CapacityRequest {
+    /// Creates a request to size `resource` in `situations`, each with its own targets.
+    pub(crate) fn new(
+        source: Source<'_>,
+        set: &[String],
+        baseline: &Scenario,
+        resource: SizedResource,
+        situations: Vec<(SituationKind, Targets)>,
+        max_runs: u32,
+    ) -> Result<Self, String> {
+        let situation = |(kind, targets): (SituationKind, Targets)| {
+            let (scenario, resource) = if let SituationKind::Overrides(overrides) = &kind {
+                let set = set.iter().chain(overrides).cloned().collect();
+                let changed =
+                    parse_with_overrides(source, set).map_err(|problem| problem.to_string())?;
+                let resource = resource.for_changed_scenario(baseline, &changed)?;
+                (changed, resource)
+            } else {
+                (baseline.clone(), resource.clone())
+            };
+            Situation::new(kind, scenario, &targets, Some(resource))
+        };
+        let mut situations =
+            situations.into_iter().map(situation).collect::<Result<Vec<_>, _>>()?;
+        let first = &mut situations[0];
+        if let Some(metric) = busy_calls_metric(first) {
+            first.criteria.ensure_probe(&metric, None);
+        }
+        let (candidates, prices) = (Vec::new(), None);
+        Ok(Self {
+            resource,
+            situations,
+            candidates,
+            prices,
+            max_runs,
+            wants_curves: true,
+            varies_other_inputs: true,
+        })
+    }
+
+    /// Returns the number of lines or channels in the baseline scenario.
+    pub(super) fn current_capacity(&self) -> u32 {
+        self.resource.capacity(self.situations[0].scenario())
+    }
+
+    /// Combines the results of the `situations` with facts about the scenario. `trial` is the first
+    /// situation's trial at the current capacity.
+    pub(super) fn build_answer(
+        &self,
+        situations: Vec<SituationResult>,
+        trial: &Trial<'_>,
+    ) -> CapacityPlan {
+        let first = &self.situations[0];
+        let baseline = first.scenario();
+        let busy_calls = busy_calls_metric(first).and_then(|metric| {
+            let value = first
+                .criteria
+                .probes
+                .iter()
+                .position(|it| it.metric == metric && it.window.is_none())?;
+            let check = TargetCheck { target: 0, value, weight: None, offered: None };
+            let mut runs = trial.samples.runs(0).iter().map(AsRef::as_ref);
+            Some((metric, WeightedSample::new(&check, &mut runs).excess_over(0.0).mean()?))
+        });
+        let hour = busy_hour(baseline);
+        let active = || baseline.traffic.iter().filter(|it| it.active);
+        let has_fixed_times = |it: &Traffic| matches!(it.arrivals, Arrivals::At { .. });
+        let has_peak = hour.ratio > 1.05 && !active().any(has_fixed_times);
+        CapacityPlan {
+            resource: self.resource.noun(),
+            servers: self.resource.server_count(),
+            current: self.current_capacity(),
+            formula: formula::analytic_estimate(
+                baseline,
+                &self.resource,
+                &first.criteria.claims,
+                &situations[0],
+            ),
+            situations,
+            busy_hours: if has_peak { busy_periods(baseline) } else { Vec::new() },
+            has_constant_rate: active().all(has_rate) && hour.ratio <= 1.05,
+            start: baseline.start.since_monday(),
+            days: baseline.measured_window().length().as_secs_f64() / 86_400.0,
+            end: baseline.measured_window().until,
+            shown_day_start: first.day_start,
+            call_blocking: busy_calls,
+            costs: None,
+        }
+    }
+}
+
+/// Returns the metric for calls that get a busy signal, if a target counts faxes and callers
+/// redial.
+fn busy_calls_metric(situation: &Situation) -> Option<String> {
+    situation
+        .criteria
+        .claims
+        .iter()
+        .find_map(|claim| situation.scenario().busy_signal_metric(&claim.measure))
+}

@@ -1,0 +1,154 @@
+//! The resource that capacity planning sizes: the channels of a trunk, or the lines of servers.
+
+use crate::experiment::Source;
+use crate::experiment::design::parse_with_overrides;
+use crate::experiment::offered::UNLIMITED_LINES;
+use crate::scenario::{Axis, Scenario};
+
+/// A channel count larger than any real trunk's, used to detect which trunk an axis changes.
+const SENTINEL_CHANNELS: u32 = 100_000;
+
+/// The lines or channels whose number is being sized.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum SizedResource {
+    /// The channels of the trunk with this index.
+    Channels(usize),
+    /// The lines of the servers with these indices. Each server gets the same number.
+    Lines(Vec<usize>),
+}
+
+impl SizedResource {
+    /// Returns the resource that limits the site's calls, or an error message if no single number
+    /// describes it.
+    pub(crate) fn from_scenario(scenario: &Scenario) -> Result<Self, String> {
+        let servers = 0..scenario.servers.len();
+        let lines = |server: usize| scenario.servers[server].lines;
+        let example = |name: &str, key: &str, current: u32| {
+            format!("specify what to size, such as --choose {name}.{key}=1..{}", 2 * current)
+        };
+        match &scenario.trunks[..] {
+            [] if servers.clone().all(|server| lines(server) == lines(0)) => {
+                Ok(Self::Lines(servers.collect()))
+            }
+            [] => Err(format!(
+                "the servers have different numbers of lines; {}",
+                example(&scenario.servers[0].name, "lines", lines(0))
+            )),
+            [_] if servers.clone().all(|server| scenario.trunk_of(server.into()) == Some(0)) => {
+                Ok(Self::Channels(0))
+            }
+            [first, ..] => Err(format!(
+                "the servers do not share a single trunk; {}",
+                example(&first.name, "channels", first.channels)
+            )),
+        }
+    }
+
+    /// Returns the lines or channels that `axis` varies, if any. To find them, the scenario is
+    /// loaded with the options in `set` and a sentinel value for the axis.
+    pub(crate) fn from_axis(source: Source<'_>, set: &[String], axis: &Axis) -> Option<Self> {
+        let load_with = |capacity: u32| {
+            let set = set.iter().cloned().chain([format!("{}={capacity}", axis.path)]).collect();
+            parse_with_overrides(source, set).ok()
+        };
+        let (_, key) = axis.path.rsplit_once('.')?;
+        if key == "channels" {
+            let trunks = load_with(SENTINEL_CHANNELS)?.trunks;
+            return trunks
+                .iter()
+                .position(|it| it.channels == SENTINEL_CHANNELS)
+                .map(Self::Channels);
+        }
+        if key != "lines" {
+            return None;
+        }
+        let servers = load_with(UNLIMITED_LINES)?.servers;
+        let chosen = (0..servers.len()).filter(|server| servers[*server].lines == UNLIMITED_LINES);
+        let chosen: Vec<_> = chosen.collect();
+        (!chosen.is_empty()).then_some(Self::Lines(chosen))
+    }
+
+    /// Returns the corresponding resource in `changed`, which is `baseline` with some values
+    /// overridden.
+    pub(super) fn for_changed_scenario(
+        &self,
+        baseline: &Scenario,
+        changed: &Scenario,
+    ) -> Result<Self, String> {
+        let servers = changed.servers.len();
+        let resource = match self {
+            Self::Lines(sized) if sized.len() == baseline.servers.len() => {
+                Self::Lines((0..servers).collect())
+            }
+            Self::Lines(_) if servers != baseline.servers.len() => {
+                return Err("a situation cannot change the number of servers when only some servers' lines are being sized".to_owned());
+            }
+            _ => self.clone(),
+        };
+        if resource.capacity(changed) != self.capacity(baseline) {
+            let noun = self.noun();
+            return Err(format!(
+                "a situation cannot change the number of {noun}, which is the value being sized"
+            ));
+        }
+        Ok(resource)
+    }
+
+    /// Returns the number of channels, or of lines per server, in `scenario`.
+    pub(crate) fn capacity(&self, scenario: &Scenario) -> u32 {
+        match self {
+            Self::Channels(trunk) => scenario.trunks[*trunk].channels,
+            Self::Lines(servers) => scenario.servers[servers[0]].lines,
+        }
+    }
+
+    /// Returns the smallest valid capacity, which must cover the reserved lines or channels.
+    pub(crate) fn min_capacity(&self, scenario: &Scenario) -> u32 {
+        let reserved = match self {
+            Self::Channels(trunk) => {
+                let trunk = &scenario.trunks[*trunk];
+                trunk.incoming_only + trunk.outgoing_only
+            }
+            Self::Lines(servers) => {
+                servers.iter().map(|server| scenario.servers[*server].own_lines).max().unwrap_or(0)
+            }
+        };
+        reserved.max(1)
+    }
+
+    /// Sets the number of channels, or of lines per server, in `scenario`.
+    pub(crate) fn set_capacity(&self, scenario: &mut Scenario, capacity: u32) {
+        match self {
+            Self::Channels(trunk) => scenario.trunks[*trunk].spec.channels = capacity,
+            Self::Lines(servers) => {
+                for server in servers {
+                    scenario.servers[*server].spec.lines = capacity;
+                }
+            }
+        }
+    }
+
+    /// Returns whether the calls of `server` use this resource.
+    pub(super) fn is_used_by(&self, scenario: &Scenario, server: usize) -> bool {
+        match self {
+            Self::Channels(trunk) => scenario.trunk_of(server.into()) == Some(*trunk),
+            Self::Lines(servers) => servers.contains(&server),
+        }
+    }
+
+    /// Returns the number of servers that each get the capacity; 1 for a trunk.
+    pub(crate) const fn server_count(&self) -> u32 {
+        match self {
+            Self::Channels(_) => 1,
+            Self::Lines(servers) => servers.len() as u32,
+        }
+    }
+
+    /// Returns the plural noun for messages.
+    pub(crate) const fn noun(&self) -> &'static str {
+        match self {
+            Self::Channels(_) => "channels",
+            Self::Lines(_) => "lines",
+        }
+    }
+}

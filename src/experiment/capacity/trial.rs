@@ -1,0 +1,335 @@
+//! Runs one configuration in one situation and assesses it against the situation's criteria.
+
+use super::blind_spots::BlindSpotProbes;
+use super::observer::{CapacityObserver, ObservationScope, RunObservation};
+use super::resource::SizedResource;
+use super::situations::{Case, expand_cases};
+use crate::experiment::busy_hour::busy_hour;
+use crate::experiment::criteria::{Criteria, Period, Targets};
+use crate::experiment::sampling::{self, Sampler};
+use crate::experiment::sizing::Search;
+use crate::record::capacity::{
+    Assessment, Counter, Counters, ServiceTarget, SituationKind, TargetResult,
+};
+use crate::record::findings::Component;
+use crate::record::metrics;
+use crate::record::sizing::TargetVerdict;
+use crate::scenario::{MetricClaim, Scenario};
+use crate::simulation;
+use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
+use crate::units::{Span, Time};
+
+/// Minimum runs behind the figures in a report.
+pub(super) const MIN_REPORTED_RUNS: u32 = 20;
+/// A cause of waiting is reported only if it affects more than this fraction of outgoing faxes.
+const MIN_WAIT_FRACTION: f64 = 0.005;
+/// The delivery deadline to assume if no target has one.
+const DEFAULT_DEADLINE: Span = Span::from_secs(600);
+
+/// Executes a batch of runs by applying the given function to each. The string is a progress
+/// message.
+pub(crate) type RunExecutor<'r, E> =
+    &'r mut dyn FnMut(&str, &[RunSpec], RunFn<'_>) -> Result<Vec<RunObservation>, E>;
+
+/// Simulates one run. Returns `None` if the callback cancels the run by returning `false`.
+pub(crate) type RunFn<'w> =
+    &'w (dyn Fn(&RunSpec, &mut dyn FnMut() -> bool) -> Option<RunObservation> + Sync);
+
+/// A run to execute: the index of its case, and its scenario with the seed set.
+pub(crate) struct RunSpec {
+    pub(super) case: usize,
+    pub(super) scenario: Scenario,
+}
+
+/// An operating condition, such as the baseline or an outage, in which the targets must hold.
+#[derive(Clone, Debug)]
+pub(crate) struct Situation {
+    pub(super) kind: SituationKind,
+    pub(super) cases: Vec<Case>,
+    pub(super) criteria: Criteria,
+    /// The lines or channels being sized, if any.
+    pub(super) resource: Option<SizedResource>,
+    /// The start of the day for which hourly usage is reported.
+    pub(super) day_start: Time,
+    blind_spots: BlindSpotProbes,
+}
+
+impl Situation {
+    pub(crate) fn new(
+        kind: SituationKind,
+        mut scenario: Scenario,
+        targets: &Targets,
+        resource: Option<SizedResource>,
+    ) -> Result<Self, String> {
+        let outage = kind.outage().map(|outage| outage.window);
+        let mut criteria =
+            Criteria::new(&scenario, targets, outage.map_or(Period::WholeRun, Period::Outage));
+        let blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage);
+        // Runs have a metric such as `within(10 min)` only if their scenario names it.
+        scenario.study.metrics = Some(criteria.probes.iter().map(|it| it.metric.clone()).collect());
+        let day_start = busy_day_start(&scenario);
+        Ok(Self {
+            cases: expand_cases(&kind, scenario)?,
+            kind,
+            criteria,
+            resource,
+            day_start,
+            blind_spots,
+        })
+    }
+
+    /// Returns the scenario of the first case.
+    pub(super) fn scenario(&self) -> &Scenario {
+        &self.cases[0].scenario
+    }
+
+    /// Creates a search over `candidates` values, each of which must pass all checks in all cases.
+    pub(super) fn new_search(&self, candidates: usize, max_runs: u32) -> Search {
+        Search::new(candidates, max_runs).with_checks(self.criteria.checks.len() * self.cases.len())
+    }
+
+    /// Simulates `run`. Returns `None` if `should_continue` cancels it.
+    pub(super) fn simulate(
+        &self,
+        run: &RunSpec,
+        should_continue: &mut dyn FnMut() -> bool,
+    ) -> Option<RunObservation> {
+        let scenario = &run.scenario;
+        let outage = self.kind.outage().map(|outage| outage.window);
+        let window = outage.unwrap_or_else(|| scenario.measured_window());
+        let deadline =
+            self.criteria.claims.iter().filter_map(deadline).min().unwrap_or(DEFAULT_DEADLINE);
+        let scope = ObservationScope {
+            window,
+            failed: self.cases[run.case].failed,
+            day_start: self.day_start,
+            deadline,
+        };
+        let mut observer = CapacityObserver::new(scenario, self.resource.as_ref(), scope);
+        let values = simulation::measure_probes(
+            scenario,
+            &self.criteria.probes,
+            outage,
+            &mut observer,
+            &mut |_| should_continue(),
+        )?;
+        Some(observer.finish(scenario.measured_window().until, values))
+    }
+
+    /// Returns the part that is down in `case`.
+    pub(super) fn failed_part(&self, case: usize) -> Option<Component> {
+        let Case { scenario, failed } = &self.cases[case];
+        failed.map(|part| scenario.component(part))
+    }
+}
+
+/// Returns the time that `claim` allows for a fax, if it sets one.
+fn deadline(claim: &MetricClaim) -> Option<Span> {
+    let time_limit =
+        (claim.unit == "s" && claim.is_upper_bound()).then(|| Span::from_secs_f64(claim.limit));
+    metrics::span(&claim.measure).or(time_limit)
+}
+
+/// Returns the midnight before the busy hour, or the start of the run if that is later.
+fn busy_day_start(scenario: &Scenario) -> Time {
+    const DAY: u64 = 86_400_000_000_000;
+    let begin = busy_hour(scenario).begin;
+    let time_of_day = scenario.start.after(begin).since_monday().as_nanos() % DAY;
+    Time::from_nanos(begin.as_nanos().saturating_sub(time_of_day))
+}
+
+/// The runs of one configuration in a situation.
+pub(super) struct Trial<'s> {
+    pub(super) situation: &'s Situation,
+    /// The cases to run: each one's index in the situation, and its modified scenario.
+    cases: Vec<(usize, Scenario)>,
+    pub(super) samples: sampling::SequentialTest<'s, RunObservation>,
+}
+
+impl<'s> Trial<'s> {
+    /// Creates a trial of all cases of `situation`, with `change` applied to each scenario.
+    pub(super) fn new(situation: &'s Situation, change: &dyn Fn(&mut Scenario)) -> Self {
+        Self::for_cases(situation, 0..situation.cases.len(), change)
+    }
+
+    pub(super) fn for_cases(
+        situation: &'s Situation,
+        cases: std::ops::Range<usize>,
+        change: &dyn Fn(&mut Scenario),
+    ) -> Self {
+        let changed = |case: usize| {
+            let mut scenario = situation.cases[case].scenario.clone();
+            change(&mut scenario);
+            (case, scenario)
+        };
+        let samples = sampling::SequentialTest::new(&situation.criteria, cases.len());
+        Self { situation, cases: cases.map(changed).collect(), samples }
+    }
+
+    /// Calls `action` with a sampler that executes this trial's runs through `executor`.
+    fn with_sampler<T, E>(
+        &mut self,
+        executor: RunExecutor<'_, E>,
+        progress: &str,
+        action: impl FnOnce(
+            &mut sampling::SequentialTest<'s, RunObservation>,
+            Sampler<'_, RunObservation, E>,
+        ) -> Result<T, E>,
+    ) -> Result<T, E> {
+        let Self { situation, cases, samples } = self;
+        action(samples, &mut |requested| {
+            let run = |&(index, seed): &(usize, u32)| {
+                let (case, scenario) = &cases[index];
+                RunSpec {
+                    case: *case,
+                    scenario: Scenario { seed: seed.into(), ..scenario.clone() },
+                }
+            };
+            executor(
+                progress,
+                &requested.iter().map(run).collect::<Vec<_>>(),
+                &|run, should_continue| situation.simulate(run, should_continue),
+            )
+        })
+    }
+
+    /// Runs each of `cases` until it has `count` runs.
+    pub(super) fn extend<E>(
+        &mut self,
+        cases: &[usize],
+        count: u32,
+        executor: RunExecutor<'_, E>,
+        progress: &str,
+    ) -> Result<(), E> {
+        self.with_sampler(executor, progress, |samples, sampler| {
+            samples.extend(cases, count, sampler)
+        })
+    }
+
+    /// Runs every case until it has `count` runs.
+    pub(super) fn extend_all<E>(
+        &mut self,
+        count: u32,
+        executor: RunExecutor<'_, E>,
+        progress: &str,
+    ) -> Result<(), E> {
+        self.extend(&(0..self.cases.len()).collect::<Vec<_>>(), count, executor, progress)
+    }
+
+    /// Runs until the verdict is conclusive or the replication limit is reached.
+    pub(super) fn decide<E>(
+        &mut self,
+        search: &Search,
+        executor: RunExecutor<'_, E>,
+        progress: &str,
+    ) -> Result<TargetVerdict, E> {
+        self.with_sampler(executor, progress, |samples, sampler| samples.decide(search, sampler))
+    }
+
+    /// Decides this configuration outside a capacity search, and adds enough runs to report its
+    /// figures.
+    pub(super) fn run_and_assess<E>(
+        &mut self,
+        max_runs: u32,
+        executor: RunExecutor<'_, E>,
+        progress: &str,
+    ) -> Result<Assessment, E> {
+        let search = self.situation.new_search(1, max_runs);
+        let met = self.decide(&search, executor, progress)?;
+        self.extend_all(MIN_REPORTED_RUNS.min(max_runs), executor, progress)?;
+        if met == TargetVerdict::No {
+            // Sampling stops at the first missed check, but the report needs verdicts for the
+            // others too.
+            self.samples.update_verdicts(&search);
+        }
+        Ok(self.assess(&search))
+    }
+
+    /// Summarizes the runs so far. Every case must have at least one run.
+    pub(super) fn assess(&self, search: &Search) -> Assessment {
+        let Self { situation, samples, .. } = self;
+        let criteria = &situation.criteria;
+        let target_result = |(index, claim): (usize, &MetricClaim)| {
+            let worst = samples.worst_for_target(index);
+            let probe = worst.map(|(_, check)| criteria.probe_of(check));
+            TargetResult {
+                target: target_from_claim(claim),
+                applies: worst.is_some(),
+                mean: worst.and_then(|(case, check)| {
+                    interval::mean_from_moments(&samples.moments(case, check), DEFAULT_CONFIDENCE)
+                }),
+                met: worst.map_or(TargetVerdict::Undecided, |(case, check)| {
+                    samples.verdict_of(case, check)
+                }),
+                margin: worst.and_then(|(case, check)| samples.margin(case, check, search)),
+                metric: probe.map_or(&claim.measure, |probe| &probe.metric).clone(),
+                window: probe.and_then(|probe| probe.window),
+                failed: worst.and_then(|(case, _)| situation.failed_part(case)),
+            }
+        };
+        let case = samples.worst_case();
+        let observations = samples.runs(case);
+        let counts = Counters::mean(&observations.iter().map(|run| run.counts).collect::<Vec<_>>());
+        let hourly_usage = |hour: usize| {
+            [0, 1].map(|statistic| {
+                observations.iter().map(|run| run.in_use[hour][statistic]).sum::<f64>()
+                    / observations.len() as f64
+            })
+        };
+        let outage = situation.kind.outage().map(|outage| outage.window);
+        let mut busy_hours = Vec::new();
+        for window in (0..criteria.checks.len()).filter_map(|check| criteria.probe_of(check).window)
+        {
+            if outage.is_some_and(|outage| outage != window) && !busy_hours.contains(&window) {
+                busy_hours.push(window);
+            }
+        }
+        let mut assessment = Assessment {
+            met: samples.verdict(),
+            targets: criteria.claims.iter().enumerate().map(target_result).collect(),
+            failed: situation.failed_part(case),
+            busy_hours,
+            blind_spots: situation.blind_spots.find(self),
+            counts,
+            main_wait: None,
+            in_use: (0..observations[0].in_use.len()).map(hourly_usage).collect(),
+            runs: observations.len() as u32,
+        };
+        assessment.main_wait = self.main_wait(&assessment);
+        assessment
+    }
+
+    /// Returns the most common cause of waiting among outgoing faxes, unless it is negligible.
+    fn main_wait(&self, assessment: &Assessment) -> Option<Counter> {
+        /// The utilisation from which the lines count as saturated.
+        const SATURATED: f64 = 0.95;
+        let counts = &assessment.counts;
+        let dominant =
+            Counter::WAITS.into_iter().max_by(|a, b| counts.get(*a).total_cmp(&counts.get(*b)))?;
+        let (_, scenario) = &self.cases[0];
+        let capacity =
+            self.situation.resource.as_ref().map(|it| it.capacity(scenario) * it.server_count());
+        let is_saturated =
+            capacity.is_some_and(|total| assessment.peak_use()[0] >= SATURATED * f64::from(total));
+        // When all lines are busy, disks fill with faxes waiting for a line, so the lines are the
+        // root cause.
+        let root_cause = if dominant == Counter::HeldByServer && is_saturated {
+            Counter::HeldByLines
+        } else {
+            dominant
+        };
+        (counts.get(dominant) > MIN_WAIT_FRACTION * counts.get(Counter::Sent)).then_some(root_cause)
+    }
+}
+
+fn target_from_claim(claim: &MetricClaim) -> ServiceTarget {
+    let MetricClaim { measure, unit, comparison, limit, limit_text } = claim;
+    let text = format!("{comparison} {limit_text}");
+    ServiceTarget {
+        metric: measure.clone(),
+        unit,
+        is_upper_bound: claim.is_upper_bound(),
+        limit: *limit,
+        text,
+    }
+}
