@@ -29,7 +29,7 @@ impl Model for Theirs {
     }
 
     fn actions(&self, state: &State, actions: &mut Vec<usize>) {
-        if invariants::always(&state.world).is_ok() {
+        if invariants::check_safety(&state.world).is_ok() {
             actions.extend(0..self.nexts(state).len());
         }
     }

@@ -10,10 +10,10 @@ use faxsim::verify::check::{
     Limits, Reductions, Report, State, Step, System, check, check_within_steps, timeless,
 };
 use faxsim::verify::invariants;
-use faxsim::verify::log::Taken;
-use faxsim::verify::mutants::Place;
+use faxsim::verify::log::ChosenAction;
+use faxsim::verify::mutants::MutantSetup;
 use faxsim::verify::walk;
-use faxsim::verify::world::{Action, Budget, Mail, Offered, Parcel, Setting, World};
+use faxsim::verify::world::{Action, Budget, Envelope, JobSpec, Payload, Setting, World};
 
 fn hardened() -> Rules {
     with(HardenedSettings::default())
@@ -188,7 +188,7 @@ fn three_laws_are_broken_by_the_text() {
     setting.budget =
         Budget { losses: 9, doubles: 9, stops: 9, deaths: 9, failures: 9, storages: 9 };
     let log: Vec<Action> = broken.steps.iter().map(|step| step.action).collect();
-    let failure = walk::by_log(&setting, &log).expect("a breach");
+    let failure = walk::follow_log(&setting, &log).expect("a breach");
     assert_eq!(failure.violation.law, DUPLICATE);
 }
 
@@ -202,28 +202,28 @@ fn a_terminal_that_looks_finds_a_fax_whose_call_a_stop_has_ended() {
         lines: 1,
         room: 2,
         attempts: 2,
-        jobs: vec![Offered::Incoming(TerminalId(0), 1)],
+        jobs: vec![JobSpec::Incoming(TerminalId(0), 1)],
         budget: Budget { stops: 1, ..Budget::default() },
     });
     assert!(world.apply(&Action::Call(job)) && world.apply(&Action::Page(job)));
     let diagnosis = Action::Diagnose(server, world.sites()[0].diagnoses[0]);
     assert!(world.apply(&diagnosis) && world.apply(&Action::Stop(server)));
-    assert_eq!(walk::rest(&mut world, &mut Vec::new()), Ok(()));
+    assert_eq!(walk::run_to_quiescence(&mut world, &mut Vec::new()), Ok(()));
     assert!(world.job(job).is_delivered());
 }
 
 /// A queue that confirms no document leaves the servers that have passed one on waiting for nothing.
 #[test]
 fn a_queue_that_confirms_nothing_is_found() {
-    let is_confirmation = |mail: &&Mail| {
-        matches!(mail.parcel, Parcel::Message(protocol::Message::ReceptionComplete { .. }))
+    let is_confirmation = |mail: &&Envelope| {
+        matches!(mail.parcel, Payload::Message(protocol::Message::ReceptionComplete { .. }))
     };
     let mut laws = HashSet::new();
     each_state(&system(shared_queue(), 2, 0, 0), |state, _| {
-        if let Some(&mail) = state.world.mail().iter().find(is_confirmation) {
+        if let Some(&mail) = state.world.in_flight().iter().find(is_confirmation) {
             let mut world = state.world.clone();
             world.apply(&Action::Lose(mail));
-            laws.extend(invariants::always(&world).err().map(|violation| violation.law));
+            laws.extend(invariants::check_safety(&world).err().map(|violation| violation.law));
         }
     });
     assert_eq!(laws, HashSet::from(["every wait has a timer"]));
@@ -263,12 +263,12 @@ fn what_is_left_out_changes_no_verdict() {
         broken(&report).first().copied()
     };
     for &mutant in Mutant::ALL {
-        let system = Place::of_mutant(mutant).system(Some(mutant));
+        let system = MutantSetup::for_mutant(mutant).system(Some(mutant));
         assert_eq!(first(IDLE_WAIT, system), first(Reductions::ALL, system), "{mutant}");
         assert_eq!(first(DEAD_STAY, system), first(Reductions::ALL, system), "{mutant}");
     }
     for mutant in [Mutant::LeaseIgnored, Mutant::SilenceIsDeath, Mutant::LastPageConfirmedEarly] {
-        let system = System { servers: 3, ..Place::of_mutant(mutant).system(Some(mutant)) };
+        let system = System { servers: 3, ..MutantSetup::for_mutant(mutant).system(Some(mutant)) };
         let found = first(Reductions::ALL, system);
         assert!(found.is_some(), "{mutant}");
         assert_eq!(found, first(NAMES_COUNT, system), "{mutant}");
@@ -305,8 +305,8 @@ fn what_changes_nothing_never_will() {
     for system in small_systems() {
         let system = System { reductions: IDLE_WAIT, ..system };
         each_state(&system, |state, nexts| {
-            let those = |world: &World| -> Vec<Mail> {
-                world.mail().iter().filter(|it| world.is_idle(it)).copied().collect()
+            let those = |world: &World| -> Vec<Envelope> {
+                world.in_flight().iter().filter(|it| world.is_noop(it)).copied().collect()
             };
             let now = those(&state.world);
             idle += now.len() as u64;
@@ -315,16 +315,16 @@ fn what_changes_nothing_never_will() {
                 after.apply(&Action::Deliver(mail));
                 assert_eq!(after.sites(), state.world.sites(), "{mail}");
                 assert_eq!(after.transfers(), state.world.transfers(), "{mail}");
-                assert_eq!(after.mail().len() + 1, state.world.mail().len(), "{mail}");
+                assert_eq!(after.in_flight().len() + 1, state.world.in_flight().len(), "{mail}");
             }
             for (step, _) in nexts.iter().filter(|_| !now.is_empty()) {
                 let mut after = state.world.clone();
-                for Taken { action, choices } in step.taken() {
+                for ChosenAction { action, choices } in step.actions() {
                     let mut choices = choices.into_iter();
                     after.apply_choosing(&action, |_| choices.next().unwrap_or_default());
                 }
                 let still = those(&after);
-                let is_there = |it: &&Mail| after.mail().contains(it);
+                let is_there = |it: &&Envelope| after.in_flight().contains(it);
                 for mail in now.iter().filter(is_there) {
                     assert!(still.contains(mail), "{mail}, after {step}");
                 }
@@ -342,7 +342,7 @@ fn what_is_forgotten_does_not_matter() {
     let forgotten = |state: &State| {
         let mut state = state.clone();
         state.world.forget_dead_variables();
-        state.world.number_rounds_anew();
+        state.world.renumber_rounds();
         state
     };
     let calls =
@@ -352,8 +352,11 @@ fn what_is_forgotten_does_not_matter() {
         let system = System { reductions: DEAD_STAY, ..system };
         each_state(&system, |state, next| {
             let less = forgotten(state);
-            assert_eq!(invariants::always(&less.world), invariants::always(&state.world));
-            assert_eq!(System::is_at_rest(&less), System::is_at_rest(state));
+            assert_eq!(
+                invariants::check_safety(&less.world),
+                invariants::check_safety(&state.world)
+            );
+            assert_eq!(System::is_quiescent(&less), System::is_quiescent(state));
             if less.world != state.world && calls(&less) == calls(state) && !next.is_empty() {
                 different += 1;
                 let now: Vec<State> = next.iter().map(|(_, next)| forgotten(next)).collect();
@@ -374,7 +377,7 @@ fn what_is_forgotten_does_not_matter() {
 fn servers_in_each_others_place_do_the_same() {
     let system = System { reductions: NAMES_COUNT, ..system(hardened(), 3, 1, 1) };
     let twin = |state: &State| {
-        let world = state.world.twin().expect("servers that are alike");
+        let world = state.world.with_servers_swapped().expect("servers that are alike");
         State { world, ..state.clone() }
     };
     let mut exceptions = 0;
@@ -418,7 +421,7 @@ fn each_state(system: &System, mut each: impl FnMut(&State, &[(Step, State)])) {
     let mut open = system.roots();
     let mut seen: HashSet<State> = open.iter().cloned().collect();
     while let Some(state) = open.pop() {
-        let is_sound = invariants::always(&state.world).is_ok();
+        let is_sound = invariants::check_safety(&state.world).is_ok();
         let nexts = if is_sound { nexts(system, &state) } else { Vec::new() };
         each(&state, &nexts);
         for (_, next) in nexts {

@@ -10,27 +10,27 @@ use super::pages;
 use faxsim::scenario::{self, FaultSchedule, Overrides};
 use faxsim::simulation::{self, Outcome as End};
 use faxsim::units::{Span, Time};
-use faxsim::verify::fuzz::campaign::{self, Effort, Outcome, SAME_TWICE};
-use faxsim::verify::fuzz::chance;
-use faxsim::verify::fuzz::plan::{Action, Kind, Network, Plan};
+use faxsim::verify::fuzz::campaign::{self, CampaignConfig, CampaignResult, DETERMINISM};
+use faxsim::verify::fuzz::generator;
+use faxsim::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 use faxsim::verify::fuzz::shrink::shrink;
 use faxsim::verify::fuzz::trial;
 use faxsim::verify::invariants::Violation;
 
 const OFFICE: &str = include_str!("../scenarios/office-1993.toml");
 
-fn office(rules: &str) -> Network {
+fn office(rules: &str) -> BaseNetwork {
     office_with(vec![format!("rules={rules}")])
 }
 
-fn office_with(set: Vec<String>) -> Network {
+fn office_with(set: Vec<String>) -> BaseNetwork {
     let loaded = scenario::parse("office.toml", OFFICE, &Overrides { seed: None, set });
-    Network::new("office.toml", &loaded.expect("the office"))
+    BaseNetwork::new("office.toml", &loaded.expect("the office"))
 }
 
-fn runs(network: &Network, seed: u64, runs: u64, threads: usize) -> Outcome {
+fn runs(network: &BaseNetwork, seed: u64, runs: u64, threads: usize) -> CampaignResult {
     let threads = NonZeroUsize::new(threads).expect("threads");
-    let effort = Effort { seed, runs, threads, only_first: false };
+    let effort = CampaignConfig { seed, runs, threads, only_first: false };
     campaign::run(network, effort, &mut |_| true).expect("plans that fit")
 }
 
@@ -84,9 +84,9 @@ fn broken_by(seed: u64, hours: u64, lines: &[&str]) -> Option<Violation> {
     trial::run(&office("hardened"), &plan(seed, hours, lines)).expect("a scenario").broken
 }
 
-fn plan(seed: u64, hours: u64, lines: &[&str]) -> Plan {
-    let actions = lines.iter().map(|line| Action::parse(line).expect(line)).collect();
-    Plan { seed, length: Span::from_secs(hours * 3_600), actions }
+fn plan(seed: u64, hours: u64, lines: &[&str]) -> FuzzPlan {
+    let actions = lines.iter().map(|line| PlanAction::parse(line).expect(line)).collect();
+    FuzzPlan { seed, length: Span::from_secs(hours * 3_600), actions }
 }
 
 /// The second receiver's only server never comes back, so that the third never gets it.
@@ -127,7 +127,7 @@ fn a_document_may_wait_for_a_peer_that_can_keep_its_second_copy() {
     ];
     let plan = plan(1, 1, &lines);
     let broken =
-        trial::run(&Network::new("circle.toml", &loaded), &plan).expect("a scenario").broken;
+        trial::run(&BaseNetwork::new("circle.toml", &loaded), &plan).expect("a scenario").broken;
     assert_eq!(broken, None);
 }
 
@@ -201,7 +201,7 @@ fn nothing_is_found_in_the_ideal_pool() {
 fn every_system_can_be_run_so() {
     for rules in scenario::rule_names() {
         let outcome = runs(&office(rules), 1, 10, 2);
-        let faults = ["nothing panics", SAME_TWICE];
+        let faults = ["nothing panics", DETERMINISM];
         let broken = outcome.broken.iter().find(|(_, violation)| faults.contains(&violation.law));
         assert_eq!(broken, None, "{rules}");
     }
@@ -215,7 +215,7 @@ fn what_the_text_loses_is_found_made_small_and_lost_again() {
     let mut broken = (700..10_000).step_by(30).flat_map(|from| runs(&network, from, 30, 2).broken);
     let first = broken.find(|(_, violation)| violation.law == lost);
     let (seed, _) = first.expect("the text loses jobs");
-    let found = campaign::breach(&network, seed).expect("a plan that fits");
+    let found = campaign::run_seed(&network, seed).expect("a plan that fits");
     let (before, events) = (found.plan.actions.len(), found.trial.events);
     let small = shrink(&network, found, &|| true);
     assert_eq!(small.trial.broken.expect("still broken").law, lost);
@@ -232,9 +232,9 @@ fn what_the_text_loses_is_found_made_small_and_lost_again() {
 fn a_small_plan_needs_all_that_is_left_of_it() {
     let network = office("seed");
     let (seed, _) = runs(&network, 1, 30, 2).broken[0];
-    let found = campaign::breach(&network, seed).expect("a plan that fits");
+    let found = campaign::run_seed(&network, seed).expect("a plan that fits");
     let small = shrink(&network, found, &|| true);
-    let law = |trial: trial::Trial| trial.broken.map(|violation| violation.law);
+    let law = |trial: trial::TrialResult| trial.broken.map(|violation| violation.law);
     for left_out in 0..small.plan.actions.len() {
         let mut plan = small.plan.clone();
         plan.actions.remove(left_out);
@@ -247,10 +247,10 @@ fn a_small_plan_needs_all_that_is_left_of_it() {
 fn plans_are_written_and_read_back() {
     let network = office("hardened");
     for seed in 1..50 {
-        let plan = chance::plan(&network, seed);
+        let plan = generator::plan(&network, seed);
         let text = plan.log("office.toml", &[]);
         let (_, lines) = text.split_once("---\n").expect("a head");
-        let actions: Result<Vec<_>, _> = lines.lines().map(Action::parse).collect();
+        let actions: Result<Vec<_>, _> = lines.lines().map(PlanAction::parse).collect();
         assert_eq!(actions, Ok(plan.actions), "{text}");
     }
 }
@@ -261,11 +261,12 @@ fn partitions_are_drawn_of_every_kind() {
     let network = office("hardened");
     let (mut alone, mut apart, mut one_way) = (0, 0, 0);
     for seed in 1..=200 {
-        let actions = chance::plan(&network, seed).actions;
-        let is_partition =
-            |it: &&Action| it.kind == Kind::Disturbance && !it.keys.contains_key("messages");
+        let actions = generator::plan(&network, seed).actions;
+        let is_partition = |it: &&PlanAction| {
+            it.kind == PlanActionKind::Disturbance && !it.keys.contains_key("messages")
+        };
         let partitions: Vec<_> = actions.iter().filter(is_partition).collect();
-        let back = |one: &Action, other: &Action| {
+        let back = |one: &PlanAction, other: &PlanAction| {
             let ends = [("from", "to"), ("to", "from"), ("at", "at"), ("for", "for")];
             ends.iter().all(|&(end, opposite)| one.keys.get(end) == other.keys.get(opposite))
         };
@@ -287,13 +288,13 @@ fn partitions_are_drawn_of_every_kind() {
 fn what_is_added_by_chance_comes_after_all_others_and_has_its_time() {
     let network = office("hardened");
     let late = "traffic at = \"2 d\", documents = \"letter\", from = \"ws55\", to = \"pc52\"";
-    let actions = vec![Action::parse(late).expect("an action")];
-    let mut plan = Plan { seed: 1, length: Span::from_secs(3 * 86_400), actions };
-    chance::tail(&network, &mut plan, 7, 20).expect("a plan that fits");
-    let scenario = network.with(&plan).expect("a scenario");
+    let actions = vec![PlanAction::parse(late).expect("an action")];
+    let mut plan = FuzzPlan { seed: 1, length: Span::from_secs(3 * 86_400), actions };
+    generator::append_random_actions(&network, &mut plan, 7, 20).expect("a plan that fits");
+    let scenario = network.apply_plan(&plan).expect("a scenario");
     assert_eq!(plan.actions.len(), 21);
     assert_eq!(trial::run_scenario(&scenario).broken, None);
-    let at = |action: &Action| action.keys["at"].as_str().map(str::to_owned);
+    let at = |action: &PlanAction| action.keys["at"].as_str().map(str::to_owned);
     let added = plan.actions[1..].iter().filter(|it| it.keys.contains_key("at")).filter_map(at);
     let seconds = added.map(|at| at.trim_end_matches(" s").parse::<f64>().expect("seconds"));
     assert!(seconds.fold(f64::MAX, f64::min) >= 2.0 * 86_400.0);
@@ -357,15 +358,16 @@ fn a_server_that_never_comes_back_is_one_of_two_that_may_fail() {
     let network = office("hardened");
     let (mut with_death, runs) = (0, 500);
     for seed in 1..=runs {
-        let plan = chance::plan(&network, seed);
-        let faults: Vec<_> = plan.actions.iter().filter(|it| it.kind == Kind::Fault).collect();
+        let plan = generator::plan(&network, seed);
+        let faults: Vec<_> =
+            plan.actions.iter().filter(|it| it.kind == PlanActionKind::Fault).collect();
         let deaths = faults.iter().filter(|it| !it.keys.contains_key("repair-after")).count();
         if deaths == 0 {
             continue;
         }
         with_death += 1;
-        let scenario = network.with(&plan).expect("a scenario");
-        let storages = |fault: &&&Action| fault.keys["part"].to_string().contains("storage");
+        let scenario = network.apply_plan(&plan).expect("a scenario");
+        let storages = |fault: &&&PlanAction| fault.keys["part"].to_string().contains("storage");
         assert_eq!(faults.iter().filter(storages).count(), 0, "{seed}");
         let is_death = |fault: &&scenario::Fault| {
             matches!(fault.when, FaultSchedule::At { repair_after: None, .. })
@@ -382,8 +384,11 @@ fn a_server_that_never_comes_back_is_one_of_two_that_may_fail() {
     assert!(with_death > runs / 10, "{with_death}");
     // Other rules are not made for it.
     let text = office("seed");
-    let all = (1..=runs).flat_map(|seed| chance::plan(&text, seed).actions);
-    assert!(all.filter(|it| it.kind == Kind::Fault).all(|it| it.keys.contains_key("repair-after")));
+    let all = (1..=runs).flat_map(|seed| generator::plan(&text, seed).actions);
+    assert!(
+        all.filter(|it| it.kind == PlanActionKind::Fault)
+            .all(|it| it.keys.contains_key("repair-after"))
+    );
 }
 
 /// What stands on the page is what the command there prints, and its picture what it draws.

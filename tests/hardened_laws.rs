@@ -16,8 +16,8 @@ use faxsim::protocol::{
     WhenCongested,
 };
 use faxsim::units::Span;
-use faxsim::verify::walk::{self, Failure, Weather};
-use faxsim::verify::world::{Budget, Offered, Setting};
+use faxsim::verify::walk::{self, ActionWeights, Failure};
+use faxsim::verify::world::{Budget, JobSpec, Setting};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{RngSeed, TestRunner};
@@ -74,16 +74,16 @@ fn budget() -> impl Strategy<Value = Budget> {
     )
 }
 
-fn offered(servers: u32) -> impl Strategy<Value = Offered> {
+fn offered(servers: u32) -> impl Strategy<Value = JobSpec> {
     let kind = prop::sample::select(vec![0, 0, 0, 1, 1, 1, 2]);
     let handling = (0..3_u8, prop::bool::weighted(0.2), prop::bool::weighted(0.2))
         .prop_map(|(priority, deferred, expires)| JobOptions { priority, deferred, expires });
     (0..servers, 1..4_u32, kind, handling).prop_map(|(terminal, pages, kind, handling)| {
         let terminal = TerminalId(terminal);
         match kind {
-            0 => Offered::Outgoing(terminal, pages, handling),
-            1 => Offered::Incoming(terminal, pages),
-            _ => Offered::Internal(terminal, pages, handling),
+            0 => JobSpec::Outgoing(terminal, pages, handling),
+            1 => JobSpec::Incoming(terminal, pages),
+            _ => JobSpec::Internal(terminal, pages, handling),
         }
     })
 }
@@ -103,16 +103,20 @@ fn setting(rules: Rules, servers: u32) -> impl Strategy<Value = Setting> {
     )
 }
 
-fn weather() -> impl Strategy<Value = Weather> {
-    prop::sample::select(vec![Weather::FAIR, Weather::MIXED, Weather::FOUL])
+fn weather() -> impl Strategy<Value = ActionWeights> {
+    prop::sample::select(vec![
+        ActionWeights::RARE_FAULTS,
+        ActionWeights::OCCASIONAL_FAULTS,
+        ActionWeights::FREQUENT_FAULTS,
+    ])
 }
 
 fn choices() -> impl Strategy<Value = Vec<u32>> {
     prop::collection::vec(any::<u32>(), 30..150)
 }
 
-fn holds(setting: &Setting, weather: &Weather, choices: &[u32]) -> Result<(), TestCaseError> {
-    match walk::by_chance(setting, weather, choices) {
+fn holds(setting: &Setting, weather: &ActionWeights, choices: &[u32]) -> Result<(), TestCaseError> {
+    match walk::random_walk(setting, weather, choices) {
         None => Ok(()),
         // The log begins with a line of its own, so that it can be kept in a file.
         Some(failure) => Err(TestCaseError::fail(format!("\n{}", walk::shorten(failure)))),
@@ -210,7 +214,7 @@ fn found_under_seed(law: &str) -> Failure {
     let mut runner = TestRunner::deterministic();
     let failures = (0..2_000).filter_map(|_| {
         let (setting, weather, choices) = inputs.new_tree(&mut runner).expect("inputs").current();
-        let failure = walk::by_chance(&setting, &weather, &choices)?;
+        let failure = walk::random_walk(&setting, &weather, &choices)?;
         (failure.violation.law == law).then(|| walk::shorten(failure))
     });
     let shortest = failures.min_by_key(|failure| failure.log.len());
@@ -247,7 +251,7 @@ fn is_found_by_walks(mutant: Mutant, most: u32) -> bool {
     let mut runner = TestRunner::deterministic();
     (0..most).any(|_| {
         let (setting, weather, choices) = inputs.new_tree(&mut runner).expect("inputs").current();
-        walk::by_chance(&setting, &weather, &choices).is_some()
+        walk::random_walk(&setting, &weather, &choices).is_some()
     })
 }
 

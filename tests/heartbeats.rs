@@ -9,8 +9,8 @@ use faxsim::record::Record;
 use faxsim::scenario::{self, Overrides, Scenario};
 use faxsim::simulation::{self, Observer, TraceEvent};
 use faxsim::units::{Span, Time};
-use faxsim::verify::fuzz::chance;
-use faxsim::verify::fuzz::plan::{Action, Kind, Network, Plan};
+use faxsim::verify::fuzz::generator;
+use faxsim::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 
 const HOLES: &str = include_str!("../scenarios/study/holes.toml");
 
@@ -21,11 +21,11 @@ fn record(scenario: &Scenario) -> Record {
 
 /// The run of a plan, and the same in which each heartbeat goes by itself, as all messages do where one could be
 /// disturbed.
-fn both(network: &Network, mut plan: Plan) -> [Record; 2] {
-    let together = record(&network.with(&plan).expect("a scenario"));
+fn both(network: &BaseNetwork, mut plan: FuzzPlan) -> [Record; 2] {
+    let together = record(&network.apply_plan(&plan).expect("a scenario"));
     let late = "disturbance at = \"100 d\", for = \"1 s\"";
-    plan.actions.push(Action::parse(late).expect("an action"));
-    [together, record(&network.with(&plan).expect("a scenario"))]
+    plan.actions.push(PlanAction::parse(late).expect("an action"));
+    [together, record(&network.apply_plan(&plan).expect("a scenario"))]
 }
 
 /// Two servers stop between two of their heartbeats, so that a third misses both at one time.
@@ -64,14 +64,14 @@ fn of_two_silent_servers_the_same_is_missed_first() {
 fn all_measures_are_as_if_each_went_by_itself() {
     let set = vec!["rules=hardened".to_owned()];
     let loaded = scenario::parse("holes.toml", HOLES, &Overrides { seed: None, set });
-    let network = Network::new("holes.toml", &loaded.expect("a scenario"));
+    let network = BaseNetwork::new("holes.toml", &loaded.expect("a scenario"));
     let mut events = [0; 2];
     // In the first diagnoses last longer than heartbeats are apart; in the second servers start while a bridge
     // is down, in the third a clock is fast while one is; then all have copies, and a server dies.
     for seed in [26, 33, 41, 1, 2] {
-        let mut plan = chance::plan(&network, seed);
+        let mut plan = generator::plan(&network, seed);
         plan.length = Span::from_secs(2 * 3_600);
-        plan.actions.retain(|action| action.kind != Kind::Disturbance);
+        plan.actions.retain(|action| action.kind != PlanActionKind::Disturbance);
         let [mut together, alone] = both(&network, plan);
         events = [events[0] + together.events, events[1] + alone.events];
         // Of the digest's grains only that of the events' times may differ.
@@ -147,12 +147,12 @@ fn a_run_of_many_servers_begins_without_an_event_for_each_pair() {
 fn states_that_are_told_together_are_as_if_each_went_by_itself() {
     let set = vec!["rules=ranked".to_owned()];
     let loaded = scenario::parse("holes.toml", HOLES, &Overrides { seed: None, set });
-    let network = Network::new("holes.toml", &loaded.expect("a scenario"));
+    let network = BaseNetwork::new("holes.toml", &loaded.expect("a scenario"));
     let mut events = [0; 2];
     for seed in 1..=5 {
-        let mut plan = chance::plan(&network, seed);
+        let mut plan = generator::plan(&network, seed);
         plan.length = Span::from_secs(600);
-        plan.actions.retain(|action| action.kind != Kind::Disturbance);
+        plan.actions.retain(|action| action.kind != PlanActionKind::Disturbance);
         let [mut together, alone] = both(&network, plan);
         events = [events[0] + together.events, events[1] + alone.events];
         (together.events, together.digest[2]) = (alone.events, alone.digest[2]);

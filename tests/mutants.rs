@@ -14,7 +14,7 @@ use super::searches::invariants;
 use faxsim::experiment::in_order;
 use faxsim::protocol::Mutant;
 use faxsim::verify::check::{Limits, Report, check};
-use faxsim::verify::mutants::{Place, find};
+use faxsim::verify::mutants::{MutantSetup, find};
 use regex_lite::Regex;
 
 /// The search for each mutant, in order.
@@ -27,7 +27,7 @@ static SEARCHES: LazyLock<Vec<Report>> = LazyLock::new(|| {
 fn a_search_finds_every_mutant_and_nothing_without_one() {
     for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCHES) {
         assert!(!report.broken.is_empty(), "{mutant} is not found: {report:?}");
-        let place = Place::of_mutant(mutant);
+        let place = MutantSetup::for_mutant(mutant);
         let limits = Limits { states: report.states, threads: NonZeroUsize::MIN };
         let without = check(&place.system(None), &limits, |_| true);
         assert!(without.broken.is_empty(), "{place}, without {mutant}: {:?}", without.broken);
@@ -43,7 +43,7 @@ fn published_counterexamples_of_mutants() {
     );
     for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCHES) {
         let broken = report.broken.first().expect("every mutant is found");
-        let (fault, place) = (mutant.fault(), Place::of_mutant(mutant));
+        let (fault, place) = (mutant.fault(), MutantSetup::for_mutant(mutant));
         let (law, steps) = (invariants::name(broken.violation.law), broken.steps.len());
         writeln!(table, "| `{mutant}` | {fault} | {place} | {law} | {steps} |").unwrap();
     }

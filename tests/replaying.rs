@@ -15,21 +15,21 @@ use faxsim::scenario::ActionLog;
 use faxsim::systems::{Rules, SharedQueueSettings};
 use faxsim::units::Span;
 use faxsim::verify::check::{Limits, Reductions, System, check, check_within_steps, timeless};
-use faxsim::verify::log::{Line, Start, remark};
+use faxsim::verify::log::{ActionLine, LogStart, format_comment};
 use faxsim::verify::mutants::find;
-use faxsim::verify::replay::{Outcome, Place, Tail, replay};
-use faxsim::verify::walk::{self, Weather};
-use faxsim::verify::world::{Action, Before, Budget, Offered, Setting, World};
+use faxsim::verify::replay::{RandomTail, ReplayResult, ViolationPoint, replay};
+use faxsim::verify::walk::{self, ActionWeights};
+use faxsim::verify::world::{Action, Budget, CrashPoint, JobSpec, Setting, World};
 
-fn read(text: &str) -> (Start, Vec<Line>) {
+fn read(text: &str) -> (LogStart, Vec<ActionLine>) {
     let log = ActionLog::parse("a.log", text).expect("a log");
-    let start = Start::read(&log).expect("a head");
-    let line = |line| Line::read(&log, line, &start.setting).expect("an action");
+    let start = LogStart::read(&log).expect("a head");
+    let line = |line| ActionLine::read(&log, line, &start.setting).expect("an action");
     let lines = log.lines().iter().map(line).collect();
     (start, lines)
 }
 
-fn replayed(text: &str) -> Outcome {
+fn replayed(text: &str) -> ReplayResult {
     let (start, lines) = read(text);
     replay(&start, &lines, None, &mut ())
 }
@@ -58,7 +58,7 @@ fn a_server_may_have_many_lines() {
 
 #[test]
 fn a_remark_of_many_lines_is_one_in_each() {
-    assert_eq!(remark("left: 1\nright: 2"), "# left: 1\n# right: 2\n");
+    assert_eq!(format_comment("left: 1\nright: 2"), "# left: 1\n# right: 2\n");
 }
 
 #[test]
@@ -91,11 +91,11 @@ fn what_a_search_finds_breaks_the_same_law_again() {
             let (place, violation) = outcome.broken.expect("a law that is broken");
             assert_eq!(violation.law, broken.violation.law, "{text}");
             // The last law is told by its absence: nothing leads to rest.
-            if !matches!(place, Place::Rest) {
+            if !matches!(place, ViolationPoint::Rest) {
                 assert_eq!(violation, broken.violation, "{text}");
             }
             assert_eq!(outcome.skipped, [], "{text}");
-            let actions: usize = broken.steps.iter().map(|step| step.taken().count()).sum();
+            let actions: usize = broken.steps.iter().map(|step| step.actions().count()).sum();
             assert_eq!(outcome.of_log, actions, "{text}");
             laws.push(violation.law);
         }
@@ -121,12 +121,12 @@ fn a_server_that_stops_before_it_notes_a_document_has_none() {
     };
     let (job, server) = (JobId(1), ServerId(0));
     let submit = Action::Submit(job, server);
-    let within = Action::StopWithin(server, Before::Input);
+    let within = Action::StopWithin(server, CrashPoint::Input);
     assert_eq!(
         after(&[submit, within, Action::Arrive(job)]),
         after(&[submit, Action::Stop(server)])
     );
-    let within = Action::StopWithin(server, Before::Output(1));
+    let within = Action::StopWithin(server, CrashPoint::Output(1));
     assert_ne!(
         after(&[submit, within, Action::Arrive(job)]),
         after(&[submit, Action::Stop(server)])
@@ -201,17 +201,17 @@ fn setting(rules: Rules) -> Setting {
     let handling = JobOptions { priority: 3, deferred: true, expires: true };
     let terminal = TerminalId;
     let jobs = vec![
-        Offered::Outgoing(terminal(0), 2, JobOptions::PLAIN),
-        Offered::Incoming(terminal(0), 2),
-        Offered::Internal(terminal(1), 1, handling),
-        Offered::Nothing,
+        JobSpec::Outgoing(terminal(0), 2, JobOptions::PLAIN),
+        JobSpec::Incoming(terminal(0), 2),
+        JobSpec::Internal(terminal(1), 1, handling),
+        JobSpec::Nothing,
     ];
     let budget = Budget { losses: 4, doubles: 4, stops: 2, deaths: 1, failures: 3, storages: 1 };
     Setting { rules, servers: 3, lines: 1, room: 4, attempts: 2, jobs, budget }
 }
 
-fn by_chance(start: &Start, seed: u64) -> Outcome {
-    replay(start, &[], Some(Tail { seed, steps: 150 }), &mut ())
+fn by_chance(start: &LogStart, seed: u64) -> ReplayResult {
+    replay(start, &[], Some(RandomTail { seed, steps: 150 }), &mut ())
 }
 
 /// Every line of a walk by chance is read back as the same, and finds its action.
@@ -230,7 +230,7 @@ fn walks_by_chance_happen_again() {
     ] {
         for seed in 0..40 {
             let tidied = seed % 2 == 0;
-            let start = Start { setting: setting(rules), tidied };
+            let start = LogStart { setting: setting(rules), tidied };
             let before = by_chance(&start, seed);
             let text = before.taken.iter().fold(start.to_string(), |text, line| {
                 chosen += usize::from(line.to_string().contains("(by chance: "));
@@ -242,7 +242,8 @@ fn walks_by_chance_happen_again() {
             let again = replayed(&text);
             assert_eq!(again.skipped, [], "{text}");
             assert!(again.taken == before.taken, "{text}");
-            let law = |outcome: &Outcome| outcome.broken.clone().map(|(_, violation)| violation);
+            let law =
+                |outcome: &ReplayResult| outcome.broken.clone().map(|(_, violation)| violation);
             assert_eq!(law(&again), law(&before), "{text}");
             broken += u32::from(again.broken.is_some());
         }
@@ -256,7 +257,7 @@ fn walks_by_chance_happen_again() {
 #[test]
 fn a_tail_follows_from_its_seed() {
     let start =
-        Start { setting: setting(hardened(SelectionStrategy::DPeers(1), 1)), tidied: false };
+        LogStart { setting: setting(hardened(SelectionStrategy::DPeers(1), 1)), tidied: false };
     let first = by_chance(&start, 7);
     assert_eq!(by_chance(&start, 7).taken, first.taken);
     assert_ne!(by_chance(&start, 8).taken, first.taken);
@@ -268,7 +269,7 @@ fn a_walk_that_breaks_a_law_prints_a_log_that_does() {
     let setting = setting(seed(SelectionStrategy::FirstOffer));
     let failure = (0..100).find_map(|walk| {
         let choices: Vec<u32> = (0..150).map(|step| choice(walk, step)).collect();
-        walk::by_chance(&setting, &Weather::MIXED, &choices)
+        walk::random_walk(&setting, &ActionWeights::OCCASIONAL_FAULTS, &choices)
     });
     let failure = failure.expect("a breach");
     for failure in [failure.clone(), walk::shorten(failure)] {
@@ -283,7 +284,7 @@ fn a_walk_that_breaks_a_law_prints_a_log_that_does() {
 
 #[test]
 fn what_can_no_longer_happen_is_skipped() {
-    let start = Start { setting: setting(seed(SelectionStrategy::FirstOffer)), tidied: false };
+    let start = LogStart { setting: setting(seed(SelectionStrategy::FirstOffer)), tidied: false };
     let log = format!("{start}submit job 1 to s0\npage job 2\narrive job 2\narrive job 1\n");
     let outcome = replayed(&log);
     let skipped: Vec<_> = outcome

@@ -15,8 +15,8 @@ use faxsim::simulation;
 use faxsim::systems::{self, Entry};
 use faxsim::units::Span;
 use faxsim::verify::check::{Limits, Reductions, Report, System, check};
-use faxsim::verify::fuzz::chance;
-use faxsim::verify::fuzz::plan::{Kind, Network};
+use faxsim::verify::fuzz::generator;
+use faxsim::verify::fuzz::plan::{BaseNetwork, PlanActionKind};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -174,13 +174,14 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
 fn assert_same_outcomes_under_random_faults(seeds: std::ops::Range<u64>) {
     let office = include_str!("../scenarios/office-1993.toml");
     for (policy, _) in wrappable() {
-        let network = Network::new("office", &load(office, None, vec![format!("rules={policy}")]));
+        let network =
+            BaseNetwork::new("office", &load(office, None, vec![format!("rules={policy}")]));
         for seed in seeds.clone() {
-            let mut plan = chance::plan(&network, seed);
+            let mut plan = generator::plan(&network, seed);
             plan.length = plan.length.min(Span::from_secs(2 * 3_600));
             if seed % 4 != 0 {
                 // Any disturbance switches the batching of messages off.
-                plan.actions.retain(|action| action.kind != Kind::Disturbance);
+                plan.actions.retain(|action| action.kind != PlanActionKind::Disturbance);
             }
             assert_same_outcomes(&network.text(&plan, "random faults"), None, policy);
         }
@@ -282,7 +283,7 @@ fn only_servers_that_can_be_renamed_are_exchanged() {
         let reductions = Reductions::ALL;
         let (servers, faxes, services, room, faults, losses) = (3, 1, false, 2, 0, 0);
         let system = System { rules, servers, faxes, services, room, faults, losses, reductions };
-        system.roots().iter().any(|root| root.world.twin().is_some())
+        system.roots().iter().any(|root| root.world.with_servers_swapped().is_some())
     };
     assert!(has_twins(wrap(COMPLETE, hardened)));
     assert!(!has_twins(wrap(MINIMAL, hardened)));

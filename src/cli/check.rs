@@ -23,7 +23,7 @@ use crate::report::{invariants, words};
 use crate::scenario::{self, Overrides};
 use crate::systems::{self, Entry, Rules};
 use crate::verify::check::{self, ExtraFaults, Limits, Reductions, System, timeless};
-use crate::verify::mutants::Place;
+use crate::verify::mutants::MutantSetup;
 
 const EXAMPLES: &str = "  faxsim check
   faxsim check --policy patent --out found
@@ -130,8 +130,8 @@ impl Check {
     }
 
     /// The system that is searched where no option says otherwise.
-    fn place(&self) -> Place {
-        self.mutant.map_or(Place::DEFAULT, Place::of_mutant)
+    fn place(&self) -> MutantSetup {
+        self.mutant.map_or(MutantSetup::DEFAULT, MutantSetup::for_mutant)
     }
 
     fn faxes(&self) -> u32 {
@@ -168,7 +168,7 @@ impl Check {
             return Err(Failure::new(Exit::Usage, message));
         }
         let faxes = self.faxes();
-        let room = if self.mutant.is_some() { place.room() } else { faxes + 1 };
+        let room = if self.mutant.is_some() { place.disk_pages() } else { faxes + 1 };
         Ok(System {
             rules,
             servers,
@@ -266,7 +266,7 @@ impl Check {
         logs.collect()
     }
 
-    fn log_name(&self, broken: &check::Broken) -> String {
+    fn log_name(&self, broken: &check::CounterexampleTrace) -> String {
         let law = broken.violation.law.replace(' ', "-");
         format!("{}-{law}.log", self.rules.replace('/', "-"))
     }
@@ -329,12 +329,12 @@ fn told(system: &System) -> String {
 }
 
 /// The jobs and steps of a counterexample, without its verdict.
-fn counterexample(broken: &check::Broken) -> String {
+fn counterexample(broken: &check::CounterexampleTrace) -> String {
     let text = broken.to_string();
     text.strip_suffix(&broken.violation.to_string()).unwrap_or(&text).to_owned()
 }
 
-fn shortest(broken: &check::Broken) -> String {
+fn shortest(broken: &check::CounterexampleTrace) -> String {
     format!("Shortest counterexample: {}", counted(broken.steps.len() as u64, "step", "steps"))
 }
 

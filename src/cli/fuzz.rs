@@ -28,13 +28,13 @@ use crate::trace::judged::Judged;
 use crate::trace::picture::draw;
 use crate::trace::story;
 use crate::units::Span;
-use crate::verify::fuzz::campaign::{self, Effort, Outcome, SAME_TWICE};
-use crate::verify::fuzz::plan::Network;
+use crate::verify::fuzz::campaign::{self, CampaignConfig, CampaignResult, DETERMINISM};
+use crate::verify::fuzz::plan::BaseNetwork;
 use crate::verify::fuzz::shrink::shrink;
 use crate::verify::invariants::{
-    COMES_TO_AN_END, DELIVERED_ONCE, NONE_IS_LOST, TOLD_ONCE, Violation,
+    DELIVERED_ONCE, EVERY_JOB_COMPLETES, NO_JOB_LOST, REPORTED_ONCE, Violation,
 };
-use crate::verify::log::remark;
+use crate::verify::log::format_comment;
 use crate::verify::mutants;
 
 const EXAMPLES: &str = "  faxsim fuzz office.toml
@@ -93,8 +93,8 @@ impl Fuzz {
         let loaded = load(&self.file, &overrides)?;
         // Logs name the file, and are read on other systems, too.
         let name = self.file.display().to_string().replace(path::MAIN_SEPARATOR, "/");
-        let network = Network::new(&name, &loaded);
-        network.is_of_use().map_err(|problem| Failure::new(Exit::Usage, problem))?;
+        let network = BaseNetwork::new(&name, &loaded);
+        network.check_fuzzable().map_err(|problem| Failure::new(Exit::Usage, problem))?;
         let rules = loaded.scenario.rules_of(loaded.scenario.rules);
         let has_mutants = rules.is_some_and(|rules| rules.has_setting("mutant"));
         if !has_mutants && (self.require_marks || self.mutant.is_some()) {
@@ -104,7 +104,7 @@ impl Fuzz {
             );
             return Err(Failure::new(Exit::Usage, message));
         }
-        let effort = Effort {
+        let effort = CampaignConfig {
             seed: self.seed,
             runs: if self.time.is_some() { u64::MAX >> 2 } else { self.runs },
             threads: running::threads(self.jobs),
@@ -114,7 +114,7 @@ impl Fuzz {
         let report = self.report.begin(&command)?;
         let (outcome, breaches) = running::without_panics_told(|| {
             let outcome = self.campaign(&network, effort)?;
-            let laws = outcome.by_law().into_iter();
+            let laws = outcome.by_invariant().into_iter();
             let breaches = laws.map(|(violation, seeds)| self.breach(&network, violation, &seeds));
             let breaches = breaches.collect::<Result<Vec<_>, _>>()?;
             Ok::<_, Failure>((outcome, breaches))
@@ -155,11 +155,15 @@ impl Fuzz {
 
     /// What is different from what the file says.
     fn all_set(&self) -> Vec<String> {
-        let of_mutant = self.mutant.map(mutants::network_set);
+        let of_mutant = self.mutant.map(mutants::scenario_overrides);
         of_mutant.into_iter().flatten().chain(self.set.clone()).collect()
     }
 
-    fn campaign(&self, network: &Network, effort: Effort) -> Result<Outcome, Failure> {
+    fn campaign(
+        &self,
+        network: &BaseNetwork,
+        effort: CampaignConfig,
+    ) -> Result<CampaignResult, Failure> {
         let begun = Instant::now();
         let time = self.time.map(|span| Duration::from_nanos(span.as_nanos()));
         let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::stderr());
@@ -189,14 +193,14 @@ impl Fuzz {
     /// Makes the first run that broke a law small.
     fn breach(
         &self,
-        network: &Network,
+        network: &BaseNetwork,
         violation: &Violation,
         seeds: &[u64],
     ) -> Result<Breach, Failure> {
         let seed = seeds[0];
-        let first = campaign::breach(network, seed)?;
+        let first = campaign::run_seed(network, seed)?;
         let actions = first.plan.actions.len();
-        let small = if violation.law == SAME_TWICE {
+        let small = if violation.law == DETERMINISM {
             first
         } else {
             shrink(network, first, &|| !running::interrupted())
@@ -226,7 +230,7 @@ impl Fuzz {
         let log = small.plan.log(&network.name, &self.all_set());
         // The whole sentence is too long for a small chart.
         let title = format!("Violated: {}", invariants::name(what.law));
-        let scenario = Scenario { title, ..network.with(&small.plan)? };
+        let scenario = Scenario { title, ..network.apply_plan(&small.plan)? };
         let play = Judged::new(&scenario, &small.trial);
         let job = job(what);
         let all = chart(&play, None)?;
@@ -235,7 +239,7 @@ impl Fuzz {
         let file = |extension: &str| format!("{}.{extension}", small.plan.seed);
         let toml = network.text(&small.plan, &what.to_string());
         let toml = toml + &expectation(what.law, &scenario);
-        let mut files = vec![(file("log"), remark(what) + &log), (file("toml"), toml)];
+        let mut files = vec![(file("log"), format_comment(what) + &log), (file("toml"), toml)];
         let chart = all.as_ref().or(of_job.as_ref());
         files.extend(chart.map(|chart| (file("svg"), chart.clone())));
         Ok(Breach {
@@ -261,10 +265,10 @@ impl Fuzz {
         &self,
         mut report: Report<'_>,
         title: &str,
-        outcome: &Outcome,
+        outcome: &CampaignResult,
         breaches: &[Breach],
     ) -> Result<(), Failure> {
-        let &Outcome { runs, twice, ref marks, ref broken } = outcome;
+        let &CampaignResult { runs, twice, ref marks, ref broken } = outcome;
         let marks = marks.counts().collect();
         let stopped = self.time.is_some() || running::interrupted();
         let (seed, broken) = (self.seed, broken.len());
@@ -277,8 +281,8 @@ impl Fuzz {
         report.finish(&figures, |made| page::html(&campaign, breaches, &figures, made))
     }
 
-    fn sum(&self, outcome: &Outcome) -> String {
-        let Outcome { runs, twice, marks, broken } = outcome;
+    fn sum(&self, outcome: &CampaignResult) -> String {
+        let CampaignResult { runs, twice, marks, broken } = outcome;
         let last = self.seed + runs.saturating_sub(1);
         let mut text = match *runs {
             0 => "no run finished\n".to_owned(),
@@ -305,17 +309,17 @@ impl Fuzz {
         text
     }
 
-    fn verdict(&self, outcome: &Outcome) -> Result<(), Failure> {
+    fn verdict(&self, outcome: &CampaignResult) -> Result<(), Failure> {
         if running::interrupted() {
             return Err(Failure::interrupted());
         }
-        if outcome.broken.iter().any(|(_, violation)| violation.law == SAME_TWICE) {
+        if outcome.broken.iter().any(|(_, violation)| violation.law == DETERMINISM) {
             return Err(Failure::new(
                 Exit::Nondeterminism,
                 "a run is not deterministic: the same seed gave two different results",
             ));
         }
-        match outcome.by_law().len() {
+        match outcome.by_invariant().len() {
             0 => {}
             count => return Err(Failure::new(Exit::CheckFailed, invariants::violated(count))),
         }
@@ -355,9 +359,9 @@ fn text(breach: &Breach, files: Option<&Vec<PathBuf>>) -> String {
 /// What the run should be like, for who keeps it as a test: where a measure says that the law is broken.
 fn expectation(law: &str, scenario: &Scenario) -> String {
     let measure = match law {
-        NONE_IS_LOST => "lost",
-        DELIVERED_ONCE | TOLD_ONCE => "doubled",
-        COMES_TO_AN_END => "in_flight",
+        NO_JOB_LOST => "lost",
+        DELIVERED_ONCE | REPORTED_ONCE => "doubled",
+        EVERY_JOB_COMPLETES => "in_flight",
         _ => return String::new(),
     };
     let run = simulation::run(scenario, &mut (), &mut |_| true);

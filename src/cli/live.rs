@@ -23,7 +23,7 @@ use crate::report::{invariants, words};
 use crate::scenario::{self, LoadedScenario, Overrides, Scenario, quoted_list};
 use crate::simulation::{Observer, Simulation, Step, TraceEvent};
 use crate::units::{Span, Time};
-use crate::verify::fuzz::trial::{self, Trial};
+use crate::verify::fuzz::trial::{self, TrialResult};
 
 const EXAMPLES: &str = "  faxsim live scenarios/seed/embodiment-1.toml
   faxsim live office.toml --set rules=hardened --stop server1:25
@@ -164,7 +164,7 @@ impl Live {
         let key = SysRng.try_next_u64().map_err(|error| Failure::new(Exit::Unwritable, error))?;
         let keeps = self.keep.is_some().then_some(ARRIVED);
         let options = Options { key, keeps, mistake: self.mistake };
-        let trial = running::without_panics_told(|| trial::run_whole(&scenario));
+        let trial = running::without_panics_told(|| trial::run_full_length(&scenario));
         let company = Company::new(&scenario, folder, &start, options, pictures);
         let mut company = company.map_err(|error| started(&error))?;
         let behind = self.play(&scenario, end(&scenario, &trial), &mut company)?;
@@ -295,7 +295,7 @@ impl Live {
 }
 
 /// When a live run ends: nothing is left to do then that will ever be done, and the scenario is over.
-pub(super) fn end(scenario: &Scenario, trial: &Trial) -> Time {
+pub(super) fn end(scenario: &Scenario, trial: &TrialResult) -> Time {
     trial.end.max(Time::ZERO + scenario.length)
 }
 

@@ -90,7 +90,7 @@ impl Mutants {
 fn look(mutant: Mutant, mut go_on: impl FnMut() -> bool) -> Option<(Looked, Duration)> {
     let begun = Instant::now();
     let report = mutants::find(mutant, &mut go_on);
-    let by_chance = mutants::find_by_chance(mutant, running::threads(None), go_on);
+    let by_chance = mutants::find_by_fuzzing(mutant, running::threads(None), go_on);
     if running::interrupted() {
         return None;
     }

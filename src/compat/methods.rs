@@ -1,6 +1,7 @@
 //! Deprecated wrappers for renamed public methods and associated constants.
 
 use smallvec::SmallVec;
+use std::hash::Hasher;
 
 use crate::experiment::findings::Findings;
 use crate::experiment::sizing::Search;
@@ -21,6 +22,7 @@ use crate::network::storage::MeteredStorage;
 use crate::network::transport::Direction;
 use crate::network::transport::Transport;
 use crate::protocol::Input;
+use crate::protocol::Mutant;
 use crate::protocol::Node;
 use crate::protocol::RequestTopic;
 use crate::record::causes::Cause;
@@ -30,6 +32,8 @@ use crate::record::sizing::TargetVerdict;
 use crate::record::study::Finding;
 use crate::record::time_series::TimeSeries;
 use crate::scenario::Disturbance;
+use crate::scenario::Scenario;
+use crate::scenario::ScenarioError;
 use crate::simulation::Observer;
 use crate::simulation::Simulation;
 use crate::station::DestinationQueues;
@@ -51,6 +55,24 @@ use crate::units::EventRate;
 use crate::units::Octets;
 use crate::units::Span;
 use crate::units::Time;
+use crate::verify::check::State;
+use crate::verify::check::Step;
+use crate::verify::check::System;
+use crate::verify::fuzz::campaign::CampaignResult;
+use crate::verify::fuzz::coverage_points::CoverageCounts;
+use crate::verify::fuzz::coverage_points::CoveragePoint;
+use crate::verify::fuzz::plan::BaseNetwork;
+use crate::verify::fuzz::plan::FuzzPlan;
+use crate::verify::invariants::Violation;
+use crate::verify::log::ActionLine;
+use crate::verify::log::ChosenAction;
+use crate::verify::mutants::MutantSetup;
+use crate::verify::walk::ActionWeights;
+use crate::verify::world::Action;
+use crate::verify::world::Budget;
+use crate::verify::world::Envelope;
+use crate::verify::world::Job;
+use crate::verify::world::World;
 
 #[doc(hidden)]
 impl Findings {
@@ -575,5 +597,172 @@ impl Erlangs {
     #[deprecated = "renamed to `call_rate`"]
     pub fn of_calls_lasting(self, mean: Span) -> EventRate {
         self.call_rate(mean)
+    }
+}
+
+#[doc(hidden)]
+impl Step {
+    #[deprecated = "renamed to `actions`"]
+    pub fn taken(&self) -> impl Iterator<Item = ChosenAction> {
+        self.actions()
+    }
+}
+
+#[doc(hidden)]
+impl System {
+    #[deprecated = "renamed to `is_quiescent`"]
+    pub fn is_at_rest(state: &State) -> bool {
+        Self::is_quiescent(state)
+    }
+}
+
+#[doc(hidden)]
+impl CampaignResult {
+    #[deprecated = "renamed to `by_invariant`"]
+    pub fn by_law(&self) -> Vec<(&Violation, Vec<u64>)> {
+        self.by_invariant()
+    }
+}
+
+#[doc(hidden)]
+impl CoverageCounts {
+    #[deprecated = "renamed to `count`"]
+    pub const fn of(&self, mark: CoveragePoint) -> u32 {
+        self.count(mark)
+    }
+}
+
+#[doc(hidden)]
+impl BaseNetwork {
+    #[deprecated = "renamed to `check_fuzzable`"]
+    pub fn is_of_use(&self) -> Result<(), String> {
+        self.check_fuzzable()
+    }
+
+    #[deprecated = "renamed to `apply_plan`"]
+    pub fn with(&self, plan: &FuzzPlan) -> Result<Scenario, ScenarioError> {
+        self.apply_plan(plan)
+    }
+}
+
+#[doc(hidden)]
+impl ActionLine {
+    #[deprecated = "renamed to `from_action`"]
+    pub fn of(taken: &ChosenAction) -> Self {
+        Self::from_action(taken)
+    }
+}
+
+#[doc(hidden)]
+impl MutantSetup {
+    #[deprecated = "renamed to `PAGES_PER_FAX`"]
+    pub const ROOM: u32 = Self::PAGES_PER_FAX;
+
+    #[deprecated = "renamed to `disk_pages`"]
+    pub const fn room(self) -> u32 {
+        self.disk_pages()
+    }
+
+    #[deprecated = "renamed to `for_mutant`"]
+    pub const fn of_mutant(mutant: Mutant) -> Self {
+        Self::for_mutant(mutant)
+    }
+}
+
+#[doc(hidden)]
+impl ActionWeights {
+    #[deprecated = "renamed to `RARE_FAULTS`"]
+    pub const FAIR: Self = Self::RARE_FAULTS;
+
+    #[deprecated = "renamed to `OCCASIONAL_FAULTS`"]
+    pub const MIXED: Self = Self::OCCASIONAL_FAULTS;
+
+    #[deprecated = "renamed to `FREQUENT_FAULTS`"]
+    pub const FOUL: Self = Self::FREQUENT_FAULTS;
+}
+
+#[doc(hidden)]
+impl World {
+    #[deprecated = "renamed to `sort_and_dedup`"]
+    pub fn put_in_order(&mut self) {
+        self.sort_and_dedup()
+    }
+
+    #[deprecated = "renamed to `effective_heartbeats`"]
+    pub fn heeded_heartbeats(&self) -> SmallVec<[Envelope; 4]> {
+        self.effective_heartbeats()
+    }
+
+    #[deprecated = "renamed to `normalize_budget`"]
+    pub fn forget_budget(&mut self) {
+        self.normalize_budget()
+    }
+
+    #[deprecated = "renamed to `hash_without_sites`"]
+    pub fn hash_between(&self, hasher: &mut impl Hasher) {
+        self.hash_without_sites(hasher)
+    }
+
+    #[deprecated = "renamed to `is_enabled`"]
+    pub fn fits(&self, action: &Action) -> bool {
+        self.is_enabled(action)
+    }
+
+    #[deprecated = "renamed to `reduce_symmetry`"]
+    pub fn put_servers_in_order(&mut self) {
+        self.reduce_symmetry()
+    }
+
+    #[deprecated = "renamed to `with_servers_swapped`"]
+    pub fn twin(&self) -> Option<Self> {
+        self.with_servers_swapped()
+    }
+
+    #[deprecated = "renamed to `deliver_noop_messages`"]
+    pub fn deliver_idle_messages(&mut self) {
+        self.deliver_noop_messages()
+    }
+
+    #[deprecated = "renamed to `is_noop`"]
+    pub fn is_idle(&self, it: &Envelope) -> bool {
+        self.is_noop(it)
+    }
+
+    #[deprecated = "renamed to `in_flight`"]
+    pub fn mail(&self) -> &[Envelope] {
+        self.in_flight()
+    }
+
+    #[deprecated = "renamed to `has_ample_space`"]
+    pub fn has_ample_room(&self) -> bool {
+        self.has_ample_space()
+    }
+
+    #[deprecated = "renamed to `set_budget`"]
+    pub const fn allow(&mut self, budget: Budget) {
+        self.set_budget(budget)
+    }
+
+    #[deprecated = "renamed to `invalid_request`"]
+    pub const fn flaw(&self) -> Option<&'static str> {
+        self.invalid_request()
+    }
+
+    #[deprecated = "renamed to `has_complete_copy_in_flight`"]
+    pub fn whole_on_its_way(&self, id: JobId) -> bool {
+        self.has_complete_copy_in_flight(id)
+    }
+
+    #[deprecated = "renamed to `renumber_rounds`"]
+    pub fn number_rounds_anew(&mut self) {
+        self.renumber_rounds()
+    }
+}
+
+#[doc(hidden)]
+impl Job {
+    #[deprecated = "renamed to `can_start_incoming_call`"]
+    pub const fn may_be_called(&self) -> bool {
+        self.can_start_incoming_call()
     }
 }

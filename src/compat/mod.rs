@@ -250,7 +250,130 @@ pub(crate) mod units_text {
     pub use crate::units::text::format_range as range_in_words;
 }
 
+pub(crate) mod verify_check {
+    pub use crate::verify::check::ActionCoverage as Reached;
+    pub use crate::verify::check::CounterexampleTrace as Broken;
+}
+
+pub(crate) mod verify_expect {
+    pub use crate::verify::expect::Evaluation as Judgement;
+    pub use crate::verify::expect::evaluate as judge;
+    pub use crate::verify::expect::evaluate_agreement as agree;
+    pub use crate::verify::expect::max_half_width as width_allowed;
+    pub use crate::verify::expect::metric_value as value;
+}
+
+pub(crate) mod verify_fuzz {
+    pub use crate::verify::fuzz::InvariantObserver as Watch;
+    pub use crate::verify::fuzz::coverage_points as marks;
+    pub use crate::verify::fuzz::generator as chance;
+    pub use crate::verify::fuzz::invariants as laws;
+}
+
+pub(crate) mod verify_fuzz_campaign {
+    pub use crate::verify::fuzz::campaign::CampaignConfig as Effort;
+    pub use crate::verify::fuzz::campaign::CampaignResult as Outcome;
+    pub use crate::verify::fuzz::campaign::DETERMINISM as SAME_TWICE;
+    pub use crate::verify::fuzz::campaign::run_seed as breach;
+}
+
+pub(crate) mod verify_fuzz_coverage_points {
+    pub use crate::verify::fuzz::coverage_points::CoverageCounts as Marks;
+    pub use crate::verify::fuzz::coverage_points::CoveragePoint as Mark;
+}
+
+pub(crate) mod verify_fuzz_generator {
+    pub use crate::verify::fuzz::generator::append_random_actions as tail;
+}
+
+pub(crate) mod verify_fuzz_invariants {
+    pub use crate::verify::fuzz::invariants::ObservedRun as Run;
+    pub use crate::verify::fuzz::invariants::check_quiescent as at_rest;
+    pub use crate::verify::fuzz::invariants::check_safety as always;
+    pub use crate::verify::fuzz::invariants::is_quiescent as is_at_rest;
+    pub use crate::verify::fuzz::invariants::unsettled_jobs as open;
+}
+
+pub(crate) mod verify_fuzz_plan {
+    pub use crate::verify::fuzz::plan::BaseNetwork as Network;
+    pub use crate::verify::fuzz::plan::FuzzPlan as Plan;
+    pub use crate::verify::fuzz::plan::PlanAction as Action;
+    pub use crate::verify::fuzz::plan::PlanActionKind as Kind;
+}
+
+pub(crate) mod verify_fuzz_shrink {
+    pub use crate::verify::fuzz::shrink::Counterexample as Breach;
+}
+
+pub(crate) mod verify_fuzz_trial {
+    pub use crate::verify::fuzz::trial::TrialResult as Trial;
+    pub use crate::verify::fuzz::trial::run_full_length as run_whole;
+}
+
+pub(crate) mod verify_golden {
+    pub use crate::verify::golden::Divergence as Difference;
+    pub use crate::verify::golden::GoldenRecord as Golden;
+}
+
+pub(crate) mod verify_invariants {
+    pub use crate::verify::invariants::EVERY_JOB_COMPLETES as COMES_TO_AN_END;
+    pub use crate::verify::invariants::NO_JOB_LOST as NONE_IS_LOST;
+    pub use crate::verify::invariants::NO_RESOURCE_LEAKED as NOTHING_IS_LEFT;
+    pub use crate::verify::invariants::REPORTED_ONCE as TOLD_ONCE;
+    pub use crate::verify::invariants::REQUESTS_ARE_VALID as ASKS_FOR_WHAT_IS;
+    pub use crate::verify::invariants::check_drained as after_drain;
+    pub use crate::verify::invariants::check_quiescent as at_rest;
+    pub use crate::verify::invariants::check_safety as always;
+}
+
+pub(crate) mod verify_letters {
+    pub use crate::verify::letters::ExpectedMessage as Letter;
+    pub use crate::verify::letters::format_line as line;
+}
+
+pub(crate) mod verify_log {
+    pub use crate::verify::log::ActionLine as Line;
+    pub use crate::verify::log::ChosenAction as Taken;
+    pub use crate::verify::log::LogStart as Start;
+    pub use crate::verify::log::format_comment as remark;
+    pub use crate::verify::log::format_log as text;
+    pub use crate::verify::log::format_quiescence_comment as rest_as_remarks;
+    pub use crate::verify::log::format_violation_comment as law;
+}
+
+pub(crate) mod verify_mutants {
+    pub use crate::verify::mutants::MutantSetup as Place;
+    pub use crate::verify::mutants::find_by_fuzzing as find_by_chance;
+    pub use crate::verify::mutants::scenario_overrides as network_set;
+}
+
+pub(crate) mod verify_replay {
+    pub use crate::verify::replay::RandomTail as Tail;
+    pub use crate::verify::replay::ReplayObserver as Watch;
+    pub use crate::verify::replay::ReplayResult as Outcome;
+    pub use crate::verify::replay::Replayer as Replay;
+    pub use crate::verify::replay::SkippedLine as Skipped;
+    pub use crate::verify::replay::ViolationPoint as Place;
+}
+
+pub(crate) mod verify_walk {
+    pub use crate::verify::walk::ActionWeights as Weather;
+    pub use crate::verify::walk::follow_log as by_log;
+    pub use crate::verify::walk::random_walk as by_chance;
+    pub use crate::verify::walk::run_to_quiescence as rest;
+}
+
 pub(crate) mod verify_world {
+    pub use crate::verify::world::ActionKind as Kind;
+    pub use crate::verify::world::CallStage as Stage;
+    pub use crate::verify::world::ClientState as Client;
+    pub use crate::verify::world::CrashPoint as Before;
+    pub use crate::verify::world::Envelope as Mail;
+    pub use crate::verify::world::IncomingCall as Call;
+    pub use crate::verify::world::JobProgress as Journey;
+    pub use crate::verify::world::JobSpec as Offered;
     pub use crate::verify::world::PageState as Page;
+    pub use crate::verify::world::Payload as Parcel;
+    pub use crate::verify::world::RunState as State;
     pub use crate::verify::world::TransferKey as Tie;
 }

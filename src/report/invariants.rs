@@ -106,7 +106,7 @@ mod tests {
     fn every_invariant_has_a_display_name() {
         let sources = [
             include_str!("../verify/invariants/mod.rs"),
-            include_str!("../verify/fuzz/laws/mod.rs"),
+            include_str!("../verify/fuzz/invariants/mod.rs"),
             include_str!("../verify/fuzz/monitor.rs"),
             include_str!("../verify/fuzz/campaign.rs"),
             include_str!("../verify/fuzz/trial.rs"),
@@ -125,7 +125,7 @@ mod tests {
 
     #[test]
     fn only_existing_marks_have_display_names() {
-        let source = include_str!("../verify/fuzz/marks.rs");
+        let source = include_str!("../verify/fuzz/coverage_points.rs");
         for (identifier, _) in MARKS {
             assert!(source.contains(&format!("\"{identifier}\"")), "{identifier}");
         }

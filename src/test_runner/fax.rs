@@ -7,7 +7,7 @@ use crate::ids::JobId;
 use crate::scenario::{Comparison, MetricClaim, Scenario};
 use crate::trace::{Run, picture, story};
 use crate::units::Time;
-use crate::verify::suspect::Search;
+use crate::verify::suspect::SuspectFinder;
 
 /// Lines that are shown from the beginning and from the end of a long story.
 const SHOWN: (usize, usize) = (8, 12);
@@ -39,11 +39,11 @@ impl Wrong<'_> {
             Comparison::More | Comparison::AtLeast => false,
             Comparison::Equal | Comparison::Unequal | Comparison::Agrees => value > that.limit,
         };
-        let Some(mut search) = Search::new(&scenario, &that.measure, is_large) else {
+        let Some(mut search) = SuspectFinder::new(&scenario, &that.measure, is_large) else {
             return Ok(None);
         };
         Run::new(&scenario, self.host).look(&mut search, &|| true)?;
-        Ok(search.end(Time::ZERO + scenario.length))
+        Ok(search.finish(Time::ZERO + scenario.length))
     }
 
     /// The sequence chart of this fax, if it is not too large.

@@ -15,8 +15,8 @@ use crate::record::verdict::CheckVerdict;
 use crate::report::words;
 use crate::trace::{self, Run};
 use crate::units::Time;
-use crate::verify::golden::{Account, Difference, Kept, Seen};
-use crate::verify::letters::{self, Letter};
+use crate::verify::golden::{Divergence, RecordedRun, StoredRecord, Transcript};
+use crate::verify::letters::{self, ExpectedMessage};
 
 /// Lines of a story that are shown before a difference.
 const SHOWN: usize = 3;
@@ -39,13 +39,15 @@ pub(super) fn record(
 ) -> Result<Found, TestError> {
     let path = subject.path.with_extension(GOLDEN);
     let now = ran.golden.as_ref().expect("it was asked for");
-    let before = read(&path).and_then(|text| Kept::parse(&text));
+    let before = read(&path).and_then(|text| StoredRecord::parse(&text));
     if bless {
         let name = subject.path.file_name().unwrap_or_default().to_string_lossy();
         return match before {
             // Another release may pack the same lines in another way.
-            Ok(Kept::Version2(before)) if before.is_as(&now.account, &name) => Ok(as_it_was()),
-            _ => write(&path, &now.account.to_text(&name)),
+            Ok(StoredRecord::Version2(before)) if before.has_same_text(&now.transcript, &name) => {
+                Ok(as_it_was())
+            }
+            _ => write(&path, &now.transcript.to_text(&name)),
         };
     }
     let before = match before {
@@ -56,17 +58,17 @@ pub(super) fn record(
             return Ok(Found::wrong(format!("{shown}: {message}; `{command}` rewrites it")));
         }
     };
-    let differing = before.differing(now);
+    let differing = before.differing_aspects(now);
     if differing.is_empty() {
-        return Ok(Found::passed(format!("{} messages and outcomes", now.account.len())));
+        return Ok(Found::passed(format!("{} messages and outcomes", now.transcript.len())));
     }
     let seen = format!("differs in {}", differing.join(", "));
     let how = match &before {
-        Kept::Version1(_) => {
+        StoredRecord::Version1(_) => {
             "first     unknown: a version 1 record holds only digests\n".to_owned()
         }
-        Kept::Version2(before) => {
-            lines(host, subject, before, now)? + &measures(before, &now.account)
+        StoredRecord::Version2(before) => {
+            lines(host, subject, before, now)? + &measures(before, &now.transcript)
         }
     };
     let model = match before.revision() {
@@ -88,13 +90,13 @@ pub(super) fn record(
 fn lines(
     host: &dyn Host,
     subject: &Subject,
-    before: &Account,
-    now: &Seen,
+    before: &Transcript,
+    now: &RecordedRun,
 ) -> Result<String, TestError> {
-    if let Some((same, shown)) = difference(before.lines(), now.account.lines()) {
+    if let Some((same, shown)) = difference(before.lines(), now.transcript.lines()) {
         return Ok(format!("first     in line {}\n{}", same + 1, text(&shown)));
     }
-    if before.is_whole() {
+    if before.is_complete() {
         // Only the measures differ, unless somebody has changed the file by hand.
         return Ok(String::new());
     }
@@ -103,8 +105,8 @@ fn lines(
 }
 
 /// The first measures that differ, old beside new.
-fn measures(before: &Account, now: &Account) -> String {
-    let differing = before.differing_measures(now);
+fn measures(before: &Transcript, now: &Transcript) -> String {
+    let differing = before.differing_metrics(now);
     let shown = differing.iter().take(MEASURES);
     let mut lines: Vec<_> =
         shown.map(|(name, before, now)| format!("    {name}: {before}, now {now}")).collect();
@@ -157,7 +159,7 @@ pub(super) fn letters(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found
     let now = ran.letters.as_ref().expect("they were asked for");
     let read = read(&path);
     let has_comments = read.as_ref().is_ok_and(|text| letters::has_comments(text));
-    let pieces = match read.and_then(|text| letters::pieces(&text)) {
+    let pieces = match read.and_then(|text| letters::parse_segments(&text)) {
         _ if bless && !has_comments => return write(&path, &text(now)),
         Ok(pieces) => pieces,
         Err(message) => return Ok(Found::wrong(format!("{}: {message}", path.display()))),
@@ -171,7 +173,7 @@ pub(super) fn letters(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found
             let said: Vec<_> = all.iter().map(ToString::to_string).collect();
             compared(&path, &said, now, line)
         }
-        _ => letters::missing(&pieces, now)
+        _ => letters::find_missing_segment(&pieces, now)
             .map(|(piece, after)| not_there(&path, &pieces[piece], after)),
     };
     let Some(found) = found else {
@@ -191,7 +193,7 @@ pub(super) fn letters(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found
 }
 
 /// These messages of a file do not come behind so many of the run's.
-fn not_there(path: &Path, piece: &[Letter], after: usize) -> Found {
+fn not_there(path: &Path, piece: &[ExpectedMessage], after: usize) -> Found {
     let line = piece.first().map_or(1, |letter| letter.line);
     let seen = format!("the messages from line {line} on do not occur after message {after}");
     let lines: Vec<_> = piece.iter().take(MISSING).map(|letter| format!("  - {letter}")).collect();
@@ -221,8 +223,8 @@ fn compared(
 }
 
 /// In which lines the difference begins, what stood before it, and what is told from it on.
-fn where_it_begins(difference: Difference, story: &[(Time, String)]) -> String {
-    let Difference { same, same_at, differs } = difference;
+fn where_it_begins(difference: Divergence, story: &[(Time, String)]) -> String {
+    let Divergence { same, same_at, differs } = difference;
     let Some((differs, differs_at)) = differs else {
         return format!("first     after line {same}, the last checkpoint\n");
     };

@@ -156,13 +156,13 @@ fn claim<'r>(
     let values: Vec<_> = runs.iter().map(|ran| (ran.seed, ran.value(about))).collect();
     let is_about_mean = about.replications.is_some();
     let agrees = that.comparison == Comparison::Agrees;
-    let width = expect::width_allowed(that, expectation.within);
+    let width = expect::max_half_width(that, expectation.within);
     let share_allowed = expectation.allowance.unwrap_or(0.0);
     let allowance = share_allowed * that.limit;
     let judgement = if agrees {
-        expect::agree(that, share_allowed, about.full.then_some(width), &values)
+        expect::evaluate_agreement(that, share_allowed, about.full.then_some(width), &values)
     } else {
-        expect::judge(that, is_about_mean, &values)
+        expect::evaluate(that, is_about_mean, &values)
     };
     let seen = match judgement.mean {
         Some(mean) if is_about_mean => mean_in_words(that, mean),

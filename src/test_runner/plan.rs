@@ -15,8 +15,8 @@ use crate::simulation::{self, Observer, Progress, TraceEvent};
 use crate::trace::news::Watch;
 use crate::trace::story::Teller;
 use crate::units::Time;
-use crate::verify::golden::{Seen, Witness};
-use crate::verify::sequence::{Farthest, Follower};
+use crate::verify::golden::{RecordedRun, TranscriptRecorder};
+use crate::verify::sequence::{BestMatch, SequenceMatcher};
 use crate::verify::{expect, letters};
 
 /// Which run: of the subject of this number, as the file has it or of a variant, with its own seed or
@@ -48,11 +48,11 @@ pub(crate) struct Ran {
     /// How many calls heard busy, beside claims about documents that are blocked.
     heard: BTreeMap<ClaimKey, Heard>,
     /// How far faxes came in the messages that are expected.
-    messages: BTreeMap<usize, Farthest>,
+    messages: BTreeMap<usize, BestMatch>,
     /// How long it took.
     took: Duration,
     /// Its account, where it is wanted.
-    pub(super) golden: Option<Seen>,
+    pub(super) golden: Option<RecordedRun>,
     /// Its story, line by line, where it is wanted.
     pub(super) story: Option<Vec<(Time, String)>>,
     /// Its messages, line by line, where they are wanted.
@@ -71,7 +71,7 @@ impl Ran {
     }
 
     /// How far faxes came in the messages that are expected there.
-    pub(super) fn farthest(&self, about: About) -> Farthest {
+    pub(super) fn farthest(&self, about: About) -> BestMatch {
         self.messages[&about.expectation]
     }
 }
@@ -159,19 +159,19 @@ fn run(scenario: &Scenario, wanted: &Wanted, progress: Progress) -> Option<Ran> 
     let mut lines = Vec::new();
     let hear = |at, said: &Sentence<'_>| lines.push((at, story::line(At::Instant(at), said)));
     let teller = wanted.story.then(|| Watch::new(scenario, Teller::new(None, hear)));
-    let witness = wanted.golden.then(|| Witness::new(scenario));
+    let witness = wanted.golden.then(|| TranscriptRecorder::new(scenario));
     let letters = wanted.letters.then(|| Letters { scenario, lines: Vec::new() });
-    let follower = Follower::new(scenario, wanted.messages.iter().copied());
+    let follower = SequenceMatcher::new(scenario, wanted.messages.iter().copied());
     let mut others = ((witness, letters), (teller, follower));
     let finished = simulation::run(scenario, &mut others, progress)?;
     let results = finished.results(scenario);
     let (record, values) = (&results.record, results.values());
     let ((witness, letters), (teller, follower)) = others;
     let story = teller.map(|watch| watch.listener.finish()).is_some();
-    let golden = witness.map(|witness| witness.end(&results));
+    let golden = witness.map(|witness| witness.finish(&results));
     let value = |&(expectation, claim): &ClaimKey| {
         let that = &scenario.expect[expectation].that[claim];
-        ((expectation, claim), expect::value_among(that, &values))
+        ((expectation, claim), expect::find_metric_value(that, &values))
     };
     let heard = |&(expectation, claim): &ClaimKey| {
         let that = &scenario.expect[expectation].that[claim];
@@ -182,7 +182,7 @@ fn run(scenario: &Scenario, wanted: &Wanted, progress: Progress) -> Option<Ran> 
         seed: record.seed,
         offered: record.jobs().offered > 0,
         values: wanted.claims.iter().map(value).collect_by_insertion(),
-        messages: wanted.messages.iter().copied().zip(follower.end()).collect_by_insertion(),
+        messages: wanted.messages.iter().copied().zip(follower.finish()).collect_by_insertion(),
         took: begun.elapsed(),
         golden,
         story: story.then_some(lines),
@@ -199,7 +199,7 @@ struct Letters<'s> {
 impl Observer for Letters<'_> {
     fn see(&mut self, _: Time, happening: &TraceEvent) {
         if let TraceEvent::Departure(departure) = happening {
-            self.lines.push(letters::line(self.scenario, departure));
+            self.lines.push(letters::format_line(self.scenario, departure));
         }
     }
 }

@@ -13,7 +13,7 @@ use crate::report::words::At;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Simulation};
 use crate::units::Time;
-use crate::verify::fuzz::trial::Trial;
+use crate::verify::fuzz::trial::TrialResult;
 
 /// A run that is judged.
 pub(crate) struct Judged<'s> {
@@ -26,7 +26,7 @@ pub(crate) struct Judged<'s> {
 
 impl<'s> Judged<'s> {
     /// The run of a scenario of which this has come.
-    pub(crate) fn new(scenario: &'s Scenario, trial: &Trial) -> Self {
+    pub(crate) fn new(scenario: &'s Scenario, trial: &TrialResult) -> Self {
         let broken = trial.broken.as_ref().map(|it| invariants::violation(it.law, &it.what));
         Self { scenario, end: trial.end, broken }
     }

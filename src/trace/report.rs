@@ -10,7 +10,7 @@ use crate::report::sequence_svg::{self, Arrow, Drawing, End};
 use crate::scenario::Scenario;
 use crate::simulation::{self, Departure, Outcome};
 use crate::units::Time;
-use crate::verify::letters::Letter;
+use crate::verify::letters::ExpectedMessage;
 
 /// What came of the run, or of the job that alone is shown.
 pub(crate) fn headline(play: &Run<'_>, job: Option<JobId>) -> Result<Headline, TraceError> {
@@ -30,7 +30,7 @@ pub(crate) fn headline(play: &Run<'_>, job: Option<JobId>) -> Result<Headline, T
 }
 
 /// Where the run leaves what is described, which may have gaps.
-pub(crate) fn differs(file: &str, pieces: &[Vec<Letter>], said: &[String]) -> Headline {
+pub(crate) fn differs(file: &str, pieces: &[Vec<ExpectedMessage>], said: &[String]) -> Headline {
     let result = format!("The run's messages differ from {file}.");
     let [all] = pieces else { return Headline { result, cause: String::new() } };
     let described: Vec<_> = all.iter().map(ToString::to_string).collect();
@@ -75,8 +75,8 @@ pub(crate) fn row<'s>(scenario: &'s Scenario, at: Time, departure: &Departure) -
 }
 
 /// The chart of what is described: no times, and comments as words.
-pub(crate) fn described(scenario: &Scenario, letters: &[Letter]) -> String {
-    let ends = |letter: &'_ Letter| [letter.from.clone(), letter.to.clone()];
+pub(crate) fn described(scenario: &Scenario, letters: &[ExpectedMessage]) -> String {
+    let ends = |letter: &'_ ExpectedMessage| [letter.from.clone(), letter.to.clone()];
     let said: Vec<String> = letters.iter().flat_map(ends).collect();
     let mut names: Vec<_> = names_from_left(scenario).filter(|name| said.contains(name)).collect();
     for name in said {
@@ -85,7 +85,7 @@ pub(crate) fn described(scenario: &Scenario, letters: &[Letter]) -> String {
         }
     }
     let column = |name: &String| names.iter().position(|it| it == name).unwrap_or_default();
-    let arrow = |letter: &Letter| {
+    let arrow = |letter: &ExpectedMessage| {
         sequence_svg::Row::Arrow(Arrow {
             at: None,
             from: column(&letter.from),

@@ -49,7 +49,7 @@ pub(crate) fn write_letters<P: Play>(
     let scenario = play.scenario();
     write_messages(play, job, out, |out, _, departure, fate| {
         let lost = if matches!(fate, Fate::Lost(_)) { " lost" } else { "" };
-        writeln!(out, "{}{lost}", letters::line(scenario, departure))
+        writeln!(out, "{}{lost}", letters::format_line(scenario, departure))
     })
 }
 

@@ -1,6 +1,7 @@
-//! Golden sequences of messages, each with the patent's letter for it. `faxsim trace --format
-//! letters` prints them, and people may write them by hand: a line a message, `from to letter way`,
-//! and comments. A line `...` stands for any other messages. Never knows what a letter means.
+//! Expected message sequences, in which each message is identified by the patent's letter for it.
+//! `faxsim trace --format letters` prints them, and they can be written by hand. Each line is one
+//! message, `from to letter route`, with an optional `#` comment. A line `...` matches any number
+//! of messages.
 
 use std::fmt;
 
@@ -8,111 +9,119 @@ use crate::protocol::Medium;
 use crate::scenario::Scenario;
 use crate::simulation::Departure;
 
-/// A message.
+#[doc(hidden)]
+pub use crate::compat::verify_letters::*;
+
+/// One message in an expected sequence.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Letter {
-    /// The line of the file, from 1.
+pub struct ExpectedMessage {
+    /// The line number in the file, starting at 1.
     pub line: usize,
     /// The sender's name.
     pub from: String,
-    /// The receiver's.
+    /// The receiver's name.
     pub to: String,
-    /// Its letter.
+    /// The patent's letter for the message.
     pub letter: char,
-    /// It goes over the PSTN.
+    /// Whether the message goes over the PSTN.
     pub pstn: bool,
-    /// The comment behind `#`; may be empty.
+    /// The comment after `#`, which may be empty.
     pub comment: String,
 }
 
-impl fmt::Display for Letter {
-    /// Without its comment.
+impl fmt::Display for ExpectedMessage {
+    /// Formats the message without its comment.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { from, to, letter, pstn, .. } = self;
         write!(f, "{from} {to} {letter} {}", if *pstn { "pstn" } else { "lan" })
     }
 }
 
-/// The line of a message that leaves.
-pub fn line(scenario: &Scenario, departure: &Departure) -> String {
-    let Departure { from, to, way, message, .. } = departure;
+/// Formats a sent message as a line of a sequence.
+pub fn format_line(scenario: &Scenario, departure: &Departure) -> String {
+    let Departure { from, to, way: medium, message, .. } = departure;
     let [from, to] = [from, to].map(|node| scenario.name_of(*node));
-    let way = if *way == Medium::Pstn { "pstn" } else { "lan" };
-    format!("{from} {to} {} {way}", message.letter())
+    let medium = if *medium == Medium::Pstn { "pstn" } else { "lan" };
+    format!("{from} {to} {} {medium}", message.letter())
 }
 
-/// The line that stands for any messages, or none.
+/// The line that matches zero or more messages.
 const GAP: &str = "...";
 
-/// Reads a file, without blank lines, gaps and comments.
-pub fn parse(text: &str) -> Result<Vec<Letter>, String> {
-    Ok(pieces(text)?.concat())
+/// Parses a sequence file, skipping blank lines, gaps and comment lines.
+pub fn parse(text: &str) -> Result<Vec<ExpectedMessage>, String> {
+    Ok(parse_segments(text)?.concat())
 }
 
-/// Reads a file as the pieces between its gaps.
-pub(crate) fn pieces(text: &str) -> Result<Vec<Vec<Letter>>, String> {
-    let mut pieces = vec![Vec::new()];
-    for (number, line) in text.lines().enumerate() {
-        let (said, comment) = line.split_once('#').unwrap_or((line, ""));
-        match said.trim() {
+/// Parses a sequence file into the segments between its gaps.
+pub(crate) fn parse_segments(text: &str) -> Result<Vec<Vec<ExpectedMessage>>, String> {
+    let mut segments = vec![Vec::new()];
+    for (index, line) in text.lines().enumerate() {
+        let (content, comment) = line.split_once('#').unwrap_or((line, ""));
+        match content.trim() {
             "" => continue,
             GAP => {
-                pieces.push(Vec::new());
+                segments.push(Vec::new());
                 continue;
             }
             _ => {}
         }
-        let letter = letter(said, comment).ok_or_else(|| {
+        let message = parse_message(content, comment).ok_or_else(|| {
             format!(
                 "line {}: `{}` is not of the form `from to letter route`, where the route is lan or pstn",
-                number + 1,
-                said.trim()
+                index + 1,
+                content.trim()
             )
         })?;
-        let piece = pieces.last_mut().expect("there is a first one");
-        piece.push(Letter { line: number + 1, ..letter });
+        let segment = segments.last_mut().expect("there is always at least one segment");
+        segment.push(ExpectedMessage { line: index + 1, ..message });
     }
-    Ok(pieces)
+    Ok(segments)
 }
 
-/// The number of the first piece that is missing in a run's messages, and after how many messages
-/// it was sought. What stands before the first gap must begin the run, and what stands behind the
-/// last one must end it.
-pub(crate) fn missing(pieces: &[Vec<Letter>], run: &[String]) -> Option<(usize, usize)> {
-    let mut after = 0;
-    for (number, piece) in pieces.iter().enumerate() {
-        let piece: Vec<_> = piece.iter().map(ToString::to_string).collect();
-        let (begins, ends) = (number == 0, number + 1 == pieces.len());
-        let is_open = ends && !begins && piece.is_empty();
-        let last = run.len().checked_sub(piece.len());
-        let is_place = |place: usize| {
-            (!begins || place == 0)
-                && (!ends || is_open || Some(place) == last)
-                && run[place..].starts_with(&piece)
+/// Finds the first segment that does not occur in the messages of `run`. Returns its index and the
+/// position in `run` at which the search for it began. The first segment must match at the start of
+/// the run, and the last segment at the end.
+pub(crate) fn find_missing_segment(
+    segments: &[Vec<ExpectedMessage>],
+    run: &[String],
+) -> Option<(usize, usize)> {
+    let mut search_from = 0;
+    for (index, segment) in segments.iter().enumerate() {
+        let segment: Vec<_> = segment.iter().map(ToString::to_string).collect();
+        let (is_first, is_last) = (index == 0, index + 1 == segments.len());
+        let is_trailing_gap = is_last && !is_first && segment.is_empty();
+        let last_start = run.len().checked_sub(segment.len());
+        let matches_at = |start: usize| {
+            (!is_first || start == 0)
+                && (!is_last || is_trailing_gap || Some(start) == last_start)
+                && run[start..].starts_with(&segment)
         };
-        match last.and_then(|last| (after..=last).find(|place| is_place(*place))) {
-            Some(place) => after = place + piece.len(),
-            None => return Some((number, after)),
+        match last_start
+            .and_then(|last_start| (search_from..=last_start).find(|start| matches_at(*start)))
+        {
+            Some(start) => search_from = start + segment.len(),
+            None => return Some((index, search_from)),
         }
     }
     None
 }
 
-fn letter(said: &str, comment: &str) -> Option<Letter> {
-    let words: Vec<_> = said.split_whitespace().collect();
-    let [from, to, letter, way] = words[..] else { return None };
-    let mut signs = letter.chars();
-    let (Some(letter), None) = (signs.next(), signs.next()) else { return None };
-    let pstn = match way {
+fn parse_message(content: &str, comment: &str) -> Option<ExpectedMessage> {
+    let words: Vec<_> = content.split_whitespace().collect();
+    let [from, to, letter, medium] = words[..] else { return None };
+    let mut chars = letter.chars();
+    let (Some(letter), None) = (chars.next(), chars.next()) else { return None };
+    let pstn = match medium {
         "lan" => false,
         "pstn" => true,
         _ => return None,
     };
     let (from, to, comment) = (from.to_owned(), to.to_owned(), comment.trim().to_owned());
-    Some(Letter { line: 0, from, to, letter, pstn, comment })
+    Some(ExpectedMessage { line: 0, from, to, letter, pstn, comment })
 }
 
-/// Whether a file has comments or gaps, which would be lost if it were written anew.
+/// Returns whether a file has comments or gaps, which regenerating it would lose.
 pub fn has_comments(text: &str) -> bool {
     text.contains('#') || text.lines().any(|line| line.trim() == GAP)
 }
@@ -122,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn comments_and_blanks_are_no_messages() {
+    fn comments_and_blank_lines_are_skipped() {
         let text =
             "# Figure 3\n\npc52  server14 a lan   # [0029] image data\nserver14 fax57 k pstn\n";
         let letters = parse(text).unwrap();
@@ -134,12 +143,12 @@ mod tests {
     }
 
     #[test]
-    fn any_messages_may_be_in_a_gap() {
+    fn gap_matches_any_messages() {
         let run = ["a b a lan", "b c i lan", "c b j lan", "b a m lan"].map(str::to_owned);
-        let missing = |text: &str| missing(&pieces(text).unwrap(), &run);
-        let whole = run.join("\n");
+        let missing = |text: &str| find_missing_segment(&parse_segments(text).unwrap(), &run);
+        let full_text = run.join("\n");
         for text in [
-            &*whole,
+            &*full_text,
             "...",
             "a b a lan\n...\nb a m lan",
             "...\nb c i lan\nc b j lan\n ... # and so on\n",
@@ -158,14 +167,14 @@ mod tests {
             assert_eq!(missing(text), Some(expected), "{text}");
         }
         assert_eq!(parse("a b a lan\n...\nb a m lan").unwrap().len(), 2);
-        assert!(has_comments("a b a lan\n...\n") && !has_comments(&whole));
+        assert!(has_comments("a b a lan\n...\n") && !has_comments(&full_text));
     }
 
     #[test]
-    fn what_is_no_message_is_named_with_its_line() {
+    fn malformed_line_is_reported_with_its_number() {
         for line in ["pc52 server14 a", "a b cc lan", "a b c wire", "a b c lan lost"] {
-            let said = parse(&format!("\n{line}\n")).unwrap_err();
-            assert!(said.starts_with(&format!("line 2: `{line}` is not ")), "{said}");
+            let error = parse(&format!("\n{line}\n")).unwrap_err();
+            assert!(error.starts_with(&format!("line 2: `{line}` is not ")), "{error}");
         }
     }
 }

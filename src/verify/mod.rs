@@ -1,16 +1,16 @@
-//! Checks that the protocol still does what it did, and whether it can ever lose or double a fax.
-//! The real servers run in a [`world`] without time, which must keep [`invariants`]. Random
-//! [`walk`]s go through that world, and a [`check`] explores everything that can happen in it. A
-//! broken law comes with a [`log`] that can be [`replay`]ed. [`mutants`] of the protocol show that
-//! the laws find mistakes.
+//! Verification: checks that the protocol never loses or duplicates a fax, and that its behaviour
+//! has not changed.
 //!
-//! Whole runs with the models are checked, too. [`fuzz`] makes random ones and judges them, a
-//! scenario may [`expect`] things of its runs, and runs are compared with [`golden`] records and
-//! with sequences of [`letters`]. Where a run is not as expected, `suspect` finds a fax that shows
-//! it.
+//! The real server logic runs in an untimed [`world`] that must satisfy the [`invariants`]. A
+//! random [`walk`] samples that world, and a [`check`] explores it exhaustively. Each violation
+//! comes with a [`log`] that [`replay`] can repeat. The [`mutants`] of the protocol show that the
+//! invariants detect bugs. The world uses no network model: anything that the server logic's
+//! interface allows can happen in it.
 //!
-//! The world knows no models of the network: whatever the interface of the servers' logic allows
-//! can happen in it.
+//! Full simulation runs are checked too. [`fuzz`] generates random runs and checks invariants on
+//! them, [`expect`] evaluates a scenario's expectations, and runs are compared with [`golden`]
+//! records and with sequences of [`letters`]. When an expectation fails, `suspect` finds a fax that
+//! illustrates the failure.
 
 pub mod check;
 pub mod expect;
@@ -20,9 +20,9 @@ pub mod invariants;
 pub mod letters;
 pub mod log;
 pub mod mutants;
+mod plurals;
 pub mod replay;
 pub(crate) mod sequence;
 pub(crate) mod suspect;
 pub mod walk;
-mod wording;
 pub mod world;

@@ -1,116 +1,127 @@
-//! Replays a log: repeats its actions as far as they can happen, and checks every law after each.
-//! Then a random walk may follow, and in the end everything comes to rest.
+//! Replays a log: applies each action that is enabled and checks the invariants after it. An
+//! optional random walk follows, and finally the world is run to quiescence.
 
 use strsim::damerau_levenshtein;
 
 use super::check::Reductions;
 use super::invariants::{self, Violation};
-use super::log::{Line, Start, Taken};
-use super::walk::{self, Weather};
+use super::log::{ActionLine, ChosenAction, LogStart};
+use super::walk::{self, ActionWeights};
 use super::world::{Action, World};
 use crate::engine::RandomStreams;
 use crate::ids::ServerId;
 use crate::protocol::{Input, Output};
 
+#[doc(hidden)]
+pub use crate::compat::verify_replay::*;
+
 /// Observes a replay.
-pub trait Watch {
-    /// An action is about to happen in this world.
+pub trait ReplayObserver {
+    /// Called before `action` is applied to `world`.
+    #[doc(alias = "on_action_start")]
     fn begins(&mut self, _world: &World, _action: &Action) {}
 
-    /// In this action, a server gets an input and answers with outputs.
+    /// Called for each server step within the action, with its input and outputs.
+    #[doc(alias = "on_server_step")]
     fn steps(&mut self, _server: ServerId, _input: &Input, _outputs: &[Output]) {}
 
-    /// The action has happened.
+    /// Called after the action has been applied.
+    #[doc(alias = "on_action_end")]
     fn ends(&mut self, _world: &World) {}
 }
 
-/// Nobody watches.
-impl Watch for () {}
+/// An observer that does nothing.
+impl ReplayObserver for () {}
 
 /// A random walk that follows a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Tail {
-    /// The seed of its choices.
+pub struct RandomTail {
+    /// The random seed.
     pub seed: u64,
-    /// The number of its actions.
+    /// The maximum number of actions.
     pub steps: u32,
 }
 
-/// A line of a log that is skipped, since its action can't happen at that point.
+/// A log line that was skipped because its action was not enabled at that point.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Skipped {
-    /// The index of the line, from 0.
+pub struct SkippedLine {
+    /// The index of the line, starting at 0.
     pub line: usize,
-    /// The number of actions that happened before it.
+    /// The number of actions applied before this line.
     pub after: usize,
-    /// The text of a similar action that can happen there. It may differ only in what stands in
-    /// parentheses.
+    /// The text of the most similar enabled action, if one is close. The difference may be only in
+    /// the parenthesized part.
+    #[doc(alias = "suggestion")]
     pub near: Option<String>,
 }
 
-/// Where a law is broken.
+/// The point in a replay at which an invariant was violated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
-    /// By this line of the log, from 0.
+pub enum ViolationPoint {
+    /// At the log line with this 0-based index.
     Line(usize),
-    /// By the last action of the random walk.
+    /// At the last action of the random walk.
     Tail,
-    /// By an action on the way to rest.
+    /// During the final run to quiescence.
     WayToRest,
-    /// After the way to rest, when nothing more can happen.
+    /// At quiescence, when no further action is possible.
     Rest,
 }
 
-/// What came of a replay.
+/// The result of a replay.
 #[derive(Clone, Debug)]
-pub struct Outcome {
-    /// What happened, in the log and in the random walk.
-    pub taken: Vec<Line>,
-    /// How many of these lines are from the log.
+pub struct ReplayResult {
+    /// The actions applied, from the log and then from the random walk.
+    pub taken: Vec<ActionLine>,
+    /// The number of entries in `taken` that came from the log.
     pub of_log: usize,
     /// The lines of the log that were skipped.
-    pub skipped: Vec<Skipped>,
-    /// The way to rest, as far as it went.
+    pub skipped: Vec<SkippedLine>,
+    /// The actions of the final run to quiescence, up to any violation.
+    #[doc(alias = "quiescence_actions")]
     pub calm: Vec<Action>,
-    /// The law that is broken, and where.
-    pub broken: Option<(Place, Violation)>,
+    /// The violation, if any, and where it occurred.
+    #[doc(alias = "violation")]
+    pub broken: Option<(ViolationPoint, Violation)>,
 }
 
-/// A world in which a log happens again.
+/// A world in which a log's actions are applied one by one.
 #[derive(Clone, Debug)]
-pub struct Replay {
+pub struct Replayer {
     world: World,
-    tidied: bool,
+    use_reductions: bool,
 }
 
-/// The text of a similar action may differ in one of so many letters.
-const NEAR: usize = 4;
+/// A suggested action may differ in at most one of this many characters.
+const CHARS_PER_EDIT: usize = 4;
 
-impl Replay {
-    /// A replay in which nothing has happened yet.
-    pub fn new(start: &Start) -> Self {
-        let mut replay = Self { world: World::new(&start.setting), tidied: start.tidied };
-        replay.tidy();
-        // The log itself says what goes wrong, and needs no budget.
-        replay.world.forget_budget();
+impl Replayer {
+    /// Creates a replayer in the initial state described by `start`.
+    pub fn new(start: &LogStart) -> Self {
+        let mut replay = Self { world: World::new(&start.setting), use_reductions: start.tidied };
+        replay.reduce();
+        // The log dictates which faults occur, so no fault budget applies.
+        replay.world.normalize_budget();
         replay
     }
 
-    /// The line of an action that can happen.
-    pub fn line(&self, taken: &Taken) -> Line {
-        let line = Line::of(taken);
-        let alike = self.that_read(&line.action);
-        let which = alike.iter().position(|action| *action == taken.action);
-        let which = which.filter(|_| alike.len() > 1).map(|at| (at + 1, alike.len()));
-        Line { which, ..line }
+    /// Returns the log line for an enabled action.
+    pub fn line(&self, chosen: &ChosenAction) -> ActionLine {
+        let line = ActionLine::from_action(chosen);
+        let candidates = self.actions_with_text(&line.action);
+        let which = candidates.iter().position(|action| *action == chosen.action);
+        let which =
+            which.filter(|_| candidates.len() > 1).map(|index| (index + 1, candidates.len()));
+        ActionLine { which, ..line }
     }
 
-    /// The different actions that can happen and have this text.
-    fn that_read(&self, text: &str) -> Vec<Action> {
+    /// Returns the distinct enabled actions that display as `text`.
+    fn actions_with_text(&self, text: &str) -> Vec<Action> {
         let mut world = self.world.clone();
-        world.forget_budget();
-        let on_request = Action::stop_within(text).or_else(|| Action::pause_or_resume(text));
-        if let Some(action) = on_request.filter(|action| world.fits(action)) {
+        world.normalize_budget();
+        let explicit_only =
+            Action::parse_stop_within(text).or_else(|| Action::parse_pause_or_resume(text));
+        if let Some(action) = explicit_only.filter(|action| world.is_enabled(action)) {
             return vec![action];
         }
         let mut actions = Vec::new();
@@ -122,161 +133,170 @@ impl Replay {
         actions
     }
 
-    /// The action that a line is about, if it can happen.
-    pub fn find(&self, line: &Line) -> Option<Taken> {
-        let which = line.which.map_or(0, |(which, _)| which - 1);
-        let action = self.that_read(&line.action).into_iter().nth(which)?;
-        let taken = Taken { action, choices: line.choices.clone() };
-        let mut choices = Choices { given: &taken.choices, at: 0, are_possible: true };
+    /// Returns the action that `line` denotes, or `None` if it is not enabled or its random choices
+    /// are invalid.
+    pub fn find(&self, line: &ActionLine) -> Option<ChosenAction> {
+        let index = line.which.map_or(0, |(index, _)| index - 1);
+        let action = self.actions_with_text(&line.action).into_iter().nth(index)?;
+        let chosen = ChosenAction { action, choices: line.choices.clone() };
+        let mut choices = ChoiceCursor { given: &chosen.choices, position: 0, all_in_range: true };
         let mut world = self.world.clone();
-        world.forget_budget();
-        world.apply_choosing(&action, |n| choices.take(n));
-        (choices.are_possible && choices.at >= taken.choices.len()).then_some(taken)
+        world.normalize_budget();
+        world.apply_choosing(&action, |n| choices.next_choice(n));
+        (choices.all_in_range && choices.position >= chosen.choices.len()).then_some(chosen)
     }
 
-    /// The text of the action that can happen and is most similar to a line.
-    fn near(&self, line: &Line) -> Option<String> {
+    /// Returns the text of the enabled action most similar to `line`, if one is close enough.
+    fn suggest_action(&self, line: &ActionLine) -> Option<String> {
         let verb = |text: &str| text.split(' ').next().map(str::to_owned);
         let texts = self.world.enabled().into_iter().map(|action| action.to_string());
         let texts = texts.filter(|text| verb(text) == verb(&line.action));
         let texts = texts.map(|text| (damerau_levenshtein(&text, &line.action), text));
-        let near = texts.filter(|&(distance, _)| distance <= line.action.len() / NEAR);
-        near.min_by_key(|&(distance, _)| distance).map(|(_, text)| text)
+        let similar = texts.filter(|&(distance, _)| distance <= line.action.len() / CHARS_PER_EDIT);
+        similar.min_by_key(|&(distance, _)| distance).map(|(_, text)| text)
     }
 
-    /// Lets an action happen that can.
-    pub fn take(&mut self, taken: &Taken, watch: &mut impl Watch) {
-        // After a message is doubled there are two of it until one comes, and a heartbeat comes
-        // right after it is sent. Tidying would remove them before.
-        let goes_on = matches!(taken.action, Action::Double(_))
-            || self.world.is_prompt_heartbeat(&taken.action);
-        self.happen(taken, watch);
-        if !goes_on {
-            self.tidy();
+    /// Applies an enabled action.
+    pub fn take(&mut self, chosen: &ChosenAction, observer: &mut impl ReplayObserver) {
+        // Skip reduction after duplicating a message or sending a heartbeat that is delivered next:
+        // it would remove the pending message before delivery.
+        let skip_reduction = matches!(chosen.action, Action::Double(_))
+            || self.world.is_instant_heartbeat(&chosen.action);
+        self.apply_observed(chosen, observer);
+        if !skip_reduction {
+            self.reduce();
         }
-        self.world.forget_budget();
+        self.world.normalize_budget();
     }
 
-    fn happen(&mut self, taken: &Taken, watch: &mut impl Watch) {
-        let Taken { action, choices } = taken;
-        let mut choices = Choices { given: choices, at: 0, are_possible: true };
-        watch.begins(&self.world, action);
-        let steps = |server, input: &Input, outputs: &[Output]| {
-            watch.steps(server, input, outputs);
+    fn apply_observed(&mut self, chosen: &ChosenAction, observer: &mut impl ReplayObserver) {
+        let ChosenAction { action, choices } = chosen;
+        let mut choices = ChoiceCursor { given: choices, position: 0, all_in_range: true };
+        observer.begins(&self.world, action);
+        let on_step = |server, input: &Input, outputs: &[Output]| {
+            observer.steps(server, input, outputs);
         };
-        self.world.apply_with(action, steps, |n| choices.take(n));
-        watch.ends(&self.world);
+        self.world.apply_with(action, on_step, |n| choices.next_choice(n));
+        observer.ends(&self.world);
     }
 
-    fn tidy(&mut self) {
-        if self.tidied {
-            // (Logs have the real numbers of rounds.)
-            Reductions::OF_LOGS.tidy(&mut self.world);
+    fn reduce(&mut self) {
+        if self.use_reductions {
+            // Unlike a search, this keeps the real round numbers, which logs refer to.
+            Reductions::FOR_REPLAY.canonicalize(&mut self.world);
         }
     }
 
-    fn laws(&self) -> Result<(), Violation> {
-        invariants::always(&self.world)
+    fn check_invariants(&self) -> Result<(), Violation> {
+        invariants::check_safety(&self.world)
     }
 
-    /// Adds a random walk. What happens goes into `lines`.
-    fn go_on(
+    /// Performs a random walk and appends its actions to `lines`.
+    fn walk_randomly(
         &mut self,
-        tail: Tail,
-        start: &Start,
-        lines: &mut Vec<Line>,
-        watch: &mut impl Watch,
+        tail: RandomTail,
+        start: &LogStart,
+        lines: &mut Vec<ActionLine>,
+        observer: &mut impl ReplayObserver,
     ) -> Result<(), Violation> {
-        let mut chance = RandomStreams::new(tail.seed, 0).stream("tail");
+        let mut rng = RandomStreams::new(tail.seed, 0).stream("tail");
         let mut budget = start.setting.budget;
         for _ in 0..tail.steps {
-            self.world.allow(budget);
-            let choice = chance.next_u64() as u32;
-            let Some(action) = Weather::MIXED.choose(&self.world.enabled(), choice) else { break };
+            self.world.set_budget(budget);
+            let choice = rng.next_u64() as u32;
+            let Some(action) =
+                ActionWeights::OCCASIONAL_FAULTS.choose(&self.world.enabled(), choice)
+            else {
+                break;
+            };
             let mut world = self.world.clone();
             let mut choices = Vec::new();
             world.apply_choosing(&action, |n| {
-                choices.push(chance.below(n));
+                choices.push(rng.below(n));
                 choices[choices.len() - 1]
             });
             budget = world.budget();
-            let taken = Taken { action, choices };
-            lines.push(self.line(&taken));
-            self.take(&taken, watch);
-            self.laws()?;
+            let chosen = ChosenAction { action, choices };
+            lines.push(self.line(&chosen));
+            self.take(&chosen, observer);
+            self.check_invariants()?;
         }
         Ok(())
     }
 
-    /// Brings the world to rest. What happens goes into `calm`. `watch` sees it only if a law is
-    /// broken on the way.
-    fn rest(
+    /// Runs the world to quiescence and appends the actions to `actions`. `observer` sees them only
+    /// if an invariant is violated along the way.
+    fn run_to_quiescence(
         &mut self,
-        calm: &mut Vec<Action>,
-        watch: &mut impl Watch,
-    ) -> Result<(), (Place, Violation)> {
+        actions: &mut Vec<Action>,
+        observer: &mut impl ReplayObserver,
+    ) -> Result<(), (ViolationPoint, Violation)> {
         let mut world = self.world.clone();
-        // A search lets quick actions happen before repairs.
-        let before = if self.tidied { walk::go_on(&mut world, calm) } else { Ok(()) };
-        let result = before.and_then(|()| walk::rest(&mut world, calm));
-        let on_the_way = invariants::always(&world).is_err();
-        if on_the_way {
-            self.world.allow(walk::AT_REST);
-            for &action in calm.iter() {
-                self.happen(&Taken::plain(action), watch);
+        // As in a search, quick actions happen before repairs.
+        let quick_result =
+            if self.use_reductions { walk::run_until_idle(&mut world, actions) } else { Ok(()) };
+        let result = quick_result.and_then(|()| walk::run_to_quiescence(&mut world, actions));
+        let is_safety_violation = invariants::check_safety(&world).is_err();
+        if is_safety_violation {
+            self.world.set_budget(walk::SETTLE_BUDGET);
+            for &action in actions.iter() {
+                self.apply_observed(&ChosenAction::plain(action), observer);
             }
         }
-        let place = if on_the_way { Place::WayToRest } else { Place::Rest };
-        result.map_err(|violation| (place, violation))
+        let point =
+            if is_safety_violation { ViolationPoint::WayToRest } else { ViolationPoint::Rest };
+        result.map_err(|violation| (point, violation))
     }
 }
 
-/// Replays the lines of a log that can happen, adds a random walk where `tail` is given, and brings
-/// the world to rest. Stops at the first broken law.
+/// Replays the enabled lines of a log, adds a random walk if `tail` is given, and runs the world to
+/// quiescence. Stops at the first violation.
 pub fn replay(
-    start: &Start,
-    lines: &[Line],
-    tail: Option<Tail>,
-    watch: &mut impl Watch,
-) -> Outcome {
-    let mut replay = Replay::new(start);
-    let (taken, skipped, calm) = (Vec::new(), Vec::new(), Vec::new());
-    let mut outcome = Outcome { taken, of_log: 0, skipped, calm, broken: None };
-    let broken = (|| {
-        let in_tail = |violation| (Place::Tail, violation);
-        for (number, line) in lines.iter().enumerate() {
+    start: &LogStart,
+    lines: &[ActionLine],
+    tail: Option<RandomTail>,
+    observer: &mut impl ReplayObserver,
+) -> ReplayResult {
+    let mut replay = Replayer::new(start);
+    let (lines_taken, skipped, calm) = (Vec::new(), Vec::new(), Vec::new());
+    let mut outcome = ReplayResult { taken: lines_taken, of_log: 0, skipped, calm, broken: None };
+    let result = (|| {
+        let in_tail = |violation| (ViolationPoint::Tail, violation);
+        for (index, line) in lines.iter().enumerate() {
             let Some(found) = replay.find(line) else {
-                let (after, near) = (outcome.taken.len(), replay.near(line));
-                outcome.skipped.push(Skipped { line: number, after, near });
+                let (after, near) = (outcome.taken.len(), replay.suggest_action(line));
+                outcome.skipped.push(SkippedLine { line: index, after, near });
                 continue;
             };
             outcome.taken.push(replay.line(&found));
             outcome.of_log += 1;
-            replay.take(&found, watch);
-            replay.laws().map_err(|violation| (Place::Line(number), violation))?;
+            replay.take(&found, observer);
+            replay
+                .check_invariants()
+                .map_err(|violation| (ViolationPoint::Line(index), violation))?;
         }
         if let Some(tail) = tail {
-            replay.go_on(tail, start, &mut outcome.taken, watch).map_err(in_tail)?;
+            replay.walk_randomly(tail, start, &mut outcome.taken, observer).map_err(in_tail)?;
         }
-        replay.rest(&mut outcome.calm, watch)
+        replay.run_to_quiescence(&mut outcome.calm, observer)
     })();
-    outcome.broken = broken.err();
+    outcome.broken = result.err();
     outcome
 }
 
-/// The random choices that a line gives. Where it gives none, the first possibility is chosen.
-struct Choices<'a> {
+/// Supplies the random choices recorded in a line, defaulting to the first option.
+struct ChoiceCursor<'a> {
     given: &'a [u32],
-    /// How many were made.
-    at: usize,
-    are_possible: bool,
+    /// The number of choices made so far.
+    position: usize,
+    all_in_range: bool,
 }
 
-impl Choices<'_> {
-    fn take(&mut self, n: u32) -> u32 {
-        let choice = self.given.get(self.at).copied().unwrap_or(0);
-        self.at += 1;
-        self.are_possible &= choice < n;
+impl ChoiceCursor<'_> {
+    fn next_choice(&mut self, n: u32) -> u32 {
+        let choice = self.given.get(self.position).copied().unwrap_or(0);
+        self.position += 1;
+        self.all_in_range &= choice < n;
         if choice < n { choice } else { 0 }
     }
 }

@@ -1,5 +1,5 @@
-//! Finds whether the messages of some fax leave in the expected order, with any others in between.
-//! Knows names and letters, never what they mean.
+//! Checks whether the messages of some fax contain an expected sequence, allowing other messages in
+//! between.
 
 use std::collections::BTreeMap;
 
@@ -9,59 +9,59 @@ use crate::scenario::Scenario;
 use crate::simulation::{Observer, TraceEvent};
 use crate::units::Time;
 
-/// Follows every fax of a run through expected messages.
-pub(crate) struct Follower<'s> {
+/// Matches the messages of every fax in a run against expected sequences.
+pub(crate) struct SequenceMatcher<'s> {
     scenario: &'s Scenario,
-    sequences: Vec<Sequence<'s>>,
+    sequences: Vec<SequenceProgress<'s>>,
 }
 
-struct Sequence<'s> {
-    /// The expected messages, as the scenario writes them.
+struct SequenceProgress<'s> {
+    /// The expected messages, as written in the scenario.
     expected: &'s [String],
-    /// How many of these messages each fax has had.
-    had: BTreeMap<JobId, usize>,
-    farthest: Farthest,
+    /// The number of expected messages that each fax has matched.
+    matched: BTreeMap<JobId, usize>,
+    best: BestMatch,
 }
 
-/// The fax that has had the most of the messages, and how many. Of equal ones it is the first.
-/// `None` if no fax has had the first message.
-pub(crate) type Farthest = Option<(JobId, usize)>;
+/// The fax that matched the most messages, with that count. The earliest wins a tie. `None` if no
+/// fax matched the first message.
+pub(crate) type BestMatch = Option<(JobId, usize)>;
 
-impl<'s> Follower<'s> {
-    /// Follows the messages of these expectations of the scenario, which are given by number.
+impl<'s> SequenceMatcher<'s> {
+    /// Creates a matcher for the scenario's expectations with the given indices.
     pub(crate) fn new(
         scenario: &'s Scenario,
         expectations: impl IntoIterator<Item = usize>,
     ) -> Self {
-        let sequence = |expectation: usize| Sequence {
+        let sequence = |expectation: usize| SequenceProgress {
             expected: &scenario.expect[expectation].messages,
-            had: BTreeMap::new(),
-            farthest: None,
+            matched: BTreeMap::new(),
+            best: None,
         };
         Self { scenario, sequences: expectations.into_iter().map(sequence).collect() }
     }
 
-    /// The fax that got farthest in each expectation.
-    pub(crate) fn end(self) -> impl Iterator<Item = Farthest> {
-        self.sequences.into_iter().map(|sequence| sequence.farthest)
+    /// Returns the best match for each expectation.
+    pub(crate) fn finish(self) -> impl Iterator<Item = BestMatch> {
+        self.sequences.into_iter().map(|sequence| sequence.best)
     }
 }
 
-impl Observer for Follower<'_> {
-    fn see(&mut self, _: Time, happening: &TraceEvent) {
-        let TraceEvent::Departure(departure) = happening else { return };
+impl Observer for SequenceMatcher<'_> {
+    fn see(&mut self, _: Time, event: &TraceEvent) {
+        let TraceEvent::Departure(departure) = event else { return };
         let Some(job) = departure.message.job() else { return };
-        for Sequence { expected, had, farthest } in &mut self.sequences {
-            let count = had.get(&job).copied().unwrap_or(0);
+        for SequenceProgress { expected, matched, best } in &mut self.sequences {
+            let count = matched.get(&job).copied().unwrap_or(0);
             let Some(next) = expected.get(count) else { continue };
             let is_next = match next.len() {
                 1 => next.starts_with(departure.message.letter()),
-                _ => *next == letters::line(self.scenario, departure),
+                _ => *next == letters::format_line(self.scenario, departure),
             };
             if is_next {
-                had.insert(job, count + 1);
-                if farthest.is_none_or(|(_, most)| count + 1 > most) {
-                    *farthest = Some((job, count + 1));
+                matched.insert(job, count + 1);
+                if best.is_none_or(|(_, best_count)| count + 1 > best_count) {
+                    *best = Some((job, count + 1));
                 }
             }
         }

@@ -1,5 +1,4 @@
-//! Finds the fax that shows best why a run is not as expected. Knows what measures count, never how
-//! a fax is reported.
+//! Finds the fax that best illustrates why a metric missed its expectation.
 
 use std::collections::BTreeMap;
 
@@ -10,149 +9,152 @@ use crate::scenario::Scenario;
 use crate::simulation::{CallParties, Direction, Observer, Outcome, Settlement, TraceEvent};
 use crate::units::{Span, Time};
 
-/// Looks for a fax in a run.
-pub(crate) struct Search {
-    sought: Sought,
-    /// Only faxes of this direction count, if the measure is about one.
+/// Observes a run to find an example fax for a metric.
+pub(crate) struct SuspectFinder {
+    criterion: Criterion,
+    /// Restricts the search to one direction, if the metric is specific to one.
     direction: Option<Direction>,
-    /// Only faxes from this source of traffic count, if the measure is about one.
+    /// Restricts the search to one traffic source, if the metric is specific to one.
     flow: Option<u32>,
-    /// When the wait of a fax began, for faxes that still wait.
-    since: BTreeMap<JobId, Time>,
-    found: Option<(Span, JobId)>,
+    /// The submission time of each fax awaiting a result or, for `LongestWait`, the time of each
+    /// fax's first call.
+    timestamps: BTreeMap<JobId, Time>,
+    best: Option<(Span, JobId)>,
 }
 
-/// Which fax is sought.
+/// The criterion for selecting a fax.
 #[derive(Clone, Copy)]
-enum Sought {
-    /// The first that ends like this.
-    Ending(fn(&Settlement) -> bool),
-    /// The first that is not delivered within this time.
-    Overdue(Span),
-    /// The first with such an event.
-    Event(fn(&TraceEvent) -> Option<JobId>),
-    /// The one with the longest delivery time.
-    Delivery,
-    /// The one whose client waited longest to hear of it.
-    Result,
-    /// The one that waited longest for its first call.
-    Wait,
+enum Criterion {
+    /// The first fax whose settlement satisfies the predicate.
+    FirstSettlement(fn(&Settlement) -> bool),
+    /// The first fax that is not delivered within this time.
+    FirstOverdue(Span),
+    /// The first fax that the function extracts from an event.
+    FirstEvent(fn(&TraceEvent) -> Option<JobId>),
+    /// The fax with the longest delivery time.
+    SlowestDelivery,
+    /// The fax whose client waited longest for a result.
+    SlowestResult,
+    /// The fax that waited longest for its first call.
+    LongestWait,
 }
 
-impl Sought {
-    /// What to look for if this measure is larger or smaller than it should be. The name comes
-    /// without its direction or source. `None` if no single fax can show it.
-    fn of(measure: &str, is_large: bool) -> Option<Self> {
+impl Criterion {
+    /// Returns the criterion for a `metric` that is too high or too low, or `None` if no single fax
+    /// can illustrate that. The name must not have a direction or source prefix.
+    fn for_metric(metric: &str, is_too_high: bool) -> Option<Self> {
         use Outcome::{Abandoned, Delivered, Lost, Refused};
-        let name = measure.split(['.', '(']).next()?;
-        Some(match (name, is_large) {
-            ("lost", true) => Self::Ending(|it| it.outcome == Some(Lost)),
+        let name = metric.split(['.', '(']).next()?;
+        Some(match (name, is_too_high) {
+            ("lost", true) => Self::FirstSettlement(|it| it.outcome == Some(Lost)),
             ("refused", true) | ("accessibility", false) => {
-                Self::Ending(|it| it.outcome == Some(Refused))
+                Self::FirstSettlement(|it| it.outcome == Some(Refused))
             }
-            ("abandoned", true) => Self::Ending(|it| it.outcome == Some(Abandoned)),
-            ("in_flight", true) => Self::Ending(|it| it.outcome.is_none()),
-            ("delivered", false) => Self::Ending(|it| it.outcome != Some(Delivered)),
-            ("blocked", true) => Self::Ending(|it| it.blocked),
-            ("stranded", true) => Self::Ending(|it| it.stranded),
-            ("within", false) => Self::Overdue(metrics::span(measure)?),
-            ("calls", true) if measure.contains(".busy") => Self::Event(|it| match it {
+            ("abandoned", true) => Self::FirstSettlement(|it| it.outcome == Some(Abandoned)),
+            ("in_flight", true) => Self::FirstSettlement(|it| it.outcome.is_none()),
+            ("delivered", false) => Self::FirstSettlement(|it| it.outcome != Some(Delivered)),
+            ("blocked", true) => Self::FirstSettlement(|it| it.blocked),
+            ("stranded", true) => Self::FirstSettlement(|it| it.stranded),
+            ("within", false) => Self::FirstOverdue(metrics::span(metric)?),
+            ("calls", true) if metric.contains(".busy") => Self::FirstEvent(|it| match it {
                 TraceEvent::Dialled(dial) if dial.finds.is_busy() => Some(dial.job),
                 _ => None,
             }),
-            ("doubled", true) => Self::Event(|it| match it {
+            ("doubled", true) => Self::FirstEvent(|it| match it {
                 TraceEvent::Doubled(job) => Some(*job),
                 _ => None,
             }),
-            ("in_doubt", true) => Self::Event(|it| match it {
+            ("in_doubt", true) => Self::FirstEvent(|it| match it {
                 TraceEvent::InDoubt { job, .. } => Some(*job),
                 _ => None,
             }),
-            ("given_up", true) => Self::Event(|it| match it {
+            ("given_up", true) => Self::FirstEvent(|it| match it {
                 TraceEvent::GivenUp(job) => Some(*job),
                 _ => None,
             }),
-            ("adopted", true) => Self::Event(|it| match it {
+            ("adopted", true) => Self::FirstEvent(|it| match it {
                 TraceEvent::Adopted { job, .. } => Some(*job),
                 _ => None,
             }),
-            ("takeovers", true) => Self::Event(|it| match it {
+            ("takeovers", true) => Self::FirstEvent(|it| match it {
                 TraceEvent::Takeover(takeover) => Some(takeover.job),
                 _ => None,
             }),
-            ("delivery_time", true) => Self::Delivery,
-            ("result_time" | "late", true) => Self::Result,
-            ("wait", true) => Self::Wait,
+            ("delivery_time", true) => Self::SlowestDelivery,
+            ("result_time" | "late", true) => Self::SlowestResult,
+            ("wait", true) => Self::LongestWait,
             _ => return None,
         })
     }
 }
 
-impl Search {
-    /// Looks for the fax that shows best why this measure of a run is larger or smaller than it
-    /// should be. `None` if no single fax can.
-    pub(crate) fn new(scenario: &Scenario, measure: &str, is_large: bool) -> Option<Self> {
-        let (part, rest) = measure.split_once('.').unwrap_or(("", measure));
-        let direction = match part {
+impl SuspectFinder {
+    /// Creates a finder for a `metric` that is too high or too low. Returns `None` if no single fax
+    /// can illustrate that.
+    pub(crate) fn new(scenario: &Scenario, metric: &str, is_too_high: bool) -> Option<Self> {
+        let (prefix, rest) = metric.split_once('.').unwrap_or(("", metric));
+        let direction = match prefix {
             "outgoing" => Some(Direction::Outgoing),
             "incoming" => Some(Direction::Incoming),
             "internal" => Some(Direction::Internal),
             _ => None,
         };
-        let flow = scenario.traffic.iter().position(|flow| flow.name == part);
-        let is_of_part = direction.is_some() || flow.is_some();
-        let sought = Sought::of(if is_of_part { rest } else { measure }, is_large)?;
-        if is_of_part && matches!(sought, Sought::Event(_)) {
+        let flow = scenario.traffic.iter().position(|flow| flow.name == prefix);
+        let has_prefix = direction.is_some() || flow.is_some();
+        let criterion = Criterion::for_metric(if has_prefix { rest } else { metric }, is_too_high)?;
+        if has_prefix && matches!(criterion, Criterion::FirstEvent(_)) {
             return None;
         }
-        let flow = flow.map(|number| number as u32);
-        Some(Self { sought, direction, flow, since: BTreeMap::new(), found: None })
+        let flow = flow.map(|index| index as u32);
+        Some(Self { criterion, direction, flow, timestamps: BTreeMap::new(), best: None })
     }
 
-    /// The fax that was found, once the run is over.
-    pub(crate) fn end(mut self, now: Time) -> Option<JobId> {
-        if matches!(self.sought, Sought::Result) {
-            for (job, arrived) in std::mem::take(&mut self.since) {
-                self.propose(now.since(arrived), job);
+    /// Returns the selected fax, once the run has ended at `now`.
+    pub(crate) fn finish(mut self, now: Time) -> Option<JobId> {
+        if matches!(self.criterion, Criterion::SlowestResult) {
+            for (job, arrived) in std::mem::take(&mut self.timestamps) {
+                self.consider(now.since(arrived), job);
             }
         }
-        self.found.map(|(_, job)| job)
+        self.best.map(|(_, job)| job)
     }
 
-    fn is_meant(&self, direction: Direction, flow: u32) -> bool {
+    fn matches_filter(&self, direction: Direction, flow: u32) -> bool {
         self.direction.is_none_or(|it| it == direction) && self.flow.is_none_or(|it| it == flow)
     }
 
-    /// Keeps the fax with the longest span; of equal ones the first.
-    fn propose(&mut self, span: Span, job: JobId) {
-        if self.found.is_none_or(|(longest, _)| span > longest) {
-            self.found = Some((span, job));
+    /// Keeps `job` if its `span` is the longest so far. The earliest wins a tie.
+    fn consider(&mut self, span: Span, job: JobId) {
+        if self.best.is_none_or(|(longest, _)| span > longest) {
+            self.best = Some((span, job));
         }
     }
 
-    fn see_end(&mut self, now: Time, it: &Settlement) {
-        let took = now.since(it.arrived);
-        match self.sought {
-            Sought::Ending(is_it) if is_it(it) => self.propose(Span::ZERO, it.job),
-            Sought::Overdue(limit) => {
-                let is_over = !matches!(it.outcome, None | Some(Outcome::Delivered));
-                if is_over || took > limit {
-                    self.propose(Span::ZERO, it.job);
+    fn on_settlement(&mut self, now: Time, settlement: &Settlement) {
+        let elapsed = now.since(settlement.arrived);
+        match self.criterion {
+            Criterion::FirstSettlement(predicate) if predicate(settlement) => {
+                self.consider(Span::ZERO, settlement.job)
+            }
+            Criterion::FirstOverdue(limit) => {
+                let has_failed = !matches!(settlement.outcome, None | Some(Outcome::Delivered));
+                if has_failed || elapsed > limit {
+                    self.consider(Span::ZERO, settlement.job);
                 }
             }
-            Sought::Delivery if it.outcome == Some(Outcome::Delivered) => {
-                self.propose(took, it.job);
+            Criterion::SlowestDelivery if settlement.outcome == Some(Outcome::Delivered) => {
+                self.consider(elapsed, settlement.job);
             }
-            // The sender of a refused fax knows at once.
-            Sought::Result if it.outcome == Some(Outcome::Refused) => {
-                self.since.remove(&it.job);
+            // The sender of a refused fax learns the result immediately.
+            Criterion::SlowestResult if settlement.outcome == Some(Outcome::Refused) => {
+                self.timestamps.remove(&settlement.job);
             }
-            Sought::Wait => {
-                let called = self.since.remove(&it.job);
-                if let (Some(called), Some(coded)) = (called, it.coded)
-                    && called >= coded
+            Criterion::LongestWait => {
+                let called = self.timestamps.remove(&settlement.job);
+                if let (Some(called), Some(encoded)) = (called, settlement.coded)
+                    && called >= encoded
                 {
-                    self.propose(called.since(coded), it.job);
+                    self.consider(called.since(encoded), settlement.job);
                 }
             }
             _ => {}
@@ -160,33 +162,36 @@ impl Search {
     }
 }
 
-impl Observer for Search {
-    fn see(&mut self, now: Time, happening: &TraceEvent) {
-        match (self.sought, happening) {
-            (Sought::Event(of_whom), _) => {
-                if let Some(job) = of_whom(happening) {
-                    self.propose(Span::ZERO, job);
+impl Observer for SuspectFinder {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        match (self.criterion, event) {
+            (Criterion::FirstEvent(extract_job), _) => {
+                if let Some(job) = extract_job(event) {
+                    self.consider(Span::ZERO, job);
                 }
             }
-            (_, TraceEvent::Settled(it)) if self.is_meant(it.direction, it.flow) => {
-                self.see_end(now, it);
-            }
-            (Sought::Result, &TraceEvent::Offered { job, direction, source, counted: true })
-                if self.is_meant(direction, source) =>
+            (_, TraceEvent::Settled(settlement))
+                if self.matches_filter(settlement.direction, settlement.flow) =>
             {
-                self.since.insert(job, now);
+                self.on_settlement(now, settlement);
             }
-            (Sought::Result, TraceEvent::Departure(departure)) => {
-                let tells = matches!(departure.to, Node::Terminal(_))
+            (
+                Criterion::SlowestResult,
+                &TraceEvent::Offered { job, direction, source, counted: true },
+            ) if self.matches_filter(direction, source) => {
+                self.timestamps.insert(job, now);
+            }
+            (Criterion::SlowestResult, TraceEvent::Departure(departure)) => {
+                let notifies_client = matches!(departure.to, Node::Terminal(_))
                     && matches!(departure.message.letter(), 'e' | 'm');
-                if let Some(job) = departure.message.job().filter(|_| tells)
-                    && let Some(arrived) = self.since.remove(&job)
+                if let Some(job) = departure.message.job().filter(|_| notifies_client)
+                    && let Some(arrived) = self.timestamps.remove(&job)
                 {
-                    self.propose(now.since(arrived), job);
+                    self.consider(now.since(arrived), job);
                 }
             }
-            (Sought::Wait, &TraceEvent::CallBegins(CallParties { job, .. })) => {
-                self.since.entry(job).or_insert(now);
+            (Criterion::LongestWait, &TraceEvent::CallBegins(CallParties { job, .. })) => {
+                self.timestamps.entry(job).or_insert(now);
             }
             _ => {}
         }

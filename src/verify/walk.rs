@@ -1,231 +1,241 @@
-//! Walks through a world: random ones, ones that follow a log, and the way to rest. The laws are
-//! checked after every action. A walk that breaks one can be shortened.
+//! Walks through a world's state space, either at random or following a log, and then runs the
+//! world to quiescence. The invariants are checked after every action. A walk that violates one can
+//! be shrunk.
 
 use std::fmt;
 
-use super::invariants::{self, COMES_TO_AN_END, Violation};
-use super::log::{self, Start, Taken};
-use super::world::{Action, Budget, Kind, Offered, PAUSE, Setting, State, World};
+use super::invariants::{self, EVERY_JOB_COMPLETES, Violation};
+use super::log::{self, ChosenAction, LogStart};
+use super::world::{Action, ActionKind, Budget, JobSpec, PAUSE, RunState, Setting, World};
 use crate::ids::ServerId;
 use crate::protocol::{Part, Timer};
 
-/// How often each kind of action is chosen, as weights. Only kinds that can happen count.
+#[doc(hidden)]
+pub use crate::compat::verify_walk::*;
+
+/// The relative probability of each kind of action in a random walk. Kinds with no enabled action
+/// are ignored.
 #[derive(Clone, Copy, Debug)]
-pub struct Weather {
-    /// In the order of [`Kind`].
+pub struct ActionWeights {
+    /// One weight per [`ActionKind`], in declaration order.
     pub weights: [u32; 5],
 }
 
-impl Weather {
-    /// Hardly anything goes wrong.
-    pub const FAIR: Self = Self { weights: [40, 6, 1, 1, 2] };
-    /// Things go wrong now and then.
-    pub const MIXED: Self = Self { weights: [24, 6, 3, 1, 2] };
-    /// Much goes wrong, and timers run out early.
-    pub const FOUL: Self = Self { weights: [16, 8, 5, 2, 2] };
+impl ActionWeights {
+    /// Faults and losses are rare.
+    pub const RARE_FAULTS: Self = Self { weights: [40, 6, 1, 1, 2] };
+    /// Faults and losses occur occasionally.
+    pub const OCCASIONAL_FAULTS: Self = Self { weights: [24, 6, 3, 1, 2] };
+    /// Faults and losses are frequent, and timers often fire early.
+    pub const FREQUENT_FAULTS: Self = Self { weights: [16, 8, 5, 2, 2] };
 
-    /// The action that this random number selects among those that can happen.
+    /// Selects one of the enabled `actions` using the random number `choice`.
     pub(super) fn choose(&self, actions: &[Action], choice: u32) -> Option<Action> {
-        const KINDS: [Kind; 5] =
-            [Kind::Progress, Kind::Timer, Kind::Nuisance, Kind::Fault, Kind::Cure];
-        let of = |kind: Kind| actions.iter().filter(move |action| action.kind() == kind);
+        const KINDS: [ActionKind; 5] = [
+            ActionKind::Progress,
+            ActionKind::Timer,
+            ActionKind::Nuisance,
+            ActionKind::Fault,
+            ActionKind::Cure,
+        ];
+        let of_kind = |kind: ActionKind| actions.iter().filter(move |action| action.kind() == kind);
         let weights = KINDS.map(|kind| {
-            let any = of(kind).next().is_some();
-            if any { self.weights[kind as usize] } else { 0 }
+            let is_enabled = of_kind(kind).next().is_some();
+            if is_enabled { self.weights[kind as usize] } else { 0 }
         });
         let sum: u32 = weights.iter().sum();
-        let mut at = choice.checked_rem(sum)?;
-        let which = choice / sum;
+        let mut remainder = choice.checked_rem(sum)?;
+        let pick = choice / sum;
         for (kind, weight) in KINDS.into_iter().zip(weights) {
-            if at < weight {
-                let count = of(kind).count();
-                return of(kind).nth(which as usize % count).copied();
+            if remainder < weight {
+                let count = of_kind(kind).count();
+                return of_kind(kind).nth(pick as usize % count).copied();
             }
-            at -= weight;
+            remainder -= weight;
         }
         None
     }
 }
 
-/// A walk that breaks a law.
+/// A walk that violates an invariant.
 #[derive(Clone, Debug)]
 pub struct Failure {
-    /// The world in which the walk begins.
+    /// The configuration of the initial world.
     pub setting: Setting,
-    /// What happened.
+    /// The actions of the walk.
     pub log: Vec<Action>,
-    /// The way to rest after that, as far as it went.
+    /// The actions applied afterwards to reach quiescence, up to the violation.
     pub calm: Vec<Action>,
-    /// The law.
+    /// The violated invariant.
     pub violation: Violation,
 }
 
 impl fmt::Display for Failure {
-    /// A log that can be replayed: the start and what happened. The way to rest and the broken law
-    /// follow as remarks.
+    /// Formats a replay log with the initial configuration and the actions. The run to quiescence
+    /// and the violation follow as comments.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let start = Start { setting: self.setting.clone(), tidied: false };
-        let taken = self.log.iter().map(|&action| Taken::plain(action));
-        f.write_str(&log::text(&start, taken))?;
-        f.write_str(&log::rest_as_remarks(&self.calm))?;
-        f.write_str(&log::law(&self.violation))
+        let start = LogStart { setting: self.setting.clone(), tidied: false };
+        let entries = self.log.iter().map(|&action| ChosenAction::plain(action));
+        f.write_str(&log::format_log(&start, entries))?;
+        f.write_str(&log::format_quiescence_comment(&self.calm))?;
+        f.write_str(&log::format_violation_comment(&self.violation))
     }
 }
 
-/// A random walk: each choice picks one of the actions that can happen, then everything comes to
-/// rest. Returns the walk if it breaks a law.
-pub fn by_chance(setting: &Setting, weather: &Weather, choices: &[u32]) -> Option<Failure> {
-    walk(setting, choices, |world, &choice| weather.choose(&world.enabled(), choice))
+/// Performs a random walk in which each of `choices` selects an enabled action, then runs to
+/// quiescence. Returns the walk if it violates an invariant.
+pub fn random_walk(setting: &Setting, weights: &ActionWeights, choices: &[u32]) -> Option<Failure> {
+    walk(setting, choices, |world, &choice| weights.choose(&world.enabled(), choice))
 }
 
-/// A walk that follows a log, without the actions that can't happen.
-pub fn by_log(setting: &Setting, log: &[Action]) -> Option<Failure> {
+/// Replays `log`, skipping actions that are not enabled, then runs to quiescence. Returns the walk
+/// if it violates an invariant.
+pub fn follow_log(setting: &Setting, log: &[Action]) -> Option<Failure> {
     walk(setting, log, |_, &action| Some(action))
 }
 
 fn walk<T>(
     setting: &Setting,
     steps: &[T],
-    next: impl Fn(&World, &T) -> Option<Action>,
+    next_action: impl Fn(&World, &T) -> Option<Action>,
 ) -> Option<Failure> {
     let mut world = World::new(setting);
-    let (mut log, mut calm) = (Vec::with_capacity(steps.len()), Vec::new());
-    let all = steps.iter().try_for_each(|step| match next(&world, step) {
-        Some(action) => happen(&mut world, &mut log, action),
+    let (mut log, mut settling) = (Vec::with_capacity(steps.len()), Vec::new());
+    let result = steps.iter().try_for_each(|step| match next_action(&world, step) {
+        Some(action) => apply_and_check(&mut world, &mut log, action),
         None => Ok(()),
     });
-    let violation = all.and_then(|()| rest(&mut world, &mut calm)).err()?;
-    Some(Failure { setting: setting.clone(), log, calm, violation })
+    let violation = result.and_then(|()| run_to_quiescence(&mut world, &mut settling)).err()?;
+    Some(Failure { setting: setting.clone(), log, calm: settling, violation })
 }
 
-/// The shortest log that was found to break the same law. Leaves out jobs, then stretches of the
-/// log, from long ones to single actions, until that no longer helps.
+/// Returns the shortest log found that violates the same invariant. Removes jobs, then chunks of
+/// the log of decreasing size down to single actions, until the log stops shrinking.
 pub fn shorten(failure: Failure) -> Failure {
     let mut best = failure;
     loop {
-        let before = best.log.len();
+        let previous_len = best.log.len();
         for job in 0..best.setting.jobs.len() {
             let mut setting = best.setting.clone();
-            setting.jobs[job] = Offered::Nothing;
+            setting.jobs[job] = JobSpec::Nothing;
             let log = best.log.clone();
-            take_if_shorter(&mut best, &setting, &log);
+            adopt_if_smaller(&mut best, &setting, &log);
         }
-        let mut stretch = before.div_ceil(2);
-        while stretch > 0 {
-            let mut at = 0;
-            while at < best.log.len() {
+        let mut chunk_len = previous_len.div_ceil(2);
+        while chunk_len > 0 {
+            let mut start = 0;
+            while start < best.log.len() {
                 let mut log = best.log.clone();
-                log.drain(at..(at + stretch).min(log.len()));
+                log.drain(start..(start + chunk_len).min(log.len()));
                 let setting = best.setting.clone();
-                if !take_if_shorter(&mut best, &setting, &log) {
-                    at += stretch;
+                if !adopt_if_smaller(&mut best, &setting, &log) {
+                    start += chunk_len;
                 }
             }
-            stretch /= 2;
+            chunk_len /= 2;
         }
-        if best.log.len() == before {
+        if best.log.len() == previous_len {
             return best;
         }
     }
 }
 
-fn take_if_shorter(best: &mut Failure, setting: &Setting, log: &[Action]) -> bool {
-    match by_log(setting, log) {
-        Some(other)
-            if other.violation.law == best.violation.law
-                && (other.setting != best.setting || other.log.len() < best.log.len()) =>
+fn adopt_if_smaller(best: &mut Failure, setting: &Setting, log: &[Action]) -> bool {
+    match follow_log(setting, log) {
+        Some(candidate)
+            if candidate.violation.law == best.violation.law
+                && (candidate.setting != best.setting || candidate.log.len() < best.log.len()) =>
         {
-            *best = other;
+            *best = candidate;
             true
         }
         _ => false,
     }
 }
 
-/// Rounds of timers after which everything must be at rest.
-const ROUNDS: usize = 40;
-/// Rounds of timers after which a server that is being drained must be empty.
-const DRAINING: usize = 12;
-/// Actions between two rounds of timers.
-const MOST_ACTIONS: usize = 2_000;
+/// The number of timer rounds within which the world must become quiescent.
+const MAX_SETTLE_ROUNDS: usize = 40;
+/// The number of timer rounds after which a draining server must be empty.
+const DRAIN_ROUNDS: usize = 12;
+/// The maximum number of actions between two timer rounds.
+const MAX_ACTIONS: usize = 2_000;
 
-/// What may go wrong on the way to rest: calls that can't go on break.
-pub(super) const AT_REST: Budget =
+/// The budget while running to quiescence. It allows losses only so that stalled calls can be
+/// dropped.
+pub(super) const SETTLE_BUDGET: Budget =
     Budget { losses: u32::MAX, doubles: 0, stops: 0, deaths: 0, failures: 0, storages: 0 };
 
-/// Repairs every fault, and lets everything happen that somebody waits for. When nothing else is
-/// left, all timers run out one after the other. Fails if a law is broken on the way, or if there
-/// is no rest at the end. Servers that are being drained must get empty first, and are then put
-/// into use again.
-pub fn rest(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
-    world.allow(AT_REST);
-    world.stops_within_none();
-    cure(world, log)?;
+/// Runs `world` to quiescence: repairs every fault, applies all pending progress actions and, when
+/// none is left, fires every timer in turn. Draining servers must become empty first, and are then
+/// returned to service. Fails if an invariant is violated or quiescence is not reached.
+pub fn run_to_quiescence(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
+    world.set_budget(SETTLE_BUDGET);
+    world.cancel_pending_crash();
+    repair_all(world, log)?;
     if world.sites().iter().any(|site| site.is_up() && site.draining) {
-        for _ in 0..DRAINING {
-            go_on(world, log)?;
-            timers_run_out(world, log)?;
-            try_again(world, log, |action| matches!(action, Action::Hang(_)))?;
+        for _ in 0..DRAIN_ROUNDS {
+            run_until_idle(world, log)?;
+            fire_timers(world, log)?;
+            retry_stalled(world, log, |action| matches!(action, Action::Hang(_)))?;
         }
-        invariants::after_drain(world)?;
+        invariants::check_drained(world)?;
         for id in servers(world) {
-            happen(world, log, Action::Drain(id, false))?;
+            apply_and_check(world, log, Action::Drain(id, false))?;
         }
     }
-    let mut at_rest = Ok(());
-    for round in 0..ROUNDS {
-        go_on(world, log)?;
-        at_rest = invariants::at_rest(world);
-        if at_rest.is_ok() {
+    let mut result = Ok(());
+    for round in 0..MAX_SETTLE_ROUNDS {
+        run_until_idle(world, log)?;
+        result = invariants::check_quiescent(world);
+        if result.is_ok() {
             break;
         }
-        timers_run_out(world, log)?;
-        // Clients try again one at a time. Otherwise they could block each other for ever.
-        let turn = world.job_ids().nth(round % world.jobs().len());
-        try_again(world, log, |action| match *action {
+        fire_timers(world, log)?;
+        // Clients retry one at a time; otherwise they could block each other forever.
+        let retrying_job = world.job_ids().nth(round % world.jobs().len());
+        retry_stalled(world, log, |action| match *action {
             Action::Hang(_) | Action::Read(..) => true,
-            Action::Submit(job, _) | Action::Call(job) => Some(job) == turn,
+            Action::Submit(job, _) | Action::Call(job) => Some(job) == retrying_job,
             _ => false,
         })?;
     }
-    at_rest
+    result
 }
 
-/// Lets each armed timer run out, except those for the silence of peers that run: their heartbeats
-/// come in time.
-fn timers_run_out(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
+/// Fires every armed timer, except the heartbeat timeouts for running peers, whose heartbeats
+/// arrive in time.
+fn fire_timers(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
     let armed = |id: ServerId| {
         world.sites()[id.index()].station.volatile.timers.keys().map(move |&it| (id, it))
     };
     let timers: Vec<(ServerId, Timer)> = servers(world).flat_map(armed).collect();
     for (id, timer) in timers {
-        let runs = |peer: ServerId| world.sites()[peer.index()].is_up();
-        if !matches!(timer, Timer::Silence(peer) if runs(peer)) {
-            happen(world, log, Action::Elapse(id, timer))?;
-            go_on(world, log)?;
+        let is_up = |peer: ServerId| world.sites()[peer.index()].is_up();
+        if !matches!(timer, Timer::Silence(peer) if is_up(peer)) {
+            apply_and_check(world, log, Action::Elapse(id, timer))?;
+            run_until_idle(world, log)?;
         }
     }
     Ok(())
 }
 
-/// Lets the actions happen for which `such` is true, and breaks calls between servers that can't go
-/// on.
-fn try_again(
+/// Applies the enabled actions that match `predicate`, and drops stalled calls between servers.
+fn retry_stalled(
     world: &mut World,
     log: &mut Vec<Action>,
-    such: impl Fn(&Action) -> bool,
+    predicate: impl Fn(&Action) -> bool,
 ) -> Result<(), Violation> {
     let in_call = world.transfers().iter().filter(|transfer| transfer.in_call);
     let in_call: Vec<_> = in_call.map(|transfer| Action::Break(transfer.tie)).collect();
-    let again = world.enabled().into_iter().filter(|action| such(action));
-    for action in again.chain(in_call).collect::<Vec<_>>() {
-        happen(world, log, action)?;
+    let retries = world.enabled().into_iter().filter(|action| predicate(action));
+    for action in retries.chain(in_call).collect::<Vec<_>>() {
+        apply_and_check(world, log, action)?;
     }
     Ok(())
 }
 
-/// Whether a terminal or a facsimile repeats this action until it gets through.
-const fn is_try(action: &Action) -> bool {
+/// Returns whether a client or a caller repeats `action` until it succeeds.
+const fn is_retried(action: &Action) -> bool {
     matches!(action, Action::Submit(..) | Action::Call(_) | Action::Read(..))
 }
 
@@ -233,42 +243,47 @@ fn servers(world: &World) -> impl Iterator<Item = ServerId> + use<> {
     (0..world.sites().len()).map(ServerId::from)
 }
 
-fn happen(world: &mut World, log: &mut Vec<Action>, action: Action) -> Result<(), Violation> {
+fn apply_and_check(
+    world: &mut World,
+    log: &mut Vec<Action>,
+    action: Action,
+) -> Result<(), Violation> {
     if world.apply(&action) {
         log.push(action);
-        invariants::always(world)?;
+        invariants::check_safety(world)?;
     }
     Ok(())
 }
 
-fn cure(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
+fn repair_all(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
     for id in servers(world) {
         for part in [PAUSE, Part::Storage, Part::Unit, Part::Imaging] {
-            happen(world, log, Action::Repair(id, part))?;
+            apply_and_check(world, log, Action::Repair(id, part))?;
         }
-        if world.sites()[id.index()].state != State::Gone {
-            happen(world, log, Action::Restart(id))?;
+        if world.sites()[id.index()].state != RunState::Gone {
+            apply_and_check(world, log, Action::Restart(id))?;
         }
-        happen(world, log, Action::Congest(id, false))?;
+        apply_and_check(world, log, Action::Congest(id, false))?;
     }
     Ok(())
 }
 
-/// Lets everything happen that somebody waits for, until nobody does.
-pub(super) fn go_on(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
-    let most = log.len() + MOST_ACTIONS;
+/// Applies progress actions, other than attempts that clients and callers retry, until none is
+/// enabled.
+pub(super) fn run_until_idle(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
+    let max_len = log.len() + MAX_ACTIONS;
     loop {
         let mut actions = world.enabled();
-        actions.retain(|action| action.kind() == Kind::Progress && !is_try(action));
+        actions.retain(|action| action.kind() == ActionKind::Progress && !is_retried(action));
         if actions.is_empty() {
             return Ok(());
         }
         for action in actions {
-            happen(world, log, action)?;
+            apply_and_check(world, log, action)?;
         }
-        if log.len() > most {
-            let what = "messages are exchanged endlessly".to_owned();
-            return Err(Violation { law: COMES_TO_AN_END, what });
+        if log.len() > max_len {
+            let description = "messages are exchanged endlessly".to_owned();
+            return Err(Violation { law: EVERY_JOB_COMPLETES, what: description });
         }
     }
 }

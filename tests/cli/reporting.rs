@@ -129,17 +129,17 @@ fn searches_are_reported_with_the_shortest_ways() {
 fn of_each_law_it_is_said_what_can_go_wrong() {
     use faxsim::report::origin::Command;
     use faxsim::report::page::{breach::Breach, search};
-    use faxsim::verify::fuzz::campaign::SAME_TWICE;
+    use faxsim::verify::fuzz::campaign::DETERMINISM;
     use faxsim::verify::invariants as laws;
 
     let known = [
-        laws::NONE_IS_LOST,
-        laws::TOLD_ONCE,
+        laws::NO_JOB_LOST,
+        laws::REPORTED_ONCE,
         laws::DELIVERED_ONCE,
-        laws::ASKS_FOR_WHAT_IS,
-        laws::COMES_TO_AN_END,
-        laws::NOTHING_IS_LEFT,
-        SAME_TWICE,
+        laws::REQUESTS_ARE_VALID,
+        laws::EVERY_JOB_COMPLETES,
+        laws::NO_RESOURCE_LEAKED,
+        DETERMINISM,
     ];
     let heading = |law| {
         let breach = Breach {

@@ -19,7 +19,7 @@ use crate::simulation::{Observer, Simulation, Step, TraceEvent};
 use crate::trace::Run;
 use crate::trace::judged::Judged;
 use crate::units::Time;
-use crate::verify::fuzz::trial::{self, Trial};
+use crate::verify::fuzz::trial::{self, TrialResult};
 
 /// Replays the journals in a folder.
 pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
@@ -38,7 +38,7 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     }
     let scenario = load(&path, &Overrides::default())?.scenario;
     let mut journals = Journals::read(&scenario, folder)?;
-    let trial = running::without_panics_told(|| trial::run_whole(&scenario));
+    let trial = running::without_panics_told(|| trial::run_full_length(&scenario));
     let end = end(&scenario, &trial);
     let mut run = Simulation::new(&scenario, &mut journals as &mut dyn Observer);
     while run.advance(end) {}
@@ -47,7 +47,7 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     let parted = journals.parted(&scenario);
     // What happened after that nobody knows.
     let trial = match &parted {
-        Some((at, _)) => Trial { end: *at, broken: None, ..trial },
+        Some((at, _)) => TrialResult { end: *at, broken: None, ..trial },
         None => trial,
     };
     match replay.format {

@@ -19,8 +19,8 @@ use crate::trace::replay::entries::Entries;
 use crate::trace::replay::played::{self, Played};
 use crate::trace::{Play, picture, story};
 use crate::verify::invariants::Violation;
-use crate::verify::log::{self, Line, Start};
-use crate::verify::replay::{Outcome, Place, Skipped, Tail, replay};
+use crate::verify::log::{self, ActionLine, LogStart};
+use crate::verify::replay::{RandomTail, ReplayResult, SkippedLine, ViolationPoint, replay};
 
 const EXAMPLES: &str = "  faxsim replay found/27.log
   faxsim replay found/27.log --format story
@@ -104,7 +104,7 @@ impl Replay {
             return network::replay(self, &log, head);
         }
         let (start, lines) = read(&log)?;
-        let tail = self.tail.map(|seed| Tail { seed, steps: self.steps });
+        let tail = self.tail.map(|seed| RandomTail { seed, steps: self.steps });
         let title = self.log.file_stem().unwrap_or_default().to_string_lossy();
         let scenario = played::scenario(&title, &start.setting);
         let mut entries = Entries::new(&scenario);
@@ -129,13 +129,13 @@ impl Replay {
             None => all_was_done(outcome.skipped.is_empty()),
             Some((place, violation)) => {
                 let by = match place {
-                    Place::Line(line) => format!("at {}", named(&log, *line)),
-                    Place::Tail => {
+                    ViolationPoint::Line(line) => format!("at {}", named(&log, *line)),
+                    ViolationPoint::Tail => {
                         let last = outcome.taken.last().map(ToString::to_string);
                         format!("by the random action `{}`", last.unwrap_or_default())
                     }
-                    Place::WayToRest => "during recovery".to_owned(),
-                    Place::Rest => "in the final state".to_owned(),
+                    ViolationPoint::WayToRest => "during recovery".to_owned(),
+                    ViolationPoint::Rest => "in the final state".to_owned(),
                 };
                 let message =
                     format_args!("an invariant is violated {by}: {}", described(violation));
@@ -182,9 +182,9 @@ pub(super) fn shown(name: &str, text: &str) -> Result<(Option<String>, Vec<Strin
 }
 
 /// Where a log begins, and its lines.
-fn read(log: &ActionLog) -> Result<(Start, Vec<Line>), ScenarioError> {
-    let start = Start::read(log)?;
-    let lines = log.lines().iter().map(|line| Line::read(log, line, &start.setting));
+fn read(log: &ActionLog) -> Result<(LogStart, Vec<ActionLine>), ScenarioError> {
+    let start = LogStart::read(log)?;
+    let lines = log.lines().iter().map(|line| ActionLine::read(log, line, &start.setting));
     let lines = lines.collect::<Result<_, _>>()?;
     Ok((start, lines))
 }
@@ -196,7 +196,7 @@ fn named(log: &ActionLog, line: usize) -> String {
 }
 
 /// Why a line was skipped.
-fn reason(line: &Line, skipped: &Skipped) -> String {
+fn reason(line: &ActionLine, skipped: &SkippedLine) -> String {
     match &skipped.near {
         Some(near) if *near == line.action => {
             "possible here, but not with the choice in parentheses".to_owned()
@@ -206,7 +206,7 @@ fn reason(line: &Line, skipped: &Skipped) -> String {
     }
 }
 
-fn say_skipped(log: &ActionLog, lines: &[Line], skipped: &Skipped) {
+fn say_skipped(log: &ActionLog, lines: &[ActionLine], skipped: &SkippedLine) {
     let LogLine { number, text, .. } = &log.lines()[skipped.line];
     let reason = reason(&lines[skipped.line], skipped);
     let _ = writeln!(io::stderr(), "{}:{number}: skipped `{text}`: {reason}", log.name());
@@ -216,14 +216,14 @@ fn actions(count: usize) -> String {
     if count == 1 { "1 action".to_owned() } else { format!("{count} actions") }
 }
 
-fn summary(log: &ActionLog, outcome: &Outcome) -> String {
-    let Outcome { taken, of_log, skipped, calm, broken } = outcome;
+fn summary(log: &ActionLog, outcome: &ReplayResult) -> String {
+    let ReplayResult { taken, of_log, skipped, calm, broken } = outcome;
     let mut text = format!("{} replayed", actions(*of_log));
     match skipped.len() {
         0 => text.push_str(", none skipped\n"),
         count => {
             let _ = writeln!(text, ", {count} skipped:");
-            for Skipped { line, .. } in skipped {
+            for SkippedLine { line, .. } in skipped {
                 let _ = writeln!(text, "  {}", named(log, *line));
             }
         }
@@ -231,7 +231,7 @@ fn summary(log: &ActionLog, outcome: &Outcome) -> String {
     if taken.len() > *of_log {
         let _ = writeln!(text, "{} added at random", actions(taken.len() - of_log));
     }
-    if matches!(broken, None | Some((Place::WayToRest | Place::Rest, _))) {
+    if matches!(broken, None | Some((ViolationPoint::WayToRest | ViolationPoint::Rest, _))) {
         let _ = writeln!(text, "{} during recovery, with all faults repaired", actions(calm.len()));
     }
     if broken.is_none() {
@@ -241,27 +241,32 @@ fn summary(log: &ActionLog, outcome: &Outcome) -> String {
 }
 
 /// The log of what has happened.
-fn again(log: &ActionLog, lines: &[Line], start: &Start, outcome: &Outcome) -> String {
-    let Outcome { taken, of_log, skipped, calm, broken } = outcome;
+fn again(
+    log: &ActionLog,
+    lines: &[ActionLine],
+    start: &LogStart,
+    outcome: &ReplayResult,
+) -> String {
+    let ReplayResult { taken, of_log, skipped, calm, broken } = outcome;
     let mut text = start.to_string();
     let mut skipped = skipped.iter().peekable();
     for number in 0..=taken.len() {
         while let Some(out) = skipped.next_if(|skipped| skipped.after == number) {
             let reason = reason(&lines[out.line], out);
             let what = format_args!("Skipped: {}: {reason}", named(log, out.line));
-            text.push_str(&log::remark(what));
+            text.push_str(&log::format_comment(what));
         }
         if number == *of_log && taken.len() > *of_log {
-            text.push_str(&log::remark("Random actions:"));
+            text.push_str(&log::format_comment("Random actions:"));
         }
         if let Some(line) = taken.get(number) {
             let _ = writeln!(text, "{line}");
         }
     }
-    text.push_str(&log::rest_as_remarks(calm));
+    text.push_str(&log::format_quiescence_comment(calm));
     text.push_str(&match broken {
-        Some((_, violation)) => log::law(violation),
-        None => log::remark("The system is idle. No invariant is violated."),
+        Some((_, violation)) => log::format_violation_comment(violation),
+        None => log::format_comment("The system is idle. No invariant is violated."),
     });
     text
 }

@@ -14,10 +14,10 @@ use crate::report::words;
 use crate::scenario::{ActionLog, LogLine, NetworkHeader, Overrides};
 use crate::trace::Run;
 use crate::trace::judged::Judged;
-use crate::verify::fuzz::chance;
-use crate::verify::fuzz::plan::{Action, Kind, Network, Plan};
-use crate::verify::fuzz::trial::{self, Trial};
-use crate::verify::log::remark;
+use crate::verify::fuzz::generator;
+use crate::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
+use crate::verify::fuzz::trial::{self, TrialResult};
+use crate::verify::log::format_comment;
 
 /// Replays a log whose head this is.
 pub(super) fn replay(replay: &Replay, log: &ActionLog, head: NetworkHeader) -> Result<(), Failure> {
@@ -28,19 +28,19 @@ pub(super) fn replay(replay: &Replay, log: &ActionLog, head: NetworkHeader) -> R
                        correct the path, or run the command from where the path is valid";
         log.problem_of_key("scenario", message)
     })?;
-    let network = Network::new(&scenario, &load(&file, &overrides)?);
+    let network = BaseNetwork::new(&scenario, &load(&file, &overrides)?);
     let read = |line: &LogLine| {
         let problem = |message| log.problem_of_line(line, 0..line.text.len(), message);
-        Action::parse(&line.text).map_err(problem)
+        PlanAction::parse(&line.text).map_err(problem)
     };
     let actions = log.lines().iter().map(read).collect::<Result<Vec<_>, _>>()?;
-    let mut plan = Plan { seed, length, actions };
+    let mut plan = FuzzPlan { seed, length, actions };
     let mut skipped = Vec::new();
-    if network.with(&plan).is_err() {
+    if network.apply_plan(&plan).is_err() {
         // They make no scenario together: each is taken that makes one with those before it.
         for (line, action) in log.lines().iter().zip(std::mem::take(&mut plan.actions)) {
             plan.actions.push(action);
-            if let Err(problem) = network.with(&plan) {
+            if let Err(problem) = network.apply_plan(&plan) {
                 plan.actions.pop();
                 let what = format!("line {}, `{}`: {}", line.number, line.text, problem.message());
                 let _ = writeln!(io::stderr(), "{}: skipped {what}", log.name());
@@ -50,14 +50,14 @@ pub(super) fn replay(replay: &Replay, log: &ActionLog, head: NetworkHeader) -> R
     }
     let of_log = plan.actions.len();
     if let Some(seed) = replay.tail {
-        chance::tail(&network, &mut plan, seed, replay.steps)?;
+        generator::append_random_actions(&network, &mut plan, seed, replay.steps)?;
     }
-    let loaded = network.with(&plan)?;
+    let loaded = network.apply_plan(&plan)?;
     let trial = trial::run_scenario(&loaded);
     match replay.format {
         None => screen::print(&summary(&plan, of_log, &skipped, &trial))?,
         Some(Format::Log) => {
-            let law = trial.broken.as_ref().map_or(String::new(), remark);
+            let law = trial.broken.as_ref().map_or(String::new(), format_comment);
             screen::print(&(law + &plan.log(&scenario, &set)))?;
         }
         Some(Format::Animation) => {
@@ -83,7 +83,7 @@ fn found(scenario: &str, log: &Path) -> Option<PathBuf> {
     std::iter::once(PathBuf::from(scenario)).chain(others).find(|path| path.exists())
 }
 
-fn summary(plan: &Plan, of_log: usize, skipped: &[String], trial: &Trial) -> String {
+fn summary(plan: &FuzzPlan, of_log: usize, skipped: &[String], trial: &TrialResult) -> String {
     let mut text = format!("{} replayed", super::actions(of_log));
     if skipped.is_empty() {
         text.push_str(", none skipped\n");
@@ -96,7 +96,8 @@ fn summary(plan: &Plan, of_log: usize, skipped: &[String], trial: &Trial) -> Str
     if plan.actions.len() > of_log {
         let _ = writeln!(text, "{} added at random", super::actions(plan.actions.len() - of_log));
     }
-    let disturbances = plan.actions.iter().filter(|action| action.kind == Kind::Disturbance);
+    let disturbances =
+        plan.actions.iter().filter(|action| action.kind == PlanActionKind::Disturbance);
     for (action, _) in disturbances.zip(&trial.disturbed).filter(|&(_, &count)| count == 0) {
         let _ = writeln!(text, "had no effect: {action}");
     }

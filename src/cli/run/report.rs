@@ -77,8 +77,8 @@ fn expected(scenario: &Scenario, results: &Results) -> Vec<Expected> {
     let claims = of_this_run.flat_map(|expectation| &expectation.that);
     let values = results.values();
     let judged = claims.map(|claim| {
-        let value = expect::value_among(claim, &values);
-        let judgement = expect::judge(claim, false, &[(results.record.seed, value)]);
+        let value = expect::find_metric_value(claim, &values);
+        let judgement = expect::evaluate(claim, false, &[(results.record.seed, value)]);
         let beside = |it| words::beside_limit(it, claim.unit, claim.limit, &claim.limit_text);
         let mut seen = value.map_or_else(|| "no value".to_owned(), beside);
         if let Some(calls) = Calls::beside(&claim.measure, scenario) {

@@ -18,14 +18,14 @@ use crate::test_runner::LETTERS;
 use crate::trace::picture::{Picture, draw};
 use crate::trace::report::{described, differs, headline, messages, row};
 use crate::trace::{Run, film, story};
-use crate::verify::letters::{self, Letter, parse};
+use crate::verify::letters::{self, ExpectedMessage, parse};
 
 /// A sequence of letters that somebody has written down.
 struct Written {
     /// The name of its file.
     file: String,
     text: String,
-    letters: Vec<Letter>,
+    letters: Vec<ExpectedMessage>,
 }
 
 impl Trace {
@@ -49,10 +49,11 @@ impl Trace {
         let story = story::lines(&play, job, None)?;
         let mut headline = headline(&play, job)?;
         let described = written.map(|written| {
-            let said = messages.iter().map(|(_, departure)| letters::line(scenario, departure));
+            let said =
+                messages.iter().map(|(_, departure)| letters::format_line(scenario, departure));
             let said: Vec<_> = said.collect();
-            let pieces = letters::pieces(&written.text).unwrap_or_default();
-            let same = letters::missing(&pieces, &said).is_none();
+            let pieces = letters::parse_segments(&written.text).unwrap_or_default();
+            let same = letters::find_missing_segment(&pieces, &said).is_none();
             if !same {
                 headline = differs(&written.file, &pieces, &said);
             }

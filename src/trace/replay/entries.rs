@@ -17,8 +17,10 @@ use crate::simulation::{Departure, TraceEvent};
 use crate::trace::cast::name;
 use crate::trace::rows::Fate;
 use crate::units::Octets;
-use crate::verify::replay::Watch;
-use crate::verify::world::{Action, Call, Client, Journey, Mail, PAUSE, Parcel, World};
+use crate::verify::replay::ReplayObserver;
+use crate::verify::world::{
+    Action, ClientState, Envelope, IncomingCall, JobProgress, PAUSE, Payload, World,
+};
 
 /// The facsimile of the world.
 const FACSIMILE: Node = Node::Facsimile(FacsimileId(0));
@@ -52,10 +54,10 @@ struct Before {
 impl Before {
     fn of(world: &World) -> Self {
         let jobs = world.jobs().iter().map(|job| match &job.journey {
-            Journey::Outgoing { deliveries, reports, .. } => {
+            JobProgress::Outgoing { deliveries, reports, .. } => {
                 (0, *deliveries as usize + reports.len())
             }
-            Journey::Incoming { confirmed, .. } => (*confirmed, 0),
+            JobProgress::Incoming { confirmed, .. } => (*confirmed, 0),
         });
         let sites = world.sites().iter().enumerate();
         let set_aside = sites.flat_map(|(id, site)| {
@@ -130,7 +132,7 @@ impl<'s> Entries<'s> {
             Action::Arrive(id) => {
                 let terminal = Node::Terminal(world.job(id).terminal);
                 let to = world.job(id).sender().and_then(|client| match client {
-                    Client::Sends(to) => Some(to),
+                    ClientState::Sends(to) => Some(to),
                     _ => None,
                 });
                 if let Some(to) = to {
@@ -207,8 +209,8 @@ impl<'s> Entries<'s> {
     fn submission(&mut self, world: &World, id: JobId, to: ServerId) {
         let job = world.job(id);
         let request = match job.journey {
-            Journey::Outgoing { .. } => Request::Send(FacsimileId(0)),
-            Journey::Incoming { .. } => Request::Keep(job.terminal),
+            JobProgress::Outgoing { .. } => Request::Send(FacsimileId(0)),
+            JobProgress::Incoming { .. } => Request::Keep(job.terminal),
         };
         let message = Message::Image { job: id, request, header: Header::of_client(job.terminal) };
         self.leaves(Node::Terminal(job.terminal), Node::Server(to), Medium::Lan, message);
@@ -216,18 +218,18 @@ impl<'s> Entries<'s> {
 
     fn tell_of_mail(
         &mut self,
-        mail: &Mail,
+        mail: &Envelope,
         of_job: fn(&'s str, &'s str, char) -> JobNews<'s>,
         of_none: fn(&'s str, &'s str, char) -> NetworkNews<'s>,
     ) {
         let (from, to) = (self.name(mail.from), self.name(mail.to));
         match mail.parcel {
-            Parcel::Message(message) => match message.job() {
+            Payload::Message(message) => match message.job() {
                 Some(job) => self.job_news(mail.from, job, of_job(from, to, message.letter())),
                 None => self.network_news(mail.from, of_none(from, to, message.letter())),
             },
             // It is the terminal's, so that the server is its receiver.
-            Parcel::Told(job) | Parcel::Shown(job) => {
+            Payload::Told(job) | Payload::Shown(job) => {
                 self.job_news(mail.to, job, JobNews::TakenUnheard(to, from));
             }
         }
@@ -293,21 +295,21 @@ impl<'s> Entries<'s> {
         for (number, job) in world.jobs().iter().enumerate() {
             let (id, (pages, told)) = (JobId::from(number + 1), before.jobs[number]);
             match &job.journey {
-                Journey::Incoming { confirmed, call, .. } if *confirmed > pages => {
-                    let server = call.map_or_else(|| job.home(), |call: Call| call.server);
+                JobProgress::Incoming { confirmed, call, .. } if *confirmed > pages => {
+                    let server = call.map_or_else(|| job.home(), |call: IncomingCall| call.server);
                     self.happens(
                         server,
                         TraceEvent::Confirmed { server, job: id, page: *confirmed },
                     );
                 }
-                Journey::Outgoing { deliveries, reports, .. } => {
+                JobProgress::Outgoing { deliveries, reports, .. } => {
                     let now = *deliveries as usize + reports.len();
                     if now > told && (*deliveries > 1 || reports.len() > 1) {
                         let on = Node::Terminal(job.terminal);
                         self.job_news(on, id, JobNews::Doubled);
                     }
                 }
-                Journey::Incoming { .. } => {}
+                JobProgress::Incoming { .. } => {}
             }
         }
         for (id, site) in world.sites().iter().enumerate() {
@@ -355,7 +357,7 @@ impl<'s> Entries<'s> {
     }
 }
 
-impl Watch for Entries<'_> {
+impl ReplayObserver for Entries<'_> {
     fn begins(&mut self, world: &World, action: &Action) {
         self.step += 1;
         self.fates.begins(world, self.step);

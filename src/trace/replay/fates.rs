@@ -7,7 +7,7 @@ use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::simulation::Departure;
 use crate::trace::rows::Fate;
-use crate::verify::world::{Client, Mail, Parcel, Transfer, World};
+use crate::verify::world::{ClientState, Envelope, Payload, Transfer, World};
 
 /// What a message is known by: sender, receiver, letter, job.
 type Key = (Node, Node, char, Option<JobId>);
@@ -60,17 +60,17 @@ impl Fates {
     }
 
     /// A message arrives.
-    pub(super) fn arrives(&mut self, mail: &Mail) {
+    pub(super) fn arrives(&mut self, mail: &Envelope) {
         self.take(mail, Fate::Arrives(self.step));
     }
 
     /// A message gets lost.
-    pub(super) fn is_lost(&mut self, mail: &Mail) {
+    pub(super) fn is_lost(&mut self, mail: &Envelope) {
         self.take(mail, Fate::Lost(self.step));
     }
 
-    fn take(&mut self, mail: &Mail, fate: Fate) {
-        let Parcel::Message(message) = mail.parcel else { return };
+    fn take(&mut self, mail: &Envelope, fate: Fate) {
+        let Payload::Message(message) = mail.parcel else { return };
         let key = (mail.from, mail.to, message.letter(), message.job());
         self.taken = Some(key);
         let is_it = |it: &Departure| key_of(it) == key && it.message == message;
@@ -80,7 +80,7 @@ impl Fates {
     }
 
     /// A message is on its way twice from now on.
-    pub(super) fn twice(&mut self, mail: &Mail) {
+    pub(super) fn twice(&mut self, mail: &Envelope) {
         let key = mail_key(mail);
         let is_it = |it: &Sent| Some(key_of(&it.departure)) == key;
         if let Some(at) = self.on_their_way.iter().position(is_it) {
@@ -137,16 +137,16 @@ fn key_of(departure: &Departure) -> Key {
     (*from, *to, message.letter(), message.job())
 }
 
-fn mail_key(mail: &Mail) -> Option<Key> {
+fn mail_key(mail: &Envelope) -> Option<Key> {
     match mail.parcel {
-        Parcel::Message(message) => Some((mail.from, mail.to, message.letter(), message.job())),
-        Parcel::Told(_) | Parcel::Shown(_) => None,
+        Payload::Message(message) => Some((mail.from, mail.to, message.letter(), message.job())),
+        Payload::Told(_) | Payload::Shown(_) => None,
     }
 }
 
 fn count_mail(world: &World) -> BTreeMap<Key, usize> {
     let mut counts = BTreeMap::new();
-    for key in world.mail().iter().filter_map(mail_key) {
+    for key in world.in_flight().iter().filter_map(mail_key) {
         *counts.entry(key).or_default() += 1;
     }
     counts
@@ -167,7 +167,9 @@ fn is_still_carried(world: &World, departure: &Departure) -> bool {
         (Node::Server(from), Node::Facsimile(_)) => {
             world.sites()[from.index()].calls.contains_key(&job)
         }
-        (Node::Terminal(_), Node::Server(to)) => world.job(job).sender() == Some(Client::Sends(to)),
+        (Node::Terminal(_), Node::Server(to)) => {
+            world.job(job).sender() == Some(ClientState::Sends(to))
+        }
         _ => false,
     }
 }

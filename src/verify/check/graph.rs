@@ -1,133 +1,136 @@
-//! The graph of states, which are plain numbers here: the step that first reached each state, and
-//! its edges to other states. Steps that use up a fault or a loss are no edges.
+//! The state graph, with states identified by index. For each state it stores the step that first
+//! reached it and its outgoing edges. Steps that consume the fault or loss budget are not recorded
+//! as edges.
 
-/// How a state was first reached.
+/// The transition by which a state was first reached.
 #[derive(Clone, Copy, Debug)]
 struct Parent {
     state: u32,
-    /// Which step of the parent leads here.
+    /// Index of the transition among the parent's steps.
     step: u16,
 }
 
-/// States by number, in the order in which they were met.
+/// The state graph. States are numbered in order of discovery.
 #[derive(Debug, Default)]
-pub(super) struct Graph {
+pub(super) struct StateGraph {
     parents: Vec<u32>,
     steps: Vec<u16>,
-    /// States that need no path to rest: they are at rest, or break a law.
-    ends: Vec<u32>,
+    /// States that need no path to quiescence: they are quiescent or violate an invariant.
+    final_states: Vec<u32>,
     /// The number of edges from each expanded state.
-    counts: Vec<u16>,
-    /// The targets of these edges, grouped by state, in the order of the states.
+    out_degrees: Vec<u16>,
+    /// Edge targets, grouped by source state in state order.
     edges: Vec<u32>,
 }
 
-/// A root's parent.
-const NONE: u32 = u32::MAX;
+/// Sentinel for the parent of an initial state.
+const NO_PARENT: u32 = u32::MAX;
 
-impl Graph {
-    /// The number of states.
+impl StateGraph {
+    /// Returns the number of states.
     pub(super) fn len(&self) -> usize {
         self.parents.len()
     }
 
-    /// Adds the `nth` initial state.
-    pub(super) fn root(&mut self, nth: u16) -> u32 {
-        self.add(Parent { state: NONE, step: nth })
+    /// Adds the initial state with the given `root_index` and returns its state index.
+    pub(super) fn add_root(&mut self, root_index: u16) -> u32 {
+        self.add_state(Parent { state: NO_PARENT, step: root_index })
     }
 
-    /// Adds a state that is first reached by this step of another.
-    pub(super) fn child(&mut self, of: u32, step: u16) -> u32 {
-        self.add(Parent { state: of, step })
+    /// Adds a state first reached from `parent` by `step` and returns its state index.
+    pub(super) fn add_child(&mut self, parent: u32, step: u16) -> u32 {
+        self.add_state(Parent { state: parent, step })
     }
 
-    fn add(&mut self, Parent { state, step }: Parent) -> u32 {
+    fn add_state(&mut self, Parent { state, step }: Parent) -> u32 {
         self.parents.push(state);
         self.steps.push(step);
         (self.parents.len() - 1) as u32
     }
 
-    /// Marks a state that needs no path to rest.
-    pub(super) fn end(&mut self, state: u32) {
-        self.ends.push(state);
+    /// Marks `state` as needing no path to quiescence.
+    pub(super) fn mark_final(&mut self, state: u32) {
+        self.final_states.push(state);
     }
 
-    /// Begins the next state in order: the edges that follow are its own.
+    /// Starts expanding the next state in index order. Edges added afterwards leave that state.
     pub(super) fn expand_next(&mut self) {
-        self.counts.push(0);
+        self.out_degrees.push(0);
     }
 
     /// Adds an edge from the state that is being expanded.
-    pub(super) fn edge(&mut self, to: u32) {
-        let count = self.counts.last_mut().expect("a state that is looked at");
-        let begin = self.edges.len() - usize::from(*count);
-        if !self.edges[begin..].contains(&to) {
+    pub(super) fn add_edge(&mut self, to: u32) {
+        let count = self.out_degrees.last_mut().expect("a state is being expanded");
+        let start = self.edges.len() - usize::from(*count);
+        if !self.edges[start..].contains(&to) {
             self.edges.push(to);
             *count += 1;
         }
     }
 
-    /// The root that a state was reached from, and the steps from there.
+    /// Returns the index of the root from which `state` was reached, and the steps from that root.
     pub(super) fn path(&self, state: u32) -> (u16, Vec<u16>) {
-        let (mut at, mut steps) = (state, Vec::new());
+        let (mut current, mut steps) = (state, Vec::new());
         loop {
-            let step = self.steps[at as usize];
-            match self.parents[at as usize] {
-                NONE => break (step, steps.into_iter().rev().collect()),
+            let step = self.steps[current as usize];
+            match self.parents[current as usize] {
+                NO_PARENT => break (step, steps.into_iter().rev().collect()),
                 parent => {
                     steps.push(step);
-                    at = parent;
+                    current = parent;
                 }
             }
         }
     }
 
-    /// How many steps a state is away from its root.
+    /// Returns the number of steps from the root to `state`.
     pub(super) fn depth(&self, state: u32) -> u32 {
-        let up = |&at: &u32| Some(self.parents[at as usize]).filter(|&parent| parent != NONE);
-        std::iter::successors(Some(state), up).count() as u32 - 1
+        let parent_of =
+            |&child: &u32| Some(self.parents[child as usize]).filter(|&parent| parent != NO_PARENT);
+        std::iter::successors(Some(state), parent_of).count() as u32 - 1
     }
 
-    /// How many states are at most 0, 1, 2 and more steps away from their roots.
-    pub(super) fn by_depth(&self) -> Vec<u32> {
-        // States are numbered breadth first, so that `parents` is sorted behind the roots.
-        let mut all = Vec::new();
-        let mut end = self.parents.partition_point(|&parent| parent == NONE);
-        while all.last() != Some(&(end as u32)) {
-            all.push(end as u32);
+    /// Returns, for each depth from 0, the number of states at that depth or less.
+    pub(super) fn cumulative_depth_counts(&self) -> Vec<u32> {
+        // States are numbered breadth first, so `parents` is sorted after the roots.
+        let mut counts = Vec::new();
+        let mut end = self.parents.partition_point(|&parent| parent == NO_PARENT);
+        while counts.last() != Some(&(end as u32)) {
+            counts.push(end as u32);
             end += self.parents[end..].partition_point(|&parent| (parent as usize) < end);
         }
-        all
+        counts
     }
 
-    /// The state with the lowest number from which no edges lead to an end.
-    pub(super) fn first_without_end(&self) -> Option<u32> {
-        let mut good = vec![false; self.len()];
-        for &end in &self.ends {
-            good[end as usize] = true;
+    /// Returns the lowest-numbered state from which no final state is reachable.
+    pub(super) fn first_stuck_state(&self) -> Option<u32> {
+        let mut can_finish = vec![false; self.len()];
+        for &end in &self.final_states {
+            can_finish[end as usize] = true;
         }
-        // Most edges lead to higher numbers, so that few rounds from the last state to the first
-        // are enough.
+        // Most edges lead to higher indices, so a few backward passes reach the fixed point.
         let mut has_changed = true;
         while has_changed {
             has_changed = false;
             let mut end = self.edges.len();
-            for (state, &count) in self.counts.iter().enumerate().rev() {
-                let begin = end - usize::from(count);
-                if !good[state] && self.edges[begin..end].iter().any(|&to| good[to as usize]) {
-                    good[state] = true;
+            for (state, &count) in self.out_degrees.iter().enumerate().rev() {
+                let start = end - usize::from(count);
+                if !can_finish[state]
+                    && self.edges[start..end].iter().any(|&to| can_finish[to as usize])
+                {
+                    can_finish[state] = true;
                     has_changed = true;
                 }
-                end = begin;
+                end = start;
             }
         }
-        good.iter().position(|good| !good).map(|state| state as u32)
+        can_finish.iter().position(|can_finish| !can_finish).map(|state| state as u32)
     }
 
-    /// The memory that the graph takes, in octets.
-    pub(super) fn octets(&self) -> usize {
-        (self.parents.len() + self.edges.len() + self.ends.len()) * size_of::<u32>()
-            + (self.steps.len() + self.counts.len()) * size_of::<u16>()
+    /// Returns the graph's memory use in octets.
+    pub(super) fn memory_usage(&self) -> usize {
+        (self.parents.len() + self.edges.len() + self.final_states.len()) * size_of::<u32>()
+            + (self.steps.len() + self.out_degrees.len()) * size_of::<u16>()
     }
 }
 
@@ -135,41 +138,41 @@ impl Graph {
 mod tests {
     use super::*;
 
-    /// 0 leads to 1 and 2, 1 to the end 3, 2 to itself.
+    /// Edges: 0 to 1 and 2, 1 to the final state 3, and 2 to itself.
     #[test]
-    fn what_leads_nowhere_is_found() {
-        let mut graph = Graph::default();
-        let root = graph.root(5);
-        let children = [graph.child(root, 0), graph.child(root, 7)];
-        let last = graph.child(children[0], 2);
+    fn state_without_path_to_final_state_is_stuck() {
+        let mut graph = StateGraph::default();
+        let root = graph.add_root(5);
+        let children = [graph.add_child(root, 0), graph.add_child(root, 7)];
+        let last = graph.add_child(children[0], 2);
         for edges in [&children[..], &[last], &[children[1]], &[]] {
             graph.expand_next();
             for &edge in edges {
-                graph.edge(edge);
+                graph.add_edge(edge);
             }
         }
-        graph.end(last);
-        assert_eq!(graph.first_without_end(), Some(children[1]));
+        graph.mark_final(last);
+        assert_eq!(graph.first_stuck_state(), Some(children[1]));
         assert_eq!(graph.path(last), (5, vec![0, 2]));
         assert_eq!(graph.depth(last), 2);
-        graph.end(children[1]);
-        assert_eq!(graph.first_without_end(), None);
+        graph.mark_final(children[1]);
+        assert_eq!(graph.first_stuck_state(), None);
     }
 
-    /// 3 leads back to 2, 2 to 0, and only that to the end 1.
+    /// Edges: 3 to 2, 2 to 0, and 0 to the final state 1.
     #[test]
-    fn what_leads_back_before_it_comes_to_an_end_is_good() {
-        let mut graph = Graph::default();
-        let root = graph.root(0);
-        let [first, second] = [graph.child(root, 0), graph.child(root, 1)];
-        graph.child(second, 0);
+    fn final_state_is_reachable_through_back_edges() {
+        let mut graph = StateGraph::default();
+        let root = graph.add_root(0);
+        let [first, second] = [graph.add_child(root, 0), graph.add_child(root, 1)];
+        graph.add_child(second, 0);
         for edge in [Some(first), None, Some(root), Some(second)] {
             graph.expand_next();
             if let Some(edge) = edge {
-                graph.edge(edge);
+                graph.add_edge(edge);
             }
         }
-        graph.end(first);
-        assert_eq!(graph.first_without_end(), None);
+        graph.mark_final(first);
+        assert_eq!(graph.first_stuck_state(), None);
     }
 }

@@ -1,85 +1,90 @@
-//! Model checker: explores everything that can happen in a small system, with all orders of
-//! deliveries, timers, faults and losses, and all random choices. It searches breadth first, and so
-//! finds the shortest way to break a law.
+//! An explicit-state model checker. It explores every behaviour of a small system: all
+//! interleavings of deliveries, timers, faults and losses, and all random choices. The search is
+//! breadth first, so it finds the shortest counterexample to each invariant.
 //!
-//! `system` says what can happen next, `search` explores it, `seen` and `graph` hold the states,
-//! `fingerprint` tells them apart, and `reached` lists the kinds of messages, timers and faults
-//! that occurred.
+//! `system` defines the transitions, `search` explores them, `visited` and `graph` store the
+//! states, `fingerprint` hashes them, and `coverage` records which kinds of messages, timers and
+//! faults occurred.
 
+mod coverage;
 mod fingerprint;
 mod graph;
-mod reached;
 mod search;
-mod seen;
 mod system;
+mod visited;
 
 use std::fmt;
 use std::num::NonZeroUsize;
 
-pub use reached::Reached;
+pub use coverage::ActionCoverage;
 use search::Search;
 pub use system::{ExtraFaults, Reductions, State, Step, System, timeless};
 
-use super::invariants::{COMES_TO_AN_END, Violation};
-use super::log::{self, Start};
+use super::invariants::{EVERY_JOB_COMPLETES, Violation};
+use super::log::{self, LogStart};
 use super::world::Setting;
 use crate::ordering::StableSort as _;
 
-/// How far a search may go.
+#[doc(hidden)]
+pub use crate::compat::verify_check::*;
+
+/// Resource limits for a search.
 #[derive(Clone, Copy, Debug)]
 pub struct Limits {
-    /// The largest number of states.
+    /// The maximum number of states.
     pub states: u32,
-    /// The number of threads. It changes nothing but the time.
+    /// The number of threads. It affects only the running time, not the result.
     pub threads: NonZeroUsize,
 }
 
-/// What a search has found.
+/// The result of a search.
 #[derive(Clone, Debug)]
 pub struct Report {
-    /// Every state has been expanded. Otherwise the search was stopped.
+    /// Whether every state was expanded. If false, the search was stopped early.
     pub is_exhausted: bool,
-    /// States that were met.
+    /// The number of states discovered.
     pub states: u32,
-    /// Steps from one to another.
+    /// The number of transitions explored.
     pub transitions: u64,
-    /// The depth of the last state that was expanded.
+    /// The depth of the last expanded state.
     pub depth: u32,
-    /// How many states are at most 0, 1, 2 and more steps deep.
+    /// For each depth from 0, the number of states at that depth or less.
     pub by_depth: Vec<u32>,
-    /// Memory for the table of states and for the graph, in octets.
+    /// Memory used by the visited-state table and the graph, in octets.
     pub octets: usize,
-    /// The kinds of messages, timers and faults that occurred.
-    pub reached: Reached,
-    /// The shortest way to break each law that can be broken, shortest first.
-    pub broken: Vec<Broken>,
+    /// Coverage: the kinds of messages, timers and faults that occurred.
+    #[doc(alias = "coverage")]
+    pub reached: ActionCoverage,
+    /// Counterexamples: the shortest one for each violated invariant, sorted by length.
+    #[doc(alias = "counterexamples")]
+    pub broken: Vec<CounterexampleTrace>,
 }
 
-/// The shortest way to break a law.
+/// The shortest trace that violates an invariant.
 #[derive(Clone, Debug)]
-pub struct Broken {
-    /// Where it begins.
+pub struct CounterexampleTrace {
+    /// The configuration of the initial state.
     pub setting: Setting,
-    /// What happens.
+    /// The steps that lead to the violation.
     pub steps: Vec<Step>,
-    /// The law, and what is wrong.
+    /// The violated invariant and a description of the violation.
     pub violation: Violation,
-    /// States that had been met when it was found.
+    /// The number of states discovered when the violation was found.
     pub states: u32,
 }
 
-impl Broken {
-    /// The log of this breach. Replayed, it breaks the same law, if the search had all
-    /// [`Reductions`].
+impl CounterexampleTrace {
+    /// Formats the counterexample as a replay log. Replaying it violates the same invariant,
+    /// provided that the search used all [`Reductions`].
     pub fn log(&self) -> String {
-        let start = Start { setting: self.setting.clone(), tidied: true };
-        let text = log::text(&start, self.steps.iter().flat_map(Step::taken));
-        text + &log::law(&self.violation)
+        let start = LogStart { setting: self.setting.clone(), tidied: true };
+        let text = log::format_log(&start, self.steps.iter().flat_map(Step::actions));
+        text + &log::format_violation_comment(&self.violation)
     }
 }
 
-impl fmt::Display for Broken {
-    /// The log, one action a line, and the law that does not hold after it.
+impl fmt::Display for CounterexampleTrace {
+    /// Formats the jobs, the actions (one per line) and the violation.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (number, job) in (1..).zip(&self.setting.jobs) {
             writeln!(f, "job {number}: {job}")?;
@@ -93,102 +98,124 @@ impl fmt::Display for Broken {
     }
 }
 
-/// How far a search is.
+/// The progress of a running search.
 #[derive(Clone, Copy, Debug)]
 pub struct Progress {
-    /// States that were met.
+    /// The number of states discovered.
     pub states: u32,
-    /// Steps between them.
+    /// The number of transitions explored.
     pub transitions: u64,
-    /// The depth of the last state that was expanded.
+    /// The depth of the last expanded state.
     pub depth: u32,
-    /// Laws that are broken.
+    /// The number of violated invariants found so far.
     pub broken: usize,
 }
 
-/// [`Progress`] is reported after every so many states, and whenever one more law is broken.
-const TOLD: u32 = 512;
+/// The number of expanded states between [`Progress`] reports. Each new violation is also reported.
+const PROGRESS_INTERVAL: u32 = 512;
 
-/// Explores everything that can happen in `system`, until a limit is reached or `go_on` returns
-/// false.
-pub fn check(system: &System, limits: &Limits, mut go_on: impl FnMut(Progress) -> bool) -> Report {
-    check_with(system, ExtraFaults::default(), limits, &mut go_on)
+/// Explores the state space of `system` until it is exhausted, a limit is reached or
+/// `should_continue` returns false.
+pub fn check(
+    system: &System,
+    limits: &Limits,
+    mut should_continue: impl FnMut(Progress) -> bool,
+) -> Report {
+    check_with(system, ExtraFaults::default(), limits, &mut should_continue)
 }
 
-/// As [`check`], and servers also stop within steps: before any of their outputs.
+/// Like [`check`], but servers can also crash in the middle of a step, before any one of their
+/// outputs.
 pub fn check_within_steps(
     system: &System,
     limits: &Limits,
-    mut go_on: impl FnMut(Progress) -> bool,
+    mut should_continue: impl FnMut(Progress) -> bool,
 ) -> Report {
-    check_with(system, ExtraFaults { stops_within_steps: true, pauses: false }, limits, &mut go_on)
+    check_with(
+        system,
+        ExtraFaults { stops_within_steps: true, pauses: false },
+        limits,
+        &mut should_continue,
+    )
 }
 
-/// As [`check`], with more kinds of faults.
+/// Like [`check`], with the additional kinds of faults enabled in `extra`.
 pub fn check_with(
     system: &System,
     extra: ExtraFaults,
     limits: &Limits,
-    go_on: &mut dyn FnMut(Progress) -> bool,
+    should_continue: &mut dyn FnMut(Progress) -> bool,
 ) -> Report {
-    if !system.exchanges_servers(extra) {
-        return search(system, extra, limits, go_on);
+    if !system.uses_symmetry(extra) {
+        return search(system, extra, limits, should_continue);
     }
-    let mut until_broken = |progress: Progress| progress.broken == 0 && go_on(progress);
-    let report = search(system, extra, limits, &mut until_broken);
+    let mut until_violation =
+        |progress: Progress| progress.broken == 0 && should_continue(progress);
+    let report = search(system, extra, limits, &mut until_violation);
     if report.broken.is_empty() {
         return report;
     }
-    // A breach is reported with the real names of the servers. So the search runs again without
-    // exchanging servers, and may meet twice as many states.
+    // A counterexample must use the servers' real IDs, so repeat the search without symmetry
+    // reduction. That may take twice as many states.
     let reductions = Reductions { exchange: false, ..system.reductions };
     let limits = Limits { states: limits.states.saturating_mul(2), ..*limits };
-    search(&System { reductions, ..*system }, extra, &limits, go_on)
+    search(&System { reductions, ..*system }, extra, &limits, should_continue)
 }
 
 fn search(
     system: &System,
     extra: ExtraFaults,
     limits: &Limits,
-    go_on: &mut dyn FnMut(Progress) -> bool,
+    should_continue: &mut dyn FnMut(Progress) -> bool,
 ) -> Report {
     let mut search = Search::new(system, extra);
-    let mut broken = 0;
-    search.run(limits.threads.get(), |met| {
-        let states = met.graph.len() as u32;
-        let is_told = met.expanded % TOLD == 0 || met.broken.len() > broken;
-        broken = met.broken.len();
+    let mut violation_count = 0;
+    search.run(limits.threads.get(), |explored| {
+        let states = explored.graph.len() as u32;
+        let should_report = explored.expanded % PROGRESS_INTERVAL == 0
+            || explored.violations.len() > violation_count;
+        violation_count = explored.violations.len();
         let progress = || {
-            let (transitions, depth) = (met.transitions, met.depth());
-            Progress { states, transitions, depth, broken }
+            let (transitions, depth) = (explored.transitions, explored.depth());
+            Progress { states, transitions, depth, broken: violation_count }
         };
-        states < limits.states && (!is_told || go_on(progress()))
+        states < limits.states && (!should_report || should_continue(progress()))
     });
     let is_exhausted = search.is_done();
-    if is_exhausted && let Some(state) = search.met.graph.first_without_end() {
-        let what = "from this state on, a job never finishes or is never cleaned up".to_owned();
-        search.met.broken.push((state, Violation { law: COMES_TO_AN_END, what }));
+    if is_exhausted && let Some(state) = search.explored.graph.first_stuck_state() {
+        let description =
+            "from this state on, a job never finishes or is never cleaned up".to_owned();
+        search
+            .explored
+            .violations
+            .push((state, Violation { law: EVERY_JOB_COMPLETES, what: description }));
     }
     let settings = system.settings();
-    let tell = |&(state, ref violation): &(u32, Violation)| {
+    let build_trace = |&(state, ref violation): &(u32, Violation)| {
         let (root, steps) = search.trace(state);
-        let states = if violation.law == COMES_TO_AN_END {
-            search.met.graph.len() as u32
+        let states = if violation.law == EVERY_JOB_COMPLETES {
+            search.explored.graph.len() as u32
         } else {
             state + 1
         };
-        Broken { setting: settings[root].clone(), steps, violation: violation.clone(), states }
+        CounterexampleTrace {
+            setting: settings[root].clone(),
+            steps,
+            violation: violation.clone(),
+            states,
+        }
     };
-    let mut broken: Vec<Broken> = search.met.broken.iter().map(tell).collect();
-    broken.stable_sort_by_key(|broken| broken.steps.len());
+    let mut violation_count: Vec<CounterexampleTrace> =
+        search.explored.violations.iter().map(build_trace).collect();
+    violation_count.stable_sort_by_key(|violation_count| violation_count.steps.len());
     Report {
         is_exhausted,
-        states: search.met.graph.len() as u32,
-        transitions: search.met.transitions,
-        depth: search.met.depth(),
-        by_depth: search.met.graph.by_depth(),
-        octets: search.octets(),
-        reached: search.met.reached,
-        broken,
+        states: search.explored.graph.len() as u32,
+        transitions: search.explored.transitions,
+        depth: search.explored.depth(),
+        by_depth: search.explored.graph.cumulative_depth_counts(),
+        octets: search.memory_usage(),
+        reached: search.explored.coverage,
+        broken: violation_count,
     }
 }

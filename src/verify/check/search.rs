@@ -1,188 +1,201 @@
-//! The breadth-first search. A state is *met* when a step first reaches it, and *expanded* when all
-//! its successors are known. Threads expand batches of states, and one thread merges the results in
-//! the order of the states. So nothing depends on the number of threads.
+//! Parallel breadth-first search. A state is *discovered* when a step first reaches it, and
+//! *expanded* once all its successors are known. Worker threads expand batches of states, and one
+//! thread merges the results in state order, so the result does not depend on the number of
+//! threads.
 
 use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Mutex, RwLock, mpsc};
 use std::thread;
 
-use super::graph::Graph;
-use super::reached::Reached;
-use super::seen::Seen;
-use super::system::{ExtraFaults, Printed, Reductions, Shared, State, Step, System};
+use super::coverage::ActionCoverage;
+use super::graph::StateGraph;
+use super::system::{ExtraFaults, HashedState, Reductions, State, StateInterner, Step, System};
+use super::visited::VisitedTable;
 use crate::verify::invariants::{self, Violation};
 use crate::verify::world::Action;
 
-/// The most states in a batch.
-const BATCH: usize = 256;
-/// Batches for each thread that wait to be expanded or merged.
-const AHEAD: usize = 8;
+/// The maximum number of states in a batch.
+const BATCH_SIZE: usize = 256;
+/// The maximum number of batches per thread that are waiting to be expanded or merged.
+const BATCHES_IN_FLIGHT: usize = 8;
 
-/// What a search has found so far.
+/// A breadth-first search over the states of a [`System`].
 #[derive(Debug)]
 pub(super) struct Search<'a> {
     system: &'a System,
     extra: ExtraFaults,
-    /// Threads read it while their results are being merged into it.
-    seen: RwLock<Seen>,
-    pub(super) met: Met,
+    /// Read by the workers while the merging thread inserts into it.
+    visited: RwLock<VisitedTable>,
+    pub(super) explored: ExploredSpace,
 }
 
-/// What has been merged.
+/// The part of the state space that has been explored and merged.
 #[derive(Debug, Default)]
-pub(super) struct Met {
-    pub(super) graph: Graph,
-    /// States that no thread has taken yet, in order.
-    frontier: VecDeque<Option<Printed>>,
-    /// States that have been expanded.
+pub(super) struct ExploredSpace {
+    pub(super) graph: StateGraph,
+    /// Discovered states not yet assigned to a worker, in index order.
+    frontier: VecDeque<Option<HashedState>>,
+    /// The number of expanded states.
     pub(super) expanded: u32,
     pub(super) transitions: u64,
-    pub(super) reached: Reached,
-    /// The first state that breaks each law.
-    pub(super) broken: Vec<(u32, Violation)>,
+    pub(super) coverage: ActionCoverage,
+    /// For each violated invariant, the first state that violates it.
+    pub(super) violations: Vec<(u32, Violation)>,
 }
 
-/// States for a thread to expand. `None` is a state that breaks a law: its successors don't matter.
-type Batch = Vec<Option<Printed>>;
+/// States for a worker to expand. `None` stands for a state that violates an invariant, whose
+/// successors are not explored.
+type Batch = Vec<Option<HashedState>>;
 
-/// A successor that a thread has found.
-struct Child {
+/// A transition to a successor state, as found by a worker.
+struct Transition {
     step: u16,
-    print: u64,
-    /// The step uses up no fault and no loss.
+    fingerprint: u64,
+    /// Whether the step is a graph edge, meaning that it consumes no fault or loss budget.
     is_edge: bool,
-    /// The fingerprint was new when the thread looked it up. The state is the next of
-    /// [`Successors::new`].
+    /// Whether the fingerprint was unknown when the worker looked it up. If so, the state is the
+    /// next entry of [`Successors::new_states`].
     is_new: bool,
 }
 
-enum Fate {
-    GoesOn,
-    Rests,
-    Breaks(Violation),
+enum StateStatus {
+    Active,
+    Quiescent,
+    Violating(Violation),
 }
 
-fn fate(state: &State) -> Fate {
-    match invariants::always(&state.world) {
-        Err(violation) => Fate::Breaks(violation),
-        Ok(()) if System::is_at_rest(state) => Fate::Rests,
-        Ok(()) => Fate::GoesOn,
+fn classify(state: &State) -> StateStatus {
+    match invariants::check_safety(&state.world) {
+        Err(violation) => StateStatus::Violating(violation),
+        Ok(()) if System::is_quiescent(state) => StateStatus::Quiescent,
+        Ok(()) => StateStatus::Active,
     }
 }
 
 /// All successors of a state.
 #[derive(Default)]
 struct Successors {
-    children: Vec<Child>,
-    new: Vec<(Printed, Fate)>,
-    reached: Reached,
+    transitions: Vec<Transition>,
+    new_states: Vec<(HashedState, StateStatus)>,
+    coverage: ActionCoverage,
 }
 
 impl<'a> Search<'a> {
-    /// A search that has met the initial states.
+    /// Creates a search in which the initial states have been discovered.
     pub(super) fn new(system: &'a System, extra: ExtraFaults) -> Self {
-        let (mut seen, mut met) = (Seen::new(), Met::default());
-        for (nth, root) in (0..).zip(system.roots_with(extra)) {
-            let root = Printed::root(root);
-            let print = root.print();
-            if seen.get(print).is_none() {
-                let number = met.graph.root(nth);
-                if seen.lacks_room(1) {
-                    seen.grow();
+        let (mut visited, mut explored) = (VisitedTable::new(), ExploredSpace::default());
+        for (root_index, root) in (0..).zip(system.roots_with(extra)) {
+            let root = HashedState::new(root);
+            let fingerprint = root.fingerprint();
+            if visited.get(fingerprint).is_none() {
+                let index = explored.graph.add_root(root_index);
+                if visited.must_grow(1) {
+                    visited.grow();
                 }
-                seen.insert(print, number);
-                let fate = fate(&root.state);
-                met.meet(number, root, fate);
+                visited.insert(fingerprint, index);
+                let status = classify(&root.state);
+                explored.add_discovered(index, root, status);
             }
         }
-        Self { system, extra, seen: RwLock::new(seen), met }
+        Self { system, extra, visited: RwLock::new(visited), explored }
     }
 
-    /// Whether every state has been expanded.
+    /// Returns whether every discovered state has been expanded.
     pub(super) fn is_done(&self) -> bool {
-        self.met.expanded as usize == self.met.graph.len()
+        self.explored.expanded as usize == self.explored.graph.len()
     }
 
-    /// Memory for the table of states and for the graph, in octets, without the states that are
-    /// still to be expanded.
-    pub(super) fn octets(&self) -> usize {
-        self.met.graph.octets() + self.seen.read().expect(NO_PANIC).octets()
+    /// Returns the memory used by the visited-state table and the graph, in octets. The frontier is
+    /// not included.
+    pub(super) fn memory_usage(&self) -> usize {
+        self.explored.graph.memory_usage() + self.visited.read().expect(NO_PANIC).memory_usage()
     }
 
-    /// Expands one state after the other, until none is left or `go_on`, called after each, returns
-    /// false.
-    pub(super) fn run(&mut self, threads: usize, mut go_on: impl FnMut(&Met) -> bool) {
+    /// Expands states until none is left or `should_continue`, which is called after each state,
+    /// returns false.
+    pub(super) fn run(
+        &mut self,
+        threads: usize,
+        mut should_continue: impl FnMut(&ExploredSpace) -> bool,
+    ) {
         if threads > 1 {
-            return self.on_threads(threads, &mut go_on);
+            return self.run_parallel(threads, &mut should_continue);
         }
-        let mut worker = Worker::new(self.system, &self.seen);
-        while let Some(batch) = self.met.next_batch() {
-            if !self.met.merge(worker.expand_all(batch), &self.seen, &mut go_on) {
+        let mut worker = Worker::new(self.system, &self.visited);
+        while let Some(batch) = self.explored.next_batch() {
+            if !self.explored.merge(worker.expand_batch(batch), &self.visited, &mut should_continue)
+            {
                 break;
             }
         }
     }
 
-    fn on_threads(&mut self, threads: usize, go_on: &mut impl FnMut(&Met) -> bool) {
-        let Self { system, seen, met, .. } = self;
-        let (system, seen) = (*system, &*seen);
-        let (give, take) = mpsc::channel();
-        let (give_back, take_back) = mpsc::channel();
-        let take = Mutex::new(take);
+    fn run_parallel(
+        &mut self,
+        threads: usize,
+        should_continue: &mut impl FnMut(&ExploredSpace) -> bool,
+    ) {
+        let Self { system, visited, explored, .. } = self;
+        let (system, visited) = (*system, &*visited);
+        let (batch_tx, batch_rx) = mpsc::channel();
+        let (result_tx, result_rx) = mpsc::channel();
+        let batch_rx = Mutex::new(batch_rx);
         thread::scope(|scope| {
             for _ in 0..threads {
-                let (take, give_back) = (&take, give_back.clone());
-                scope.spawn(move || work(Worker::new(system, seen), take, &give_back));
+                let (batch_rx, result_tx) = (&batch_rx, result_tx.clone());
+                scope.spawn(move || run_worker(Worker::new(system, visited), batch_rx, &result_tx));
             }
-            let (mut given, mut done) = (0, 0);
-            let mut early = BTreeMap::new();
+            let (mut sent, mut merged) = (0, 0);
+            let mut out_of_order = BTreeMap::new();
             'all: loop {
-                while given - done < threads * AHEAD
-                    && let Some(batch) = met.next_batch()
+                while sent - merged < threads * BATCHES_IN_FLIGHT
+                    && let Some(batch) = explored.next_batch()
                 {
-                    give.send((given, batch)).expect(NO_PANIC);
-                    given += 1;
+                    batch_tx.send((sent, batch)).expect(NO_PANIC);
+                    sent += 1;
                 }
-                if given == done {
+                if sent == merged {
                     break;
                 }
-                let (number, successors) = take_back.recv().expect(NO_PANIC);
-                early.insert(number, successors.unwrap_or_else(|panic| resume_unwind(panic)));
-                while let Some(successors) = early.remove(&done) {
-                    done += 1;
-                    if !met.merge(successors, seen, go_on) {
+                let (batch_index, successors) = result_rx.recv().expect(NO_PANIC);
+                out_of_order
+                    .insert(batch_index, successors.unwrap_or_else(|panic| resume_unwind(panic)));
+                while let Some(successors) = out_of_order.remove(&merged) {
+                    merged += 1;
+                    if !explored.merge(successors, visited, should_continue) {
                         break 'all;
                     }
                 }
             }
-            // Without their channels the threads end.
-            drop((give, take_back));
+            // Closing the channels makes the workers exit.
+            drop((batch_tx, result_rx));
         });
     }
 
-    /// The way from a root to a state, with the round numbers that the servers really give.
+    /// Returns the root index and the steps that lead to `state`, with the servers' real round
+    /// numbers instead of the canonical ones.
     pub(super) fn trace(&self, state: u32) -> (usize, Vec<Step>) {
-        let (root, numbers) = self.met.graph.path(state);
-        let plain = System {
+        let (root, step_indices) = self.explored.graph.path(state);
+        let real_system = System {
             reductions: Reductions { rounds: false, ..self.system.reductions },
             ..*self.system
         };
-        let mut at = self.system.roots_with(self.extra).swap_remove(root.into());
-        let mut real = plain.roots_with(self.extra).swap_remove(root.into());
-        let mut steps = Vec::with_capacity(numbers.len());
-        for wanted in numbers {
-            let mut nexts = Vec::new();
-            self.system.steps(&at, |_, next| nexts.push(next));
-            at = nexts.swap_remove(wanted.into());
-            let is_wanted = |next: &State| self.system.tidied(next.clone()) == at;
+        let mut canonical = self.system.roots_with(self.extra).swap_remove(root.into());
+        let mut real = real_system.roots_with(self.extra).swap_remove(root.into());
+        let mut steps = Vec::with_capacity(step_indices.len());
+        for step_index in step_indices {
+            let mut successors = Vec::new();
+            self.system.steps(&canonical, |_, next| successors.push(next));
+            canonical = successors.swap_remove(step_index.into());
+            let is_equivalent = |next: &State| self.system.canonicalized(next.clone()) == canonical;
             let mut found = None;
-            plain.steps(&real, |step, next| {
-                if found.is_none() && is_wanted(&next) {
+            real_system.steps(&real, |step, next| {
+                if found.is_none() && is_equivalent(&next) {
                     found = Some((step, next));
                 }
             });
-            let (step, next) = found.expect("a step that was taken before");
+            let (step, next) = found.expect("the search took an equivalent step");
             steps.push(step);
             real = next;
         }
@@ -192,22 +205,22 @@ impl<'a> Search<'a> {
 
 const NO_PANIC: &str = "no thread has panicked";
 
-impl Met {
-    /// The depth of the last state that was expanded.
+impl ExploredSpace {
+    /// Returns the depth of the last expanded state.
     pub(super) fn depth(&self) -> u32 {
         if self.expanded == 0 { 0 } else { self.graph.depth(self.expanded - 1) }
     }
 
-    fn meet(&mut self, number: u32, state: Printed, fate: Fate) {
+    fn add_discovered(&mut self, index: u32, state: HashedState, status: StateStatus) {
         let mut state = Some(state);
-        match fate {
-            Fate::GoesOn => {}
-            Fate::Rests => self.graph.end(number),
-            Fate::Breaks(violation) => {
+        match status {
+            StateStatus::Active => {}
+            StateStatus::Quiescent => self.graph.mark_final(index),
+            StateStatus::Violating(violation) => {
                 state = None;
-                self.graph.end(number);
-                if !self.broken.iter().any(|(_, other)| other.law == violation.law) {
-                    self.broken.push((number, violation));
+                self.graph.mark_final(index);
+                if !self.violations.iter().any(|(_, other)| other.law == violation.law) {
+                    self.violations.push((index, violation));
                 }
             }
         }
@@ -215,124 +228,145 @@ impl Met {
     }
 
     fn next_batch(&mut self) -> Option<Batch> {
-        let count = self.frontier.len().min(BATCH);
+        let count = self.frontier.len().min(BATCH_SIZE);
         (count > 0).then(|| self.frontier.drain(..count).collect())
     }
 
-    /// Merges the successors of the next states. Returns whether to go on.
+    /// Merges the successors of the next states in index order. Returns whether to continue.
     fn merge(
         &mut self,
-        all: Vec<Successors>,
-        seen: &RwLock<Seen>,
-        go_on: &mut impl FnMut(&Self) -> bool,
+        results: Vec<Successors>,
+        visited: &RwLock<VisitedTable>,
+        should_continue: &mut impl FnMut(&Self) -> bool,
     ) -> bool {
-        for successors in all {
-            // Some may have been met since a thread called them new.
-            let new = |seen: &Seen| {
-                successors.children.iter().filter(|child| seen.get(child.print).is_none()).count()
+        for successors in results {
+            // Some states may have been inserted since the worker found them to be new.
+            let count_new = |visited: &VisitedTable| {
+                successors
+                    .transitions
+                    .iter()
+                    .filter(|child| visited.get(child.fingerprint).is_none())
+                    .count()
             };
-            let lacks_room = {
-                let seen = seen.read().expect(NO_PANIC);
-                seen.lacks_room(successors.new.len()) && seen.lacks_room(new(&seen))
+            let must_grow = {
+                let visited = visited.read().expect(NO_PANIC);
+                visited.must_grow(successors.new_states.len())
+                    && visited.must_grow(count_new(&visited))
             };
-            if lacks_room {
-                seen.write().expect(NO_PANIC).grow();
+            if must_grow {
+                visited.write().expect(NO_PANIC).grow();
             }
-            self.merge_one(successors, &seen.read().expect(NO_PANIC));
-            if !go_on(self) {
+            self.merge_one(successors, &visited.read().expect(NO_PANIC));
+            if !should_continue(self) {
                 return false;
             }
         }
         true
     }
 
-    fn merge_one(&mut self, Successors { children, new, reached }: Successors, seen: &Seen) {
-        let of = self.expanded;
+    fn merge_one(
+        &mut self,
+        Successors { transitions, new_states, coverage }: Successors,
+        visited: &VisitedTable,
+    ) {
+        let parent = self.expanded;
         self.expanded += 1;
         self.graph.expand_next();
-        self.reached.add(reached);
-        self.transitions += children.len() as u64;
-        let mut new = new.into_iter();
-        for Child { step, print, is_edge, is_new } in children {
-            let new = if is_new { new.next() } else { None };
-            let number = seen.get(print).unwrap_or_else(|| {
-                let number = self.graph.child(of, step);
-                seen.insert(print, number);
-                let (state, fate) = new.expect("a state that no thread knew");
-                self.meet(number, state, fate);
-                number
+        self.coverage.merge(coverage);
+        self.transitions += transitions.len() as u64;
+        let mut new_states = new_states.into_iter();
+        for Transition { step, fingerprint, is_edge, is_new } in transitions {
+            let new_states = if is_new { new_states.next() } else { None };
+            let index = visited.get(fingerprint).unwrap_or_else(|| {
+                let index = self.graph.add_child(parent, step);
+                visited.insert(fingerprint, index);
+                let (state, status) = new_states.expect("the worker returned the unvisited state");
+                self.add_discovered(index, state, status);
+                index
             });
             if is_edge {
-                self.graph.edge(number);
+                self.graph.add_edge(index);
             }
         }
     }
 }
 
-/// The loop of a thread: expands batches until there are no more, or nobody wants the results.
-fn work(
+/// The worker loop: expands batches until either channel is closed.
+fn run_worker(
     mut worker: Worker<'_>,
-    take: &Mutex<mpsc::Receiver<(usize, Batch)>>,
-    give_back: &mpsc::Sender<(usize, thread::Result<Vec<Successors>>)>,
+    batch_rx: &Mutex<mpsc::Receiver<(usize, Batch)>>,
+    result_tx: &mpsc::Sender<(usize, thread::Result<Vec<Successors>>)>,
 ) {
     loop {
-        let batch = take.lock().expect(NO_PANIC).recv();
-        let Ok((number, batch)) = batch else { break };
-        let found = catch_unwind(AssertUnwindSafe(|| worker.expand_all(batch)));
-        if give_back.send((number, found)).is_err() {
+        let batch = batch_rx.lock().expect(NO_PANIC).recv();
+        let Ok((batch_index, batch)) = batch else { break };
+        let result = catch_unwind(AssertUnwindSafe(|| worker.expand_batch(batch)));
+        if result_tx.send((batch_index, result)).is_err() {
             break;
         }
     }
 }
 
-/// Expands states, for one thread.
+/// Per-thread state for expanding batches.
 struct Worker<'a> {
     system: &'a System,
-    seen: &'a RwLock<Seen>,
-    shared: Shared,
+    visited: &'a RwLock<VisitedTable>,
+    interner: StateInterner,
     actions: Vec<Action>,
-    /// Fingerprints of the new states in this batch.
-    met: HashSet<u64>,
+    /// Fingerprints of the new states found in the current batch.
+    new_in_batch: HashSet<u64>,
 }
 
 impl<'a> Worker<'a> {
-    fn new(system: &'a System, seen: &'a RwLock<Seen>) -> Self {
-        let (shared, actions, met) = (Shared::default(), Vec::new(), HashSet::new());
-        Self { system, seen, shared, actions, met }
+    fn new(system: &'a System, visited: &'a RwLock<VisitedTable>) -> Self {
+        let (interner, actions, new_in_batch) =
+            (StateInterner::default(), Vec::new(), HashSet::new());
+        Self { system, visited, interner, actions, new_in_batch }
     }
 
-    /// The successors of these states. The states are dropped here, in the thread, since that takes
-    /// as long as making them.
-    fn expand_all(&mut self, batch: Batch) -> Vec<Successors> {
-        let seen = self.seen.read().expect(NO_PANIC);
-        self.met.clear();
-        let expand = |it: Option<Printed>| it.map(|it| self.expand(it, &seen)).unwrap_or_default();
+    /// Returns the successors of each state in `batch`. The states are dropped here, on the worker
+    /// thread, because dropping them takes as long as creating them.
+    fn expand_batch(&mut self, batch: Batch) -> Vec<Successors> {
+        let visited = self.visited.read().expect(NO_PANIC);
+        self.new_in_batch.clear();
+        let expand =
+            |it: Option<HashedState>| it.map(|it| self.expand(it, &visited)).unwrap_or_default();
         batch.into_iter().map(expand).collect()
     }
 
-    fn expand(&mut self, mut it: Printed, seen: &Seen) -> Successors {
-        let Self { system, shared, actions, met, .. } = self;
-        // Its successors then share servers and jobs with this thread's earlier states.
-        shared.share(&mut it);
+    fn expand(&mut self, mut parent: HashedState, visited: &VisitedTable) -> Successors {
+        let Self { system, interner, actions, new_in_batch, .. } = self;
+        // Intern the parent so that its successors share servers and jobs with this thread's
+        // earlier states.
+        interner.intern(&mut parent);
         let mut successors = Successors::default();
-        let state = &it.state;
-        let mut number = 0;
-        system.steps_by(state, actions, |Step { within, action, then, .. }, next| {
-            for action in [within, Some(action), then].into_iter().flatten() {
-                successors.reached.note(&action, &state.world);
-            }
-            let is_edge = (next.faults, next.losses) == (state.faults, state.losses);
-            let mut next = it.next(next);
-            let print = next.print();
-            let is_new = seen.get(print).is_none() && met.insert(print);
-            if is_new {
-                let fate = fate(&next.state);
-                shared.share(&mut next);
-                successors.new.push((next, fate));
-            }
-            successors.children.push(Child { step: number, print, is_edge, is_new });
-            number += 1;
-        });
+        let state = &parent.state;
+        let mut step_index = 0;
+        system.steps_with_buffer(
+            state,
+            actions,
+            |Step { crash: within, action, then, .. }, next| {
+                for action in [within, Some(action), then].into_iter().flatten() {
+                    successors.coverage.record(&action, &state.world);
+                }
+                let is_edge = (next.faults, next.losses) == (state.faults, state.losses);
+                let mut next = parent.successor(next);
+                let fingerprint = next.fingerprint();
+                let is_new = visited.get(fingerprint).is_none() && new_in_batch.insert(fingerprint);
+                if is_new {
+                    let status = classify(&next.state);
+                    interner.intern(&mut next);
+                    successors.new_states.push((next, status));
+                }
+                successors.transitions.push(Transition {
+                    step: step_index,
+                    fingerprint,
+                    is_edge,
+                    is_new,
+                });
+                step_index += 1;
+            },
+        );
         successors
     }
 }
@@ -344,25 +378,31 @@ mod tests {
     use crate::systems::{Rules, SharedQueueSettings, wrap_as_registered};
     use crate::verify::check::timeless;
 
-    /// The number of states doesn't depend on who has written a protocol.
+    /// A user-defined protocol has the same state space as the built-in protocol that it wraps.
     #[test]
-    fn a_protocol_that_overrides_every_method_has_the_same_states() {
-        let shipped = timeless(Rules::SharedQueue(SharedQueueSettings::default()));
-        let [known, own] = [shipped, wrap_as_registered(shipped)].map(|rules| {
-            let (servers, faxes, services, room, faults, losses) = (1, 1, false, 2, 1, 0);
-            let reductions = Reductions::ALL;
-            let system =
-                System { rules, servers, faxes, services, room, faults, losses, reductions };
-            let mut search = Search::new(&system, ExtraFaults::default());
-            search.run(1, |_| true);
-            (search.met.graph.len(), search.met.transitions, search.met.broken.len())
-        });
-        assert!(known.0 > 100, "there is something to compare");
-        assert_eq!(own, known);
+    fn wrapped_protocol_has_same_state_space() {
+        let built_in = timeless(Rules::SharedQueue(SharedQueueSettings::default()));
+        let [built_in_counts, wrapped_counts] =
+            [built_in, wrap_as_registered(built_in)].map(|rules| {
+                let (servers, faxes, services, room, faults, losses) = (1, 1, false, 2, 1, 0);
+                let reductions = Reductions::ALL;
+                let system =
+                    System { rules, servers, faxes, services, room, faults, losses, reductions };
+                let mut search = Search::new(&system, ExtraFaults::default());
+                search.run(1, |_| true);
+                (
+                    search.explored.graph.len(),
+                    search.explored.transitions,
+                    search.explored.violations.len(),
+                )
+            });
+        assert!(built_in_counts.0 > 100, "the state space is not trivial");
+        assert_eq!(wrapped_counts, built_in_counts);
     }
 
-    /// Despite all reductions, each state can be reached step by step with the real round numbers. That fails if a server compares
-    /// its own rounds with a peer's, as owners and mirrors are the most likely to.
+    /// Despite all reductions, every state must be reachable with the real round numbers. This
+    /// fails if a server compares its own round numbers with a peer's, which is most likely between
+    /// owners and mirrors.
     #[test]
     fn every_state_can_be_traced() {
         for (copies, faults, losses, stride) in [(1, 1, 2, 23), (2, 2, 0, 101)] {
@@ -373,9 +413,9 @@ mod tests {
                 System { rules, servers, faxes, services, room, faults, losses, reductions };
             let mut search = Search::new(&system, ExtraFaults::default());
             search.run(1, |_| true);
-            for state in (0..search.met.graph.len() as u32).step_by(stride) {
+            for state in (0..search.explored.graph.len() as u32).step_by(stride) {
                 let (_, steps) = search.trace(state);
-                assert_eq!(steps.len() as u32, search.met.graph.depth(state));
+                assert_eq!(steps.len() as u32, search.explored.graph.depth(state));
             }
         }
     }

@@ -1,8 +1,8 @@
-//! The system that is checked: a few real servers, their initial states, and everything that can
-//! happen next in a state.
+//! The transition system under test: a few real servers, their initial states and the steps enabled
+//! in each state.
 //!
-//! How much may go wrong is two numbers: one for faults of all kinds, one for losses of all kinds.
-//! Only this module decides which actions cost a fault or a loss.
+//! Two budgets bound the search: one for faults of all kinds and one for losses of all kinds. This
+//! module alone decides which budget an action consumes.
 
 use std::collections::HashMap;
 use std::fmt;
@@ -10,84 +10,88 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::fingerprint::Fingerprint;
+use super::fingerprint::FingerprintHasher;
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{CallEnd, Input, JobOptions, Node, Output, Timer};
 use crate::systems::Rules;
 use crate::verify::invariants;
-use crate::verify::log::{Line, Taken};
+use crate::verify::log::{ActionLine, ChosenAction};
 use crate::verify::world::{
-    Action, Before, Budget, Client, Job, Kind, Offered, Parcel, Setting, Site, State as Runs, World,
+    Action, ActionKind, Budget, ClientState, CrashPoint, Job, JobSpec, Payload, RunState as Runs,
+    Setting, Site, World,
 };
 
-/// The size of a system, and how much may go wrong in it.
+/// The size of the system to check, and its fault and loss budgets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct System {
-    /// The rules of all servers. Each server must decide for itself: no dispatcher decides for all.
+    /// The protocol that all servers run. It must be decentralized: a central dispatcher is not
+    /// supported.
     pub rules: Rules,
-    /// Servers, each with a terminal.
+    /// The number of servers. Each has one client.
     pub servers: u32,
-    /// The number of faxes, of one page each. The search covers every mix of sent and received
-    /// faxes at all servers, and one document for several receivers. All are sent to one number. If there are several, it covers
-    /// servers with one line and with two.
+    /// The number of one-page faxes. The search covers every mix of outgoing and incoming faxes
+    /// across the servers, including one document sent to several recipients. All outgoing faxes go
+    /// to the same number. With more than one fax, it covers servers with one line and with two.
     pub faxes: u32,
-    /// The mixes also have deferred faxes and documents between terminals, both with priority and
-    /// an expiry.
+    /// Whether the mixes also include deferred and internal (client-to-client) faxes, both with a
+    /// priority and an expiry time.
     pub services: bool,
-    /// Pages that each storage holds.
+    /// The capacity of each disk, in pages.
     pub room: u32,
-    /// How many times a server or a part of one may fail.
+    /// The maximum number of failures of servers and their parts.
     pub faults: u8,
-    /// How many messages, documents and calls may be lost, and how many messages may come twice.
+    /// The maximum combined number of lost messages, broken transfers, failed calls and duplicated
+    /// messages.
     pub losses: u8,
-    /// State-space reductions that are made.
+    /// The state-space reductions to apply.
     pub reductions: Reductions,
 }
 
-/// Kinds of faults that a search has only on request.
+/// Optional kinds of faults, all disabled by default.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ExtraFaults {
-    /// Servers also stop within steps: before any of their outputs.
+    /// Servers can also crash in the middle of a step, before any one of their outputs.
     pub stops_within_steps: bool,
-    /// Servers also freeze, and continue later with their memory.
+    /// Servers can also freeze and later resume with their volatile state intact.
     pub pauses: bool,
 }
 
-/// These rules with equal spans: a search has no clock, and states must not differ in spans alone.
+/// Returns `rules` with all durations made equal. A search has no clock, and states must not differ
+/// in durations alone.
 pub fn timeless(rules: Rules) -> Rules {
     rules.timeless()
 }
 
-/// State-space reductions that change no verdict. The code in `world` gives the reason for each.
+/// State-space reductions that preserve every verdict. The `world` module justifies each of them.
 ///
-/// These would save too little, or cost more than they save:
-/// - To stop once every job is over, and to let only servers with something to do fail: less than a
-///   tenth.
-/// - To skip a world that was met before with as many faults and losses left, or more: 3 to 5 % of
-///   the states.
-/// - Partial-order reduction (steps of different servers in one order only): where nothing more may
-///   go wrong, 2 to 4 % fewer states in twice the time, since no step says beforehand what it will
-///   send.
-/// - Confluence (a step that can as well come before all others): it would leave a fifth of the
-///   states, but finding such a step takes a look at everything that can happen without it.
-/// - Bisimulation (states with the same future): where nothing more may go wrong, it would merge
-///   half of the states. But these differ in many small things, and the three most frequent were 4
-///   to 9 % of the states.
-/// - To skip a timer that leads back to the same state by steps without an alternative: 2 %.
-/// - To reuse the result of an action where all that it reads is the same as in another state: a
-///   quarter of the time with one thread and an eighth with two, but actions would have a second
-///   implementation.
-#[expect(clippy::struct_excessive_bools, reason = "each is made use of or not")]
+/// The following reductions are omitted because they save too little, or cost more than they save:
+/// - Stopping once every job has finished, and failing only servers that have work: saves less than
+///   10 %.
+/// - Skipping a world already visited with at least as much budget left: saves 3 to 5 % of the
+///   states.
+/// - Partial-order reduction (exploring one order of steps on different servers): with the budgets
+///   exhausted, 2 to 4 % fewer states in twice the time, because a step's messages are not known in
+///   advance.
+/// - Confluence (prioritizing a step that commutes with all others): would leave a fifth of the
+///   states, but finding such a step requires exploring everything that can happen without it.
+/// - Bisimulation (merging states with the same future): with the budgets exhausted, would merge
+///   half of the states. But they differ in many small ways, and the three most frequent
+///   differences account for only 4 to 9 % of the states.
+/// - Skipping a timer that leads deterministically back to the same state: saves 2 %.
+/// - Memoizing an action on the data that it reads: saves a quarter of the time with one thread and
+///   an eighth with two, but needs a second implementation of the actions.
+#[expect(clippy::struct_excessive_bools, reason = "the reductions are independent switches")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reductions {
-    /// Renumbers rounds, in their order.
+    /// Renumbers rounds canonically, preserving their order.
     pub rounds: bool,
-    /// Delivers at once the messages that change nothing, whenever they come.
+    /// Immediately delivers no-op messages, which have no effect whenever they arrive.
     pub idle: bool,
-    /// Forgets what can't matter any more.
+    /// Dead-variable reduction: clears state that can no longer affect behaviour.
     pub dead: bool,
-    /// Exchanges servers that differ only in their names.
+    /// Symmetry reduction: swaps servers that differ only in their IDs.
+    #[doc(alias = "symmetry")]
     pub exchange: bool,
 }
 
@@ -96,138 +100,143 @@ impl Reductions {
     pub const ALL: Self = Self { rounds: true, idle: true, dead: true, exchange: true };
     /// No reductions.
     pub const NONE: Self = Self { rounds: false, idle: false, dead: false, exchange: false };
-    /// For logs, which have the real round numbers.
-    pub(in crate::verify) const OF_LOGS: Self = Self { idle: true, ..Self::NONE };
+    /// The reductions for replay logs, which contain the real round numbers.
+    pub(in crate::verify) const FOR_REPLAY: Self = Self { idle: true, ..Self::NONE };
 
-    /// Gives equivalent worlds the same form.
-    pub(in crate::verify) fn tidy(self, world: &mut World) {
-        // A heartbeat comes in the step that sends it, or not at all.
+    /// Reduces `world` to the canonical form shared by all equivalent worlds.
+    pub(in crate::verify) fn canonicalize(self, world: &mut World) {
+        // A heartbeat is delivered in the step that sends it, or not at all.
         world.drop_heartbeats();
-        world.put_in_order();
+        world.sort_and_dedup();
         if self.idle {
-            world.deliver_idle_messages();
+            world.deliver_noop_messages();
         }
         if self.dead {
             world.forget_dead_variables();
         }
         if self.rounds {
-            world.number_rounds_anew();
+            world.renumber_rounds();
         }
         if self.exchange {
-            world.put_servers_in_order();
+            world.reduce_symmetry();
         }
     }
 }
 
-/// A world, and how much may still go wrong in it.
+/// A search state: a world and its remaining fault and loss budgets.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
-    /// The servers, what is on its way between them, and the ledger of jobs.
+    /// The servers, the messages and transfers in flight, and the job ledger.
     pub world: World,
-    /// Faults that may still come.
+    /// The remaining fault budget.
     pub faults: u8,
-    /// Losses that may still come.
+    /// The remaining loss budget.
     pub losses: u8,
 }
 
-/// An action, with the random choices that servers make in it.
+/// A transition: an action and the random choices that servers make during it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// A server that stops within the last action of the step.
-    pub(super) within: Option<Action>,
-    /// What happens.
+    /// A crash in the middle of the step's last action.
+    pub(super) crash: Option<Action>,
+    /// The action that is applied first.
     pub action: Action,
-    /// A second action in the same step: the delivery of a heartbeat, or the first one of a message
-    /// that comes twice.
+    /// A second action in the same step: the delivery of a heartbeat, or of the first copy of a
+    /// duplicated message.
     pub then: Option<Action>,
-    /// The possibility that was taken at each random choice.
+    /// The option selected at each random choice.
     pub choices: Vec<u32>,
 }
 
 impl Step {
-    /// The actions, one after the other. (Nobody chooses when a message is doubled.)
-    pub fn taken(&self) -> impl Iterator<Item = Taken> {
+    /// Returns the step's actions in order. The random choices belong to the last action;
+    /// duplicating a message involves none.
+    pub fn actions(&self) -> impl Iterator<Item = ChosenAction> {
         let choices = self.choices.clone();
-        let (before, last) = match self.then {
+        let (first, last) = match self.then {
             None => (None, self.action),
             Some(then) => (Some(self.action), then),
         };
-        let before = before.into_iter().chain(self.within).map(Taken::plain);
-        before.chain([Taken { action: last, choices }])
+        let first = first.into_iter().chain(self.crash).map(ChosenAction::plain);
+        first.chain([ChosenAction { action: last, choices }])
     }
 }
 
 impl fmt::Display for Step {
-    /// The actions as logs have them, one a line.
+    /// Formats the actions as in a replay log, one per line.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (number, taken) in self.taken().enumerate() {
-            let gap = if number == 0 { "" } else { "\n" };
-            write!(f, "{gap}{}", Line::of(&taken))?;
+        for (index, entry) in self.actions().enumerate() {
+            let separator = if index == 0 { "" } else { "\n" };
+            write!(f, "{separator}{}", ActionLine::from_action(&entry))?;
         }
         Ok(())
     }
 }
 
-/// Where a fax comes from, where it goes, and how it is handled.
+/// The source, destination and handling of a fax in the workload.
 #[derive(Clone, Copy, Debug)]
-enum Fax {
-    /// From a terminal to a facsimile.
-    Sent,
-    /// The same document as the fax before, which is sent as well.
-    Again,
-    /// From a facsimile to a terminal.
-    Received,
-    /// From a terminal to a facsimile, with priority, a time to send it and an expiry.
+enum FaxKind {
+    /// From a client to a remote fax machine.
+    Outgoing,
+    /// Outgoing, with the same document as the preceding outgoing fax.
+    SameDocument,
+    /// From a remote fax machine to a client.
+    Incoming,
+    /// Outgoing, with a priority, a send time and an expiry time.
     Deferred,
-    /// From a terminal to a terminal, handled like a deferred one.
+    /// From one client to another, handled like a deferred fax.
     Internal,
 }
 
-/// What a step uses up.
+/// The budget that a step consumes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Cost {
-    Nothing,
+enum StepCost {
+    Free,
     Fault,
     Loss,
 }
 
 impl System {
-    /// The mixes of faxes, each of which gives an initial state. Servers are alike, so that each
-    /// fax is at a server that has one already, or at the first that has none.
+    /// Returns one configuration for each mix of faxes; each gives an initial state. Servers are
+    /// interchangeable, so each fax is placed either at a server that already has one or at the
+    /// first server without one.
     pub fn settings(&self) -> Vec<Setting> {
-        let all = [Fax::Sent, Fax::Received, Fax::Deferred, Fax::Internal];
-        let kinds = if self.services { &all[..] } else { &all[..2] };
-        let mut mixes: Vec<Vec<(u32, Fax)>> = vec![Vec::new()];
+        let all_kinds =
+            [FaxKind::Outgoing, FaxKind::Incoming, FaxKind::Deferred, FaxKind::Internal];
+        let kinds = if self.services { &all_kinds[..] } else { &all_kinds[..2] };
+        let mut mixes: Vec<Vec<(u32, FaxKind)>> = vec![Vec::new()];
         for _ in 0..self.faxes {
             mixes = mixes
                 .into_iter()
                 .flat_map(|mix| {
-                    let next = mix.iter().map(|&(home, _)| home + 1).max().unwrap_or(0);
-                    let homes = 0..(next + 1).min(self.servers);
+                    let first_unused = mix.iter().map(|&(home, _)| home + 1).max().unwrap_or(0);
+                    let homes = 0..(first_unused + 1).min(self.servers);
                     let faxes = homes.flat_map(|home| kinds.iter().map(move |&kind| (home, kind)));
-                    let again = mix.last().filter(|(_, fax)| matches!(fax, Fax::Sent | Fax::Again));
+                    let repeatable = mix.last().filter(|(_, fax)| {
+                        matches!(fax, FaxKind::Outgoing | FaxKind::SameDocument)
+                    });
                     faxes
-                        .chain(again.map(|&(home, _)| (home, Fax::Again)))
+                        .chain(repeatable.map(|&(home, _)| (home, FaxKind::SameDocument)))
                         .map(move |fax| mix.iter().copied().chain([fax]).collect())
                         .collect::<Vec<_>>()
                 })
                 .collect();
         }
         let lines = 1..=self.faxes.min(2);
-        let with = |lines| mixes.iter().map(move |mix| self.setting(mix, lines));
-        lines.flat_map(with).collect()
+        let with_lines = |lines| mixes.iter().map(move |mix| self.setting(mix, lines));
+        lines.flat_map(with_lines).collect()
     }
 
-    fn setting(&self, mix: &[(u32, Fax)], lines: u32) -> Setting {
+    fn setting(&self, mix: &[(u32, FaxKind)], lines: u32) -> Setting {
         let urgent = JobOptions { priority: 0, deferred: true, expires: true };
-        let offered = |&(home, fax): &(u32, Fax)| {
+        let job_spec = |&(home, fax): &(u32, FaxKind)| {
             let terminal = TerminalId(home);
             match fax {
-                Fax::Sent => Offered::Outgoing(terminal, 1, JobOptions::PLAIN),
-                Fax::Again => Offered::Again(terminal, 1, JobOptions::PLAIN),
-                Fax::Received => Offered::Incoming(terminal, 1),
-                Fax::Deferred => Offered::Outgoing(terminal, 1, urgent),
-                Fax::Internal => Offered::Internal(terminal, 1, urgent),
+                FaxKind::Outgoing => JobSpec::Outgoing(terminal, 1, JobOptions::PLAIN),
+                FaxKind::SameDocument => JobSpec::Again(terminal, 1, JobOptions::PLAIN),
+                FaxKind::Incoming => JobSpec::Incoming(terminal, 1),
+                FaxKind::Deferred => JobSpec::Outgoing(terminal, 1, urgent),
+                FaxKind::Internal => JobSpec::Internal(terminal, 1, urgent),
             }
         };
         Setting {
@@ -236,7 +245,7 @@ impl System {
             lines,
             room: self.room,
             attempts: 2,
-            jobs: mix.iter().map(offered).collect(),
+            jobs: mix.iter().map(job_spec).collect(),
             budget: Budget {
                 losses: self.losses.into(),
                 doubles: self.losses.into(),
@@ -248,140 +257,147 @@ impl System {
         }
     }
 
-    /// The initial states, one for each mix.
+    /// Returns the initial states, one for each mix of faxes.
     pub fn roots(&self) -> Vec<State> {
-        let begin = |setting: &Setting| {
+        let initial_state = |setting: &Setting| {
             let (faults, losses) = (self.faults, self.losses);
-            self.tidied(State { world: World::new(setting), faults, losses })
+            self.canonicalized(State { world: World::new(setting), faults, losses })
         };
-        self.settings().iter().map(begin).collect()
+        self.settings().iter().map(initial_state).collect()
     }
 
-    /// As [`System::roots`], with these faults in what follows.
+    /// Like [`System::roots`], with the `extra` faults enabled.
     pub(super) fn roots_with(&self, extra: ExtraFaults) -> Vec<State> {
         let mut roots = self.roots();
         for root in &mut roots {
             if extra.stops_within_steps {
-                root.world.have_stops_within();
+                root.world.enable_mid_step_crashes();
             }
             if extra.pauses {
-                root.world.have_pauses();
+                root.world.enable_pauses();
             }
         }
         roots
     }
 
-    /// Whether an initial state has servers that can be exchanged.
-    pub(super) fn exchanges_servers(&self, extra: ExtraFaults) -> bool {
+    /// Returns whether symmetry reduction applies to any initial state.
+    pub(super) fn uses_symmetry(&self, extra: ExtraFaults) -> bool {
         self.reductions.exchange
-            && self.roots_with(extra).iter().any(|root| root.world.twin().is_some())
+            && self.roots_with(extra).iter().any(|root| root.world.with_servers_swapped().is_some())
     }
 
-    /// The reduced form of a state, which all equivalent states have.
-    pub(super) fn tidied(&self, mut state: State) -> State {
-        // `State` counts the faults and losses that may still come. The world's budget only says
-        // which kinds can.
-        state.world.forget_budget();
+    /// Returns the canonical form of `state`, which all equivalent states share.
+    pub(super) fn canonicalized(&self, mut state: State) -> State {
+        // `State` counts the remaining faults and losses. The world's own budget only determines
+        // which kinds are possible.
+        state.world.normalize_budget();
         if state.faults == 0 {
-            let losses_alone =
+            let losses_only =
                 Budget { stops: 0, deaths: 0, failures: 0, storages: 0, ..state.world.budget() };
-            state.world.allow(losses_alone);
+            state.world.set_budget(losses_only);
         }
-        self.reductions.tidy(&mut state.world);
+        self.reductions.canonicalize(&mut state.world);
         state
     }
 
-    /// Everything that can happen next, in an order that depends on the state alone.
-    pub fn steps(&self, state: &State, each: impl FnMut(Step, State)) {
-        self.steps_by(state, &mut Vec::new(), each);
+    /// Calls `visit` with every enabled step and its successor state, in an order that depends only
+    /// on `state`.
+    pub fn steps(&self, state: &State, visit: impl FnMut(Step, State)) {
+        self.steps_with_buffer(state, &mut Vec::new(), visit);
     }
 
-    /// As [`System::steps`], with a buffer for actions that is used again.
-    pub(super) fn steps_by(
+    /// Like [`System::steps`], reusing `actions` as a scratch buffer.
+    pub(super) fn steps_with_buffer(
         &self,
         state: &State,
         actions: &mut Vec<Action>,
-        mut each: impl FnMut(Step, State),
+        mut visit: impl FnMut(Step, State),
     ) {
         state.world.enabled_into(actions);
-        let is_due = self.heartbeats(state, &mut each);
-        let pace = Pace::of(&state.world, actions, is_due);
+        let heartbeat_is_due = self.visit_heartbeats(state, &mut visit);
+        let pending = PendingWork::new(&state.world, actions, heartbeat_is_due);
         for &action in actions.iter() {
-            let Some((faults, losses)) = left(state, &action, &pace) else { continue };
-            let left = (faults, losses);
+            let Some((faults, losses)) = remaining_budgets(state, &action, &pending) else {
+                continue;
+            };
+            let budgets = (faults, losses);
             match action {
-                // (What a server does about the first of two is no other than about one.)
-                Action::Double(mail) => {
-                    let then = Some(Action::Deliver(mail));
-                    self.step(&state.world, left, (None, action, then), &mut each);
+                // No mid-step crashes here: a server handles the first copy exactly as it handles a
+                // single message.
+                Action::Double(envelope) => {
+                    let then = Some(Action::Deliver(envelope));
+                    self.visit_step(&state.world, budgets, (None, action, then), &mut visit);
                 }
-                _ => self.step_and_stops(&state.world, left, (action, None), &mut each),
+                _ => self.visit_step_and_crashes(&state.world, budgets, (action, None), &mut visit),
             }
         }
     }
 
-    /// One action, and the same with a server that stops within it, if the search has that.
-    fn step_and_stops(
+    /// Visits the step itself and, if mid-step crashes are enabled, one variant for each crash
+    /// point.
+    fn visit_step_and_crashes(
         &self,
         world: &World,
         (faults, losses): (u8, u8),
         (action, then): (Action, Option<Action>),
-        each: &mut impl FnMut(Step, State),
+        visit: &mut impl FnMut(Step, State),
     ) {
-        self.step(world, (faults, losses), (None, action, then), each);
-        if let Some(faults) = faults.checked_sub(1).filter(|_| world.has_stops_within()) {
-            for within in places_to_stop(world, action, then) {
-                self.step(world, (faults, losses), (Some(within), action, then), each);
+        self.visit_step(world, (faults, losses), (None, action, then), visit);
+        if let Some(faults) = faults.checked_sub(1).filter(|_| world.allows_mid_step_crashes()) {
+            for crash in crash_points(world, action, then) {
+                self.visit_step(world, (faults, losses), (Some(crash), action, then), visit);
             }
         }
     }
 
-    /// One action, with all results of its random choices.
-    fn step(
+    /// Visits one step for every combination of its random choices.
+    fn visit_step(
         &self,
         world: &World,
         (faults, losses): (u8, u8),
-        (within, action, then): (Option<Action>, Action, Option<Action>),
-        each: &mut impl FnMut(Step, State),
+        (crash, action, then): (Option<Action>, Action, Option<Action>),
+        visit: &mut impl FnMut(Step, State),
     ) {
-        let mut choices = Choices::default();
+        let mut choices = ChoiceEnumerator::default();
         loop {
-            let world = happen(world, (within, action, then), |_, _, _| {}, &mut choices);
-            let next = self.tidied(State { world, faults, losses });
-            let step = Step { within, action, then, choices: choices.taken.clone() };
-            // The next step may depend on names, so that the state can't stand for its twin: both
-            // follow.
+            let world = apply_step(world, (crash, action, then), |_, _, _| {}, &mut choices);
+            let next = self.canonicalized(State { world, faults, losses });
+            let step = Step { crash, action, then, choices: choices.selected.clone() };
+            // If the next step may depend on server IDs, this state cannot represent its symmetric
+            // counterpart, so visit both.
             if self.reductions.exchange
                 && next.world.depends_on_names()
-                && let Some(world) = next.world.twin()
+                && let Some(world) = next.world.with_servers_swapped()
             {
-                each(step.clone(), State { world, faults, losses });
+                visit(step.clone(), State { world, faults, losses });
             }
-            each(step, next);
-            if !choices.next() {
+            visit(step, next);
+            if !choices.advance() {
                 break;
             }
         }
     }
 
-    /// The heartbeats that change something at their receivers. Returns whether there are any.
-    fn heartbeats(&self, state: &State, each: &mut impl FnMut(Step, State)) -> bool {
+    /// Visits the delivery of each heartbeat that would affect its receiver. Returns whether there
+    /// are any.
+    fn visit_heartbeats(&self, state: &State, visit: &mut impl FnMut(Step, State)) -> bool {
         let State { world, faults, losses } = state;
-        let heeded = world.heeded_heartbeats();
-        for &mail in &heeded {
-            if let Node::Server(from) = mail.from {
+        let effective = world.effective_heartbeats();
+        for &envelope in &effective {
+            if let Node::Server(from) = envelope.from {
                 let (action, then) =
-                    (Action::Elapse(from, Timer::Heartbeat), Action::Deliver(mail));
-                self.step_and_stops(world, (*faults, *losses), (action, Some(then)), each);
+                    (Action::Elapse(from, Timer::Heartbeat), Action::Deliver(envelope));
+                self.visit_step_and_crashes(world, (*faults, *losses), (action, Some(then)), visit);
             }
         }
-        !heeded.is_empty()
+        !effective.is_empty()
     }
 
-    /// Whether everything is over: nothing is broken, every job is settled and nothing is left behind.
-    pub fn is_at_rest(state: &State) -> bool {
+    /// Returns whether `state` is quiescent: all repairable faults are repaired, every job is
+    /// settled and no resources are leaked.
+    pub fn is_quiescent(state: &State) -> bool {
         let world = &state.world;
-        let well = |site: &Arc<Site>| match site.state {
+        let is_healthy_or_gone = |site: &Arc<Site>| match site.state {
             Runs::Up => {
                 site.station.unit_works
                     && site.imaging_works
@@ -393,111 +409,114 @@ impl System {
             Runs::Gone => true,
         };
         let is_paused = |id: usize| world.is_paused(id.into());
-        world.sites().iter().all(well)
+        world.sites().iter().all(is_healthy_or_gone)
             && !(0..world.sites().len()).any(is_paused)
-            && invariants::at_rest(world).is_ok()
+            && invariants::check_quiescent(world).is_ok()
     }
 }
 
-/// What a step makes of a world. `watch` sees the steps of servers in its last action.
-fn happen(
+/// Returns the world after a step. `observer` sees the server steps within the last action.
+fn apply_step(
     world: &World,
-    (within, action, then): (Option<Action>, Action, Option<Action>),
-    watch: impl FnMut(ServerId, &Input, &[Output]),
-    choices: &mut Choices,
+    (crash, action, then): (Option<Action>, Action, Option<Action>),
+    observer: impl FnMut(ServerId, &Input, &[Output]),
+    choices: &mut ChoiceEnumerator,
 ) -> World {
     let mut world = world.clone();
     if then.is_some() {
-        world.apply_choosing(&action, |n| choices.take(n));
+        world.apply_choosing(&action, |n| choices.choose(n));
     }
-    if let Some(within) = within {
-        world.apply(&within);
-        world.forget_budget();
+    if let Some(crash) = crash {
+        world.apply(&crash);
+        world.normalize_budget();
     }
-    world.apply_with(&then.unwrap_or(action), watch, |n| choices.take(n));
+    world.apply_with(&then.unwrap_or(action), observer, |n| choices.choose(n));
     world
 }
 
-/// The places in a step at which a server can stop and leave something else behind than if it had stopped before the step
-/// or after it: between a document and the journal, and before each output that somebody else notices.
-fn places_to_stop(world: &World, action: Action, then: Option<Action>) -> Vec<Action> {
-    let mut places = Vec::new();
+/// Returns the points in a step at which a crash has a different effect from a crash before or
+/// after the step: between storing a document and journaling it, and before each externally visible
+/// output.
+fn crash_points(world: &World, action: Action, then: Option<Action>) -> Vec<Action> {
+    let mut points = Vec::new();
     let receiver = match action {
         Action::Arrive(job) => match world.job(job).sender() {
-            Some(Client::Sends(to)) => Some(to),
+            Some(ClientState::Sends(to)) => Some(to),
             _ => None,
         },
-        Action::Carry(tie) => Some(tie.to),
+        Action::Carry(key) => Some(key.to),
         _ => None,
     };
-    places.extend(receiver.map(|to| Action::StopWithin(to, Before::Input)));
-    let mut choices = Choices::default();
+    points.extend(receiver.map(|to| Action::StopWithin(to, CrashPoint::Input)));
+    let mut choices = ChoiceEnumerator::default();
     loop {
-        let mut done: SmallVec<[u32; 4]> = world.sites().iter().map(|_| 0).collect();
-        let watch = |server: ServerId, _: &Input, outputs: &[Output]| {
-            let number = &mut done[server.index()];
-            let mut may_stop_before = |number: u32| {
-                let place = Action::StopWithin(server, Before::Output(number));
-                if !places.contains(&place) {
-                    places.push(place);
+        let mut output_counts: SmallVec<[u32; 4]> = world.sites().iter().map(|_| 0).collect();
+        let observer = |server: ServerId, _: &Input, outputs: &[Output]| {
+            let number = &mut output_counts[server.index()];
+            let mut add_point_before = |number: u32| {
+                let point = Action::StopWithin(server, CrashPoint::Output(number));
+                if !points.contains(&point) {
+                    points.push(point);
                 }
             };
             for output in outputs {
                 *number += 1;
                 if output.is_externally_visible() {
-                    may_stop_before(*number);
+                    add_point_before(*number);
                 }
             }
             if outputs.iter().any(|output| matches!(output, Output::Accept(_))) {
-                may_stop_before(*number + 1);
+                add_point_before(*number + 1);
             }
         };
-        happen(world, (None, action, then), watch, &mut choices);
-        if !choices.next() {
-            return places;
+        apply_step(world, (None, action, then), observer, &mut choices);
+        if !choices.advance() {
+            return points;
         }
     }
 }
 
-/// How many faults and losses are left after `action`; `None` where it can't happen.
-fn left(state: &State, action: &Action, pace: &Pace) -> Option<(u8, u8)> {
+/// Returns the fault and loss budgets left after `action`, or `None` if the action is not explored
+/// in `state`.
+fn remaining_budgets(state: &State, action: &Action, pending: &PendingWork) -> Option<(u8, u8)> {
     let State { world, faults, losses } = state;
-    // `heartbeats` has these.
-    if world.is_prompt_heartbeat(action) {
+    // `visit_heartbeats` covers these actions.
+    if world.is_instant_heartbeat(action) {
         return None;
     }
-    match cost(world, action, pace) {
-        Cost::Nothing => Some((*faults, *losses)),
-        Cost::Fault => Some((faults.checked_sub(1)?, *losses)),
-        Cost::Loss => Some((*faults, losses.checked_sub(1)?)),
+    match cost(world, action, pending) {
+        StepCost::Free => Some((*faults, *losses)),
+        StepCost::Fault => Some((faults.checked_sub(1)?, *losses)),
+        StepCost::Loss => Some((*faults, losses.checked_sub(1)?)),
     }
 }
 
-/// What an action uses up.
-fn cost(world: &World, action: &Action, pace: &Pace) -> Cost {
+/// Returns the budget that `action` consumes.
+fn cost(world: &World, action: &Action, pending: &PendingWork) -> StepCost {
     match *action {
-        // The peer runs, and its heartbeats are missing: the connection between the two is broken.
-        Action::Elapse(_, Timer::Silence(peer)) if world.is_responsive(peer) => Cost::Fault,
-        // Something quicker should have come before, and is late or lost.
-        _ if is_slow(action) && pace.is_overtaken_by(action) => Cost::Loss,
-        // A facsimile that is kept waiting hangs up in the end.
-        Action::Hang(_) => Cost::Nothing,
-        // And so does a server whose call to another can't go on.
-        Action::Break(tie) => {
-            let goes_on = [Action::Begin(tie), Action::Pass(tie), Action::Carry(tie)];
-            let in_call = world.transfers().iter().any(|it| it.tie == tie && it.in_call);
-            let goes_on = goes_on.iter().any(|action| world.fits(action));
-            if in_call && !goes_on { Cost::Nothing } else { Cost::Loss }
+        // The peer is up but its heartbeats are missing, so the link between the two servers has
+        // failed.
+        Action::Elapse(_, Timer::Silence(peer)) if world.is_responsive(peer) => StepCost::Fault,
+        // A faster action should have come first, so it counts as delayed or lost.
+        _ if is_slow(action) && pending.is_overtaken_by(action) => StepCost::Loss,
+        // A caller that is kept waiting eventually hangs up.
+        Action::Hang(_) => StepCost::Free,
+        // A server likewise hangs up a call to a peer that cannot make progress.
+        Action::Break(key) => {
+            let can_progress = [Action::Begin(key), Action::Pass(key), Action::Carry(key)];
+            let in_call = world.transfers().iter().any(|it| it.tie == key && it.in_call);
+            let can_progress = can_progress.iter().any(|action| world.is_enabled(action));
+            if in_call && !can_progress { StepCost::Free } else { StepCost::Loss }
         }
         _ => match action.kind() {
-            Kind::Fault => Cost::Fault,
-            Kind::Nuisance => Cost::Loss,
-            Kind::Progress | Kind::Timer | Kind::Cure => Cost::Nothing,
+            ActionKind::Fault => StepCost::Fault,
+            ActionKind::Nuisance => StepCost::Loss,
+            ActionKind::Progress | ActionKind::Timer | ActionKind::Cure => StepCost::Free,
         },
     }
 }
 
-/// Whether an action takes longer than messages do: timers, and what people do or repair.
+/// Returns whether `action` takes longer than a message: timers, user actions and repairs.
 const fn is_slow(action: &Action) -> bool {
     matches!(
         action,
@@ -513,18 +532,18 @@ const fn is_slow(action: &Action) -> bool {
     )
 }
 
-/// What is under way and comes before slow actions.
-struct Pace {
-    /// There is something quick: a message, a document on the LAN, a diagnosis, coding, or a
-    /// heartbeat that would change something.
-    quick: bool,
-    /// Jobs with something under way, even if it is a call.
+/// Work in progress that should complete before any slow action.
+struct PendingWork {
+    /// Whether a fast action is enabled: a message delivery, a LAN transfer, a diagnosis, encoding,
+    /// or a heartbeat that would have an effect.
+    has_fast_action: bool,
+    /// Jobs with any activity in progress, including calls.
     jobs: SmallVec<[JobId; 4]>,
 }
 
-impl Pace {
-    fn of(world: &World, actions: &[Action], heartbeat_is_due: bool) -> Self {
-        let quick = |action: &Action| match *action {
+impl PendingWork {
+    fn new(world: &World, actions: &[Action], heartbeat_is_due: bool) -> Self {
+        let is_fast = |action: &Action| match *action {
             Action::Deliver(_)
             | Action::Arrive(_)
             | Action::LearnBroken(_)
@@ -533,15 +552,16 @@ impl Pace {
             | Action::Code(..)
             | Action::Dial(..)
             | Action::Probe(..) => true,
-            Action::Begin(tie) | Action::Pass(tie) | Action::Carry(tie) => {
-                world.transfers().iter().any(|it| it.tie == tie && !it.in_call)
+            Action::Begin(key) | Action::Pass(key) | Action::Carry(key) => {
+                world.transfers().iter().any(|it| it.tie == key && !it.in_call)
             }
             _ => false,
         };
-        let quick = heartbeat_is_due || actions.iter().any(quick);
-        Self { quick, jobs: actions.iter().filter_map(job_under_way).collect() }
+        let is_fast = heartbeat_is_due || actions.iter().any(is_fast);
+        Self { has_fast_action: is_fast, jobs: actions.iter().filter_map(advanced_job).collect() }
     }
 
+    /// Returns whether the slow `action` would happen before pending work that should precede it.
     fn is_overtaken_by(&self, action: &Action) -> bool {
         let job = match *action {
             Action::Elapse(_, timer) => timer.job(),
@@ -551,12 +571,12 @@ impl Pace {
             | Action::Hang(job) => Some(job),
             _ => None,
         };
-        self.quick || job.is_some_and(|job| self.jobs.contains(&job))
+        self.has_fast_action || job.is_some_and(|job| self.jobs.contains(&job))
     }
 }
 
-/// The job that this action goes on with.
-fn job_under_way(action: &Action) -> Option<JobId> {
+/// Returns the job that `action` advances.
+fn advanced_job(action: &Action) -> Option<JobId> {
     match *action {
         Action::Arrive(job)
         | Action::Page(job)
@@ -565,45 +585,45 @@ fn job_under_way(action: &Action) -> Option<JobId> {
         | Action::Dial(_, job)
         | Action::Confirm(_, job)
         | Action::CallEnds(_, job, CallEnd::Complete) => Some(job),
-        Action::Deliver(mail) => match mail.parcel {
-            Parcel::Message(message) => message.job(),
-            Parcel::Told(job) | Parcel::Shown(job) => Some(job),
+        Action::Deliver(envelope) => match envelope.parcel {
+            Payload::Message(message) => message.job(),
+            Payload::Told(job) | Payload::Shown(job) => Some(job),
         },
-        Action::Begin(tie) | Action::Pass(tie) | Action::Carry(tie) | Action::LearnBroken(tie) => {
-            Some(tie.job)
+        Action::Begin(key) | Action::Pass(key) | Action::Carry(key) | Action::LearnBroken(key) => {
+            Some(key.job)
         }
         Action::Diagnose(_, diagnosis) | Action::KeepLines(_, diagnosis) => diagnosis.subject.job(),
         _ => None,
     }
 }
 
-/// Goes through all combinations of random choices. Each run of an action makes one of them.
+/// Enumerates all combinations of random choices. Each execution of an action uses one combination.
 #[derive(Debug, Default)]
-struct Choices {
-    /// The possibility taken at each choice of this run.
-    taken: Vec<u32>,
-    /// The number of possibilities at each choice.
-    of: Vec<u32>,
-    at: usize,
+struct ChoiceEnumerator {
+    /// The option selected at each choice in the current execution.
+    selected: Vec<u32>,
+    /// The number of options at each choice.
+    option_counts: Vec<u32>,
+    cursor: usize,
 }
 
-impl Choices {
-    fn take(&mut self, n: u32) -> u32 {
-        if self.at == self.taken.len() {
-            self.taken.push(0);
-            self.of.push(n);
+impl ChoiceEnumerator {
+    fn choose(&mut self, n: u32) -> u32 {
+        if self.cursor == self.selected.len() {
+            self.selected.push(0);
+            self.option_counts.push(n);
         }
-        self.at += 1;
-        self.taken[self.at - 1]
+        self.cursor += 1;
+        self.selected[self.cursor - 1]
     }
 
-    /// The next combination, if there is one.
-    fn next(&mut self) -> bool {
-        self.at = 0;
-        while let (Some(taken), Some(of)) = (self.taken.pop(), self.of.pop()) {
-            if taken + 1 < of {
-                self.taken.push(taken + 1);
-                self.of.push(of);
+    /// Advances to the next combination. Returns false if there is none.
+    fn advance(&mut self) -> bool {
+        self.cursor = 0;
+        while let (Some(selected), Some(count)) = (self.selected.pop(), self.option_counts.pop()) {
+            if selected + 1 < count {
+                self.selected.push(selected + 1);
+                self.option_counts.push(count);
                 return true;
             }
         }
@@ -611,86 +631,93 @@ impl Choices {
     }
 }
 
-/// A state with the fingerprints of its servers. A state shares most servers with its successors,
-/// whose fingerprints then need not be computed again.
+/// A state with the cached fingerprints of its servers. A successor shares most servers with its
+/// parent and reuses their fingerprints.
 #[derive(Debug)]
-pub(super) struct Printed {
+pub(super) struct HashedState {
     pub(super) state: State,
-    sites: SmallVec<[u64; 4]>,
+    site_hashes: SmallVec<[u64; 4]>,
 }
 
-impl Printed {
-    /// An initial state.
-    pub(super) fn root(state: State) -> Self {
-        let sites = state.world.sites().iter().map(|site| Fingerprint::of(&**site)).collect();
-        Self { state, sites }
+impl HashedState {
+    /// Hashes an initial state.
+    pub(super) fn new(state: State) -> Self {
+        let site_hashes = state
+            .world
+            .sites()
+            .iter()
+            .map(|site| FingerprintHasher::fingerprint(&**site))
+            .collect();
+        Self { state, site_hashes }
     }
 
-    /// A successor of this state.
-    pub(super) fn next(&self, state: State) -> Self {
-        let before = self.state.world.sites().iter().zip(&self.sites);
-        let pairs = state.world.sites().iter().zip(before);
-        let print = |(site, (old, &print)): (&Arc<Site>, (&Arc<Site>, &u64))| {
-            if Arc::ptr_eq(site, old) { print } else { Fingerprint::of(&**site) }
+    /// Hashes `state`, a successor of `self`, reusing the fingerprints of unchanged servers.
+    pub(super) fn successor(&self, state: State) -> Self {
+        let parent_sites = self.state.world.sites().iter().zip(&self.site_hashes);
+        let pairs = state.world.sites().iter().zip(parent_sites);
+        let site_hash = |(site, (old, &site_hash)): (&Arc<Site>, (&Arc<Site>, &u64))| {
+            if Arc::ptr_eq(site, old) { site_hash } else { FingerprintHasher::fingerprint(&**site) }
         };
-        let sites = pairs.map(print).collect();
-        Self { state, sites }
+        let site_hashes = pairs.map(site_hash).collect();
+        Self { state, site_hashes }
     }
 
-    /// The fingerprint of the whole state.
-    pub(super) fn print(&self) -> u64 {
+    /// Returns the fingerprint of the entire state.
+    pub(super) fn fingerprint(&self) -> u64 {
         use std::hash::Hasher;
-        let mut print = Fingerprint::new();
-        self.sites.iter().for_each(|&site| print.write_u64(site));
-        self.state.world.hash_between(&mut print);
-        print.write_u8(self.state.faults);
-        print.write_u8(self.state.losses);
-        print.finish()
+        let mut hasher = FingerprintHasher::new();
+        self.site_hashes.iter().for_each(|&site| hasher.write_u64(site));
+        self.state.world.hash_without_sites(&mut hasher);
+        hasher.write_u8(self.state.faults);
+        hasher.write_u8(self.state.losses);
+        hasher.finish()
     }
 }
 
-/// Keeps one copy of servers and jobs that are the same in many states. Each thread has its own:
-/// reference counts that two threads change are slow.
+/// Deduplicates the servers and jobs that many states have in common. Each thread has its own
+/// interner, because updating reference counts from several threads is slow.
 #[derive(Debug, Default)]
-pub(super) struct Shared {
-    sites: Kept<Site>,
-    jobs: Kept<Job>,
+pub(super) struct StateInterner {
+    sites: InternTable<Site>,
+    jobs: InternTable<Job>,
 }
 
-impl Shared {
-    /// Replaces the servers and jobs of a state by equal ones that are kept.
-    pub(super) fn share(&mut self, it: &mut Printed) {
-        for (site, &print) in it.state.world.sites_mut().iter_mut().zip(&it.sites) {
-            self.sites.share(site, print);
+impl StateInterner {
+    /// Replaces the servers and jobs of `hashed` with their interned copies.
+    pub(super) fn intern(&mut self, hashed: &mut HashedState) {
+        for (site, &fingerprint) in
+            hashed.state.world.sites_mut().iter_mut().zip(&hashed.site_hashes)
+        {
+            self.sites.intern(site, fingerprint);
         }
-        for job in it.state.world.jobs_mut() {
-            let print = Fingerprint::of(&**job);
-            self.jobs.share(job, print);
+        for job in hashed.state.world.jobs_mut() {
+            let fingerprint = FingerprintHasher::fingerprint(&**job);
+            self.jobs.intern(job, fingerprint);
         }
     }
 }
 
-/// Values by their fingerprints.
+/// Interned values, keyed by fingerprint.
 #[derive(Debug)]
-struct Kept<T>(HashMap<u64, Arc<T>>);
+struct InternTable<T>(HashMap<u64, Arc<T>>);
 
-impl<T> Default for Kept<T> {
+impl<T> Default for InternTable<T> {
     fn default() -> Self {
         Self(HashMap::new())
     }
 }
 
-impl<T: PartialEq> Kept<T> {
-    /// The table is emptied when it has more values than this.
-    const MOST: usize = 1 << 15;
+impl<T: PartialEq> InternTable<T> {
+    /// The table is cleared when it grows beyond this size.
+    const MAX_ENTRIES: usize = 1 << 15;
 
-    fn share(&mut self, it: &mut Arc<T>, print: u64) {
-        if self.0.len() > Self::MOST {
+    fn intern(&mut self, value: &mut Arc<T>, fingerprint: u64) {
+        if self.0.len() > Self::MAX_ENTRIES {
             self.0.clear();
         }
-        let kept = self.0.entry(print).or_insert_with(|| Arc::clone(it));
-        if !Arc::ptr_eq(kept, it) && *kept == *it {
-            *it = Arc::clone(kept);
+        let interned = self.0.entry(fingerprint).or_insert_with(|| Arc::clone(value));
+        if !Arc::ptr_eq(interned, value) && *interned == *value {
+            *value = Arc::clone(interned);
         }
     }
 }

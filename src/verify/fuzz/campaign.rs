@@ -1,84 +1,95 @@
-//! Makes many runs, each with a random plan of its own seed. The results depend on the seeds alone.
+//! Runs a fuzzing campaign: many runs, each with a random plan generated from its seed. The results
+//! depend only on the seeds.
 
 use std::num::NonZeroUsize;
 
-use super::chance;
-use super::marks::Marks;
-use super::plan::Network;
-use super::shrink::Breach;
-use super::trial::{self, Trial};
+use super::coverage_points::CoverageCounts;
+use super::generator;
+use super::plan::BaseNetwork;
+use super::shrink::Counterexample;
+use super::trial::{self, TrialResult};
 use crate::experiment::in_order;
 use crate::scenario::ScenarioError;
 use crate::verify::invariants::Violation;
 
-/// Of so many passing runs, one is repeated.
-const TWICE: u64 = 8;
+#[doc(hidden)]
+pub use crate::compat::verify_fuzz_campaign::*;
 
-/// Runs for each thread before `go_on` is called again.
-const BETWEEN_LOOKS: usize = 32;
+/// Passing runs whose seed is a multiple of this are repeated to check determinism.
+const REPEAT_INTERVAL: u64 = 8;
 
-/// The law that a run is deterministic.
-pub const SAME_TWICE: &str = "the same plan gives the same run";
+/// The number of runs per thread between calls to `should_continue`.
+const RUNS_PER_BATCH: usize = 32;
 
-/// Which runs to make.
+/// The name of the invariant that runs are deterministic.
+pub const DETERMINISM: &str = "the same plan gives the same run";
+
+/// The seeds, parallelism and stop condition of a campaign.
 #[derive(Clone, Copy, Debug)]
-pub struct Effort {
-    /// The seed of the first; the others follow.
+pub struct CampaignConfig {
+    /// The seed of the first run. Later runs use consecutive seeds.
     pub seed: u64,
-    /// How many at most.
+    /// The maximum number of runs.
     pub runs: u64,
-    /// The number of threads. It changes nothing but the time.
+    /// The number of threads. It affects only the running time, not the results.
     pub threads: NonZeroUsize,
-    /// Stop at the first run that breaks a law.
+    /// Whether to stop at the first run that violates an invariant.
+    #[doc(alias = "fail_fast")]
     pub only_first: bool,
 }
 
-/// The results of the runs.
+/// The results of a campaign.
 #[derive(Clone, Debug, Default)]
-pub struct Outcome {
-    /// How many runs were made. Their seeds follow on from the first.
+pub struct CampaignResult {
+    /// The number of runs made, with consecutive seeds.
     pub runs: u64,
-    /// How many of these were repeated.
+    /// The number of runs that were repeated to check determinism.
+    #[doc(alias = "repeated")]
     pub twice: u64,
-    /// In how many runs each mark was reached.
-    pub marks: Marks,
-    /// The runs that broke a law, in order, each with its seed.
+    /// Coverage: the number of runs that reached each coverage point.
+    #[doc(alias = "coverage")]
+    pub marks: CoverageCounts,
+    /// Violations: the seed and violation of each failing run, in seed order.
+    #[doc(alias = "violations")]
     pub broken: Vec<(u64, Violation)>,
 }
 
-impl Outcome {
-    /// For each broken law, what was wrong in the first run that broke it, and the seeds of all
-    /// such runs. The law that was broken first comes first.
-    pub fn by_law(&self) -> Vec<(&Violation, Vec<u64>)> {
-        let mut laws: Vec<(&Violation, Vec<u64>)> = Vec::new();
+impl CampaignResult {
+    /// Groups the failing runs by invariant, in order of first occurrence. Each group has its first
+    /// violation and the seeds of all its runs.
+    pub fn by_invariant(&self) -> Vec<(&Violation, Vec<u64>)> {
+        let mut groups: Vec<(&Violation, Vec<u64>)> = Vec::new();
         for (seed, violation) in &self.broken {
-            match laws.iter_mut().find(|(first, _)| first.law == violation.law) {
+            match groups.iter_mut().find(|(first, _)| first.law == violation.law) {
                 Some((_, seeds)) => seeds.push(*seed),
-                None => laws.push((violation, vec![*seed])),
+                None => groups.push((violation, vec![*seed])),
             }
         }
-        laws
+        groups
     }
 }
 
-/// Makes as many runs as `effort` says, or until `go_on` returns false. Fails if a random plan
-/// doesn't fit the network.
+/// Runs the campaign described by `config`, stopping early if `should_continue` returns false.
+/// Fails if a generated plan is not valid for the network.
 pub fn run(
-    network: &Network,
-    effort: Effort,
-    go_on: &mut dyn FnMut(&Outcome) -> bool,
-) -> Result<Outcome, ScenarioError> {
-    let Effort { seed, runs, threads, only_first } = effort;
-    let mut outcome = Outcome::default();
-    while outcome.runs < runs && go_on(&outcome) && (!only_first || outcome.broken.is_empty()) {
-        let from = seed + outcome.runs;
-        let count = (runs - outcome.runs).min((BETWEEN_LOOKS * threads.get()) as u64);
-        let seeds: Vec<u64> = (from..from + count).collect();
-        let done = in_order::map(&seeds, threads, |&seed| one(network, seed));
-        for (seed, done) in seeds.into_iter().zip(done) {
-            let (trial, twice) = done?;
+    network: &BaseNetwork,
+    config: CampaignConfig,
+    should_continue: &mut dyn FnMut(&CampaignResult) -> bool,
+) -> Result<CampaignResult, ScenarioError> {
+    let CampaignConfig { seed, runs, threads, only_first } = config;
+    let mut outcome = CampaignResult::default();
+    while outcome.runs < runs
+        && should_continue(&outcome)
+        && (!only_first || outcome.broken.is_empty())
+    {
+        let first_seed = seed + outcome.runs;
+        let count = (runs - outcome.runs).min((RUNS_PER_BATCH * threads.get()) as u64);
+        let seeds: Vec<u64> = (first_seed..first_seed + count).collect();
+        let batch = in_order::map(&seeds, threads, |&seed| run_and_verify(network, seed));
+        for (seed, batch) in seeds.into_iter().zip(batch) {
+            let (trial, repeated) = batch?;
             outcome.runs += 1;
-            outcome.twice += u64::from(twice);
+            outcome.twice += u64::from(repeated);
             outcome.marks.add_run(&trial.marks);
             if let Some(violation) = trial.broken {
                 outcome.broken.push((seed, violation));
@@ -91,26 +102,27 @@ pub fn run(
     Ok(outcome)
 }
 
-/// The run of one seed, and whether it was repeated.
-fn one(network: &Network, seed: u64) -> Result<(Trial, bool), ScenarioError> {
-    let mut trial = breach(network, seed)?.trial;
-    let twice = trial.broken.is_some() || seed.is_multiple_of(TWICE);
-    if twice {
-        let again = breach(network, seed)?.trial;
-        if (again.events, again.digest) != (trial.events, trial.digest) {
-            let what = format!(
+/// Runs the plan for `seed`. Also returns whether the run was repeated to check determinism.
+fn run_and_verify(network: &BaseNetwork, seed: u64) -> Result<(TrialResult, bool), ScenarioError> {
+    let mut trial = run_seed(network, seed)?.trial;
+    let should_repeat = trial.broken.is_some() || seed.is_multiple_of(REPEAT_INTERVAL);
+    if should_repeat {
+        let rerun = run_seed(network, seed)?.trial;
+        if (rerun.events, rerun.digest) != (trial.events, trial.digest) {
+            let description = format!(
                 "two runs with the same seed have the digests {} and {}",
-                again.digest, trial.digest
+                rerun.digest, trial.digest
             );
-            trial.broken = Some(Violation { law: SAME_TWICE, what });
+            trial.broken = Some(Violation { law: DETERMINISM, what: description });
         }
     }
-    Ok((trial, twice))
+    Ok((trial, should_repeat))
 }
 
-/// The plan of one seed, and its run.
-pub fn breach(network: &Network, seed: u64) -> Result<Breach, ScenarioError> {
-    let plan = chance::plan(network, seed);
+/// Generates and runs the plan for `seed`. The result is a counterexample only if its trial has a
+/// violation.
+pub fn run_seed(network: &BaseNetwork, seed: u64) -> Result<Counterexample, ScenarioError> {
+    let plan = generator::plan(network, seed);
     let trial = trial::run(network, &plan)?;
-    Ok(Breach { plan, trial })
+    Ok(Counterexample { plan, trial })
 }

@@ -1,23 +1,29 @@
-//! Random runs with the models, in which everything goes wrong that can: random documents, numbers
-//! and faults. The laws are checked after every event.
+//! Fuzzing of full simulation runs with random traffic, parameters and faults. Invariants are
+//! checked after every event.
 //!
-//! `plan` says what is done to a network, `chance` and `situations` draw plans, `trial` runs one, `laws`,
-//! `watch` and `monitor` judge the run, `marks` lists what it has reached, `campaign` makes many runs, and
-//! `shrink` shortens a plan that breaks a law.
+//! - `plan` describes the changes applied to a network in one run.
+//! - `generator` and `situations` generate random plans.
+//! - `trial` runs one plan; `invariants`, `observer` and `monitor` check the run.
+//! - `coverage_points` records which behaviours a run exercised.
+//! - `campaign` runs many plans.
+//! - `shrink` minimizes a plan that violates an invariant.
 
 pub mod campaign;
-pub mod chance;
-#[cfg(test)]
-mod coverage;
+pub mod coverage_points;
 mod edits;
-pub mod laws;
-pub mod marks;
+pub mod generator;
+pub mod invariants;
+#[cfg(test)]
+mod key_coverage;
 mod monitor;
+mod observer;
 pub mod plan;
 mod random;
 pub mod shrink;
 mod situations;
 pub mod trial;
-mod watch;
 
-pub use watch::Watch;
+pub use observer::InvariantObserver;
+
+#[doc(hidden)]
+pub use crate::compat::verify_fuzz::*;

@@ -1,6 +1,6 @@
-//! Plans: what is done to a network in a run. A plan is a list of actions, and each action is one
-//! line of text. An action is an entry of one of the scenario's lists, such as a fault, or changes
-//! a value. Makes a scenario of a network and a plan, but never runs it.
+//! Fuzzing plans: the changes applied to a network in one run. A plan is a list of actions, each
+//! written as one line of text. An action either changes a value or adds an entry, such as a fault,
+//! to one of the scenario's lists. Applying a plan to a network produces a scenario.
 
 use std::{fmt, iter};
 
@@ -9,18 +9,21 @@ use toml::{Table, Value};
 use crate::scenario::{self, LoadedScenario, NetworkHeader, Overrides, Scenario, ScenarioError};
 use crate::units::Span;
 
-/// The network that plans act on: a scenario without its traffic and its faults.
+#[doc(hidden)]
+pub use crate::compat::verify_fuzz_plan::*;
+
+/// The network to which plans are applied: a scenario without its traffic and faults.
 #[derive(Clone, Debug)]
-pub struct Network {
-    /// The whole scenario, for the names of its parts.
+pub struct BaseNetwork {
+    /// The original scenario, which supplies the names of nodes and parts.
     pub scenario: Scenario,
-    /// The name that error messages use.
+    /// The name used in error messages.
     pub name: String,
     base: Table,
 }
 
-/// Keys of a scenario that a plan replaces. It also replaces the other traffic on LANs.
-const OF_PLANS: [&str; 10] = [
+/// The scenario keys that a plan replaces, in addition to each LAN's `other-traffic`.
+const REPLACED_KEYS: [&str; 10] = [
     "title",
     "seed",
     "length",
@@ -33,11 +36,12 @@ const OF_PLANS: [&str; 10] = [
     "expect",
 ];
 
-impl Network {
-    /// The network of a scenario.
+impl BaseNetwork {
+    /// Extracts the network from a loaded scenario.
     pub fn new(name: &str, loaded: &LoadedScenario) -> Self {
-        let mut base: Table = toml::from_str(&loaded.to_toml()).expect("what was read is TOML");
-        for key in OF_PLANS {
+        let mut base: Table =
+            toml::from_str(&loaded.to_toml()).expect("a loaded scenario serializes to valid TOML");
+        for key in REPLACED_KEYS {
             base.remove(key);
         }
         if let Some(Value::Table(lans)) = base.get_mut("lans") {
@@ -48,8 +52,8 @@ impl Network {
         Self { scenario: loaded.scenario.clone(), name: name.to_owned(), base }
     }
 
-    /// Whether plans can act on this network. The error says what is missing.
-    pub fn is_of_use(&self) -> Result<(), String> {
+    /// Checks that plans can be generated for this network. The error names the missing table.
+    pub fn check_fuzzable(&self) -> Result<(), String> {
         let Scenario { terminals, documents, .. } = &self.scenario;
         let missing = match (terminals.is_empty(), documents.is_empty()) {
             (true, _) => "terminals",
@@ -59,50 +63,51 @@ impl Network {
         Err(format!("{} has no [{missing}.NAME] table; fuzzing needs at least one", self.name))
     }
 
-    /// The scenario file that a plan makes of this network, with a title for reports.
-    pub fn text(&self, plan: &Plan, title: &str) -> String {
-        toml::to_string(&plan.applied_to(self.base.clone(), title)).expect("a table is TOML")
+    /// Returns the scenario file that results from applying `plan`, with `title` as its title.
+    pub fn text(&self, plan: &FuzzPlan, title: &str) -> String {
+        toml::to_string(&plan.apply_to_table(self.base.clone(), title))
+            .expect("a TOML table is serializable")
     }
 
-    /// The scenario that a plan makes of this network.
-    pub fn with(&self, plan: &Plan) -> Result<Scenario, ScenarioError> {
+    /// Returns the scenario that results from applying `plan`.
+    pub fn apply_plan(&self, plan: &FuzzPlan) -> Result<Scenario, ScenarioError> {
         let loaded = scenario::parse(&self.name, &self.text(plan, ""), &Overrides::default())?;
         Ok(loaded.scenario)
     }
 }
 
-/// Replaces values by others, table by table.
-fn merge(into: &mut Table, from: &Table) {
-    for (key, value) in from {
-        match (into.get_mut(key), value) {
+/// Recursively merges `source` into `target`, overwriting existing values.
+fn merge(target: &mut Table, source: &Table) {
+    for (key, value) in source {
+        match (target.get_mut(key), value) {
             (Some(Value::Table(inner)), Value::Table(value)) => merge(inner, value),
             _ => {
-                into.insert(key.clone(), value.clone());
+                target.insert(key.clone(), value.clone());
             }
         }
     }
 }
 
-/// What a run does to a network.
+/// The seed, length and actions of one fuzzing run.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Plan {
+pub struct FuzzPlan {
     /// The seed of the run.
     pub seed: u64,
-    /// The shortest length of a run that doesn't come to rest earlier.
+    /// The minimum length of a run that does not become quiescent earlier.
     pub length: Span,
-    /// What is done.
-    pub actions: Vec<Action>,
+    /// The changes applied to the network.
+    pub actions: Vec<PlanAction>,
 }
 
-impl Plan {
-    /// The tables of the scenario that this plan makes of a network's.
-    pub(super) fn applied_to(&self, network: Table, title: &str) -> Table {
+impl FuzzPlan {
+    /// Applies this plan to the `network` table and returns the resulting scenario table.
+    pub(super) fn apply_to_table(&self, network: Table, title: &str) -> Table {
         let mut root = Table::new();
         root.insert("title".to_owned(), title.into());
         root.insert("seed".to_owned(), Value::Integer(self.seed.cast_signed()));
         root.insert("length".to_owned(), Value::String(self.length.to_string()));
         root.extend(network);
-        for Action { kind, keys } in &self.actions {
+        for PlanAction { kind, keys } in &self.actions {
             let Some(section) = kind.section() else {
                 merge(&mut root, keys);
                 continue;
@@ -115,51 +120,51 @@ impl Plan {
         root
     }
 
-    /// The log of this plan: the network, the options `--set` that were given for it, and the
-    /// actions, one a line.
-    pub fn log(&self, scenario: &str, set: &[String]) -> String {
-        let (scenario, set) = (scenario.to_owned(), set.to_vec());
-        let head = NetworkHeader { scenario, set, seed: self.seed, length: self.length };
+    /// Formats this plan as a log: the scenario name, its `--set` options, and one action per line.
+    pub fn log(&self, scenario: &str, overrides: &[String]) -> String {
+        let (scenario, overrides) = (scenario.to_owned(), overrides.to_vec());
+        let head = NetworkHeader { scenario, set: overrides, seed: self.seed, length: self.length };
         let lines = self.actions.iter().map(|action| format!("{action}\n"));
         iter::once(head.to_string()).chain(lines).collect()
     }
 }
 
-/// What is done.
+/// One change to the network.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Action {
-    /// The kind of the action.
-    pub kind: Kind,
-    /// The keys of its table in the scenario.
+pub struct PlanAction {
+    /// The kind of action.
+    pub kind: PlanActionKind,
+    /// The TOML keys that the action adds to the scenario.
     pub keys: Table,
 }
 
-/// The kind of an action.
+/// The kind of a [`PlanAction`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
-    /// A value of the network is changed.
+pub enum PlanActionKind {
+    /// Changes a value in the network's configuration.
     Set,
-    /// A document comes.
+    /// Submits a document.
     Traffic,
-    /// A part fails.
+    /// Makes a part fail.
     Fault,
-    /// A server is taken out of use.
+    /// Takes a server out of service.
     Drain,
-    /// Messages are disturbed.
+    /// Drops, duplicates or delays messages.
     Disturbance,
 }
 
-/// Each kind with the word that begins its lines, and the list of the scenario that it belongs to.
-const KINDS: [(Kind, &str, Option<&str>); 5] = [
-    (Kind::Set, "set", None),
-    (Kind::Traffic, "traffic", Some("traffic")),
-    (Kind::Fault, "fault", Some("faults")),
-    (Kind::Drain, "drain", Some("drains")),
-    (Kind::Disturbance, "disturbance", Some("disturbances")),
+/// Each kind with the keyword that starts its lines and the scenario list that it extends, in
+/// variant order.
+const KINDS: [(PlanActionKind, &str, Option<&str>); 5] = [
+    (PlanActionKind::Set, "set", None),
+    (PlanActionKind::Traffic, "traffic", Some("traffic")),
+    (PlanActionKind::Fault, "fault", Some("faults")),
+    (PlanActionKind::Drain, "drain", Some("drains")),
+    (PlanActionKind::Disturbance, "disturbance", Some("disturbances")),
 ];
 
-impl Kind {
-    const fn word(self) -> &'static str {
+impl PlanActionKind {
+    const fn keyword(self) -> &'static str {
         KINDS[self as usize].1
     }
 
@@ -168,32 +173,31 @@ impl Kind {
     }
 }
 
-impl Action {
-    /// An action with these keys.
+impl PlanAction {
+    /// Creates an action with the given keys.
     pub fn new<K: Into<String>, V: Into<Value>>(
-        kind: Kind,
+        kind: PlanActionKind,
         keys: impl IntoIterator<Item = (K, V)>,
     ) -> Self {
         let keys = keys.into_iter().map(|(key, value)| (key.into(), value.into())).collect();
         Self { kind, keys }
     }
 
-    /// Changes the value of the network at the end of a path of keys.
+    /// Creates an action that sets the value at the key `path`.
     pub fn set(path: &[&str], value: impl Into<Value>) -> Self {
-        let (first, rest) = path.split_first().expect("a path that leads somewhere");
-        let inner =
-            |value, key: &&str| Value::Table(Table::from_iter([((*key).to_owned(), value)]));
-        let value = rest.iter().rev().fold(value.into(), inner);
-        Self::new(Kind::Set, [(*first, value)])
+        let (first, rest) = path.split_first().expect("the path is not empty");
+        let nest = |value, key: &&str| Value::Table(Table::from_iter([((*key).to_owned(), value)]));
+        let value = rest.iter().rev().fold(value.into(), nest);
+        Self::new(PlanActionKind::Set, [(*first, value)])
     }
 
-    /// Reads a line, or says what is wrong with it.
+    /// Parses one line of a plan.
     pub fn parse(line: &str) -> Result<Self, String> {
-        let (word, keys) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
-        let Some(&(kind, ..)) = KINDS.iter().find(|kind| kind.1 == word) else {
+        let (keyword, keys) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
+        let Some(&(kind, ..)) = KINDS.iter().find(|kind| kind.1 == keyword) else {
             let known = KINDS.map(|kind| kind.1).join(", ");
             return Err(format!(
-                "`{word}` is not an action; a line must begin with one of {known}"
+                "`{keyword}` is not an action; a line must begin with one of {known}"
             ));
         };
         let table: Table = toml::from_str(&format!("keys = {{ {keys} }}")).map_err(|_| {
@@ -206,25 +210,25 @@ impl Action {
     }
 }
 
-impl fmt::Display for Action {
-    /// One line: the word of its kind, then the keys as TOML.
+impl fmt::Display for PlanAction {
+    /// Formats the action as one line: its keyword, then its keys as TOML.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut pairs = Vec::new();
-        if self.kind == Kind::Set {
-            leaves(&self.keys, "", &mut pairs);
+        if self.kind == PlanActionKind::Set {
+            flatten_table(&self.keys, "", &mut pairs);
         } else {
             pairs.extend(self.keys.iter().map(|(key, value)| format!("{key} = {value}")));
         }
-        write!(f, "{} {}", self.kind.word(), pairs.join(", "))
+        write!(f, "{} {}", self.kind.keyword(), pairs.join(", "))
     }
 }
 
-/// The values in nested tables, each with its path.
-fn leaves(table: &Table, path: &str, into: &mut Vec<String>) {
+/// Appends a `dotted.path = value` string to `pairs` for each value in the nested `table`.
+fn flatten_table(table: &Table, path: &str, pairs: &mut Vec<String>) {
     for (key, value) in table {
         match value {
-            Value::Table(inner) => leaves(inner, &format!("{path}{key}."), into),
-            value => into.push(format!("{path}{key} = {value}")),
+            Value::Table(inner) => flatten_table(inner, &format!("{path}{key}."), pairs),
+            value => pairs.push(format!("{path}{key} = {value}")),
         }
     }
 }
@@ -234,12 +238,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_is_read_back_as_the_action_that_it_was() {
+    fn actions_round_trip_through_text() {
         let actions = [
-            Action::set(&["servers", "s1", "lines"], 3),
-            Action::set(&["settings", "hardened", "delivery"], "at-most-once"),
-            Action::new(Kind::Fault, [("part", "s1.unit"), ("at", "2 s"), ("repair-after", "1 s")]),
-            Action::new(Kind::Drain, [("server", "s1"), ("at", "2.5 s"), ("for", "1 min")]),
+            PlanAction::set(&["servers", "s1", "lines"], 3),
+            PlanAction::set(&["settings", "hardened", "delivery"], "at-most-once"),
+            PlanAction::new(
+                PlanActionKind::Fault,
+                [("part", "s1.unit"), ("at", "2 s"), ("repair-after", "1 s")],
+            ),
+            PlanAction::new(
+                PlanActionKind::Drain,
+                [("server", "s1"), ("at", "2.5 s"), ("for", "1 min")],
+            ),
         ];
         let lines = actions.clone().map(|action| action.to_string());
         let expected = [
@@ -250,14 +260,14 @@ mod tests {
         ];
         assert_eq!(lines, expected);
         for (line, action) in lines.iter().zip(actions) {
-            assert_eq!(Action::parse(line), Ok(action));
+            assert_eq!(PlanAction::parse(line), Ok(action));
         }
     }
 
     #[test]
-    fn what_is_no_action_is_refused() {
+    fn malformed_actions_are_rejected() {
         for line in ["", "fail part = \"s1\"", "fault part", "fault part = s1"] {
-            assert!(Action::parse(line).is_err(), "{line}");
+            assert!(PlanAction::parse(line).is_err(), "{line}");
         }
     }
 }

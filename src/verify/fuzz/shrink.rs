@@ -1,79 +1,88 @@
-//! Shrinks a plan that breaks a law: leaves out actions, from long stretches to single ones, then
-//! simplifies the rest, as long as the run breaks the same law.
+//! Shrinks a plan that violates an invariant. Removes actions in chunks of decreasing size, then
+//! simplifies the remaining ones, keeping each change only if the same invariant is still violated.
 
 use toml::{Table, Value};
 
-use super::plan::{Network, Plan};
-use super::trial::{self, Trial};
+use super::plan::{BaseNetwork, FuzzPlan};
+use super::trial::{self, TrialResult};
 
-/// A plan that breaks a law, and its run.
+#[doc(hidden)]
+pub use crate::compat::verify_fuzz_shrink::*;
+
+/// A plan that violates an invariant, with the result of its run.
 #[derive(Clone, Debug)]
-pub struct Breach {
-    /// What is done.
-    pub plan: Plan,
-    /// What came of it.
-    pub trial: Trial,
+pub struct Counterexample {
+    /// The plan.
+    pub plan: FuzzPlan,
+    /// The result of running the plan.
+    pub trial: TrialResult,
 }
 
-/// The smallest plan found that breaks the same law. `go_on` is asked before every run.
-pub fn shrink(network: &Network, breach: Breach, go_on: &dyn Fn() -> bool) -> Breach {
-    let mut search = Search { network, best: breach, go_on };
+/// Returns the smallest plan found that violates the same invariant. Calls `should_continue` before
+/// every run.
+pub fn shrink(
+    network: &BaseNetwork,
+    counterexample: Counterexample,
+    should_continue: &dyn Fn() -> bool,
+) -> Counterexample {
+    let mut shrinker = Shrinker { network, best: counterexample, should_continue };
     loop {
-        let before = search.best.plan.clone();
-        search.actions();
-        search.keys();
-        if search.best.plan == before || !(search.go_on)() {
-            return search.best;
+        let before = shrinker.best.plan.clone();
+        shrinker.remove_actions();
+        shrinker.simplify_keys();
+        if shrinker.best.plan == before || !(shrinker.should_continue)() {
+            return shrinker.best;
         }
     }
 }
 
-struct Search<'a> {
-    network: &'a Network,
-    best: Breach,
-    go_on: &'a dyn Fn() -> bool,
+struct Shrinker<'a> {
+    network: &'a BaseNetwork,
+    best: Counterexample,
+    should_continue: &'a dyn Fn() -> bool,
 }
 
-impl Search<'_> {
-    /// Makes a plan the best one, if it breaks the same law. Returns whether it does.
-    fn takes(&mut self, plan: Plan) -> bool {
-        if plan == self.best.plan || !(self.go_on)() {
+impl Shrinker<'_> {
+    /// Runs `plan` and keeps it as the best if it violates the same invariant. Returns whether it
+    /// was kept.
+    fn try_candidate(&mut self, plan: FuzzPlan) -> bool {
+        if plan == self.best.plan || !(self.should_continue)() {
             return false;
         }
         let Ok(trial) = trial::run(self.network, &plan) else { return false };
-        let law = |trial: &Trial| trial.broken.as_ref().map(|violation| violation.law);
-        let is_same = law(&trial) == law(&self.best.trial);
+        let invariant = |trial: &TrialResult| trial.broken.as_ref().map(|violation| violation.law);
+        let is_same = invariant(&trial) == invariant(&self.best.trial);
         if is_same {
-            self.best = Breach { plan, trial };
+            self.best = Counterexample { plan, trial };
         }
         is_same
     }
 
-    fn actions(&mut self) {
-        let mut stretch = self.best.plan.actions.len().div_ceil(2);
-        while stretch > 0 {
-            let mut at = 0;
-            while at < self.best.plan.actions.len() {
+    fn remove_actions(&mut self) {
+        let mut chunk_len = self.best.plan.actions.len().div_ceil(2);
+        while chunk_len > 0 {
+            let mut index = 0;
+            while index < self.best.plan.actions.len() {
                 let mut plan = self.best.plan.clone();
-                plan.actions.drain(at..(at + stretch).min(plan.actions.len()));
-                if !self.takes(plan) {
-                    at += stretch;
+                plan.actions.drain(index..(index + chunk_len).min(plan.actions.len()));
+                if !self.try_candidate(plan) {
+                    index += chunk_len;
                 }
             }
-            stretch /= 2;
+            chunk_len /= 2;
         }
     }
 
-    /// Leaves out keys, shortens lists, and rounds and shortens times.
-    fn keys(&mut self) {
-        for at in 0..self.best.plan.actions.len() {
-            let keys: Vec<_> = self.best.plan.actions[at].keys.keys().cloned().collect();
+    /// Removes keys, shortens lists, and rounds or reduces times.
+    fn simplify_keys(&mut self) {
+        for index in 0..self.best.plan.actions.len() {
+            let keys: Vec<_> = self.best.plan.actions[index].keys.keys().cloned().collect();
             for key in keys {
-                let keys = &self.best.plan.actions[at].keys;
-                for simpler in simpler(keys, &key) {
+                let keys = &self.best.plan.actions[index].keys;
+                for candidate in simplifications(keys, &key) {
                     let mut plan = self.best.plan.clone();
-                    plan.actions[at].keys = simpler;
-                    if self.takes(plan) {
+                    plan.actions[index].keys = candidate;
+                    if self.try_candidate(plan) {
                         break;
                     }
                 }
@@ -82,16 +91,16 @@ impl Search<'_> {
     }
 }
 
-/// Copies of a table that are simpler at one key, the simplest first.
-fn simpler(table: &Table, key: &str) -> Vec<Table> {
-    let with = |value: Value| {
+/// Returns copies of `table` in which `key` is simplified, simplest first.
+fn simplifications(table: &Table, key: &str) -> Vec<Table> {
+    let with_value = |value: Value| {
         let mut table = table.clone();
         table.insert(key.to_owned(), value);
         table
     };
-    let mut all = Vec::new();
-    // A part that fails must be repaired, or nothing comes to rest. A document keeps its sender,
-    // receiver and kind, though scenarios have defaults for them.
+    let mut candidates = Vec::new();
+    // A failed part must be repaired, or the run never becomes quiescent. A traffic entry keeps its
+    // sender, recipient and document, even though scenarios have defaults for them.
     let is_needed = match key {
         "repair-after" => true,
         "from" | "to" | "documents" => table.contains_key("documents"),
@@ -100,23 +109,24 @@ fn simpler(table: &Table, key: &str) -> Vec<Table> {
     if table.len() > 1 && !is_needed {
         let mut table = table.clone();
         table.remove(key);
-        all.push(table);
+        candidates.push(table);
     }
     match &table[key] {
         Value::Array(list) if list.len() > 1 => {
-            all.extend(list.iter().map(|one| with(Value::Array(vec![one.clone()]))));
+            candidates.extend(list.iter().map(|item| with_value(Value::Array(vec![item.clone()]))));
         }
         Value::String(text) => {
             let is_instant = matches!(key, "at" | "send-at");
-            let simpler = simpler_times(text, is_instant);
-            all.extend(simpler.map(|time| with(Value::String(format!("{time} s")))));
+            let times = simpler_times(text, is_instant);
+            candidates.extend(times.map(|time| with_value(Value::String(format!("{time} s")))));
         }
         _ => {}
     }
-    all
+    candidates
 }
 
-/// Simpler times to try in place of this one: whole seconds, and for a span also shorter ones.
+/// Returns simpler values, in seconds, for the time in `text`: shorter ones if it is a duration,
+/// then the value rounded up.
 fn simpler_times(text: &str, is_instant: bool) -> impl Iterator<Item = f64> {
     let time = text.strip_suffix(" s").and_then(|number| number.parse::<f64>().ok());
     time.into_iter().flat_map(move |time| {

@@ -1,243 +1,262 @@
-//! Adds the situations of real clusters to a random plan: those that last for hours, or need several things at once. Each is drawn
-//! from a stream of its own, and only for some runs, since long runs are expensive.
+//! Adds situations from real clusters to a random plan: those that last for hours or need several
+//! coordinated actions. Each uses its own random stream and appears in only a fraction of runs,
+//! because long runs are expensive.
 
 use toml::Value;
 
-use super::edits::{all_are_peers, for_survivors, names, seconds, setting};
-use super::plan::{Action, Kind};
-use super::random::Dice;
+use super::edits::{all_have_peers, format_seconds, names, protocol_setting, redundancy_actions};
+use super::plan::{PlanAction, PlanActionKind};
+use super::random::Sampler;
 use crate::engine::RandomStreams;
 use crate::scenario::Scenario;
 
 const HOUR: f64 = 3_600.0;
 
-/// The prefix of the names of parts that plans add to a network.
-const ADDED: &str = "fuzz";
+/// The name prefix for parts that plans add to a network.
+const NAME_PREFIX: &str = "fuzz";
 
-/// Draws a situation into a plan.
-type Situation = fn(&mut Draw<'_>);
+/// Adds the actions of one situation to a plan.
+type AddSituation = fn(&mut SituationGenerator<'_>);
 
-/// The name of each situation's stream, and the share of runs that have it.
-const SITUATIONS: [(&str, f64, Situation); 11] = [
-    ("trunks", 0.15, |it| it.trunks()),
-    ("large faxes", 0.1, |it| it.large_faxes()),
-    ("hanging lines", 0.1, |it| it.hanging_lines()),
-    ("crash loop", 0.08, |it| it.crash_loop()),
-    ("pauses", 0.12, |it| it.pauses()),
-    ("long outages", 0.1, |it| it.long_outages()),
-    ("second death", 0.04, |it| it.second_death()),
-    ("send windows", 0.08, |it| it.send_windows()),
-    ("one copy", 0.1, |it| it.one_copy()),
-    ("rare keys", 0.2, |it| it.rare_keys()),
-    ("slow disk", 0.02, |it| it.slow_disk()),
+/// For each situation: the name of its random stream, the probability that a run includes it, and
+/// its generator.
+const SITUATIONS: [(&str, f64, AddSituation); 11] = [
+    ("trunks", 0.15, |it| it.add_trunk_failures()),
+    ("large faxes", 0.1, |it| it.add_large_faxes()),
+    ("hanging lines", 0.1, |it| it.add_hanging_lines()),
+    ("crash loop", 0.08, |it| it.add_crash_loop()),
+    ("pauses", 0.12, |it| it.add_pauses()),
+    ("long outages", 0.1, |it| it.add_long_outages()),
+    ("second death", 0.04, |it| it.add_second_permanent_crash()),
+    ("send windows", 0.08, |it| it.add_send_windows()),
+    ("one copy", 0.1, |it| it.add_single_copy_period()),
+    ("rare keys", 0.2, |it| it.vary_rare_keys()),
+    ("slow disk", 0.02, |it| it.add_slow_disk()),
 ];
 
-/// Adds situations to the actions of a plan that does everything else within `window` seconds.
-pub(super) fn add(scenario: &Scenario, seed: u64, window: u32, actions: &mut Vec<Action>) {
+/// Adds situations to `actions`, whose existing entries all start within `window` seconds.
+pub(super) fn add_situations(
+    scenario: &Scenario,
+    seed: u64,
+    window: u32,
+    actions: &mut Vec<PlanAction>,
+) {
     let streams = RandomStreams::new(seed, 0);
     let rules = scenario.rules_of(scenario.rules);
-    let mut draw = Draw {
+    let mut generator = SituationGenerator {
         scenario,
         servers: names(&scenario.servers),
         trunks: names(&scenario.trunks),
         expects_losses: rules.is_some_and(|rules| rules.assumptions().expects_losses),
         window: window.into(),
         is_long: false,
-        dice: Dice(streams.stream("situations")),
+        rng: Sampler(streams.stream("situations")),
         actions,
     };
-    for (name, share, situation) in SITUATIONS {
-        draw.dice = Dice(streams.stream(name));
-        if draw.dice.chance(share) {
-            situation(&mut draw);
+    for (name, probability, add_situation) in SITUATIONS {
+        generator.rng = Sampler(streams.stream(name));
+        if generator.rng.bernoulli(probability) {
+            add_situation(&mut generator);
         }
     }
-    if draw.is_long {
-        // Most events of a long run would be heartbeats.
-        draw.actions.extend(setting(scenario, "heartbeat", "30 s"));
+    if generator.is_long {
+        // Lengthen the heartbeat interval, or most events of a long run would be heartbeats.
+        generator.actions.extend(protocol_setting(scenario, "heartbeat", "30 s"));
     }
 }
 
-struct Draw<'a> {
+struct SituationGenerator<'a> {
     scenario: &'a Scenario,
     servers: Vec<String>,
     trunks: Vec<String>,
-    /// The protocol is made for lost messages and for servers that never come back.
+    /// Whether the protocol tolerates message loss and permanent server crashes.
     expects_losses: bool,
     window: f64,
-    /// The run lasts for hours.
+    /// Whether the run lasts for hours.
     is_long: bool,
-    dice: Dice,
-    actions: &'a mut Vec<Action>,
+    rng: Sampler,
+    actions: &'a mut Vec<PlanAction>,
 }
 
-fn with(mut action: Action, key: &str, value: impl Into<Value>) -> Action {
+fn with_key(mut action: PlanAction, key: &str, value: impl Into<Value>) -> PlanAction {
     action.keys.insert(key.to_owned(), value.into());
     action
 }
 
-fn text<'a>(action: &'a Action, key: &str) -> Option<&'a str> {
+fn string_value<'a>(action: &'a PlanAction, key: &str) -> Option<&'a str> {
     action.keys.get(key).and_then(Value::as_str)
 }
 
-impl Draw<'_> {
-    /// A time before `end`, in seconds, each equally likely.
-    fn before(&mut self, end: f64) -> f64 {
-        f64::from(self.dice.below((end * 1_000.0) as u32)) / 1_000.0
+impl SituationGenerator<'_> {
+    /// Returns a uniformly random time before `end`, in seconds.
+    fn time_before(&mut self, end: f64) -> f64 {
+        f64::from(self.rng.below((end * 1_000.0) as u32)) / 1_000.0
     }
 
-    fn server(&mut self) -> String {
-        self.dice.one_of(&self.servers)
+    fn random_server(&mut self) -> String {
+        self.rng.choose(&self.servers)
     }
 
     fn set(&mut self, path: &[&str], value: impl Into<Value>) {
-        self.actions.push(Action::set(path, value));
+        self.actions.push(PlanAction::set(path, value));
     }
 
-    /// A part fails within the window, for `span` seconds.
-    fn fault(&mut self, part: String, span: f64) -> Action {
-        let at = seconds(self.before(self.window));
-        Action::new(Kind::Fault, [("part", part), ("at", at), ("repair-after", seconds(span))])
-    }
-
-    /// A fax from a terminal to a facsimile, or the other way. Without facsimiles it goes between terminals.
-    fn fax(&mut self, at: f64, is_outgoing: bool) -> Action {
-        let Scenario { terminals, facsimiles, documents, .. } = self.scenario;
-        let terminal = self.dice.one_of(&names(terminals));
-        let others = if facsimiles.is_empty() { names(terminals) } else { names(facsimiles) };
-        let other = self.dice.one_of(&others);
-        let (from, to) = if is_outgoing { (terminal, other) } else { (other, terminal) };
-        let document = self.dice.one_of(&names(documents));
-        Action::new(
-            Kind::Traffic,
-            [("at", seconds(at)), ("documents", document), ("from", from), ("to", to)],
+    /// Returns a fault of `part` that starts within the window and lasts `span` seconds.
+    fn fault(&mut self, part: String, span: f64) -> PlanAction {
+        let at = format_seconds(self.time_before(self.window));
+        PlanAction::new(
+            PlanActionKind::Fault,
+            [("part", part), ("at", at), ("repair-after", format_seconds(span))],
         )
     }
 
-    /// Faxes that stay for `span` seconds: deferred ones, and received ones that nobody reads before. Others keep coming.
-    fn lasting_faxes(&mut self, span: f64) {
+    /// Returns a fax between a random terminal and a random facsimile, or between two terminals if
+    /// there are no facsimiles.
+    fn random_fax(&mut self, at: f64, is_outgoing: bool) -> PlanAction {
+        let Scenario { terminals, facsimiles, documents, .. } = self.scenario;
+        let terminal = self.rng.choose(&names(terminals));
+        let remotes = if facsimiles.is_empty() { names(terminals) } else { names(facsimiles) };
+        let remote = self.rng.choose(&remotes);
+        let (from, to) = if is_outgoing { (terminal, remote) } else { (remote, terminal) };
+        let document = self.rng.choose(&names(documents));
+        PlanAction::new(
+            PlanActionKind::Traffic,
+            [("at", format_seconds(at)), ("documents", document), ("from", from), ("to", to)],
+        )
+    }
+
+    /// Adds faxes that stay on the servers for `span` seconds, because they are deferred or unread,
+    /// and ordinary traffic over the same period.
+    fn add_long_lived_faxes(&mut self, span: f64) {
         self.is_long = true;
-        for _ in 0..=self.dice.below(6) {
-            let at = self.before(self.window);
-            let due = seconds(span + self.before(HOUR));
-            let fax = self.fax(at, true);
+        for _ in 0..=self.rng.below(6) {
+            let at = self.time_before(self.window);
+            let due = format_seconds(span + self.time_before(HOUR));
+            let fax = self.random_fax(at, true);
             self.actions.push(if self.scenario.facsimiles.is_empty() {
                 fax
             } else {
-                with(fax, "send-at", due)
+                with_key(fax, "send-at", due)
             });
         }
-        if self.dice.chance(0.5) {
-            let terminal = self.dice.one_of(&names(&self.scenario.terminals));
-            self.set(&["terminals", &terminal, "read-after"], seconds(span));
+        if self.rng.bernoulli(0.5) {
+            let terminal = self.rng.choose(&names(&self.scenario.terminals));
+            self.set(&["terminals", &terminal, "read-after"], format_seconds(span));
         }
-        for _ in 0..self.dice.below(12) {
-            let (at, is_outgoing) = (self.before(span), self.dice.chance(0.7));
-            let fax = self.fax(at, is_outgoing);
+        for _ in 0..self.rng.below(12) {
+            let (at, is_outgoing) = (self.time_before(span), self.rng.bernoulli(0.7));
+            let fax = self.random_fax(at, is_outgoing);
             self.actions.push(fax);
         }
     }
 
-    /// Servers have trunks of their own, unless the network has trunks, and these fail.
-    fn trunks(&mut self) {
+    /// Adds trunk failures, first creating trunks if the network has none.
+    fn add_trunk_failures(&mut self) {
         if self.trunks.is_empty() {
-            let count = (2 + self.dice.below(2) as usize).min(self.servers.len());
-            for number in 0..count {
-                let name = format!("{ADDED}-trunk{number}");
-                let own: Vec<_> =
-                    self.servers.iter().skip(number).step_by(count).cloned().collect();
-                let servers = if self.dice.chance(0.2) { self.servers.clone() } else { own };
+            let count = (2 + self.rng.below(2) as usize).min(self.servers.len());
+            for index in 0..count {
+                let name = format!("{NAME_PREFIX}-trunk{index}");
+                let assigned: Vec<_> =
+                    self.servers.iter().skip(index).step_by(count).cloned().collect();
+                let servers = if self.rng.bernoulli(0.2) { self.servers.clone() } else { assigned };
                 self.set(&["trunks", &name, "servers"], servers);
-                let channels = 1 + self.dice.below(4);
+                let channels = 1 + self.rng.below(4);
                 self.set(&["trunks", &name, "channels"], channels);
-                let when_full = self.dice.one_of(&["wait", "wait", "busy", "no-answer"]);
+                let when_full = self.rng.choose(&["wait", "wait", "busy", "no-answer"]);
                 self.set(&["trunks", &name, "when-full"], when_full);
                 self.trunks.push(name);
             }
         }
-        for _ in 0..self.dice.below(4) {
-            let (trunk, span) = (self.dice.one_of(&self.trunks), self.dice.between(1.0, 900.0));
+        for _ in 0..self.rng.below(4) {
+            let (trunk, span) = (self.rng.choose(&self.trunks), self.rng.log_uniform(1.0, 900.0));
             let fault = self.fault(trunk, span);
             self.actions.push(fault);
         }
     }
 
-    /// Faxes that take most of one server's disk.
-    fn large_faxes(&mut self) {
+    /// Adds faxes that nearly fill the disks of some servers.
+    fn add_large_faxes(&mut self) {
         const PAGE_KIB: u32 = 256;
-        let (page, document) = (format!("{ADDED}-page"), format!("{ADDED}-large"));
-        for (coding, kib) in [("raw", PAGE_KIB), ("mh", 40), ("mr", 30), ("mmr", 20)] {
-            self.set(&["pages", &page, coding], format!("{kib} KiB"));
+        let (page, document) = (format!("{NAME_PREFIX}-page"), format!("{NAME_PREFIX}-large"));
+        for (encoding, kib) in [("raw", PAGE_KIB), ("mh", 40), ("mr", 30), ("mmr", 20)] {
+            self.set(&["pages", &page, encoding], format!("{kib} KiB"));
         }
-        let pages = 4 + self.dice.below(12);
+        let pages = 4 + self.rng.below(12);
         self.set(&["documents", &document, "pages"], vec![page; pages as usize]);
-        for server in self.dice.some_of(&self.servers) {
-            let kib = (f64::from(pages * PAGE_KIB) * self.dice.between(1.01, 1.3)).round();
+        for server in self.rng.choose_subset(&self.servers) {
+            let kib = (f64::from(pages * PAGE_KIB) * self.rng.log_uniform(1.01, 1.3)).round();
             self.set(&["servers", &server, "storage"], format!("{kib} KiB"));
             self.set(&["servers", &server, "low-water"], "10 KiB");
         }
-        for _ in 0..=self.dice.below(4) {
-            let (at, is_outgoing) = (self.before(self.window), self.dice.chance(0.8));
-            let fax = with(self.fax(at, is_outgoing), "documents", document.clone());
+        for _ in 0..=self.rng.below(4) {
+            let (at, is_outgoing) = (self.time_before(self.window), self.rng.bernoulli(0.8));
+            let fax = with_key(self.random_fax(at, is_outgoing), "documents", document.clone());
             self.actions.push(fax);
         }
-        if self.dice.chance(0.3) {
-            self.lasting_faxes(2.0 * HOUR);
+        if self.rng.bernoulli(0.3) {
+            self.add_long_lived_faxes(2.0 * HOUR);
         }
     }
 
-    fn hanging_lines(&mut self) {
-        for _ in 0..=self.dice.below(3) {
-            let (server, span) = (self.server(), self.dice.between(10.0, 1_800.0));
-            let mut fault = with(self.fault(format!("{server}.line"), span), "hangs", true);
-            if self.dice.chance(0.3) {
+    fn add_hanging_lines(&mut self) {
+        for _ in 0..=self.rng.below(3) {
+            let (server, span) = (self.random_server(), self.rng.log_uniform(10.0, 1_800.0));
+            let mut fault = with_key(self.fault(format!("{server}.line"), span), "hangs", true);
+            if self.rng.bernoulli(0.3) {
                 self.set(&["servers", &server, "lines"], 3);
-                fault = with(fault, "lines", 2);
+                fault = with_key(fault, "lines", 2);
             }
             self.actions.push(fault);
         }
     }
 
-    /// A server stops again and again, soon after each restart.
-    fn crash_loop(&mut self) {
-        let (start, period) = (self.before(self.window), self.dice.between(12.0, 120.0));
-        let stops =
-            (0..10 + self.dice.below(30)).map(|number| seconds(start + period * f64::from(number)));
-        let stops: Vec<_> = stops.collect();
-        let (server, span) = (self.server(), self.dice.between(0.5, 10.0));
-        let fault = with(self.fault(server, span), "at", stops);
+    /// Makes a server crash repeatedly, soon after each restart.
+    fn add_crash_loop(&mut self) {
+        let (start, period) = (self.time_before(self.window), self.rng.log_uniform(12.0, 120.0));
+        let crash_times = (0..10 + self.rng.below(30))
+            .map(|index| format_seconds(start + period * f64::from(index)));
+        let crash_times: Vec<_> = crash_times.collect();
+        let (server, span) = (self.random_server(), self.rng.log_uniform(0.5, 10.0));
+        let fault = with_key(self.fault(server, span), "at", crash_times);
         self.actions.push(fault);
     }
 
-    /// Servers freeze. A protocol that relies on its sessions can't tell that from a lost message.
-    fn pauses(&mut self) {
+    /// Freezes servers for a while. Requires a protocol that tolerates message loss, because a
+    /// pause looks the same as lost messages.
+    fn add_pauses(&mut self) {
         if !self.expects_losses {
             return;
         }
-        for _ in 0..=self.dice.below(4) {
-            let (server, span) = (self.dice.one_of(&self.servers), self.dice.between(0.5, 1_200.0));
-            let fault = with(self.fault(server, span), "hangs", true);
+        for _ in 0..=self.rng.below(4) {
+            let (server, span) =
+                (self.rng.choose(&self.servers), self.rng.log_uniform(0.5, 1_200.0));
+            let fault = with_key(self.fault(server, span), "hangs", true);
             self.actions.push(fault);
         }
     }
 
-    /// Parts fail, or servers are drained, for hours.
-    fn long_outages(&mut self) {
-        let span = self.dice.between(1.2 * HOUR, 5.0 * HOUR);
-        for _ in 0..=self.dice.below(2) {
-            let (server, other) = (self.server(), self.server());
-            let when = [("at", seconds(self.before(self.window))), ("for", seconds(span))];
-            let action = match self.dice.below(9) {
-                0 | 1 => with(Action::new(Kind::Drain, when), "server", server),
-                2 if self.expects_losses && server != other => {
-                    with(with(Action::new(Kind::Disturbance, when), "from", server), "to", other)
-                }
+    /// Adds failures, drains or partitions that last for hours.
+    fn add_long_outages(&mut self) {
+        let span = self.rng.log_uniform(1.2 * HOUR, 5.0 * HOUR);
+        for _ in 0..=self.rng.below(2) {
+            let (server, other) = (self.random_server(), self.random_server());
+            let timing = [
+                ("at", format_seconds(self.time_before(self.window))),
+                ("for", format_seconds(span)),
+            ];
+            let action = match self.rng.below(9) {
+                0 | 1 => with_key(PlanAction::new(PlanActionKind::Drain, timing), "server", server),
+                2 if self.expects_losses && server != other => with_key(
+                    with_key(PlanAction::new(PlanActionKind::Disturbance, timing), "from", server),
+                    "to",
+                    other,
+                ),
                 3 if !self.scenario.lans.is_empty() => {
-                    let lan = self.dice.one_of(&names(&self.scenario.lans));
+                    let lan = self.rng.choose(&names(&self.scenario.lans));
                     self.fault(lan, span)
                 }
                 4 | 5 if !self.trunks.is_empty() => {
-                    let trunk = self.dice.one_of(&self.trunks);
+                    let trunk = self.rng.choose(&self.trunks);
                     self.fault(trunk, span)
                 }
                 4 | 6 => self.fault(format!("{server}.unit"), span),
@@ -246,96 +265,108 @@ impl Draw<'_> {
             };
             self.actions.push(action);
         }
-        self.lasting_faxes(span);
+        self.add_long_lived_faxes(span);
     }
 
-    /// A server dies, and another when there has been time to restore all copies. No other copy is lost.
-    fn second_death(&mut self) {
-        if !(self.expects_losses && self.servers.len() > 2 && all_are_peers(self.scenario)) {
+    /// Crashes one server permanently, and a second one after there has been time to restore all
+    /// copies. Removes all other faults that lose copies.
+    fn add_second_permanent_crash(&mut self) {
+        if !(self.expects_losses && self.servers.len() > 2 && all_have_peers(self.scenario)) {
             return;
         }
         self.actions.retain(|action| {
-            let is_storage = text(action, "part").is_some_and(|part| part.ends_with(".storage"));
+            let is_storage =
+                string_value(action, "part").is_some_and(|part| part.ends_with(".storage"));
             let loses_copies = is_storage || !action.keys.contains_key("repair-after");
-            !(action.kind == Kind::Fault && loses_copies || action.keys.contains_key("neighbours"))
+            !(action.kind == PlanActionKind::Fault && loses_copies
+                || action.keys.contains_key("neighbours"))
         });
-        self.actions.extend(for_survivors(self.scenario));
+        self.actions.extend(redundancy_actions(self.scenario));
         let mut servers = self.servers.clone();
-        let times = [self.before(2.0 * self.window), self.dice.between(3.0 * HOUR, 4.0 * HOUR)];
+        let times =
+            [self.time_before(2.0 * self.window), self.rng.log_uniform(3.0 * HOUR, 4.0 * HOUR)];
         for at in times {
-            let server = servers.swap_remove(self.dice.below(servers.len() as u32) as usize);
-            self.actions.push(Action::new(Kind::Fault, [("part", server), ("at", seconds(at))]));
+            let server = servers.swap_remove(self.rng.below(servers.len() as u32) as usize);
+            self.actions.push(PlanAction::new(
+                PlanActionKind::Fault,
+                [("part", server), ("at", format_seconds(at))],
+            ));
         }
-        self.lasting_faxes(times[1]);
+        self.add_long_lived_faxes(times[1]);
     }
 
-    /// Half of the outgoing faxes have a send window that closes while the plan acts, and opens again hours later.
-    fn send_windows(&mut self) {
+    /// Gives about half of the outgoing faxes a send window that closes during the plan and reopens
+    /// hours later.
+    fn add_send_windows(&mut self) {
         self.is_long = true;
-        let closes = 1 + self.dice.below((self.window / 60.0) as u32);
-        let hours = format!("00:00-00:{closes:02}, {:02}:00-24:00", 1 + self.dice.below(5));
+        let closing_minute = 1 + self.rng.below((self.window / 60.0) as u32);
+        let hours = format!("00:00-00:{closing_minute:02}, {:02}:00-24:00", 1 + self.rng.below(5));
         let facsimiles = names(&self.scenario.facsimiles);
-        for action in self.actions.iter_mut().filter(|action| action.kind == Kind::Traffic) {
+        for action in
+            self.actions.iter_mut().filter(|action| action.kind == PlanActionKind::Traffic)
+        {
             let is_outgoing =
-                text(action, "to").is_some_and(|to| facsimiles.iter().any(|it| it == to));
-            if is_outgoing && self.dice.chance(0.5) {
+                string_value(action, "to").is_some_and(|to| facsimiles.iter().any(|it| it == to));
+            if is_outgoing && self.rng.bernoulli(0.5) {
                 action.keys.insert("hours".to_owned(), hours.clone().into());
             }
         }
     }
 
-    /// All peers of a server are down at once, and it may accept faxes alone.
-    fn one_copy(&mut self) {
-        if !(self.expects_losses && all_are_peers(self.scenario)) {
+    /// Takes down all peers of one server at once, and allows that server to accept faxes with a
+    /// single copy.
+    fn add_single_copy_period(&mut self) {
+        if !(self.expects_losses && all_have_peers(self.scenario)) {
             return;
         }
-        self.actions.extend(setting(self.scenario, "copies", 2));
-        self.actions.extend(setting(self.scenario, "accept-one-copy", true));
-        let (survivor, at) = (self.server(), seconds(self.before(self.window)));
+        self.actions.extend(protocol_setting(self.scenario, "copies", 2));
+        self.actions.extend(protocol_setting(self.scenario, "accept-one-copy", true));
+        let (survivor, at) = (self.random_server(), format_seconds(self.time_before(self.window)));
         for server in self.servers.clone().into_iter().filter(|it| *it != survivor) {
-            let span = self.dice.between(30.0, 1_200.0);
-            let fault = with(self.fault(server, span), "at", at.clone());
+            let span = self.rng.log_uniform(30.0, 1_200.0);
+            let fault = with_key(self.fault(server, span), "at", at.clone());
             self.actions.push(fault);
         }
     }
 
-    /// One server takes documents in at a crawl, so that it is a poor mirror.
-    fn slow_disk(&mut self) {
-        let (server, rate) = (self.server(), self.dice.between(5.0, 50.0).round());
+    /// Gives one server a very slow disk, which makes it a poor mirror.
+    fn add_slow_disk(&mut self) {
+        let (server, rate) = (self.random_server(), self.rng.log_uniform(5.0, 50.0).round());
         self.set(&["servers", &server, "storage-rate"], format!("{rate} kbit/s"));
     }
 
-    /// Keys that nothing else changes.
-    fn rare_keys(&mut self) {
+    /// Randomizes scenario keys that no other generator changes.
+    fn vary_rare_keys(&mut self) {
         let scenario = self.scenario;
         for (key, low, high) in
             [("heartbeat", 2.0, 30.0), ("give-up-after", 60.0, HOUR), ("keep-pages", 1.0, HOUR)]
         {
-            let span = seconds(self.dice.between(low, high));
-            self.actions.extend(setting(scenario, key, span).filter(|_| self.dice.chance(0.5)));
+            let span = format_seconds(self.rng.log_uniform(low, high));
+            self.actions
+                .extend(protocol_setting(scenario, key, span).filter(|_| self.rng.bernoulli(0.5)));
         }
-        self.actions.extend(setting(scenario, "misses", 2 + self.dice.below(3)));
-        let failover = self.dice.chance(0.5);
+        self.actions.extend(protocol_setting(scenario, "misses", 2 + self.rng.below(3)));
+        let failover = self.rng.bernoulli(0.5);
         self.set(&["failover"], failover);
         for facsimile in names(&scenario.facsimiles) {
             for key in ["fails-before-page", "fails-in-page"] {
-                let share = f64::from(self.dice.below(10)) / 100.0;
-                self.set(&["facsimiles", &facsimile, key], share);
+                let probability = f64::from(self.rng.below(10)) / 100.0;
+                self.set(&["facsimiles", &facsimile, key], probability);
             }
-            if self.dice.chance(0.3) {
-                let span = self.dice.between(1.0, 600.0);
+            if self.rng.bernoulli(0.3) {
+                let span = self.rng.log_uniform(1.0, 600.0);
                 let fault = self.fault(facsimile, span);
                 self.actions.push(fault);
             }
         }
-        if self.dice.chance(0.3) {
-            let server = self.server();
+        if self.rng.bernoulli(0.3) {
+            let server = self.random_server();
             self.set(&["servers", &server, "own-lines"], 1);
         }
-        if self.dice.chance(0.3) {
+        if self.rng.bernoulli(0.3) {
             let (terminal, span) =
-                (self.dice.one_of(&names(&scenario.terminals)), self.dice.between(60.0, 900.0));
-            self.set(&["terminals", &terminal, "search-every"], seconds(span));
+                (self.rng.choose(&names(&scenario.terminals)), self.rng.log_uniform(60.0, 900.0));
+            self.set(&["terminals", &terminal, "search-every"], format_seconds(span));
         }
     }
 }

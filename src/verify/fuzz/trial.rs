@@ -1,84 +1,93 @@
-//! Runs a plan. The laws are checked after every event, and the run must come to rest once every
-//! fault is over.
+//! Runs one plan. The invariants are checked after every event, and the run must become quiescent
+//! once all faults have ended.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use super::laws::{self, Run};
-use super::marks::Marks;
-use super::monitor::Monitor;
-use super::plan::{Network, Plan};
-use super::watch::Watch;
+use super::coverage_points::CoverageCounts;
+use super::invariants::{self, ObservedRun};
+use super::monitor::LivenessMonitor;
+use super::observer::InvariantObserver;
+use super::plan::{BaseNetwork, FuzzPlan};
 use crate::engine::Digest;
 use crate::scenario::{Arrivals, FaultSchedule, Scenario, ScenarioError, Traffic};
 use crate::simulation::Simulation;
 use crate::units::{Span, Time};
 use crate::verify::invariants::Violation;
 
-/// Longer than anything that a network waits for. A run without progress for so long is stuck.
-pub(super) const PATIENCE: Span = Span::from_secs(9 * 3_600);
+#[doc(hidden)]
+pub use crate::compat::verify_fuzz_trial::*;
 
-/// The result of a run.
+/// A run that makes no progress for this long is stuck. Longer than any timeout in a network.
+pub(super) const STALL_TIMEOUT: Span = Span::from_secs(9 * 3_600);
+
+/// The result of one checked run.
 #[derive(Clone, Debug, Default)]
-pub struct Trial {
-    /// The marks that the run has reached.
-    pub marks: Marks,
-    /// The law that the run broke first, or at its end.
+pub struct TrialResult {
+    /// Coverage: the coverage points that the run hit.
+    #[doc(alias = "coverage")]
+    pub marks: CoverageCounts,
+    /// The first invariant violation, if any.
+    #[doc(alias = "violation")]
     pub broken: Option<Violation>,
-    /// When the run ended.
+    /// The time at which the run ended.
     pub end: Time,
-    /// Events in it.
+    /// The number of events processed.
     pub events: u64,
     /// The digest of the whole run.
     pub digest: Digest,
-    /// How many messages each disturbance has affected.
+    /// The number of messages affected by each disturbance.
     pub disturbed: Vec<u32>,
 }
 
-/// Runs a plan on a network. Fails if the plan makes no valid scenario of it.
-pub fn run(network: &Network, plan: &Plan) -> Result<Trial, ScenarioError> {
-    Ok(run_scenario(&network.with(plan)?))
+/// Runs `plan` on `network`. Fails if the plan does not produce a valid scenario.
+pub fn run(network: &BaseNetwork, plan: &FuzzPlan) -> Result<TrialResult, ScenarioError> {
+    Ok(run_scenario(&network.apply_plan(plan)?))
 }
 
-/// As [`run`], for a scenario. A panic counts as a broken law.
-pub fn run_scenario(scenario: &Scenario) -> Trial {
-    judged(scenario, judge)
+/// Like [`run`], but takes a scenario. A panic counts as a violation.
+pub fn run_scenario(scenario: &Scenario) -> TrialResult {
+    run_checked(scenario, run_to_quiescence)
 }
 
-/// As [`run_scenario`], for a scenario that goes on for its length at least, whatever is at rest before. Where its documents come
-/// again and again for ever, it ends then, and nothing need be at rest.
-pub fn run_whole(scenario: &Scenario) -> Trial {
-    judged(scenario, |run, monitor, scenario| {
+/// Like [`run_scenario`], but runs for at least the scenario's length, even if it becomes quiescent
+/// earlier. If the scenario's traffic or faults recur indefinitely, the run ends at that length and
+/// need not be quiescent.
+pub fn run_full_length(scenario: &Scenario) -> TrialResult {
+    run_checked(scenario, |run, monitor, scenario| {
         let end = Time::ZERO + scenario.length;
         while advance(run, monitor, end)? {}
-        let comes_to_an_end = |traffic: &Traffic| {
+        let is_finite = |traffic: &Traffic| {
             !traffic.active || matches!(traffic.arrivals, Arrivals::At { .. } | Arrivals::Log(_))
         };
-        let has_end = scenario.traffic.iter().all(comes_to_an_end)
+        let all_finite = scenario.traffic.iter().all(is_finite)
             && !scenario
                 .faults
                 .iter()
                 .any(|it| it.active && matches!(it.when, FaultSchedule::Random { .. }));
-        if has_end { judge(run, monitor, scenario) } else { Ok(()) }
+        if all_finite { run_to_quiescence(run, monitor, scenario) } else { Ok(()) }
     })
 }
 
-fn judged(
+fn run_checked(
     scenario: &Scenario,
-    judge: impl FnOnce(&mut Run<'_>, &mut Monitor, &Scenario) -> Result<(), Violation>,
-) -> Trial {
-    let mut simulation = match caught(|| Simulation::new(scenario, Watch::new(scenario))) {
+    drive: impl FnOnce(&mut ObservedRun<'_>, &mut LivenessMonitor, &Scenario) -> Result<(), Violation>,
+) -> TrialResult {
+    let mut simulation = match catch_panic(|| {
+        Simulation::new(scenario, InvariantObserver::new(scenario))
+    }) {
         Ok(simulation) => simulation,
-        Err(violation) => return Trial { broken: Some(violation), ..Trial::default() },
+        Err(violation) => return TrialResult { broken: Some(violation), ..TrialResult::default() },
     };
-    let mut monitor = Monitor::default();
-    let broken =
-        caught(|| judge(&mut simulation, &mut monitor, scenario)).and_then(|judged| judged).err();
-    let stops_within_steps = simulation.mid_step_crashes();
-    let mut marks = simulation.observer().marks().with_stops_within_steps(stops_within_steps);
-    marks.add_run(&monitor.marks);
-    Trial {
-        marks,
-        broken,
+    let mut monitor = LivenessMonitor::default();
+    let violation = catch_panic(|| drive(&mut simulation, &mut monitor, scenario))
+        .and_then(|result| result)
+        .err();
+    let mid_step_crashes = simulation.mid_step_crashes();
+    let mut coverage = simulation.observer().marks().with_mid_step_crashes(mid_step_crashes);
+    coverage.add_run(&monitor.coverage);
+    TrialResult {
+        marks: coverage,
+        broken: violation,
         end: simulation.now(),
         events: simulation.events(),
         digest: *simulation.digest(),
@@ -86,8 +95,8 @@ fn judged(
     }
 }
 
-/// The result of `run`, or a broken law if it panics.
-fn caught<T>(run: impl FnOnce() -> T) -> Result<T, Violation> {
+/// Calls `run` and converts a panic into a violation.
+fn catch_panic<T>(run: impl FnOnce() -> T) -> Result<T, Violation> {
     catch_unwind(AssertUnwindSafe(run)).map_err(|panic| {
         let text = panic.downcast_ref::<String>().cloned();
         let text = text.or_else(|| panic.downcast_ref::<&str>().map(|text| (*text).to_owned()));
@@ -95,48 +104,57 @@ fn caught<T>(run: impl FnOnce() -> T) -> Result<T, Violation> {
     })
 }
 
-/// Handles the next event until `end` and checks the laws, with the monitor's samples that are due before it. Returns whether
-/// there was an event.
-fn advance(run: &mut Run<'_>, monitor: &mut Monitor, end: Time) -> Result<bool, Violation> {
+/// Takes any monitor samples that are due, handles the next event up to `end`, and checks the
+/// invariants. Returns whether there was an event.
+fn advance(
+    run: &mut ObservedRun<'_>,
+    monitor: &mut LivenessMonitor,
+    end: Time,
+) -> Result<bool, Violation> {
     loop {
         let events = run.events();
-        if !run.advance(end.min(monitor.next)) {
-            if monitor.next > end {
+        if !run.advance(end.min(monitor.next_sample_at)) {
+            if monitor.next_sample_at > end {
                 return Ok(false);
             }
             monitor.sample(run)?;
         } else if run.events() > events {
-            // (Otherwise only heartbeats have left.)
-            laws::always(run)?;
+            // If the event count is unchanged, only heartbeats were sent and the loop continues.
+            invariants::check_safety(run)?;
             return Ok(true);
         }
     }
 }
 
-/// Runs until everything is at rest. Otherwise runs for the length of the scenario at least, and
-/// then on for as long as jobs still get settled.
-fn judge(run: &mut Run<'_>, monitor: &mut Monitor, scenario: &Scenario) -> Result<(), Violation> {
-    let calm = calm_from(scenario);
-    let mut end = calm.max(Time::ZERO + scenario.length.saturating_sub(PATIENCE));
-    let mut open = None;
+/// Runs until quiescent. If that does not happen, runs for at least the scenario's length, and then
+/// for as long as jobs keep settling.
+fn run_to_quiescence(
+    run: &mut ObservedRun<'_>,
+    monitor: &mut LivenessMonitor,
+    scenario: &Scenario,
+) -> Result<(), Violation> {
+    let last_action_at = last_action_time(scenario);
+    let mut end = last_action_at.max(Time::ZERO + scenario.length.saturating_sub(STALL_TIMEOUT));
+    let mut previously_unsettled = None;
     loop {
         while advance(run, monitor, end)? {
             run.audit();
-            if run.now() > calm && laws::is_at_rest(run) {
+            if run.now() > last_action_at && invariants::is_quiescent(run) {
                 return monitor.check_losses(run);
             }
         }
         monitor.check_losses(run)?;
-        let still = Some(laws::open(run));
-        if still == open {
-            return laws::at_rest(run);
+        let unsettled = Some(invariants::unsettled_jobs(run));
+        if unsettled == previously_unsettled {
+            return invariants::check_quiescent(run);
         }
-        (open, end) = (still, end + PATIENCE);
+        (previously_unsettled, end) = (unsettled, end + STALL_TIMEOUT);
     }
 }
 
-/// The time after which nothing is done to the network any more.
-pub(super) fn calm_from(scenario: &Scenario) -> Time {
+/// Returns the time of the scenario's last scheduled arrival, fault, repair, drain, disturbance or
+/// load change.
+pub(super) fn last_action_time(scenario: &Scenario) -> Time {
     let arrivals = scenario.traffic.iter().filter_map(|traffic| match &traffic.arrivals {
         Arrivals::At { instants, .. } => instants.last().copied(),
         Arrivals::Log(replay) => replay.rows.last().map(|row| row.at),
@@ -153,7 +171,7 @@ pub(super) fn calm_from(scenario: &Scenario) -> Time {
     });
     let drains = scenario.drains.iter().map(|drain| drain.at + drain.r#for);
     let disturbances = scenario.disturbances.iter().map(|it| it.at + it.r#for + it.by);
-    let other = scenario.lans.iter().filter_map(|lan| Some(lan.other_traffic.last()?.at));
-    let all = arrivals.chain(faults).chain(drains).chain(disturbances).chain(other);
-    all.max().unwrap_or(Time::ZERO)
+    let load_changes = scenario.lans.iter().filter_map(|lan| Some(lan.other_traffic.last()?.at));
+    let times = arrivals.chain(faults).chain(drains).chain(disturbances).chain(load_changes);
+    times.max().unwrap_or(Time::ZERO)
 }

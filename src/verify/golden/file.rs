@@ -1,4 +1,4 @@
-//! The files of golden records: writes those of version 2, and reads both versions. Never knows how a run went.
+//! The golden file format: writes version 2 and reads both versions.
 
 use std::fmt::Write as _;
 use std::io::{Read as _, Write as _};
@@ -10,115 +10,118 @@ use flate2::read::ZlibDecoder;
 use flate2::write::ZlibEncoder;
 use serde::Deserialize;
 
-use super::account::{Account, Seen};
-use super::{GRAINS, Golden, head};
+use super::transcript::{RecordedRun, Transcript};
+use super::{DIGEST_LEVELS, GoldenRecord, header_comment};
 use crate::engine::{Digest, DigestLevel};
 
-/// The most lines that a file has as plain text. More are packed.
-const PLAIN: usize = 400;
+/// The maximum number of lines stored as plain text. Longer transcripts are compressed.
+const MAX_PLAIN_LINES: usize = 400;
 
-/// Columns of packed lines.
-const WIDTH: usize = 100;
+/// The line width of the Base64 text.
+const PACKED_WIDTH: usize = 100;
 
-/// A golden record that was read.
+/// A golden record read from a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Kept {
-    Version1(Golden),
-    Version2(Account),
+pub(crate) enum StoredRecord {
+    Version1(GoldenRecord),
+    Version2(Transcript),
 }
 
-/// What is in every file of version 2 or later.
+/// Reads only the `version` key, which version 1 files lack.
 #[derive(Deserialize)]
-struct Versioned {
+struct VersionHeader {
     version: Option<u32>,
 }
 
-/// A file of version 2 as TOML.
+/// The TOML layout of a version 2 file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct File {
+struct FileV2 {
     #[serde(rename = "version")]
     _version: u32,
     revision: Option<u32>,
     outcome: String,
     messages: String,
     lines: u64,
-    /// The lines that are kept, in either `text` or `packed`.
+    /// The stored lines are in exactly one of `text` and `packed`.
     text: Option<String>,
     packed: Option<String>,
-    /// The checkpoints of all lines, if some lines are not kept.
+    /// The checkpoint interval. Present, with `checkpoints`, only if some lines are not stored.
     every: Option<u64>,
     checkpoints: Option<String>,
     measures: String,
 }
 
-impl Kept {
-    /// Reads the text of a golden file, or says what is wrong with it.
+impl StoredRecord {
+    /// Parses a golden file of either version.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
-        let file: Versioned = toml::from_str(text).map_err(|error| error.message().to_owned())?;
+        let file: VersionHeader =
+            toml::from_str(text).map_err(|error| error.message().to_owned())?;
         match file.version {
-            None => Golden::parse(text).map(Self::Version1),
-            Some(2) => Account::parse(text).map(Self::Version2),
+            None => GoldenRecord::parse(text).map(Self::Version1),
+            Some(2) => Transcript::parse(text).map(Self::Version2),
             Some(other) => Err(format!("this faxsim cannot read records of version {other}")),
         }
     }
 
-    /// The revision of the model that made the run.
+    /// Returns the model revision that produced the run.
     pub(crate) const fn revision(&self) -> u32 {
         match self {
             Self::Version1(_) => 1,
-            Self::Version2(account) => account.revision,
+            Self::Version2(transcript) => transcript.revision,
         }
     }
 
-    /// In which respects a run differs from this record. For version 1, grains that depend on the
-    /// engine don't count.
-    pub(crate) fn differing(&self, now: &Seen) -> Vec<&'static str> {
+    /// Returns the names of the aspects in which `current` differs from this record. For version 1,
+    /// digest levels that depend on engine internals are ignored.
+    pub(crate) fn differing_aspects(&self, current: &RecordedRun) -> Vec<&'static str> {
         match self {
             Self::Version1(golden) => {
-                let mut differing = golden.differing(&now.version_1);
-                differing.retain(|grain| ["outcome", "messages"].contains(grain));
-                differing
+                let mut aspects = golden.differing(&current.version_1);
+                aspects.retain(|level| ["outcome", "messages"].contains(level));
+                aspects
             }
-            Self::Version2(account) => account.differing(&now.account),
+            Self::Version2(transcript) => transcript.differing_aspects(&current.transcript),
         }
     }
 }
 
-impl Account {
-    /// The text of the golden file of the scenario `name`.
+impl Transcript {
+    /// Formats this transcript as the golden file for the scenario `name`.
     pub(crate) fn to_text(&self, name: &str) -> String {
-        let mut text = head(name) + "version = 2\n";
-        writeln!(text, "revision = {}", self.revision).expect("there is memory");
-        for ((grain, _), digest) in GRAINS.iter().zip(self.marks.digest).take(2) {
-            writeln!(text, "{grain} = \"{digest:016x}\"").expect("there is memory");
+        let mut text = header_comment(name) + "version = 2\n";
+        writeln!(text, "revision = {}", self.revision).expect("writing to a String cannot fail");
+        for ((level, _), digest) in DIGEST_LEVELS.iter().zip(self.digests.digest).take(2) {
+            writeln!(text, "{level} = \"{digest:016x}\"").expect("writing to a String cannot fail");
         }
-        writeln!(text, "lines = {}", self.len()).expect("there is memory");
+        writeln!(text, "lines = {}", self.len()).expect("writing to a String cannot fail");
         let lines: String = self.lines.iter().flat_map(|line| [line, "\n"]).collect();
-        if self.lines.len() <= PLAIN {
+        if self.lines.len() <= MAX_PLAIN_LINES {
             text.push_str("# Seconds, then a message's sender, receiver, letter, way and job, or a job's end.\n");
-            write!(text, "text = \"\"\"\n{lines}\"\"\"\n").expect("there is memory");
+            write!(text, "text = \"\"\"\n{lines}\"\"\"\n")
+                .expect("writing to a String cannot fail");
         } else {
             let packed = pack(&lines);
-            write!(text, "packed = \"\"\"\n{packed}\"\"\"\n").expect("there is memory");
+            write!(text, "packed = \"\"\"\n{packed}\"\"\"\n")
+                .expect("writing to a String cannot fail");
         }
-        if !self.is_whole() {
-            self.marks.write_checkpoints(&mut text);
+        if !self.is_complete() {
+            self.digests.write_checkpoints(&mut text);
         }
         text.push_str("measures = \"\"\"\n");
-        for (name, value) in &self.measures {
-            writeln!(text, "{name} = {value}").expect("there is memory");
+        for (name, value) in &self.metrics {
+            writeln!(text, "{name} = {value}").expect("writing to a String cannot fail");
         }
         text + "\"\"\"\n"
     }
 
-    /// Whether the golden file of a run would be the same, but for the revision of the model.
-    pub(crate) fn is_as(&self, now: &Self, name: &str) -> bool {
-        Self { revision: self.revision, ..now.clone() }.to_text(name) == self.to_text(name)
+    /// Returns whether `current` would produce the same golden file, ignoring the model revision.
+    pub(crate) fn has_same_text(&self, current: &Self, name: &str) -> bool {
+        Self { revision: self.revision, ..current.clone() }.to_text(name) == self.to_text(name)
     }
 
     fn parse(text: &str) -> Result<Self, String> {
-        let file: File = toml::from_str(text).map_err(|error| error.message().to_owned())?;
+        let file: FileV2 = toml::from_str(text).map_err(|error| error.message().to_owned())?;
         let text = match (file.text, file.packed) {
             (Some(text), None) => text,
             (None, Some(packed)) => {
@@ -127,38 +130,39 @@ impl Account {
             _ => return Err("expected exactly one of `text` and `packed`".to_owned()),
         };
         let [timing, draws] =
-            [DigestLevel::Timing, DigestLevel::Draws].map(|grain| Digest::EMPTY.get(grain));
+            [DigestLevel::Timing, DigestLevel::Draws].map(|level| Digest::EMPTY.get(level));
         let [timing, draws] = [timing, draws].map(|digest| format!("{digest:x}"));
         let digests = [&*file.outcome, &*file.messages, &*timing, &*draws];
         let (every, checkpoints) = (file.every.unwrap_or(1), file.checkpoints.unwrap_or_default());
-        let measure = |line: &str| {
+        let parse_metric = |line: &str| {
             let (name, value) = line
                 .split_once(" = ")
                 .ok_or_else(|| format!("`{line}` is not of the form `metric = value`"))?;
             Ok((name.to_owned(), value.to_owned()))
         };
         Ok(Self {
-            // The second revision had no such line yet.
+            // Files from model revision 2 have no `revision` key.
             revision: file.revision.unwrap_or(2),
-            marks: Golden::read(digests, file.lines, every, &checkpoints)?,
+            digests: GoldenRecord::from_fields(digests, file.lines, every, &checkpoints)?,
             lines: text.lines().map(str::to_owned).collect(),
-            measures: file.measures.lines().map(measure).collect::<Result<_, String>>()?,
+            metrics: file.measures.lines().map(parse_metric).collect::<Result<_, String>>()?,
         })
     }
 }
 
-/// Compresses lines into fewer ones in ASCII.
+/// Compresses `text` with zlib and encodes it as wrapped Base64 lines.
 fn pack(text: &str) -> String {
     let mut encoder = ZlibEncoder::new(Vec::new(), Compression::best());
-    encoder.write_all(text.as_bytes()).expect("there is memory");
-    let letters = BASE64_STANDARD.encode(encoder.finish().expect("there is memory"));
-    let lines = letters.as_bytes().chunks(WIDTH).map(|line| String::from_utf8_lossy(line) + "\n");
+    encoder.write_all(text.as_bytes()).expect("writing to a Vec cannot fail");
+    let encoded = BASE64_STANDARD.encode(encoder.finish().expect("writing to a Vec cannot fail"));
+    let lines =
+        encoded.as_bytes().chunks(PACKED_WIDTH).map(|line| String::from_utf8_lossy(line) + "\n");
     lines.collect()
 }
 
 fn unpack(packed: &str) -> Result<String, String> {
-    let letters: String = packed.split_whitespace().collect();
-    let octets = BASE64_STANDARD.decode(letters).map_err(|error| error.to_string())?;
+    let encoded: String = packed.split_whitespace().collect();
+    let octets = BASE64_STANDARD.decode(encoded).map_err(|error| error.to_string())?;
     let mut text = String::new();
     let read = ZlibDecoder::new(&octets[..]).read_to_string(&mut text);
     read.map(|_| text).map_err(|error| error.to_string())

@@ -1,26 +1,31 @@
-//! The laws for worlds without time: those that hold after each action ([`always`]), and those that
-//! hold once everything is calm ([`at_rest`]). The rules `hardened` keep them all. Each law has its
-//! module.
+//! Invariants of the untimed world: those that hold after every action ([`check_safety`]) and those
+//! that hold at quiescence ([`check_quiescent`]). The `hardened` protocol satisfies all of them.
+//! The checks are in the submodules.
 
 mod calls;
-mod calm;
 mod delivered_once;
 mod drained;
-mod kept;
-mod sound;
-mod told_once;
+mod durability;
+mod quiescence;
+mod reported_once;
+mod valid_requests;
 mod waits;
 
 use std::fmt;
 
 use super::world::World;
 
-/// A law that does not hold, and where.
+#[doc(hidden)]
+pub use crate::compat::verify_invariants::*;
+
+/// A violated invariant and a description of the violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// The law.
+    /// The name of the invariant.
+    #[doc(alias = "invariant")]
     pub law: &'static str,
-    /// What is wrong.
+    /// A description of the violation.
+    #[doc(alias = "description")]
     pub what: String,
 }
 
@@ -31,59 +36,62 @@ impl fmt::Display for Violation {
 }
 
 /// Servers keep an accepted job until it is settled.
-pub const NONE_IS_LOST: &str = "no job is lost";
+pub const NO_JOB_LOST: &str = "no job is lost";
 /// A client gets one result for a job, and another only if the job is in doubt.
-pub const TOLD_ONCE: &str = "nobody is told twice";
-/// A facsimile gets a document again only if nobody can tell whether it has it.
+pub const REPORTED_ONCE: &str = "nobody is told twice";
+/// A recipient gets a document a second time only if the first delivery is in doubt.
 pub const DELIVERED_ONCE: &str = "no document is doubled without a doubt";
-/// No server sends, passes on or confirms a document that it doesn't have.
-pub const ASKS_FOR_WHAT_IS: &str = "servers ask only for what can be";
-/// Once faults are over, every job is settled and its client knows the result.
-pub const COMES_TO_AN_END: &str = "every job comes to an end";
-/// Once every job is settled, no server keeps anything.
-pub const NOTHING_IS_LEFT: &str = "nothing is left behind";
+/// No server sends, relays or confirms a document that it does not have.
+pub const REQUESTS_ARE_VALID: &str = "servers ask only for what can be";
+/// Once faults have ceased, every job is settled and its client knows the result.
+pub const EVERY_JOB_COMPLETES: &str = "every job comes to an end";
+/// Once every job is settled, no server holds any document or reservation.
+pub const NO_RESOURCE_LEAKED: &str = "nothing is left behind";
 
 /// No fax is dialled before its `send-at`, or outside its `hours`.
-pub(crate) const KEEPS_SEND_TIMES: &str = "no call is made outside the send window";
+pub(crate) const SEND_WINDOW_RESPECTED: &str = "no call is made outside the send window";
 /// A server calls at most `dials` times for a fax.
-pub(crate) const LIMITS_DIALS: &str = "no server exceeds the dial limit";
+pub(crate) const DIAL_LIMIT_RESPECTED: &str = "no server exceeds the dial limit";
 
-type Law = (&'static str, fn(&World) -> Option<String>);
+/// An invariant's name, and a check that returns a description of the violation, if any.
+type Invariant = (&'static str, fn(&World) -> Option<String>);
 
-const ALWAYS: [Law; 7] = [
-    (NONE_IS_LOST, kept::broken),
-    (TOLD_ONCE, told_once::broken),
-    (DELIVERED_ONCE, delivered_once::broken),
-    ("every wait has a timer", waits::broken),
-    (ASKS_FOR_WHAT_IS, sound::broken),
-    (KEEPS_SEND_TIMES, calls::early),
-    (LIMITS_DIALS, calls::surplus),
+const SAFETY_INVARIANTS: [Invariant; 7] = [
+    (NO_JOB_LOST, durability::find_violation),
+    (REPORTED_ONCE, reported_once::find_violation),
+    (DELIVERED_ONCE, delivered_once::find_violation),
+    ("every wait has a timer", waits::find_violation),
+    (REQUESTS_ARE_VALID, valid_requests::find_violation),
+    (SEND_WINDOW_RESPECTED, calls::find_early_call),
+    (DIAL_LIMIT_RESPECTED, calls::find_excess_call),
 ];
 
-const AT_REST: [Law; 2] =
-    [(COMES_TO_AN_END, calm::unsettled), (NOTHING_IS_LEFT, calm::left_behind)];
+const QUIESCENT_INVARIANTS: [Invariant; 2] = [
+    (EVERY_JOB_COMPLETES, quiescence::find_unsettled_job),
+    (NO_RESOURCE_LEAKED, quiescence::find_leak),
+];
 
-fn first_broken(laws: &[Law], world: &World) -> Result<(), Violation> {
-    for &(law, broken) in laws {
-        if let Some(what) = broken(world) {
-            return Err(Violation { law, what });
+fn check_all(invariants: &[Invariant], world: &World) -> Result<(), Violation> {
+    for &(name, find_violation) in invariants {
+        if let Some(description) = find_violation(world) {
+            return Err(Violation { law: name, what: description });
         }
     }
     Ok(())
 }
 
-/// The laws that hold after every action.
-pub fn always(world: &World) -> Result<(), Violation> {
-    first_broken(&ALWAYS, world)
+/// Checks the invariants that hold after every action.
+pub fn check_safety(world: &World) -> Result<(), Violation> {
+    check_all(&SAFETY_INVARIANTS, world)
 }
 
-/// Checks servers that are being drained, once everything else is calm. No terminal need have asked
-/// for its documents yet.
-pub fn after_drain(world: &World) -> Result<(), Violation> {
-    first_broken(&[("a drained server is empty", drained::broken)], world)
+/// Checks that draining servers are empty, once everything else is idle. Clients need not have
+/// requested their documents yet.
+pub fn check_drained(world: &World) -> Result<(), Violation> {
+    check_all(&[("a drained server is empty", drained::find_violation)], world)
 }
 
-/// The laws that hold once faults are cured and everything has come to rest.
-pub fn at_rest(world: &World) -> Result<(), Violation> {
-    first_broken(&AT_REST, world)
+/// Checks the invariants that hold once all faults are repaired and the world is quiescent.
+pub fn check_quiescent(world: &World) -> Result<(), Violation> {
+    check_all(&QUIESCENT_INVARIANTS, world)
 }

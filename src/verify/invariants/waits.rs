@@ -1,92 +1,100 @@
-//! Every wait has something that ends it:
+//! Invariant: every wait has an event that will end it.
 //!
-//! - a job: an answer of the driver (a diagnosis, a coding, a call, a page or a transfer), a timer
-//!   for this job, or the request of its terminal
-//! - what is reserved for a peer: a lease, or the document
-//! - a peer that may fall silent: a timer
+//! - A waiting job has a pending driver operation (a diagnosis, encoding, a call, a page or a
+//!   transfer), a timer, or an expected request from its client.
+//! - A reservation for a peer has a lease timer, or its document is arriving or stored.
+//! - A peer that may go silent has a heartbeat timeout.
 //!
-//! Where there is a queue, it has a timer for each server that it has heard, and servers wait for
-//! its messages. The queue's own jobs wait for a line, for a server or for a terminal.
+//! With a shared queue, the queue has a timeout for each server that it has heard from, and servers
+//! may wait for the queue's messages. The queue's own jobs wait for a line, a server or a client.
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Assumptions, Node, Timer};
 use crate::station::Reservation;
-use crate::verify::wording::counted;
-use crate::verify::world::{Journey, Mail, Parcel, TransferKey, World};
+use crate::verify::plurals::format_count;
+use crate::verify::world::{Envelope, JobProgress, Payload, TransferKey, World};
 
-/// Checks only protocols that promise this. The rules of the patent's text, for instance, wait for
-/// parts of their own without a timer.
-pub(super) fn broken(world: &World) -> Option<String> {
+/// Checks only protocols that declare this guarantee. The patent's protocol, for example, waits for
+/// a server's own parts without a timer.
+pub(super) fn find_violation(world: &World) -> Option<String> {
     let Assumptions { waits_end, has_queue, .. } = world.rules().assumptions();
     if !waits_end {
         return None;
     }
-    let running = (0..world.sites().len()).filter(|&at| world.sites()[at].is_up());
+    let running = (0..world.sites().len()).filter(|&index| world.sites()[index].is_up());
     running.map(ServerId::from).find_map(|id| match (has_queue, world.is_queue(id)) {
-        (false, _) => jobs(world, id).or_else(|| set_aside(world, id)).or_else(|| peers(world, id)),
-        (true, true) => peers(world, id),
-        (true, false) => jobs(world, id),
+        (false, _) => find_stalled_job(world, id)
+            .or_else(|| find_endless_reservation(world, id))
+            .or_else(|| find_unmonitored_peer(world, id)),
+        (true, true) => find_unmonitored_peer(world, id),
+        (true, false) => find_stalled_job(world, id),
     })
 }
 
-fn jobs(world: &World, id: ServerId) -> Option<String> {
+fn find_stalled_job(world: &World, id: ServerId) -> Option<String> {
     let site = &world.sites()[id.index()];
     let view = site.logic().view();
-    // A job that waits for a line gets the next one that is idle.
-    let jobs = view.jobs - view.waiting_for_line;
-    let with_an_end = || world.job_ids().filter(|&job| has_an_end(world, id, job)).count();
-    (jobs > 0 && jobs > with_an_end()).then(|| {
+    // A job that waits for a line needs no timer: it gets the next idle line.
+    let waiting = view.jobs - view.waiting_for_line;
+    let count_with_wakeup = || world.job_ids().filter(|&job| has_wakeup(world, id, job)).count();
+    (waiting > 0 && waiting > count_with_wakeup()).then(|| {
         format!(
             "a job on s{} is waiting with no timer or pending event ({} there)",
             id.0,
-            counted(view.jobs as u64, "job")
+            format_count(view.jobs as u64, "job")
         )
     })
 }
 
-fn set_aside(world: &World, id: ServerId) -> Option<String> {
+fn find_endless_reservation(world: &World, id: ServerId) -> Option<String> {
     let site = &world.sites()[id.index()];
-    let ends = |&(asker, job, _): &(ServerId, JobId, Reservation)| {
-        let is_its = |tie: TransferKey| (tie.from, tie.to, tie.job) == (asker, id, job);
-        site.station.volatile.timers.contains_key(&Timer::Lease { asker, job })
+    let will_end = |&(requester, job, _): &(ServerId, JobId, Reservation)| {
+        let is_for_reservation =
+            |key: TransferKey| (key.from, key.to, key.job) == (requester, id, job);
+        site.station.volatile.timers.contains_key(&Timer::Lease { asker: requester, job })
             || site.station.storage.has(job)
-            || world.transfers().iter().any(|transfer| transfer.begun && is_its(transfer.tie))
+            || world
+                .transfers()
+                .iter()
+                .any(|transfer| transfer.begun && is_for_reservation(transfer.tie))
     };
-    let (asker, job, _) = site.station.volatile.promises.all().find(|promise| !ends(promise))?;
+    let (requester, job, _) =
+        site.station.volatile.promises.all().find(|reservation| !will_end(reservation))?;
     Some(format!(
         "s{} holds a reservation for s{}'s job {} that never expires",
-        id.0, asker.0, job.0
+        id.0, requester.0, job.0
     ))
 }
 
-fn peers(world: &World, id: ServerId) -> Option<String> {
+fn find_unmonitored_peer(world: &World, id: ServerId) -> Option<String> {
     let site = &world.sites()[id.index()];
     let others = (0..world.sites().len()).map(ServerId::from).filter(|&other| other != id);
-    // The queue watches a silent server again from its next heartbeat on.
-    let is_unheard = |peer: ServerId| {
+    // The queue resumes monitoring a silent server at that server's next heartbeat.
+    let awaits_heartbeat = |peer: ServerId| {
         let heartbeat = world.sites()[peer.index()].logic().heartbeat();
         world.is_queue(id) && heartbeat.is_some_and(|it| site.logic().heeds(peer, &it))
     };
-    let is_watched =
-        |peer| site.station.volatile.timers.contains_key(&Timer::Silence(peer)) || is_unheard(peer);
-    let unwatched = others.into_iter().find(|&peer| !is_watched(peer));
-    unwatched.map(|peer| format!("s{} has no heartbeat timeout for s{}", id.0, peer.0))
+    let is_monitored = |peer| {
+        site.station.volatile.timers.contains_key(&Timer::Silence(peer)) || awaits_heartbeat(peer)
+    };
+    let unmonitored = others.into_iter().find(|&peer| !is_monitored(peer));
+    unmonitored.map(|peer| format!("s{} has no heartbeat timeout for s{}", id.0, peer.0))
 }
 
-/// Whether a job's wait at this server has an end.
-fn has_an_end(world: &World, id: ServerId, job: JobId) -> bool {
+/// Returns whether a pending event will end the wait of `job` at server `id`.
+fn has_wakeup(world: &World, id: ServerId, job: JobId) -> bool {
     let site = &world.sites()[id.index()];
-    let is_moving = |tie: TransferKey| tie.job == job && (tie.from == id || tie.to == id);
-    let is_told = match &world.job(job).journey {
-        Journey::Incoming { told, .. } => !told.is_empty(),
-        Journey::Outgoing { .. } => false,
+    let involves_job = |key: TransferKey| key.job == job && (key.from == id || key.to == id);
+    let is_client_notified = match &world.job(job).journey {
+        JobProgress::Incoming { told, .. } => !told.is_empty(),
+        JobProgress::Outgoing { .. } => false,
     };
-    let is_word = |mail: &Mail| {
-        let parcel = mail.parcel;
-        mail.to == Node::Server(id)
-            && matches!(parcel, Parcel::Message(message) if message.job() == Some(job))
+    let is_about_job = |envelope: &Envelope| {
+        let parcel = envelope.parcel;
+        envelope.to == Node::Server(id)
+            && matches!(parcel, Payload::Message(message) if message.job() == Some(job))
     };
-    is_told
+    is_client_notified
         || world.job(job).call_at(id).is_some()
         || site.station.volatile.timers.keys().any(|timer| timer.job() == Some(job))
         || site.diagnoses.iter().any(|diagnosis| diagnosis.subject.job() == Some(job))
@@ -94,6 +102,6 @@ fn has_an_end(world: &World, id: ServerId, job: JobId) -> bool {
         || site.station.is_waiting_for_image(job)
         || site.station.destinations.has(job)
         || site.calls.contains_key(&job)
-        || world.transfers().iter().any(|transfer| is_moving(transfer.tie))
-        || world.queue().is_some() && world.mail().iter().any(is_word)
+        || world.transfers().iter().any(|transfer| involves_job(transfer.tie))
+        || world.queue().is_some() && world.in_flight().iter().any(is_about_job)
 }

@@ -1,75 +1,81 @@
-//! Logs of a world without time: its start, and what happens in it, one action a line. If several
-//! possible actions have the same text, the line says which of them it is. If servers made random
-//! choices, the line says which.
+//! Action logs of the untimed world: a header with the initial setting, then one action per line. A
+//! line also records which action is meant if several enabled actions have the same text, and any
+//! random choices that servers made.
 //!
-//! `shape` knows how each kind of action is written. It tells a typing error from an action that
-//! can't happen.
+//! `syntax` checks how each action is written, to distinguish a typo from an action that is not
+//! enabled.
 
-mod shape;
+mod syntax;
 
 use std::fmt::{self, Write as _};
 
-use self::shape::Wrong;
+use self::syntax::SyntaxError;
 use super::invariants::Violation;
-use super::replay::Replay;
-use super::world::{Action, Budget, Offered, Setting};
+use super::replay::Replayer;
+use super::world::{Action, Budget, JobSpec, Setting};
 use crate::scenario::{ActionLog, LogBudget, LogHeader, LogLine, ScenarioError};
 
-/// Where a log begins.
+#[doc(hidden)]
+pub use crate::compat::verify_log::*;
+
+/// The initial conditions of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Start {
-    /// The world. Its budget is for a random walk after the log.
+pub struct LogStart {
+    /// The world's configuration. Its fault budget applies only to a random walk after the log.
     pub setting: Setting,
-    /// After each action the world is reduced, as in an exhaustive search.
+    /// Whether state reductions are applied after each action, as in an exhaustive search.
+    #[doc(alias = "reduced")]
     pub tidied: bool,
 }
 
-/// An action that happens, and the possibility that was taken at each random choice in it. Where
-/// none is given, it was the first.
+/// An action together with the outcome of each random choice made in it. Missing choices default to
+/// the first option.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Taken {
-    /// What happens.
+pub struct ChosenAction {
+    /// The action.
     pub action: Action,
-    /// What servers chose.
+    /// The index of the option taken at each random choice.
     pub choices: Vec<u32>,
 }
 
-/// A line of a log.
+/// A parsed line of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Line {
-    /// The action, as it displays itself.
+pub struct ActionLine {
+    /// The action's `Display` text.
     pub action: String,
-    /// If several possible actions have this text: which one, from 1, and of how many.
+    /// If several enabled actions have this text: the 1-based position of the one meant, and their
+    /// count.
     pub which: Option<(usize, usize)>,
-    /// What servers chose.
+    /// The index of the option taken at each random choice.
     pub choices: Vec<u32>,
 }
 
-/// The text that begins the random choices.
-const CHOICES: &str = " (by chance: [";
+/// The text that introduces a line's random choices.
+const CHOICES_PREFIX: &str = " (by chance: [";
 
-/// The most actions on the way to rest that are written.
-const MOST_SHOWN: usize = 100;
+/// The maximum number of actions listed for the final run to quiescence.
+const MAX_LISTED_ACTIONS: usize = 100;
 
-impl Taken {
-    /// An action without random choices.
+impl ChosenAction {
+    /// Wraps an action that has no random choices.
     pub const fn plain(action: Action) -> Self {
         Self { action, choices: Vec::new() }
     }
 }
 
-impl Start {
-    /// Reads the head of a log.
+impl LogStart {
+    /// Parses the header of a log.
     pub fn read(log: &ActionLog) -> Result<Self, ScenarioError> {
         let LogHeader { rules, servers, lines, room, dials, jobs, tidied, budget } = log.head()?;
-        let job = |(number, job): (usize, &String)| {
-            let wrong = |what: &str| log.problem_of_job(number, format!("invalid job; {what}"));
-            let offered: Offered = job.parse().map_err(wrong)?;
+        let job = |(index, job): (usize, &String)| {
+            let to_error =
+                |reason: &str| log.problem_of_job(index, format!("invalid job; {reason}"));
+            let offered: JobSpec = job.parse().map_err(to_error)?;
             match offered.terminal() {
                 Some(terminal) if terminal.0 >= servers => {
-                    let terminals = shape::numbers("client", 't', servers);
+                    let terminals = syntax::describe_names("client", 't', servers);
                     let message = format!("there is no client t{}; {terminals}", terminal.0);
-                    Err(log.problem_of_job(number, message))
+                    Err(log.problem_of_job(index, message))
                 }
                 _ => Ok(offered),
             }
@@ -81,7 +87,7 @@ impl Start {
         Ok(Self { setting, tidied })
     }
 
-    fn head(&self) -> LogHeader {
+    fn header(&self) -> LogHeader {
         let Setting { rules, servers, lines, room, attempts: dials, ref jobs, budget } =
             self.setting;
         let Budget { losses, doubles, stops, deaths, failures, storages } = budget;
@@ -91,111 +97,115 @@ impl Start {
     }
 }
 
-impl fmt::Display for Start {
-    /// The head of a log, down to where its actions begin.
+impl fmt::Display for LogStart {
+    /// Formats the log's header: everything before the first action.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.head().fmt(f)
+        self.header().fmt(f)
     }
 }
 
-/// A log of what happens after `start`.
-pub fn text(start: &Start, taken: impl IntoIterator<Item = Taken>) -> String {
-    let mut replay = Replay::new(start);
+/// Formats a complete log: the header for `start`, then one line per action.
+pub fn format_log(start: &LogStart, chosen: impl IntoIterator<Item = ChosenAction>) -> String {
+    let mut replay = Replayer::new(start);
     let mut text = start.to_string();
-    for taken in taken {
-        let _ = writeln!(text, "{}", replay.line(&taken));
-        replay.take(&taken, &mut ());
+    for chosen in chosen {
+        let _ = writeln!(text, "{}", replay.line(&chosen));
+        replay.take(&chosen, &mut ());
     }
     text
 }
 
-/// Text for people alone, as lines of a log.
-pub fn remark(what: impl fmt::Display) -> String {
-    let what = what.to_string();
-    what.lines().fold(String::new(), |text, line| text + "# " + line + "\n")
+/// Formats `content` as comment lines for a log.
+pub fn format_comment(content: impl fmt::Display) -> String {
+    let content = content.to_string();
+    content.lines().fold(String::new(), |text, line| text + "# " + line + "\n")
 }
 
-/// The way to rest, as lines for people.
-pub fn rest_as_remarks(calm: &[Action]) -> String {
+/// Formats the actions of the final run to quiescence as comment lines.
+pub fn format_quiescence_comment(actions: &[Action]) -> String {
     let mut text = String::new();
-    if !calm.is_empty() {
-        text.push_str(&remark("All faults are repaired, and the system runs until idle:"));
+    if !actions.is_empty() {
+        text.push_str(&format_comment("All faults are repaired, and the system runs until idle:"));
     }
-    calm.iter().take(MOST_SHOWN).for_each(|action| text.push_str(&remark(action)));
-    if calm.len() > MOST_SHOWN {
-        let more = calm.len() - MOST_SHOWN;
-        text.push_str(&remark(format_args!("... and {more} more")));
+    actions
+        .iter()
+        .take(MAX_LISTED_ACTIONS)
+        .for_each(|action| text.push_str(&format_comment(action)));
+    if actions.len() > MAX_LISTED_ACTIONS {
+        let omitted = actions.len() - MAX_LISTED_ACTIONS;
+        text.push_str(&format_comment(format_args!("... and {omitted} more")));
     }
     text
 }
 
-/// The law that does not hold, as a line for people.
-pub fn law(violation: &Violation) -> String {
-    remark(format_args!("Invariant violated: {violation}"))
+/// Formats a violation as a comment line.
+pub fn format_violation_comment(violation: &Violation) -> String {
+    format_comment(format_args!("Invariant violated: {violation}"))
 }
 
-impl Line {
-    /// The line of an action that is the only one with its text.
-    pub fn of(taken: &Taken) -> Self {
-        let mut choices = taken.choices.clone();
-        // Trailing choices of the first possibility are left out: that is the default.
+impl ActionLine {
+    /// Creates the line for an action, assuming that no other enabled action has the same text.
+    pub fn from_action(chosen: &ChosenAction) -> Self {
+        let mut choices = chosen.choices.clone();
+        // Omit trailing zeros, since the first option is the default.
         choices.truncate(choices.iter().rposition(|&choice| choice > 0).map_or(0, |last| last + 1));
-        Self { action: taken.action.to_string(), which: None, choices }
+        Self { action: chosen.action.to_string(), which: None, choices }
     }
 
-    /// Reads a line of a log, if it is written as an action of this world can be. The action may
-    /// still be unable to happen.
+    /// Parses a line and checks its syntax against `setting`. Does not check that the action is
+    /// enabled.
     pub fn read(log: &ActionLog, line: &LogLine, setting: &Setting) -> Result<Self, ScenarioError> {
-        let wrong = |(octets, message): Wrong| log.problem_of_line(line, octets, message);
-        let read = Self::parse(&line.text).map_err(wrong)?;
-        shape::check(&read.action, setting).map_err(wrong)?;
-        Ok(read)
+        let to_error = |(range, message): SyntaxError| log.problem_of_line(line, range, message);
+        let parsed = Self::parse(&line.text).map_err(to_error)?;
+        syntax::check(&parsed.action, setting).map_err(to_error)?;
+        Ok(parsed)
     }
 
-    fn parse(text: &str) -> Result<Self, Wrong> {
+    fn parse(text: &str) -> Result<Self, SyntaxError> {
         let (action, choices) = match text.split_once(" (by chance") {
             None => (text, Vec::new()),
             Some((action, _)) => {
-                let wrong = || {
-                    let wanted =
+                let to_error = || {
+                    let advice =
                         "write random choices at the end of the line, as in `(by chance: [0, 2])`";
-                    (action.len() + 1..text.len(), wanted.to_owned())
+                    (action.len() + 1..text.len(), advice.to_owned())
                 };
-                let numbers = text[action.len()..].strip_prefix(CHOICES);
-                let numbers = numbers.and_then(|rest| rest.strip_suffix("])")).ok_or_else(wrong)?;
+                let numbers = text[action.len()..].strip_prefix(CHOICES_PREFIX);
+                let numbers =
+                    numbers.and_then(|rest| rest.strip_suffix("])")).ok_or_else(to_error)?;
                 let numbers = numbers.split(',').map(|number| number.trim().parse());
-                (action, numbers.collect::<Result<_, _>>().map_err(|_| wrong())?)
+                (action, numbers.collect::<Result<_, _>>().map_err(|_| to_error())?)
             }
         };
-        let which = action.strip_suffix(')').and_then(|text| text.rsplit_once(" (")).and_then(
-            |(action, which)| {
-                let (which, of) = which.split_once(" of ")?;
-                Some((action, which.parse().ok()?, of.parse().ok()?))
+        let ordinal = action.strip_suffix(')').and_then(|text| text.rsplit_once(" (")).and_then(
+            |(action, ordinal)| {
+                let (ordinal, count) = ordinal.split_once(" of ")?;
+                Some((action, ordinal.parse().ok()?, count.parse().ok()?))
             },
         );
-        let (action, which) = match which {
-            Some((action, which, of)) => (action, Some((which, of))),
+        let (action, ordinal) = match ordinal {
+            Some((action, ordinal, count)) => (action, Some((ordinal, count))),
             None => (action, None),
         };
-        if let Some((which, of)) = which
-            && !(1..=of).contains(&which)
+        if let Some((ordinal, count)) = ordinal
+            && !(1..=count).contains(&ordinal)
         {
             let message = "say which of the identical actions is meant, as in `(1 of 2)`";
             return Err((action.len() + 1..text.len(), message.to_owned()));
         }
-        Ok(Self { action: action.to_owned(), which, choices })
+        Ok(Self { action: action.to_owned(), which: ordinal, choices })
     }
 }
 
-impl fmt::Display for Line {
+impl fmt::Display for ActionLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { action, which, choices } = self;
         f.write_str(action)?;
-        if let Some((which, of)) = which {
-            write!(f, " ({which} of {of})")?;
+        if let Some((which, count)) = which {
+            write!(f, " ({which} of {count})")?;
         }
         if !choices.is_empty() {
-            write!(f, "{CHOICES}")?;
+            write!(f, "{CHOICES_PREFIX}")?;
             let numbers: Vec<_> = choices.iter().map(ToString::to_string).collect();
             write!(f, "{}])", numbers.join(", "))?;
         }

@@ -1,4 +1,4 @@
-//! What can happen next in a world. Each action is one line of text.
+//! The actions that can occur in a world, and their one-line text form.
 
 use std::fmt;
 
@@ -6,112 +6,122 @@ use super::{Diagnosis, TransferKey};
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, Timer};
 
-/// A message on its way.
+/// A message in flight, with its sender and receiver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Mail {
-    /// Who sent it.
+pub struct Envelope {
+    /// The sender.
     pub from: Node,
-    /// Whom it is for.
+    /// The receiver.
     pub to: Node,
-    /// What it says.
-    pub parcel: Parcel,
+    /// The payload.
+    pub parcel: Payload,
 }
 
-/// What travels between nodes besides documents between servers.
+/// The content of an [`Envelope`]. Documents sent between servers are modelled as transfers
+/// instead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Parcel {
-    /// A message; to a terminal also the image itself.
+pub enum Payload {
+    /// A protocol message. A message to a client may carry the image itself.
     Message(Message),
-    /// The session's confirmation that the terminal has taken **e** or **m**.
+    /// Session-level acknowledgement that the client has received message **e** (image received) or
+    /// **m** (result).
     Told(JobId),
-    /// The session's confirmation that the image has arrived at the terminal.
+    /// Session-level acknowledgement that the client has received the image.
     Shown(JobId),
 }
 
-/// What can happen next.
+/// A transition of the world.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Action {
-    /// A terminal begins to send its document to this server.
+    /// A client starts uploading its document to the given server.
     Submit(JobId, ServerId),
-    /// That document has arrived completely.
+    /// A client's upload completes.
     Arrive(JobId),
-    /// A facsimile calls with a document.
+    /// A remote fax machine calls to send a document.
     Call(JobId),
-    /// The facsimile's next page comes.
+    /// The next page of an incoming call arrives.
     Page(JobId),
-    /// The facsimile's call ends as it should.
+    /// An incoming call ends normally.
     End(JobId),
-    /// The facsimile's call breaks, or it would not wait any longer.
+    /// An incoming call drops, or the caller hangs up after waiting too long.
     Hang(JobId),
-    /// The facsimile won't call any more.
+    /// The remote fax machine stops redialling.
     GiveUp(JobId),
-    /// A terminal asks this server for its image.
+    /// A client requests its image from the given server.
     Read(JobId, ServerId),
-    /// A message arrives.
-    Deliver(Mail),
-    /// A message gets lost.
-    Lose(Mail),
-    /// A message will come twice.
-    Double(Mail),
-    /// A document begins to come.
+    /// A message is delivered.
+    Deliver(Envelope),
+    /// A message is lost.
+    Lose(Envelope),
+    /// A message is duplicated.
+    #[doc(alias = "Duplicate")]
+    Double(Envelope),
+    /// A transfer starts arriving at its receiver.
     Begin(TransferKey),
-    /// The receiver gets a page that the sender relays.
+    /// A page that the sender relays arrives at the receiver.
     Pass(TransferKey),
-    /// A document has arrived completely.
+    /// A transfer completes.
+    #[doc(alias = "CompleteTransfer")]
     Carry(TransferKey),
-    /// The transfer of a document breaks.
+    /// A transfer is aborted.
     Break(TransferKey),
-    /// The sender learns that its document's receiver has stopped.
+    /// The sender of a transfer learns that the receiver has crashed.
     LearnBroken(TransferKey),
-    /// A diagnosis is done.
+    /// A diagnosis completes.
     Diagnose(ServerId, Diagnosis),
-    /// A diagnosis for a peer in trouble is done, and the server keeps its idle lines for its own clients.
+    /// A diagnosis for a peer that needs help completes, and the server withholds its idle lines
+    /// for its own clients.
     KeepLines(ServerId, Diagnosis),
-    /// Image processing is done.
+    /// Image processing finishes encoding or decoding a document.
+    #[doc(alias = "Encode")]
     Code(ServerId, JobId),
-    /// A server calls a number for a document that has waited until it called that no more.
+    /// A server dials for a document that was queued behind its earlier call to the same number.
     Dial(ServerId, JobId),
-    /// The facsimile that a server calls confirms the last page.
+    /// The recipient of an outgoing call confirms the last page.
     Confirm(ServerId, JobId),
-    /// A call that a server has dialled ends.
+    /// An outgoing call ends.
     CallEnds(ServerId, JobId, CallEnd),
-    /// A call ends that was made to see whether a peer runs.
+    /// A probe call, which tests whether a peer is up, ends.
     Probe(ServerId, ServerId),
-    /// A timer runs out.
+    /// A timer fires.
     Elapse(ServerId, Timer),
-    /// A server stops.
+    /// A server crashes.
+    #[doc(alias = "Crash")]
     Stop(ServerId),
-    /// A server stops within the next action; after it, if there is no such place in it.
-    StopWithin(ServerId, Before),
-    /// A server is up again.
+    /// A server crashes at the given point in the next action, or after that action if the point is
+    /// not reached.
+    StopWithin(ServerId, CrashPoint),
+    /// A crashed server restarts.
     Restart(ServerId),
-    /// A server stops for good.
+    /// A server fails permanently.
     Die(ServerId),
     /// A part fails. With [`Part::Line`], the whole server pauses instead.
     Fail(ServerId, Part),
-    /// A part works again. With [`Part::Line`], a paused server continues.
+    /// A part is repaired. With [`Part::Line`], a paused server resumes instead.
     Repair(ServerId, Part),
-    /// A server's LAN interface measures that congestion begins or ends.
+    /// A server's LAN interface detects that congestion has started (`true`) or ended (`false`).
     Congest(ServerId, bool),
-    /// A server is taken out of use, or put into use again.
+    /// A server starts draining (`true`) or returns to service (`false`).
     Drain(ServerId, bool),
 }
 
-/// [`Action::Fail`] of this part pauses a server, and [`Action::Repair`] resumes it. Programs match actions exhaustively, so
-/// there can be no new one, and lines never fail in a world.
+/// The part that stands for a pause: [`Action::Fail`] pauses the server and [`Action::Repair`]
+/// resumes it. Downstream code matches on `Action` exhaustively, so no variant can be added;
+/// `Part::Line` is free for this use because lines never fail in a world.
 pub(crate) const PAUSE: Part = Part::Line;
 
-/// Where in the next action a server stops.
+/// The point in the next action before which a server crashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Before {
-    /// A document has come and is in its storage, and its journal does not say so yet. At the restart the driver deletes what the
-    /// journal does not know, so that this is as if the document had not come.
+pub enum CrashPoint {
+    /// After a document has been stored but before the journal records it. On restart, the driver
+    /// deletes documents that are not in the journal, so the effect is as if the document had never
+    /// arrived.
     Input,
-    /// It has carried out its outputs before this one, of which the first is number 1.
+    /// Before the output with this number, counted from 1. Earlier outputs have been executed.
     Output(u32),
 }
 
-impl fmt::Display for Before {
+impl fmt::Display for CrashPoint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Input => f.write_str("input"),
@@ -120,24 +130,25 @@ impl fmt::Display for Before {
     }
 }
 
-/// The kind of an action.
+/// The category of an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Kind {
-    /// Somebody waits for it, and it will happen.
+pub enum ActionKind {
+    /// Normal progress, which is guaranteed to happen eventually.
     Progress,
-    /// A timer runs out.
+    /// A timer fires.
     Timer,
-    /// A small nuisance: a message is lost, a facsimile is busy.
+    /// A transient failure, such as a lost message or a busy recipient.
     Nuisance,
-    /// A part or a server fails, or is taken out of use.
+    /// A part or a server fails, or a server starts draining.
     Fault,
-    /// A part or a server works again.
+    /// A recovery: a part is repaired or a server returns to service.
+    #[doc(alias = "Recovery")]
     Cure,
 }
 
 impl Action {
-    /// The kind of the action.
-    pub const fn kind(&self) -> Kind {
+    /// Returns the category of the action.
+    pub const fn kind(&self) -> ActionKind {
         match self {
             Self::Submit(..)
             | Self::Arrive(_)
@@ -156,44 +167,44 @@ impl Action {
             | Self::Dial(..)
             | Self::Confirm(..)
             | Self::CallEnds(_, _, CallEnd::Complete)
-            | Self::Probe(..) => Kind::Progress,
-            Self::Elapse(..) => Kind::Timer,
+            | Self::Probe(..) => ActionKind::Progress,
+            Self::Elapse(..) => ActionKind::Timer,
             Self::Hang(_)
             | Self::GiveUp(_)
             | Self::Lose(_)
             | Self::Double(_)
             | Self::Break(_)
-            | Self::CallEnds(..) => Kind::Nuisance,
+            | Self::CallEnds(..) => ActionKind::Nuisance,
             Self::Stop(_)
             | Self::StopWithin(..)
             | Self::Die(_)
             | Self::Fail(..)
             | Self::Congest(_, true)
-            | Self::Drain(_, true) => Kind::Fault,
+            | Self::Drain(_, true) => ActionKind::Fault,
             Self::Restart(_)
             | Self::Repair(..)
             | Self::Congest(_, false)
-            | Self::Drain(_, false) => Kind::Cure,
+            | Self::Drain(_, false) => ActionKind::Cure,
         }
     }
 }
 
-/// An identity as it is written: its letter and number.
-struct Name(Node);
+/// Displays a node as a letter and an index, such as `s0`.
+struct NodeLabel(Node);
 
-impl From<ServerId> for Name {
+impl From<ServerId> for NodeLabel {
     fn from(id: ServerId) -> Self {
         Self(Node::Server(id))
     }
 }
 
-impl From<TerminalId> for Name {
+impl From<TerminalId> for NodeLabel {
     fn from(id: TerminalId) -> Self {
         Self(Node::Terminal(id))
     }
 }
 
-impl fmt::Display for Name {
+impl fmt::Display for NodeLabel {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
             Node::Server(id) => write!(f, "s{}", id.0),
@@ -203,16 +214,17 @@ impl fmt::Display for Name {
     }
 }
 
-fn server(id: ServerId) -> Name {
+fn label(id: ServerId) -> NodeLabel {
     id.into()
 }
 
-impl fmt::Display for Mail {
-    /// From whom to whom, the patent's letter and words, the job and the round.
+impl fmt::Display for Envelope {
+    /// Formats the sender, the receiver, the message's letter and name from the patent, the job and
+    /// the round.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} > {} ", Name(self.from), Name(self.to))?;
+        write!(f, "{} > {} ", NodeLabel(self.from), NodeLabel(self.to))?;
         match self.parcel {
-            Parcel::Message(message) => {
+            Payload::Message(message) => {
                 write!(f, "{} ({message})", message.letter())?;
                 if let Some(job) = message.job() {
                     write!(f, " of job {}", job.0)?;
@@ -221,12 +233,13 @@ impl fmt::Display for Mail {
                     Message::Assigned { round, purpose, .. } => {
                         write!(f, " round {round} to {purpose:?}")
                     }
-                    Message::Claim { round, of, .. } => {
-                        write!(f, " round {round}, once {}'s", server(of))
+                    Message::Claim { round, of: previous_owner, .. } => {
+                        write!(f, " round {round}, once {}'s", label(previous_owner))
                     }
-                    // Takeovers by several servers may be on their way.
+                    // Several servers may have takeovers in flight, so name the server and the
+                    // term.
                     Message::Adopted { term, .. } => {
-                        write!(f, " by {}, takeover {}", server(term.server), term.number)
+                        write!(f, " by {}, takeover {}", label(term.server), term.number)
                     }
                     Message::Notice { round, .. }
                     | Message::Answer { round, .. }
@@ -243,8 +256,8 @@ impl fmt::Display for Mail {
                     _ => Ok(()),
                 }
             }
-            Parcel::Told(job) => write!(f, "told of job {}", job.0),
-            Parcel::Shown(job) => write!(f, "shown job {}", job.0),
+            Payload::Told(job) => write!(f, "told of job {}", job.0),
+            Payload::Shown(job) => write!(f, "shown job {}", job.0),
         }
     }
 }
@@ -252,20 +265,20 @@ impl fmt::Display for Mail {
 impl fmt::Display for TransferKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { from, to, job, round, purpose } = *self;
-        write!(f, "{} > {} ", server(from), server(to))?;
+        write!(f, "{} > {} ", label(from), label(to))?;
         write!(f, "job {} round {round} to {purpose:?}", job.0)
     }
 }
 
 impl fmt::Display for Diagnosis {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let what = if self.reserve.is_some() { "reserve" } else { "look at" };
-        write!(f, "{what} {:?} for ", self.parts)?;
+        let verb = if self.reserve.is_some() { "reserve" } else { "look at" };
+        write!(f, "{verb} {:?} for ", self.parts)?;
         match self.subject {
             DiagnosisReason::Job(job) => write!(f, "job {}", job.0),
             DiagnosisReason::WayOf(job) => write!(f, "the way of job {}", job.0),
-            DiagnosisReason::Peer { asker, job, round, .. } => {
-                write!(f, "{}'s job {} round {round}", server(asker), job.0)
+            DiagnosisReason::Peer { asker: requester, job, round, .. } => {
+                write!(f, "{}'s job {} round {round}", label(requester), job.0)
             }
             DiagnosisReason::Work => f.write_str("work"),
             DiagnosisReason::State => f.write_str("the peers"),
@@ -273,7 +286,7 @@ impl fmt::Display for Diagnosis {
     }
 }
 
-/// A timer as it is written.
+/// Displays a timer as it appears in replay logs.
 #[derive(Clone, Copy, Debug)]
 pub struct TimerName(pub Timer);
 
@@ -285,10 +298,12 @@ impl fmt::Display for TimerName {
             Timer::Redial(job) => write!(f, "redial of job {}", job.0),
             Timer::Retry(job) => write!(f, "retry of job {}", job.0),
             Timer::Expiry(job) => write!(f, "expiry of job {}", job.0),
-            Timer::Lease { asker, job } => write!(f, "lease of {}'s job {}", server(asker), job.0),
+            Timer::Lease { asker: requester, job } => {
+                write!(f, "lease of {}'s job {}", label(requester), job.0)
+            }
             Timer::Heartbeat => write!(f, "heartbeat"),
             Timer::State => write!(f, "state"),
-            Timer::Silence(peer) => write!(f, "silence of {}", server(peer)),
+            Timer::Silence(peer) => write!(f, "silence of {}", label(peer)),
         }
     }
 }
@@ -296,46 +311,46 @@ impl fmt::Display for TimerName {
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
-            Self::Submit(job, to) => write!(f, "submit job {} to {}", job.0, server(to)),
+            Self::Submit(job, to) => write!(f, "submit job {} to {}", job.0, label(to)),
             Self::Arrive(job) => write!(f, "arrive job {}", job.0),
             Self::Call(job) => write!(f, "call job {}", job.0),
             Self::Page(job) => write!(f, "page job {}", job.0),
             Self::End(job) => write!(f, "end job {}", job.0),
             Self::Hang(job) => write!(f, "hang job {}", job.0),
             Self::GiveUp(job) => write!(f, "give-up job {}", job.0),
-            Self::Read(job, from) => write!(f, "read job {} from {}", job.0, server(from)),
-            Self::Deliver(mail) => write!(f, "deliver {mail}"),
-            Self::Lose(mail) => write!(f, "lose {mail}"),
-            Self::Double(mail) => write!(f, "double {mail}"),
-            Self::Begin(tie) => write!(f, "begin {tie}"),
-            Self::Pass(tie) => write!(f, "pass {tie}"),
-            Self::Carry(tie) => write!(f, "carry {tie}"),
-            Self::Break(tie) => write!(f, "break {tie}"),
-            Self::LearnBroken(tie) => write!(f, "learn-broken {tie}"),
-            Self::Diagnose(id, diagnosis) => write!(f, "diagnose {} {diagnosis}", server(id)),
+            Self::Read(job, from) => write!(f, "read job {} from {}", job.0, label(from)),
+            Self::Deliver(envelope) => write!(f, "deliver {envelope}"),
+            Self::Lose(envelope) => write!(f, "lose {envelope}"),
+            Self::Double(envelope) => write!(f, "double {envelope}"),
+            Self::Begin(key) => write!(f, "begin {key}"),
+            Self::Pass(key) => write!(f, "pass {key}"),
+            Self::Carry(key) => write!(f, "carry {key}"),
+            Self::Break(key) => write!(f, "break {key}"),
+            Self::LearnBroken(key) => write!(f, "learn-broken {key}"),
+            Self::Diagnose(id, diagnosis) => write!(f, "diagnose {} {diagnosis}", label(id)),
             Self::KeepLines(id, diagnosis) => {
-                write!(f, "keep-lines {} {diagnosis}", server(id))
+                write!(f, "keep-lines {} {diagnosis}", label(id))
             }
-            Self::Dial(id, job) => write!(f, "dial {} job {}", server(id), job.0),
-            Self::Code(id, job) => write!(f, "code {} job {}", server(id), job.0),
-            Self::Confirm(id, job) => write!(f, "confirm {} job {}", server(id), job.0),
+            Self::Dial(id, job) => write!(f, "dial {} job {}", label(id), job.0),
+            Self::Code(id, job) => write!(f, "code {} job {}", label(id), job.0),
+            Self::Confirm(id, job) => write!(f, "confirm {} job {}", label(id), job.0),
             Self::CallEnds(id, job, end) => {
-                write!(f, "call-ends {} job {} {end:?}", server(id), job.0)
+                write!(f, "call-ends {} job {} {end:?}", label(id), job.0)
             }
-            Self::Probe(id, peer) => write!(f, "probe {} of {}", server(id), server(peer)),
-            Self::Elapse(id, timer) => write!(f, "elapse {} {}", server(id), TimerName(timer)),
-            Self::Stop(id) => write!(f, "stop {}", server(id)),
-            Self::StopWithin(id, before) => write!(f, "stop {} before {before}", server(id)),
-            Self::Restart(id) => write!(f, "restart {}", server(id)),
-            Self::Die(id) => write!(f, "die {}", server(id)),
-            Self::Fail(id, PAUSE) => write!(f, "pause {}", server(id)),
-            Self::Repair(id, PAUSE) => write!(f, "resume {}", server(id)),
-            Self::Fail(id, part) => write!(f, "fail {} {part:?}", server(id)),
-            Self::Repair(id, part) => write!(f, "repair {} {part:?}", server(id)),
-            Self::Congest(id, true) => write!(f, "congest {}", server(id)),
-            Self::Congest(id, false) => write!(f, "clear {}", server(id)),
-            Self::Drain(id, true) => write!(f, "drain {}", server(id)),
-            Self::Drain(id, false) => write!(f, "use {}", server(id)),
+            Self::Probe(id, peer) => write!(f, "probe {} of {}", label(id), label(peer)),
+            Self::Elapse(id, timer) => write!(f, "elapse {} {}", label(id), TimerName(timer)),
+            Self::Stop(id) => write!(f, "stop {}", label(id)),
+            Self::StopWithin(id, point) => write!(f, "stop {} before {point}", label(id)),
+            Self::Restart(id) => write!(f, "restart {}", label(id)),
+            Self::Die(id) => write!(f, "die {}", label(id)),
+            Self::Fail(id, PAUSE) => write!(f, "pause {}", label(id)),
+            Self::Repair(id, PAUSE) => write!(f, "resume {}", label(id)),
+            Self::Fail(id, part) => write!(f, "fail {} {part:?}", label(id)),
+            Self::Repair(id, part) => write!(f, "repair {} {part:?}", label(id)),
+            Self::Congest(id, true) => write!(f, "congest {}", label(id)),
+            Self::Congest(id, false) => write!(f, "clear {}", label(id)),
+            Self::Drain(id, true) => write!(f, "drain {}", label(id)),
+            Self::Drain(id, false) => write!(f, "use {}", label(id)),
         }
     }
 }

@@ -1,78 +1,81 @@
-//! Gives equivalent worlds the same form, so that a search meets them once.
+//! Reduces equivalent worlds to one canonical form, so that a search visits them only once.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::{Action, Budget, Mail, Parcel, Site, World};
+use super::{Action, Budget, Envelope, Payload, Site, World};
 use crate::ids::ServerId;
 use crate::protocol::{Node, Timer};
 
 impl World {
-    /// Sorts the diagnoses under way, whose order means nothing. Of equal messages on their way,
-    /// keeps one: they come together.
-    pub fn put_in_order(&mut self) {
+    /// Sorts the pending diagnoses, whose order is irrelevant, and merges identical messages in
+    /// flight, which are treated as arriving together.
+    pub fn sort_and_dedup(&mut self) {
         for site in &mut self.sites {
             if !site.diagnoses.is_sorted() {
                 Arc::make_mut(site).diagnoses.sort_unstable();
             }
         }
-        self.mail.dedup();
+        self.in_flight.dedup();
     }
 
-    /// Drops the heartbeats of servers whose heartbeats come at once or not at all.
+    /// Drops heartbeats in flight whose senders use instant heartbeats, which arrive immediately or
+    /// not at all.
     pub fn drop_heartbeats(&mut self) {
-        let Self { mail, sites, .. } = self;
-        let is_prompt = |mail: &Mail| matches!(mail.from, Node::Server(from) if sites[from.index()].logic().heartbeat().is_some());
-        mail.retain(|mail| !(mail.is_heartbeat() && is_prompt(mail)));
+        let Self { in_flight, sites, .. } = self;
+        let is_instant = |in_flight: &Envelope| matches!(in_flight.from, Node::Server(from) if sites[from.index()].logic().heartbeat().is_some());
+        in_flight.retain(|in_flight| !(in_flight.is_heartbeat() && is_instant(in_flight)));
     }
 
-    /// Whether a server sends heartbeats that come at once or not at all.
-    pub(in crate::verify) fn is_prompt_heartbeat(&self, action: &Action) -> bool {
+    /// Returns whether `action` fires the heartbeat timer of a server whose heartbeats arrive
+    /// immediately or not at all.
+    pub(in crate::verify) fn is_instant_heartbeat(&self, action: &Action) -> bool {
         matches!(action, Action::Elapse(id, Timer::Heartbeat) if self.site(*id).logic().heartbeat().is_some())
     }
 
-    /// The heartbeats that would change something if they came now.
-    pub fn heeded_heartbeats(&self) -> SmallVec<[Mail; 4]> {
-        let up = || self.sites.iter().enumerate().filter(|&(id, _)| self.is_responsive(id.into()));
-        let mut heeded = SmallVec::new();
-        for (id, site) in
-            up().filter(|(_, site)| site.station.volatile.timers.contains_key(&Timer::Heartbeat))
+    /// Returns the heartbeats that would affect their receivers if delivered now.
+    pub fn effective_heartbeats(&self) -> SmallVec<[Envelope; 4]> {
+        let responsive =
+            || self.sites.iter().enumerate().filter(|&(id, _)| self.is_responsive(id.into()));
+        let mut effective = SmallVec::new();
+        for (id, site) in responsive()
+            .filter(|(_, site)| site.station.volatile.timers.contains_key(&Timer::Heartbeat))
         {
             let Some(message) = site.logic().heartbeat() else { continue };
             let from = ServerId::from(id);
-            let heed =
+            let is_affected =
                 |&(to, peer): &(usize, &Arc<Site>)| to != id && peer.logic().heeds(from, &message);
-            heeded.extend(up().filter(heed).map(|(to, _)| Mail {
+            effective.extend(responsive().filter(is_affected).map(|(to, _)| Envelope {
                 from: Node::Server(from),
                 to: Node::Server(to.into()),
-                parcel: Parcel::Message(message),
+                parcel: Payload::Message(message),
             }));
         }
-        heeded
+        effective
     }
 
-    /// Makes one of each kind the whole budget, so that worlds don't differ in it.
-    pub fn forget_budget(&mut self) {
-        let once = 1;
+    /// Resets the budget to one fault of each kind, so that worlds do not differ by budget.
+    pub fn normalize_budget(&mut self) {
+        let limit = 1;
         self.budget = Budget {
-            losses: once,
-            doubles: once,
-            stops: once,
-            deaths: once,
-            failures: once,
-            storages: once,
+            losses: limit,
+            doubles: limit,
+            stops: limit,
+            deaths: limit,
+            failures: limit,
+            storages: limit,
         };
     }
 
-    /// Hashes everything that tells worlds apart except the servers: their lines, jobs, and what is on its way.
-    pub fn hash_between(&self, hasher: &mut impl Hasher) {
+    /// Hashes everything that distinguishes worlds except the servers' own state.
+    pub fn hash_without_sites(&self, hasher: &mut impl Hasher) {
         self.lines.hash(hasher);
         self.jobs.hash(hasher);
-        self.mail.hash(hasher);
+        self.in_flight.hash(hasher);
         self.transfers.hash(hasher);
-        self.flaw.hash(hasher);
+        self.invalid_request.hash(hasher);
         self.paused.hash(hasher);
         self.dials.hash(hasher);
     }

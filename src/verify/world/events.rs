@@ -1,88 +1,91 @@
-//! Gives stations their events, and shows them the world as their surroundings.
+//! Dispatches events to stations and presents the world to them as their environment.
 
 use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::{Job, Journey, NUMBER, Transfer, World};
+use super::{DESTINATION, Job, JobProgress, Transfer, World};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{DispatcherAction, HandoverPurpose, Output};
 use crate::station::{DocumentInfo, Environment, Event, StationEffect};
 use crate::systems::Rules;
 use crate::units::Octets;
 
-/// What a node decides in one step.
+/// The outputs of one node step.
 pub(super) type Outputs = SmallVec<[Output; 8]>;
 
 impl World {
-    /// A station takes an event, and its deeds are done.
-    pub(super) fn befalls(&mut self, server: ServerId, event: Event<'_>) {
-        self.befalls_choosing(server, event, &mut Outputs::new(), &mut |_| 0);
+    /// Passes `event` to the station of `server` and applies the resulting effects.
+    pub(super) fn dispatch_event(&mut self, server: ServerId, event: Event<'_>) {
+        self.dispatch_event_with(server, event, &mut Outputs::new(), &mut |_| 0);
     }
 
-    /// As [`World::befalls`], where the node may decide something.
-    pub(super) fn befalls_choosing(
+    /// Like [`World::dispatch_event`], but collects the node's `outputs` and resolves its random
+    /// choices with `choose`.
+    pub(super) fn dispatch_event_with(
         &mut self,
         server: ServerId,
         event: Event<'_>,
         outputs: &mut Outputs,
         choose: &mut dyn FnMut(u32) -> u32,
     ) {
-        let (mut store, mut whole) = (None, SmallVec::new());
-        // Only a page that waits depends on these.
+        let (mut store_space, mut complete_jobs) = (None, SmallVec::new());
+        // These two values are needed only while a received page is waiting to be stored.
         if self.site(server).station.has_pending_page() {
-            store = self.queue().map(|store| self.room_in_store(store));
-            whole.extend(self.job_ids().filter(|&id| self.pages(server, id) == self.job(id).pages));
+            store_space = self.queue().map(|store_space| self.free_space_in_store(store_space));
+            complete_jobs
+                .extend(self.job_ids().filter(|&id| self.pages(server, id) == self.job(id).pages));
         }
         let (idle_lines, imaging_works) =
             (self.idle_lines(server), self.site(server).imaging_works);
         let Self { sites, jobs, transfers, rules, .. } = self;
-        let deeds = &mut SmallVec::new();
-        let mut around = Around {
+        let effects = &mut SmallVec::new();
+        let mut view = StationView {
             server,
             rules,
             jobs,
             transfers,
             idle_lines,
             imaging_works,
-            store,
-            whole,
-            deeds,
+            store_space,
+            complete_jobs,
+            effects,
             outputs,
             choose,
         };
-        Arc::make_mut(&mut sites[server.index()]).station.handle_event(event, &mut around);
-        for &deed in &*deeds {
-            self.does(server, deed);
+        Arc::make_mut(&mut sites[server.index()]).station.handle_event(event, &mut view);
+        for &effect in &*effects {
+            self.apply_effect(server, effect);
         }
     }
 }
 
-/// The world as one station sees it.
-struct Around<'a> {
+/// The world as seen by one station.
+struct StationView<'a> {
     server: ServerId,
     rules: &'a Rules,
     jobs: &'a [Arc<Job>],
     transfers: &'a [Transfer],
     idle_lines: u32,
     imaging_works: bool,
-    store: Option<Octets>,
-    /// The documents of which the server has every page.
-    whole: SmallVec<[JobId; 4]>,
-    deeds: &'a mut SmallVec<[StationEffect; 4]>,
+    /// The free space in the shared store, if there is one.
+    store_space: Option<Octets>,
+    /// The jobs for which the server stores every page.
+    complete_jobs: SmallVec<[JobId; 4]>,
+    effects: &'a mut SmallVec<[StationEffect; 4]>,
     outputs: &'a mut Outputs,
     choose: &'a mut dyn FnMut(u32) -> u32,
 }
 
-impl Environment for Around<'_> {
+impl Environment for StationView<'_> {
     type TimerKey = ();
     type JobHandle = ();
     const HEADER_SIZE: Octets = Octets::ZERO;
-    // So a storage for one page can promise room for one.
+    // A rounding of one page lets a one-page disk reserve space for one page.
     const SIZE_ROUNDING: Octets = Octets::new(1);
 
-    fn push_effect(&mut self, deed: StationEffect) {
-        self.deeds.push(deed);
+    fn push_effect(&mut self, effect: StationEffect) {
+        self.effects.push(effect);
     }
 
     fn queue_output(&mut self, act: DispatcherAction) {
@@ -106,26 +109,26 @@ impl Environment for Around<'_> {
         DocumentInfo {
             image: job.image,
             is_shared: self.jobs.iter().filter(|other| other.image == job.image).count() > 1,
-            is_outgoing: matches!(job.journey, Journey::Outgoing { .. }),
-            to: NUMBER,
+            is_outgoing: matches!(job.journey, JobProgress::Outgoing { .. }),
+            to: DESTINATION,
             priority: job.handling.priority,
             is_overdue: false,
         }
     }
 
     fn has_page(&self, job: JobId) -> bool {
-        self.whole.contains(&job)
+        self.complete_jobs.contains(&job)
     }
 
     fn is_handing_over(&self, job: JobId) -> bool {
-        let mut ties = self.transfers.iter().map(|transfer| transfer.tie);
-        ties.any(|tie| {
-            (tie.from, tie.job) == (self.server, job) && tie.purpose != HandoverPurpose::Mirror
+        let mut keys = self.transfers.iter().map(|transfer| transfer.tie);
+        keys.any(|key| {
+            (key.from, key.job) == (self.server, job) && key.purpose != HandoverPurpose::Mirror
         })
     }
 
     fn shared_store_space(&self) -> Option<Octets> {
-        self.store
+        self.store_space
     }
 
     fn imaging_works(&self) -> bool {

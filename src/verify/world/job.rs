@@ -1,143 +1,156 @@
-//! The ledger: what is true of each job, whatever the servers believe. It also says how far the
-//! job's terminal or facsimile is.
+//! The job ledger: the ground truth about each job, whatever the servers believe, including the
+//! progress of its client or remote fax machine.
 
 use std::collections::BTreeSet;
 
-use super::Offered;
+use super::JobSpec;
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{CallResult, JobOptions};
 
-/// One document on its journey.
-#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
+/// The ledger entry for one fax.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Job {
-    /// The terminal that it is from or for.
+    /// The client that sends or receives the fax.
     pub terminal: TerminalId,
-    /// Its pages.
+    /// The number of pages.
     pub pages: u32,
-    /// The first job with the same image: as a rule itself.
+    /// The first job with the same image; usually this job itself.
     pub image: JobId,
-    /// What its sender wants.
+    /// The priority, deferral and expiry requested by the sender.
     pub handling: JobOptions,
-    /// Which way it goes, and how far it is.
-    pub journey: Journey,
-    /// The servers have taken the responsibility for it.
+    /// The direction and progress of the fax.
+    pub journey: JobProgress,
+    /// Whether the servers have accepted responsibility for the job.
     pub accepted: bool,
-    /// A server has said that nobody can tell whether the facsimile has it.
+    /// Whether a server has declared that it is unknown if the recipient got the fax.
     pub in_doubt: bool,
-    /// A server has taken it over from one that was dead, or was being drained.
+    /// Whether a server has taken over the job from a dead or draining server.
     pub taken_over: bool,
-    /// A server has begun to report that it failed, or it has expired: nobody need keep it any
-    /// more.
+    /// Whether the job has expired or a server has started to report its failure. No server needs
+    /// to keep it after that.
     pub given_up: bool,
-    /// Complete copies that were lost for good since the job last had all of them.
+    /// The number of complete copies permanently lost since the job was last fully replicated.
     pub copies_lost: u32,
-    /// A copy has been made since the last was lost.
+    /// Whether a replacement copy has been made since the last copy was lost.
     pub made_good: bool,
 }
 
-/// Which way a document goes, and how far it is.
+/// The direction of a fax and its progress.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Journey {
-    /// From the terminal to a facsimile.
+pub enum JobProgress {
+    /// From a client to a remote fax machine.
     Outgoing {
-        /// How far the terminal is.
-        client: Client,
-        /// How often the facsimile has received it whole.
+        /// The submission state of the sending client.
+        client: ClientState,
+        /// The number of times that the recipient has received the complete document.
         deliveries: u32,
-        /// What the terminal has been told, and by whom.
+        /// The results reported to the client, each with the reporting server.
         reports: BTreeSet<(ServerId, CallResult)>,
     },
-    /// To the terminal: from a facsimile, or from another terminal.
+    /// To a client, from a remote fax machine or from another client.
     Incoming {
-        /// How far the other terminal is, if one sends it.
-        client: Option<Client>,
-        /// Pages that the facsimile need not send again.
+        /// The submission state of the sending client, if the fax is internal.
+        client: Option<ClientState>,
+        /// The number of confirmed pages, which the caller need not resend.
         confirmed: u32,
-        /// The call that brings it.
-        call: Option<Call>,
-        /// The facsimile does not call any more.
+        /// The incoming call in progress, if any.
+        call: Option<IncomingCall>,
+        /// Whether the remote fax machine has stopped calling.
         given_up: bool,
-        /// The servers that the terminal may ask for the document, since it knows that the document
-        /// has come.
+        /// The servers from which the client can request the document, having learned of its
+        /// arrival.
         told: BTreeSet<ServerId>,
-        /// The terminal has its image.
+        /// Whether the client has received the image.
         shown: bool,
     },
 }
 
-/// How far the terminal is that sends a document.
+/// The submission state of a client that sends a document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Client {
-    /// It has not begun, or has to begin again.
+pub enum ClientState {
+    /// The client has not submitted the document yet, or must resubmit it.
     Waits,
-    /// The document is on its way to this server.
+    /// The client is uploading the document to the given server.
     Sends(ServerId),
-    /// This server has it, and has not accepted it yet.
+    /// The given server has received the document but not yet accepted it.
     Sent(ServerId),
-    /// It has been accepted, or the terminal knows that it failed.
+    /// The document has been accepted, or the client knows that the job failed.
     Done,
 }
 
-/// A call from a facsimile to a server.
+/// A call from a remote fax machine to a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Call {
-    /// Who is called.
+pub struct IncomingCall {
+    /// The server being called.
     pub server: ServerId,
-    /// How far it is.
-    pub stage: Stage,
+    /// The current stage of the call.
+    pub stage: CallStage,
 }
 
-/// How far a call from a facsimile is.
+/// The stage of an incoming call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Stage {
-    /// It rings.
+pub enum CallStage {
+    /// The call has not been answered yet.
     Ringing,
-    /// The next page is being sent.
+    /// The caller is sending the next page.
     Paging,
-    /// A page has come and is not confirmed yet.
+    /// A page has arrived and awaits confirmation.
     Holding,
     /// Every page has been confirmed.
     Closing,
 }
 
-impl Journey {
-    const fn incoming(client: Option<Client>, given_up: bool) -> Self {
-        let told = BTreeSet::new();
-        Self::Incoming { client, confirmed: 0, call: None, given_up, told, shown: false }
+impl JobProgress {
+    const fn incoming(client: Option<ClientState>, given_up: bool) -> Self {
+        let notified_by = BTreeSet::new();
+        Self::Incoming {
+            client,
+            confirmed: 0,
+            call: None,
+            given_up,
+            told: notified_by,
+            shown: false,
+        }
     }
 }
 
 impl Job {
-    /// The job of this number; the one before it may have the same image.
-    pub(super) fn new(id: JobId, offered: Offered, before: Option<&Self>) -> Self {
-        let same = before.filter(|before| match offered {
-            Offered::Again(terminal, pages, _) => {
-                before.sender().is_some() && (before.terminal, before.pages) == (terminal, pages)
+    /// Creates the ledger entry for job `id`, which may share its image with the `previous` job.
+    pub(super) fn new(id: JobId, spec: JobSpec, previous: Option<&Self>) -> Self {
+        let same_image = previous.filter(|previous| match spec {
+            JobSpec::Again(terminal, pages, _) => {
+                previous.sender().is_some()
+                    && (previous.terminal, previous.pages) == (terminal, pages)
             }
             _ => false,
         });
-        let (terminal, pages, handling, journey) = match offered {
-            Offered::Outgoing(terminal, pages, handling)
-            | Offered::Again(terminal, pages, handling) => {
+        let (terminal, pages, handling, journey) = match spec {
+            JobSpec::Outgoing(terminal, pages, handling)
+            | JobSpec::Again(terminal, pages, handling) => {
                 let reports = BTreeSet::new();
-                let client = Client::Waits;
-                (terminal, pages, handling, Journey::Outgoing { client, deliveries: 0, reports })
+                let client = ClientState::Waits;
+                (
+                    terminal,
+                    pages,
+                    handling,
+                    JobProgress::Outgoing { client, deliveries: 0, reports },
+                )
             }
-            Offered::Internal(terminal, pages, handling) => {
-                (terminal, pages, handling, Journey::incoming(Some(Client::Waits), true))
+            JobSpec::Internal(terminal, pages, handling) => {
+                (terminal, pages, handling, JobProgress::incoming(Some(ClientState::Waits), true))
             }
-            Offered::Incoming(terminal, pages) => {
-                (terminal, pages, JobOptions::PLAIN, Journey::incoming(None, false))
+            JobSpec::Incoming(terminal, pages) => {
+                (terminal, pages, JobOptions::PLAIN, JobProgress::incoming(None, false))
             }
-            Offered::Nothing => {
-                (TerminalId(0), 1, JobOptions::PLAIN, Journey::incoming(None, true))
+            JobSpec::Nothing => {
+                (TerminalId(0), 1, JobOptions::PLAIN, JobProgress::incoming(None, true))
             }
         };
         Self {
             terminal,
             pages,
-            image: same.map_or(id, |before| before.image),
+            image: same_image.map_or(id, |previous| previous.image),
             handling,
             journey,
             accepted: false,
@@ -149,52 +162,55 @@ impl Job {
         }
     }
 
-    /// The server that the terminal deals with.
+    /// Returns the home server of the job's client.
     pub const fn home(&self) -> ServerId {
         ServerId(self.terminal.0)
     }
 
-    /// The call from a facsimile to this server that brings it.
-    pub fn call_at(&self, server: ServerId) -> Option<Stage> {
+    /// Returns the stage of the job's incoming call to `server`, if there is one.
+    pub fn call_at(&self, server: ServerId) -> Option<CallStage> {
         match self.journey {
-            Journey::Incoming { call: Some(call), .. } if call.server == server => Some(call.stage),
+            JobProgress::Incoming { call: Some(call), .. } if call.server == server => {
+                Some(call.stage)
+            }
             _ => None,
         }
     }
 
-    /// A facsimile that is in no call may call with it.
-    pub const fn may_be_called(&self) -> bool {
+    /// Returns whether a remote fax machine can start a call for this job: the job is unaccepted,
+    /// no call is in progress and the caller has not given up.
+    pub const fn can_start_incoming_call(&self) -> bool {
         !self.accepted
-            && matches!(self.journey, Journey::Incoming { call: None, given_up: false, .. })
+            && matches!(self.journey, JobProgress::Incoming { call: None, given_up: false, .. })
     }
 
-    /// The document is where it was to go.
+    /// Returns whether the document has reached its recipient.
     pub const fn is_delivered(&self) -> bool {
         match self.journey {
-            Journey::Outgoing { deliveries, .. } => deliveries > 0,
-            Journey::Incoming { shown, .. } => shown,
+            JobProgress::Outgoing { deliveries, .. } => deliveries > 0,
+            JobProgress::Incoming { shown, .. } => shown,
         }
     }
 
-    /// How far the terminal is that sends it, if one does.
-    pub const fn sender(&self) -> Option<Client> {
+    /// Returns the submission state of the sending client, if a client sends this job.
+    pub const fn sender(&self) -> Option<ClientState> {
         match self.journey {
-            Journey::Outgoing { client, .. } => Some(client),
-            Journey::Incoming { client, .. } => client,
+            JobProgress::Outgoing { client, .. } => Some(client),
+            JobProgress::Incoming { client, .. } => client,
         }
     }
 
-    pub(super) fn client(&mut self) -> Option<&mut Client> {
+    pub(super) fn sender_mut(&mut self) -> Option<&mut ClientState> {
         match &mut self.journey {
-            Journey::Outgoing { client, .. } => Some(client),
-            Journey::Incoming { client, .. } => client.as_mut(),
+            JobProgress::Outgoing { client, .. } => Some(client),
+            JobProgress::Incoming { client, .. } => client.as_mut(),
         }
     }
 
-    pub(super) fn call(&mut self) -> Option<&mut Option<Call>> {
+    pub(super) fn incoming_call_mut(&mut self) -> Option<&mut Option<IncomingCall>> {
         match &mut self.journey {
-            Journey::Outgoing { .. } => None,
-            Journey::Incoming { call, .. } => Some(call),
+            JobProgress::Outgoing { .. } => None,
+            JobProgress::Incoming { call, .. } => Some(call),
         }
     }
 }

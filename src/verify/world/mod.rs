@@ -1,45 +1,45 @@
-//! The world of searches, walks and replays: the real [servers](crate::station), with their queue where they have
-//! one, but without time and without the models of the network. Everything that can happen next is
-//! an [`Action`]. The whole world is one value.
+//! The untimed model used by searches, walks and replays. It runs the real
+//! [servers](crate::station), and the shared queue if there is one, without a clock or network
+//! models. Every possible transition is an [`Action`], and the entire world is a single value.
 //!
-//! Any message on its way may be the next that comes, gets lost or comes twice. An armed timer may
-//! run out at any moment. Documents have pages, and pages have no size. A ledger outside the
-//! servers ([`Job`]) holds what is true of each document, whatever the servers believe. The world
-//! leaves chance to its callers: they choose the next action, and what servers choose in it.
+//! Any message in flight may be delivered next, lost or duplicated. An armed timer may fire at any
+//! moment. Document sizes are measured in pages. A ledger outside the servers ([`Job`]) holds the
+//! ground truth about each document, whatever the servers believe. The world has no randomness of
+//! its own: the caller selects the next action and resolves the servers' random choices.
 
 mod action;
 mod canonical;
+mod dead_variables;
 mod dial_log;
+mod effects;
 mod enabled;
 mod events;
-mod exchange;
 mod faults;
-mod happen;
-mod idle;
 mod job;
-mod numbers;
-mod offered;
+mod job_spec;
+mod mid_step_crash;
+mod noop_messages;
 mod pauses;
-mod perform;
+mod round_numbers;
 mod setting;
 mod site;
-mod state_reduction;
-mod within_step;
+mod symmetry;
+mod transitions;
 
 pub(crate) use action::PAUSE;
-pub use action::{Action, Before, Kind, Mail, Parcel, TimerName};
+pub use action::{Action, ActionKind, CrashPoint, Envelope, Payload, TimerName};
 
 #[doc(hidden)]
 pub use crate::compat::verify_world::*;
 
-pub(in crate::verify) use dial_log::WrongCall;
-pub use job::{Call, Client, Job, Journey, Stage};
-pub use offered::Offered;
+pub(in crate::verify) use dial_log::DialViolation;
+pub use job::{CallStage, ClientState, IncomingCall, Job, JobProgress};
+pub use job_spec::JobSpec;
 pub use setting::{Budget, Setting};
-use site::size;
-pub use site::{Diagnosis, Site, State};
+use site::pages_to_octets;
+pub use site::{Diagnosis, RunState, Site};
 
-/// The former name of [`Reservation`](crate::station::Reservation).
+/// Re-exported here for compatibility.
 pub use crate::station::Reservation;
 pub use crate::station::{PageState, TransferKey};
 
@@ -54,235 +54,242 @@ use crate::station::Event;
 use crate::systems::Rules;
 use crate::units::Octets;
 
-/// A document on its way between servers.
+/// A document transfer in progress between two servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Transfer {
-    /// Who sends what to whom.
+    /// The transfer key: sender, receiver, job, round and purpose.
     pub tie: TransferKey,
     /// The message that carries the document.
     pub message: Message,
-    /// It goes in a call, which takes a line on both sides.
+    /// Whether the transfer uses a PSTN call, which occupies a line at both ends.
     pub in_call: bool,
-    /// The receiver takes it in.
+    /// Whether the receiver has started receiving.
     pub begun: bool,
-    /// Its receiver has stopped, and its sender does not know yet.
+    /// Whether the receiver has crashed without the sender knowing yet.
     pub broken: bool,
-    /// Pages that have arrived.
+    /// The number of pages that have arrived.
     pub pages: u32,
 }
 
-/// The servers, what is on its way between them, and the ledger of jobs.
+/// The servers, the messages and transfers in flight between them, and the job ledger.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct World {
     rules: Rules,
     lines: u32,
-    /// Shared with the worlds before and after this one, as far as nothing has changed.
+    /// Copy-on-write: unchanged servers are shared with predecessor and successor worlds.
     sites: SmallVec<[Arc<Site>; 4]>,
     jobs: SmallVec<[Arc<Job>; 4]>,
-    /// Messages on their way, sorted.
-    mail: Vec<Mail>,
+    /// Messages in flight, sorted.
+    in_flight: Vec<Envelope>,
     transfers: Vec<Transfer>,
     budget: Budget,
-    /// An impossible request of a server to its driver, if there was one.
-    flaw: Option<&'static str>,
-    /// Who stops within the next action, and where; nobody between steps of a search.
-    stops_within: Option<(ServerId, Before)>,
-    /// A search lets servers stop within steps, too.
-    has_stops_within: bool,
-    /// Servers may pause.
-    has_pauses: bool,
-    /// The servers that are paused, in order.
+    /// Describes an impossible request that a server made to its driver, if any.
+    invalid_request: Option<&'static str>,
+    /// The server that crashes during the next action, and at which point. Always `None` between
+    /// the steps of a search.
+    pending_crash: Option<(ServerId, CrashPoint)>,
+    /// Whether the search includes crashes in the middle of a step.
+    allows_mid_step_crashes: bool,
+    /// Whether servers can pause.
+    allows_pauses: bool,
+    /// The paused servers, sorted.
     paused: SmallVec<[ServerId; 2]>,
     dials: dial_log::DialLog,
-    /// The nodes can be renamed, which symmetry reduction relies on.
-    can_rename: bool,
-    /// Inputs that the current action has still to give to servers; none between actions.
-    todo: VecDeque<(ServerId, Input)>,
+    /// Whether server IDs can be permuted, as symmetry reduction requires.
+    is_symmetric: bool,
+    /// Inputs that the current action has yet to deliver to servers. Empty between actions.
+    pending_inputs: VecDeque<(ServerId, Input)>,
 }
 
-/// The one number that everybody calls. It has one line.
-const NUMBER: FacsimileId = FacsimileId(0);
+/// The fax number that every outgoing call dials. It has one line.
+const DESTINATION: FacsimileId = FacsimileId(0);
 
-/// The most steps of servers that one action may cause. More are taken for an endless loop.
-const MOST_STEPS: usize = 200;
+/// The maximum number of server steps that one action may cause. Exceeding it counts as an infinite
+/// loop.
+const MAX_STEPS: usize = 200;
 
 impl World {
-    /// The servers of `setting`, started, and its jobs, of which nobody has heard yet. Panics if
-    /// one dispatcher decides for all servers.
+    /// Creates a world with all servers of `setting` started and none of its jobs submitted yet.
+    /// Panics if the protocol uses a central dispatcher.
     pub fn new(setting: &Setting) -> Self {
         let servers = setting.servers as usize;
-        let setups = (0..servers).map(|id| site::setup(id.into(), servers, setting.attempts));
+        let setups =
+            (0..servers).map(|id| site::server_setup(id.into(), servers, setting.attempts));
         let setups: Vec<_> = setups.collect();
-        assert!(!setting.rules.are_ideal(), "each node decides for itself");
+        assert!(!setting.rules.are_ideal(), "a central dispatcher is not supported");
         let nodes = setting.rules.nodes(&ClusterLayout::new(&setups, &[]));
         let mutant = setting.rules.mutant();
-        let site = |node| Arc::new(Site::new(node, mutant, size(setting.room)));
+        let site = |node| Arc::new(Site::new(node, mutant, pages_to_octets(setting.room)));
         let mut jobs: SmallVec<[Arc<Job>; 4]> = SmallVec::new();
-        for (index, &offered) in setting.jobs.iter().enumerate() {
-            let before = jobs.last().map(|job| &**job);
-            jobs.push(Arc::new(Job::new((index + 1).into(), offered, before)));
+        for (index, &spec) in setting.jobs.iter().enumerate() {
+            let previous = jobs.last().map(|job| &**job);
+            jobs.push(Arc::new(Job::new((index + 1).into(), spec, previous)));
         }
         let mut world = Self {
             rules: setting.rules,
             lines: setting.lines,
             sites: nodes.into_iter().map(site).collect(),
             jobs,
-            mail: Vec::new(),
+            in_flight: Vec::new(),
             transfers: Vec::new(),
             budget: setting.budget,
-            flaw: None,
-            stops_within: None,
-            has_stops_within: false,
-            has_pauses: false,
+            invalid_request: None,
+            pending_crash: None,
+            allows_mid_step_crashes: false,
+            allows_pauses: false,
             paused: SmallVec::new(),
             dials: dial_log::DialLog::new(setting),
-            can_rename: false,
-            todo: VecDeque::new(),
+            is_symmetric: false,
+            pending_inputs: VecDeque::new(),
         };
-        world.can_rename = world.nodes_are_symmetric();
+        world.is_symmetric = world.nodes_are_symmetric();
         for id in 0..world.sites.len() {
-            world.give(id.into(), Input::Restarted);
+            world.enqueue_input(id.into(), Input::Restarted);
         }
         world.step_until_idle(|_, _, _| {}, &mut |_| 0);
         world
     }
 
-    /// Lets `action` happen. If it can't, changes nothing and returns false.
+    /// Applies `action`. If it is not enabled, changes nothing and returns false.
     pub fn apply(&mut self, action: &Action) -> bool {
         self.apply_choosing(action, |_| 0)
     }
 
-    /// As [`World::apply`]; `choose` makes the random choices: it is given the number of
-    /// possibilities, and returns the number of one, from 0.
+    /// Like [`World::apply`], with `choose` resolving random choices: given the number of options,
+    /// it returns the zero-based index of one.
     pub fn apply_choosing(&mut self, action: &Action, choose: impl FnMut(u32) -> u32) -> bool {
         self.apply_with(action, |_, _, _| {}, choose)
     }
 
-    /// As [`World::apply_choosing`]; `watch` sees each step of a server: what it is given and what it does.
+    /// Like [`World::apply_choosing`], and calls `observer` with the input and outputs of each
+    /// server step.
     pub fn apply_with(
         &mut self,
         action: &Action,
-        watch: impl FnMut(ServerId, &Input, &[Output]),
+        observer: impl FnMut(ServerId, &Input, &[Output]),
         mut choose: impl FnMut(u32) -> u32,
     ) -> bool {
-        let fits = self.fits(action);
-        if let Action::StopWithin(server, before) = *action
-            && fits
+        let is_enabled = self.is_enabled(action);
+        if let Action::StopWithin(server, point) = *action
+            && is_enabled
         {
             self.budget.stops -= 1;
-            self.stops_within = Some((server, before));
-        } else if fits {
-            self.happen(*action);
-            self.step_until_idle(watch, &mut choose);
-            self.keep_count_of_copies();
+            self.pending_crash = Some((server, point));
+        } else if is_enabled {
+            self.execute(*action);
+            self.step_until_idle(observer, &mut choose);
+            self.update_lost_copies();
             let sites = &self.sites;
             self.dials.retain(|job, server| sites[server.index()].station.storage.has(job));
         }
-        fits
+        is_enabled
     }
 
-    /// The servers, then the queue where there is one.
+    /// Returns the servers, followed by the shared queue if there is one.
     pub fn sites(&self) -> &[Arc<Site>] {
         &self.sites
     }
 
-    /// As [`World::sites`], to replace them by equal ones that are shared with other worlds.
+    /// Mutable access to the servers, for interning.
     pub(in crate::verify) fn sites_mut(&mut self) -> &mut [Arc<Site>] {
         &mut self.sites
     }
 
-    /// As [`World::jobs`], to replace them by equal ones that are shared with other worlds.
+    /// Mutable access to the jobs, for interning.
     pub(in crate::verify) fn jobs_mut(&mut self) -> &mut [Arc<Job>] {
         &mut self.jobs
     }
 
-    /// The ledger of jobs; the first has number 1.
+    /// Returns the job ledger. Job IDs start at 1.
     pub fn jobs(&self) -> &[Arc<Job>] {
         &self.jobs
     }
 
-    /// Messages on their way, sorted.
-    pub fn mail(&self) -> &[Mail] {
-        &self.mail
+    /// Returns the messages in flight, sorted.
+    pub fn in_flight(&self) -> &[Envelope] {
+        &self.in_flight
     }
 
-    /// Documents on their way between servers.
+    /// Returns the document transfers in progress between servers.
     pub fn transfers(&self) -> &[Transfer] {
         &self.transfers
     }
 
-    /// Whether each storage has room for all documents at once.
-    pub fn has_ample_room(&self) -> bool {
-        let all: u32 = self.jobs.iter().map(|job| job.pages).sum();
-        self.sites.iter().all(|site| site.station.storage.capacity() >= size(all))
+    /// Returns whether every disk can hold all documents at once.
+    pub fn has_ample_space(&self) -> bool {
+        let total_pages: u32 = self.jobs.iter().map(|job| job.pages).sum();
+        self.sites
+            .iter()
+            .all(|site| site.station.storage.capacity() >= pages_to_octets(total_pages))
     }
 
-    /// The rules that the servers follow.
+    /// Returns the protocol that the servers run.
     pub const fn rules(&self) -> &Rules {
         &self.rules
     }
 
-    /// The node with the queue and the store of all servers, where there is one. Each terminal then
-    /// deals only with its own server.
+    /// Returns the node that holds the shared queue and store, if there is one. In that case each
+    /// client uses only its home server.
     pub fn queue(&self) -> Option<ServerId> {
         self.rules.have_queue().then(|| (self.sites.len() - 1).into())
     }
 
-    /// Whether this node is the queue, which has no line, no unit and no terminal.
+    /// Returns whether `id` is the shared queue, which has no line, fax modem or client.
     pub fn is_queue(&self, id: ServerId) -> bool {
         self.queue() == Some(id)
     }
 
-    /// What may still go wrong.
+    /// Returns the remaining fault budget.
     pub const fn budget(&self) -> Budget {
         self.budget
     }
 
-    /// Sets what may go wrong from now on.
-    pub const fn allow(&mut self, budget: Budget) {
+    /// Replaces the remaining fault budget.
+    pub const fn set_budget(&mut self, budget: Budget) {
         self.budget = budget;
     }
 
-    /// An impossible request of a server to its driver, if there was one.
-    pub const fn flaw(&self) -> Option<&'static str> {
-        self.flaw
+    /// Returns a description of an impossible request that a server made to its driver, if any.
+    pub const fn invalid_request(&self) -> Option<&'static str> {
+        self.invalid_request
     }
 
-    /// A call that a server should not have made, if there was one.
-    pub(in crate::verify) const fn wrong_call(&self) -> Option<WrongCall> {
-        self.dials.wrong
+    /// Returns a call that violated the send time or the dial limit, if any.
+    pub(in crate::verify) const fn dial_violation(&self) -> Option<DialViolation> {
+        self.dials.violation
     }
 
-    /// How many storages must hold a job before it is accepted.
+    /// Returns the number of disks that must hold a job before it is accepted.
     pub const fn copies(&self) -> u32 {
         self.rules.assumptions().copies
     }
 
-    /// The job of this number. Panics when there is none: servers make no jobs.
+    /// Returns the job with this `id`. Panics if there is none; servers never create jobs.
     pub fn job(&self, id: JobId) -> &Job {
         &self.jobs[id.index() - 1]
     }
 
-    /// The numbers of all jobs.
+    /// Returns the IDs of all jobs.
     pub fn job_ids(&self) -> impl Iterator<Item = JobId> + use<> {
         (1..=self.jobs.len()).map(JobId::from)
     }
 
-    /// The servers that hold every page of a job and are not gone for good.
+    /// Returns the servers that store every page of job `id`. A permanently failed server stores
+    /// nothing.
     pub fn holders(&self, id: JobId) -> impl Iterator<Item = ServerId> {
         let pages = self.job(id).pages;
         let servers = (0..self.sites.len()).map(ServerId::from);
         servers.filter(move |&server| self.pages(server, id) == pages)
     }
 
-    /// Pages of a job that this server has stored.
+    /// Returns the number of pages of job `id` stored on `server`.
     pub fn pages(&self, server: ServerId, id: JobId) -> u32 {
         self.site(server).station.storage.size(self.job(id).image, id).get() as u32
     }
 
-    /// Whether a transfer of this job will make its receiver a holder without any more help from
+    /// Returns whether a transfer of job `id` has sent every page, so that it can complete without
     /// the sender.
-    pub fn whole_on_its_way(&self, id: JobId) -> bool {
+    pub fn has_complete_copy_in_flight(&self, id: JobId) -> bool {
         let pages = self.job(id).pages;
         self.transfers.iter().any(|t| t.tie.job == id && !t.broken && t.pages == pages)
     }
@@ -299,68 +306,68 @@ impl World {
         Arc::make_mut(&mut self.sites[id.index()])
     }
 
-    /// Queues an input for a server that is up. Others never get it.
-    fn give(&mut self, server: ServerId, input: Input) {
+    /// Queues `input` for `server`. The input is dropped if the server is not up.
+    fn enqueue_input(&mut self, server: ServerId, input: Input) {
         if self.site(server).is_up() {
-            self.todo.push_back((server, input));
+            self.pending_inputs.push_back((server, input));
         }
     }
 
     /// Steps the servers until no input is left.
     fn step_until_idle(
         &mut self,
-        mut watch: impl FnMut(ServerId, &Input, &[Output]),
+        mut observer: impl FnMut(ServerId, &Input, &[Output]),
         choose: &mut dyn FnMut(u32) -> u32,
     ) {
         let mut outputs = SmallVec::new();
-        // One action can begin with many inputs, such as one for each line that works again.
-        for _ in 0..MOST_STEPS + self.todo.len() {
-            let Some((server, input)) = self.todo.pop_front() else {
-                if self.stops_now() {
+        // An action can start with many inputs, such as one for each repaired line.
+        for _ in 0..MAX_STEPS + self.pending_inputs.len() {
+            let Some((server, input)) = self.pending_inputs.pop_front() else {
+                if self.trigger_pending_crash() {
                     continue;
                 }
                 return;
             };
-            self.befalls_choosing(server, Event::Input(&input), &mut outputs, choose);
-            let stops = self.is_cut_short(server, &mut outputs);
-            watch(server, &input, &outputs);
+            self.dispatch_event_with(server, Event::Input(&input), &mut outputs, choose);
+            let crashes = self.truncate_outputs_for_crash(server, &mut outputs);
+            observer(server, &input, &outputs);
             for output in outputs.drain(..) {
-                self.perform(server, output);
+                self.execute_output(server, output);
             }
-            if stops {
-                self.stops_now();
+            if crashes {
+                self.trigger_pending_crash();
             }
         }
-        self.flaw = Some("an action never terminates");
-        self.todo.clear();
+        self.invalid_request = Some("an action never terminates");
+        self.pending_inputs.clear();
     }
 
-    /// Counts no copies of a job as lost once it has all of them again. For that, a copy must have
-    /// been made since the last was lost, and a server that runs must own the job. And no server
-    /// may count on a lost copy, or be about to hear that one is safe.
-    fn keep_count_of_copies(&mut self) {
+    /// Resets a job's count of lost copies once it is fully replicated again. This requires that a
+    /// copy has been made since the last loss, that a running server owns the job, and that no
+    /// server relies on a lost copy or is about to be told that one is safe.
+    fn update_lost_copies(&mut self) {
         for id in self.job_ids() {
-            let is_stale = |mail: &Mail| {
-                matches!(mail.parcel, Parcel::Message(
+            let is_stale = |envelope: &Envelope| {
+                matches!(envelope.parcel, Payload::Message(
                     Message::ReceptionComplete { job, .. }
                     | Message::Adopted { job, .. }
                     | Message::Void { job, side: HandoverSide::Giver, .. },
                 ) if job == id)
             };
-            // A server that is down may drop its copy when it is back.
+            // A server that is down may discard its copy when it restarts.
             let holders = self.holders(id).filter(|&holder| self.site(holder).is_up()).count();
             let pages = self.job(id).pages;
-            let is_misled = |site: &Arc<Site>| {
+            let relies_on_lost_copy = |site: &Arc<Site>| {
                 let peer = site.logic().counts_on(id).filter(|_| site.is_up());
                 peer.is_some_and(|peer| self.pages(peer, id) < pages)
             };
-            let is_owned = |site: &Arc<Site>| site.is_up() && site.logic().owns(id);
+            let is_owner = |site: &Arc<Site>| site.is_up() && site.logic().owns(id);
             if self.job(id).copies_lost > 0
                 && self.job(id).made_good
-                && self.sites.iter().any(is_owned)
+                && self.sites.iter().any(is_owner)
                 && holders as u32 >= self.copies()
-                && !self.mail.iter().any(is_stale)
-                && !self.sites.iter().any(is_misled)
+                && !self.in_flight.iter().any(is_stale)
+                && !self.sites.iter().any(relies_on_lost_copy)
             {
                 let job = self.job_mut(id);
                 (job.copies_lost, job.made_good) = (0, false);
@@ -368,63 +375,70 @@ impl World {
         }
     }
 
-    /// Lines of a server that are in no call.
+    /// Returns the number of lines of `server` that are not in a call.
     fn idle_lines(&self, server: ServerId) -> u32 {
         if self.is_queue(server) {
             return 0;
         }
         let incoming = self.jobs.iter().filter(|job| job.call_at(server).is_some()).count();
-        let moving = |t: &&Transfer| t.in_call && (t.tie.from == server || t.tie.to == server);
-        let moving = self.transfers.iter().filter(moving).count();
-        self.lines.saturating_sub((self.site(server).calls.len() + incoming + moving) as u32)
+        let peer_calls = |t: &&Transfer| t.in_call && (t.tie.from == server || t.tie.to == server);
+        let peer_calls = self.transfers.iter().filter(peer_calls).count();
+        self.lines.saturating_sub((self.site(server).calls.len() + incoming + peer_calls) as u32)
     }
 
-    /// Lines of a server that are idle and promised to nobody.
+    /// Returns the number of lines of `server` that are idle and not reserved.
     fn free_lines(&self, server: ServerId) -> u32 {
         self.idle_lines(server).saturating_sub(self.site(server).station.volatile.promises.lines())
     }
 
-    /// Room that the store keeps free for nobody.
-    fn room_in_store(&self, store: ServerId) -> Octets {
-        self.site(store).station.storage.free().saturating_sub(self.set_aside_in_store())
+    /// Returns the free, unreserved space in the shared store.
+    fn free_space_in_store(&self, store: ServerId) -> Octets {
+        self.site(store).station.storage.free().saturating_sub(self.reserved_in_store())
     }
 
-    /// What the store, where there is one, keeps free for documents that servers have taken
-    /// in from clients and callers. The servers pass them on to the store. Without that room both
-    /// could be full of documents for each other.
-    fn set_aside_in_store(&self) -> Octets {
+    /// Returns the space that the shared store, if any, reserves for documents that servers have
+    /// received from clients and callers and will forward to it. Without this reservation, a server
+    /// and the store could deadlock, each full of documents for the other.
+    fn reserved_in_store(&self) -> Octets {
         let servers = (0..self.sites.len()).map(ServerId::from);
-        let of = |server| {
+        let reserved_for = |server| {
             let jobs = self.site(server).station.storage.jobs();
-            jobs.map(move |job| self.room_set_aside_in_store(server, job)).sum::<Octets>()
+            jobs.map(move |job| self.reserved_in_store_for(server, job)).sum::<Octets>()
         };
-        servers.map(of).sum()
+        servers.map(reserved_for).sum()
     }
 
-    /// What the store keeps free for this job, since the server has it.
-    fn room_set_aside_in_store(&self, server: ServerId, job: JobId) -> Octets {
+    /// Returns the space that the shared store reserves for the copy of `job` on `server`.
+    fn reserved_in_store_for(&self, server: ServerId, job: JobId) -> Octets {
         let Some(store) = self.queue().filter(|&store| store != server) else {
             return Octets::ZERO;
         };
-        let begun =
+        let is_arriving =
             |t: &Transfer| t.begun && (t.tie.from, t.tie.to, t.tie.job) == (server, store, job);
-        let has_it = self.site(store).station.storage.has(job) || self.transfers.iter().any(begun);
-        if has_it { Octets::ZERO } else { self.site(server).station.storage.stored_size(job) }
+        let store_has_job =
+            self.site(store).station.storage.has(job) || self.transfers.iter().any(is_arriving);
+        if store_has_job {
+            Octets::ZERO
+        } else {
+            self.site(server).station.storage.stored_size(job)
+        }
     }
 
-    /// Whether the store, where there is one, has so much room more.
-    fn store_has_room(&self, octets: Octets) -> bool {
-        self.queue().is_none_or(|store| octets <= self.room_in_store(store))
+    /// Returns whether the shared store has `octets` of unreserved space. True if there is no
+    /// shared store.
+    fn store_has_space(&self, octets: Octets) -> bool {
+        self.queue().is_none_or(|store| octets <= self.free_space_in_store(store))
     }
 
-    /// The server to which a terminal gives its document: its own, or else the next that is up.
-    /// Where there is a queue, only its own.
+    /// Returns the server to which a client submits `job`: its home server, or else the next
+    /// responsive one. With a shared queue, clients do not fail over.
     fn server_for(&self, job: &Job) -> Option<ServerId> {
         if self.queue().is_some() {
             return Some(job.home()).filter(|&home| self.is_responsive(home));
         }
         let servers = self.sites.len();
-        let all = (0..servers).map(|next| ServerId::from((job.home().index() + next) % servers));
-        all.into_iter().find(|&server| self.is_responsive(server))
+        let candidates =
+            (0..servers).map(|offset| ServerId::from((job.home().index() + offset) % servers));
+        candidates.into_iter().find(|&server| self.is_responsive(server))
     }
 }

@@ -1,19 +1,21 @@
-//! Pauses: a server freezes, and later continues with its memory, its timers and the messages that have come meanwhile. Its peers
-//! miss its heartbeats, and their calls ring out.
+//! Pauses: a server freezes and later resumes with its volatile state, its timers and the messages
+//! that arrived in the meantime. While it is paused, its peers miss its heartbeats and their calls
+//! go unanswered.
 //!
-//! A server pauses only between calls and transfers. To pause within one is to break it first, which is a loss.
+//! A server pauses only when it has no call or transfer in progress. Pausing during one is modelled
+//! as aborting it first, which counts as a loss.
 
-use super::{Action, Client, Mail, PAUSE, World};
+use super::{Action, ClientState, Envelope, PAUSE, World};
 use crate::ids::ServerId;
 use crate::protocol::Node;
 
-/// Retries would pile up at a paused server without end. A peer's job timers are therefore suspended while this many of its
-/// messages are queued there.
+/// Retries would accumulate without bound at a paused server, so a peer's job timers are suspended
+/// while this many of its messages are queued there.
 const MAX_BACKLOG: usize = 2;
 
 impl Action {
-    /// The action that pauses or resumes a server, from its text.
-    pub(in crate::verify) fn pause_or_resume(text: &str) -> Option<Self> {
+    /// Parses a `pause` or `resume` action.
+    pub(in crate::verify) fn parse_pause_or_resume(text: &str) -> Option<Self> {
         let (verb, server) = text.split_once(" s")?;
         let server = ServerId(server.parse().ok()?);
         match verb {
@@ -25,16 +27,16 @@ impl Action {
 }
 
 impl World {
-    /// A search shall pause servers, too.
-    pub(in crate::verify) const fn have_pauses(&mut self) {
-        (self.has_pauses, self.can_rename) = (true, false);
+    /// Enables pauses, which also disables symmetry reduction.
+    pub(in crate::verify) const fn enable_pauses(&mut self) {
+        (self.allows_pauses, self.is_symmetric) = (true, false);
     }
 
     pub(in crate::verify) fn is_paused(&self, id: ServerId) -> bool {
         self.paused.contains(&id)
     }
 
-    /// Whether a server runs and is not paused.
+    /// Returns whether server `id` is up and not paused.
     pub(in crate::verify) fn is_responsive(&self, id: ServerId) -> bool {
         self.site(id).is_up() && !self.is_paused(id)
     }
@@ -42,7 +44,7 @@ impl World {
     pub(super) fn can_pause(&self, id: ServerId) -> bool {
         let Some(site) = self.sites.get(id.index()) else { return false };
         let is_connected = |job: &std::sync::Arc<super::Job>| {
-            job.call_at(id).is_some() || job.sender() == Some(Client::Sends(id))
+            job.call_at(id).is_some() || job.sender() == Some(ClientState::Sends(id))
         };
         self.budget.stops > 0
             && self.is_responsive(id)
@@ -62,17 +64,17 @@ impl World {
         self.paused.retain(|paused| *paused != id);
     }
 
-    /// How many messages of this server wait for a paused one.
+    /// Returns the number of messages from server `from` that are queued at paused servers.
     fn backlog(&self, from: ServerId) -> usize {
-        let waits = |mail: &&Mail| {
-            mail.from == Node::Server(from)
-                && matches!(mail.to, Node::Server(to) if self.is_paused(to))
+        let is_queued = |envelope: &&Envelope| {
+            envelope.from == Node::Server(from)
+                && matches!(envelope.to, Node::Server(to) if self.is_paused(to))
         };
-        self.mail.iter().filter(waits).count()
+        self.in_flight.iter().filter(is_queued).count()
     }
 
-    /// Whether an action has to wait for a paused server.
-    pub(super) fn is_held_up(&self, action: &Action) -> bool {
+    /// Returns whether `action` must wait for a paused server to resume.
+    pub(super) fn is_blocked_by_pause(&self, action: &Action) -> bool {
         let server = match *action {
             _ if self.paused.is_empty() => return false,
             Action::Repair(_, PAUSE) => return false,
@@ -81,11 +83,11 @@ impl World {
             {
                 return true;
             }
-            Action::Deliver(mail) | Action::Double(mail) => match mail.to {
+            Action::Deliver(envelope) | Action::Double(envelope) => match envelope.to {
                 Node::Server(to) => to,
                 Node::Terminal(_) | Node::Facsimile(_) => return false,
             },
-            Action::Begin(tie) => tie.to,
+            Action::Begin(key) => key.to,
             Action::Call(job) => self.job(job).home(),
             Action::Diagnose(id, _)
             | Action::KeepLines(id, _)

@@ -1,47 +1,50 @@
 //! The configuration of a world and its fault budget.
 
-use super::offered::Offered;
+use super::job_spec::JobSpec;
 use crate::systems::Rules;
 
-/// What a world is made of.
+/// The configuration of a world: its servers, jobs and fault budget.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Setting {
-    /// The rules of all servers. Each server must decide for itself: no dispatcher decides for all.
+    /// The protocol that all servers run. It must be decentralized: a central dispatcher is not
+    /// supported.
     pub rules: Rules,
-    /// How many servers there are; each has one terminal with the same number. The shared queue, where
-    /// there is one, is numbered after them.
+    /// The number of servers. Each has one client with the same index. The shared queue, if any, is
+    /// numbered after the servers.
     pub servers: u32,
-    /// Lines of each server.
+    /// The number of lines per server.
     pub lines: u32,
-    /// Pages that each storage holds.
+    /// The capacity of each disk, in pages.
     pub room: u32,
-    /// Dials for one job before its client is told that it could not be sent.
+    /// The number of dial attempts for a job before it is reported as failed.
     pub attempts: u32,
-    /// The jobs that there will be, numbered from 1.
-    pub jobs: Vec<Offered>,
-    /// What may go wrong.
+    /// The jobs that will be submitted, numbered from 1.
+    pub jobs: Vec<JobSpec>,
+    /// The initial fault budget.
     pub budget: Budget,
 }
 
-/// How often each kind of thing may still go wrong.
+/// The remaining number of faults allowed of each kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Budget {
-    /// Messages and documents that get lost, calls that break.
+    /// Lost messages, broken transfers and failed calls.
     pub losses: u32,
-    /// Messages that come twice.
+    /// Duplicated messages.
+    #[doc(alias = "duplicates")]
     pub doubles: u32,
-    /// Servers that stop and come back.
+    /// Server crashes from which the server can restart.
+    #[doc(alias = "crashes")]
     pub stops: u32,
-    /// Servers that stop for good.
+    /// Permanent server failures.
     pub deaths: u32,
-    /// Parts that fail: units and image processing.
+    /// Failures of a fax modem or of image processing. LAN congestion and drains also count.
     pub failures: u32,
-    /// Storages that fail.
+    /// Disk failures.
     pub storages: u32,
 }
 
 impl Setting {
-    /// How many servers there are, with the queue where there is one.
+    /// Returns the number of nodes: the servers plus the shared queue, if any.
     pub const fn sites(&self) -> u32 {
         self.servers + self.rules.have_queue() as u32
     }

@@ -1,4 +1,4 @@
-//! A station, and what is under way at its parts.
+//! A server in the world: its station and the operations in progress on its parts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,58 +8,60 @@ use crate::station::{Station, Storage};
 use crate::systems::DynNode;
 use crate::units::{Octets, Span};
 
-/// Whether a server runs.
+/// Whether a server is up, down or permanently failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum State {
-    /// It runs.
+pub enum RunState {
+    /// The server is running.
     Up,
-    /// It has stopped; its storage and its journal are as they were.
+    /// The server has crashed. Its disk and journal are intact.
     Down,
-    /// It has stopped for good, and its storage is lost.
+    /// The server has failed permanently and its disk is lost.
     Gone,
 }
 
-/// A diagnosis under way.
+/// A diagnosis in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Diagnosis {
-    /// What is looked at.
+    /// The parts being checked.
     pub parts: Parts,
-    /// Why.
+    /// The reason for the diagnosis.
     pub subject: DiagnosisReason,
-    /// If this is given, usable parts are reserved, and so many pages of storage.
+    /// If set, the usable parts are reserved, with this many pages of disk space.
     pub reserve: Option<u32>,
 }
 
-/// A server and its parts, or the queue and its storage.
+/// A server with its parts, or the shared queue with its disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Site {
-    /// The real server. In its storage a page has one octet, and a header none.
+    /// The real server implementation. On its disk, a page takes one octet and a header takes none.
     pub(crate) station: Station,
-    /// Whether it runs, and if not, whether it may again.
-    pub state: State,
-    /// The LAN interface (61) measures that the LAN is congested.
+    /// Whether the server is up, down or permanently failed.
+    pub state: RunState,
+    /// Whether the LAN interface (patent numeral 61) detects congestion.
     pub congested: bool,
-    /// The administrator takes it out of use.
+    /// Whether the administrator is draining the server.
     pub draining: bool,
-    /// Image processing (62) works.
+    /// Whether image processing (patent numeral 62) works.
     pub imaging_works: bool,
-    /// Diagnoses under way.
+    /// The diagnoses in progress.
     pub diagnoses: Vec<Diagnosis>,
-    /// Documents in image processing.
+    /// The jobs being encoded or decoded.
     pub coding: BTreeSet<JobId>,
-    /// Facsimiles being called, by job; whether the facsimile has confirmed every page.
+    /// The outgoing calls in progress, by job. The value is true once the recipient has confirmed
+    /// every page.
     pub calls: BTreeMap<JobId, bool>,
-    /// Peers being called to see whether they run.
+    /// The peers being called to test whether they are up.
     pub probes: BTreeSet<ServerId>,
 }
 
-/// So many pages as a size.
-pub(super) fn size(pages: u32) -> Octets {
+/// Converts a page count to a size, at one octet per page.
+pub(super) fn pages_to_octets(pages: u32) -> Octets {
     Octets::new(u64::from(pages))
 }
 
-/// What a server knows at the start: there are so many servers, and it dials so often for a job.
-pub(super) fn setup(id: ServerId, servers: usize, dials: u32) -> ServerSetup {
+/// Returns the setup for server `id` in a fully connected group of `servers`, with `dials` attempts
+/// per job.
+pub(super) fn server_setup(id: ServerId, servers: usize, dials: u32) -> ServerSetup {
     let peers: Vec<_> = (0..servers).map(ServerId::from).filter(|&peer| peer != id).collect();
     let near = peers.clone();
     let next = ServerId::from((id.index() + 1) % servers);
@@ -75,11 +77,11 @@ pub(super) fn setup(id: ServerId, servers: usize, dials: u32) -> ServerSetup {
 }
 
 impl Site {
-    /// With a storage of this size.
-    pub(super) fn new(logic: DynNode, mutant: Option<Mutant>, room: Octets) -> Self {
+    /// Creates a running server with a disk of the given `capacity`.
+    pub(super) fn new(node: DynNode, mutant: Option<Mutant>, capacity: Octets) -> Self {
         Self {
-            station: Station::new(Some(logic), Storage::new(room, Octets::ZERO), mutant),
-            state: State::Up,
+            station: Station::new(Some(node), Storage::new(capacity, Octets::ZERO), mutant),
+            state: RunState::Up,
             congested: false,
             draining: false,
             imaging_works: true,
@@ -90,17 +92,17 @@ impl Site {
         }
     }
 
-    /// Whether it runs.
+    /// Returns whether the server is running.
     pub const fn is_up(&self) -> bool {
-        matches!(self.state, State::Up)
+        matches!(self.state, RunState::Up)
     }
 
-    /// Whether it can take or make calls at all.
+    /// Returns whether the server is able to make and receive calls.
     pub const fn can_call(&self) -> bool {
         self.station.state().can_call()
     }
 
-    /// The real logic.
+    /// Returns the server's protocol node.
     pub const fn logic(&self) -> &DynNode {
         self.station.node()
     }

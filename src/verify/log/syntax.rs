@@ -1,17 +1,17 @@
-//! How each kind of action is written, word by word. That is enough to tell a typing error from an
-//! action that can't happen now. It never makes an action.
+//! Checks the syntax of an action word by word, without constructing it. This distinguishes a typo
+//! from an action that is not currently enabled.
 
 use std::ops::Range;
 
 use crate::scenario::{hint, quoted_list};
 use crate::verify::world::Setting;
 
-/// What is wrong with a line: the range of octets, and what would be right.
-pub(super) type Wrong = (Range<usize>, String);
+/// A syntax error: its byte range in the line, and a message.
+pub(super) type SyntaxError = (Range<usize>, String);
 
-/// The words that follow the verb of an action; some verbs have several shapes. A word in capitals stands for what
-/// [`Word`] says.
-const SHAPES: [(&str, &str); 37] = [
+/// Each verb with the pattern of words that follows it. Some verbs have several patterns.
+/// Upper-case words are placeholders; see [`Token`].
+const PATTERNS: [(&str, &str); 37] = [
     ("submit", "job JOB to SERVER"),
     ("arrive", "job JOB"),
     ("call", "job JOB"),
@@ -51,28 +51,29 @@ const SHAPES: [(&str, &str); 37] = [
     ("use", "SERVER"),
 ];
 
-/// What a word of a shape stands for.
-enum Word {
-    /// Itself.
+/// One element of a pattern.
+enum Token {
+    /// Exactly this word.
     Literal(&'static str),
-    /// A server, `s` and its number.
+    /// A server name: `s` followed by its number.
     Server,
     /// A server, a terminal (`t`) or the facsimile.
     Node,
-    /// The number of a job.
+    /// A job number.
     Job,
-    /// Any number.
+    /// A round number: any non-negative integer.
     Round,
-    /// Any number from 1.
+    /// A positive integer.
     Number,
-    /// One of these.
+    /// One of the listed words.
     Choice(&'static [&'static str]),
-    /// The rest of the line, which begins with one of these.
+    /// The rest of the line, which must start with one of the listed words unless the list is
+    /// empty. The string describes it in error messages.
     Rest(&'static [&'static str], &'static str),
 }
 
-impl Word {
-    const fn of(word: &'static str) -> Self {
+impl Token {
+    const fn from_pattern_word(word: &'static str) -> Self {
         match word.as_bytes() {
             b"SERVER" => Self::Server,
             b"NODE" => Self::Node,
@@ -105,30 +106,33 @@ impl Word {
         }
     }
 
-    fn fits(&self, word: &str, setting: &Setting) -> bool {
-        let number = |letter: char, count: u32| {
-            word.strip_prefix(letter).and_then(decimal).is_some_and(|number| number < count)
+    fn accepts(&self, word: &str, setting: &Setting) -> bool {
+        let is_node_name = |letter: char, count: u32| {
+            word.strip_prefix(letter)
+                .and_then(parse_decimal)
+                .is_some_and(|is_node_name| is_node_name < count)
         };
         match self {
             Self::Literal(literal) => word == *literal,
-            Self::Server => number('s', setting.sites()),
+            Self::Server => is_node_name('s', setting.sites()),
             Self::Node => {
-                number('s', setting.sites()) || number('t', setting.servers) || number('f', 1)
+                is_node_name('s', setting.sites())
+                    || is_node_name('t', setting.servers)
+                    || is_node_name('f', 1)
             }
-            Self::Job => {
-                decimal(word).is_some_and(|job| (1..=setting.jobs.len()).contains(&(job as usize)))
-            }
-            Self::Round => decimal(word).is_some(),
-            Self::Number => decimal(word).is_some_and(|number| number > 0),
+            Self::Job => parse_decimal(word)
+                .is_some_and(|job| (1..=setting.jobs.len()).contains(&(job as usize))),
+            Self::Round => parse_decimal(word).is_some(),
+            Self::Number => parse_decimal(word).is_some_and(|is_node_name| is_node_name > 0),
             Self::Choice(words) => words.contains(&word),
             Self::Rest(words, _) => words.is_empty() || words.contains(&word),
         }
     }
 
-    fn wanted(&self, setting: &Setting) -> String {
+    fn describe_expected(&self, setting: &Setting) -> String {
         match self {
             Self::Literal(literal) => format!("`{literal}`"),
-            Self::Server => format!("a server; {}", numbers("server", 's', setting.sites())),
+            Self::Server => format!("a server; {}", describe_names("server", 's', setting.sites())),
             Self::Node => {
                 "a server, a client or the remote fax machine, such as `s0`, `t0` or `f0`".into()
             }
@@ -139,38 +143,38 @@ impl Word {
             Self::Round => "a round number".to_owned(),
             Self::Number => "a number, starting at 1".to_owned(),
             Self::Choice(words) => format!("one of {}", quoted_list(words)),
-            Self::Rest(_, wanted) => (*wanted).to_owned(),
+            Self::Rest(_, description) => (*description).to_owned(),
         }
     }
 }
 
-/// "the servers are s0 to s2".
-pub(super) fn numbers(noun: &str, letter: char, count: u32) -> String {
+/// Describes the valid names of a node type, as in "the servers are s0 to s2".
+pub(super) fn describe_names(noun: &str, letter: char, count: u32) -> String {
     match count {
         1 => format!("the only {noun} is {letter}0"),
         _ => format!("the {noun}s are {letter}0 to {letter}{}", count - 1),
     }
 }
 
-/// A number, written as numbers are displayed.
-fn decimal(word: &str) -> Option<u32> {
+/// Parses a number in canonical form, without a sign or leading zeros.
+fn parse_decimal(word: &str) -> Option<u32> {
     word.parse().ok().filter(|number: &u32| number.to_string() == word)
 }
 
-/// Checks that an action is written like its kind. The error says where it is not.
-pub(super) fn check(text: &str, setting: &Setting) -> Result<(), Wrong> {
+/// Checks that `text` matches one of the patterns for its verb.
+pub(super) fn check(text: &str, setting: &Setting) -> Result<(), SyntaxError> {
     let verb = text.split(' ').next().unwrap_or_default();
-    let shapes = SHAPES.iter().filter(|(known, _)| *known == verb);
-    let mut wrong: Option<Wrong> = None;
-    for (_, shape) in shapes {
-        let Err(other) = check_shape(text, shape, setting) else { return Ok(()) };
-        // The shape that fits for longest is what was meant.
-        if wrong.as_ref().is_none_or(|(place, _)| place.start <= other.0.start) {
-            wrong = Some(other);
+    let patterns = PATTERNS.iter().filter(|(known, _)| *known == verb);
+    let mut best_error: Option<SyntaxError> = None;
+    for (_, pattern) in patterns {
+        let Err(error) = check_pattern(text, pattern, setting) else { return Ok(()) };
+        // Report the error of the pattern that matched furthest.
+        if best_error.as_ref().is_none_or(|(range, _)| range.start <= error.0.start) {
+            best_error = Some(error);
         }
     }
-    Err(wrong.unwrap_or_else(|| {
-        let mut verbs = SHAPES.map(|(verb, _)| verb).to_vec();
+    Err(best_error.unwrap_or_else(|| {
+        let mut verbs = PATTERNS.map(|(verb, _)| verb).to_vec();
         verbs.dedup();
         let hint = hint(verb, &verbs, || "examples are `deliver`, `elapse` and `stop`".to_owned());
         (0..verb.len(), format!("`{verb}` is not an action; {hint}"))
@@ -178,35 +182,35 @@ pub(super) fn check(text: &str, setting: &Setting) -> Result<(), Wrong> {
 }
 
 /// Checks the words after the verb.
-fn check_shape(text: &str, shape: &'static str, setting: &Setting) -> Result<(), Wrong> {
+fn check_pattern(text: &str, pattern: &'static str, setting: &Setting) -> Result<(), SyntaxError> {
     let mut end = 0;
     let mut words = text.split(' ').map(|word| {
-        let begin = end;
+        let start = end;
         end += word.len() + 1;
-        (begin..begin + word.len(), word)
+        (start..start + word.len(), word)
     });
     words.next();
-    for part in shape.split(' ') {
-        let part = Word::of(part);
-        let (place, word) = words.next().unwrap_or((text.len()..text.len(), ""));
-        if !part.fits(word, setting) {
-            let here = if word.is_empty() {
+    for token in pattern.split(' ') {
+        let token = Token::from_pattern_word(token);
+        let (range, word) = words.next().unwrap_or((text.len()..text.len(), ""));
+        if !token.accepts(word, setting) {
+            let problem = if word.is_empty() {
                 "incomplete action".to_owned()
             } else {
                 format!("`{word}` is not valid here")
             };
-            let message = format!("{here}: expected {}", part.wanted(setting));
-            return Err((place, message));
+            let message = format!("{problem}: expected {}", token.describe_expected(setting));
+            return Err((range, message));
         }
-        if matches!(part, Word::Rest(..)) {
+        if matches!(token, Token::Rest(..)) {
             return Ok(());
         }
     }
     match words.next() {
         None => Ok(()),
-        Some((place, word)) => {
+        Some((range, word)) => {
             let message = format!("`{word}` is not valid here: the action ends before it");
-            Err((place.start..text.len(), message))
+            Err((range.start..text.len(), message))
         }
     }
 }
@@ -215,7 +219,7 @@ fn check_shape(text: &str, shape: &'static str, setting: &Setting) -> Result<(),
 mod tests {
     use super::*;
     use crate::protocol::Rules;
-    use crate::verify::world::{Budget, Offered};
+    use crate::verify::world::{Budget, JobSpec};
 
     fn setting() -> Setting {
         Setting {
@@ -224,14 +228,14 @@ mod tests {
             lines: 1,
             room: 1,
             attempts: 1,
-            jobs: vec![Offered::Nothing],
+            jobs: vec![JobSpec::Nothing],
             budget: Budget::default(),
         }
     }
 
     #[test]
-    fn typing_errors_are_found() {
-        let found = |text: &str| check(text, &setting()).unwrap_err();
+    fn typos_are_located_and_explained() {
+        let error_for = |text: &str| check(text, &setting()).unwrap_err();
         let cases = [
             ("delivr s0 > s1 t", 0..6, "`delivr` is not an action; did you mean `deliver`?"),
             (
@@ -269,8 +273,8 @@ mod tests {
                  `t0` or `f0`",
             ),
         ];
-        for (text, place, message) in cases {
-            assert_eq!(found(text), (place, message.to_owned()), "{text}");
+        for (text, range, message) in cases {
+            assert_eq!(error_for(text), (range, message.to_owned()), "{text}");
         }
     }
 }

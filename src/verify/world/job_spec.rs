@@ -1,4 +1,5 @@
-//! The jobs that there will be in a world, and how they are written: "2 pages from t0, priority 3".
+//! Specifications of the jobs in a world, and their text form, such as "2 pages from t0, priority
+//! 3".
 
 use std::fmt;
 use std::str::FromStr;
@@ -6,24 +7,24 @@ use std::str::FromStr;
 use crate::ids::TerminalId;
 use crate::protocol::JobOptions;
 
-/// A job that there will be.
+/// The specification of a job to be submitted. Each `u32` is a page count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Offered {
-    /// A document of this many pages from a terminal to a facsimile, to be handled so.
+pub enum JobSpec {
+    /// A fax from the given client to a remote fax machine.
     Outgoing(TerminalId, u32, JobOptions),
-    /// The document of the job before once more, for another receiver. If that job is none of the same terminal and length, a
-    /// document like any other.
+    /// The previous job's document, sent to another recipient. If the previous job has a different
+    /// client or page count, this is an ordinary outgoing fax.
     Again(TerminalId, u32, JobOptions),
-    /// A document of this many pages from a terminal to this terminal, to be handled so.
+    /// A fax from another client to the given client.
     Internal(TerminalId, u32, JobOptions),
-    /// A document of this many pages from a facsimile to a terminal.
+    /// A fax from a remote fax machine to the given client.
     Incoming(TerminalId, u32),
-    /// No job. It keeps the numbers of the others where a case is made smaller.
+    /// A placeholder that preserves the IDs of the other jobs when a counterexample is shrunk.
     Nothing,
 }
 
-impl Offered {
-    /// The terminal that it is from or for.
+impl JobSpec {
+    /// Returns the client that sends or receives the job.
     pub const fn terminal(&self) -> Option<TerminalId> {
         match *self {
             Self::Outgoing(terminal, ..)
@@ -35,13 +36,13 @@ impl Offered {
     }
 }
 
-/// How a document is written that is that of the job before.
-const SAME: &str = ", the same document";
+/// The text that marks a job as sharing the previous job's document.
+const SAME_DOCUMENT: &str = ", the same document";
 
-/// What a sender wants, as it is written.
-struct Handled(JobOptions);
+/// Displays handling options as a suffix, such as ", priority 3, deferred".
+struct HandlingSuffix(JobOptions);
 
-impl fmt::Display for Handled {
+impl fmt::Display for HandlingSuffix {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let JobOptions { priority, deferred, expires } = self.0;
         if priority != JobOptions::PLAIN.priority {
@@ -54,9 +55,9 @@ impl fmt::Display for Handled {
     }
 }
 
-impl fmt::Display for Offered {
+impl fmt::Display for JobSpec {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (pages, way, terminal, handling) = match *self {
+        let (pages, preposition, terminal, handling) = match *self {
             Self::Outgoing(from, pages, handling) | Self::Again(from, pages, handling) => {
                 (pages, "from", from, handling)
             }
@@ -65,22 +66,27 @@ impl fmt::Display for Offered {
             Self::Nothing => return f.write_str("none"),
         };
         let noun = if pages == 1 { "page" } else { "pages" };
-        let same = if matches!(self, Self::Again(..)) { SAME } else { "" };
-        write!(f, "{pages} {noun} {way} t{}{same}{}", terminal.0, Handled(handling))
+        let same_suffix = if matches!(self, Self::Again(..)) { SAME_DOCUMENT } else { "" };
+        write!(
+            f,
+            "{pages} {noun} {preposition} t{}{same_suffix}{}",
+            terminal.0,
+            HandlingSuffix(handling)
+        )
     }
 }
 
-impl FromStr for Offered {
+impl FromStr for JobSpec {
     type Err = &'static str;
 
-    /// Reads the text that it is displayed as. The error says what would be right.
+    /// Parses the `Display` format. The error describes the expected syntax.
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        const WANTED: &str = "expected `none`, or a fax such as `2 pages from t0` (outgoing), \
+        const SYNTAX_HINT: &str = "expected `none`, or a fax such as `2 pages from t0` (outgoing), \
                               `2 pages to t0` (internal) or `2 pages for t0` (incoming)";
-        const HANDLING: &str = "an outgoing or internal fax may be followed by `, priority 3`, \
+        const HANDLING_HINT: &str = "an outgoing or internal fax may be followed by `, priority 3`, \
                                 `, deferred` and `, expires`; an outgoing one also by \
                                 `, the same document`, if it shares the previous job's document";
-        let (text, is_same) = match text.split_once(SAME) {
+        let (text, is_same_document) = match text.split_once(SAME_DOCUMENT) {
             Some((before, after)) => (format!("{before}{after}"), true),
             None => (text.to_owned(), false),
         };
@@ -89,29 +95,31 @@ impl FromStr for Offered {
         }
         let mut parts = text.split(", ");
         let words: Vec<_> = parts.next().unwrap_or_default().split(' ').collect();
-        let [pages, "page" | "pages", way, terminal] = words[..] else { return Err(WANTED) };
-        let pages = pages.parse().ok().filter(|&pages| pages > 0).ok_or(WANTED)?;
+        let [pages, "page" | "pages", preposition, terminal] = words[..] else {
+            return Err(SYNTAX_HINT);
+        };
+        let pages = pages.parse().ok().filter(|&pages| pages > 0).ok_or(SYNTAX_HINT)?;
         let terminal = terminal.strip_prefix('t').and_then(|number| number.parse().ok());
-        let terminal = TerminalId(terminal.ok_or(WANTED)?);
+        let terminal = TerminalId(terminal.ok_or(SYNTAX_HINT)?);
         let mut handling = JobOptions::PLAIN;
         for part in parts {
             match part.split_once(' ') {
                 Some(("priority", priority)) => {
-                    handling.priority = priority.parse().map_err(|_| HANDLING)?;
+                    handling.priority = priority.parse().map_err(|_| HANDLING_HINT)?;
                 }
                 None if part == "deferred" => handling.deferred = true,
                 None if part == "expires" => handling.expires = true,
-                _ => return Err(HANDLING),
+                _ => return Err(HANDLING_HINT),
             }
         }
-        match way {
-            "from" if is_same => Ok(Self::Again(terminal, pages, handling)),
+        match preposition {
+            "from" if is_same_document => Ok(Self::Again(terminal, pages, handling)),
             "from" => Ok(Self::Outgoing(terminal, pages, handling)),
-            _ if is_same => Err(HANDLING),
+            _ if is_same_document => Err(HANDLING_HINT),
             "to" => Ok(Self::Internal(terminal, pages, handling)),
             "for" if handling == JobOptions::PLAIN => Ok(Self::Incoming(terminal, pages)),
-            "for" => Err(HANDLING),
-            _ => Err(WANTED),
+            "for" => Err(HANDLING_HINT),
+            _ => Err(SYNTAX_HINT),
         }
     }
 }
@@ -121,30 +129,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn jobs_read_back_as_the_same() {
+    fn job_specs_round_trip_and_reject_bad_syntax() {
         let handling = JobOptions { priority: 3, deferred: true, expires: true };
         let deferred = JobOptions { deferred: true, ..JobOptions::PLAIN };
-        for (offered, text) in [
-            (Offered::Outgoing(TerminalId(0), 1, JobOptions::PLAIN), "1 page from t0"),
+        for (spec, text) in [
+            (JobSpec::Outgoing(TerminalId(0), 1, JobOptions::PLAIN), "1 page from t0"),
             (
-                Offered::Outgoing(TerminalId(12), 2, handling),
+                JobSpec::Outgoing(TerminalId(12), 2, handling),
                 "2 pages from t12, priority 3, deferred, expires",
             ),
             (
-                Offered::Again(TerminalId(0), 2, deferred),
+                JobSpec::Again(TerminalId(0), 2, deferred),
                 "2 pages from t0, the same document, deferred",
             ),
-            (Offered::Internal(TerminalId(1), 3, deferred), "3 pages to t1, deferred"),
-            (Offered::Incoming(TerminalId(1), 3), "3 pages for t1"),
-            (Offered::Nothing, "none"),
+            (JobSpec::Internal(TerminalId(1), 3, deferred), "3 pages to t1, deferred"),
+            (JobSpec::Incoming(TerminalId(1), 3), "3 pages for t1"),
+            (JobSpec::Nothing, "none"),
         ] {
-            assert_eq!(offered.to_string(), text);
-            assert_eq!(text.parse(), Ok(offered));
+            assert_eq!(spec.to_string(), text);
+            assert_eq!(text.parse(), Ok(spec));
         }
         for text in ["", "pages from t0", "0 pages from t0", "2 pages by t0", "2 pages from s0"] {
-            assert!(
-                Offered::from_str(text).is_err_and(|wanted| wanted.contains("2 pages from t0"))
-            );
+            assert!(JobSpec::from_str(text).is_err_and(|hint| hint.contains("2 pages from t0")));
         }
         for text in [
             "1 page from t0, prio 3",
@@ -152,7 +158,7 @@ mod tests {
             "1 page from t0,deferred",
             "1 page for t0, expires",
         ] {
-            assert!(Offered::from_str(text).is_err(), "{text}");
+            assert!(JobSpec::from_str(text).is_err(), "{text}");
         }
     }
 }

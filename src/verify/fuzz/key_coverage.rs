@@ -1,11 +1,12 @@
-//! Every scenario key and every kind of fault is drawn by random plans, or is exempt for a stated reason.
+//! Tests that random plans exercise every fault kind and every scenario key, except keys exempted
+//! for a stated reason.
 
 use std::collections::BTreeSet;
 
 use toml::{Table, Value};
 
-use super::chance;
-use super::plan::Network;
+use super::generator;
+use super::plan::BaseNetwork;
 use crate::scenario::{self, Fault, Overrides, Part};
 
 const REPORTS: &str = "only changes what is measured or reported";
@@ -16,7 +17,8 @@ const ARRIVALS: &str =
 const ENDLESS: &str = "never ends, and a run has to come to rest";
 const POLICY: &str = "chooses the protocol under test, which the user does";
 
-/// Tables, their keys (all for an empty list), and why they are not drawn.
+/// Keys that plans do not generate: the table, its space-separated keys (empty for all), and the
+/// reason.
 const EXEMPT: &[(&str, &str, &str)] = &[
     ("", "warm-up late-after acceptable-wait", REPORTS),
     ("", "rules", POLICY),
@@ -74,7 +76,8 @@ const EXEMPT: &[(&str, &str, &str)] = &[
 const NETWORK: &str = "[lans.a]\n[lans.b]\n[bridges.ab]\njoins = ['a', 'b']\n[servers.s]\ncount = 5\nlan = 'a'\n\
     [terminals.pc]\nlan = 'b'\nserver = 's1'\n[facsimiles.far]\n[documents.letter]\npages = ['itu1']\n";
 
-/// Adds the keys that a file gives, each with its table as [`scenario::keys`] names it.
+/// Adds each key in `file` to `keys`, paired with its table name in the form used by
+/// [`scenario::keys`].
 fn add_keys(file: &Table, keys: &mut BTreeSet<(String, String)>) {
     let mut add = |table: String, value: &Value| {
         let names = value.as_table().into_iter().flat_map(Table::keys);
@@ -91,8 +94,9 @@ fn add_keys(file: &Table, keys: &mut BTreeSet<(String, String)>) {
     }
 }
 
-/// The kind of a fault, by number. A new part needs a number here, and so has to be drawn.
-const fn kind(fault: &Fault, is_queue: bool) -> u32 {
+/// Numbers the fault kinds. The match is exhaustive so that a new part must be added here, and then
+/// to the generator.
+const fn fault_kind_index(fault: &Fault, is_queue: bool) -> u32 {
     match fault.part {
         Part::Server(_) if is_queue => 0,
         Part::Server(_) if fault.hangs => 1,
@@ -112,34 +116,37 @@ const fn kind(fault: &Fault, is_queue: bool) -> u32 {
 }
 
 #[test]
-fn every_key_and_fault_is_drawn_or_exempt() {
-    let (mut drawn, mut faults) = (BTreeSet::new(), BTreeSet::new());
+fn every_key_and_fault_is_generated_or_exempt() {
+    let (mut generated, mut faults) = (BTreeSet::new(), BTreeSet::new());
     for rules in ["hardened", "shared-queue"] {
         let text = format!("rules = '{rules}'\n{NETWORK}");
-        let network = Network::new(
+        let network = BaseNetwork::new(
             "network",
             &scenario::parse("network", &text, &Overrides::default()).unwrap(),
         );
         for seed in 0..200 {
-            let plan = chance::plan(&network, seed);
-            let scenario = network.with(&plan).unwrap();
+            let plan = generator::plan(&network, seed);
+            let scenario = network.apply_plan(&plan).unwrap();
             let is_queue = |fault: &Fault| fault.part.server() == Some(scenario.queue_id());
-            faults.extend(scenario.faults.iter().map(|fault| kind(fault, is_queue(fault))));
-            add_keys(&plan.applied_to(Table::new(), ""), &mut drawn);
+            faults.extend(
+                scenario.faults.iter().map(|fault| fault_kind_index(fault, is_queue(fault))),
+            );
+            add_keys(&plan.apply_to_table(Table::new(), ""), &mut generated);
         }
     }
-    assert_eq!(faults, (0..14).collect(), "kinds of faults");
+    assert_eq!(faults, (0..14).collect(), "every fault kind must be generated");
     let keys: Vec<_> = scenario::keys().into_iter().map(|key| (key.table, key.name)).collect();
-    let exempts = |(table, names, _): &(&str, &str, &str), key: &(String, String)| {
+    let covers = |(table, names, _): &(&str, &str, &str), key: &(String, String)| {
         *table == key.0 && (names.is_empty() || names.split(' ').any(|name| name == key.1))
     };
-    let is_exempt = |key: &(String, String)| EXEMPT.iter().any(|entry| exempts(entry, key));
-    let wrong: Vec<_> = keys.iter().filter(|key| drawn.contains(key) == is_exempt(key)).collect();
-    assert!(wrong.is_empty(), "each key has to be either drawn or exempt: {wrong:?}");
+    let is_exempt = |key: &(String, String)| EXEMPT.iter().any(|entry| covers(entry, key));
+    let mismatched: Vec<_> =
+        keys.iter().filter(|key| generated.contains(key) == is_exempt(key)).collect();
+    assert!(mismatched.is_empty(), "each key must be either generated or exempt: {mismatched:?}");
     for (table, names, _) in EXEMPT {
         let is_known = |name: &str| {
             keys.iter().any(|key| key.0 == *table && (name.is_empty() || key.1 == name))
         };
-        assert!(names.split(' ').all(is_known), "{table} has not all of `{names}`");
+        assert!(names.split(' ').all(is_known), "{table} lacks some of the exempt keys `{names}`");
     }
 }

@@ -1,0 +1,183 @@
+//! Records which kinds of messages, timers and faults occurred in a search. A search verifies
+//! nothing about kinds that did not occur.
+
+use crate::protocol::{Message, Part, Timer};
+use crate::systems::Rules;
+use crate::verify::world::{Action, PAUSE, Payload, World};
+
+/// Bit flags for the protocols that use a kind. This one stands for the built-in protocols other
+/// than `hardened` and `shared-queue`.
+const PATENT: u8 = 1;
+const HARDENED: u8 = 2;
+const SHARED_QUEUE: u8 = 4;
+const PEER_TO_PEER: u8 = PATENT | HARDENED;
+const BUILT_IN: u8 = PEER_TO_PEER | SHARED_QUEUE;
+/// User-defined protocols.
+const CUSTOM: u8 = 8;
+const ANY_PROTOCOL: u8 = BUILT_IN | CUSTOM;
+
+/// The name of each kind and the protocols that use it. A kind's index is its bit in
+/// [`ActionCoverage`].
+const KINDS: [(&str, u8); 47] = [
+    ("message a, an image", BUILT_IN),
+    ("message k, encoded data", PEER_TO_PEER),
+    ("message b to all, request for disk space", PEER_TO_PEER),
+    ("message i to all, request for a line", PEER_TO_PEER),
+    ("message n to all, request for a fax modem", PEER_TO_PEER),
+    ("message n to all, request for rendering", PEER_TO_PEER),
+    ("message c, disk space available", PEER_TO_PEER),
+    ("message b in reply, no disk space", PEER_TO_PEER),
+    ("message j, line available", PEER_TO_PEER),
+    ("message i in reply, no line", PEER_TO_PEER),
+    ("message p, fax modem available", PEER_TO_PEER),
+    ("message q, no fax modem", PEER_TO_PEER),
+    ("message n, request to use a line", PEER_TO_PEER),
+    ("message j, the line can be used", PEER_TO_PEER),
+    ("message i, the line can't be used", PEER_TO_PEER),
+    ("message d, reception complete", BUILT_IN),
+    ("message e, image received", BUILT_IN),
+    ("message f, a client's request", BUILT_IN),
+    ("message g, a forwarded request", BUILT_IN),
+    ("message h, transfer complete", BUILT_IN),
+    ("message m, a result", BUILT_IN),
+    ("message y, acknowledged", HARDENED | SHARED_QUEUE),
+    ("message r, a status request", HARDENED),
+    ("message w, wanted", HARDENED),
+    ("message x, void", HARDENED | SHARED_QUEUE),
+    ("message v, assigned", HARDENED),
+    ("message u, a claim", HARDENED),
+    ("message z, adopted", HARDENED),
+    ("message t, a heartbeat", HARDENED | SHARED_QUEUE),
+    ("timer for answers", PEER_TO_PEER),
+    ("timer for line use", PEER_TO_PEER),
+    ("timer for a redial", BUILT_IN),
+    ("timer for a retry", HARDENED | SHARED_QUEUE),
+    ("timer for a lease", HARDENED),
+    ("timer for a heartbeat", HARDENED | SHARED_QUEUE),
+    ("timer for missed heartbeats", HARDENED | SHARED_QUEUE),
+    ("timer for a fax's expiry", BUILT_IN),
+    ("fault: a server fails", ANY_PROTOCOL),
+    ("fault: a server fails permanently", ANY_PROTOCOL),
+    ("fault: a disk fails", ANY_PROTOCOL),
+    ("fault: a fax modem or rendering fails", ANY_PROTOCOL),
+    ("fault: a LAN is congested", PEER_TO_PEER | CUSTOM),
+    ("fault: a server is drained", ANY_PROTOCOL),
+    ("message l, request for work", SHARED_QUEUE),
+    ("message o, the queue is up", SHARED_QUEUE),
+    ("fault: the queue fails", SHARED_QUEUE),
+    ("fault: the queue's disk fails", SHARED_QUEUE),
+];
+
+/// The set of message, timer and fault kinds that occurred in a search.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ActionCoverage(u64);
+
+impl ActionCoverage {
+    /// Records the kind of `action`, which is enabled in `world`.
+    pub(super) fn record(&mut self, action: &Action, world: &World) {
+        if let Some(kind) = action_kind_index(action, world) {
+            self.0 |= 1 << kind;
+        }
+    }
+
+    pub(super) const fn merge(&mut self, other: Self) {
+        self.0 |= other.0;
+    }
+
+    /// Returns the kinds that the protocol `rules` uses but that never occurred. For a user-defined
+    /// protocol, only fault kinds are listed.
+    pub fn missing(self, rules: &Rules) -> impl Iterator<Item = &'static str> {
+        let protocol = match rules {
+            Rules::Registered(_) => CUSTOM,
+            _ if rules.assumptions().expects_losses => HARDENED,
+            _ if rules.have_queue() => SHARED_QUEUE,
+            _ => PATENT,
+        };
+        let applicable =
+            KINDS.iter().enumerate().filter(move |(_, (_, protocols))| protocols & protocol > 0);
+        applicable.filter(move |(kind, _)| self.0 & 1 << kind == 0).map(|(_, (name, _))| *name)
+    }
+}
+
+fn action_kind_index(action: &Action, world: &World) -> Option<u8> {
+    Some(match action {
+        Action::Carry(tie) => {
+            let transfer = world.transfers().iter().find(|transfer| transfer.tie == *tie)?;
+            return message_kind_index(&transfer.message);
+        }
+        Action::Deliver(mail) => match &mail.parcel {
+            Payload::Message(message) => return message_kind_index(message),
+            Payload::Told(_) | Payload::Shown(_) => return None,
+        },
+        Action::Elapse(_, timer) => return timer_kind_index(*timer),
+        // Pauses are optional, so they do not count towards coverage.
+        Action::Fail(_, PAUSE) => return None,
+        Action::Stop(id) | Action::StopWithin(id, _) if world.is_queue(*id) => 45,
+        Action::Fail(id, _) if world.is_queue(*id) => 46,
+        Action::Stop(_) | Action::StopWithin(..) => 37,
+        Action::Die(_) => 38,
+        Action::Fail(_, Part::Storage) => 39,
+        Action::Fail(..) => 40,
+        Action::Congest(_, true) => 41,
+        Action::Drain(_, true) => 42,
+        _ => return None,
+    })
+}
+
+const fn message_kind_index(message: &Message) -> Option<u8> {
+    Some(match message {
+        Message::Image { .. } => 0,
+        Message::CodedData { .. } => 1,
+        Message::Notice { trouble: shortage, .. } => match shortage {
+            Part::Storage => 2,
+            Part::Line => 3,
+            Part::Unit => 4,
+            Part::Imaging => 5,
+        },
+        Message::Answer { trouble: shortage, usable, .. } => match (shortage, usable) {
+            (Part::Storage, true) => 6,
+            (Part::Storage, false) => 7,
+            (Part::Line, true) => 8,
+            (Part::Line, false) => 9,
+            (_, true) => 10,
+            (_, false) => 11,
+        },
+        Message::LineUse { .. } => 12,
+        Message::LineUseAnswer { usable: true, .. } => 13,
+        Message::LineUseAnswer { usable: false, .. } => 14,
+        Message::ReceptionComplete { .. } => 15,
+        Message::ImageReceived(_) => 16,
+        Message::ImageRequest(_) => 17,
+        Message::ForwardedRequest { .. } => 18,
+        Message::TransferComplete { .. } => 19,
+        Message::Result { .. } => 20,
+        Message::Acknowledged { .. } => 21,
+        Message::StatusRequest { .. } => 22,
+        Message::Wanted { .. } => 23,
+        Message::Void { .. } => 24,
+        Message::Assigned { .. } => 25,
+        Message::Claim { .. } => 26,
+        Message::Adopted { .. } => 27,
+        Message::Heartbeat { .. } => 28,
+        Message::WorkWanted { .. } | Message::CanTake { .. } => 43,
+        Message::QueueRuns => 44,
+        // Coverage is not tracked for these messages.
+        Message::State(_) | Message::Search(_) | Message::Read(_) | Message::Own { .. } => {
+            return None;
+        }
+    })
+}
+
+const fn timer_kind_index(timer: Timer) -> Option<u8> {
+    Some(match timer {
+        Timer::Answers(_) => 29,
+        Timer::LineUse(_) => 30,
+        Timer::Redial(_) => 31,
+        Timer::Retry(_) => 32,
+        Timer::Lease { .. } => 33,
+        Timer::Heartbeat => 34,
+        Timer::Silence(_) => 35,
+        Timer::Expiry(_) => 36,
+        Timer::State => return None,
+    })
+}

@@ -1,0 +1,264 @@
+//! Coverage points: behaviours that a fuzzing campaign must exercise to count as thorough.
+
+use std::collections::BTreeMap;
+
+use crate::ids::{JobId, ServerId};
+use crate::protocol::{Medium, Message, Node, Timer};
+use crate::scenario::{MessageFault, Part};
+use crate::simulation::{Departure, Direction, Outcome, Settlement, Takeover, TraceEvent};
+use crate::units::{Span, Time};
+
+#[doc(hidden)]
+pub use crate::compat::verify_fuzz_coverage_points::*;
+
+/// Defines the enum of coverage points and their names.
+macro_rules! marks {
+    ($($mark:ident = $name:literal,)*) => {
+        /// A behaviour that a run can exercise.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub enum CoveragePoint {
+            $(#[doc = $name] $mark,)*
+        }
+
+        impl CoveragePoint {
+            /// All coverage points.
+            pub const ALL: &'static [Self] = &[$(Self::$mark),*];
+
+            /// Returns the name shown in reports.
+            pub const fn name(self) -> &'static str {
+                match self {
+                    $(Self::$mark => $name,)*
+                }
+            }
+        }
+    };
+}
+
+marks! {
+    Accepted = "document accepted",
+    Refused = "document refused",
+    Abandoned = "document given up",
+    Expired = "document expired",
+    Internal = "document between terminals delivered",
+    NotAnswered = "call not answered",
+    Held = "facsimile held (RNR)",
+    CallBroken = "call broken",
+    Unhelped = "nobody helps",
+    TakeoverForStorage = "takeover for want of storage",
+    TakeoverForLine = "takeover for want of a line",
+    TakeoverForUnit = "takeover for want of a FAX unit",
+    TakeoverForImaging = "takeover for want of image processing",
+    TakeoverByLan = "takeover over the LAN",
+    TakeoverByPstn = "takeover over the PSTN",
+    MessageByPstn = "message over the PSTN",
+    TransferBroken = "transfer between servers broken",
+    OfferAfterDeadline = "offer after the deadline",
+    Released = "promise not used",
+    LeaseOver = "lease over",
+    StatusAsked = "status asked",
+    Void = "hand-over void",
+    Mirrored = "second copy at a peer",
+    PeerDead = "peer taken for dead",
+    PeerByPstn = "peer reached over the PSTN only",
+    Adopted = "job of a dead server's taken over",
+    Claimed = "claim made",
+    InDoubt = "job in doubt",
+    ResultUnknown = "result told as unknown",
+    Drained = "server drained and stopped",
+    StorageFailed = "storage failed",
+    ServerStopped = "server stopped",
+    StoppedWithinStep = "server stopped within a step",
+    MessageLost = "message lost",
+    MessageDoubled = "message doubled",
+    MessageLate = "message late",
+    HeaderOnly = "header alone sent",
+}
+
+/// Additional coverage points for situations that occur in real clusters. They are separate because
+/// downstream code matches [`CoveragePoint`] exhaustively, so adding variants to it would be a
+/// breaking change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Situation {
+    SendWindow,
+    HangingLine,
+    LongOutage,
+    CrashLoop,
+    SecondDeath,
+    TrunkOutage,
+    LargeFax,
+    Pause,
+    OneCopy,
+    Referral,
+}
+
+/// The name of each [`Situation`], in order.
+const SITUATION_NAMES: [&str; 10] = [
+    "fax waits for its send window",
+    "line hangs",
+    "outage of more than an hour",
+    "crash loop",
+    "second death after copies were restored",
+    "one of several trunks fails",
+    "fax nearly as large as a disk",
+    "server pauses",
+    "fax accepted with one copy",
+    "client referred to a peer",
+];
+
+/// A count for each coverage point: its hits within one run, or the number of runs in a campaign
+/// that hit it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CoverageCounts([u32; CoveragePoint::ALL.len() + SITUATION_NAMES.len()]);
+
+impl Default for CoverageCounts {
+    fn default() -> Self {
+        Self([0; CoveragePoint::ALL.len() + SITUATION_NAMES.len()])
+    }
+}
+
+impl CoverageCounts {
+    fn record(&mut self, point: CoveragePoint) {
+        self.0[point as usize] += 1;
+    }
+
+    pub(super) fn record_situation(&mut self, situation: Situation) {
+        self.0[CoveragePoint::ALL.len() + situation as usize] += 1;
+    }
+
+    /// Sets the count of mid-step crashes, for which there is no trace event.
+    pub(super) const fn with_mid_step_crashes(mut self, count: u32) -> Self {
+        self.0[CoveragePoint::StoppedWithinStep as usize] = count;
+        self
+    }
+
+    /// Adds one to the count of each coverage point that `run` hit.
+    pub fn add_run(&mut self, run: &Self) {
+        for (sum, count) in self.0.iter_mut().zip(run.0) {
+            *sum += u32::from(count > 0);
+        }
+    }
+
+    /// Returns the name and count of every coverage point: those in [`CoveragePoint::ALL`], then
+    /// the additional situations.
+    pub fn counts(&self) -> impl Iterator<Item = (&'static str, u32)> {
+        CoveragePoint::ALL.iter().map(|point| point.name()).chain(SITUATION_NAMES).zip(self.0)
+    }
+
+    /// Returns the count for `point`.
+    pub const fn count(&self, point: CoveragePoint) -> u32 {
+        self.0[point as usize]
+    }
+
+    /// Returns the coverage points that were never hit.
+    pub fn missing(&self) -> impl Iterator<Item = CoveragePoint> {
+        CoveragePoint::ALL.iter().copied().filter(|&point| self.count(point) == 0)
+    }
+}
+
+/// Records the coverage points that a run hits.
+#[derive(Clone, Debug)]
+pub(super) struct CoverageTracker {
+    pub(super) counts: CoverageCounts,
+    /// How long a server waits for its peers' answers, if known.
+    answer_time: Option<Span>,
+    /// When each server last asked its peers about a job.
+    asked_at: BTreeMap<(ServerId, JobId), Time>,
+}
+
+impl CoverageTracker {
+    pub(super) fn new(answer_time: Option<Span>) -> Self {
+        Self { counts: CoverageCounts::default(), answer_time, asked_at: BTreeMap::new() }
+    }
+
+    pub(super) fn on_event(&mut self, now: Time, event: &TraceEvent) {
+        let point = match event {
+            TraceEvent::Departure(departure) => return self.on_departure(now, departure),
+            TraceEvent::Takeover(takeover) => return self.on_takeover(takeover),
+            TraceEvent::Settled(settlement) => match settlement_point(settlement) {
+                Some(point) => point,
+                None => return,
+            },
+            TraceEvent::Accepted { .. } => CoveragePoint::Accepted,
+            TraceEvent::Expired { .. } => CoveragePoint::Expired,
+            TraceEvent::NotAnswered { .. } => CoveragePoint::NotAnswered,
+            TraceEvent::Held { .. } => CoveragePoint::Held,
+            TraceEvent::CallBroken { .. } => CoveragePoint::CallBroken,
+            TraceEvent::Unhelped { .. } => CoveragePoint::Unhelped,
+            TraceEvent::TransferBroken { .. } => CoveragePoint::TransferBroken,
+            TraceEvent::Released { .. } => CoveragePoint::Released,
+            TraceEvent::Elapsed { timer: Timer::Lease { .. }, .. } => CoveragePoint::LeaseOver,
+            TraceEvent::Mirrored { .. } => CoveragePoint::Mirrored,
+            TraceEvent::Reach { way: None, .. } => CoveragePoint::PeerDead,
+            TraceEvent::Reach { way: Some(Medium::Pstn), .. } => CoveragePoint::PeerByPstn,
+            TraceEvent::Adopted { .. } => CoveragePoint::Adopted,
+            TraceEvent::InDoubt { .. } => CoveragePoint::InDoubt,
+            TraceEvent::GivenUp(_) => CoveragePoint::ResultUnknown,
+            TraceEvent::Drained(_) => CoveragePoint::Drained,
+            TraceEvent::FaultBegins { part: Part::Storage(_), .. } => CoveragePoint::StorageFailed,
+            TraceEvent::FaultBegins { part: Part::Server(_), line: None } => {
+                CoveragePoint::ServerStopped
+            }
+            TraceEvent::Disturbed { effect, .. } => match effect {
+                MessageFault::Lost => CoveragePoint::MessageLost,
+                MessageFault::Doubled => CoveragePoint::MessageDoubled,
+                MessageFault::Late => CoveragePoint::MessageLate,
+            },
+            _ => return,
+        };
+        self.counts.record(point);
+    }
+
+    fn on_departure(&mut self, now: Time, departure: &Departure) {
+        let &Departure { from, to, way: medium, message, header_only } = departure;
+        if header_only {
+            self.counts.record(CoveragePoint::HeaderOnly);
+        }
+        let (Node::Server(from), Node::Server(to)) = (from, to) else { return };
+        if medium == Medium::Pstn && !message.is_document() {
+            self.counts.record(CoveragePoint::MessageByPstn);
+        }
+        match message {
+            Message::Notice { job, .. } => {
+                self.asked_at.insert((from, job), now);
+            }
+            Message::Answer { job, .. } => {
+                let asked_at = self.asked_at.get(&(to, job));
+                let deadline = asked_at.zip(self.answer_time).map(|(&at, span)| at + span);
+                if deadline.is_some_and(|deadline| now > deadline) {
+                    self.counts.record(CoveragePoint::OfferAfterDeadline);
+                }
+            }
+            Message::StatusRequest { .. } => self.counts.record(CoveragePoint::StatusAsked),
+            Message::Void { .. } => self.counts.record(CoveragePoint::Void),
+            Message::Claim { .. } => self.counts.record(CoveragePoint::Claimed),
+            _ => {}
+        }
+    }
+
+    fn on_takeover(&mut self, takeover: &Takeover) {
+        self.counts.record(match takeover.way {
+            Medium::Lan => CoveragePoint::TakeoverByLan,
+            Medium::Pstn => CoveragePoint::TakeoverByPstn,
+        });
+        let cause = takeover.cause.map(|part| match part {
+            crate::protocol::Part::Storage => CoveragePoint::TakeoverForStorage,
+            crate::protocol::Part::Line => CoveragePoint::TakeoverForLine,
+            crate::protocol::Part::Unit => CoveragePoint::TakeoverForUnit,
+            crate::protocol::Part::Imaging => CoveragePoint::TakeoverForImaging,
+        });
+        if let Some(point) = cause {
+            self.counts.record(point);
+        }
+    }
+}
+
+fn settlement_point(settlement: &Settlement) -> Option<CoveragePoint> {
+    match settlement.outcome? {
+        Outcome::Refused => Some(CoveragePoint::Refused),
+        Outcome::Abandoned => Some(CoveragePoint::Abandoned),
+        Outcome::Delivered if settlement.direction == Direction::Internal => {
+            Some(CoveragePoint::Internal)
+        }
+        Outcome::Delivered | Outcome::Lost => None,
+    }
+}

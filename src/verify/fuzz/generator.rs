@@ -1,0 +1,578 @@
+//! Generates random plans. Each run omits whole categories of faults and parameter changes, so that
+//! they cannot mask the effects of the others (swarm testing: Groce et al., ISSTA 2012).
+
+use toml::{Table, Value};
+
+use super::edits::{
+    all_have_peers, format_millis, format_seconds, names, protocol_setting, redundancy_actions,
+};
+use super::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
+use super::random::Sampler;
+use super::{situations, trial};
+use crate::engine::RandomStreams;
+use crate::scenario::{Scenario, ScenarioError};
+use crate::systems::Rules;
+use crate::units::{Span, Time};
+
+#[doc(hidden)]
+pub use crate::compat::verify_fuzz_generator::*;
+
+/// The minimum length of a run that does not become quiescent earlier. Most plans apply all their
+/// actions within two hours.
+const RUN_LENGTH: Span =
+    Span::from_secs(2 * 3_600 + trial::STALL_TIMEOUT.as_nanos() / 1_000_000_000);
+
+/// The minimum and maximum number of documents in a run.
+const DOCUMENT_COUNT_RANGE: (u32, u32) = (10, 90);
+
+/// The possible lengths, in seconds, of the window in which a plan's actions start.
+const WINDOW_SECS: [u32; 3] = [120, 600, 1_800];
+
+/// A kind of fault that a plan can inject.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum FaultKind {
+    ServerCrash,
+    QueueCrash,
+    UnitFailure,
+    LineFailure,
+    StuckLine,
+    StorageFailure,
+    ImagingFailure,
+    SlowImaging,
+    LanFailure,
+    BridgeFailure,
+    LanCongestion,
+    ServerDrain,
+    MessageLoss,
+    MessageDuplication,
+    MessageDelay,
+    IsolatedServer,
+    Partition,
+    OneWayPartition,
+    PermanentCrash,
+    TrunkFailure,
+    FacsimileOff,
+}
+
+impl FaultKind {
+    const ALL: [Self; 21] = [
+        Self::ServerCrash,
+        Self::QueueCrash,
+        Self::UnitFailure,
+        Self::LineFailure,
+        Self::StuckLine,
+        Self::StorageFailure,
+        Self::ImagingFailure,
+        Self::SlowImaging,
+        Self::LanFailure,
+        Self::BridgeFailure,
+        Self::LanCongestion,
+        Self::ServerDrain,
+        Self::MessageLoss,
+        Self::MessageDuplication,
+        Self::MessageDelay,
+        Self::IsolatedServer,
+        Self::Partition,
+        Self::OneWayPartition,
+        Self::PermanentCrash,
+        Self::TrunkFailure,
+        Self::FacsimileOff,
+    ];
+
+    /// Returns whether this fault applies to the network and its protocol. Most protocols rely on
+    /// reliable sessions and do not tolerate lost, duplicated or delayed messages. Those that do
+    /// also tolerate permanent server crashes.
+    fn is_applicable(self, scenario: &Scenario, rules: Option<Rules>) -> bool {
+        let expects_losses = rules.is_some_and(|rules| rules.assumptions().expects_losses);
+        match self {
+            Self::QueueCrash => rules.is_some_and(|rules| rules.have_queue()),
+            Self::BridgeFailure => !scenario.bridges.is_empty(),
+            Self::TrunkFailure => !scenario.trunks.is_empty(),
+            Self::FacsimileOff => !scenario.trunks.is_empty() && !scenario.facsimiles.is_empty(),
+            Self::LanFailure | Self::LanCongestion => !scenario.lans.is_empty(),
+            Self::MessageLoss
+            | Self::MessageDuplication
+            | Self::MessageDelay
+            | Self::IsolatedServer
+            | Self::Partition
+            | Self::OneWayPartition => expects_losses,
+            // Two servers must remain to hold the copies.
+            Self::PermanentCrash => {
+                scenario.servers.len() > 2 && all_have_peers(scenario) && expects_losses
+            }
+            _ => true,
+        }
+    }
+}
+
+/// Generates the random plan for `seed`.
+pub fn plan(network: &BaseNetwork, seed: u64) -> FuzzPlan {
+    let scenario = &network.scenario;
+    let mut rng = Sampler(RandomStreams::new(seed, 0).stream("plan"));
+    let window_secs = rng.choose(&WINDOW_SECS);
+    let mut generator = PlanGenerator { scenario, start_ms: 0, window_secs, rng };
+    let mut actions = generator.vary_parameters();
+    actions.extend(generator.random_documents());
+    actions.extend(generator.random_faults());
+    actions.extend(limit_neighbours(scenario, seed));
+    actions.extend(enable_ask_in_turn(scenario, seed));
+    actions.extend(enable_resume(scenario));
+    actions.extend(enable_shortest_queue(scenario, seed));
+    actions.extend(mid_step_crashes(scenario, seed));
+    situations::add_situations(scenario, seed, window_secs, &mut actions);
+    FuzzPlan { seed, length: RUN_LENGTH, actions }
+}
+
+/// In some runs, limits each server to a subset of the others as peers, unless the scenario sets
+/// peers itself.
+fn limit_neighbours(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
+    let mut rng = Sampler(RandomStreams::new(seed, 0).stream("neighbours"));
+    let has_default_peers = scenario.servers.iter().all(|server| server.peers.is_none());
+    let max_pairs = (scenario.servers.len() as u32).saturating_sub(2) / 2;
+    (has_default_peers && max_pairs > 0 && rng.bernoulli(0.3))
+        .then(|| PlanAction::set(&["neighbours"], i64::from(2 + 2 * rng.below(max_pairs))))
+}
+
+/// In some runs, makes documents that wait for a line ask the peers in turn.
+fn enable_ask_in_turn(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
+    let mut rng = Sampler(RandomStreams::new(seed, 0).stream("turns"));
+    rng.bernoulli(0.5).then(|| protocol_setting(scenario, "ask-in-turn", true))?
+}
+
+/// Makes facsimiles resume an interrupted document with the remaining pages, which tests that
+/// servers keep the pages already received.
+fn enable_resume(scenario: &Scenario) -> impl Iterator<Item = PlanAction> {
+    let facsimiles = names(&scenario.facsimiles).into_iter();
+    facsimiles.map(|name| PlanAction::set(&["facsimiles", &name, "resumes"], true))
+}
+
+/// In some runs, makes documents wait for a line at the server with the shortest queue.
+fn enable_shortest_queue(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
+    let mut rng = Sampler(RandomStreams::new(seed, 0).stream("queues"));
+    rng.bernoulli(0.3).then(|| protocol_setting(scenario, "waits-at", "shortest-queue"))?
+}
+
+/// In some runs, crashes servers between two outputs of a step, if the protocol tolerates message
+/// loss.
+fn mid_step_crashes(scenario: &Scenario, seed: u64) -> Vec<PlanAction> {
+    let mut rng = Sampler(RandomStreams::new(seed, 0).stream("stops within steps"));
+    let rules = scenario.rules_of(scenario.rules);
+    let expects_losses = rules.is_some_and(|rules| rules.assumptions().expects_losses);
+    if !(expects_losses && rng.bernoulli(0.3)) {
+        return Vec::new();
+    }
+    let servers = names(&scenario.servers);
+    let crash = |rng: &mut Sampler| {
+        let span = format_seconds(rng.log_uniform(0.1, 600.0));
+        let keys = [("part", rng.choose(&servers)), ("repair-after", span)];
+        let mut action = PlanAction::new(PlanActionKind::Fault, keys);
+        let output_number = rng.log_uniform(1.0, 3_000.0) as i64;
+        action.keys.insert("before-output".to_owned(), output_number.into());
+        action
+    };
+    (0..=rng.below(4)).map(|_| crash(&mut rng)).collect()
+}
+
+/// Appends `count` random actions that start after the plan's existing ones, and extends the run to
+/// cover them. Fails if the plan does not produce a valid scenario.
+pub fn append_random_actions(
+    network: &BaseNetwork,
+    plan: &mut FuzzPlan,
+    seed: u64,
+    count: u32,
+) -> Result<(), ScenarioError> {
+    let last_action_at = trial::last_action_time(&network.apply_plan(plan)?);
+    plan.length = plan.length.max(last_action_at.since(Time::ZERO) + RUN_LENGTH);
+    let start_ms = last_action_at.as_nanos() / 1_000_000;
+    let rng = Sampler(RandomStreams::new(seed, 0).stream("tail"));
+    let scenario = &network.scenario;
+    let mut generator = PlanGenerator { scenario, start_ms, window_secs: WINDOW_SECS[1], rng };
+    let rules = scenario.rules_of(scenario.rules);
+    let applicable: Vec<_> = FaultKind::ALL
+        .into_iter()
+        .filter(|&it| it.is_applicable(scenario, rules) && it != FaultKind::PermanentCrash)
+        .collect();
+    let mut actions = Vec::new();
+    while actions.len() < count as usize {
+        let fault_kind = generator.rng.choose(&applicable);
+        actions.extend(generator.fault_actions(fault_kind));
+        let at = generator.random_time();
+        actions.push(generator.random_document(at));
+    }
+    plan.actions.extend(actions.into_iter().take(count as usize));
+    Ok(())
+}
+
+/// Generates the actions of one plan.
+struct PlanGenerator<'n> {
+    scenario: &'n Scenario,
+    /// The earliest time of an action, in milliseconds.
+    start_ms: u64,
+    /// The length of the window in which actions start.
+    window_secs: u32,
+    rng: Sampler,
+}
+
+impl PlanGenerator<'_> {
+    /// Returns a random time within the window, in milliseconds.
+    fn random_time(&mut self) -> u64 {
+        self.start_ms + u64::from(self.rng.below(self.window_secs * 1_000))
+    }
+
+    /// Returns actions that randomize some of the scenario's parameters.
+    fn vary_parameters(&mut self) -> Vec<PlanAction> {
+        let mut actions = Vec::new();
+        let categories: [fn(&mut Self, &mut Vec<PlanAction>); 7] = [
+            Self::vary_lines,
+            Self::vary_storage,
+            Self::vary_speeds,
+            Self::vary_clock_rate,
+            Self::vary_retries,
+            Self::vary_facsimiles,
+            Self::vary_protocol_settings,
+        ];
+        for vary in categories {
+            if self.rng.bernoulli(0.4) {
+                vary(self, &mut actions);
+            }
+        }
+        self.set_read_times(&mut actions);
+        actions
+    }
+
+    /// Sets `key` on a random subset of `parts` (a table name and its entries), sampling a separate
+    /// value for each.
+    fn set_on_some<V: Into<Value>>(
+        &mut self,
+        actions: &mut Vec<PlanAction>,
+        parts: (&str, &[String]),
+        key: &str,
+        value: impl Fn(&mut Sampler) -> V,
+    ) {
+        for name in parts.1 {
+            if self.rng.bernoulli(0.7) {
+                actions.push(PlanAction::set(&[parts.0, name, key], value(&mut self.rng)));
+            }
+        }
+    }
+
+    fn vary_lines(&mut self, actions: &mut Vec<PlanAction>) {
+        let servers = names(&self.scenario.servers);
+        self.set_on_some(actions, ("servers", &servers), "lines", |rng| {
+            i64::from(1 + rng.below(3))
+        });
+        if self.rng.bernoulli(0.3) {
+            let small_count = |rng: &mut Sampler| i64::from(rng.below(4));
+            self.set_on_some(actions, ("servers", &servers), "waiting-room", small_count);
+        }
+    }
+
+    fn vary_storage(&mut self, actions: &mut Vec<PlanAction>) {
+        for server in names(&self.scenario.servers) {
+            for (key, low, high) in [("storage", 600.0, 16_000.0), ("low-water", 10.0, 500.0)] {
+                let kib = self.rng.log_uniform(low, high).round();
+                actions.push(PlanAction::set(&["servers", &server, key], format!("{kib} KiB")));
+            }
+        }
+    }
+
+    fn vary_speeds(&mut self, actions: &mut Vec<PlanAction>) {
+        let servers = names(&self.scenario.servers);
+        let rate = |rng: &mut Sampler| format!("{} kbit/s", rng.log_uniform(50.0, 5_000.0).round());
+        match self.rng.below(3) {
+            0 => self.set_on_some(actions, ("servers", &servers), "imaging-rate", rate),
+            1 => self.set_on_some(actions, ("servers", &servers), "storage-rate", rate),
+            _ => {
+                let time = |rng: &mut Sampler| format_seconds(rng.log_uniform(0.001, 20.0));
+                self.set_on_some(actions, ("servers", &servers), "diagnosis-time", time);
+            }
+        }
+    }
+
+    /// Makes one server's clock run fast or slow.
+    fn vary_clock_rate(&mut self, actions: &mut Vec<PlanAction>) {
+        let server = self.rng.choose(&names(&self.scenario.servers));
+        let rate = (self.rng.log_uniform(0.5, 4.0) * 100.0).round() / 100.0;
+        actions.push(PlanAction::set(&["servers", &server, "clock"], rate));
+    }
+
+    fn vary_retries(&mut self, actions: &mut Vec<PlanAction>) {
+        let servers = names(&self.scenario.servers);
+        for (key, max_count) in [("dials", 4), ("tries", 3)] {
+            let small_count = |rng: &mut Sampler| i64::from(1 + rng.below(max_count));
+            self.set_on_some(actions, ("servers", &servers), key, small_count);
+        }
+        for cause in ["busy", "no-answer", "broken"] {
+            let time = |rng: &mut Sampler| format_seconds(rng.log_uniform(1.0, 300.0));
+            let key = format!("redial-after-{cause}");
+            self.set_on_some(actions, ("servers", &servers), &key, time);
+        }
+    }
+
+    fn vary_facsimiles(&mut self, actions: &mut Vec<PlanAction>) {
+        let specs = &self.scenario.facsimiles;
+        let facsimiles = names(specs);
+        for key in ["busy", "no-answer"] {
+            for (name, spec) in facsimiles.iter().zip(specs) {
+                let other_probability = if key == "busy" { spec.no_answer } else { spec.busy };
+                if self.rng.bernoulli(0.7) {
+                    let probability = f64::from(self.rng.below(45)) / 100.0;
+                    // The two probabilities must not sum to more than 1.
+                    if probability + other_probability <= 1.0 {
+                        actions.push(PlanAction::set(&["facsimiles", name, key], probability));
+                    }
+                }
+            }
+        }
+        let small_count = |rng: &mut Sampler| i64::from(1 + rng.below(4));
+        self.set_on_some(actions, ("facsimiles", &facsimiles), "lines", small_count);
+    }
+
+    /// Randomizes protocol settings, if the protocol tolerates message loss.
+    fn vary_protocol_settings(&mut self, actions: &mut Vec<PlanAction>) {
+        let rules = self.scenario.rules_of(self.scenario.rules);
+        if rules.is_none_or(|rules| !rules.assumptions().expects_losses) {
+            return;
+        }
+        let scenario = self.scenario;
+        let mut set =
+            |key: &str, value: Value| actions.extend(protocol_setting(scenario, key, value));
+        let rng = &mut self.rng;
+        if all_have_peers(self.scenario) && rng.bernoulli(0.5) {
+            set("copies", 2.into());
+        }
+        if rng.bernoulli(0.3) {
+            set("delivery", "at-most-once".into());
+        }
+        if rng.bernoulli(0.5) {
+            set("when-congested", "image".into());
+        }
+        for (key, low, high) in [
+            ("answer-time", 1.0, 60.0),
+            ("lease", 10.0, 300.0),
+            ("ask-again-after", 5.0, 120.0),
+            ("confirm-after", 5.0, 120.0),
+            ("check-after", 30.0, 900.0),
+        ] {
+            if rng.bernoulli(0.3) {
+                set(key, format_seconds(rng.log_uniform(low, high)).into());
+            }
+        }
+    }
+
+    /// Makes terminals read their documents before the run ends.
+    fn set_read_times(&mut self, actions: &mut Vec<PlanAction>) {
+        for terminal in names(&self.scenario.terminals) {
+            let time = format_seconds(self.rng.log_uniform(1.0, 600.0));
+            actions.push(PlanAction::set(&["terminals", &terminal, "read-after"], time));
+            let time = format_seconds(self.rng.log_uniform(20.0, 600.0));
+            actions.push(PlanAction::set(&["terminals", &terminal, "ask-again-after"], time));
+        }
+    }
+
+    fn random_documents(&mut self) -> Vec<PlanAction> {
+        let (min_count, max_count) = DOCUMENT_COUNT_RANGE;
+        let count = min_count + self.rng.below(max_count - min_count + 1);
+        let mut instants: Vec<_> = (0..count).map(|_| self.random_time()).collect();
+        instants.sort_unstable();
+        instants.into_iter().map(|at| self.random_document(at)).collect()
+    }
+
+    fn random_document(&mut self, at: u64) -> PlanAction {
+        let Scenario { terminals, facsimiles, documents, .. } = self.scenario;
+        let (terminals, facsimiles) = (names(terminals), names(facsimiles));
+        let mut keys = Table::new();
+        let mut put = |key: &str, value: Value| {
+            keys.insert(key.to_owned(), value);
+        };
+        let rng = &mut self.rng;
+        put("at", format_millis(at).into());
+        put("documents", rng.choose(&names(documents)).into());
+        let terminal = rng.choose(&terminals);
+        let roll = rng.below(100);
+        if roll < 30 && !facsimiles.is_empty() {
+            put("from", rng.choose(&facsimiles).into());
+            put("to", terminal.into());
+            put("redials", i64::from(rng.below(5)).into());
+            put("redial-after", format_seconds(rng.log_uniform(5.0, 200.0)).into());
+            return PlanAction { kind: PlanActionKind::Traffic, keys };
+        }
+        put("from", terminal.into());
+        let recipients: Vec<_> = terminals.iter().chain(&facsimiles).cloned().collect();
+        match roll {
+            30..75 if !facsimiles.is_empty() => put("to", rng.choose(&facsimiles).into()),
+            75..82 => put("to", rng.choose(&terminals).into()),
+            82..95 => {
+                put("to", rng.choose_subset(&recipients).into());
+                let service = if roll < 89 { "broadcast" } else { "circulation" };
+                put("service", service.into());
+            }
+            _ => {
+                put("to", rng.choose_subset(&terminals).into());
+                put("service", "board".into());
+            }
+        }
+        if rng.bernoulli(0.2) {
+            put("priority", i64::from(rng.below(256)).into());
+        }
+        if rng.bernoulli(0.2) || roll >= 82 {
+            put("expires-after", format_seconds(rng.log_uniform(30.0, 3_600.0)).into());
+        }
+        if rng.bernoulli(0.1) && (30..75).contains(&roll) && !facsimiles.is_empty() {
+            let due = at + u64::from(rng.below(self.window_secs * 1_000));
+            put("send-at", format_millis(due).into());
+        }
+        PlanAction { kind: PlanActionKind::Traffic, keys }
+    }
+
+    fn random_faults(&mut self) -> Vec<PlanAction> {
+        let rules = self.scenario.rules_of(self.scenario.rules);
+        let mut enabled_kinds: Vec<_> = FaultKind::ALL
+            .into_iter()
+            .filter(|it| it.is_applicable(self.scenario, rules))
+            .collect();
+        enabled_kinds.retain(|_| self.rng.bernoulli(0.4));
+        if enabled_kinds.contains(&FaultKind::PermanentCrash) {
+            // The number of lost disks must stay below the number of copies.
+            enabled_kinds.retain(|&it| it != FaultKind::StorageFailure);
+        }
+        let mut actions = Vec::new();
+        for _ in 0..self.rng.below(14) {
+            if enabled_kinds.is_empty() {
+                break;
+            }
+            let fault_kind = self.rng.choose(&enabled_kinds);
+            actions.extend(self.fault_actions(fault_kind));
+            if fault_kind == FaultKind::PermanentCrash {
+                actions.extend(redundancy_actions(self.scenario));
+                enabled_kinds.retain(|&it| it != fault_kind);
+            }
+        }
+        actions
+    }
+
+    fn fault_actions(&mut self, trouble: FaultKind) -> Vec<PlanAction> {
+        let Scenario { lans, bridges, servers, queues, trunks, facsimiles, .. } = self.scenario;
+        let server = self.rng.choose(&names(servers));
+        let part = |name: &str| format!("{server}.{name}");
+        let (at, span) = (self.random_time(), format_seconds(self.rng.log_uniform(0.1, 600.0)));
+        let at = format_millis(at);
+        let fault = |part: String| {
+            PlanAction::new(
+                PlanActionKind::Fault,
+                [("part", part), ("at", at.clone()), ("repair-after", span.clone())],
+            )
+        };
+        vec![match trouble {
+            FaultKind::ServerCrash => fault(server.clone()),
+            FaultKind::PermanentCrash => {
+                PlanAction::new(PlanActionKind::Fault, [("part", server), ("at", at)])
+            }
+            FaultKind::QueueCrash => {
+                let queue = names(queues)[0].clone();
+                let storage = self.rng.bernoulli(0.2);
+                fault(if storage { format!("{queue}.storage") } else { queue })
+            }
+            FaultKind::UnitFailure => fault(part("unit")),
+            FaultKind::LineFailure => fault(part("line")),
+            FaultKind::StuckLine => fault(part("hook")),
+            FaultKind::StorageFailure => fault(part("storage")),
+            FaultKind::ImagingFailure => fault(part("imaging")),
+            FaultKind::SlowImaging => {
+                let mut action = fault(part("imaging"));
+                let speed_factor = f64::from(1 + self.rng.below(99)) / 1_000.0;
+                action.keys.insert("slows-to".to_owned(), speed_factor.into());
+                action
+            }
+            FaultKind::LanFailure => fault(self.rng.choose(&names(lans))),
+            FaultKind::BridgeFailure => fault(self.rng.choose(&names(bridges))),
+            FaultKind::TrunkFailure => fault(self.rng.choose(&names(trunks))),
+            FaultKind::FacsimileOff => fault(self.rng.choose(&names(facsimiles))),
+            FaultKind::LanCongestion => self.congestion(),
+            FaultKind::ServerDrain => {
+                let span = format_seconds(self.rng.log_uniform(1.0, 1_200.0));
+                PlanAction::new(
+                    PlanActionKind::Drain,
+                    [("server", server), ("at", at), ("for", span)],
+                )
+            }
+            FaultKind::IsolatedServer | FaultKind::Partition | FaultKind::OneWayPartition => {
+                return self.partition(trouble, &at, &span);
+            }
+            FaultKind::MessageLoss | FaultKind::MessageDuplication | FaultKind::MessageDelay => {
+                self.disturbance(trouble, at, span)
+            }
+        }]
+    }
+
+    /// Returns background traffic that nearly saturates a LAN for a while.
+    fn congestion(&mut self) -> PlanAction {
+        let lan = self.rng.choose(&names(&self.scenario.lans));
+        let from = self.random_time();
+        let to = from + 1 + u64::from(self.rng.below(600_000));
+        let stage = |at: u64, load: f64| {
+            Value::Table(Table::from_iter([
+                ("at".to_owned(), format_millis(at).into()),
+                ("load".to_owned(), load.into()),
+            ]))
+        };
+        let stages = vec![stage(from, 0.99), stage(to, 0.0)];
+        PlanAction::set(&["lans", &lan, "other-traffic"], Value::Array(stages))
+    }
+
+    /// Returns actions that drop messages for a while: all messages of one server, or those between
+    /// two groups in one or both directions.
+    fn partition(&mut self, fault_kind: FaultKind, at: &str, span: &str) -> Vec<PlanAction> {
+        let servers = names(&self.scenario.servers);
+        let drop_messages = |ends: &[(&str, &[String])]| {
+            let ends = ends.iter().map(|&(end, group)| (end, Value::from(group.to_vec())));
+            let timing = [("at", Value::from(at)), ("for", Value::from(span))];
+            PlanAction::new(PlanActionKind::Disturbance, timing.into_iter().chain(ends))
+        };
+        if fault_kind == FaultKind::IsolatedServer {
+            let isolated = [self.rng.choose(&servers)];
+            return vec![
+                drop_messages(&[("from", &isolated)]),
+                drop_messages(&[("to", &isolated)]),
+            ];
+        }
+        let group = self.rng.choose_subset(&servers);
+        let others: Vec<_> = servers.into_iter().filter(|it| !group.contains(it)).collect();
+        if others.is_empty() {
+            return Vec::new();
+        }
+        let mut actions = vec![drop_messages(&[("from", &group), ("to", &others)])];
+        if fault_kind == FaultKind::Partition {
+            actions.push(drop_messages(&[("from", &others), ("to", &group)]));
+        }
+        actions
+    }
+
+    /// Returns an action that drops, duplicates or delays a few messages.
+    fn disturbance(&mut self, fault_kind: FaultKind, at: String, span: String) -> PlanAction {
+        let servers = names(&self.scenario.servers);
+        let terminals = names(&self.scenario.terminals);
+        let nodes: Vec<_> = servers.into_iter().chain(terminals).collect();
+        let mut keys = Table::new();
+        let mut put = |key: &str, value: Value| {
+            keys.insert(key.to_owned(), value);
+        };
+        let rng = &mut self.rng;
+        put("at", at.into());
+        put("for", span.into());
+        for end in ["from", "to"] {
+            if rng.bernoulli(0.7) {
+                put(end, rng.choose(&nodes).into());
+            }
+        }
+        put("messages", i64::from(1 + rng.below(3)).into());
+        let effect = match fault_kind {
+            FaultKind::MessageDuplication => "doubled",
+            FaultKind::MessageDelay => "late",
+            _ => return PlanAction { kind: PlanActionKind::Disturbance, keys },
+        };
+        put("effect", effect.into());
+        put("by", format_seconds(rng.log_uniform(0.01, 300.0)).into());
+        PlanAction { kind: PlanActionKind::Disturbance, keys }
+    }
+}

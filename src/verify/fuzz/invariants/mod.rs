@@ -1,0 +1,88 @@
+//! Invariants of full simulation runs: those that hold after every event ([`check_safety`]), and
+//! those that hold once all faults have ended and the run has had time to finish
+//! ([`check_quiescent`]). They correspond to the [invariants of the untimed
+//! world](crate::verify::invariants), as far as a run can observe them. The checks are in the
+//! submodules.
+
+mod calls;
+mod delivered_once;
+pub(super) mod durability;
+mod failure_detection;
+mod quiescence;
+mod reported_once;
+mod result_reported;
+mod valid_requests;
+
+pub use super::observer::ObservedRun;
+use crate::ids::JobId;
+use crate::simulation::JobFacts;
+use crate::verify::invariants::{
+    DELIVERED_ONCE, DIAL_LIMIT_RESPECTED, EVERY_JOB_COMPLETES, NO_JOB_LOST, NO_RESOURCE_LEAKED,
+    REPORTED_ONCE, REQUESTS_ARE_VALID, SEND_WINDOW_RESPECTED, Violation,
+};
+
+#[doc(hidden)]
+pub use crate::compat::verify_fuzz_invariants::*;
+
+/// Checks one job and describes the violation, if any.
+type JobCheck = fn(&ObservedRun<'_>, &JobFacts<'_>) -> Option<String>;
+
+const JOB_CHECKS: [(&str, JobCheck); 7] = [
+    (NO_JOB_LOST, durability::find_violation),
+    (REPORTED_ONCE, reported_once::find_violation),
+    (DELIVERED_ONCE, delivered_once::find_violation),
+    (REQUESTS_ARE_VALID, valid_requests::find_violation),
+    (SEND_WINDOW_RESPECTED, calls::find_call_outside_window),
+    (DIAL_LIMIT_RESPECTED, calls::find_excess_calls),
+    ("no fax is in doubt without a call", calls::find_doubt_without_call),
+];
+
+/// Checks the run as a whole, including jobs that are no longer tracked, and describes the
+/// violation, if any.
+type RunCheck = fn(&ObservedRun<'_>) -> Option<String>;
+
+const RUN_CHECKS: [(&str, RunCheck); 3] = [
+    (NO_JOB_LOST, durability::find_settled_loss),
+    ("every client is told in the end", result_reported::find_violation),
+    ("nobody who runs is taken for dead", failure_detection::find_violation),
+];
+
+/// Checks the invariants that must hold after every event.
+pub fn check_safety(run: &ObservedRun<'_>) -> Result<(), Violation> {
+    for (invariant, check) in RUN_CHECKS {
+        if let Some(description) = check(run) {
+            return Err(Violation { law: invariant, what: description });
+        }
+    }
+    for job in run.jobs() {
+        for (invariant, check) in JOB_CHECKS {
+            if let Some(description) = check(run, &job) {
+                return Err(Violation { law: invariant, what: description });
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Checks the invariants that must hold at the end of a run. A violation describes the pending work
+/// and its cause.
+pub fn check_quiescent(run: &ObservedRun<'_>) -> Result<(), Violation> {
+    if let Some(description) = quiescence::find_unsettled_job(run) {
+        return Err(Violation { law: EVERY_JOB_COMPLETES, what: description });
+    }
+    match quiescence::find_leftovers(run) {
+        Some(description) => Err(Violation { law: NO_RESOURCE_LEAKED, what: description }),
+        None => Ok(()),
+    }
+}
+
+/// Returns the jobs that have not settled yet.
+pub fn unsettled_jobs(run: &ObservedRun<'_>) -> Vec<JobId> {
+    run.jobs().filter(|job| !quiescence::is_settled(run, job)).map(|job| job.id).collect()
+}
+
+/// Returns whether the end-of-run invariants already hold.
+pub fn is_quiescent(run: &ObservedRun<'_>) -> bool {
+    run.jobs().all(|job| quiescence::is_settled(run, &job))
+        && quiescence::find_leftovers(run).is_none()
+}

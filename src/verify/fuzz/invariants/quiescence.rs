@@ -1,0 +1,95 @@
+//! End-of-run invariants: once all faults have ended and the run has had time to finish, every job
+//! is settled, its client knows the result, and only permanently crashed servers hold any data.
+
+use super::durability::is_loss_allowed;
+use super::{ObservedRun, durability};
+use crate::ids::{JobId, ServerId};
+use crate::simulation::JobFacts;
+use crate::verify::plurals::format_jobs;
+use crate::verify::world::TimerName;
+
+/// Returns whether nothing more is expected for the job: it has ended and its client is not waiting
+/// for a result, it was lost with its disks, or it cannot be accepted.
+pub(super) fn is_settled(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> bool {
+    match job.outcome {
+        Some(_) => job.has_result || !job.is_kept,
+        None if job.accepted => is_loss_allowed(run) && durability::has_no_copy(run, job),
+        None => may_stay_unaccepted(run, job),
+    }
+}
+
+/// Returns whether the job is allowed to remain unaccepted: too few remaining disks are large
+/// enough for it, or it is the next hop of a circulating document that is stuck for such a reason.
+fn may_stay_unaccepted(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> bool {
+    let is_blocker = |other: &JobFacts<'_>| {
+        other.next == Some(job.id) && other.outcome.is_none() && is_settled(run, other)
+    };
+    !job.accepted
+        && (run.storages_for(job.id) < run.observer().copies as usize
+            || run.jobs().any(|other| is_blocker(&other)))
+}
+
+pub(super) fn find_unsettled_job(run: &ObservedRun<'_>) -> Option<String> {
+    let job = run.jobs().find(|job| !is_settled(run, job))?;
+    let problem = match job.outcome {
+        Some(_) => "has ended, but its client has no result",
+        None if job.accepted => "was never delivered",
+        None => "was never accepted",
+    };
+    Some(format!("job {} {problem}; {}", job.id.0, describe_job_state(run, &job)))
+}
+
+/// Describes where the job is stored and which timers are running for it.
+fn describe_job_state(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> String {
+    let holders: Vec<_> = job.whole_at.iter().map(|&server| run.name_of(server)).collect();
+    let mut parts = vec![match &holders[..] {
+        [] => "no disk holds it".to_owned(),
+        holders => format!("it is stored on {}", holders.join(" and ")),
+    }];
+    if job.moves {
+        parts.push("it is in transit between servers".to_owned());
+    }
+    for (index, _) in run.servers().enumerate() {
+        let server = ServerId::from(index);
+        let timers = running_timers(run, server, job.id);
+        if !timers.is_empty() {
+            parts.push(format!(
+                "{} has a timer running for {}",
+                run.name_of(server),
+                timers.join(", ")
+            ));
+        }
+    }
+    parts.join(", ")
+}
+
+fn running_timers(run: &ObservedRun<'_>, server: ServerId, id: JobId) -> Vec<String> {
+    let timers = run.timers(server).filter(|&(_, job)| job == id);
+    timers.map(|(timer, _)| TimerName(timer).to_string()).collect()
+}
+
+pub(super) fn find_leftovers(run: &ObservedRun<'_>) -> Option<String> {
+    if run.jobs().any(|job| job.outcome.is_none() && may_stay_unaccepted(run, &job)) {
+        return None;
+    }
+    // A server cannot distinguish a permanent failure from a long outage. It must keep its record
+    // of a fax that is stored only on dead peers, or the fax would be deleted when one of them
+    // returned.
+    let is_stranded = |job: &JobFacts<'_>| {
+        job.accepted && job.outcome.is_none() && !job.whole_at.is_empty() && is_settled(run, job)
+    };
+    let stranded = run.jobs().filter(is_stranded).count();
+    let servers = run.servers().enumerate().map(|(index, facts)| (ServerId::from(index), facts));
+    servers.filter(|&(id, _)| !run.is_gone_for_good(id)).find_map(|(id, server)| {
+        let name = run.name_of(id);
+        let view = server.view;
+        if view.jobs > stranded {
+            return Some(format!("{name} still has {}", format_jobs(view.jobs)));
+        }
+        if view.promised > 0 || server.sets_aside {
+            return Some(format!("{name} still holds a reservation"));
+        }
+        let stored = server.stored.get();
+        (stored > 0).then(|| format!("{name} still stores {stored} bytes that belong to no job"))
+    })
+}

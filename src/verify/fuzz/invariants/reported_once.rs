@@ -1,0 +1,18 @@
+//! Invariant: a terminal gets one result per job, and another only if the job is in doubt. A job
+//! reported as sent has been delivered.
+
+use super::ObservedRun;
+use crate::protocol::CallResult;
+use crate::simulation::JobFacts;
+
+pub(super) fn find_violation(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
+    let observer = run.observer();
+    if job.reports.len() > 1 && !observer.in_doubt.contains(&job.id) {
+        return Some(format!(
+            "the client of job {} received several results: {:?}",
+            job.id.0, job.reports
+        ));
+    }
+    let is_false_success = job.deliveries == 0 && job.reports.contains(&CallResult::Sent);
+    is_false_success.then(|| format!("job {} was reported as sent, but never delivered", job.id.0))
+}

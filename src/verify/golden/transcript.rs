@@ -1,0 +1,226 @@
+//! The transcript of a run: its externally observable behaviour. It has one line per message and
+//! per outcome, plus the run's metrics, and nothing that depends on engine internals.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use super::{Checkpoints, Divergence, GoldenRecord};
+use crate::engine::{Digest, DigestLevel};
+use crate::ordering::CollectByInsertion as _;
+use crate::record::Results;
+use crate::record::metrics::MetricValue;
+use crate::record::revision::REVISION;
+use crate::scenario::Scenario;
+use crate::simulation::{Observer, Outcome, Settlement, TraceEvent};
+use crate::units::Time;
+use crate::verify::letters;
+
+/// The maximum number of lines stored: enough for a whole day in an office. Digests and checkpoints
+/// cover the rest of a longer run.
+pub(super) const MAX_LINES: usize = 4_096;
+
+/// The maximum number of metrics stored. In a very large network, this covers the run's totals and
+/// the first nodes.
+const MAX_METRICS: usize = 1_000;
+
+/// Significant digits per metric: enough to show a real change, but too few to show rounding
+/// differences from summation order.
+const SIGNIFICANT_DIGITS: usize = 6;
+
+/// The first model revision in which the `spent` metrics count root causes.
+const ROOT_CAUSE_REVISION: u32 = 4;
+
+/// The contents of a version 2 golden record.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Transcript {
+    /// The model revision that produced the run.
+    pub(super) revision: u32,
+    /// Digests and checkpoints over all lines, counting each line as one event.
+    pub(super) digests: GoldenRecord,
+    /// The first `MAX_LINES` lines.
+    pub(super) lines: Vec<String>,
+    /// Metric names and formatted values.
+    pub(super) metrics: Vec<(String, String)>,
+}
+
+impl Transcript {
+    /// Returns the total number of lines, including those not stored.
+    pub(crate) const fn len(&self) -> u64 {
+        self.digests.events()
+    }
+
+    /// Returns the stored lines.
+    pub(crate) fn lines(&self) -> &[String] {
+        &self.lines
+    }
+
+    /// Returns whether all lines are stored.
+    pub(crate) fn is_complete(&self) -> bool {
+        self.len() == self.lines.len() as u64
+    }
+
+    /// Compares checkpoints to find where `run` diverges from this transcript.
+    pub(crate) fn first_difference(&self, run: &Checkpoints) -> Divergence {
+        self.digests.first_difference(run)
+    }
+
+    /// Returns the names of the aspects in which `other` differs.
+    pub(crate) fn differing_aspects(&self, other: &Self) -> Vec<&'static str> {
+        let mut aspects = self.digests.differing(&other.digests);
+        if !self.differing_metrics(other).is_empty() {
+            aspects.push("measures");
+        }
+        aspects
+    }
+
+    /// Returns each differing metric as its name, its value in `self` and its value in `other`.
+    /// Metrics present in only one transcript are ignored, because they vary between releases and
+    /// scenarios.
+    pub(crate) fn differing_metrics<'a>(
+        &'a self,
+        other: &'a Self,
+    ) -> Vec<(&'a str, &'a str, &'a str)> {
+        let others: BTreeMap<&str, &str> = str_pairs(&other.metrics).collect_by_insertion();
+        let shared = str_pairs(&self.metrics)
+            .filter_map(|(name, value)| others.get(name).map(|&other| (name, value, other)));
+        // The `spent` metrics are not comparable across `ROOT_CAUSE_REVISION`.
+        let spent_redefined =
+            (self.revision < ROOT_CAUSE_REVISION) != (other.revision < ROOT_CAUSE_REVISION);
+        let compared = shared.filter(|(name, ..)| !(spent_redefined && name.contains(".spent.")));
+        compared.filter(|(_, value, other)| value != other).collect()
+    }
+}
+
+fn str_pairs(metrics: &[(String, String)]) -> impl Iterator<Item = (&str, &str)> {
+    metrics.iter().map(|(name, value)| (name.as_str(), value.as_str()))
+}
+
+/// Returns a metric's name and formatted value, or `None` if it has no value.
+fn format_metric(MetricValue { name, unit, value }: MetricValue) -> Option<(String, String)> {
+    let value = value?;
+    let scientific = format!("{value:.*e}", SIGNIFICANT_DIGITS - 1);
+    let exponent = scientific.split_once('e').and_then(|(_, exponent)| exponent.parse().ok());
+    let decimals = (SIGNIFICANT_DIGITS as i32 - 1 - exponent.unwrap_or(0)).clamp(0, 12) as usize;
+    let mut number = format!("{value:.decimals$}");
+    if number.contains('.') {
+        number.truncate(number.trim_end_matches('0').trim_end_matches('.').len());
+    }
+    Some((name, if unit == "1" { number } else { format!("{number} {unit}") }))
+}
+
+/// Observes a run and records its transcript.
+pub(crate) struct TranscriptRecorder<'s> {
+    scenario: &'s Scenario,
+    digest: Digest,
+    checkpoints: Checkpoints,
+    line_count: u64,
+    lines: Vec<String>,
+}
+
+/// A finished run, ready to be compared with a golden record of either version.
+pub(crate) struct RecordedRun {
+    pub(crate) transcript: Transcript,
+    /// The transcript's digests at checkpoints.
+    pub(crate) checkpoints: Checkpoints,
+    /// The same run as a version 1 record.
+    pub(super) version_1: GoldenRecord,
+}
+
+impl<'s> TranscriptRecorder<'s> {
+    pub(crate) fn new(scenario: &'s Scenario) -> Self {
+        let (digest, checkpoints) = (Digest::default(), Checkpoints::default());
+        Self { scenario, digest, checkpoints, line_count: 0, lines: Vec::new() }
+    }
+
+    /// Completes the transcript with the metrics in `results`.
+    pub(crate) fn finish(self, results: &Results) -> RecordedRun {
+        let Self { digest, checkpoints, line_count, lines, .. } = self;
+        let metrics = results.values().into_iter().filter(|value| value.name != "events");
+        let transcript = Transcript {
+            revision: REVISION,
+            digests: GoldenRecord::new(&digest, line_count, &checkpoints),
+            lines,
+            metrics: metrics.filter_map(format_metric).take(MAX_METRICS).collect(),
+        };
+        RecordedRun {
+            transcript,
+            checkpoints,
+            version_1: GoldenRecord::from_record(&results.record),
+        }
+    }
+
+    fn add_line(&mut self, at: Time, level: DigestLevel, text: fmt::Arguments<'_>) {
+        let millis = at.as_nanos() / 1_000_000;
+        let line = format!("{:5}.{:03}  {text}", millis / 1_000, millis % 1_000);
+        self.digest.fold(level, line.len() as u64);
+        for octets in line.as_bytes().chunks(8) {
+            let mut word = [0; 8];
+            word[..octets.len()].copy_from_slice(octets);
+            self.digest.fold(level, u64::from_le_bytes(word));
+        }
+        self.line_count += 1;
+        self.checkpoints.after_event(at, self.line_count, &self.digest);
+        if self.lines.len() < MAX_LINES {
+            self.lines.push(line);
+        }
+    }
+}
+
+impl Observer for TranscriptRecorder<'_> {
+    fn see(&mut self, at: Time, event: &TraceEvent) {
+        match event {
+            TraceEvent::Departure(departure) => {
+                let letter = letters::format_line(self.scenario, departure);
+                match departure.message.job() {
+                    Some(job) => {
+                        self.add_line(
+                            at,
+                            DigestLevel::Messages,
+                            format_args!("{letter}  job {}", job.0),
+                        );
+                    }
+                    None => self.add_line(at, DigestLevel::Messages, format_args!("{letter}")),
+                }
+            }
+            TraceEvent::Settled(Settlement { job, outcome, .. }) => {
+                let outcome = match outcome {
+                    Some(Outcome::Delivered) => "delivered",
+                    Some(Outcome::Refused) => "refused",
+                    Some(Outcome::Abandoned) => "abandoned",
+                    Some(Outcome::Lost) => "lost",
+                    None => "in flight",
+                };
+                self.add_line(at, DigestLevel::Outcome, format_args!("job {} {outcome}", job.0));
+            }
+            TraceEvent::Doubled(job) => {
+                self.add_line(at, DigestLevel::Outcome, format_args!("job {} doubled", job.0));
+            }
+            _ => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn metrics_round_to_six_digits_but_keep_integer_part() {
+        let format_metric = |value, unit| {
+            format_metric(MetricValue { name: String::new(), unit, value }).map(|(_, value)| value)
+        };
+        for (value, expected) in [
+            (0.0, "0"),
+            (10.0, "10"),
+            (1_234_567_890.0, "1234567890"),
+            (1_234_567.89, "1234568"),
+            (92.123_456, "92.1235"),
+            (99.999_999_9, "100"),
+            (0.000_123_456_78, "0.000123457"),
+        ] {
+            assert_eq!(format_metric(Some(value), "1").as_deref(), Some(expected));
+        }
+        assert_eq!(format_metric(Some(0.5), "erlang").as_deref(), Some("0.5 erlang"));
+        assert_eq!(format_metric(None, "s"), None);
+    }
+}

@@ -1,0 +1,35 @@
+//! Invariant: an accepted job is not lost unless `copies` of its complete copies are permanently
+//! lost.
+//!
+//! The check is lenient where servers cannot know better:
+//!
+//! - A lost copy counts as replaced only if a new copy has been made since and a running server
+//!   owns the job. The owner may have handed the job to a peer whose disk has since failed.
+//! - A lost copy does not count as replaced while a running server relies on it. Suppose that a
+//!   peer confirms a copy and then dies. The server believes that its own copy and the peer's are
+//!   safe, and tells a helper to drop a third. If the server's own disk then fails, two copies have
+//!   been lost, so losing the job is allowed. The server cannot know earlier, because it detects
+//!   the death only through missed heartbeats.
+//! - A client may have submitted its document to a server that cannot make a second copy, and
+//!   received the result from another server. The document may then stay on the first server,
+//!   because neither server can detect this.
+
+use crate::verify::world::World;
+
+pub(super) fn find_violation(world: &World) -> Option<String> {
+    world.job_ids().find_map(|id| {
+        let job = world.job(id);
+        let is_satisfied = !job.accepted
+            || job.is_delivered()
+            || job.given_up
+            || job.copies_lost >= world.copies()
+            || world.holders(id).next().is_some()
+            || world.has_complete_copy_in_flight(id);
+        (!is_satisfied).then(|| {
+            format!(
+                "job {} was accepted, but no server has it (copies lost to faults: {})",
+                id.0, job.copies_lost
+            )
+        })
+    })
+}

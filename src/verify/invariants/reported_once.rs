@@ -1,0 +1,28 @@
+//! Invariant: a client gets one result per job, and a different one only if the job is in doubt.
+//! The same server may repeat the result. A second server may report it only if that server cannot
+//! know of the first report, because the job was taken over or is in doubt. A job reported as sent
+//! has been delivered.
+
+use std::collections::BTreeSet;
+
+use crate::ordering::CollectByInsertion as _;
+use crate::protocol::CallResult;
+use crate::verify::world::{JobProgress, World};
+
+pub(super) fn find_violation(world: &World) -> Option<String> {
+    world.job_ids().find_map(|id| {
+        let job = world.job(id);
+        let JobProgress::Outgoing { deliveries, reports, .. } = &job.journey else { return None };
+        let results: BTreeSet<CallResult> =
+            reports.iter().map(|&(_, result)| result).collect_by_insertion();
+        let may_report_twice = job.in_doubt || job.taken_over;
+        if results.len() > 1 && !job.in_doubt || reports.len() > 1 && !may_report_twice {
+            return Some(format!(
+                "the client of job {} received several results: {reports:?}",
+                id.0
+            ));
+        }
+        let is_false_success = results.contains(&CallResult::Sent) && *deliveries == 0;
+        is_false_success.then(|| format!("job {} was reported as sent, but never delivered", id.0))
+    })
+}

@@ -1,0 +1,63 @@
+//! Dead-variable reduction (Bozga, Fernandez and Ghirvu, SAS 1999): state that can no longer affect
+//! behaviour is reset, so that it does not distinguish worlds.
+//!
+//! | Dead state | Justification |
+//! |---|---|
+//! | The last round that a server has seen from a peer | It serves only to recognize stale notices, and none is in flight. Later notices have higher numbers. |
+//! | A probe call to a peer that has since been heard from | The result of the call is ignored. If the peer goes silent again, it is probed again. |
+//! | A crashed server's reservations, and the peers that it considered dead or unreachable | A restart clears them first. This holds only while the disk is intact and can no longer fail; otherwise the server would first learn of the disk failure. Nor does it hold after a crash in the middle of a step that accepts a fax. |
+//! | The entire state of a permanently failed server | It is never read again. The `faults` module resets it when the server fails. |
+
+use super::{Payload, RunState, Site, World};
+use crate::ids::ServerId;
+use crate::protocol::{HandoverId, Message, Node};
+
+impl World {
+    /// Resets state that can no longer affect behaviour.
+    pub fn forget_dead_variables(&mut self) {
+        let disks_may_fail = self.budget.storages > 0;
+        for id in (0..self.sites.len()).map(ServerId::from) {
+            let site = self.site(id);
+            if site.state == RunState::Down && !disks_may_fail && !site.station.has_pending_inputs()
+            {
+                self.clear_volatile_state(id);
+            }
+            while let Some(peer) = self.find_forgettable_peer(id) {
+                self.site_mut(id).station.node_mut().forget_heard(peer);
+            }
+            self.drop_obsolete_probes(id);
+        }
+    }
+
+    /// Clears the state that a restart would clear first.
+    fn clear_volatile_state(&mut self, id: ServerId) {
+        let mut node = self.site(id).logic().clone();
+        node.forget();
+        if node != *self.site(id).logic() {
+            *self.site_mut(id).station.node_mut() = node;
+        }
+    }
+
+    /// Returns a peer whose last round server `id` can forget, because no notice is in flight that
+    /// the server would have to recognize as stale.
+    fn find_forgettable_peer(&self, id: ServerId) -> Option<ServerId> {
+        let has_stale_notice = |peer: ServerId, last_round: HandoverId| {
+            self.in_flight.iter().any(|envelope| {
+                matches!(envelope.parcel, Payload::Message(Message::Notice { round, .. }) if round <= last_round)
+                    && (envelope.from, envelope.to) == (Node::Server(peer), Node::Server(id))
+            })
+        };
+        let last_round = |peer: &ServerId| self.site(id).logic().heard(*peer);
+        let mut peers = (0..self.sites.len()).map(ServerId::from);
+        peers.find(|peer| last_round(peer) > 0 && !has_stale_notice(*peer, last_round(peer)))
+    }
+
+    /// Drops probe calls to peers that have since been heard from.
+    fn drop_obsolete_probes(&mut self, id: ServerId) {
+        let Site { probes, station, .. } = self.site(id);
+        if probes.iter().any(|&peer| station.node().ignores_call_to(peer)) {
+            let Site { probes, station, .. } = self.site_mut(id);
+            probes.retain(|&peer| !station.node().ignores_call_to(peer));
+        }
+    }
+}

@@ -1,0 +1,310 @@
+//! Applies a station's effects to the world. An effect that takes time stays pending until a later
+//! action completes it.
+
+use super::{
+    CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, JobProgress, Payload,
+    Transfer, TransferKey, World, pages_to_octets,
+};
+use smallvec::SmallVec;
+
+use crate::ids::{JobId, ServerId};
+use crate::protocol::{
+    CallEnd, HandoverId, HandoverPurpose, Input, Medium, Message, Node, Output, Request, Timer,
+};
+use crate::station::{self, Event, StationEffect};
+
+/// Returns the job, round and purpose of the handover if `message` carries a document.
+const fn handover_of(message: &Message) -> Option<(JobId, HandoverId, HandoverPurpose)> {
+    match message {
+        Message::Image { job, header, .. } | Message::CodedData { job, header, .. } => {
+            Some((*job, header.round, header.purpose))
+        }
+        _ => None,
+    }
+}
+
+impl World {
+    /// Passes a node's `output` to its station for execution.
+    pub(super) fn execute_output(&mut self, server: ServerId, mut output: Output) {
+        self.on_output_journaled(&output);
+        if let Output::Dial { job, to } = &mut output {
+            self.validate_dial(server, *job);
+            *to = DESTINATION;
+        }
+        self.dispatch_event(server, Event::Output(&output));
+        if let Output::Discard(job) = output {
+            self.abort_unsent_transfers(server, job);
+        }
+    }
+
+    pub(super) fn apply_effect(&mut self, server: ServerId, effect: StationEffect) {
+        match effect {
+            StationEffect::QueueInput(server, input) => self.enqueue_input(server, input),
+            StationEffect::QueueInputFirst(input) => {
+                let is_urgent =
+                    |it: &Input| matches!(it, Input::Unheard(_) | Input::Elapsed(Timer::Redial(_)));
+                let urgent = self.pending_inputs.iter().take_while(|(_, it)| is_urgent(it));
+                self.pending_inputs.insert(urgent.count(), (server, input));
+            }
+            StationEffect::Record(output) => self.record_in_ledger(server, output),
+            StationEffect::Send { to: Node::Server(to), message, medium } => {
+                self.send_to_server(server, to, message, medium);
+            }
+            StationEffect::Send { to, message, .. } => {
+                if let (Message::Image { job, .. }, true) = (message, message.is_document())
+                    && self.pages(server, job) != self.job(job).pages
+                {
+                    self.invalid_request =
+                        Some("a server sends a client a fax that it does not have");
+                }
+                let parcel = Payload::Message(message);
+                self.send_message(Envelope { from: Node::Server(server), to, parcel });
+            }
+            StationEffect::Abort { job, to } => {
+                self.abort_transfers(|key, _| key.from == server && key.to == to && key.job == job);
+                // If the receiver has crashed, the transfer is already marked broken and the sender
+                // aborts before learning of it.
+                self.transfers.retain(|t| (t.tie.from, t.tie.to, t.tie.job) != (server, to, job));
+                self.notify_handover_aborted(server, job);
+            }
+            StationEffect::Accept(job) => self.accept(server, job),
+            StationEffect::Refuse(job) => {
+                if let Some(client) = self.job_mut(job).sender_mut()
+                    && *client == ClientState::Sent(server)
+                {
+                    *client = ClientState::Waits;
+                }
+            }
+            StationEffect::ArmTimer(timer, _) => {
+                self.dispatch_event(server, Event::TimerArmed(timer, ()))
+            }
+            StationEffect::Diagnose(station::DiagnosisRequest { parts, subject, reserve }) => {
+                let reserve = reserve.map(|space| space.get() as u32);
+                self.site_mut(server).diagnoses.push(Diagnosis { parts, subject, reserve });
+            }
+            StationEffect::Encode(job) => _ = self.site_mut(server).coding.insert(job),
+            StationEffect::Reserved { .. } => {
+                if self.site(server).station.volatile.promises.lines() > self.idle_lines(server) {
+                    self.invalid_request = Some("more lines are reserved than are idle");
+                }
+            }
+            StationEffect::SpaceFreed => self.notify_space_freed(server),
+            StationEffect::Answer(job) => self.answer_call(server, job),
+            StationEffect::Confirm { job, is_safe: true } => self.confirm_page(server, job),
+            StationEffect::Confirm { .. } => {
+                self.invalid_request = Some("a server confirms a page that is not stored anywhere");
+            }
+            StationEffect::PlaceCall(job, _) => {
+                self.dials.record_call(job, server);
+                self.site_mut(server).calls.insert(job, false);
+            }
+            StationEffect::NotDialled { .. } => {
+                self.site_mut(server).station.clear_line_wait(DESTINATION)
+            }
+            StationEffect::LineFreed => self.notify_line_idle(server),
+            StationEffect::HangUp(job) => self.hang_up(server, job, CallEnd::Broken),
+            StationEffect::DropAllCalls(end) => {
+                self.job_ids().for_each(|job| self.hang_up(server, job, end));
+                self.dispatch_event(server, Event::AllCallsDropped(end));
+            }
+            // These effects need no handling: the enabled actions are derived from the station's
+            // state.
+            StationEffect::CancelTimer(())
+            | StationEffect::UsageChanged(_)
+            | StationEffect::Released { .. }
+            | StationEffect::Deleted(_)
+            | StationEffect::PartialDeleted(_)
+            | StationEffect::Lost(_)
+            | StationEffect::SharedStoreFull
+            | StationEffect::PageStored(..)
+            | StationEffect::RelayPage(..)
+            | StationEffect::HoldCaller(_)
+            | StationEffect::QueuedForDestination(_)
+            | StationEffect::Postpone(_)
+            | StationEffect::DestinationFreed(_)
+            | StationEffect::DialNext(..) => {}
+        }
+    }
+
+    fn record_in_ledger(&mut self, server: ServerId, output: Output) {
+        match output {
+            Output::Expired(job) => {
+                let job = self.job_mut(job);
+                job.given_up = true;
+                if let Some(client) = job.sender_mut() {
+                    *client = ClientState::Done;
+                }
+            }
+            Output::InDoubt(job) => self.job_mut(job).in_doubt = true,
+            Output::TakenOver(job) => self.job_mut(job).taken_over = true,
+            Output::Reach { peer, way: None } => self.check_declared_dead(server, peer),
+            _ => {}
+        }
+    }
+
+    /// Checks that `server` was right to declare `peer` dead. It was wrong if the peer is
+    /// responsive and could have been called. A server that cannot call knows only that the peer is
+    /// silent.
+    fn check_declared_dead(&mut self, server: ServerId, peer: ServerId) {
+        let can_call = self.site(server).can_call() && self.free_lines(server) > 0;
+        if can_call && self.is_responsive(peer) {
+            self.invalid_request = Some("a live server is declared dead");
+        }
+    }
+
+    fn send_to_server(&mut self, from: ServerId, to: ServerId, message: Message, medium: Medium) {
+        if let Some((job, round, purpose)) = handover_of(&message) {
+            if !self.site(from).station.storage.has(job) && self.job(job).call_at(from).is_none() {
+                self.invalid_request = Some("a server hands over a fax that it does not have");
+            }
+            let in_call = medium == Medium::Pstn && self.seize_both_lines(from, to, job);
+            let broken = !self.site(to).is_up();
+            let key = TransferKey { from, to, job, round, purpose };
+            if self.transfer(key).is_some() {
+                self.invalid_request = Some("a handover is started twice");
+                return;
+            }
+            // A new transfer of a document replaces any earlier one between the same two servers.
+            let is_superseded =
+                |other: &TransferKey| (other.from, other.to, other.job) == (from, to, job);
+            let superseded = self.transfers.iter().map(|t| t.tie).filter(is_superseded);
+            for key in superseded.collect::<SmallVec<[TransferKey; 2]>>() {
+                self.end_transfer(key, false);
+            }
+            self.transfers.push(Transfer {
+                tie: key,
+                message,
+                in_call,
+                begun: false,
+                broken,
+                pages: 0,
+            });
+        } else if matches!((message, medium), (Message::Heartbeat { .. }, Medium::Pstn)) {
+            self.site_mut(from).probes.insert(to);
+        } else {
+            let parcel = Payload::Message(message);
+            self.send_message(Envelope { from: Node::Server(from), to: Node::Server(to), parcel });
+        }
+    }
+
+    /// Tries to seize a line at both ends for a call between servers, and returns whether it
+    /// succeeded. Consumes any line that the receiver reserved for the call.
+    fn seize_both_lines(&mut self, from: ServerId, to: ServerId, job: JobId) -> bool {
+        let can_call = |id| self.site(id).can_call() && !self.is_paused(id);
+        if !can_call(from) || !can_call(to) || self.free_lines(from) == 0 {
+            return false;
+        }
+        if self.site(to).station.volatile.promises.get(from, job).to_be_called {
+            self.dispatch_event(to, Event::PeerCallAnswered(from, job));
+        }
+        self.free_lines(to) > 0
+    }
+
+    /// Checks that `server` stores the complete document and has no other call in progress for
+    /// `job`.
+    pub(super) fn validate_dial(&mut self, server: ServerId, job: JobId) {
+        if self.pages(server, job) != self.job(job).pages {
+            self.invalid_request = Some("a server dials for a fax that it does not have");
+        }
+        if self.site(server).calls.contains_key(&job) {
+            self.invalid_request = Some("a server makes two simultaneous calls for one fax");
+        }
+    }
+
+    /// Answers an incoming call. The caller resends any page whose confirmation it missed, so only
+    /// confirmed pages are kept.
+    fn answer_call(&mut self, server: ServerId, job: JobId) {
+        if let JobProgress::Incoming { confirmed, call: Some(call), .. } =
+            &mut self.job_mut(job).journey
+            && *call == (IncomingCall { server, stage: CallStage::Ringing })
+        {
+            call.stage = CallStage::Paging;
+            let confirmed = *confirmed;
+            // A complete document was obtained by a takeover and must not be truncated.
+            if self.pages(server, job) < self.job(job).pages {
+                self.dispatch_event(server, Event::Truncated(job, pages_to_octets(confirmed)));
+            }
+        }
+    }
+
+    /// Ends the call for `job`. A received fax is complete once its last page is confirmed (T.30,
+    /// MCF after EOP), however the call ends.
+    fn hang_up(&mut self, server: ServerId, job: JobId, end: CallEnd) {
+        match self.job(job).call_at(server) {
+            Some(CallStage::Closing) => self.end_incoming_call(job, CallEnd::Complete),
+            Some(_) => self.end_incoming_call(job, CallEnd::Broken),
+            None => self.end_outgoing_call(server, job, end),
+        }
+    }
+
+    /// Confirms the pending page. Confirming the last page accepts the job.
+    fn confirm_page(&mut self, server: ServerId, id: JobId) {
+        let job = self.job_mut(id);
+        if let JobProgress::Incoming { confirmed, call: Some(call), .. } = &mut job.journey {
+            *confirmed += 1;
+            let is_complete = *confirmed == job.pages;
+            call.stage = if is_complete { CallStage::Closing } else { CallStage::Paging };
+            job.accepted |= is_complete;
+            if is_complete {
+                self.record_missing_copy(server, id);
+            }
+        }
+    }
+
+    /// Counts a copy as lost if the protocol was allowed to accept the job with only one. An
+    /// unaccepted upload on a crashed peer is not a copy, because the peer discards it on restart.
+    fn record_missing_copy(&mut self, server: ServerId, id: JobId) {
+        if !self.rules.assumptions().accepts_one_copy {
+            return;
+        }
+        let mirror = self.site(server).logic().counts_on(id);
+        let is_copy = |&holder: &ServerId| Some(holder) == mirror || self.site(holder).is_up();
+        if (self.holders(id).filter(is_copy).count() as u32) < self.copies() {
+            let job = self.job_mut(id);
+            (job.copies_lost, job.made_good) = (job.copies_lost.max(1), false);
+        }
+    }
+
+    fn accept(&mut self, server: ServerId, id: JobId) {
+        let job = self.job_mut(id);
+        match job.sender_mut() {
+            Some(client) if *client == ClientState::Sent(server) => {
+                *client = ClientState::Done;
+                job.accepted = true;
+                self.record_missing_copy(server, id);
+            }
+            // The terminal already knows the outcome.
+            Some(ClientState::Done) => {}
+            _ => self.invalid_request = Some("a server accepts a fax that no client is submitting"),
+        }
+    }
+
+    /// Aborts the transfers of a deleted document that have not started or still need pages. A
+    /// transfer that has all its pages continues, because an open file remains readable after
+    /// deletion (POSIX `unlink`).
+    fn abort_unsent_transfers(&mut self, server: ServerId, job: JobId) {
+        let pages = self.job(job).pages;
+        let is_unsent = |t: &&Transfer| {
+            (t.tie.from, t.tie.job) == (server, job) && t.pages < pages && !t.broken
+        };
+        let unsent: Vec<TransferKey> =
+            self.transfers.iter().filter(is_unsent).map(|t| t.tie).collect();
+        for key in unsent {
+            self.end_transfer(key, false);
+        }
+    }
+}
+
+impl Transfer {
+    /// Returns whether the transfer carries encoded data rather than an image.
+    pub(super) const fn is_encoded(&self) -> bool {
+        matches!(self.message, Message::CodedData { .. })
+    }
+
+    /// Returns whether pages of an incoming call are relayed over this transfer.
+    pub(super) fn carries_relayed_pages(&self) -> bool {
+        let is_for_client =
+            matches!(self.message, Message::Image { request: Request::Keep(_), .. });
+        is_for_client && self.tie.purpose != HandoverPurpose::Mirror
+    }
+}

@@ -1,0 +1,104 @@
+//! Crashes in the middle of a step. The journal has recorded the input and some outputs have been
+//! executed. The remaining outputs are lost, except for those that are [already
+//! durable](Output::durable_effect).
+
+use smallvec::SmallVec;
+
+use super::{Action, CrashPoint, RunState, World};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::{CallResult, Message, Output};
+use crate::station::Event;
+
+impl Action {
+    /// Parses an [`Action::StopWithin`].
+    pub(in crate::verify) fn parse_stop_within(text: &str) -> Option<Self> {
+        let (server, point) = text.strip_prefix("stop s")?.split_once(" before ")?;
+        let point = match point.strip_prefix("output ") {
+            Some(number) => CrashPoint::Output(number.parse().ok().filter(|&number| number > 0)?),
+            None => (point == "input").then_some(CrashPoint::Input)?,
+        };
+        Some(Self::StopWithin(ServerId(server.parse().ok()?), point))
+    }
+}
+
+impl World {
+    pub(in crate::verify) const fn enable_mid_step_crashes(&mut self) {
+        self.allows_mid_step_crashes = true;
+    }
+
+    pub(in crate::verify) const fn allows_mid_step_crashes(&self) -> bool {
+        self.allows_mid_step_crashes
+    }
+
+    /// Returns whether `server` can crash during the next action. A server that is down qualifies,
+    /// because that action may restart it.
+    pub(super) fn can_crash_mid_step(&self, server: ServerId) -> bool {
+        let may_crash = self.budget.stops > 0 && self.pending_crash.is_none();
+        may_crash && self.site(server).state != RunState::Gone
+    }
+
+    /// Crashes `server` if it is due to crash before journaling a received document. Returns
+    /// whether it crashed.
+    pub(super) fn crash_if_due_before_input(&mut self, server: ServerId) -> bool {
+        let is_due = self.pending_crash == Some((server, CrashPoint::Input));
+        if is_due {
+            self.trigger_pending_crash();
+        }
+        is_due
+    }
+
+    /// If `server` is due to crash during this step, reduces `outputs` to those that take effect
+    /// and returns true.
+    pub(super) fn truncate_outputs_for_crash(
+        &mut self,
+        server: ServerId,
+        outputs: &mut SmallVec<[Output; 8]>,
+    ) -> bool {
+        let Some((crashing, CrashPoint::Output(number))) = &mut self.pending_crash else {
+            return false;
+        };
+        let executed = *number as usize - 1;
+        if *crashing != server {
+            return false;
+        }
+        let accepted: SmallVec<[JobId; 2]> =
+            outputs.iter().filter_map(Output::accepted_job).collect();
+        // A step is known to have completed only once the journal records the next one, so an
+        // accepting step has an extra crash point after its last output.
+        if outputs.len() + usize::from(!accepted.is_empty()) <= executed {
+            *number -= outputs.len() as u32;
+            return false;
+        }
+        for job in accepted {
+            self.dispatch_event(server, Event::AcceptInterrupted(job));
+        }
+        let unexecuted: SmallVec<[Output; 8]> = outputs.drain(executed..).collect();
+        for output in unexecuted {
+            self.on_output_journaled(&output);
+            outputs.extend(output.durable_effect());
+        }
+        true
+    }
+
+    /// Updates the ledger for `output` as soon as it is journaled, whether or not it is executed.
+    pub(super) fn on_output_journaled(&mut self, output: &Output) {
+        if let Output::Send { message: Message::Result { job, result, .. }, .. } = *output
+            && result != CallResult::Sent
+        {
+            self.job_mut(job).given_up = true;
+        }
+    }
+
+    /// Crashes the server that was due to crash during this action. Returns whether there was one.
+    pub(super) fn trigger_pending_crash(&mut self) -> bool {
+        let Some((server, _)) = self.pending_crash.take() else { return false };
+        if self.site(server).is_up() {
+            self.crash(server, RunState::Down);
+        }
+        true
+    }
+
+    pub(in crate::verify) const fn cancel_pending_crash(&mut self) {
+        self.pending_crash = None;
+    }
+}

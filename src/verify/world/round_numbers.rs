@@ -1,0 +1,109 @@
+//! Renumbers rounds canonically: each server's lowest round number in use becomes 1, the next 2,
+//! and so on. This preserves behaviour, because servers only compare round numbers and increment
+//! their own last one, which is mapped to the highest number in use.
+
+use std::sync::Arc;
+
+use smallvec::SmallVec;
+
+use super::{Envelope, Payload, Site, World};
+use crate::ids::ServerId;
+use crate::protocol::{DiagnosisReason, HandoverId, Message, Node};
+
+/// One server's round numbers that are in use, sorted.
+type RoundsInUse = SmallVec<[HandoverId; 8]>;
+
+impl World {
+    /// Renumbers each server's rounds from 1, preserving their order, if the protocol allows it.
+    pub fn renumber_rounds(&mut self) {
+        if !self.sites.iter().all(|site| site.logic().renumbers()) {
+            return;
+        }
+        let mut in_use: SmallVec<[RoundsInUse; 4]> =
+            self.sites.iter().map(|_| RoundsInUse::new()).collect();
+        self.visit_rounds(|server, round| {
+            let rounds = &mut in_use[server.index()];
+            if round > 0 && !rounds.contains(&round) {
+                rounds.push(round);
+            }
+        });
+        in_use.iter_mut().for_each(|rounds| rounds.sort_unstable());
+        let is_canonical = |(site, rounds): (&Arc<Site>, &RoundsInUse)| {
+            let highest = [rounds.last().copied(), site.logic().last_round()];
+            highest.into_iter().flatten().all(|last| last as usize == rounds.len())
+        };
+        if self.sites.iter().zip(&in_use).all(is_canonical) {
+            return;
+        }
+        let mut renumber = |server: ServerId, round: &mut HandoverId| {
+            let rank = in_use[server.index()].partition_point(|&other| other <= *round);
+            *round = rank as HandoverId;
+        };
+        for (id, site) in self.sites.iter_mut().enumerate() {
+            let site = Arc::make_mut(site);
+            site.station.node_mut().rounds_mut(id.into(), &mut renumber);
+            if let Some(last) = site.station.node_mut().last_round_mut() {
+                renumber(id.into(), last);
+            }
+            for diagnosis in &mut site.diagnoses {
+                if let DiagnosisReason::Peer { asker: requester, round, .. } =
+                    &mut diagnosis.subject
+                {
+                    renumber(*requester, round);
+                }
+            }
+            site.diagnoses.sort_unstable();
+        }
+        for envelope in &mut self.in_flight {
+            if let Payload::Message(message) = &mut envelope.parcel {
+                visit_message_rounds(message, envelope.from, envelope.to, &mut renumber);
+            }
+        }
+        self.in_flight.sort_unstable();
+        for transfer in &mut self.transfers {
+            let (from, to) = (Node::Server(transfer.tie.from), Node::Server(transfer.tie.to));
+            renumber(transfer.tie.from, &mut transfer.tie.round);
+            visit_message_rounds(&mut transfer.message, from, to, &mut renumber);
+        }
+    }
+
+    fn visit_rounds(&self, mut visit: impl FnMut(ServerId, HandoverId)) {
+        for (id, site) in self.sites.iter().enumerate() {
+            site.logic().rounds(id.into(), &mut |server, &round| visit(server, round));
+            for diagnosis in &site.diagnoses {
+                if let DiagnosisReason::Peer { asker: requester, round, .. } = diagnosis.subject {
+                    visit(requester, round);
+                }
+            }
+        }
+        for envelope in &self.in_flight {
+            visit_envelope_rounds(envelope, &mut visit);
+        }
+        for transfer in &self.transfers {
+            visit(transfer.tie.from, transfer.tie.round);
+        }
+    }
+}
+
+fn visit_envelope_rounds(envelope: &Envelope, visit: &mut impl FnMut(ServerId, HandoverId)) {
+    if let Payload::Message(mut message) = envelope.parcel {
+        visit_message_rounds(&mut message, envelope.from, envelope.to, &mut |server, round| {
+            visit(server, *round)
+        });
+    }
+}
+
+fn visit_message_rounds(
+    message: &mut Message,
+    from: Node,
+    to: Node,
+    visit: &mut impl FnMut(ServerId, &mut HandoverId),
+) {
+    let (sender_rounds, receiver_round) = message.rounds_mut();
+    if let Node::Server(server) = from {
+        sender_rounds.into_iter().flatten().for_each(|round| visit(server, round));
+    }
+    if let (Node::Server(server), Some(round)) = (to, receiver_round) {
+        visit(server, round);
+    }
+}

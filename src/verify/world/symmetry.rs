@@ -1,0 +1,174 @@
+//! Symmetry reduction (Ip and Dill, Formal Methods in System Design 9, 1996): two servers that
+//! differ only in their IDs can be swapped. Of two states related by such a swap, a search visits
+//! only the one in which the first server has less work, as judged by a few counters.
+//!
+//! The reduction applies to the last two servers, provided that their clients have no documents and
+//! the protocol declares that IDs do not matter (`hardened` with one copy). IDs still matter in two
+//! cases: between two takeovers with the same term number, the higher server ID wins; and a client
+//! whose server is down fails over to the next running server. A state whose next step may be such
+//! a case represents only itself, so every step that reaches it also reaches its swapped
+//! counterpart.
+//!
+//! Counterexamples must use the servers' real IDs, so after a violation the search is repeated
+//! without this reduction.
+
+use std::sync::Arc;
+
+use smallvec::SmallVec;
+
+use super::{ClientState, Diagnosis, Envelope, Job, JobProgress, Payload, Site, World};
+use crate::ids::ServerId;
+use crate::ordering::CollectByInsertion as _;
+use crate::protocol::{DiagnosisReason, Message, Node, Term};
+
+impl World {
+    /// Orders the two symmetric servers, if any, so that the one with less work comes first.
+    pub fn reduce_symmetry(&mut self) {
+        if let Some([first, second]) = self.symmetric_pair()
+            && self.load(first) > self.load(second)
+            && !self.depends_on_names()
+        {
+            self.swap_servers(first, second);
+        }
+    }
+
+    /// Returns a copy of the world with its two symmetric servers swapped, if it has such a pair.
+    pub fn with_servers_swapped(&self) -> Option<Self> {
+        self.symmetric_pair().map(|[first, second]| {
+            let mut swapped = self.clone();
+            swapped.swap_servers(first, second);
+            swapped
+        })
+    }
+
+    /// Returns the last two servers if they can be swapped: their clients have no documents and IDs
+    /// do not matter.
+    fn symmetric_pair(&self) -> Option<[ServerId; 2]> {
+        let first = self.sites.len().checked_sub(2)?;
+        let have_no_jobs = self.jobs.iter().all(|job| job.home().index() < first);
+        (have_no_jobs && self.is_symmetric).then(|| [first, first + 1].map(ServerId::from))
+    }
+
+    /// Returns whether the protocol declares that IDs do not matter and swapping the last two
+    /// servers leaves the initial nodes unchanged. The second test is needed because a wrapper may
+    /// inherit the declaration without forwarding
+    /// [`take_place_of`](crate::protocol::Protocol::take_place_of).
+    pub(super) fn nodes_are_symmetric(&self) -> bool {
+        let Some(first) = self.sites.len().checked_sub(2) else { return false };
+        if self.rules.assumptions().names_matter {
+            return false;
+        }
+        let mut swapped = self.clone();
+        swapped.swap_servers(first.into(), (first + 1).into());
+        swapped.sites.iter().zip(&self.sites).all(|(swapped, site)| swapped.logic() == site.logic())
+    }
+
+    /// Returns whether the next step may depend on the IDs of the two symmetric servers: both have
+    /// takeovers with the same term number, or a client whose server is down has a document to
+    /// submit.
+    pub fn depends_on_names(&self) -> bool {
+        let Some(pair) = self.symmetric_pair() else { return false };
+        let message_terms = self.in_flight.iter().filter_map(|envelope| match envelope.parcel {
+            Payload::Message(message) => message.term(),
+            _ => None,
+        });
+        let transfer_terms = self.transfers.iter().filter_map(|transfer| transfer.message.term());
+        let mut terms: SmallVec<[Term; 8]> = message_terms.chain(transfer_terms).collect();
+        self.sites.iter().for_each(|site| site.logic().terms(&mut |term| terms.push(term)));
+        terms.retain(|term| pair.contains(&term.server));
+        let is_tied = |a: &Term| terms.iter().any(|b| a.number == b.number && a.server != b.server);
+        let needs_failover = |job: &Arc<Job>| {
+            job.sender() == Some(ClientState::Waits) && !self.site(job.home()).is_up()
+        };
+        self.jobs.iter().any(needs_failover) || terms.iter().any(is_tied)
+    }
+
+    /// Returns a measure of a server's workload that does not depend on its ID.
+    fn load(&self, id: ServerId) -> impl Ord {
+        let site = self.site(id);
+        let view = site.logic().view();
+        let parts = [site.station.unit_works, site.imaging_works, site.station.storage.is_up()];
+        let counts = [
+            view.jobs,
+            view.helping,
+            view.asking,
+            view.promised,
+            site.station.storage.jobs().count(),
+            site.station.volatile.promises.len(),
+            site.station.volatile.timers.len(),
+            site.diagnoses.len(),
+            site.coding.len(),
+            site.calls.len(),
+            site.probes.len(),
+        ];
+        (site.state, parts, site.congested, site.draining, counts)
+    }
+
+    fn swap_servers(&mut self, first: ServerId, second: ServerId) {
+        let map_id = |id| match id {
+            _ if id == first => second,
+            _ if id == second => first,
+            _ => id,
+        };
+        self.dials.remap_servers(&map_id);
+        let original = self.sites.clone();
+        self.sites.swap(first.index(), second.index());
+        for (site, original) in self.sites.iter_mut().zip(&original) {
+            let site = Arc::make_mut(site);
+            site.station.node_mut().take_place_of(original.logic(), &map_id);
+            site.remap_servers(&map_id);
+        }
+        for Envelope { from, to, parcel } in &mut self.in_flight {
+            for node in [from, to] {
+                if let Node::Server(id) = node {
+                    *id = map_id(*id);
+                }
+            }
+            if let Payload::Message(message) = parcel {
+                remap_message(message, &map_id);
+            }
+        }
+        self.in_flight.sort_unstable();
+        for transfer in &mut self.transfers {
+            transfer.tie.from = map_id(transfer.tie.from);
+            transfer.tie.to = map_id(transfer.tie.to);
+            remap_message(&mut transfer.message, &map_id);
+        }
+        for job in &mut self.jobs {
+            let job = Arc::make_mut(job);
+            if let Some(ClientState::Sends(server) | ClientState::Sent(server)) = job.sender_mut() {
+                *server = map_id(*server);
+            }
+            match &mut job.journey {
+                JobProgress::Outgoing { reports, .. } => {
+                    *reports = reports
+                        .iter()
+                        .map(|&(id, result)| (map_id(id), result))
+                        .collect_by_insertion();
+                }
+                JobProgress::Incoming { told: notified_by, .. } => {
+                    *notified_by = notified_by.iter().map(|&id| map_id(id)).collect_by_insertion();
+                }
+            }
+        }
+    }
+}
+
+fn remap_message(message: &mut Message, map_id: &impl Fn(ServerId) -> ServerId) {
+    for id in message.servers_mut().into_iter().flatten() {
+        *id = map_id(*id);
+    }
+}
+
+impl Site {
+    fn remap_servers(&mut self, map_id: &impl Fn(ServerId) -> ServerId) {
+        self.station.remap_servers(map_id);
+        self.probes = self.probes.iter().map(|&peer| map_id(peer)).collect_by_insertion();
+        for Diagnosis { subject, .. } in &mut self.diagnoses {
+            if let DiagnosisReason::Peer { asker: requester, .. } = subject {
+                *requester = map_id(*requester);
+            }
+        }
+        self.diagnoses.sort_unstable();
+    }
+}

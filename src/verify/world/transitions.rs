@@ -1,0 +1,433 @@
+//! Executes one action: updates the world outside the servers and queues the resulting inputs for
+//! them. Failures and repairs are in `faults`.
+
+use super::{
+    Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, Job,
+    JobProgress, Payload, RunState, TransferKey, World, pages_to_octets,
+};
+
+use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::protocol::{CallEnd, Header, Input, Message, Node, Part, Request, Timer};
+use crate::station::{self, Event, ResourceReadings};
+use crate::units::Octets;
+
+impl World {
+    pub(super) fn execute(&mut self, action: Action) {
+        match action {
+            Action::Submit(job, to) => self.submit(job, to),
+            Action::Arrive(job) => self.complete_upload(job),
+            Action::Call(job) => self.start_incoming_call(job),
+            Action::Page(job) => self.receive_page(job),
+            Action::End(job) => self.end_incoming_call(job, CallEnd::Complete),
+            Action::Hang(job) => {
+                self.budget.losses -= 1;
+                self.end_incoming_call(job, CallEnd::Broken);
+            }
+            Action::GiveUp(job) => {
+                self.budget.losses -= 1;
+                if let JobProgress::Incoming { given_up, .. } = &mut self.job_mut(job).journey {
+                    *given_up = true;
+                }
+            }
+            Action::Read(job, from) => {
+                let request = Envelope::image_request(self.job(job).terminal, from, job);
+                self.send_message(request);
+            }
+            Action::Deliver(envelope) => {
+                self.remove_in_flight(&envelope);
+                self.deliver(envelope);
+            }
+            Action::Lose(envelope) => {
+                self.budget.losses -= 1;
+                self.remove_in_flight(&envelope);
+            }
+            Action::Double(envelope) => {
+                self.budget.doubles -= 1;
+                self.send_message(envelope);
+            }
+            Action::Begin(key) => self.begin_transfer(key),
+            Action::Pass(key) => self.relay_page(key),
+            Action::Carry(key) => self.complete_transfer(key),
+            Action::Break(key) => {
+                self.budget.losses -= 1;
+                self.end_transfer(key, false);
+            }
+            Action::LearnBroken(key) => self.end_transfer(key, false),
+            Action::Diagnose(server, diagnosis) => self.finish_diagnosis(server, &diagnosis, 0),
+            Action::KeepLines(server, diagnosis) => {
+                self.finish_diagnosis(server, &diagnosis, self.lines);
+            }
+            Action::Code(server, job) => self.finish_encoding(server, job),
+            Action::Dial(server, job) => {
+                self.validate_dial(server, job);
+                self.dispatch_event(server, Event::DestinationAvailable(DESTINATION));
+            }
+            Action::Confirm(server, job) => {
+                self.site_mut(server).calls.insert(job, true);
+                if let JobProgress::Outgoing { deliveries, .. } = &mut self.job_mut(job).journey {
+                    *deliveries += 1;
+                }
+            }
+            Action::CallEnds(server, job, end) => {
+                if end != CallEnd::Complete {
+                    self.budget.losses -= 1;
+                }
+                self.end_outgoing_call(server, job, end);
+            }
+            Action::Probe(server, peer) => self.finish_probe(server, peer),
+            Action::Elapse(server, timer) => {
+                if let Timer::Redial(job) = timer {
+                    self.dials.mark_due(job);
+                }
+                self.dispatch_event(server, Event::TimerElapsed(timer));
+            }
+            Action::Stop(server) => {
+                self.budget.stops -= 1;
+                self.crash(server, RunState::Down);
+            }
+            // Takes effect during the next action; see `apply_with`.
+            Action::StopWithin(..) => {}
+            Action::Restart(server) => self.restart(server),
+            Action::Die(server) => {
+                self.budget.deaths -= 1;
+                self.fail_permanently(server);
+            }
+            Action::Fail(server, part) => self.fail_part(server, part),
+            Action::Repair(server, part) => self.repair_part(server, part),
+            Action::Congest(server, congested) => {
+                if congested {
+                    self.budget.failures -= 1;
+                }
+                self.site_mut(server).congested = congested;
+                self.enqueue_input(server, Input::Congestion(congested));
+            }
+            Action::Drain(server, draining) => {
+                if draining {
+                    self.budget.failures -= 1;
+                }
+                self.site_mut(server).draining = draining;
+                self.enqueue_input(server, Input::Drain(draining));
+            }
+        }
+    }
+
+    fn finish_encoding(&mut self, server: ServerId, job: JobId) {
+        self.site_mut(server).coding.remove(&job);
+        if let Job { journey: JobProgress::Outgoing { .. }, pages, .. } = *self.job(job) {
+            self.dispatch_event(server, Event::ImageReplaced(job, pages_to_octets(pages)));
+        }
+        self.dispatch_event(server, Event::Encoded(job));
+    }
+
+    fn submit(&mut self, id: JobId, to: ServerId) {
+        self.on_resubmission(id);
+        if let Some(client) = self.job_mut(id).sender_mut() {
+            *client = ClientState::Sends(to);
+        }
+    }
+
+    /// Resets the lost-copy count of a resubmitted job, unless a server still holds the job and may
+    /// rely on those copies.
+    fn on_resubmission(&mut self, id: JobId) {
+        if self.job(id).copies_lost > 0 && self.holders(id).next().is_none() {
+            self.job_mut(id).copies_lost = 0;
+        }
+    }
+
+    fn complete_upload(&mut self, id: JobId) {
+        if let Some(ClientState::Sends(to)) = self.job(id).sender()
+            && self.crash_if_due_before_input(to)
+        {
+            return;
+        }
+        let auto_accept = self.rules.assumptions().accepts_at_once;
+        let job = self.job_mut(id);
+        let (terminal, handling) = (job.terminal, job.handling);
+        let request = match job.journey {
+            JobProgress::Outgoing { .. } => Request::Send(FacsimileId(0)),
+            JobProgress::Incoming { .. } => Request::Keep(terminal),
+        };
+        let Some(ClientState::Sends(to)) = job.sender() else { return };
+        job.accepted |= auto_accept;
+        if let Some(client) = job.sender_mut() {
+            *client = if auto_accept { ClientState::Done } else { ClientState::Sent(to) };
+        }
+        self.dials.reset(id, to);
+        let octets = self.space_needed(to, id, false);
+        self.dispatch_event(to, Event::ChunkReceived((id, None), octets));
+        self.dispatch_event(
+            to,
+            Event::TransferComplete { document: (id, None), is_encoded: false },
+        );
+        if auto_accept {
+            self.discover_by_polling(id, to);
+        }
+        let header = Header { handling, ..Header::of_client(terminal) };
+        let message = Message::Image { job: id, request, header };
+        self.enqueue_input(to, Input::Received { from: Node::Terminal(terminal), message });
+    }
+
+    /// Starts an incoming call. A redial sends only the pages that were not confirmed or are no
+    /// longer stored.
+    fn start_incoming_call(&mut self, id: JobId) {
+        self.on_resubmission(id);
+        let (server, terminal) = (self.job(id).home(), self.job(id).terminal);
+        let stored_pages = self.pages(server, id);
+        if let JobProgress::Incoming { confirmed, call, .. } = &mut self.job_mut(id).journey {
+            *confirmed = stored_pages.min(*confirmed);
+            *call = Some(IncomingCall { server, stage: CallStage::Ringing });
+        }
+        self.enqueue_input(server, Input::Ringing { job: id, terminal });
+    }
+
+    fn receive_page(&mut self, id: JobId) {
+        let pages = self.job(id).pages;
+        if let JobProgress::Incoming { confirmed, call: Some(call), .. } =
+            &mut self.job_mut(id).journey
+        {
+            call.stage = CallStage::Holding;
+            let (server, last) = (call.server, *confirmed + 1 == pages);
+            self.dispatch_event(
+                server,
+                Event::PageReceived { job: id, octets: pages_to_octets(1), last },
+            );
+        }
+    }
+
+    pub(super) fn end_incoming_call(&mut self, job: JobId, end: CallEnd) {
+        if let Some(IncomingCall { server, .. }) =
+            self.job_mut(job).incoming_call_mut().and_then(Option::take)
+        {
+            self.dispatch_event(server, Event::InboundCallEnded(job));
+            if end == CallEnd::Complete {
+                self.discover_by_polling(job, server);
+            }
+            self.enqueue_input(server, Input::CallEnded { job, end });
+            self.notify_line_idle(server);
+        }
+    }
+
+    /// Lets a polling client discover that `job` is complete on `server`. Applies only to protocols
+    /// in which servers do not notify clients.
+    fn discover_by_polling(&mut self, job: JobId, server: ServerId) {
+        if self.rules.assumptions().clients_look
+            && let JobProgress::Incoming { told: notified_by, .. } = &mut self.job_mut(job).journey
+        {
+            notified_by.insert(server);
+        }
+    }
+
+    pub(super) fn end_outgoing_call(&mut self, server: ServerId, job: JobId, end: CallEnd) {
+        if let Some(confirmed) = self.site_mut(server).calls.remove(&job) {
+            let end = if confirmed { CallEnd::Complete } else { end };
+            self.dispatch_event(server, Event::OutboundCallEnded(DESTINATION));
+            self.enqueue_input(server, Input::CallEnded { job, end });
+            self.notify_line_idle(server);
+        }
+    }
+
+    pub(super) fn notify_line_idle(&mut self, server: ServerId) {
+        if self.site(server).can_call() && !self.is_paused(server) && self.free_lines(server) > 0 {
+            self.enqueue_input(server, Input::Usable(Part::Line));
+        }
+    }
+
+    /// Notifies `node` that it has free disk space. If `node` is the shared queue, also notifies
+    /// the servers that have a page waiting for space.
+    pub(super) fn notify_space_freed(&mut self, node: ServerId) {
+        for server in (0..self.sites.len()).map(ServerId::from) {
+            if server == node || self.is_queue(node) && self.site(server).station.has_pending_page()
+            {
+                self.dispatch_event(server, Event::SpaceAvailable);
+            }
+        }
+    }
+
+    /// Puts a message in flight, unless its receiver is a server that is not up. A server's
+    /// sessions break when it crashes and are re-established after it restarts.
+    pub(super) fn send_message(&mut self, envelope: Envelope) {
+        if let Node::Server(to) = envelope.to
+            && !self.site(to).is_up()
+        {
+            return;
+        }
+        let index = self.in_flight.partition_point(|other| *other < envelope);
+        self.in_flight.insert(index, envelope);
+    }
+
+    fn remove_in_flight(&mut self, envelope: &Envelope) {
+        if let Ok(index) = self.in_flight.binary_search(envelope) {
+            self.in_flight.remove(index);
+        }
+    }
+
+    fn deliver(&mut self, envelope: Envelope) {
+        match (envelope.from, envelope.to, envelope.parcel) {
+            (from, Node::Server(to), Payload::Message(message)) => {
+                self.enqueue_input(to, Input::Received { from, message });
+            }
+            (_, Node::Server(to), Payload::Told(job)) => self.enqueue_input(to, Input::Told(job)),
+            (_, Node::Server(to), Payload::Shown(job)) => self.enqueue_input(to, Input::Shown(job)),
+            (Node::Server(from), to, Payload::Message(message)) => {
+                let Some(job) = message.job() else { return };
+                self.deliver_to_client(from, job, message);
+                let reply = |parcel| Envelope { from: to, to: envelope.from, parcel };
+                // A client that already has the image tells a server that is unaware of this.
+                if matches!(self.job(job).journey, JobProgress::Incoming { shown: true, .. }) {
+                    self.send_message(reply(Payload::Shown(job)));
+                } else if !message.is_document() {
+                    self.send_message(reply(Payload::Told(job)));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn deliver_to_client(&mut self, server: ServerId, job: JobId, message: Message) {
+        let queue = self.queue();
+        let job = self.job_mut(job);
+        // With a shared queue, the client fetches from its home server, whichever server notified
+        // it.
+        let source = if queue.is_some() { job.home() } else { server };
+        match (&mut job.journey, message) {
+            (JobProgress::Outgoing { client, reports, .. }, Message::Result { result, .. }) => {
+                reports.insert((server, result));
+                *client = ClientState::Done;
+            }
+            (JobProgress::Incoming { told: notified_by, .. }, Message::ImageReceived(_)) => {
+                notified_by.insert(source);
+            }
+            (JobProgress::Incoming { shown, .. }, Message::Image { .. }) => *shown = true,
+            _ => {}
+        }
+    }
+
+    fn begin_transfer(&mut self, key: TransferKey) {
+        let pages = self.transfer(key).map_or(0, |t| self.available_pages(t));
+        self.advance_transfer(key, pages);
+        if let Some(transfer) = self.transfers.iter_mut().find(|t| t.tie == key) {
+            transfer.begun = true;
+        }
+        self.enqueue_input(key.to, key.start_input());
+    }
+
+    /// Advances a transfer until the receiver has `pages` pages. They consume reserved space first.
+    fn advance_transfer(&mut self, key: TransferKey, pages: u32) {
+        let TransferKey { from, to, job, .. } = key;
+        let octets = self.transfer(key).map_or(Octets::ZERO, |t| self.remaining_octets(t, pages));
+        if let Some(transfer) = self.transfers.iter_mut().find(|t| t.tie == key) {
+            transfer.pages = pages;
+        }
+        self.dispatch_event(to, Event::ChunkReceived((job, Some(from)), octets));
+    }
+
+    /// Relays the page that is waiting at the sender to the receiver.
+    fn relay_page(&mut self, key: TransferKey) {
+        let TransferKey { from, job, .. } = key;
+        let Some(pages) = self.transfer(key).map(|t| self.available_pages(t) + 1) else { return };
+        self.advance_transfer(key, pages);
+        self.dispatch_event(from, Event::RelayStarted(job));
+        self.dispatch_event(from, Event::RelayComplete(job));
+        if pages == self.job(job).pages {
+            self.complete_transfer(key);
+        }
+    }
+
+    fn complete_transfer(&mut self, key: TransferKey) {
+        let TransferKey { from, to, job, .. } = key;
+        if self.crash_if_due_before_input(to) {
+            return;
+        }
+        let pages = self.job(job).pages;
+        let transfer = self.transfer(key).map(|t| (t.message, t.is_encoded()));
+        let Some((message, is_encoded)) = transfer else { return };
+        self.advance_transfer(key, pages);
+        self.dispatch_event(
+            to,
+            Event::TransferComplete { document: (job, Some(from)), is_encoded },
+        );
+        self.dials.reset(job, to);
+        let ledger = self.job_mut(job);
+        ledger.made_good = ledger.copies_lost > 0;
+        self.end_transfer(key, true);
+        self.enqueue_input(to, Input::Received { from: Node::Server(from), message });
+    }
+
+    /// Ends a transfer, either successfully (`is_complete`) or by aborting it.
+    pub(super) fn end_transfer(&mut self, key: TransferKey, is_complete: bool) {
+        let Some(index) = self.transfers.iter().position(|t| t.tie == key) else { return };
+        let transfer = self.transfers.remove(index);
+        let TransferKey { from, to, job, .. } = key;
+        let begun = transfer.begun && !transfer.broken;
+        for (server, input) in key.end_inputs(begun, is_complete) {
+            self.enqueue_input(server, input);
+        }
+        if begun && !is_complete {
+            self.dispatch_event(to, Event::TransferAborted((job, Some(from))));
+        }
+        if !is_complete {
+            self.notify_handover_aborted(from, job);
+        }
+        if transfer.in_call {
+            self.notify_line_idle(from);
+            self.notify_line_idle(to);
+        }
+    }
+
+    /// Tells the sender's station that a handover was aborted, if the protocol's sessions report
+    /// this.
+    pub(super) fn notify_handover_aborted(&mut self, from: ServerId, job: JobId) {
+        if self.rules.assumptions().sessions_tell {
+            self.dispatch_event(from, Event::HandoverAborted(job));
+        }
+    }
+
+    /// Aborts the transfers that match `predicate`, which receives the key and whether the transfer
+    /// uses a call.
+    pub(super) fn abort_transfers(&mut self, predicate: impl Fn(&TransferKey, bool) -> bool) {
+        let matching = self.transfers.iter().filter(|t| !t.broken && predicate(&t.tie, t.in_call));
+        for key in matching.map(|t| t.tie).collect::<Vec<_>>() {
+            self.end_transfer(key, false);
+        }
+    }
+
+    /// Completes `diagnosis`. The server withholds `client_only_lines` lines for its own clients.
+    fn finish_diagnosis(&mut self, id: ServerId, diagnosis: &Diagnosis, own_lines: u32) {
+        let &Diagnosis { parts, subject, reserve } = diagnosis;
+        let site = self.site_mut(id);
+        if let Some(index) = site.diagnoses.iter().position(|other| other == diagnosis) {
+            site.diagnoses.remove(index);
+        }
+        let (imaging_works, lines_in_service) = (site.imaging_works, self.lines);
+        let diagnosis =
+            station::DiagnosisRequest { parts, subject, reserve: reserve.map(pages_to_octets) };
+        let withheld = if self.is_queue(id) { self.reserved_in_store() } else { Octets::ZERO };
+        let readings = ResourceReadings {
+            imaging_is_healthy: imaging_works,
+            lines_in_service,
+            client_only_lines: own_lines,
+            withheld_space: withheld,
+        };
+        self.dispatch_event(id, Event::Diagnosed(diagnosis, readings));
+    }
+
+    /// Ends a probe call, which tests whether `peer` is up. A running peer without a free line is
+    /// busy and may answer next time. A call takes longer than any message, so whatever a crashed
+    /// peer sent has either arrived already or never will.
+    fn finish_probe(&mut self, id: ServerId, peer: ServerId) {
+        self.site_mut(id).probes.remove(&peer);
+        let end = if !self.site(id).station.unit_works || self.free_lines(id) == 0 {
+            CallEnd::NotDialled
+        } else if !self.site(peer).is_up() {
+            self.in_flight.retain(|envelope| envelope.from != Node::Server(peer));
+            CallEnd::Broken
+        } else if self.is_paused(peer) {
+            CallEnd::Broken
+        } else if !self.site(peer).station.unit_works || self.free_lines(peer) == 0 {
+            CallEnd::Busy
+        } else {
+            CallEnd::Complete
+        };
+        self.enqueue_input(id, Input::PeerCalled { peer, end });
+    }
+}
