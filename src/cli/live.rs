@@ -16,7 +16,9 @@ use super::exit::{Exit, Failure};
 use super::running::{self, Bar, Steps};
 use super::{ScenarioArguments, examples, screen};
 use crate::ids::{JobId, ServerId};
-use crate::live::{self, Company, Mistake, Options, Pictures, Tally, Trouble};
+use crate::live::{
+    self, InjectedBug, LiveStats, PageImages, ServerError, Supervisor, SupervisorOptions,
+};
 use crate::ordering::CollectByInsertion as _;
 use crate::report::headline::{counted, grouped};
 use crate::report::{invariants, words};
@@ -68,13 +70,13 @@ pub(super) struct Live {
     keep: Option<PathBuf>,
     /// Inject this bug into the servers, to confirm that it is detected
     #[arg(long, value_enum)]
-    mistake: Option<Mistake>,
+    mistake: Option<InjectedBug>,
     /// Run as the server with this number, in this folder
     #[arg(long, num_args = 2, hide = true)]
     serve: Option<Vec<String>>,
 }
 
-impl ValueEnum for Mistake {
+impl ValueEnum for InjectedBug {
     fn value_variants<'a>() -> &'a [Self] {
         &[Self::SendFirst, Self::KeepTorn]
     }
@@ -136,7 +138,7 @@ impl Live {
         let lived = self.live(&text, &loaded.page_images()?, place.path())?;
         screen::print(&lived.to_string())?;
         let wanted: u32 = self.stop.iter().map(|stop| stop.last - stop.first + 1).sum();
-        let made = lived.tally.cuts;
+        let made = lived.tally.mid_step_kills;
         match lived.broken {
             Some((exit, why)) => Err(Failure::new(exit, why)),
             None if made < wanted as usize => {
@@ -151,7 +153,7 @@ impl Live {
     }
 
     /// Lives a scenario in this folder.
-    fn live(&self, text: &str, pictures: &Pictures, folder: &Path) -> Result<Lived, Failure> {
+    fn live(&self, text: &str, pictures: &PageImages, folder: &Path) -> Result<Lived, Failure> {
         let path = folder.join(SCENARIO);
         fs::write(&path, text).map_err(|error| Failure::writing(&path, error))?;
         let scenario = scenario::parse(SCENARIO, text, &Overrides::default())?.scenario;
@@ -163,25 +165,25 @@ impl Live {
         };
         let key = SysRng.try_next_u64().map_err(|error| Failure::new(Exit::Unwritable, error))?;
         let keeps = self.keep.is_some().then_some(ARRIVED);
-        let options = Options { key, keeps, mistake: self.mistake };
+        let options = SupervisorOptions { key, output_folder: keeps, bug: self.mistake };
         let trial = running::without_panics_told(|| trial::run_full_length(&scenario));
-        let company = Company::new(&scenario, folder, &start, options, pictures);
+        let company = Supervisor::new(&scenario, folder, &start, options, pictures);
         let mut company = company.map_err(|error| started(&error))?;
         let behind = self.play(&scenario, end(&scenario, &trial), &mut company)?;
-        let difference = company.difference().map(|it| {
+        let difference = company.divergence().map(|it| {
             let (name, at) = (scenario.server_name(it.server), words::instant(it.at));
-            match &it.trouble {
-                Trouble::System(why) => {
+            match &it.error {
+                ServerError::Io(why) => {
                     (Exit::Unwritable, format!("{name} cannot continue after {at}: {why}"))
                 }
-                Trouble::Wrong(what) => {
+                ServerError::Misbehaviour(what) => {
                     let what =
                         format!("{name} diverges from the simulated server after {at}: {what}");
                     (Exit::CheckFailed, what)
                 }
             }
         });
-        let tally = company.tally();
+        let tally = company.stats();
         drop(company);
         let law = trial.broken.map(|it| {
             let violation = invariants::violation(it.law, &it.what);
@@ -195,7 +197,7 @@ impl Live {
         &self,
         scenario: &Scenario,
         end: Time,
-        company: &mut Company<'_>,
+        company: &mut Supervisor<'_>,
     ) -> Result<Duration, Failure> {
         let begun = Instant::now();
         let mut behind = Duration::ZERO;
@@ -241,7 +243,7 @@ impl Live {
         // As at the end of any run, faxes on servers that stay down are lost.
         run.settle_lost_jobs();
         drop(run);
-        company.compare_storages(end, &holds);
+        company.check_stored_jobs(end, &holds);
         Ok(behind)
     }
 
@@ -317,7 +319,7 @@ impl Observer for Outputs {
 /// What came of a live run.
 struct Lived {
     servers: usize,
-    tally: Tally,
+    tally: LiveStats,
     /// What is wrong, if anything is.
     broken: Option<(Exit, String)>,
     behind: Duration,
@@ -332,12 +334,12 @@ impl std::fmt::Display for Lived {
             counted(tally.steps as u64, "step", "steps"),
             counted(tally.messages as u64, "message", "messages"),
         );
-        if tally.stops > 0 {
-            let stops = counted(tally.stops as u64, "time", "times");
+        if tally.kills > 0 {
+            let stops = counted(tally.kills as u64, "time", "times");
             let _ = writeln!(
                 text,
                 "Servers went down {stops} ({} in the middle of a step).",
-                grouped(tally.cuts as u64)
+                grouped(tally.mid_step_kills as u64)
             );
         }
         let [delivered, refused, abandoned, lost] = tally.settled;

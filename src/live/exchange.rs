@@ -1,4 +1,4 @@
-//! The telephone network between the servers of a live run: it connects who calls with who is called.
+//! The telephone exchange of a live run: a TCP proxy that connects calls between servers.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -6,14 +6,14 @@ use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 
-use super::wire::{Letter, receive};
+use super::wire::{PeerFrame, receive};
 use crate::ids::ServerId;
 
-/// Where each server listens.
-pub(super) type Directory = Arc<Mutex<BTreeMap<ServerId, u16>>>;
+/// The listening port of each running server.
+pub(super) type PortDirectory = Arc<Mutex<BTreeMap<ServerId, u16>>>;
 
-/// Begins to connect calls; where it listens.
-pub(super) fn open(directory: &Directory) -> io::Result<u16> {
+/// Starts the exchange on a background thread and returns its port.
+pub(super) fn spawn(directory: &PortDirectory) -> io::Result<u16> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
     let port = listener.local_addr()?.port();
     let directory = Arc::clone(directory);
@@ -26,13 +26,14 @@ pub(super) fn open(directory: &Directory) -> io::Result<u16> {
     Ok(port)
 }
 
-/// Carries what the caller says until one of both hangs up.
-fn connect(mut call: TcpStream, directory: &Directory) {
-    let Ok(Some((Letter::Number(to), _))) = receive(&mut call) else { return };
+/// Connects a call to the dialled server, and forwards the caller's data until either side hangs
+/// up.
+fn connect(mut call: TcpStream, directory: &PortDirectory) {
+    let Ok(Some((PeerFrame::Dial(to), _))) = receive(&mut call) else { return };
     let port = directory.lock().unwrap_or_else(PoisonError::into_inner).get(&to).copied();
-    let Some(Ok(mut called)) = port.map(|port| TcpStream::connect((Ipv4Addr::LOCALHOST, port)))
+    let Some(Ok(mut callee)) = port.map(|port| TcpStream::connect((Ipv4Addr::LOCALHOST, port)))
     else {
         return;
     };
-    let _ = io::copy(&mut call, &mut called);
+    let _ = io::copy(&mut call, &mut callee);
 }

@@ -1,5 +1,6 @@
-//! What a server has been told, step by step, in a file to which it only ever adds: with it, the server is after a stop what
-//! it was before, whatever protocol it follows. A line has a checksum and a step as JSON.
+//! A server's write-ahead journal: an append-only file of its inputs. Replaying the journal
+//! restores the server's state after a crash, whichever protocol it runs. Each line holds a
+//! checksum and one entry as JSON.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
@@ -12,37 +13,37 @@ use crate::network::facsimile::Coding;
 use crate::network::page::Resolution;
 use crate::protocol::Input;
 
-/// A step: what the server is told, and all else that it needs for it.
+/// One step of a server: its input, and everything else needed to replay the step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Taken {
-    /// When, in nanoseconds from the start of the run.
+pub(crate) struct JournalEntry {
+    /// The time in nanoseconds since the start of the run.
     pub(crate) at: u64,
-    /// What it is told.
     pub(crate) input: Input,
-    /// What it draws by chance.
+    /// The random choices that the node makes during the step, in order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(crate) drawn: Vec<u32>,
-    /// Pages of the document that this is about.
+    #[serde(rename = "drawn")]
+    pub(crate) random_draws: Vec<u32>,
+    /// The page count, if the input is a document.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub(crate) pages: u32,
-    /// The number of the page that has come in a call, from 0.
+    /// The zero-based page number, if the input is a page received in a call.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub(crate) page: u32,
-    /// How that is coded: the place in [`Coding::ALL`].
+    /// The encoding of the received page, as an index into [`Coding::ALL`].
     #[serde(default, skip_serializing_if = "is_zero")]
     pub(crate) coding: u32,
-    /// Whether it has been scanned at fine resolution.
+    /// Whether the received page was scanned at fine resolution.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) fine: bool,
 }
 
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde wants it so")]
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes the field by reference")]
 const fn is_zero(number: &u32) -> bool {
     *number == 0
 }
 
-impl Taken {
-    pub(super) fn coding(&self) -> Coding {
+impl JournalEntry {
+    pub(super) fn encoding(&self) -> Coding {
         Coding::ALL.get(self.coding as usize).copied().unwrap_or(Coding::Mh)
     }
 
@@ -55,59 +56,65 @@ impl Taken {
 pub(super) struct Journal(File);
 
 impl Journal {
-    /// Opens the journal of a server that has run before, or begins one. Returns its steps. An unfinished line at its end is what
-    /// was being written when the server stopped. Nothing has followed from it, and it is cut off, unless `keeps_torn`.
+    /// Opens the existing journal if `is_restart`, and otherwise creates a new one. Returns the
+    /// journal and its entries.
+    ///
+    /// A torn last line was being written when the server crashed. The server has not acted on that
+    /// line, so it is truncated unless `keep_torn_line` is set.
     pub(super) fn open(
         path: &Path,
-        again: bool,
-        keeps_torn: bool,
-    ) -> Result<(Self, Vec<Taken>), String> {
+        is_restart: bool,
+        keep_torn_line: bool,
+    ) -> Result<(Self, Vec<JournalEntry>), String> {
         let mut options = OpenOptions::new();
-        // Not in append mode: Windows refuses to truncate such a handle (rust-lang/rust, issue 105437).
-        options.write(true).read(true).create_new(!again);
-        let wrong = |error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
-        let mut file = options.open(path).map_err(|error| wrong(&error))?;
-        let (steps, whole) = parse(&file).map_err(|error| wrong(&error))?;
-        if !keeps_torn {
-            file.set_len(whole).map_err(|error| wrong(&error))?;
+        // Not in append mode: Windows refuses to truncate such a handle (rust-lang/rust, issue
+        // 105437).
+        options.write(true).read(true).create_new(!is_restart);
+        let with_path = |error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
+        let mut file = options.open(path).map_err(|error| with_path(&error))?;
+        let (entries, complete_len) = parse(&file).map_err(|error| with_path(&error))?;
+        if !keep_torn_line {
+            file.set_len(complete_len).map_err(|error| with_path(&error))?;
         }
-        file.seek(SeekFrom::End(0)).map_err(|error| wrong(&error))?;
-        if !again {
-            durable::sync_entry(path).map_err(|error| wrong(&error))?;
+        file.seek(SeekFrom::End(0)).map_err(|error| with_path(&error))?;
+        if !is_restart {
+            durable::sync_entry(path).map_err(|error| with_path(&error))?;
         }
-        Ok((Self(file), steps))
+        Ok((Self(file), entries))
     }
 
-    /// Writes a step and syncs it to disk. What follows from it may happen only when this has returned.
-    pub(super) fn write(&mut self, taken: &Taken) -> io::Result<()> {
-        let text = serde_json::to_string(taken)?;
+    /// Appends an entry and syncs it to disk. The step's outputs may be executed only after this
+    /// returns.
+    pub(super) fn append(&mut self, entry: &JournalEntry) -> io::Result<()> {
+        let text = serde_json::to_string(entry)?;
         self.0.write_all(format!("{} {text}\n", checksum(&text)).as_bytes())?;
         self.0.sync_data()
     }
 }
 
-/// The steps of a journal.
-pub(crate) fn read(path: &Path) -> Result<Vec<Taken>, String> {
+/// Reads the entries of the journal at `path`.
+pub(crate) fn read(path: &Path) -> Result<Vec<JournalEntry>, String> {
     let file = File::open(path).map_err(|error| error.to_string())?;
-    parse(&file).map(|(steps, _)| steps)
+    parse(&file).map(|(entries, _)| entries)
 }
 
-/// Reads all whole lines, and says how many octets these have.
-fn parse(mut file: &File) -> Result<(Vec<Taken>, u64), String> {
+/// Parses all complete lines. Returns their entries and their total length in octets.
+fn parse(mut file: &File) -> Result<(Vec<JournalEntry>, u64), String> {
     let mut octets = Vec::new();
     file.read_to_end(&mut octets).map_err(|error| error.to_string())?;
-    let whole = octets.iter().rposition(|&octet| octet == b'\n').map_or(0, |last| last + 1);
-    let text = String::from_utf8_lossy(&octets[..whole]);
-    let steps = text.lines().enumerate().map(|(number, line)| {
-        let (sum, text) = line.split_once(' ').unwrap_or_default();
-        let taken =
-            (sum == checksum(text)).then(|| serde_json::from_slice(text.as_bytes()).ok()).flatten();
-        taken.ok_or_else(|| format!("line {} is damaged", number + 1))
+    let complete_len = octets.iter().rposition(|&octet| octet == b'\n').map_or(0, |last| last + 1);
+    let text = String::from_utf8_lossy(&octets[..complete_len]);
+    let entries = text.lines().enumerate().map(|(index, line)| {
+        let (stored_checksum, text) = line.split_once(' ').unwrap_or_default();
+        let entry = (stored_checksum == checksum(text))
+            .then(|| serde_json::from_slice(text.as_bytes()).ok())
+            .flatten();
+        entry.ok_or_else(|| format!("line {} is damaged", index + 1))
     });
-    Ok((steps.collect::<Result<_, _>>()?, whole as u64))
+    Ok((entries.collect::<Result<_, _>>()?, complete_len as u64))
 }
 
-/// Eight digits are enough to notice a line that is not as it was written.
+/// Returns eight hex digits of the hash of `text`, which is enough to detect a corrupted line.
 fn checksum(text: &str) -> String {
     blake3::hash(text.as_bytes()).to_hex()[..8].to_owned()
 }
@@ -118,38 +125,41 @@ mod tests {
 
     use super::*;
 
-    fn step(at: u64) -> Taken {
+    fn entry_at(at: u64) -> JournalEntry {
         let input = Input::Restarted;
-        Taken { at, input, drawn: vec![1], pages: 0, page: 2, coding: 0, fine: false }
+        JournalEntry { at, input, random_draws: vec![1], pages: 0, page: 2, coding: 0, fine: false }
     }
 
     #[test]
-    fn what_was_being_written_is_cut_off_and_nothing_else() {
+    fn open_truncates_only_the_torn_last_line() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("journal");
-        let (mut journal, steps) = Journal::open(&path, false, false).unwrap();
-        assert_eq!(steps, []);
-        journal.write(&step(1)).unwrap();
-        let whole = fs::read(&path).unwrap();
-        journal.write(&step(2)).unwrap();
-        let all = fs::read(&path).unwrap();
-        for cut in whole.len()..all.len() {
-            fs::write(&path, &all[..cut]).unwrap();
-            let (mut journal, steps) = Journal::open(&path, true, false).unwrap();
-            assert_eq!(steps, [step(1)], "cut after {cut} octets");
-            journal.write(&step(3)).unwrap();
-            assert_eq!(read(&path).unwrap(), [step(1), step(3)]);
+        let (mut journal, entries) = Journal::open(&path, false, false).unwrap();
+        assert_eq!(entries, []);
+        journal.append(&entry_at(1)).unwrap();
+        let one_entry = fs::read(&path).unwrap();
+        journal.append(&entry_at(2)).unwrap();
+        let two_entries = fs::read(&path).unwrap();
+        for cut in one_entry.len()..two_entries.len() {
+            fs::write(&path, &two_entries[..cut]).unwrap();
+            let (mut journal, entries) = Journal::open(&path, true, false).unwrap();
+            assert_eq!(entries, [entry_at(1)], "cut after {cut} octets");
+            journal.append(&entry_at(3)).unwrap();
+            assert_eq!(read(&path).unwrap(), [entry_at(1), entry_at(3)]);
         }
     }
 
     #[test]
-    fn a_journal_that_is_damaged_or_missing_is_no_fresh_start() {
+    fn open_rejects_a_damaged_missing_or_unexpected_journal() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("journal");
         assert!(Journal::open(&path, true, false).is_err());
         let (mut journal, _) = Journal::open(&path, false, false).unwrap();
-        (1..4).for_each(|at| journal.write(&step(at)).unwrap());
-        assert!(Journal::open(&path, false, false).is_err(), "it has run before");
+        (1..4).for_each(|at| journal.append(&entry_at(at)).unwrap());
+        assert!(
+            Journal::open(&path, false, false).is_err(),
+            "a first start must not find a journal"
+        );
         let mut text = fs::read_to_string(&path).unwrap();
         text = text.replacen("\"at\":2", "\"at\":5", 1);
         fs::write(&path, text).unwrap();

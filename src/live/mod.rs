@@ -1,28 +1,30 @@
-//! The servers of a scenario as processes: each has a journal and pages on disk, can be killed, and sends what it has for its
-//! peers over connections of its own. The simulator plays all around them: clients, facsimiles, the telephone network, and time.
+//! Runs the servers of a scenario as real processes. Each process keeps a journal and pages on
+//! disk, can be killed, and talks to its peers over TCP. The simulator supplies the environment:
+//! clients, facsimiles, the telephone network and time.
 //!
-//! - [`company`](Company) follows a simulated run. Whatever a simulated server is told, its process is told as well, and has to
-//!   do the same about it.
-//! - `server` is such a process: one thread owns the logic. It writes what it is told to its `journal` before it does anything
-//!   about it, keeps pages in its `store`, and gets messages by its `mail`.
+//! - The [`Supervisor`] observes a simulated run. It gives each process the same inputs as its
+//!   simulated server, and requires the same outputs.
+//! - `server` is one such process, with a single thread that owns the protocol node. The server
+//!   writes each input to its `journal` before acting on it, keeps pages in its `store`, and
+//!   receives messages through its `mailbox`.
 //! - `exchange` carries the calls between servers.
-//! - `wire` is how processes talk.
+//! - `wire` defines the format in which the processes communicate.
 //!
-//! This room must never know what a message means.
+//! This module must not depend on the meaning of protocol messages.
 
-mod company;
 mod durable;
 mod exchange;
 mod journal;
-mod mail;
+mod mailbox;
 mod server;
 mod store;
+mod supervisor;
 mod wire;
 
-pub(crate) use company::{Company, Options, Tally};
-pub(crate) use journal::{Taken, read as read_journal};
+pub(crate) use journal::{JournalEntry, read as read_journal};
 pub(crate) use server::serve;
-pub(crate) use wire::Trouble;
+pub(crate) use supervisor::{LiveStats, Supervisor, SupervisorOptions};
+pub(crate) use wire::ServerError;
 
 use std::collections::BTreeMap;
 
@@ -32,51 +34,54 @@ use crate::ids::JobId;
 use crate::image::{PageImage, sample_page};
 use crate::network::page::Resolution;
 
-/// What is on the pages of each kind of document, where that is known.
-pub(crate) type Pictures = Vec<Vec<Option<PageImage>>>;
+/// The page images that a scenario supplies, indexed by document kind and page kind.
+pub(crate) type PageImages = Vec<Vec<Option<PageImage>>>;
 
-/// The pages that clients and callers send: those of the scenario's files, and else pictures with the job's number. Some of the last
-/// ones are kept, since each is looked at again when it arrives.
-struct Originals<'a> {
-    pictures: &'a Pictures,
-    /// At which resolution each kind of document is scanned.
+/// The pages that clients and callers send: images from the scenario's files, or else generated
+/// pages that show the job's number. Recently generated pages are cached, because each is needed
+/// again for comparison on delivery.
+struct OriginalPages<'a> {
+    images: &'a PageImages,
+    /// The scan resolution of each document kind.
     resolutions: Vec<Resolution>,
-    drawn: BTreeMap<(JobId, u32), PageImage>,
+    cache: BTreeMap<(JobId, u32), PageImage>,
 }
 
-impl Originals<'_> {
-    const MOST: usize = 64;
+impl OriginalPages<'_> {
+    const CACHE_CAPACITY: usize = 64;
 
     fn resolution(&self, document: u32) -> Resolution {
         self.resolutions.get(document as usize).copied().unwrap_or(Resolution::Standard)
     }
 
-    /// The page of this number, from 0, of a document of these kinds.
+    /// Returns the original of a job's `page` (zero-based), given the job's document kind and page
+    /// kinds.
     fn page(&mut self, job: JobId, (document, kinds): (u32, &[u16]), page: u32) -> &PageImage {
-        let picture = kinds.get(page as usize).and_then(|&kind| {
-            self.pictures.get(document as usize)?.get(usize::from(kind))?.as_ref()
-        });
-        if let Some(picture) = picture {
-            return picture;
+        let image = kinds
+            .get(page as usize)
+            .and_then(|&kind| self.images.get(document as usize)?.get(usize::from(kind))?.as_ref());
+        if let Some(image) = image {
+            return image;
         }
-        if self.drawn.len() >= Self::MOST && !self.drawn.contains_key(&(job, page)) {
-            self.drawn.pop_first();
+        if self.cache.len() >= Self::CACHE_CAPACITY && !self.cache.contains_key(&(job, page)) {
+            self.cache.pop_first();
         }
         let resolution = self.resolution(document);
-        let draw = || sample_page(job.0.into(), page + 1).with_resolution(resolution);
-        self.drawn.entry((job, page)).or_insert_with(draw)
+        let generate = || sample_page(job.0.into(), page + 1).with_resolution(resolution);
+        self.cache.entry((job, page)).or_insert_with(generate)
     }
 }
 
-/// A mistake that can be built into the servers' processes, to see that it is found.
+/// A bug that can be injected into the server processes, to test that a live run detects it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Mistake {
-    /// A server does what follows from a step before the step is in its journal.
+pub(crate) enum InjectedBug {
+    /// The server executes a step's outputs before it writes the step to its journal.
     SendFirst,
-    /// A server that starts leaves the unfinished end of its journal where it is.
+    /// On restart, the server does not truncate a torn last line of its journal.
     KeepTorn,
 }
 
-/// Where each server has a folder with its name, and the journal in that.
-pub(crate) const SERVERS: &str = "servers";
-pub(crate) const JOURNAL: &str = "journal";
+/// The folder that holds one data folder per server, named after the server.
+pub(crate) const SERVERS_FOLDER: &str = "servers";
+/// The name of the journal in a server's data folder.
+pub(crate) const JOURNAL_FILE: &str = "journal";

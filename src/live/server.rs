@@ -1,16 +1,17 @@
-//! A server's process. It owns the logic, the journal and the pages; the simulator orders its steps and tells it nothing that it
-//! can't know from its own parts.
+//! The server process of a live run. The process owns the protocol node, the journal and the pages.
+//! The simulator dictates the order of its steps, but gives it only information that a real server
+//! could get from its own parts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, TcpStream};
 use std::path::Path;
 
-use super::journal::{Journal, Taken};
-use super::mail::Mail;
-use super::store::{self, Numbers, Store};
-use super::wire::{Letter, Order, Pages, Report, Trouble, receive, send};
-use super::{JOURNAL, Mistake};
+use super::journal::{Journal, JournalEntry};
+use super::mailbox::Mailbox;
+use super::store::{self, PageSet, PageStore};
+use super::wire::{ControlReply, ControlRequest, Pages, PeerFrame, ServerError, receive, send};
+use super::{InjectedBug, JOURNAL_FILE};
 use crate::ids::{JobId, ServerId};
 use crate::image::{self, PageImage};
 use crate::ordering::CollectByInsertion as _;
@@ -19,344 +20,360 @@ use crate::scenario::Scenario;
 use crate::simulation::{build_node, negotiated_encoding};
 use crate::systems::DynNode;
 
-/// Runs one server of a scenario, with what it has in this folder, until nobody orders anything any more.
+/// Runs server `id` of `scenario`, with its data in `folder`, until `requests` is closed.
 pub(crate) fn serve(
     scenario: &Scenario,
     id: ServerId,
     folder: &Path,
-    orders: &mut impl Read,
-    reports: &mut impl Write,
+    requests: &mut impl Read,
+    replies: &mut impl Write,
 ) -> io::Result<()> {
-    let done = Server::begin(scenario, id, folder, orders, reports)
-        .and_then(|mut server| server.work(orders, reports));
-    match done {
+    let result = LiveServer::start(scenario, id, folder, requests, replies)
+        .and_then(|mut server| server.run(requests, replies));
+    match result {
         Ok(()) => Ok(()),
-        Err(trouble) => send(reports, &Report::Fails(trouble), &Pages::new()),
+        Err(error) => send(replies, &ControlReply::Failed(error), &Pages::new()),
     }
 }
 
-/// The step's outputs, and what is left of what it draws.
-struct Out<'a> {
+/// Collects a step's outputs, and replays its recorded random choices.
+struct StepOutbox<'a> {
     outputs: Vec<Output>,
-    drawn: std::slice::Iter<'a, u32>,
+    random_draws: std::slice::Iter<'a, u32>,
 }
 
-impl Outbox for Out<'_> {
+impl Outbox for StepOutbox<'_> {
     fn put(&mut self, output: Output) {
         self.outputs.push(output);
     }
 
     fn choose(&mut self, _: u32) -> u32 {
-        self.drawn.next().copied().unwrap_or_default()
+        self.random_draws.next().copied().unwrap_or_default()
     }
 }
 
-fn step(logic: &mut DynNode, taken: &Taken) -> Vec<Output> {
-    let mut out = Out { outputs: Vec::new(), drawn: taken.drawn.iter() };
-    logic.step(taken.input, &mut out);
+fn step_node(node: &mut DynNode, entry: &JournalEntry) -> Vec<Output> {
+    let mut out = StepOutbox { outputs: Vec::new(), random_draws: entry.random_draws.iter() };
+    node.step(entry.input, &mut out);
     out.outputs
 }
 
-/// What the journal says of the pages.
+/// The pages that the server holds according to its journal.
 #[derive(Default)]
-struct Noted {
-    stored: Numbers,
-    /// The page of a call that waits to be stored or passed on, by job.
-    waiting: BTreeMap<JobId, u32>,
+struct PageIndex {
+    stored: PageSet,
+    /// For each job, the page received in a call that has not been stored or relayed yet.
+    pending: BTreeMap<JobId, u32>,
 }
 
-impl Noted {
-    /// The pages that are stored of a document, in order.
-    fn document(&self, job: JobId) -> impl Iterator<Item = u32> {
+impl PageIndex {
+    /// Returns the numbers of a document's stored pages, in order.
+    fn stored_pages(&self, job: JobId) -> impl Iterator<Item = u32> {
         self.stored.range((job, 0)..=(job, u32::MAX)).map(|(_, page)| *page)
     }
 
-    /// The server has taken an input.
-    fn takes(&mut self, taken: &Taken) {
-        match taken.input {
+    fn apply_input(&mut self, entry: &JournalEntry) {
+        match entry.input {
             Input::Received { message, .. } if message.is_document() => {
                 let pages = message
                     .job()
                     .into_iter()
-                    .flat_map(|job| (0..taken.pages).map(move |page| (job, page)));
+                    .flat_map(|job| (0..entry.pages).map(move |page| (job, page)));
                 self.stored.extend(pages);
             }
             Input::Page { job, .. } => {
-                self.waiting.insert(job, taken.page);
+                self.pending.insert(job, entry.page);
             }
             Input::CallEnded { job, .. } => {
-                self.waiting.remove(&job);
+                self.pending.remove(&job);
             }
             Input::StorageFailed => *self = Self::default(),
             _ => {}
         }
     }
 
-    /// It has done this about it, or will as soon as it runs again: what it does in its own storage is done with the journal.
-    fn does(&mut self, output: &Output) {
+    /// Updates the index for an output. An output that affects only local storage is committed as
+    /// soon as its step is in the journal: if the server crashes first, recovery completes it.
+    fn apply_output(&mut self, output: &Output) {
         match *output {
             Output::Store { job, .. } => {
-                let page = self.waiting.remove(&job);
+                let page = self.pending.remove(&job);
                 self.stored.extend(page.map(|page| (job, page)));
             }
             Output::Relay { job, .. } => {
-                self.waiting.remove(&job);
+                self.pending.remove(&job);
             }
-            Output::Discard(job) => self.stored.retain(|(of, _)| *of != job),
+            Output::Discard(job) => self.stored.retain(|(stored_job, _)| *stored_job != job),
             _ => {}
         }
     }
 }
 
-/// Pages that leave, each with the number of its output.
-type Leaving = Vec<(usize, Vec<u8>)>;
+/// Pages sent to clients and facsimiles, each with the index of the output that sent it.
+type SentPages = Vec<(usize, Vec<u8>)>;
 
-/// A document that goes to a peer while its pages still come.
-struct Passing {
+/// The destination of a document that is forwarded to a peer while its pages are still arriving.
+struct RelayTarget {
     to: ServerId,
-    way: Medium,
+    medium: Medium,
 }
 
-struct Server<'s> {
+struct LiveServer<'s> {
     scenario: &'s Scenario,
     id: ServerId,
-    logic: DynNode,
+    node: DynNode,
     journal: Journal,
-    store: Store,
-    noted: Noted,
-    mail: Mail,
-    passing: BTreeMap<JobId, Passing>,
+    store: PageStore,
+    page_index: PageIndex,
+    mailbox: Mailbox,
+    relays: BTreeMap<JobId, RelayTarget>,
     key: u64,
-    exchange: u16,
+    exchange_port: u16,
     addresses: BTreeMap<ServerId, u16>,
     connections: BTreeMap<(ServerId, Medium), TcpStream>,
-    mistake: Option<Mistake>,
+    bug: Option<InjectedBug>,
 }
 
-impl<'s> Server<'s> {
-    fn begin(
+impl<'s> LiveServer<'s> {
+    /// Waits for the first request, recovers the server's state from its journal, and starts
+    /// listening for peers.
+    fn start(
         scenario: &'s Scenario,
         id: ServerId,
         folder: &Path,
-        orders: &mut impl Read,
-        reports: &mut impl Write,
-    ) -> Result<Self, Trouble> {
-        let Ok(Some((Order::Begin { key, exchange, again, mistake }, _))) = receive(orders) else {
+        requests: &mut impl Read,
+        replies: &mut impl Write,
+    ) -> Result<Self, ServerError> {
+        let Ok(Some((ControlRequest::Init { key, exchange_port, is_restart, bug }, _))) =
+            receive(requests)
+        else {
             return Err("only `faxsim live` starts servers".into());
         };
-        let keeps_torn = mistake == Some(Mistake::KeepTorn);
-        let store = Store::open(folder)?;
-        let (journal, steps) = Journal::open(&folder.join(JOURNAL), again, keeps_torn)?;
-        let (mut logic, mut noted) = (build_node(scenario, id), Noted::default());
-        for taken in &steps {
-            noted.takes(taken);
-            for output in step(&mut logic, taken) {
-                noted.does(&output);
+        let keep_torn_line = bug == Some(InjectedBug::KeepTorn);
+        let store = PageStore::open(folder)?;
+        let (journal, entries) =
+            Journal::open(&folder.join(JOURNAL_FILE), is_restart, keep_torn_line)?;
+        let (mut node, mut page_index) = (build_node(scenario, id), PageIndex::default());
+        for entry in &entries {
+            page_index.apply_input(entry);
+            for output in step_node(&mut node, entry) {
+                page_index.apply_output(&output);
             }
         }
-        noted.waiting.clear();
-        if let Some((job, page)) = store.keep_only(&noted.stored)? {
-            let what = format!("page {} of job {} is missing from its spool", page + 1, job.0);
-            return Err(what.into());
+        page_index.pending.clear();
+        if let Some((job, page)) = store.retain_only(&page_index.stored)? {
+            let message = format!("page {} of job {} is missing from its spool", page + 1, job.0);
+            return Err(message.into());
         }
-        let (mail, port) = Mail::open(key)?;
-        send(reports, &Report::Runs { port, steps: steps.len() }, &Pages::new())?;
+        let (mailbox, port) = Mailbox::open(key)?;
+        send(replies, &ControlReply::Ready { port, steps: entries.len() }, &Pages::new())?;
         Ok(Self {
             scenario,
             id,
-            logic,
+            node,
             journal,
             store,
-            noted,
-            mail,
-            passing: BTreeMap::new(),
+            page_index,
+            mailbox,
+            relays: BTreeMap::new(),
             key,
-            exchange,
+            exchange_port,
             addresses: BTreeMap::new(),
             connections: BTreeMap::new(),
-            mistake,
+            bug,
         })
     }
 
-    fn work(&mut self, orders: &mut impl Read, reports: &mut impl Write) -> Result<(), Trouble> {
-        while let Some((order, pages)) = receive(orders)? {
-            let (report, pages) = match order {
-                Order::Begin { .. } => return Err("it is already running".into()),
-                Order::Address(server, port) => {
+    fn run(
+        &mut self,
+        requests: &mut impl Read,
+        replies: &mut impl Write,
+    ) -> Result<(), ServerError> {
+        while let Some((request, pages)) = receive(requests)? {
+            let (reply, pages) = match request {
+                ControlRequest::Init { .. } => return Err("it is already running".into()),
+                ControlRequest::SetAddress(server, port) => {
                     self.addresses.insert(server, port);
                     self.connections.retain(|(to, _), _| *to != server);
                     continue;
                 }
-                Order::Take(taken, until) => {
-                    let (outputs, left) = self.take(&taken, pages, until)?;
-                    let (left, pages): (Vec<_>, Vec<_>) = left.into_iter().unzip();
-                    (Report::Done { outputs, left }, pages)
+                ControlRequest::RunStep(entry, output_limit) => {
+                    let (outputs, sent) = self.run_step(&entry, pages, output_limit)?;
+                    let (sent, pages): (Vec<_>, Vec<_>) = sent.into_iter().unzip();
+                    (ControlReply::StepDone { outputs, output_indices: sent }, pages)
                 }
-                Order::List => {
+                ControlRequest::ListJobs => {
                     let jobs: BTreeSet<_> =
-                        self.store.pages()?.iter().map(|(job, _)| *job).collect_by_insertion();
-                    (Report::Has(jobs.into_iter().collect()), Pages::new())
+                        self.store.list()?.iter().map(|(job, _)| *job).collect_by_insertion();
+                    (ControlReply::StoredJobs(jobs.into_iter().collect()), Pages::new())
                 }
             };
-            send(reports, &report, &pages)?;
+            send(replies, &reply, &pages)?;
         }
         Ok(())
     }
 
-    /// Takes a step. Returns what it does, and the pages that leave for others than servers, each with the number of its output.
-    fn take(
+    /// Executes a step, stopping after `output_limit` outputs if that is given. Returns all outputs
+    /// of the step, and the pages sent to clients and facsimiles.
+    fn run_step(
         &mut self,
-        taken: &Taken,
+        entry: &JournalEntry,
         pages: Pages,
-        until: Option<usize>,
-    ) -> Result<(Vec<Output>, Leaving), Trouble> {
-        self.comes(taken, pages)?;
-        // From here on the step has been taken, whatever happens to the server.
-        let sends_first = self.mistake == Some(Mistake::SendFirst);
+        output_limit: Option<usize>,
+    ) -> Result<(Vec<Output>, SentPages), ServerError> {
+        self.persist_input(entry, pages)?;
+        // Writing the journal entry commits the step, even if the server crashes right afterwards.
+        let sends_first = self.bug == Some(InjectedBug::SendFirst);
         if !sends_first {
-            self.journal.write(taken)?;
+            self.journal.append(entry)?;
         }
-        self.noted.takes(taken);
-        let outputs = step(&mut self.logic, taken);
-        let mut left = Vec::new();
-        for (number, output) in outputs.iter().enumerate().take(until.unwrap_or(usize::MAX)) {
-            let pages = self.carry_out(output)?;
-            left.extend(pages.into_iter().map(|page| (number, page)));
-            self.noted.does(output);
+        self.page_index.apply_input(entry);
+        let outputs = step_node(&mut self.node, entry);
+        let mut sent = Vec::new();
+        for (index, output) in outputs.iter().enumerate().take(output_limit.unwrap_or(usize::MAX)) {
+            let pages = self.execute_output(output)?;
+            sent.extend(pages.into_iter().map(|page| (index, page)));
+            self.page_index.apply_output(output);
         }
-        if sends_first && until.is_none() {
-            self.journal.write(taken)?;
+        if sends_first && output_limit.is_none() {
+            self.journal.append(entry)?;
         }
-        Ok((outputs, left))
+        Ok((outputs, sent))
     }
 
-    /// Pages are in the storage before the journal says that they have come.
-    fn comes(&mut self, taken: &Taken, pages: Pages) -> Result<(), Trouble> {
-        match taken.input {
+    /// Waits for the input's message if it comes from a peer, and updates the page files. Pages
+    /// must be on disk before the journal records their arrival.
+    fn persist_input(&mut self, entry: &JournalEntry, pages: Pages) -> Result<(), ServerError> {
+        match entry.input {
             Input::Received { from, message } => {
                 let pages = match from {
-                    // Those of a quiet network are not sent one by one.
+                    // The simulator skips individual heartbeats while the network is idle, so this
+                    // one may never have been sent.
                     Node::Server(_) if matches!(message, Message::Heartbeat { .. }) => {
                         return Ok(());
                     }
-                    Node::Server(from) => self.mail.wait_for(from, message, taken.pages)?,
+                    Node::Server(from) => self.mailbox.wait_for(from, message, entry.pages)?,
                     Node::Terminal(_) | Node::Facsimile(_) => pages,
                 };
                 if let Some(job) = message.job().filter(|_| message.is_document()) {
                     for (page, file) in (0..).zip(&pages) {
-                        self.store.keep(job, page, file)?;
+                        self.store.write(job, page, file)?;
                     }
                 }
             }
             Input::Page { job, .. } => {
-                // It is decoded as it comes in. The journal may say that it is stored, so that it has to be there.
+                // Decode and persist the page on arrival, before the journal can record it as
+                // stored.
                 let [octets] = &pages[..] else { return Err("a page is missing".into()) };
-                let page = PageImage::decode(octets, taken.coding(), taken.resolution());
-                let file = store::file(&page.map_err(|error| error.to_string())?);
-                self.store.keep(job, taken.page, &file)?;
+                let page = PageImage::decode(octets, entry.encoding(), entry.resolution());
+                let file = store::encode_page(&page.map_err(|error| error.to_string())?);
+                self.store.write(job, entry.page, &file)?;
             }
             Input::CallEnded { job, .. } => {
-                self.forget_waiting(job)?;
-                self.passing.remove(&job);
+                self.discard_pending_page(job)?;
+                self.relays.remove(&job);
             }
             Input::StorageFailed => {
-                self.store.keep_only(&Numbers::new())?;
+                self.store.retain_only(&PageSet::new())?;
             }
             _ => {}
         }
         Ok(())
     }
 
-    /// The page of this job's call does not wait any longer. It is deleted unless it is stored, perhaps from an earlier call.
-    fn forget_waiting(&self, job: JobId) -> io::Result<()> {
-        match self.noted.waiting.get(&job) {
-            Some(&page) if !self.noted.stored.contains(&(job, page)) => {
+    /// Deletes the file of the job's pending page, unless the page is also stored, perhaps from an
+    /// earlier call.
+    fn discard_pending_page(&self, job: JobId) -> io::Result<()> {
+        match self.page_index.pending.get(&job) {
+            Some(&page) if !self.page_index.stored.contains(&(job, page)) => {
                 self.store.delete(job, page)
             }
             _ => Ok(()),
         }
     }
 
-    /// The files of a document, as far as it is stored.
-    fn document(&self, job: JobId) -> io::Result<Pages> {
-        self.noted.document(job).map(|page| self.store.page(job, page)).collect()
+    /// Reads the files of a document's stored pages.
+    fn read_document(&self, job: JobId) -> io::Result<Pages> {
+        self.page_index.stored_pages(job).map(|page| self.store.read(job, page)).collect()
     }
 
-    /// Does one thing. Returns the pages that leave for a client or a facsimile with that.
-    fn carry_out(&mut self, output: &Output) -> io::Result<Pages> {
+    /// Executes one output. Returns the pages that it sends to a client or a facsimile.
+    fn execute_output(&mut self, output: &Output) -> io::Result<Pages> {
         match *output {
-            Output::Send { to: Node::Server(to), message, way } => {
+            Output::Send { to: Node::Server(to), message, way: medium } => {
                 let document = message.header().zip(message.job());
                 let pages = match document {
-                    Some((_, job)) => self.document(job)?,
+                    Some((_, job)) => self.read_document(job)?,
                     None => Pages::new(),
                 };
                 if let Some((header, job)) = document
                     && header.purpose != HandoverPurpose::Mirror
                 {
-                    self.passing.insert(job, Passing { to, way });
+                    self.relays.insert(job, RelayTarget { to, medium });
                 }
-                self.send(to, way, &Letter::Message(message), &pages);
+                self.send(to, medium, &PeerFrame::Message(message), &pages);
             }
             Output::Send { message, .. } if message.is_document() => {
-                return message.job().map_or(Ok(Pages::new()), |job| self.document(job));
+                return message.job().map_or(Ok(Pages::new()), |job| self.read_document(job));
             }
             Output::Dial { job, to } => {
-                let coding = negotiated_encoding(self.scenario, self.id, to);
-                let coded = |file: Vec<u8>| {
+                let encoding = negotiated_encoding(self.scenario, self.id, to);
+                let encode = |file: Vec<u8>| {
                     let pages = image::read(&file).map_err(io::Error::other)?;
-                    Ok(pages.iter().flat_map(|page| page.encode(coding)).collect())
+                    Ok(pages.iter().flat_map(|page| page.encode(encoding)).collect())
                 };
-                return self.document(job)?.into_iter().map(coded).collect();
+                return self.read_document(job)?.into_iter().map(encode).collect();
             }
             Output::Store { job, .. } | Output::Relay { job, .. } => {
-                if let (Some(&page), Some(&Passing { to, way })) =
-                    (self.noted.waiting.get(&job), self.passing.get(&job))
+                if let (Some(&page), Some(&RelayTarget { to, medium })) =
+                    (self.page_index.pending.get(&job), self.relays.get(&job))
                 {
-                    let file = self.store.page(job, page)?;
-                    self.send(to, way, &Letter::Page(job, page), &vec![file]);
+                    let file = self.store.read(job, page)?;
+                    self.send(to, medium, &PeerFrame::Page(job, page), &vec![file]);
                 }
                 if matches!(output, Output::Relay { .. }) {
-                    self.forget_waiting(job)?;
+                    self.discard_pending_page(job)?;
                 }
             }
             Output::Discard(job) => {
-                let waiting = self.noted.waiting.get(&job).copied();
-                for page in self.noted.document(job).filter(|page| Some(*page) != waiting) {
+                let pending = self.page_index.pending.get(&job).copied();
+                for page in self.page_index.stored_pages(job).filter(|page| Some(*page) != pending)
+                {
                     self.store.delete(job, page)?;
                 }
             }
             Output::Abort { job, .. } => {
-                self.passing.remove(&job);
+                self.relays.remove(&job);
             }
             _ => {}
         }
         Ok(Pages::new())
     }
 
-    /// Sends a peer something. One that has stopped gets nothing, and the simulator knows.
-    fn send(&mut self, to: ServerId, way: Medium, letter: &Letter, pages: &Pages) {
-        if !self.connections.contains_key(&(to, way)) {
-            let Ok(connection) = self.connect(to, way) else { return };
-            self.connections.insert((to, way), connection);
+    /// Sends a frame to a peer. Errors are ignored: a peer that is down receives nothing, and the
+    /// simulator accounts for that.
+    fn send(&mut self, to: ServerId, medium: Medium, frame: &PeerFrame, pages: &Pages) {
+        if !self.connections.contains_key(&(to, medium)) {
+            let Ok(connection) = self.connect(to, medium) else { return };
+            self.connections.insert((to, medium), connection);
         }
-        let sent = self.connections.get_mut(&(to, way)).map(|it| send(it, letter, pages));
+        let sent = self.connections.get_mut(&(to, medium)).map(|it| send(it, frame, pages));
         if !matches!(sent, Some(Ok(()))) {
-            self.connections.remove(&(to, way));
+            self.connections.remove(&(to, medium));
         }
     }
 
-    fn connect(&self, to: ServerId, way: Medium) -> io::Result<TcpStream> {
-        let port = match way {
+    fn connect(&self, to: ServerId, medium: Medium) -> io::Result<TcpStream> {
+        let port = match medium {
             Medium::Lan => self.addresses.get(&to).copied().ok_or(io::ErrorKind::NotFound)?,
-            Medium::Pstn => self.exchange,
+            Medium::Pstn => self.exchange_port,
         };
         let mut connection = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
         connection.set_nodelay(true)?;
-        if way == Medium::Pstn {
-            send(&mut connection, &Letter::Number(to), &Pages::new())?;
+        if medium == Medium::Pstn {
+            send(&mut connection, &PeerFrame::Dial(to), &Pages::new())?;
         }
-        let greeting = Letter::Greeting { key: self.key, from: self.id };
+        let greeting = PeerFrame::Greeting { key: self.key, from: self.id };
         send(&mut connection, &greeting, &Pages::new())?;
         Ok(connection)
     }

@@ -1,4 +1,4 @@
-//! The pages that a server has, each a TIFF file of its own. A file appears whole or not at all.
+//! A server's page store: one TIFF file per page, each written atomically.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -9,68 +9,67 @@ use super::durable;
 use crate::ids::JobId;
 use crate::image::{PageImage, write_tiff};
 
-/// Pages, each by its job and its number from 0.
-pub(super) type Numbers = BTreeSet<(JobId, u32)>;
+/// A set of pages, each identified by its job and zero-based page number.
+pub(super) type PageSet = BTreeSet<(JobId, u32)>;
 
-/// A folder with pages.
-pub(super) struct Store(PathBuf);
+/// A folder of page files.
+pub(super) struct PageStore(PathBuf);
 
-/// What a page's file is called: "job-7-page-1.tif", from 1.
-fn name(job: JobId, page: u32) -> String {
+/// Returns a page's file name, such as "job-7-page-1.tif". File names count pages from 1.
+fn file_name(job: JobId, page: u32) -> String {
     format!("job-{}-page-{}.tif", job.0, page + 1)
 }
 
-fn parse(name: &str) -> Option<(JobId, u32)> {
+fn parse_file_name(name: &str) -> Option<(JobId, u32)> {
     let (job, page) = name.strip_prefix("job-")?.strip_suffix(".tif")?.split_once("-page-")?;
     Some((JobId(job.parse().ok()?), page.parse::<u32>().ok()?.checked_sub(1)?))
 }
 
-impl Store {
-    /// Opens a folder.
+impl PageStore {
+    /// Opens the store in `folder`, creating the folder if necessary.
     pub(super) fn open(folder: &Path) -> io::Result<Self> {
         durable::create_folder(folder)?;
         Ok(Self(folder.to_owned()))
     }
 
     /// Writes a page and syncs it to disk.
-    pub(super) fn keep(&self, job: JobId, page: u32, file: &[u8]) -> io::Result<()> {
-        durable::replace(&self.0.join(name(job, page)), file)
+    pub(super) fn write(&self, job: JobId, page: u32, file: &[u8]) -> io::Result<()> {
+        durable::replace(&self.0.join(file_name(job, page)), file)
     }
 
-    /// A page's file.
-    pub(super) fn page(&self, job: JobId, page: u32) -> io::Result<Vec<u8>> {
-        fs::read(self.0.join(name(job, page)))
+    pub(super) fn read(&self, job: JobId, page: u32) -> io::Result<Vec<u8>> {
+        fs::read(self.0.join(file_name(job, page)))
     }
 
-    /// Deletes a page, if it is there. This needs no sync: a restart deletes every page that the journal does not name.
+    /// Deletes a page if it exists. This needs no sync: a restart deletes every page that the
+    /// journal does not name.
     pub(super) fn delete(&self, job: JobId, page: u32) -> io::Result<()> {
-        match fs::remove_file(self.0.join(name(job, page))) {
+        match fs::remove_file(self.0.join(file_name(job, page))) {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
             deleted => deleted,
         }
     }
 
-    /// Deletes all pages but these. Says which of these is missing, if any is.
-    pub(super) fn keep_only(&self, wanted: &Numbers) -> io::Result<Option<(JobId, u32)>> {
-        let there = self.pages()?;
-        for &(job, page) in there.difference(wanted) {
+    /// Deletes all pages except `wanted`. Returns the first wanted page that is missing, if any.
+    pub(super) fn retain_only(&self, wanted: &PageSet) -> io::Result<Option<(JobId, u32)>> {
+        let present = self.list()?;
+        for &(job, page) in present.difference(wanted) {
             self.delete(job, page)?;
         }
-        Ok(wanted.difference(&there).next().copied())
+        Ok(wanted.difference(&present).next().copied())
     }
 
-    /// The pages that are there.
-    pub(super) fn pages(&self) -> io::Result<Numbers> {
-        let mut pages = Numbers::new();
+    pub(super) fn list(&self) -> io::Result<PageSet> {
+        let mut pages = PageSet::new();
         for file in fs::read_dir(&self.0)? {
-            pages.extend(file?.file_name().to_str().and_then(parse));
+            pages.extend(file?.file_name().to_str().and_then(parse_file_name));
         }
         Ok(pages)
     }
 }
 
-/// A page as it is kept, and as it goes over the LANs.
-pub(super) fn file(page: &PageImage) -> Vec<u8> {
+/// Encodes a page as a TIFF file, the format for storage and for LAN transfers.
+pub(super) fn encode_page(page: &PageImage) -> Vec<u8> {
     write_tiff(std::slice::from_ref(page))
 }
 
@@ -79,17 +78,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn files_that_nobody_knows_are_deleted() {
+    fn retain_only_deletes_other_pages_and_reports_missing_ones() {
         let folder = tempfile::tempdir().unwrap();
-        let store = Store::open(folder.path()).unwrap();
+        let store = PageStore::open(folder.path()).unwrap();
         for (job, page) in [(7, 0), (7, 1), (8, 0)] {
-            store.keep(JobId(job), page, &[job as u8, page as u8]).unwrap();
+            store.write(JobId(job), page, &[job as u8, page as u8]).unwrap();
         }
-        assert_eq!(store.page(JobId(7), 1).unwrap(), [7, 1]);
-        let first = Numbers::from([(JobId(7), 0)]);
-        assert_eq!(store.keep_only(&first).unwrap(), None);
-        assert_eq!(store.pages().unwrap(), first);
-        let others = Numbers::from([(JobId(7), 0), (JobId(7), 2)]);
-        assert_eq!(store.keep_only(&others).unwrap(), Some((JobId(7), 2)));
+        assert_eq!(store.read(JobId(7), 1).unwrap(), [7, 1]);
+        let first_page = PageSet::from([(JobId(7), 0)]);
+        assert_eq!(store.retain_only(&first_page).unwrap(), None);
+        assert_eq!(store.list().unwrap(), first_page);
+        let with_missing_page = PageSet::from([(JobId(7), 0), (JobId(7), 2)]);
+        assert_eq!(store.retain_only(&with_missing_page).unwrap(), Some((JobId(7), 2)));
     }
 }

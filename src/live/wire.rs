@@ -1,131 +1,133 @@
-//! How the processes of a live run talk: in frames, each with a head in JSON and pages behind it.
+//! The wire format between the processes of a live run. Each frame consists of a JSON header
+//! followed by pages.
 
 use std::io::{self, ErrorKind, Read, Write};
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::Mistake;
-use super::journal::Taken;
+use super::InjectedBug;
+use super::journal::JournalEntry;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Message, Output};
 
-/// Pages as they travel: whole files, or the octets of a call.
+/// The pages of a frame: TIFF files, or encoded page data as sent in a fax call.
 pub(super) type Pages = Vec<Vec<u8>>;
 
-/// More than any head or page has. Who sends more speaks something else.
-const MOST: u32 = 1 << 28;
+/// Upper bound on every length and count in a frame. A larger value means that the peer speaks
+/// another protocol.
+const MAX_LENGTH: u32 = 1 << 28;
 
-/// What the simulator tells a server's process.
+/// A request from the simulator to a server process.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) enum Order {
-    /// The first order. Whoever connects knows this key.
-    Begin {
+pub(super) enum ControlRequest {
+    /// The first request. `key` is the shared secret that peers present when they connect.
+    Init {
         key: u64,
-        /// Where the telephone network listens.
-        exchange: u16,
-        /// The server has run before.
-        again: bool,
-        mistake: Option<Mistake>,
+        /// The port of the telephone exchange.
+        exchange_port: u16,
+        /// Whether the server has run before.
+        is_restart: bool,
+        bug: Option<InjectedBug>,
     },
-    /// This server can be reached here from now on.
-    Address(ServerId, u16),
-    /// The server is told something, with the pages that come with it. It stops before it has done more than so much about
-    /// it, if that is given.
-    Take(Taken, Option<usize>),
-    /// Of which jobs has it pages?
-    List,
+    /// Announces the port on which a server listens.
+    SetAddress(ServerId, u16),
+    /// Executes a step with the frame's pages. The second field limits the number of outputs
+    /// executed, for a crash in the middle of the step.
+    RunStep(JournalEntry, Option<usize>),
+    /// Asks for the jobs of which the server stores pages.
+    ListJobs,
 }
 
-/// What a server's process answers.
+/// A reply from a server process to the simulator.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) enum Report {
-    /// It runs, and listens here; its journal has so many steps.
-    Runs { port: u16, steps: usize },
-    /// What it does about it. Behind that come the pages of documents that leave for clients and facsimiles, each with the
-    /// number of its output.
-    Done { outputs: Vec<Output>, left: Vec<usize> },
-    /// It has pages of these jobs.
-    Has(Vec<JobId>),
-    /// It can't go on.
-    Fails(Trouble),
+pub(super) enum ControlReply {
+    /// The server is listening on `port`, and has replayed `steps` journal entries.
+    Ready { port: u16, steps: usize },
+    /// The outputs of a step. The frame's pages are those sent to clients and facsimiles;
+    /// `output_indices` holds, for each page, the index of the output that sent it.
+    StepDone { outputs: Vec<Output>, output_indices: Vec<usize> },
+    /// The jobs of which the server stores pages.
+    StoredJobs(Vec<JobId>),
+    /// The server cannot continue.
+    Failed(ServerError),
 }
 
-/// Why a server can't go on.
+/// A fatal error of a server process.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Trouble {
-    /// The system does not do what it is asked to do: a disk is full, say.
-    System(String),
-    /// The server does something wrong.
-    Wrong(String),
+pub(crate) enum ServerError {
+    /// An I/O operation failed, for example because the disk is full.
+    Io(String),
+    /// The server behaved incorrectly.
+    Misbehaviour(String),
 }
 
-impl From<io::Error> for Trouble {
+impl From<io::Error> for ServerError {
     fn from(error: io::Error) -> Self {
-        Self::System(error.to_string())
+        Self::Io(error.to_string())
     }
 }
 
-impl From<String> for Trouble {
-    fn from(what: String) -> Self {
-        Self::Wrong(what)
+impl From<String> for ServerError {
+    fn from(message: String) -> Self {
+        Self::Misbehaviour(message)
     }
 }
 
-impl From<&str> for Trouble {
-    fn from(what: &str) -> Self {
-        Self::Wrong(what.to_owned())
+impl From<&str> for ServerError {
+    fn from(message: &str) -> Self {
+        Self::Misbehaviour(message.to_owned())
     }
 }
 
-/// What one server sends another.
+/// The header of a frame from one server to another.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) enum Letter {
-    /// The first on a connection.
+pub(super) enum PeerFrame {
+    /// The first frame that a server receives on a connection.
     Greeting { key: u64, from: ServerId },
-    /// The first on a call, to the telephone network: whom it calls.
-    Number(ServerId),
-    /// A message; a document with the pages that are there.
+    /// The first frame of a call: tells the exchange which server to connect to.
+    Dial(ServerId),
+    /// A protocol message. A document is followed by the pages that are available so far.
     Message(Message),
-    /// One page more of a document.
+    /// A further page of a document, with its zero-based number.
     Page(JobId, u32),
 }
 
 /// Sends a frame.
-pub(super) fn send(to: &mut impl Write, head: &impl Serialize, pages: &Pages) -> io::Result<()> {
+pub(super) fn send(to: &mut impl Write, header: &impl Serialize, pages: &Pages) -> io::Result<()> {
     let mut frame = Vec::new();
-    let head = serde_json::to_vec(head)?;
+    let header = serde_json::to_vec(header)?;
     frame.extend((pages.len() as u32).to_le_bytes());
-    for part in std::iter::once(&head).chain(pages) {
-        frame.extend((part.len() as u32).to_le_bytes());
-        frame.extend(part);
+    for chunk in std::iter::once(&header).chain(pages) {
+        frame.extend((chunk.len() as u32).to_le_bytes());
+        frame.extend(chunk);
     }
     to.write_all(&frame)?;
     to.flush()
 }
 
-/// Receives a frame; none when the other side has ended.
+/// Receives a frame. Returns `None` if the other side has closed the connection.
 pub(super) fn receive<T: DeserializeOwned>(from: &mut impl Read) -> io::Result<Option<(T, Pages)>> {
-    let pages = match number(from) {
+    let pages = match read_length(from) {
         Err(error) if error.kind() == ErrorKind::UnexpectedEof => return Ok(None),
         pages => pages?,
     };
-    let head = serde_json::from_slice(&part(from)?)?;
-    let pages = (0..pages).map(|_| part(from)).collect::<io::Result<_>>()?;
-    Ok(Some((head, pages)))
+    let header = serde_json::from_slice(&read_chunk(from)?)?;
+    let pages = (0..pages).map(|_| read_chunk(from)).collect::<io::Result<_>>()?;
+    Ok(Some((header, pages)))
 }
 
-fn number(from: &mut impl Read) -> io::Result<u32> {
+fn read_length(from: &mut impl Read) -> io::Result<u32> {
     let mut octets = [0; 4];
     from.read_exact(&mut octets)?;
     match u32::from_le_bytes(octets) {
-        number if number < MOST => Ok(number),
+        length if length < MAX_LENGTH => Ok(length),
         _ => Err(io::Error::new(ErrorKind::InvalidData, "the peer is not a server of a live run")),
     }
 }
 
-fn part(from: &mut impl Read) -> io::Result<Vec<u8>> {
-    let mut part = vec![0; number(from)? as usize];
-    from.read_exact(&mut part)?;
-    Ok(part)
+fn read_chunk(from: &mut impl Read) -> io::Result<Vec<u8>> {
+    let mut chunk = vec![0; read_length(from)? as usize];
+    from.read_exact(&mut chunk)?;
+    Ok(chunk)
 }

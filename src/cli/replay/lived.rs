@@ -10,7 +10,7 @@ use super::super::{screen, trace};
 use super::{Format, Replay};
 use crate::cli::load;
 use crate::ids::{JobId, ServerId};
-use crate::live::{JOURNAL, SERVERS, Taken, read_journal};
+use crate::live::{JOURNAL_FILE, JournalEntry, SERVERS_FOLDER, read_journal};
 use crate::protocol::{Input, Message};
 use crate::report::headline::counted;
 use crate::report::words;
@@ -81,17 +81,18 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
 
 /// The steps of all servers that have not been compared yet.
 struct Journals {
-    left: BTreeMap<ServerId, std::vec::IntoIter<Taken>>,
+    left: BTreeMap<ServerId, std::vec::IntoIter<JournalEntry>>,
     steps: usize,
     /// Where a journal first has something else than the simulated server is told, and what; nothing where it ends.
-    parted: Option<(ServerId, Time, Option<Taken>)>,
+    parted: Option<(ServerId, Time, Option<JournalEntry>)>,
 }
 
 impl Journals {
     fn read(scenario: &Scenario, folder: &Path) -> Result<Self, Failure> {
         let mut left = BTreeMap::new();
         for server in (0..scenario.sites().len()).map(ServerId::from) {
-            let path = folder.join(SERVERS).join(scenario.server_name(server)).join(JOURNAL);
+            let path =
+                folder.join(SERVERS_FOLDER).join(scenario.server_name(server)).join(JOURNAL_FILE);
             let steps = read_journal(&path).map_err(|why| {
                 Failure::new(Exit::Usage, format_args!("{}: {why}", path.display()))
             })?;
@@ -156,7 +157,7 @@ impl Observer for Journals {
         let is_same = taken.as_ref().is_some_and(|it| {
             it.at == now.as_nanos()
                 && is_same_input(it.input, *step.input)
-                && it.drawn == step.drawn
+                && it.random_draws == step.drawn
         });
         if !is_same {
             self.parted.get_or_insert((step.server, now, taken));
