@@ -335,7 +335,7 @@ const LAWS: [&str; 7] = [
 fn published_violations_of_each_policy() {
     let mut table = String::from("| policy |");
     for law in LAWS {
-        write!(table, " {} |", super::searches::invariants::name(law)).expect("a table");
+        write!(table, " {} |", super::searches::invariants::display_name(law)).expect("a table");
     }
     table.push_str("\n|---|---:|---:|---:|---:|---:|---:|---:|\n");
     for system in faxsim::systems::BUILT_IN_POLICIES {

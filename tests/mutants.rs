@@ -44,7 +44,7 @@ fn published_counterexamples_of_mutants() {
     for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCHES) {
         let broken = report.broken.first().expect("every mutant is found");
         let (fault, place) = (mutant.fault(), MutantSetup::for_mutant(mutant));
-        let (law, steps) = (invariants::name(broken.violation.law), broken.steps.len());
+        let (law, steps) = (invariants::display_name(broken.violation.law), broken.steps.len());
         writeln!(table, "| `{mutant}` | {fault} | {place} | {law} | {steps} |").unwrap();
     }
     pages::check("reports/mutants.md", "mutants", &table);

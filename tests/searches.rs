@@ -53,7 +53,7 @@ fn grouped(number: impl Into<u64>) -> String {
 fn violations(reports: &[&Report]) -> String {
     let broken = reports.iter().flat_map(|report| &report.broken);
     let all: Vec<_> = broken
-        .map(|it| format!("{}, {}", invariants::name(it.violation.law), it.steps.len()))
+        .map(|it| format!("{}, {}", invariants::display_name(it.violation.law), it.steps.len()))
         .collect();
     if all.is_empty() { "none".to_owned() } else { all.join("; ") }
 }

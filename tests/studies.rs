@@ -8,7 +8,7 @@ use std::{fs, thread};
 
 use super::pages;
 use faxsim::experiment::{Effort, Row, Source, Variation, study};
-use faxsim::report::words;
+use faxsim::report::format;
 use faxsim::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 
 /// The sets of rules that are compared.
@@ -28,13 +28,13 @@ type Words = fn(f64) -> String;
 
 /// The columns of a table: metric, heading, words.
 const COLUMNS: [(&str, &str, Words); 7] = [
-    ("refused", "rejected", words::mean),
-    ("lost", "lost", words::mean),
-    ("doubled", "duplicates", words::mean),
-    ("late", "late", words::mean),
-    ("takeovers", "takeovers", words::mean),
-    ("outgoing.delivery_time.p50", "median outgoing delivery time", words::span),
-    ("jain.carried", "fairness", words::index),
+    ("refused", "rejected", format::mean),
+    ("lost", "lost", format::mean),
+    ("doubled", "duplicates", format::mean),
+    ("late", "late", format::mean),
+    ("takeovers", "takeovers", format::mean),
+    ("outgoing.delivery_time.p50", "median outgoing delivery time", format::span),
+    ("jain.carried", "fairness", format::index),
 ];
 
 /// A table: a scenario, how often it is replicated, and its variations by name and `--set`.

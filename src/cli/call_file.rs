@@ -9,7 +9,7 @@ use super::exit::Failure;
 use super::folder::Folder;
 use super::running::Trouble;
 use crate::protocol::CallEnd;
-use crate::report::xferfaxlog::{Call, Calls};
+use crate::report::xferfaxlog::{CallRecord, LogWriter};
 use crate::scenario::Scenario;
 use crate::simulation::{Direction, FinishedCall, Observer, TraceEvent};
 use crate::units::{Span, Time};
@@ -18,7 +18,7 @@ const NAME: &str = "xferfaxlog";
 
 /// Watches a run and writes its calls.
 pub(super) struct CallFile<'r, W: Write> {
-    rows: Calls<W>,
+    rows: LogWriter<W>,
     path: PathBuf,
     scenario: &'r Scenario,
     trouble: &'r Trouble,
@@ -44,7 +44,7 @@ impl<'r, W: Write> CallFile<'r, W> {
         scenario: &'r Scenario,
         trouble: &'r Trouble,
     ) -> Self {
-        Self { rows: Calls::new(out), path, scenario, trouble }
+        Self { rows: LogWriter::new(out), path, scenario, trouble }
     }
 
     /// There will be no more.
@@ -58,7 +58,7 @@ impl<'r, W: Write> CallFile<'r, W> {
         let begun = if sent { Some(over.dialled) } else { over.answered };
         let Some(begun) = begun else { return Ok(()) };
         let is_through = over.end == CallEnd::Complete;
-        self.rows.write(&Call {
+        self.rows.write(&CallRecord {
             date: self.scenario.date(begun),
             sent,
             server: &self.scenario.servers[over.server.index()].name,

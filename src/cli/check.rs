@@ -15,11 +15,11 @@ use super::reporting::{Report, ReportArguments};
 use super::rules::{Checkable, known};
 use super::{examples, file_name, log_file, mutants, options, replay, running, screen};
 use crate::protocol::{Delivery, Mutant};
-use crate::report::headline::counted;
+use crate::report::headline::pluralise;
 use crate::report::origin::Command;
-use crate::report::page::breach::Breach;
 use crate::report::page::search as page;
-use crate::report::{invariants, words};
+use crate::report::page::violation::ViolationReport;
+use crate::report::{format, invariants};
 use crate::scenario::{self, Overrides};
 use crate::systems::{self, Entry, Rules};
 use crate::verify::check::{self, ExtraFaults, Limits, Reductions, System, timeless};
@@ -156,8 +156,10 @@ impl Check {
             let have = |entry: &&Entry| entry.default_rules().has_setting(key);
             let these: Vec<_> = systems::entries().filter(have).map(Entry::name).collect();
             let these = scenario::quoted_list(&these);
-            let message =
-                format!("--{key} applies only to {these}, not to `{}`", words::policy(&self.rules));
+            let message = format!(
+                "--{key} applies only to {these}, not to `{}`",
+                format::policy_name(&self.rules)
+            );
             return Err(Failure::new(Exit::Usage, message));
         }
         let rules =
@@ -224,7 +226,9 @@ impl Check {
                 let message = format_args!("inconclusive: {far}; raise --max-states to continue");
                 Err(Failure::new(Exit::Undecided, message))
             }
-            count => Err(Failure::new(Exit::CheckFailed, invariants::violated(count))),
+            count => {
+                Err(Failure::new(Exit::CheckFailed, invariants::format_violation_count(count)))
+            }
         }
     }
 }
@@ -277,14 +281,14 @@ impl Check {
         system: &System,
         report: &check::Report,
     ) -> Result<(), Failure> {
-        page.add(page::DEPTHS, &|out| page::depths(&report.by_depth, out))?;
+        page.add(page::DEPTHS_FILE, &|out| page::write_depths_csv(&report.by_depth, out))?;
         let breaches = report.broken.iter().map(|broken| {
             let name = self.log_name(broken);
             let log = broken.log();
             let (chart, story) = replay::shown(&name, &log)?;
             let picture = chart.iter().map(|chart| (name.replace(".log", ".svg"), chart.clone()));
             let files = std::iter::once((name.clone(), log)).chain(picture).collect();
-            Ok(Breach {
+            Ok(ViolationReport {
                 law: broken.violation.law,
                 what: broken.violation.what.clone(),
                 told: vec![shortest(broken)],
@@ -298,11 +302,18 @@ impl Check {
         for (name, text) in breaches.iter().flat_map(|breach| &breach.files) {
             page.add_text(name, text)?;
         }
-        let told = format!("{}, {}", words::policy(&self.rules), told(system));
+        let told = format!("{}, {}", format::policy_name(&self.rules), told(system));
         let &check::Report { states, transitions, depth, octets, is_exhausted, .. } = report;
         let never = report.reached.missing(&system.rules).collect();
-        let search =
-            page::Search { system: &told, states, transitions, depth, octets, is_exhausted, never };
+        let search = page::SearchSummary {
+            system: &told,
+            states,
+            transitions,
+            depth,
+            octets,
+            is_exhausted,
+            never,
+        };
         let figures = page::figures(&report.by_depth);
         page.finish(&figures, |made| page::html(&search, &breaches, &figures, made))
     }
@@ -335,16 +346,16 @@ fn counterexample(broken: &check::CounterexampleTrace) -> String {
 }
 
 fn shortest(broken: &check::CounterexampleTrace) -> String {
-    format!("Shortest counterexample: {}", counted(broken.steps.len() as u64, "step", "steps"))
+    format!("Shortest counterexample: {}", pluralise(broken.steps.len() as u64, "step", "steps"))
 }
 
 fn text(report: &check::Report, logs: &[PathBuf], took: Duration) -> String {
     let mut text = String::new();
     for (number, broken) in report.broken.iter().enumerate() {
-        let verdict = invariants::verdict(broken.violation.law, &broken.violation.what);
+        let verdict = invariants::format_verdict(broken.violation.law, &broken.violation.what);
         let _ = writeln!(text, "{}{verdict}\n{}.", counterexample(broken), shortest(broken));
         if let Some(log) = logs.get(number) {
-            let _ = writeln!(text, "faxsim replay {}", words::file(log));
+            let _ = writeln!(text, "faxsim replay {}", format::path_argument(log));
         }
         text.push('\n');
     }

@@ -21,9 +21,9 @@ use crate::experiment::stopping::{Precision, StoppingRule};
 use crate::experiment::warm_up::WarmUp;
 use crate::record::metrics::canonical_name;
 use crate::record::study::{Finding, StudyPlan, Variation};
+use crate::report::format;
 use crate::report::origin::Command;
 use crate::report::page::FILE;
-use crate::report::words;
 use crate::report::{comparison, json};
 use crate::scenario::{Axis, Combine, Constraint, LoadedScenario, Overrides, Scenario, Study};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
@@ -158,7 +158,7 @@ impl Format {
     ) -> Result<String, Failure> {
         Ok(match self {
             Self::Table => comparison::tables(plan, found),
-            Self::Json => json::study::table(revision, plan, found),
+            Self::Json => json::study::render(revision, plan, found),
             Self::Csv => {
                 let mut out = Vec::new();
                 comparison::csv(plan, found, &mut out)
@@ -205,7 +205,7 @@ impl Compare {
                 shard.number,
                 shard.count,
                 units.len(),
-                words::file(place.path()),
+                format::path_argument(place.path()),
             ));
         }
         let (findings, made) = work.all(&stopping)?;
@@ -234,7 +234,7 @@ impl Compare {
         let remark =
             queues::none_is_joined(&loaded.scenario, plan.rules.iter().map(String::as_str));
         if self.json {
-            text = json::study::with_conclusion(revision, plan, &found);
+            text = json::study::render_with_conclusion(revision, plan, &found);
         } else if self.format == Format::Table {
             text = comparison::headline(plan, &found)
                 + &headline(&loaded.scenario, plan, &made)
@@ -304,7 +304,7 @@ impl Compare {
         if let Some(twice) = (1..rules.len()).find(|&it| rules[..it].contains(&rules[it])) {
             return Err(usage(format!(
                 "the policy `{}` is listed twice",
-                words::policy(rules[twice])
+                format::policy_name(rules[twice])
             )));
         }
         let baseline = match &self.baseline {
@@ -312,7 +312,7 @@ impl Compare {
             None => study.baseline.filter(|_| self.rules.is_empty()).unwrap_or(rules[0]),
         };
         let baseline = rules.iter().position(|it| *it == baseline).ok_or_else(|| {
-            let baseline = words::policy(baseline);
+            let baseline = format::policy_name(baseline);
             usage(format!(
                 "the baseline `{baseline}` is not among the policies; add it to --policy"
             ))
@@ -420,7 +420,7 @@ impl Compare {
             let _ = writeln!(text, "{:>6}  {}", number + 1, variation.name);
         }
         let metrics: Vec<_> = plan.metrics.iter().map(|metric| metric.name.as_str()).collect();
-        let policies: Vec<_> = plan.rules.iter().map(|name| words::policy(name)).collect();
+        let policies: Vec<_> = plan.rules.iter().map(|name| format::policy_name(name)).collect();
         let variations = plan.variations.len();
         let runs = variations as u64 * plan.rules.len() as u64 * u64::from(stopping.most);
         let (at_most, of_each) = match &self.precision {
@@ -436,7 +436,7 @@ impl Compare {
             "variations  {variations}\npolicies    {}\nbaseline    {}\nmetrics     {}\n\
              replications of each  {at_most}{}{in_batches}{of_each}\nruns        {at_most}{runs}\n",
             policies.join(", "),
-            words::policy(plan.baseline()),
+            format::policy_name(plan.baseline()),
             metrics.join(", "),
             stopping.most,
         );
@@ -487,7 +487,7 @@ fn headline(scenario: &Scenario, plan: &StudyPlan, made: &[u32]) -> String {
         _ => format!("{count} {what}s"),
     };
     let rules = match &plan.rules[..] {
-        [policy] => format!("policy {}", words::policy(policy)),
+        [policy] => format!("policy {}", format::policy_name(policy)),
         several => format!("{} policies", several.len()),
     };
     let variations = one(plan.variations.len(), "variation");

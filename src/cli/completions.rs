@@ -5,7 +5,7 @@ use clap_complete::{Shell, generate};
 
 use super::exit::Failure;
 use super::{Cli, examples, screen};
-use crate::report::words;
+use crate::report::format;
 
 const EXAMPLES: &str =
     "  faxsim completions bash > ~/.local/share/bash-completion/completions/faxsim
@@ -24,7 +24,7 @@ pub(super) struct Completions {
 impl Completions {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let mut script = Vec::new();
-        generate(self.shell, &mut Cli::command(), words::program(), &mut script);
+        generate(self.shell, &mut Cli::command(), format::program_name(), &mut script);
         screen::print(&String::from_utf8(script).expect("completions are text"))
     }
 }

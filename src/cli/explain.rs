@@ -4,7 +4,7 @@ use clap::Args;
 
 use super::exit::{Exit, Failure};
 use super::{ScenarioArguments, examples, file_name, screen};
-use crate::report::headline::counted;
+use crate::report::headline::pluralise;
 use crate::report::lists;
 use crate::scenario::estimate_calls;
 
@@ -36,11 +36,11 @@ impl Explain {
             let message = "--seed and --set do not apply to an image file; remove them";
             return Err(Failure::new(Exit::Usage, message));
         }
-        let (name, pages) = (file_name(file), counted(calls.pages as u64, "page", "pages"));
+        let (name, pages) = (file_name(file), pluralise(calls.pages as u64, "page", "pages"));
         screen::print(&format!(
             "{name} has {pages}. Call duration from answer to hang-up:\n\n{}\nMMR is sent with error correction \
              (ECM), MH and MR without.\n",
-            lists::page_calls(&calls)
+            lists::call_durations(&calls)
         ))
     }
 }

@@ -15,12 +15,12 @@ use super::{examples, file_name, log_file, options, running, screen};
 use crate::cli::load;
 use crate::ids::JobId;
 use crate::protocol::Mutant;
-use crate::report::headline::counted;
+use crate::report::format::{self, shell_quote};
+use crate::report::headline::pluralise;
 use crate::report::invariants;
 use crate::report::origin::Command;
-use crate::report::page::breach::Breach;
 use crate::report::page::campaign as page;
-use crate::report::words::{self, quoted};
+use crate::report::page::violation::ViolationReport;
 use crate::scenario::{LoadedScenario, Overrides, Scenario};
 use crate::simulation;
 use crate::study_store::fingerprint::fingerprint;
@@ -100,7 +100,7 @@ impl Fuzz {
         if !has_mutants && (self.require_marks || self.mutant.is_some()) {
             let message = format_args!(
                 "--require-marks and --mutant apply only to `hardened`, not to `{}`",
-                words::policy(loaded.scenario.rules)
+                format::policy_name(loaded.scenario.rules)
             );
             return Err(Failure::new(Exit::Usage, message));
         }
@@ -123,7 +123,7 @@ impl Fuzz {
             (Some(report), Some(place)) => {
                 let title = &loaded.scenario.title;
                 let written = self.write_report(report, title, &outcome, &breaches);
-                let files = |breach: &Breach| {
+                let files = |breach: &ViolationReport| {
                     breach.files.iter().map(|(name, _)| place.join(name)).collect::<Vec<_>>()
                 };
                 written.map(|()| breaches.iter().map(files).collect())
@@ -196,7 +196,7 @@ impl Fuzz {
         network: &BaseNetwork,
         violation: &Violation,
         seeds: &[u64],
-    ) -> Result<Breach, Failure> {
+    ) -> Result<ViolationReport, Failure> {
         let seed = seeds[0];
         let first = campaign::run_seed(network, seed)?;
         let actions = first.plan.actions.len();
@@ -216,12 +216,12 @@ impl Fuzz {
             }
         };
         let left = small.plan.actions.len();
-        let end = words::span(small.trial.end.as_secs_f64());
+        let end = format::span(small.trial.end.as_secs_f64());
         let mut told = vec![
             format!("seed     {seed}{others}"),
             format!(
                 "shrunk   from {} to {left}; last event at {end}",
-                counted(actions as u64, "action", "actions")
+                pluralise(actions as u64, "action", "actions")
             ),
         ];
         if running::interrupted() {
@@ -229,7 +229,7 @@ impl Fuzz {
         }
         let log = small.plan.log(&network.name, &self.all_set());
         // The whole sentence is too long for a small chart.
-        let title = format!("Violated: {}", invariants::name(what.law));
+        let title = format!("Violated: {}", invariants::display_name(what.law));
         let scenario = Scenario { title, ..network.apply_plan(&small.plan)? };
         let play = Judged::new(&scenario, &small.trial);
         let job = job(what);
@@ -242,7 +242,7 @@ impl Fuzz {
         let mut files = vec![(file("log"), format_comment(what) + &log), (file("toml"), toml)];
         let chart = all.as_ref().or(of_job.as_ref());
         files.extend(chart.map(|chart| (file("svg"), chart.clone())));
-        Ok(Breach {
+        Ok(ViolationReport {
             law: what.law,
             what: what.what.clone(),
             told,
@@ -255,9 +255,9 @@ impl Fuzz {
 
     /// The command that has only the run of this seed.
     fn only(&self, seed: u64) -> String {
-        let file = words::file(&self.file);
+        let file = format::path_argument(&self.file);
         let set = self.all_set();
-        let set = set.iter().flat_map(|option| [" --set ".to_owned(), quoted(option)]);
+        let set = set.iter().flat_map(|option| [" --set ".to_owned(), shell_quote(option)]);
         format!("faxsim fuzz {file} --seed {seed} --runs 1{}", set.collect::<String>())
     }
 
@@ -266,14 +266,14 @@ impl Fuzz {
         mut report: Report<'_>,
         title: &str,
         outcome: &CampaignResult,
-        breaches: &[Breach],
+        breaches: &[ViolationReport],
     ) -> Result<(), Failure> {
         let &CampaignResult { runs, twice, ref marks, ref broken } = outcome;
         let marks = marks.counts().collect();
         let stopped = self.time.is_some() || running::interrupted();
         let (seed, broken) = (self.seed, broken.len());
         let campaign = page::Campaign { title, seed, runs, stopped, twice, broken, marks };
-        report.add(page::MARKS, &|out| page::marks(&campaign, out))?;
+        report.add(page::COVERAGE_FILE, &|out| page::write_coverage_csv(&campaign, out))?;
         for (name, text) in breaches.iter().flat_map(|breach| &breach.files) {
             report.add_text(name, text)?;
         }
@@ -296,7 +296,7 @@ impl Fuzz {
         let missing: Vec<_> = marks
             .counts()
             .filter(|(_, runs)| *runs == 0)
-            .map(|(name, _)| invariants::mark(name))
+            .map(|(name, _)| invariants::coverage_point_name(name))
             .collect();
         let all = marks.counts().count();
         let _ = writeln!(text, "{} of {all} coverage marks reached", all - missing.len());
@@ -321,7 +321,12 @@ impl Fuzz {
         }
         match outcome.by_invariant().len() {
             0 => {}
-            count => return Err(Failure::new(Exit::CheckFailed, invariants::violated(count))),
+            count => {
+                return Err(Failure::new(
+                    Exit::CheckFailed,
+                    invariants::format_violation_count(count),
+                ));
+            }
         }
         if outcome.runs == 0 {
             return Err(Failure::new(Exit::Vacuous, "no run finished"));
@@ -330,7 +335,7 @@ impl Fuzz {
         if self.require_marks && missing > 0 {
             let message = format_args!(
                 "{} not reached; try more --runs, or a network with more servers",
-                counted(missing as u64, "coverage mark was", "coverage marks were")
+                pluralise(missing as u64, "coverage mark was", "coverage marks were")
             );
             return Err(Failure::new(Exit::Vacuous, message));
         }
@@ -339,8 +344,8 @@ impl Fuzz {
 }
 
 /// What there is to say of a breach; `files` are its log, its scenario and its chart, if they were written.
-fn text(breach: &Breach, files: Option<&Vec<PathBuf>>) -> String {
-    let mut text = format!("FAIL  {}\n", invariants::verdict(breach.law, &breach.what));
+fn text(breach: &ViolationReport, files: Option<&Vec<PathBuf>>) -> String {
+    let mut text = format!("FAIL  {}\n", invariants::format_verdict(breach.law, &breach.what));
     for line in &breach.told {
         let _ = writeln!(text, "  {line}");
     }
@@ -348,7 +353,7 @@ fn text(breach: &Breach, files: Option<&Vec<PathBuf>>) -> String {
         let _ = writeln!(text, "    {action}");
     }
     if let Some(files) = files {
-        let paths: Vec<_> = files.iter().map(words::file).collect();
+        let paths: Vec<_> = files.iter().map(format::path_argument).collect();
         let _ = writeln!(text, "  written  {}", paths.join(", "));
         let _ = writeln!(text, "  replay   faxsim replay {}", paths[0]);
         let _ = writeln!(text, "  run      faxsim run {}", paths[1]);

@@ -6,7 +6,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Command, Error};
 
 use super::exit::Exit;
-use crate::report::words::wrapped;
+use crate::report::format::wrap;
 
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Describe a site", &["new", "explain"]),
@@ -33,7 +33,7 @@ pub(super) fn grouped(program: Command) -> Command {
             let about = about.map_or("Print the help of a command".to_owned(), ToString::to_string);
             let padding = " ".repeat(NAME_WIDTH - 2 - name.len());
             let about =
-                wrapped(&about, LINE_WIDTH - NAME_WIDTH).join(&format!("\n{:NAME_WIDTH$}", ""));
+                wrap(&about, LINE_WIDTH - NAME_WIDTH).join(&format!("\n{:NAME_WIDTH$}", ""));
             let _ = writeln!(template, "  {literal}{name}{literal:#}{padding}{about}");
         }
     }

@@ -7,7 +7,7 @@ use super::exit::Failure;
 use super::folder::Folder;
 use super::running::Trouble;
 use crate::record::causes::{Cause, LatencyBreakdown};
-use crate::report::csv::{Job, JobCauses, Jobs};
+use crate::report::csv::{JobCauses, JobRow, JobWriter};
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Outcome, Settlement, TraceEvent, classify_harm};
 use crate::units::Time;
@@ -16,7 +16,7 @@ const NAME: &str = "jobs.csv";
 
 /// Watches a run and writes its jobs.
 pub(super) struct JobFile<'r> {
-    rows: Jobs<File>,
+    rows: JobWriter<File>,
     path: PathBuf,
     scenario: &'r Scenario,
     trouble: &'r Trouble,
@@ -30,7 +30,7 @@ impl<'r> JobFile<'r> {
         trouble: &'r Trouble,
     ) -> Result<Self, Failure> {
         let path = folder.final_path(NAME);
-        let rows = Jobs::with_causes(folder.create(NAME)?)
+        let rows = JobWriter::with_causes(folder.create(NAME)?)
             .map_err(|error| Failure::writing(&path, error))?;
         Ok(Self { rows, path, scenario, trouble })
     }
@@ -56,7 +56,7 @@ impl<'r> JobFile<'r> {
             outage_delay_s: reckoning.spent.on(Cause::Down).as_secs_f64(),
             delayed_by: reckoning.outage.map(|outage| path(outage.part)),
         };
-        let job = Job {
+        let job = JobRow {
             job: settlement.job.0,
             direction: settlement.direction.name(),
             terminal: &self.scenario.terminals[settlement.terminal.index()].name,
@@ -73,7 +73,7 @@ impl<'r> JobFile<'r> {
             },
             dials: settlement.dials,
         };
-        self.rows.write_with(&job, &causes)
+        self.rows.write_with_causes(&job, &causes)
     }
 }
 

@@ -20,8 +20,8 @@ use crate::live::{
     self, InjectedBug, LiveStats, PageImages, ServerError, Supervisor, SupervisorOptions,
 };
 use crate::ordering::CollectByInsertion as _;
-use crate::report::headline::{counted, grouped};
-use crate::report::{invariants, words};
+use crate::report::headline::{format_thousands, pluralise};
+use crate::report::{format, invariants};
 use crate::scenario::{self, LoadedScenario, Overrides, Scenario, quoted_list};
 use crate::simulation::{Observer, Simulation, Step, TraceEvent};
 use crate::units::{Span, Time};
@@ -144,7 +144,7 @@ impl Live {
             None if made < wanted as usize => {
                 let message = format_args!(
                     "only {made} of {} requested kills happened: the servers produced too few outputs",
-                    grouped(wanted.into())
+                    format_thousands(wanted.into())
                 );
                 Err(Failure::new(Exit::Vacuous, message))
             }
@@ -171,7 +171,7 @@ impl Live {
         let mut company = company.map_err(|error| started(&error))?;
         let behind = self.play(&scenario, end(&scenario, &trial), &mut company)?;
         let difference = company.divergence().map(|it| {
-            let (name, at) = (scenario.server_name(it.server), words::instant(it.at));
+            let (name, at) = (scenario.server_name(it.server), format::instant(it.at));
             match &it.error {
                 ServerError::Io(why) => {
                     (Exit::Unwritable, format!("{name} cannot continue after {at}: {why}"))
@@ -186,7 +186,7 @@ impl Live {
         let tally = company.stats();
         drop(company);
         let law = trial.broken.map(|it| {
-            let violation = invariants::violation(it.law, &it.what);
+            let violation = invariants::format_violation(it.law, &it.what);
             (Exit::CheckFailed, format!("an invariant is violated: {violation}"))
         });
         Ok(Lived { servers: scenario.sites().len(), tally, broken: difference.or(law), behind })
@@ -280,7 +280,7 @@ impl Live {
             }
         }
         bar.remove();
-        let runs = counted(stops.len() as u64, "run", "runs");
+        let runs = pluralise(stops.len() as u64, "run", "runs");
         screen::print(&format!("{runs}, each killing a server before a different output.\n"))?;
         if broken.is_empty() {
             return screen::print(
@@ -290,7 +290,7 @@ impl Live {
         screen::print(&broken.concat())?;
         let message = format_args!(
             "{} of the runs failed; to inspect one, repeat it with its --stop and with --keep",
-            grouped(broken.len() as u64)
+            format_thousands(broken.len() as u64)
         );
         Err(Failure::new(Exit::CheckFailed, message))
     }
@@ -330,16 +330,16 @@ impl std::fmt::Display for Lived {
         let Self { servers, tally, behind, .. } = self;
         let mut text = format!(
             "{} took {} and exchanged {}.\n",
-            counted(*servers as u64, "server", "servers"),
-            counted(tally.steps as u64, "step", "steps"),
-            counted(tally.messages as u64, "message", "messages"),
+            pluralise(*servers as u64, "server", "servers"),
+            pluralise(tally.steps as u64, "step", "steps"),
+            pluralise(tally.messages as u64, "message", "messages"),
         );
         if tally.kills > 0 {
-            let stops = counted(tally.kills as u64, "time", "times");
+            let stops = pluralise(tally.kills as u64, "time", "times");
             let _ = writeln!(
                 text,
                 "Servers went down {stops} ({} in the middle of a step).",
-                grouped(tally.mid_step_kills as u64)
+                format_thousands(tally.mid_step_kills as u64)
             );
         }
         let [delivered, refused, abandoned, lost] = tally.settled;
@@ -347,9 +347,9 @@ impl std::fmt::Display for Lived {
         let _ = write!(
             text,
             "{} of {} delivered, with {}",
-            grouped(delivered),
-            counted(tally.offered, "fax", "faxes"),
-            counted(tally.pages as u64, "page", "pages"),
+            format_thousands(delivered),
+            pluralise(tally.offered, "fax", "faxes"),
+            pluralise(tally.pages as u64, "page", "pages"),
         );
         let others = [
             (refused, "rejected"),
@@ -358,7 +358,7 @@ impl std::fmt::Display for Lived {
             (under_way, "in progress"),
         ];
         for (count, what) in others.into_iter().filter(|(count, _)| *count > 0) {
-            let _ = write!(text, "; {} {what}", grouped(count));
+            let _ = write!(text, "; {} {what}", format_thousands(count));
         }
         text.push_str(".\n");
         if *behind > Duration::from_millis(100) {
@@ -397,7 +397,7 @@ fn can_be_lived(scenario: &Scenario) -> Result<(), Failure> {
         let message = format_args!(
             "`{}` cannot run live, because its central dispatcher moves faxes instantly; choose another policy \
              with --set rules=...",
-            words::policy(scenario.rules)
+            format::policy_name(scenario.rules)
         );
         return Err(Failure::new(Exit::Usage, message));
     }

@@ -53,7 +53,7 @@ pub use exit::{Exit, Failure};
 use help::examples;
 
 use crate::record::revision::REVISION;
-use crate::report::words::set_program;
+use crate::report::format::set_program_name;
 use crate::systems::{self, Entry};
 
 /// Simulate a network of fax servers: size its lines, compare load sharing policies, and test failover.
@@ -132,7 +132,7 @@ pub fn main_with(protocols: &[Entry]) -> ExitCode {
     let name =
         std::env::args_os().next().and_then(|it| Some(Path::new(&it).file_stem()?.to_owned()));
     if let Some(name) = name.and_then(|name| name.into_string().ok()) {
-        set_program(name);
+        set_program_name(name);
     }
     ExitCode::from(main(wild::args_os()).code())
 }

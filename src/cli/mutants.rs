@@ -12,7 +12,7 @@ use super::reporting::ReportArguments;
 use super::{examples, options, running, screen};
 use crate::protocol::Mutant;
 use crate::report::origin::Command;
-use crate::report::page::mutants::{self as page, Looked};
+use crate::report::page::mutants::{self as page, MutantResult};
 use crate::report::{invariants, tables};
 use crate::verify::mutants;
 
@@ -64,13 +64,13 @@ impl Mutants {
         if is_terminal {
             screen::print(&tables::mutants(rows, screen::width()))?;
         } else {
-            let heading = tables::MUTANTS.map(str::to_owned).to_vec();
+            let heading = tables::MUTANT_COLUMNS.map(str::to_owned).to_vec();
             let lines = std::iter::once(heading).chain(rows).map(|row| row.join("\t") + "\n");
             screen::print(&lines.collect::<String>())?;
         }
         let looked: Vec<_> = looked.into_iter().map(|(looked, _)| looked).collect();
         if let Some(mut report) = report {
-            report.add(page::MUTANTS, &|out| page::csv(&looked, out))?;
+            report.add(page::MUTANTS_FILE, &|out| page::csv(&looked, out))?;
             let figures = page::figures(&looked);
             report.finish(&figures, |made| page::html(&looked, &figures, made))?;
             self.report.show()?;
@@ -87,7 +87,7 @@ impl Mutants {
 }
 
 /// Looks for a mutant, and says how long that took; nothing when it is interrupted.
-fn look(mutant: Mutant, mut go_on: impl FnMut() -> bool) -> Option<(Looked, Duration)> {
+fn look(mutant: Mutant, mut go_on: impl FnMut() -> bool) -> Option<(MutantResult, Duration)> {
     let begun = Instant::now();
     let report = mutants::find(mutant, &mut go_on);
     let by_chance = mutants::find_by_fuzzing(mutant, running::threads(None), go_on);
@@ -95,7 +95,7 @@ fn look(mutant: Mutant, mut go_on: impl FnMut() -> bool) -> Option<(Looked, Dura
         return None;
     }
     let broken = report.broken.first();
-    let looked = Looked {
+    let looked = MutantResult {
         mutant: mutant.name(),
         fault: mutant.fault(),
         law: broken.map(|broken| broken.violation.law),
@@ -107,9 +107,9 @@ fn look(mutant: Mutant, mut go_on: impl FnMut() -> bool) -> Option<(Looked, Dura
 }
 
 /// Its row of the table. Tab-separated output has the invariant's identifier, a terminal its display name.
-fn row(looked: &Looked, took: Duration, is_terminal: bool) -> Vec<String> {
+fn row(looked: &MutantResult, took: Duration, is_terminal: bool) -> Vec<String> {
     let invariant = if is_terminal {
-        looked.law.map_or("none: not detected", invariants::name)
+        looked.law.map_or("none: not detected", invariants::display_name)
     } else {
         looked.law.unwrap_or("none: it is not found")
     };

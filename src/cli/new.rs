@@ -18,7 +18,7 @@ use self::protocol::Protocol;
 use self::site::Site;
 use super::exit::{Exit, Failure};
 use super::{examples, screen, what_if};
-use crate::report::words;
+use crate::report::format;
 use crate::scenario::template;
 
 const EXAMPLES: &str = "  faxsim new
@@ -107,7 +107,7 @@ impl New {
             return Ok(());
         };
         write_new(path, &model.text)?;
-        let file = words::file(path);
+        let file = format::path_argument(path);
         let next = format!(
             "\nWrote {file}. To simulate twice the traffic: `faxsim run {file} --set load=2`\n"
         );

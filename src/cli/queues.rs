@@ -1,7 +1,7 @@
 //! A word about policies that compare queues, where faxes may not join the queue of another server.
 
 use crate::protocol::SelectionStrategy;
-use crate::report::words;
+use crate::report::format;
 use crate::scenario::{Scenario, quoted_list};
 
 /// Says of such rules why they are all alike, and which key lets faxes wait elsewhere.
@@ -17,7 +17,7 @@ pub(super) fn none_is_joined<'r>(
         !joins
             && matches!(rules.choose(), Some(SelectionStrategy::Policy(it)) if it.compares_queues())
     };
-    let those: Vec<_> = rules.into_iter().filter(in_vain).map(words::policy).collect();
+    let those: Vec<_> = rules.into_iter().filter(in_vain).map(format::policy_name).collect();
     let those: Vec<&str> = those.iter().map(AsRef::as_ref).collect();
     let system = those.first()?.split('/').next()?;
     let compare = if those.len() == 1 { "compares" } else { "compare" };

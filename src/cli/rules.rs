@@ -6,7 +6,7 @@ use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Arg, Command, Error};
 
 use super::exit::{Exit, Failure};
-use crate::report::words;
+use crate::report::format;
 use crate::scenario::{self, Scenario, hint, quoted_list};
 
 /// The rules of this name in a scenario, or what is wrong with it; `define` says how to define a policy.
@@ -19,7 +19,8 @@ pub(super) fn known(
     let known = scenario.rule_names();
     let written = scenario::canonical_policy_name(name);
     known.iter().find(|rules| **rules == written).copied().ok_or_else(|| {
-        let shown: Vec<_> = known.iter().map(|name| words::policy(name).into_owned()).collect();
+        let shown: Vec<_> =
+            known.iter().map(|name| format::policy_name(name).into_owned()).collect();
         let otherwise = || match written.split_once('/') {
             Some(("seed" | "hardened", _)) => define.to_owned(),
             _ => format!("choose from {}", quoted_list(&shown)),

@@ -15,7 +15,7 @@ use super::exit::{Exit, Failure};
 use crate::experiment::in_order;
 use crate::record::Results;
 use crate::record::time_series::TimeSeries;
-use crate::report::words;
+use crate::report::format;
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, Progress};
 use crate::trace::{Driver, Run, RunError};
@@ -231,7 +231,7 @@ impl Bar {
         // Very many servers can take longer than that for their first instant alone.
         let left = Duration::try_from_secs_f64(elapsed.as_secs_f64() * (1.0 - done) / done);
         let left = left.map_or(String::new(), |left| format!(", {} left", HumanDuration(left)));
-        let [now_in_words, length] = [now, self.length].map(|at| words::span(at.as_secs_f64()));
+        let [now_in_words, length] = [now, self.length].map(|at| format::span(at.as_secs_f64()));
         self.shown.set_message(format!("{now_in_words} of {length}{left}"));
         self.shown.set_position(now.as_nanos());
     }

@@ -9,7 +9,7 @@ use clap::CommandFactory as _;
 
 use super::Cli;
 use super::exit::{Exit, Failure};
-use crate::report::words;
+use crate::report::format;
 
 /// Columns: what `COLUMNS` says, else the terminal's; `None` where neither is known.
 pub(super) fn width() -> Option<u16> {
@@ -19,7 +19,7 @@ pub(super) fn width() -> Option<u16> {
 
 /// The same text, with the commands that it proposes by the program's own name.
 pub(super) fn in_own_name(text: &str) -> Cow<'_, str> {
-    let program = words::program();
+    let program = format::program_name();
     if program == "faxsim" {
         return Cow::Borrowed(text);
     }

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use clap::ArgMatches;
 use toml::Table;
 
-use crate::report::words::set_says_patent;
+use crate::report::format::set_use_patent_name;
 use crate::scenario::equivalence::{POLICY_KEYS, for_each_policy};
 use crate::study_store::origin::Origin;
 
@@ -26,7 +26,7 @@ pub(super) fn follow_options(options: &ArgMatches) {
     let set = set.map(|(_, name)| name.trim().trim_matches(['"', '\'']));
     let says_patent = says_patent(POLICY_KEYS.into_iter().flat_map(values).chain(set));
     IS_SET_BY_OPTIONS.store(says_patent.is_some(), Ordering::Relaxed);
-    set_says_patent(says_patent.unwrap_or(true));
+    set_use_patent_name(says_patent.unwrap_or(true));
 }
 
 /// Follows the text of a scenario. Of several scenarios, one that writes `seed` decides.
@@ -49,7 +49,7 @@ pub(super) fn follow_study(origin: &Origin, folder: &Path) {
 /// Follows names that were written elsewhere than on this command line.
 fn follow_names<'n>(names: impl Iterator<Item = &'n str>) {
     if says_patent(names) == Some(false) && !IS_SET_BY_OPTIONS.load(Ordering::Relaxed) {
-        set_says_patent(false);
+        set_use_patent_name(false);
     }
 }
 

@@ -2,6 +2,7 @@
 
 use smallvec::SmallVec;
 use std::hash::Hasher;
+use std::io;
 
 use crate::experiment::findings::Findings;
 use crate::experiment::sizing::Search;
@@ -30,7 +31,10 @@ use crate::record::causes::FailureReason;
 use crate::record::causes::TimeByCause;
 use crate::record::sizing::TargetVerdict;
 use crate::record::study::Finding;
+use crate::record::study::StudyPlan;
 use crate::record::time_series::TimeSeries;
+use crate::report::comparison::RunsWriter;
+use crate::report::story::Sentence;
 use crate::scenario::Disturbance;
 use crate::scenario::Scenario;
 use crate::scenario::ScenarioError;
@@ -293,6 +297,27 @@ impl TimeSeries {
     #[deprecated = "renamed to `interval_count`"]
     pub const fn stretches(&self) -> usize {
         self.interval_count()
+    }
+}
+
+#[doc(hidden)]
+impl<W: io::Write> RunsWriter<W> {
+    #[deprecated = "renamed to `for_plan`"]
+    pub fn of(plan: &StudyPlan, out: W) -> csv::Result<Self> {
+        Self::for_plan(plan, out)
+    }
+}
+
+#[doc(hidden)]
+impl<'a> Sentence<'a> {
+    #[deprecated = "renamed to `concerns_all_jobs`"]
+    pub const fn is_of_all_jobs(&self) -> bool {
+        self.concerns_all_jobs()
+    }
+
+    #[deprecated = "renamed to `try_merge`"]
+    pub fn takes_in(&mut self, other: &Sentence<'a>, same_instant: bool) -> bool {
+        self.try_merge(other, same_instant)
     }
 }
 

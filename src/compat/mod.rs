@@ -150,12 +150,140 @@ pub(crate) mod record_verdict {
     pub use crate::record::verdict::belongs_to_file as is_of;
 }
 
+pub(crate) mod report {
+    pub use crate::report::format as words;
+}
+
 pub(crate) mod report_comparison {
+    pub use crate::report::comparison::RunsWriter as Runs;
+    pub use crate::report::comparison::VERDICT_NAMES as ALL_WORDS;
     pub use crate::report::comparison::constant_value as same_everywhere;
+    pub use crate::report::comparison::format_estimate as estimate;
+}
+
+pub(crate) mod report_csv {
+    pub use crate::report::csv::JobRow as Job;
+    pub use crate::report::csv::JobWriter as Jobs;
+    pub use crate::report::csv::MessageRow as Message;
+    pub use crate::report::csv::time_series as over_time;
+}
+
+#[cfg(feature = "figures")]
+pub(crate) mod report_figure {
+    pub use crate::report::figure::deviations as agreements;
+}
+
+#[cfg(feature = "figures")]
+pub(crate) mod report_figure_curves {
+    pub use crate::report::figure::curves::ExactValues as Exact;
+    pub use crate::report::figure::curves::draw_sized as draw_as;
+}
+
+#[cfg(feature = "figures")]
+pub(crate) mod report_figure_intervals {
+    pub use crate::report::figure::intervals::draw_sized as draw_as;
+}
+
+#[cfg(feature = "figures")]
+pub(crate) mod report_figure_over_time {
+    pub use crate::report::figure::over_time::TimeAxis as Times;
+}
+
+pub(crate) mod report_format {
+    pub use crate::report::format::Timestamp as At;
+    pub use crate::report::format::escape_xml as escaped;
+    pub use crate::report::format::percentage as share;
+    pub use crate::report::format::shell_quote as quoted;
+    pub use crate::report::format::time_of_week as clock;
+    pub use crate::report::format::value_with_unit as amount;
+}
+
+pub(crate) mod report_page {
+    pub use crate::report::page::violation as breach;
+}
+
+pub(crate) mod report_page_campaign {
+    pub use crate::report::page::campaign::COVERAGE_FILE as MARKS;
+    pub use crate::report::page::campaign::write_coverage_csv as marks;
+}
+
+pub(crate) mod report_page_checks {
+    pub use crate::report::page::checks::CHECKS_FILE as CHECKS;
+    pub use crate::report::page::checks::EXACT_VALUES_FILE as EXACT;
+    pub use crate::report::page::checks::FailureChart as Chart;
+    pub use crate::report::page::checks::write_exact_values_csv as exact;
+}
+
+pub(crate) mod report_page_mutants {
+    pub use crate::report::page::mutants::MUTANTS_FILE as MUTANTS;
+    pub use crate::report::page::mutants::MutantResult as Looked;
+}
+
+pub(crate) mod report_page_run {
+    pub use crate::report::page::run::DISTRIBUTIONS_FILE as DISTRIBUTIONS;
+    pub use crate::report::page::run::ExpectationResult as Expected;
+    pub use crate::report::page::run::OUTAGES_FILE as OUTAGES;
+    pub use crate::report::page::run::TIME_SERIES_FILE as OVER_TIME;
+}
+
+pub(crate) mod report_page_search {
+    pub use crate::report::page::search::DEPTHS_FILE as DEPTHS;
+    pub use crate::report::page::search::SearchSummary as Search;
+    pub use crate::report::page::search::write_depths_csv as depths;
+}
+
+pub(crate) mod report_page_sequence {
+    pub use crate::report::page::sequence::CHART_FILE as CHART;
+    pub use crate::report::page::sequence::ExpectedChart as Described;
+    pub use crate::report::page::sequence::MESSAGES_FILE as MESSAGES;
+    pub use crate::report::page::sequence::STORY_FILE as STORY;
+    pub use crate::report::page::sequence::SequenceReport as Sequence;
+}
+
+pub(crate) mod report_page_study {
+    pub use crate::report::page::study::StudyProvenance as Source;
+    pub use crate::report::page::study::figures_sized as figures_as;
+}
+
+pub(crate) mod report_page_violation {
+    pub use crate::report::page::violation::ViolationReport as Breach;
+}
+
+pub(crate) mod report_sequence {
+    pub use crate::report::sequence::MarkKind as Sign;
+    pub use crate::report::sequence::TextChart as Chart;
+    pub use crate::report::sequence::arrow_line as line;
+}
+
+pub(crate) mod report_sequence_svg {
+    pub use crate::report::sequence_svg::ArrowEnd as End;
+    pub use crate::report::sequence_svg::BarState as State;
+    pub use crate::report::sequence_svg::SequenceChart as Drawing;
+    pub use crate::report::sequence_svg::StateBar as Bar;
 }
 
 pub(crate) mod report_story {
+    pub use crate::report::story::BlockedCallOutcome as Turned;
+    pub use crate::report::story::CallFailure as CallTrouble;
+    pub use crate::report::story::CancelReason as Void;
+    pub use crate::report::story::ContinueReason as Wanted;
     pub use crate::report::story::HandoverPurpose as Purpose;
+    pub use crate::report::story::JobEnd as End;
+    pub use crate::report::story::JobEvent as JobNews;
+    pub use crate::report::story::MessageKind as What;
+    pub use crate::report::story::NetworkComponent as Thing;
+    pub use crate::report::story::NetworkEvent as NetworkNews;
+    pub use crate::report::story::Reachability as Reach;
+    pub use crate::report::story::StoryMessage as Message;
+}
+
+pub(crate) mod report_tables {
+    pub use crate::report::tables::MUTANT_COLUMNS as MUTANTS;
+}
+
+pub(crate) mod report_xferfaxlog {
+    pub use crate::report::xferfaxlog::CallRecord as Call;
+    pub use crate::report::xferfaxlog::LogWriter as Calls;
 }
 
 pub(crate) mod scenario {

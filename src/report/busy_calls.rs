@@ -1,75 +1,77 @@
-//! The calls that get a busy signal, reported beside a metric of blocked faxes: where callers redial, few faxes are
-//! blocked although many calls are.
+//! Reports how many calls get a busy signal, next to a metric of blocked faxes. When callers
+//! redial, few faxes are blocked even though many calls are.
 
 use std::ops::Add;
 
-use super::words;
+use super::format;
 use crate::record::metrics::MetricValue;
 use crate::scenario::Scenario;
 
-/// A measure of calls.
+/// The names of the call metrics that accompany a metric of blocked faxes.
 #[derive(Clone, Debug)]
-pub(crate) struct Calls {
-    /// The measure beside which it is told.
-    pub(crate) asked: String,
-    /// What share of the calls hears busy.
-    pub(crate) busy: String,
-    /// How many calls there are.
-    pub(crate) made: String,
+pub(crate) struct CallMetricNames {
+    /// The metric of blocked faxes.
+    pub(crate) blocked_metric: String,
+    /// The metric for the fraction of calls that get a busy signal.
+    pub(crate) busy_metric: String,
+    /// The metric for the number of call attempts.
+    pub(crate) attempts_metric: String,
 }
 
-/// Calls of some runs.
+/// Numbers of call attempts and busy signals, summed over `runs` runs.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Heard {
+pub(crate) struct BusyCallCounts {
     busy: f64,
-    made: f64,
+    attempts: f64,
     pub(crate) runs: u32,
 }
 
-impl Heard {
-    /// Of one run: the share that heard busy, and all.
-    pub(crate) fn new([busy, made]: [Option<f64>; 2]) -> Option<Self> {
-        let made = made.filter(|made| *made > 0.0)?;
-        Some(Self { busy: busy? * made, made, runs: 1 })
+impl BusyCallCounts {
+    /// Creates the counts for one run. Returns `None` if a value is missing or no call was made.
+    pub(crate) fn new([busy_fraction, attempts]: [Option<f64>; 2]) -> Option<Self> {
+        let attempts = attempts.filter(|attempts| *attempts > 0.0)?;
+        Some(Self { busy: busy_fraction? * attempts, attempts, runs: 1 })
     }
 
-    pub(crate) fn share(&self) -> f64 {
-        self.busy / self.made
+    pub(crate) fn busy_fraction(&self) -> f64 {
+        self.busy / self.attempts
     }
 
-    /// Such as "29.4 % of calls get a busy signal, 363 of 1234 per run".
-    pub(crate) fn in_words(&self) -> String {
-        let [busy, made] = [self.busy, self.made].map(|it| words::count(it / f64::from(self.runs)));
-        let share = words::share(self.share());
-        format!("{share} of calls get a busy signal, {busy} of {made} per run")
+    /// Returns a phrase such as "29.4 % of calls get a busy signal, 363 of 1234 per run".
+    pub(crate) fn describe(&self) -> String {
+        let [busy, attempts] =
+            [self.busy, self.attempts].map(|it| format::count(it / f64::from(self.runs)));
+        let percentage = format::percentage(self.busy_fraction());
+        format!("{percentage} of calls get a busy signal, {busy} of {attempts} per run")
     }
 }
 
-impl Add for Heard {
+impl Add for BusyCallCounts {
     type Output = Self;
 
     fn add(self, other: Self) -> Self {
-        let [busy, made] = [self.busy + other.busy, self.made + other.made];
-        Self { busy, made, runs: self.runs + other.runs }
+        let [busy, attempts] = [self.busy + other.busy, self.attempts + other.attempts];
+        Self { busy, attempts, runs: self.runs + other.runs }
     }
 }
 
-impl Calls {
-    /// Beside this measure, where its callers dial again.
-    pub(crate) fn beside(asked: &str, scenario: &Scenario) -> Option<Self> {
-        let busy = scenario.busy_signal_metric(asked)?;
-        let made = format!("{}made", busy.strip_suffix("busy")?);
-        Some(Self { asked: asked.to_owned(), busy, made })
+impl CallMetricNames {
+    /// Returns the call metrics for `blocked_metric`, if it counts blocked faxes whose callers
+    /// redial.
+    pub(crate) fn for_blocked_metric(blocked_metric: &str, scenario: &Scenario) -> Option<Self> {
+        let busy_metric = scenario.busy_signal_metric(blocked_metric)?;
+        let attempts_metric = format!("{}made", busy_metric.strip_suffix("busy")?);
+        Some(Self { blocked_metric: blocked_metric.to_owned(), busy_metric, attempts_metric })
     }
 
-    /// What a claim of a scenario is told with, after what was seen.
-    pub(crate) fn after(&self, heard: &Heard) -> String {
-        format!("; {} ({})", heard.in_words(), self.busy)
+    /// Returns the text to append to the observed value of a scenario's claim.
+    pub(crate) fn claim_suffix(&self, counts: &BusyCallCounts) -> String {
+        format!("; {} ({})", counts.describe(), self.busy_metric)
     }
 
-    /// In a run with these values.
-    pub(crate) fn in_run(&self, values: &[MetricValue]) -> Option<Heard> {
+    /// Extracts the call counts from the metric `values` of one run.
+    pub(crate) fn counts_in_run(&self, values: &[MetricValue]) -> Option<BusyCallCounts> {
         let value = |name: &String| values.iter().find(|value| value.name == *name)?.value;
-        Heard::new([&self.busy, &self.made].map(value))
+        BusyCallCounts::new([&self.busy_metric, &self.attempts_metric].map(value))
     }
 }

@@ -1,15 +1,15 @@
-//! What a study found: tables for a person, CSV and JSON for programs. Every interval and every verdict is
-//! taken as it was found.
+//! Renders the findings of a study as tables, CSV and JSON. Intervals and verdicts are reported as
+//! given, never recomputed.
 
 use std::io;
 
 use anstyle::Style;
 
-use super::better::{Found, gloss};
-use super::json::rounded;
+use super::conclusion::{StudySummary, prose_term};
+use super::format::policy_name;
+use super::json::round_portably;
 pub use super::json::verdict_name as words;
-use super::tables::plain;
-use super::words::policy;
+use super::tables::render_table;
 use crate::ordering::StableSort as _;
 pub use crate::record::conclusion::constant_value;
 use crate::record::metrics::{Better, population_suffix};
@@ -21,160 +21,172 @@ use crate::statistics::significance::PairedVerdict;
 #[doc(hidden)]
 pub use crate::compat::report_comparison::*;
 
-/// What tables say of a metric that has the same value under both rules in each of the runs.
-const SAME: &str = "identical in every run";
+/// The table label for a metric that has the same value under both policies in every run.
+const IDENTICAL_LABEL: &str = "identical in every run";
 
-/// The verdicts as people read them, in the order of [`ALL_WORDS`].
-const SHOWN: [&str; 5] = ["better", "worse", "higher", "lower", "not significant"];
+/// The display labels of the verdicts, in the order of [`VERDICT_NAMES`].
+const VERDICT_LABELS: [&str; 5] = ["better", "worse", "higher", "lower", "not significant"];
 
-/// As [`words`], for people.
-pub(super) fn shown_verdict(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
+/// Returns the display label for the verdict that [`format`] names in CSV and JSON.
+pub(super) fn verdict_label(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
     let stored = words(verdict, better);
-    ALL_WORDS.iter().position(|it| *it == stored).map_or(stored, |at| SHOWN[at])
+    VERDICT_NAMES.iter().position(|it| *it == stored).map_or(stored, |index| VERDICT_LABELS[index])
 }
 
-/// As [`words`], in tables.
-fn words_in_tables(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
-    if verdict == PairedVerdict::Same { SAME } else { shown_verdict(verdict, better) }
+/// Like [`verdict_label`], but distinguishes identical results from insignificant differences.
+fn table_verdict_label(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
+    if verdict == PairedVerdict::Same { IDENTICAL_LABEL } else { verdict_label(verdict, better) }
 }
 
-/// All that can be said of a difference.
-pub const ALL_WORDS: [&str; 5] = ["better", "worse", "more", "less", "not told apart"];
+/// The names of all verdicts on a difference, as written in CSV and JSON.
+pub const VERDICT_NAMES: [&str; 5] = ["better", "worse", "more", "less", "not told apart"];
 
-/// What was found in a sentence or two, before the tables.
-pub(crate) fn headline(plan: &StudyPlan, found: &[Finding]) -> String {
-    let (bold, [result, more]) = (Style::new().bold(), Found::new(plan, found).sentences());
-    format!("{bold}{result}{bold:#}\n{more}\n\n")
+/// Renders the study's conclusion, which precedes the tables.
+pub(crate) fn headline(plan: &StudyPlan, findings: &[Finding]) -> String {
+    let (bold, [result, details]) =
+        (Style::new().bold(), StudySummary::new(plan, findings).sentences());
+    format!("{bold}{result}{bold:#}\n{details}\n\n")
 }
 
-/// The tables: one for each metric, then who is better how often.
-pub fn tables(plan: &StudyPlan, found: &[Finding]) -> String {
+/// Renders one table per metric, then a count of how often each policy is better or worse than the
+/// baseline.
+pub fn tables(plan: &StudyPlan, findings: &[Finding]) -> String {
     let mut text = String::new();
-    for (metric, measured) in plan.metrics.iter().enumerate() {
-        let of_metric = found.iter().filter(|finding| finding.at[2] == metric);
-        text += &table(plan, measured, of_metric);
+    for (metric, study_metric) in plan.metrics.iter().enumerate() {
+        let metric_findings = findings.iter().filter(|finding| finding.at[2] == metric);
+        text += &metric_table(plan, study_metric, metric_findings);
         text.push('\n');
     }
     if plan.rules.len() > 1 {
-        text += &score(plan, found);
+        text += &verdict_counts_table(plan, findings);
         text += &legend();
     }
-    text + &batches_that_hang_together(plan, found)
+    text + &correlated_batches_warning(plan, findings)
 }
 
-/// Of which means the intervals are too narrow, because the batches that they come from are too short.
-fn batches_that_hang_together(plan: &StudyPlan, found: &[Finding]) -> String {
-    let told = found.iter().filter_map(|finding| Some((finding, finding.correlation?)));
-    let mut told: Vec<_> = told.filter(|(_, correlation)| correlation.is_told).collect();
-    told.stable_sort_by(|(_, one), (_, other)| other.value.total_cmp(&one.value));
-    let Some((Finding { at: [variation, rules, metric], .. }, correlation)) = told.first() else {
+/// Returns a warning if consecutive batches are correlated, which makes the confidence intervals
+/// too narrow. Otherwise returns an empty string.
+fn correlated_batches_warning(plan: &StudyPlan, findings: &[Finding]) -> String {
+    let correlated = findings.iter().filter_map(|finding| Some((finding, finding.correlation?)));
+    let mut correlated: Vec<_> =
+        correlated.filter(|(_, correlation)| correlation.is_told).collect();
+    correlated.stable_sort_by(|(_, a), (_, b)| b.value.total_cmp(&a.value));
+    let Some((Finding { at: [variation, policy, metric], .. }, correlation)) = correlated.first()
+    else {
         return String::new();
     };
-    let (variation, rules) = (&plan.variations[*variation].name, policy(&plan.rules[*rules]));
+    let (variation, policy) =
+        (&plan.variations[*variation].name, policy_name(&plan.rules[*policy]));
     let (metric, value) = (&plan.metrics[*metric].name, correlation.value);
-    let others = match told.len() {
+    let others = match correlated.len() {
         1 => String::new(),
         2 => " One other result is also affected.".to_owned(),
         count => format!(" {} other results are also affected.", count - 1),
     };
     format!(
-        "\nConsecutive batches are correlated: {metric} under {rules} ({variation}) has a correlation of \
+        "\nConsecutive batches are correlated: {metric} under {policy} ({variation}) has a correlation of \
          {value:.2}.{others}\nThe confidence intervals are therefore too narrow; use longer runs or fewer \
          batches.\n"
     )
 }
 
-fn table<'f>(
+fn metric_table<'f>(
     plan: &StudyPlan,
-    measured: &StudyMetric,
-    found: impl Iterator<Item = &'f Finding>,
+    study_metric: &StudyMetric,
+    findings: impl Iterator<Item = &'f Finding>,
 ) -> String {
     let bold = Style::new().bold();
-    let unit = match measured.unit {
+    let unit = match study_metric.unit {
         "1" => String::new(),
-        unit => format!(" in {unit}{}", population_suffix(&measured.name)),
+        unit => format!(" in {unit}{}", population_suffix(&study_metric.name)),
     };
-    let wanted = match measured.better {
+    let preference = match study_metric.better {
         Some(Better::Less) => ": lower is better",
         Some(Better::More) => ": higher is better",
         None => "",
     };
-    let found: Vec<_> = found.collect();
-    if let Some(value) = constant_value(&found) {
-        let [value, _] = estimate(value, None, "");
-        return format!("{bold}{}{bold:#}{unit}: {value} in every run\n", measured.name);
+    let findings: Vec<_> = findings.collect();
+    if let Some(value) = constant_value(&findings) {
+        let [value, _] = format_estimate(value, None, "");
+        return format!("{bold}{}{bold:#}{unit}: {value} in every run\n", study_metric.name);
     }
-    let gloss = gloss(&measured.name).map_or_else(String::new, |it| format!(" ({it})"));
-    let mut text = format!("{bold}{}{bold:#}{unit}{wanted}{gloss}\n", measured.name);
-    let rows: Vec<_> = found
+    let term = prose_term(&study_metric.name).map_or_else(String::new, |it| format!(" ({it})"));
+    let mut text = format!("{bold}{}{bold:#}{unit}{preference}{term}\n", study_metric.name);
+    let rows: Vec<_> = findings
         .into_iter()
         .map(|Finding { at, mean, difference, .. }| {
-            let [variation, rules, _] = *at;
+            let [variation, policy, _] = *at;
             let mean = mean.as_ref().map_or_else(
                 || ["-".to_owned(), String::new()],
-                |mean| estimate(mean.value, mean.interval.as_ref(), ""),
+                |mean| format_estimate(mean.value, mean.interval.as_ref(), ""),
             );
-            let other = difference.as_ref().map_or_else(Default::default, |difference| {
-                estimate(difference.value, difference.interval.as_ref(), "+")
-            });
-            let said = difference.as_ref().map(|it| words_in_tables(it.verdict, measured.better));
-            let is_first = rules == 0;
+            let difference_cells =
+                difference.as_ref().map_or_else(Default::default, |difference| {
+                    format_estimate(difference.value, difference.interval.as_ref(), "+")
+                });
+            let verdict =
+                difference.as_ref().map(|it| table_verdict_label(it.verdict, study_metric.better));
+            let is_first = policy == 0;
             let variation = if is_first { plan.variations[variation].name.as_str() } else { "" };
-            let [mean, reach] = mean;
-            let [value, other_reach] = other;
+            let [mean, margin] = mean;
+            let [value, difference_margin] = difference_cells;
             vec![
                 variation.to_owned(),
-                policy(&plan.rules[rules]).into_owned(),
+                policy_name(&plan.rules[policy]).into_owned(),
                 mean,
-                reach,
+                margin,
                 value,
-                other_reach,
-                said.unwrap_or_default().to_owned(),
+                difference_margin,
+                verdict.unwrap_or_default().to_owned(),
             ]
         })
         .collect();
-    let base = format!("vs {}", policy(plan.baseline()));
-    let single = plan.rules.len() == 1;
-    let columns = if single { 4 } else { 7 };
+    let base = format!("vs {}", policy_name(plan.baseline()));
+    let is_single_policy = plan.rules.len() == 1;
+    let columns = if is_single_policy { 4 } else { 7 };
     let headings = ["variation", "policy", "mean", "", "difference", "", base.as_str()];
     let rows = rows.into_iter().map(|mut row| {
         row.truncate(columns);
         row
     });
-    text +=
-        &plain(headings[..columns].iter().copied(), |column| [2, 4].contains(&column), rows, None);
+    text += &render_table(
+        headings[..columns].iter().copied(),
+        |column| [2, 4].contains(&column),
+        rows,
+        None,
+    );
     text
 }
 
-/// How often each of the rules is what against the baseline.
-fn score(plan: &StudyPlan, found: &[Finding]) -> String {
+/// Renders how often each policy gets each verdict against the baseline.
+fn verdict_counts_table(plan: &StudyPlan, findings: &[Finding]) -> String {
     let bold = Style::new().bold();
     let text = format!(
         "{bold}Compared with {}{bold:#}, over all variations and metrics ({} {})\n",
-        policy(plan.baseline()),
+        policy_name(plan.baseline()),
         plan.comparisons(),
         if plan.comparisons() == 1 { "comparison" } else { "comparisons" },
     );
-    let rules = plan.rules.iter().enumerate().filter(|(place, _)| *place != plan.baseline);
-    let count = |place: usize, what: &str| {
-        let of_rules = found.iter().filter(|finding| finding.at[1] == place);
-        let said = of_rules.filter_map(|finding| {
+    let policies = plan.rules.iter().enumerate().filter(|(index, _)| *index != plan.baseline);
+    let count = |index: usize, label: &str| {
+        let policy_findings = findings.iter().filter(|finding| finding.at[1] == index);
+        let verdict_text = policy_findings.filter_map(|finding| {
             let verdict = finding.difference.as_ref()?.verdict;
-            Some(words_in_tables(verdict, plan.metrics[finding.at[2]].better))
+            Some(table_verdict_label(verdict, plan.metrics[finding.at[2]].better))
         });
-        said.filter(|said| *said == what).count()
+        verdict_text.filter(|verdict_text| *verdict_text == label).count()
     };
-    let has_same = (0..plan.rules.len()).any(|place| count(place, SAME) > 0);
-    let columns = || SHOWN.into_iter().chain(has_same.then_some(SAME));
-    let rows = rules.map(|(place, name)| {
-        let counts = columns().map(|what| count(place, what).to_string());
-        std::iter::once(policy(name).into_owned()).chain(counts).collect()
+    let has_identical = (0..plan.rules.len()).any(|index| count(index, IDENTICAL_LABEL) > 0);
+    let columns = || VERDICT_LABELS.into_iter().chain(has_identical.then_some(IDENTICAL_LABEL));
+    let rows = policies.map(|(index, name)| {
+        let counts = columns().map(|label| count(index, label).to_string());
+        std::iter::once(policy_name(name).into_owned()).chain(counts).collect()
     });
     let headings = std::iter::once("policy").chain(columns());
-    text + &plain(headings, |column| column > 0, rows, None)
+    text + &render_table(headings, |column| column > 0, rows, None)
 }
 
-/// How to read intervals and differences.
+/// Explains how to read the intervals and differences.
 fn legend() -> String {
     let percent = DEFAULT_CONFIDENCE * 100.0;
     format!(
@@ -183,37 +195,38 @@ fn legend() -> String {
     )
 }
 
-/// A value and its ±, with as many digits as the interval leaves two of.
-pub fn estimate(value: f64, interval: Option<&Interval>, sign: &str) -> [String; 2] {
-    let half = interval.map(|interval| (interval.high - interval.low) / 2.0);
-    let digits = |of: f64| {
-        // As in 4.2e-3, which has its second digit at the fourth decimal.
-        let exponent = format!("{of:.1e}").split('e').nth(1).and_then(|text| text.parse().ok());
+/// Formats `value` and the ± half-width of its interval, with enough decimals for two significant
+/// digits of the half-width. If `sign` is not empty, a positive value gets a plus sign.
+pub fn format_estimate(value: f64, interval: Option<&Interval>, sign: &str) -> [String; 2] {
+    let half_width = interval.map(|interval| (interval.high - interval.low) / 2.0);
+    let decimals_for = |number: f64| {
+        // For example, the second significant digit of 4.2e-3 is the fourth decimal.
+        let exponent = format!("{number:.1e}").split('e').nth(1).and_then(|text| text.parse().ok());
         (1 - exponent.unwrap_or(0_i32)).clamp(0, 9) as usize
     };
-    let decimals = match half {
-        Some(half) if half > 0.0 => digits(half),
+    let decimals = match half_width {
+        Some(half_width) if half_width > 0.0 => decimals_for(half_width),
         _ if value.fract() == 0.0 => 0,
-        _ => digits(value.abs()) + 1,
+        _ => decimals_for(value.abs()) + 1,
     };
-    let shown = if sign.is_empty() {
+    let text = if sign.is_empty() {
         format!("{value:.decimals$}")
     } else {
         format!("{value:+.decimals$}")
     };
-    // No "-0.0".
-    let is_zero = shown.chars().all(|c| "+-0.".contains(c));
-    let shown = if is_zero { shown.trim_start_matches(['+', '-']).to_owned() } else { shown };
-    [shown, half.map_or_else(String::new, |half| format!("± {half:.decimals$}"))]
+    // Avoid printing "-0.0".
+    let is_zero = text.chars().all(|c| "+-0.".contains(c));
+    let text = if is_zero { text.trim_start_matches(['+', '-']).to_owned() } else { text };
+    [text, half_width.map_or_else(String::new, |half_width| format!("± {half_width:.decimals$}"))]
 }
 
-/// The values of a variation for the columns of what is varied, which stand behind all others.
-fn varied(plan: &StudyPlan, variation: usize, columns: usize) -> impl Iterator<Item = &str> {
+/// Returns a variation's values of the varied parameters, which fill the last `columns` columns.
+fn varied_values(plan: &StudyPlan, variation: usize, columns: usize) -> impl Iterator<Item = &str> {
     plan.variations[variation].varied().map(|(_, value)| value).take(columns)
 }
 
-/// What was found, a row for each metric of each variation under each of the rules.
-pub fn csv(plan: &StudyPlan, found: &[Finding], out: impl io::Write) -> csv::Result<()> {
+/// Writes the findings as CSV, one row per variation, policy and metric.
+pub fn csv(plan: &StudyPlan, findings: &[Finding], out: impl io::Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     let paths = plan.varied();
     let columns = [
@@ -234,16 +247,16 @@ pub fn csv(plan: &StudyPlan, found: &[Finding], out: impl io::Write) -> csv::Res
         "exact",
     ];
     out.write_record(columns.iter().chain(&paths))?;
-    for &Finding { at: [variation, rules, metric], mean, difference, correlation } in found {
+    for &Finding { at: [variation, policy, metric], mean, difference, correlation } in findings {
         let StudyMetric { name, unit, better, exact } = &plan.metrics[metric];
-        let ends = |interval: Option<Interval>| {
+        let bounds = |interval: Option<Interval>| {
             [interval.map(|it| it.low), interval.map(|it| it.high)].map(cell)
         };
-        let [low, high] = ends(mean.and_then(|mean| mean.interval));
-        let [other_low, other_high] = ends(difference.and_then(|it| it.interval));
+        let [low, high] = bounds(mean.and_then(|mean| mean.interval));
+        let [difference_low, difference_high] = bounds(difference.and_then(|it| it.interval));
         let cells = [
             plan.variations[variation].name.as_str(),
-            &plan.rules[rules],
+            &plan.rules[policy],
             name,
             unit,
             &mean.map_or(0, |mean| mean.count).to_string(),
@@ -252,41 +265,41 @@ pub fn csv(plan: &StudyPlan, found: &[Finding], out: impl io::Write) -> csv::Res
             &high,
             plan.baseline(),
             &cell(difference.map(|it| it.value)),
-            &other_low,
-            &other_high,
+            &difference_low,
+            &difference_high,
             difference.map_or("", |it| words(it.verdict, *better)),
             &cell(correlation.map(|it| it.value)),
             &cell(exact.as_ref().and_then(|exact| exact.values[variation])),
         ];
-        out.write_record(cells.into_iter().chain(varied(plan, variation, paths.len())))?;
+        out.write_record(cells.into_iter().chain(varied_values(plan, variation, paths.len())))?;
     }
     Ok(out.flush()?)
 }
 
-/// What was found as JSON: the same as the CSV, row by row.
-pub fn json(plan: &StudyPlan, found: &[Finding]) -> String {
-    super::json::study::table(REVISION, plan, found)
+/// Renders the findings as JSON, with the same rows as the CSV.
+pub fn json(plan: &StudyPlan, findings: &[Finding]) -> String {
+    super::json::study::render(REVISION, plan, findings)
 }
 
 fn cell(value: Option<f64>) -> String {
-    value.map_or_else(String::new, |value| rounded(value).to_string())
+    value.map_or_else(String::new, |value| round_portably(value).to_string())
 }
 
-/// Every value of every run, in long form.
-pub struct Runs<W: io::Write> {
+/// Writes every metric of every run as CSV, in long format.
+pub struct RunsWriter<W: io::Write> {
     out: csv::Writer<W>,
-    /// How many columns there are for what is varied.
-    varied: usize,
+    /// The number of columns for varied parameters.
+    varied_columns: usize,
 }
 
-impl<W: io::Write> Runs<W> {
-    /// No rows yet, and no columns for what is varied.
+impl<W: io::Write> RunsWriter<W> {
+    /// Writes the header, without columns for varied parameters.
     pub fn new(out: W) -> csv::Result<Self> {
         Self::with_columns(&[], out)
     }
 
-    /// No rows yet of a study.
-    pub fn of(plan: &StudyPlan, out: W) -> csv::Result<Self> {
+    /// Writes the header, with a column for each parameter that `plan` varies.
+    pub fn for_plan(plan: &StudyPlan, out: W) -> csv::Result<Self> {
         Self::with_columns(&plan.varied(), out)
     }
 
@@ -294,10 +307,11 @@ impl<W: io::Write> Runs<W> {
         let mut out = csv::Writer::from_writer(out);
         let columns = ["variation", "rules", "replication", "metric", "value"];
         out.write_record(columns.iter().chain(varied))?;
-        Ok(Self { out, varied: varied.len() })
+        Ok(Self { out, varied_columns: varied.len() })
     }
 
-    /// The rows of one replication of a variation; each of its batches counts as one.
+    /// Writes the rows for one replication of a variation. Each batch is numbered as a separate
+    /// replication.
     pub fn write(
         &mut self,
         plan: &StudyPlan,
@@ -308,13 +322,13 @@ impl<W: io::Write> Runs<W> {
         let first = u64::from(replication - 1) * u64::from(plan.batches) + 1;
         for (number, batch) in (first..).zip(outcome.chunks(plan.rules.len())) {
             let number = number.to_string();
-            for (rules, values) in plan.rules.iter().zip(batch) {
+            for (policy, values) in plan.rules.iter().zip(batch) {
                 for (metric, value) in plan.metrics.iter().zip(values) {
-                    // Exact: the shortest text that reads back as the same number.
+                    // Do not round: this is the shortest text that parses back to the same number.
                     let value = value.map_or_else(String::new, |value| value.to_string());
                     let name = &plan.variations[variation].name;
-                    let cells = [name.as_str(), rules, &number, &metric.name, &value];
-                    let varied = varied(plan, variation, self.varied);
+                    let cells = [name.as_str(), policy, &number, &metric.name, &value];
+                    let varied = varied_values(plan, variation, self.varied_columns);
                     self.out.write_record(cells.into_iter().chain(varied))?;
                 }
             }
@@ -322,7 +336,7 @@ impl<W: io::Write> Runs<W> {
         Ok(())
     }
 
-    /// There will be no more.
+    /// Flushes the output.
     pub fn finish(mut self) -> csv::Result<()> {
         Ok(self.out.flush()?)
     }
@@ -332,23 +346,23 @@ impl<W: io::Write> Runs<W> {
 mod tests {
     use super::*;
 
-    fn shown(value: f64, half: f64) -> String {
-        let interval = Interval { low: value - half, high: value + half };
-        estimate(value, Some(&interval), "").join(" ")
+    fn format_with_margin(value: f64, half_width: f64) -> String {
+        let interval = Interval { low: value - half_width, high: value + half_width };
+        format_estimate(value, Some(&interval), "").join(" ")
     }
 
     #[test]
-    fn estimates_have_the_digits_that_are_known() {
-        assert_eq!(shown(120.126, 4.02), "120.1 ± 4.0");
-        assert_eq!(shown(0.012_341, 0.000_42), "0.01234 ± 0.00042");
-        assert_eq!(shown(98_765.4, 321.0), "98765 ± 321");
-        assert_eq!(shown(-0.001, 0.5), "0.00 ± 0.50");
-        assert_eq!(shown(3.0, 0.0), "3 ± 0");
-        assert_eq!(estimate(2.0, None, "+"), ["+2".to_owned(), String::new()]);
+    fn estimate_precision_follows_the_interval() {
+        assert_eq!(format_with_margin(120.126, 4.02), "120.1 ± 4.0");
+        assert_eq!(format_with_margin(0.012_341, 0.000_42), "0.01234 ± 0.00042");
+        assert_eq!(format_with_margin(98_765.4, 321.0), "98765 ± 321");
+        assert_eq!(format_with_margin(-0.001, 0.5), "0.00 ± 0.50");
+        assert_eq!(format_with_margin(3.0, 0.0), "3 ± 0");
+        assert_eq!(format_estimate(2.0, None, "+"), ["+2".to_owned(), String::new()]);
     }
 
     #[test]
-    fn what_users_want_is_better() {
+    fn verdict_name_follows_the_preferred_direction() {
         assert_eq!(words(PairedVerdict::Less, Some(Better::Less)), "better");
         assert_eq!(words(PairedVerdict::Less, Some(Better::More)), "worse");
         assert_eq!(words(PairedVerdict::More, None), "more");

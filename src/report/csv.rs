@@ -1,5 +1,5 @@
-//! A run as CSV files. Values are exact and without units in the cells: `faxsim metrics` says the
-//! unit of every name. A cell is empty where there was nothing to take a value from.
+//! Writes the results of a run as CSV files. Values are exact and cells carry no units;
+//! `faxsim metrics` lists the unit of each metric. A cell is empty if there were no samples.
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -12,13 +12,16 @@ use crate::record::Record;
 use crate::record::metrics::{self, MetricValue};
 use crate::record::time_series::{DeliveryTimeCdf, OutagePeriod, TimeSeries};
 
-/// Every metric of a record: name, value, unit.
+#[doc(hidden)]
+pub use crate::compat::report_csv::*;
+
+/// Writes the name, value and unit of every metric in `record`.
 pub fn metrics(record: &Record, out: impl Write) -> Result<()> {
-    values(record.values(), out)
+    write_values(record.values(), out)
 }
 
-/// These metrics: name, value, unit.
-pub(crate) fn values(values: Vec<MetricValue>, out: impl Write) -> Result<()> {
+/// Writes the name, value and unit of each of `values`.
+pub(crate) fn write_values(values: Vec<MetricValue>, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["name", "value", "unit"])?;
     for metric in values {
@@ -27,13 +30,13 @@ pub(crate) fn values(values: Vec<MetricValue>, out: impl Write) -> Result<()> {
     Ok(out.flush()?)
 }
 
-/// The servers, one in a row, with their metrics by name.
+/// Writes one row per server, with one column per server metric.
 pub fn servers(record: &Record, out: impl Write) -> Result<()> {
-    servers_with(record, record.values(), out)
+    servers_with_values(record, record.values(), out)
 }
 
-/// The same, with these values of the metrics.
-pub(crate) fn servers_with(
+/// Like [`servers`], but takes the metrics from `values`.
+pub(crate) fn servers_with_values(
     record: &Record,
     values: Vec<MetricValue>,
     out: impl Write,
@@ -45,14 +48,15 @@ pub(crate) fn servers_with(
     let mut out = Writer::from_writer(out);
     out.write_record(["server", "lines", "storage"].iter().chain(&names))?;
     for server in &record.servers {
-        let own = [server.name.clone(), server.lines.to_string(), server.storage.get().to_string()];
+        let fixed_cells =
+            [server.name.clone(), server.lines.to_string(), server.storage.get().to_string()];
         let metrics = names.iter().map(|name| cell(values[&format!("{}.{name}", server.name)]));
-        out.write_record(own.into_iter().chain(metrics))?;
+        out.write_record(fixed_cells.into_iter().chain(metrics))?;
     }
     Ok(out.flush()?)
 }
 
-/// Who took over from whom, why, by which way, how often.
+/// Writes the takeover counts by requester, helper, cause and medium.
 pub fn takeovers(record: &Record, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["asker", "helper", "cause", "way", "count"])?;
@@ -63,150 +67,151 @@ pub fn takeovers(record: &Record, out: impl Write) -> Result<()> {
     Ok(out.flush()?)
 }
 
-/// A message of a run.
+/// A row of the message log.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Message<'a> {
-    /// When it leaves, in seconds from the beginning.
+pub struct MessageRow<'a> {
+    /// The send time, in seconds since the start of the run.
     pub at_s: f64,
-    /// The number of the job that it is about, where it is about one.
+    /// The number of the job that the message concerns, if any.
     pub job: Option<u32>,
     /// The sender.
     pub from: &'a str,
     /// The receiver.
     pub to: &'a str,
-    /// Its letter.
+    /// The letter that identifies the message type.
     pub letter: char,
-    /// What it says.
+    /// A description of the message.
     pub message: String,
-    /// `lan` or `pstn`.
+    /// The medium: `lan` or `pstn`.
+    #[doc(alias = "medium")]
     pub way: &'a str,
 }
 
-/// The messages of a run, in the order in which they leave.
-pub fn messages(messages: &[Message<'_>], out: impl Write) -> Result<()> {
+/// Writes one row per message, in the order given.
+pub fn messages(messages: &[MessageRow<'_>], out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     messages.iter().try_for_each(|message| out.serialize(message))?;
     Ok(out.flush()?)
 }
 
-/// How a run went over time: a row for each stretch of each part's level.
-pub fn over_time(course: &TimeSeries, out: impl Write) -> Result<()> {
+/// Writes the time series of a run, one row per series and time interval.
+pub fn time_series(series: &TimeSeries, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["name", "from_s", "until_s", "value"])?;
     let mut write = |name: &str, values: &[f64]| -> Result<()> {
-        for (number, value) in values.iter().enumerate() {
-            let from = course.from + course.stretch * number as f64;
-            let ends = [from, from + course.stretch].map(|at| at.to_string());
-            out.write_record([name, &ends[0], &ends[1], &value.to_string()])?;
+        for (index, value) in values.iter().enumerate() {
+            let from = series.from + series.stretch * index as f64;
+            let bounds = [from, from + series.stretch].map(|at| at.to_string());
+            out.write_record([name, &bounds[0], &bounds[1], &value.to_string()])?;
         }
         Ok(())
     };
-    write("in_system", &course.in_system)?;
-    for server in &course.servers {
+    write("in_system", &series.in_system)?;
+    for server in &series.servers {
         let counts = |counts: &[u32]| counts.iter().map(|&count| f64::from(count)).collect();
         let (handed_over, helped): (Vec<_>, Vec<_>) =
             (counts(&server.handed_over), counts(&server.helped));
-        let levels: [(&str, &[f64]); 5] = [
+        let metrics: [(&str, &[f64]); 5] = [
             ("lines_busy", &server.lines_busy),
             ("storage", &server.stored),
             ("waiting", &server.waiting),
             ("handed_over", &handed_over),
             ("helped", &helped),
         ];
-        for (level, values) in levels {
-            write(&format!("{}.{level}", server.name), values)?;
+        for (metric, values) in metrics {
+            write(&format!("{}.{metric}", server.name), values)?;
         }
     }
-    for lan in &course.lans {
+    for lan in &series.lans {
         write(&format!("{}.utilisation", lan.name), &lan.utilisation)?;
     }
-    for trunk in &course.trunks {
+    for trunk in &series.trunks {
         let turned_away: Vec<_> = trunk.turned_away.iter().map(|&count| count.into()).collect();
-        let levels: [(&str, &[f64]); 3] = [
+        let metrics: [(&str, &[f64]); 3] = [
             ("channels_busy", &trunk.channels_busy),
             ("full", &trunk.full),
             ("turned_away", &turned_away),
         ];
-        for (level, values) in levels {
-            write(&format!("{}.{level}", trunk.name), values)?;
+        for (metric, values) in metrics {
+            write(&format!("{}.{metric}", trunk.name), values)?;
         }
     }
     Ok(out.flush()?)
 }
 
-/// What was broken when, in order of time.
-pub fn outages(course: &TimeSeries, out: impl Write) -> Result<()> {
+/// Writes the outages in chronological order.
+pub fn outages(series: &TimeSeries, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["of", "what", "from_s", "until_s"])?;
-    for OutagePeriod { of, what, from, until } in &course.outages {
-        out.write_record([of, *what, &from.to_string(), &cell(*until)])?;
+    for OutagePeriod { of: component, what: kind, from, until } in &series.outages {
+        out.write_record([component, *kind, &from.to_string(), &cell(*until)])?;
     }
     Ok(out.flush()?)
 }
 
-/// Distributions of delivery times: the share of deliveries that took no longer.
-pub fn delivery_times(course: &TimeSeries, out: impl Write) -> Result<()> {
+/// Writes the cumulative distributions of delivery time, by direction.
+pub fn delivery_times(series: &TimeSeries, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["direction", "seconds", "share"])?;
-    for DeliveryTimeCdf { direction, points } in &course.delivery_times {
-        for (seconds, share) in points {
-            out.write_record([*direction, &seconds.to_string(), &share.to_string()])?;
+    for DeliveryTimeCdf { direction, points } in &series.delivery_times {
+        for (seconds, fraction) in points {
+            out.write_record([*direction, &seconds.to_string(), &fraction.to_string()])?;
         }
     }
     Ok(out.flush()?)
 }
 
-/// A job that has settled, or is in flight at the end of the run.
+/// A row of the job log: a job that has settled or is still in flight at the end of the run.
 #[derive(Clone, Copy, Debug, Serialize)]
-pub struct Job<'a> {
-    /// Its number.
+pub struct JobRow<'a> {
+    /// The job number.
     pub job: u32,
     /// `outgoing`, `incoming` or `internal`.
     pub direction: &'a str,
-    /// Its terminal.
+    /// The name of the job's terminal.
     pub terminal: &'a str,
-    /// The server that deals with its client.
+    /// The job's home server, which deals with its client.
     pub server: &'a str,
-    /// Its document's pages.
+    /// The number of pages in the document.
     pub pages: u32,
-    /// When it arrived, in seconds since the start.
+    /// The arrival time, in seconds since the start of the run.
     pub arrived_s: f64,
-    /// When it settled; `None` when it is in flight.
+    /// The time at which the job settled, or `None` if it is in flight.
     pub ended_s: Option<f64>,
-    /// How it ended, or `in_flight`.
+    /// The job's outcome, or `in_flight`.
     pub outcome: &'a str,
-    /// Dials of its call.
+    /// The number of dial attempts.
     pub dials: u32,
 }
 
-/// What the findings of a run count of a job.
+/// Additional columns of the job log that explain a job's delay or failure.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct JobCauses<'a> {
-    /// When it was first allowed to be sent.
+    /// The earliest time at which the job was allowed to be sent.
     pub(crate) due_s: f64,
-    /// When a server first had all of it.
+    /// The time at which a server first had the whole document.
     pub(crate) stored_s: Option<f64>,
-    /// Why it was lost, failed or late.
+    /// The reason why the job was lost, failed or late.
     pub(crate) reason: Option<&'a str>,
-    /// The failed part behind that.
+    /// The failed part responsible for `reason`.
     pub(crate) failed_part: Option<String>,
-    /// The time that outages cost it.
+    /// The delay caused by outages.
     pub(crate) outage_delay_s: f64,
-    /// The part that caused most of that time.
+    /// The part whose outage caused most of that delay.
     pub(crate) delayed_by: Option<String>,
 }
 
-/// Rows of jobs, written as they come.
+/// Writes the job log row by row.
 #[derive(Debug)]
-pub struct Jobs<W: Write>(Writer<W>);
+pub struct JobWriter<W: Write>(Writer<W>);
 
-impl<W: Write> Jobs<W> {
-    /// No rows yet.
+impl<W: Write> JobWriter<W> {
+    /// Writes the header.
     pub fn new(out: W) -> Result<Self> {
         Self::with_columns(out, &[])
     }
 
-    /// The same, with the columns of [`JobCauses`] after the others.
+    /// Writes the header, with the columns of [`JobCauses`] appended.
     pub(crate) fn with_causes(out: W) -> Result<Self> {
         Self::with_columns(
             out,
@@ -214,7 +219,7 @@ impl<W: Write> Jobs<W> {
         )
     }
 
-    fn with_columns(out: W, more: &[&str]) -> Result<Self> {
+    fn with_columns(out: W, extra_columns: &[&str]) -> Result<Self> {
         let mut out = csv::WriterBuilder::new().has_headers(false).from_writer(out);
         let columns = [
             "job",
@@ -227,21 +232,25 @@ impl<W: Write> Jobs<W> {
             "outcome",
             "dials",
         ];
-        out.write_record(columns.iter().chain(more))?;
+        out.write_record(columns.iter().chain(extra_columns))?;
         Ok(Self(out))
     }
 
-    /// One row more.
-    pub fn write(&mut self, job: &Job<'_>) -> Result<()> {
+    /// Writes one row.
+    pub fn write(&mut self, job: &JobRow<'_>) -> Result<()> {
         self.0.serialize(job)
     }
 
-    /// One row more of a file that was begun [with causes](Self::with_causes).
-    pub(crate) fn write_with(&mut self, job: &Job<'_>, causes: &JobCauses<'_>) -> Result<()> {
+    /// Writes one row to a log that was created by [`Self::with_causes`].
+    pub(crate) fn write_with_causes(
+        &mut self,
+        job: &JobRow<'_>,
+        causes: &JobCauses<'_>,
+    ) -> Result<()> {
         self.0.serialize((job, causes))
     }
 
-    /// There will be no more.
+    /// Flushes the output.
     pub fn finish(mut self) -> Result<()> {
         Ok(self.0.flush()?)
     }
@@ -254,17 +263,17 @@ fn cell(value: Option<f64>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::report::sample;
+    use crate::report::sample_record;
 
-    fn text(write: impl FnOnce(&Record, &mut Vec<u8>) -> Result<()>) -> String {
+    fn render_sample(write: impl FnOnce(&Record, &mut Vec<u8>) -> Result<()>) -> String {
         let mut out = Vec::new();
-        write(&sample(), &mut out).unwrap();
+        write(&sample_record(), &mut out).unwrap();
         String::from_utf8(out).unwrap()
     }
 
     #[test]
     fn metrics_are_exact_and_empty_without_samples() {
-        let text = text(|record, out| metrics(record, out));
+        let text = render_sample(|record, out| metrics(record, out));
         assert!(text.starts_with("name,value,unit\noffered,3,1\n"), "{text}");
         assert!(text.contains("\ndelivery_time.p95,60,s\nd"), "{text}");
         assert!(text.contains("\nresult_time.mean,,s\n"), "{text}");
@@ -274,7 +283,7 @@ mod tests {
 
     #[test]
     fn servers_have_a_row_each_with_every_metric() {
-        let text = text(|record, out| servers(record, out));
+        let text = render_sample(|record, out| servers(record, out));
         let rows: Vec<_> = text.lines().collect();
         assert_eq!(
             rows,
@@ -292,8 +301,8 @@ mod tests {
     }
 
     #[test]
-    fn takeovers_have_a_row_a_kind() {
-        let text = text(|record, out| takeovers(record, out));
+    fn takeovers_have_one_row_per_kind() {
+        let text = render_sample(|record, out| takeovers(record, out));
         assert_eq!(text, "asker,helper,cause,way,count\n\"a, b\",c,line,pstn,1\n");
     }
 
@@ -301,8 +310,8 @@ mod tests {
     fn messages_have_a_row_each() {
         let message = "image data".to_owned();
         let (from, to, letter, way) = ("pc52", "a, b", 'a', "lan");
-        let message = Message { at_s: 1.5, job: None, from, to, letter, message, way };
-        let text = text(|_, out| messages(&[message], out));
+        let message = MessageRow { at_s: 1.5, job: None, from, to, letter, message, way };
+        let text = render_sample(|_, out| messages(&[message], out));
         assert_eq!(
             text,
             "at_s,job,from,to,letter,message,way\n1.5,,pc52,\"a, b\",a,image data,lan\n"
@@ -310,10 +319,10 @@ mod tests {
     }
 
     #[test]
-    fn a_job_in_flight_has_not_ended() {
+    fn job_in_flight_has_no_end_time() {
         let mut out = Vec::new();
-        let mut jobs = Jobs::new(&mut out).unwrap();
-        let job = Job {
+        let mut jobs = JobWriter::new(&mut out).unwrap();
+        let job = JobRow {
             job: 7,
             direction: "incoming",
             terminal: "pc52",

@@ -1,29 +1,29 @@
-//! What GitHub Actions shows of checks: annotations, which are lines that mark a place in a file, in the syntax of its
-//! workflow commands, and a summary on the job's page, in Markdown. Never knows what was checked.
+//! Formats check results for GitHub Actions: annotations (workflow commands that mark a line in a
+//! file) and a Markdown job summary.
 
 use std::fmt::Write as _;
 
-use super::words::escaped;
+use super::format::escape_xml;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 
-/// Errors that GitHub shows of one step.
-const ANNOTATIONS: usize = 10;
+/// The number of error annotations that GitHub shows per step.
+const MAX_ANNOTATIONS: usize = 10;
 
-/// Reports in a summary, which may not be larger than 1 MiB.
-const REPORTS: usize = 50;
+/// Maximum number of reports in a job summary, which GitHub limits to 1 MiB.
+const MAX_REPORTS: usize = 50;
 
-fn failing(checks: &[CheckRecord]) -> Vec<&CheckRecord> {
+fn failing_checks(checks: &[CheckRecord]) -> Vec<&CheckRecord> {
     checks.iter().filter(|check| check.verdict != CheckVerdict::Passed).collect()
 }
 
-/// An annotation for each check that did not pass, a line each. Where there are more than GitHub shows, the last one
-/// says how many.
+/// Returns one annotation line per check that did not pass. If there are more than GitHub shows,
+/// the last annotation counts the rest.
 pub fn annotations(checks: &[CheckRecord]) -> String {
-    let failing = failing(checks);
-    if failing.len() <= ANNOTATIONS {
+    let failing = failing_checks(checks);
+    if failing.len() <= MAX_ANNOTATIONS {
         return failing.into_iter().map(annotation).collect();
     }
-    let (shown, others) = failing.split_at(ANNOTATIONS - 1);
+    let (shown, others) = failing.split_at(MAX_ANNOTATIONS - 1);
     let others = others.len();
     shown.iter().map(|check| annotation(check)).collect::<String>()
         + &format!("::error title=and {others} more::{others} more checks did not pass\n")
@@ -31,43 +31,46 @@ pub fn annotations(checks: &[CheckRecord]) -> String {
 
 fn annotation(check: &CheckRecord) -> String {
     let CheckRecord { file, line, name, verdict, report, .. } = check;
-    let (file, line) = (property(file), line.unwrap_or(1));
-    let title = property(&format!("{}: {name}", verdict.word()));
-    format!("::error file={file},line={line},title={title}::{}\n", data(report.trim_end()))
+    let (file, line) = (escape_property(file), line.unwrap_or(1));
+    let title = escape_property(&format!("{}: {name}", verdict.word()));
+    format!("::error file={file},line={line},title={title}::{}\n", escape_data(report.trim_end()))
 }
 
-/// The summary: how many checks ended how, as `sum` says, and all there is to say of those that did not pass.
-pub fn summary(checks: &[CheckRecord], sum: &str) -> String {
-    let failing = failing(checks);
-    let mut text = format!("### faxsim test: {sum}\n\n");
-    for CheckRecord { file, line, name, verdict, seen, report, .. } in failing.iter().take(REPORTS)
+/// Returns the job summary: `totals` as its heading, then the report of each check that did not
+/// pass.
+pub fn summary(checks: &[CheckRecord], totals: &str) -> String {
+    let failing = failing_checks(checks);
+    let mut text = format!("### faxsim test: {totals}\n\n");
+    for CheckRecord { file, line, name, verdict, seen: observed, report, .. } in
+        failing.iter().take(MAX_REPORTS)
     {
         let line = line.map_or(String::new(), |line| format!(":{line}"));
-        let [place, name, seen, report] =
-            [&format!("{file}{line}"), name, seen, report].map(|text| escaped(text));
+        let [location, name, observed, report] =
+            [&format!("{file}{line}"), name, observed, report].map(|text| escape_xml(text));
         let verdict = verdict.word();
         write!(
             text,
-            "<details><summary>{verdict} <code>{place}</code> {name}: {seen}</summary>\n\n\
+            "<details><summary>{verdict} <code>{location}</code> {name}: {observed}</summary>\n\n\
              <pre>{report}</pre>\n\n</details>\n\n"
         )
-        .expect("there is memory");
+        .expect("writing to a String cannot fail");
     }
-    if failing.len() > REPORTS {
-        let others = failing.len() - REPORTS;
-        writeln!(text, "{others} more checks did not pass.\n").expect("there is memory");
+    if failing.len() > MAX_REPORTS {
+        let others = failing.len() - MAX_REPORTS;
+        writeln!(text, "{others} more checks did not pass.\n")
+            .expect("writing to a String cannot fail");
     }
     text
 }
 
-/// A message on one line.
-fn data(text: &str) -> String {
+/// Escapes the message of a workflow command, which must fit on one line.
+fn escape_data(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
 }
 
-/// A property, which ends at a comma or colon.
-fn property(text: &str) -> String {
-    data(text).replace(':', "%3A").replace(',', "%2C")
+/// Escapes a property value of a workflow command, which a comma or colon would end.
+fn escape_property(text: &str) -> String {
+    escape_data(text).replace(':', "%3A").replace(',', "%2C")
 }
 
 #[cfg(test)]
@@ -87,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn an_annotation_is_one_line_and_only_of_what_did_not_pass() {
+    fn only_failing_checks_get_a_one_line_annotation() {
         assert_eq!(
             annotations(&[check(CheckVerdict::Passed), check(CheckVerdict::Failed)]),
             "::error file=a%2C b.toml,line=7,title=FAIL%3A lost == 0::100 %25%0Alost\n"
@@ -95,16 +98,16 @@ mod tests {
     }
 
     #[test]
-    fn there_are_no_more_annotations_than_are_shown() {
-        for (failing, said) in [(10, "lost"), (11, "2 more checks did not pass")] {
+    fn annotations_are_capped_at_the_github_limit() {
+        for (failing, suffix) in [(10, "lost"), (11, "2 more checks did not pass")] {
             let text = annotations(&vec![check(CheckVerdict::Failed); failing]);
             assert_eq!(text.lines().count(), 10);
-            assert!(text.ends_with(&format!("{said}\n")), "{text}");
+            assert!(text.ends_with(&format!("{suffix}\n")), "{text}");
         }
     }
 
     #[test]
-    fn a_summary_has_the_report_of_what_did_not_pass_as_text() {
+    fn summary_contains_escaped_reports_of_failing_checks() {
         let text = summary(
             &[check(CheckVerdict::Passed), check(CheckVerdict::Failed)],
             "1 passed, 1 failed",

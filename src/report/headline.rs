@@ -1,6 +1,6 @@
-//! The findings of a run in sentences: the harm first, then its causes.
+//! Summarises the findings of a run in sentences: first the harm done, then its causes.
 
-use super::words::{self, round_span, span};
+use super::format::{self, short_span, span};
 use crate::ids::Part;
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::Direction;
@@ -11,39 +11,39 @@ use crate::record::findings::{
 use crate::record::{Record, Results};
 use crate::units::Span;
 
-/// The result, and its main causes.
+/// The result of a run and its main causes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Headline {
-    /// The harm, and how many faxes were delivered.
+    /// The harm done, and how many faxes were delivered.
     pub(crate) result: String,
-    /// Empty where there is nothing to say.
+    /// The main causes; empty if there are none.
     pub(crate) cause: String,
 }
 
-/// Of a run.
-pub(crate) fn of(results: &Results) -> Headline {
-    let cause = causes(results, [2, 1]).join(" ");
-    Headline { result: result(&results.run.findings.faxes), cause }
+/// Returns the headline of a run.
+pub(crate) fn for_run(results: &Results) -> Headline {
+    let cause = describe_causes(results, [2, 1]).join(" ");
+    Headline { result: summarise_faxes(&results.run.findings.faxes), cause }
 }
 
-/// "10 callers gave up", with the word for one or for several.
-pub(crate) fn counted(count: u64, one: &str, several: &str) -> String {
-    format!("{} {}", grouped(count), if count == 1 { one } else { several })
+/// Formats `count` followed by `singular` or `plural`, as in "10 callers gave up".
+pub(crate) fn pluralise(count: u64, singular: &str, plural: &str) -> String {
+    format!("{} {}", format_thousands(count), if count == 1 { singular } else { plural })
 }
 
-/// A number with a comma after each three digits.
-pub(crate) fn grouped(count: u64) -> String {
+/// Formats `count` with thousands separators.
+pub(crate) fn format_thousands(count: u64) -> String {
     let digits = count.to_string();
-    let comma = |place: usize| place > 0 && (digits.len() - place).is_multiple_of(3);
-    digits.chars().enumerate().fold(String::new(), |mut text, (place, digit)| {
-        text.extend(comma(place).then_some(','));
+    let needs_comma = |index: usize| index > 0 && (digits.len() - index).is_multiple_of(3);
+    digits.chars().enumerate().fold(String::new(), |mut text, (index, digit)| {
+        text.extend(needs_comma(index).then_some(','));
         text.push(digit);
         text
     })
 }
 
-/// Lost, duplicated, failed and late faxes, then those that were delivered.
-pub(crate) fn result(faxes: &FaxCounts) -> String {
+/// Describes the lost, duplicated, failed and late faxes, then the delivered ones.
+pub(crate) fn summarise_faxes(faxes: &FaxCounts) -> String {
     let harms = [
         (faxes.lost, "fax was lost", "faxes were lost"),
         (faxes.duplicates, "duplicate was delivered", "duplicates were delivered"),
@@ -60,124 +60,134 @@ pub(crate) fn result(faxes: &FaxCounts) -> String {
         (1, 1) => "The fax was delivered".to_owned(),
         (0, 1) => "The fax was not delivered".to_owned(),
         (2, 2) => "Both faxes were delivered".to_owned(),
-        (delivered, all) if delivered == all => {
-            format!("All {} faxes were delivered", grouped(all))
+        (delivered, total) if delivered == total => {
+            format!("All {} faxes were delivered", format_thousands(total))
         }
-        (1, all) => format!("1 of {} faxes was delivered", grouped(all)),
-        (delivered, all) => {
-            format!("{} of {} faxes were delivered", grouped(delivered), grouped(all))
+        (1, total) => format!("1 of {} faxes was delivered", format_thousands(total)),
+        (delivered, total) => {
+            format!(
+                "{} of {} faxes were delivered",
+                format_thousands(delivered),
+                format_thousands(total)
+            )
         }
     };
-    let open = [
+    let pending = [
         (faxes.unread, "is stored but unread", "are stored but unread"),
         (faxes.in_flight, "is still in progress", "are still in progress"),
     ];
-    let harms = listed(&harms).map_or_else(String::new, |harms| harms + ". ");
-    let open = listed(&open).map_or_else(String::new, |open| format!("; {open}"));
-    format!("{harms}{delivered}{open}.")
+    let harms = join_nonzero_counts(&harms).map_or_else(String::new, |harms| harms + ". ");
+    let pending =
+        join_nonzero_counts(&pending).map_or_else(String::new, |pending| format!("; {pending}"));
+    format!("{harms}{delivered}{pending}.")
 }
 
-/// The counts that are not zero.
-fn listed(counts: &[(u64, &str, &str)]) -> Option<String> {
-    let some = counts.iter().filter(|(count, ..)| *count > 0);
-    let some: Vec<_> = some.map(|&(count, one, several)| counted(count, one, several)).collect();
-    (!some.is_empty()).then(|| words::list(&some))
+/// Joins the non-zero `(count, singular, plural)` entries into a list. Returns `None` if all are
+/// zero.
+fn join_nonzero_counts(counts: &[(u64, &str, &str)]) -> Option<String> {
+    let items = counts.iter().filter(|(count, ..)| *count > 0);
+    let items: Vec<_> =
+        items.map(|&(count, singular, plural)| pluralise(count, singular, plural)).collect();
+    (!items.is_empty()).then(|| format::join_with_and(&items))
 }
 
-/// A sentence for each of the largest harms, and for each of the outages that mattered most: at most so many of either.
-pub(crate) fn causes(
+/// Returns one sentence for each of the `harms` largest harms and each of the `outages` most
+/// harmful outages.
+pub(crate) fn describe_causes(
     Results { record, run, .. }: &Results,
     [harms, outages]: [usize; 2],
 ) -> Vec<String> {
     let findings = &run.findings;
-    let harms = findings.harms.iter().take(harms).map(|it| harm(it, findings));
-    let outages = findings.harmful_outages().take(outages).map(|it| outage(it, record));
+    let harms = findings.harms.iter().take(harms).map(|it| describe_harm(it, findings));
+    let outages = findings.harmful_outages().take(outages).map(|it| describe_outage(it, record));
     harms.chain(outages).collect()
 }
 
-/// How many sentences [`causes`] has at most.
-pub(crate) fn count_of_causes(findings: &RunFindings) -> usize {
+/// Returns the number of sentences that [`describe_causes`] yields without limits.
+pub(crate) fn cause_count(findings: &RunFindings) -> usize {
     findings.harms.len() + findings.harmful_outages().count()
 }
 
-/// Whether all outages of a part were pauses.
-fn only_paused(part: &Component, findings: &RunFindings) -> bool {
+/// Returns whether all outages of `part` were pauses.
+fn was_only_paused(part: &Component, findings: &RunFindings) -> bool {
     let mut outages = findings.outages.iter();
     outages.any(|it| it.component == *part && it.downtime.state == PartState::Paused)
 }
 
-/// "server s1 was down", or "was paused".
-fn was_down(part: &Component, findings: &RunFindings) -> String {
-    was(part, if only_paused(part, findings) { "paused" } else { "down" })
+/// Returns a phrase such as "server s1 was down" or "server s1 was paused".
+fn describe_down_or_paused(part: &Component, findings: &RunFindings) -> String {
+    describe_state(part, if was_only_paused(part, findings) { "paused" } else { "down" })
 }
 
-fn harm(harm: &Harm, findings: &RunFindings) -> String {
+fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
     let Harm { kind, direction, count, reason, failed, full } = harm;
-    let (which, late_after) = (direction.name(), findings.late_after);
-    let faxes = counted(*count, &format!("{which} fax"), &format!("{which} faxes"));
-    let were = if *count == 1 { "was" } else { "were" };
-    let what = match kind {
-        HarmKind::Lost => format!("{faxes} {were} lost"),
+    let (adjective, late_after) = (direction.name(), findings.late_after);
+    let faxes = pluralise(*count, &format!("{adjective} fax"), &format!("{adjective} faxes"));
+    let verb = if *count == 1 { "was" } else { "were" };
+    let statement = match kind {
+        HarmKind::Lost => format!("{faxes} {verb} lost"),
         HarmKind::Duplicated => {
             format!(
-                "{} of {which} faxes {were} delivered",
-                counted(*count, "duplicate", "duplicates")
+                "{} of {adjective} faxes {verb} delivered",
+                pluralise(*count, "duplicate", "duplicates")
             )
         }
         HarmKind::Failed => format!("{faxes} failed"),
         HarmKind::Late => {
-            format!("{faxes} {were} late (over {})", round_span(late_after.as_secs_f64()))
+            format!("{faxes} {verb} late (over {})", short_span(late_after.as_secs_f64()))
         }
     };
-    let why = match (*reason, failed, full) {
+    let explanation = match (*reason, failed, full) {
         (HarmReason::Protocol, None, _) => ", although no component had failed".to_owned(),
         (HarmReason::Protocol, Some(part), _) => {
-            format!(" during the outage of {}", named(part))
+            format!(" during the outage of {}", component_name(part))
         }
         (HarmReason::Delay(Cause::Down), Some(part), _) => {
-            format!(" because {}", was_down(part, findings))
+            format!(" because {}", describe_down_or_paused(part, findings))
         }
-        (HarmReason::Delay(_), Some(part), _) => format!(" because {}", was(part, "degraded")),
+        (HarmReason::Delay(_), Some(part), _) => {
+            format!(" because {}", describe_state(part, "degraded"))
+        }
         (HarmReason::Delay(cause), None, _) => {
-            format!(": the main delay was time {}", spent_on(cause))
+            format!(": the main delay was time {}", delay_phrase(cause))
         }
         (HarmReason::Failure(FailureReason::ServerDown), Some(part), _) => {
-            format!(": stuck on {}, which stayed down", named(part))
+            format!(": stuck on {}, which stayed down", component_name(part))
         }
         (
             HarmReason::Failure(FailureReason::StorageFailed),
             Some(part @ Component { part: Part::Storage(_), .. }),
             _,
         ) => {
-            format!(": {} failed", named(part))
+            format!(": {} failed", component_name(part))
         }
         (HarmReason::Failure(FailureReason::CallerDown), Some(part), _) => {
-            format!(": no call got through because {}", was_down(part, findings))
+            format!(": no call got through because {}", describe_down_or_paused(part, findings))
         }
         (HarmReason::Failure(FailureReason::CallerBroken), Some(part), _) => {
-            format!(": the call was dropped when {} failed", named(part))
+            format!(": the call was dropped when {} failed", component_name(part))
         }
         (
             HarmReason::Failure(end @ (FailureReason::CallerBusy | FailureReason::NoLine)),
             Some(part),
             _,
         ) => {
-            format!(": {} while {}", end.description(), was_down(part, findings))
+            format!(": {} while {}", end.description(), describe_down_or_paused(part, findings))
         }
         (HarmReason::Failure(end), Some(part), _) => {
-            format!(": {} because {}", end.description(), was_down(part, findings))
+            format!(": {} because {}", end.description(), describe_down_or_paused(part, findings))
         }
         (HarmReason::Failure(FailureReason::CallerBusy), None, Some(full)) => {
-            let what =
+            let statement =
                 if matches!(full.part, Part::Trunk(_)) { "channels of trunk" } else { "lines of" };
-            format!(": all {what} {} were busy on the caller's last attempt", full.owner)
+            format!(": all {statement} {} were busy on the caller's last attempt", full.owner)
         }
         (HarmReason::Failure(end), None, _) => format!(": {}", end.description()),
     };
-    format!("{what}{why}.")
+    format!("{statement}{explanation}.")
 }
 
-fn outage(outage: &OutageFinding, record: &Record) -> String {
+fn describe_outage(outage: &OutageFinding, record: &Record) -> String {
     let OutageFinding { component, downtime, delayed, delay, lacked_copy } = outage;
     let state = match downtime.state {
         PartState::Down => "down",
@@ -185,7 +195,7 @@ fn outage(outage: &OutageFinding, record: &Record) -> String {
         PartState::Drained => "drained",
         PartState::Slow => "slow",
     };
-    let length = round_span(downtime.seconds);
+    let length = short_span(downtime.seconds);
     let from = match record.start {
         // Earlier downtime is not measured.
         _ if record.warm_up > Span::ZERO
@@ -193,39 +203,42 @@ fn outage(outage: &OutageFinding, record: &Record) -> String {
         {
             "the end of the warm-up".to_owned()
         }
-        Some(start) => words::clock(start, downtime.first_start),
+        Some(start) => format::time_of_week(start, downtime.first_start),
         None if downtime.first_start > 0.0 => {
-            format!("{} into the run", round_span(downtime.first_start))
+            format!("{} into the run", short_span(downtime.first_start))
         }
         None => "the start".to_owned(),
     };
-    let when = match (downtime.count, downtime.is_ongoing) {
+    let period = match (downtime.count, downtime.is_ongoing) {
         (1, true) => format!("from {from} to the end"),
         (1, false) => format!("for {length} from {from}"),
         (2, _) => format!("twice, for {length} in total"),
-        (count, _) => format!("{} times, for {length} in total", grouped(count)),
+        (count, _) => format!("{} times, for {length} in total", format_thousands(count)),
     };
-    let mut text = words::capital(&format!("{} {when}", was(component, state)));
-    let all: u64 = delayed.iter().sum();
-    if all > 0 {
-        let some = Direction::ALL.into_iter().zip(delayed).filter(|(_, count)| **count > 0);
-        let some: Vec<_> =
-            some.map(|(it, count)| format!("{} {}", grouped(*count), it.name())).collect();
-        let faxes = if all == 1 { "fax" } else { "faxes" };
-        let mean = span(delay / all as f64);
-        let on_average = if all == 1 { "" } else { " on average" };
-        text =
-            format!("{text}; this delayed {} {faxes}, by {mean}{on_average}", words::list(&some));
+    let mut text = format::capitalise(&format!("{} {period}", describe_state(component, state)));
+    let total: u64 = delayed.iter().sum();
+    if total > 0 {
+        let items = Direction::ALL.into_iter().zip(delayed).filter(|(_, count)| **count > 0);
+        let items: Vec<_> = items
+            .map(|(it, count)| format!("{} {}", format_thousands(*count), it.name()))
+            .collect();
+        let faxes = if total == 1 { "fax" } else { "faxes" };
+        let mean = span(delay / total as f64);
+        let on_average = if total == 1 { "" } else { " on average" };
+        text = format!(
+            "{text}; this delayed {} {faxes}, by {mean}{on_average}",
+            format::join_with_and(&items)
+        );
     }
     if *lacked_copy > 0 {
-        let faxes = counted(*lacked_copy, "fax", "faxes");
+        let faxes = pluralise(*lacked_copy, "fax", "faxes");
         text = format!("{text}. No server could store a second copy of {faxes} in time (`copies`)");
     }
     text + "."
 }
 
-/// A part in a sentence.
-pub(crate) fn named(Component { part, owner, is_queue }: &Component) -> String {
+/// Returns the name of a component as used in a sentence.
+pub(crate) fn component_name(Component { part, owner, is_queue }: &Component) -> String {
     match part {
         _ if owner == part.noun() => format!("the {owner}"),
         Part::Server(_) if *is_queue => format!("the shared queue ({owner})"),
@@ -240,19 +253,19 @@ pub(crate) fn named(Component { part, owner, is_queue }: &Component) -> String {
     }
 }
 
-/// "trunk sip was down".
-fn was(component: &Component, state: &str) -> String {
+/// Returns a phrase such as "trunk sip was down".
+fn describe_state(component: &Component, state: &str) -> String {
     let is_plural = matches!(component.part, Part::Line(_) | Part::Hook(_));
-    format!("{} {} {state}", named(component), if is_plural { "were" } else { "was" })
+    format!("{} {} {state}", component_name(component), if is_plural { "were" } else { "was" })
 }
 
-/// The main delay as a heading.
-pub(crate) fn main_delay(findings: &RunFindings) -> String {
+/// Returns a heading that names the main cause of delay.
+pub(crate) fn main_delay_heading(findings: &RunFindings) -> String {
     let mut outages = findings.outages.iter().filter(|outage| outage.delay > 0.0);
     match (findings.main_delay(), outages.next(), outages.next()) {
         (None, ..) => "Most of the time was spent in calls".to_owned(),
         (Some(Cause::Down), Some(only), None) => {
-            format!("Faxes waited because {}", was_down(&only.component, findings))
+            format!("Faxes waited because {}", describe_down_or_paused(&only.component, findings))
         }
         (Some(Cause::Down), ..) => "Faxes waited because of outages".to_owned(),
         (Some(Cause::Pause), ..) => "Faxes waited between retries".to_owned(),
@@ -260,8 +273,8 @@ pub(crate) fn main_delay(findings: &RunFindings) -> String {
     }
 }
 
-/// The phrase after a duration in the delay breakdown, such as "in calls".
-fn spent_on(cause: Cause) -> String {
+/// Returns the phrase that follows a duration in the delay breakdown, such as "in calls".
+fn delay_phrase(cause: Cause) -> String {
     match cause {
         Cause::Call => "in calls".to_owned(),
         Cause::Transfer => "on the LAN".to_owned(),
@@ -272,23 +285,29 @@ fn spent_on(cause: Cause) -> String {
     }
 }
 
-/// Causes that are named for each direction.
+/// Maximum number of delay causes to name per direction.
 const MAX_CAUSES: usize = 3;
 
-/// Where the time of faxes went, a sentence for each direction.
-pub(crate) fn times(findings: &RunFindings) -> Vec<String> {
+/// Describes where faxes spent their time, in one sentence per direction.
+pub(crate) fn describe_time_breakdown(findings: &RunFindings) -> Vec<String> {
     let sentence = |TimeBreakdown { direction, mean, causes, .. }: &TimeBreakdown| {
-        let all: f64 = causes.iter().map(|(_, seconds)| seconds).sum();
+        let total: f64 = causes.iter().map(|(_, seconds)| seconds).sum();
         let cause = |&(cause, seconds): &(Cause, f64)| {
-            format!("{} {} ({})", span(seconds), spent_on(cause), words::share(seconds / all))
+            format!(
+                "{} {} ({})",
+                span(seconds),
+                delay_phrase(cause),
+                format::percentage(seconds / total)
+            )
         };
-        // A part that takes next to no time is no cause.
-        let notable = causes.iter().take(MAX_CAUSES).filter(|(_, seconds)| *seconds >= all / 100.0);
-        let until = if *direction == Direction::Outgoing { "delivered" } else { "stored" };
+        // Omit causes that account for less than 1 % of the time.
+        let notable =
+            causes.iter().take(MAX_CAUSES).filter(|(_, seconds)| *seconds >= total / 100.0);
+        let milestone = if *direction == Direction::Outgoing { "delivered" } else { "stored" };
         let causes: Vec<_> = notable.map(cause).collect();
-        let which = words::capital(direction.name());
+        let adjective = format::capitalise(direction.name());
         format!(
-            "{which} faxes took {} on average to be {until}: {}.",
+            "{adjective} faxes took {} on average to be {milestone}: {}.",
             span(*mean),
             causes.join(", ")
         )
@@ -304,10 +323,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn harm_comes_first_and_the_worst_before_the_milder() {
-        let quiet = FaxCounts { offered: 30, delivered: 30, ..FaxCounts::default() };
-        assert_eq!(result(&quiet), "All 30 faxes were delivered.");
-        let duplicated = result(&FaxCounts { duplicates: 24, ..quiet });
+    fn summary_lists_harm_first_in_order_of_severity() {
+        let all_delivered = FaxCounts { offered: 30, delivered: 30, ..FaxCounts::default() };
+        assert_eq!(summarise_faxes(&all_delivered), "All 30 faxes were delivered.");
+        let duplicated = summarise_faxes(&FaxCounts { duplicates: 24, ..all_delivered });
         assert_eq!(duplicated, "24 duplicates were delivered. All 30 faxes were delivered.");
         let counts = FaxCounts {
             delivered: 20,
@@ -316,17 +335,20 @@ mod tests {
             lost: 3,
             failed: 2,
             late: 1,
-            ..quiet
+            ..all_delivered
         };
         assert_eq!(
-            result(&counts),
+            summarise_faxes(&counts),
             "3 faxes were lost, 2 faxes failed and 1 fax was late. \
              20 of 30 faxes were delivered; 4 are stored but unread and 1 is still in progress."
         );
     }
 
     #[test]
-    fn digits_stand_in_threes() {
-        assert_eq!([0, 999, 1_000, 1_234_567].map(grouped), ["0", "999", "1,000", "1,234,567"]);
+    fn thousands_are_separated_by_commas() {
+        assert_eq!(
+            [0, 999, 1_000, 1_234_567].map(format_thousands),
+            ["0", "999", "1,000", "1,234,567"]
+        );
     }
 }

@@ -1,8 +1,8 @@
-//! Display names of invariants and of the fuzzer's coverage marks. Their identifiers stay in action logs, file names,
-//! CSV and JSON.
+//! Display names of invariants and of the fuzzer's coverage points. Action logs, file names, CSV
+//! and JSON use the identifiers instead.
 
 /// The identifier of each invariant, and its display name.
-const INVARIANTS: [(&str, &str); 18] = [
+const INVARIANT_NAMES: [(&str, &str); 18] = [
     ("no job is lost", "no fax is lost"),
     ("nobody is told twice", "at most one result per fax"),
     ("no document is doubled without a doubt", "no undetected duplicates"),
@@ -23,8 +23,8 @@ const INVARIANTS: [(&str, &str); 18] = [
     ("nothing panics", "no panics"),
 ];
 
-/// The coverage marks whose display names differ from their identifiers.
-const MARKS: [(&str, &str); 27] = [
+/// The coverage points whose display names differ from their identifiers.
+const COVERAGE_POINT_NAMES: [(&str, &str); 27] = [
     ("document accepted", "fax accepted"),
     ("document refused", "fax rejected"),
     ("document given up", "fax failed"),
@@ -54,43 +54,47 @@ const MARKS: [(&str, &str); 27] = [
     ("header alone sent", "header sent without pages"),
 ];
 
-/// Words that begin the description of a violation. Any other first word may be a server's name, which keeps its case.
-const FIRST_WORDS: [&str; 8] = ["from", "a", "an", "job", "messages", "more", "the", "two"];
+/// First words of a violation's description that are safe to capitalise. Any other first word may
+/// be a server name, which must keep its case.
+const CAPITALISABLE_WORDS: [&str; 8] = ["from", "a", "an", "job", "messages", "more", "the", "two"];
 
 fn look_up<'a>(table: &[(&str, &'a str)], identifier: &'a str) -> &'a str {
     table.iter().find(|(known, _)| *known == identifier).map_or(identifier, |(_, name)| name)
 }
 
-/// The display name of an invariant, or its identifier if it has none.
-pub(crate) fn name(identifier: &str) -> &str {
-    look_up(&INVARIANTS, identifier)
+/// Returns the display name of an invariant, or its identifier if it has none.
+pub(crate) fn display_name(identifier: &str) -> &str {
+    look_up(&INVARIANT_NAMES, identifier)
 }
 
-/// The display name of a coverage mark, or its identifier if it has none.
-pub(crate) fn mark(identifier: &str) -> &str {
-    look_up(&MARKS, identifier)
+/// Returns the display name of a coverage point, or its identifier if it has none.
+pub(crate) fn coverage_point_name(identifier: &str) -> &str {
+    look_up(&COVERAGE_POINT_NAMES, identifier)
 }
 
-/// The description of a violation as a sentence, without its full stop.
-pub(crate) fn sentence(what: &str) -> String {
-    match what.split_once(' ') {
-        Some((first, _)) if FIRST_WORDS.contains(&first) => what[..1].to_uppercase() + &what[1..],
-        _ => what.to_owned(),
+/// Capitalises the description of a violation, unless it may start with a server name.
+pub(crate) fn capitalise_description(description: &str) -> String {
+    match description.split_once(' ') {
+        Some((first, _)) if CAPITALISABLE_WORDS.contains(&first) => {
+            description[..1].to_uppercase() + &description[1..]
+        }
+        _ => description.to_owned(),
     }
 }
 
-/// "no undetected duplicates. Job 1 was delivered twice", without the last full stop.
-pub(crate) fn violation(identifier: &str, what: &str) -> String {
-    format!("{}. {}", name(identifier), sentence(what))
+/// Returns a text such as "no undetected duplicates. Job 1 was delivered twice", without a final
+/// full stop.
+pub(crate) fn format_violation(identifier: &str, description: &str) -> String {
+    format!("{}. {}", display_name(identifier), capitalise_description(description))
 }
 
-/// "Violated: no undetected duplicates. Job 1 was delivered twice."
-pub(crate) fn verdict(identifier: &str, what: &str) -> String {
-    format!("Violated: {}.", violation(identifier, what))
+/// Returns a text such as "Violated: no undetected duplicates. Job 1 was delivered twice."
+pub(crate) fn format_verdict(identifier: &str, description: &str) -> String {
+    format!("Violated: {}.", format_violation(identifier, description))
 }
 
-/// "an invariant is violated" or "2 invariants are violated".
-pub(crate) fn violated(count: usize) -> String {
+/// Returns "an invariant is violated" or, for example, "2 invariants are violated".
+pub(crate) fn format_violation_count(count: usize) -> String {
     match count {
         1 => "an invariant is violated".to_owned(),
         _ => format!("{count} invariants are violated"),
@@ -101,7 +105,8 @@ pub(crate) fn violated(count: usize) -> String {
 mod tests {
     use super::*;
 
-    /// This layer may not use `verify`, so the identifiers are read from its source.
+    /// This layer must not depend on `verify`, so the test reads the identifiers from its source
+    /// code.
     #[test]
     fn every_invariant_has_a_display_name() {
         let sources = [
@@ -113,20 +118,21 @@ mod tests {
         ];
         let mut found = Vec::new();
         for source in sources {
-            for start in [": &str = \"", " (\"", "[(\"", "law: \""] {
-                found.extend(source.split(start).skip(1).filter_map(|rest| rest.split('"').next()));
+            for prefix in [": &str = \"", " (\"", "[(\"", "law: \""] {
+                found
+                    .extend(source.split(prefix).skip(1).filter_map(|rest| rest.split('"').next()));
             }
         }
-        let mut named = INVARIANTS.map(|(identifier, _)| identifier);
+        let mut named = INVARIANT_NAMES.map(|(identifier, _)| identifier);
         found.sort_unstable();
         named.sort_unstable();
         assert_eq!(found, named);
     }
 
     #[test]
-    fn only_existing_marks_have_display_names() {
+    fn only_existing_coverage_points_have_display_names() {
         let source = include_str!("../verify/fuzz/coverage_points.rs");
-        for (identifier, _) in MARKS {
+        for (identifier, _) in COVERAGE_POINT_NAMES {
             assert!(source.contains(&format!("\"{identifier}\"")), "{identifier}");
         }
     }
@@ -134,9 +140,12 @@ mod tests {
     #[test]
     fn verdicts_keep_unknown_identifiers_and_the_case_of_server_names() {
         assert_eq!(
-            verdict("no document is doubled without a doubt", "job 1 was delivered twice"),
+            format_verdict("no document is doubled without a doubt", "job 1 was delivered twice"),
             "Violated: no undetected duplicates. Job 1 was delivered twice."
         );
-        assert_eq!(verdict("mine", "s0 still has a job"), "Violated: mine. s0 still has a job.");
+        assert_eq!(
+            format_verdict("mine", "s0 still has a job"),
+            "Violated: mine. s0 still has a job."
+        );
     }
 }

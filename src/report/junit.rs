@@ -1,36 +1,41 @@
-//! Checks as JUnit XML, which build servers read: a suite for each file. It keeps to the strictest schema, `junit-10.xsd` of
-//! Jenkins' xUnit plugin. But for times the same checks give the same
-//! text. Never knows what was checked.
+//! Formats check results as JUnit XML for CI servers, with one test suite per file. The output
+//! follows the strictest schema, `junit-10.xsd` of the Jenkins xUnit plugin, and is deterministic
+//! except for the timings.
 
 use std::fmt::{self, Write as _};
 use std::path::{Component, Path};
 use std::time::Duration;
 
-use super::words;
+use super::format;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 
-/// The whole report, without times.
+/// Renders the report without timings.
 pub fn xml(checks: &[CheckRecord]) -> Result<String, fmt::Error> {
     xml_with_times(checks, &[])
 }
 
-/// The whole report, with how long each check took.
+/// Renders the report, with `times` as the duration of each check.
 pub fn xml_with_times(checks: &[CheckRecord], times: &[Duration]) -> Result<String, fmt::Error> {
     let mut out = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n".to_owned();
-    writeln!(out, "<testsuites name=\"faxsim test\" {}{}>", counts(checks), time(times))?;
-    let mut left = times;
-    for of_file in checks.chunk_by(|one, other| one.file == other.file) {
-        let file = attribute(&of_file[0].file);
-        let (times, others) = left.split_at(of_file.len().min(left.len()));
-        left = others;
-        let (counts, time) = (counts(of_file), time(times));
+    writeln!(
+        out,
+        "<testsuites name=\"faxsim test\" {}{}>",
+        count_attributes(checks),
+        time_attribute(times)
+    )?;
+    let mut remaining = times;
+    for suite in checks.chunk_by(|a, b| a.file == b.file) {
+        let file = escape_attribute(&suite[0].file);
+        let (times, rest) = remaining.split_at(suite.len().min(remaining.len()));
+        remaining = rest;
+        let (counts, time) = (count_attributes(suite), time_attribute(times));
         writeln!(
             out,
             "    <testsuite name=\"{file}\" file=\"{file}\" skipped=\"0\" {counts}{time}>"
         )?;
-        for (number, check) in of_file.iter().enumerate() {
-            let times = times.get(number..=number).unwrap_or_default();
-            case(check, times, &mut out)?;
+        for (index, check) in suite.iter().enumerate() {
+            let times = times.get(index..=index).unwrap_or_default();
+            write_test_case(check, times, &mut out)?;
         }
         out += "    </testsuite>\n";
     }
@@ -38,29 +43,34 @@ pub fn xml_with_times(checks: &[CheckRecord], times: &[Duration]) -> Result<Stri
     Ok(out)
 }
 
-/// The attribute of the sum of these, in seconds; none where none are known.
-fn time(times: &[Duration]) -> String {
+/// Returns a `time` attribute with the sum of `times` in seconds, or an empty string if there are
+/// none.
+fn time_attribute(times: &[Duration]) -> String {
     let sum: Duration = times.iter().sum();
     if times.is_empty() { String::new() } else { format!(" time=\"{:.3}\"", sum.as_secs_f64()) }
 }
 
-fn case(check: &CheckRecord, times: &[Duration], out: &mut String) -> fmt::Result {
-    let [name, class] = [&check.name, &class(&check.file)].map(|text| attribute(text));
-    write!(out, "        <testcase name=\"{name}\" classname=\"{class}\"{}", time(times))?;
-    let Some(element) = element(check.verdict) else { return writeln!(out, "/>") };
-    let (seen, kind) = (attribute(&check.seen), check.verdict.word());
-    let report = words::escaped(&check.report);
+fn write_test_case(check: &CheckRecord, times: &[Duration], out: &mut String) -> fmt::Result {
+    let [name, class] = [&check.name, &class_name(&check.file)].map(|text| escape_attribute(text));
+    write!(
+        out,
+        "        <testcase name=\"{name}\" classname=\"{class}\"{}",
+        time_attribute(times)
+    )?;
+    let Some(element) = result_element(check.verdict) else { return writeln!(out, "/>") };
+    let (observed, kind) = (escape_attribute(&check.seen), check.verdict.word());
+    let report = format::escape_xml(&check.report);
     writeln!(out, ">")?;
     writeln!(
         out,
-        "            <{element} message=\"{seen}\" type=\"{kind}\">{report}</{element}>"
+        "            <{element} message=\"{observed}\" type=\"{kind}\">{report}</{element}>"
     )?;
     writeln!(out, "        </testcase>")
 }
 
-/// What is wrong with a file, or can't be judged, is an error; what is judged and found wanting is
-/// a failure.
-const fn element(verdict: CheckVerdict) -> Option<&'static str> {
+/// Returns the child element for a verdict: `failure` if the check was evaluated and failed,
+/// `error` if its file is invalid or it could not be evaluated.
+const fn result_element(verdict: CheckVerdict) -> Option<&'static str> {
     match verdict {
         CheckVerdict::Passed => None,
         CheckVerdict::Failed => Some("failure"),
@@ -68,16 +78,17 @@ const fn element(verdict: CheckVerdict) -> Option<&'static str> {
     }
 }
 
-fn counts(checks: &[CheckRecord]) -> String {
-    let [failures, errors] = ["failure", "error"]
-        .map(|kind| checks.iter().filter(|check| element(check.verdict) == Some(kind)).count());
+fn count_attributes(checks: &[CheckRecord]) -> String {
+    let [failures, errors] = ["failure", "error"].map(|kind| {
+        checks.iter().filter(|check| result_element(check.verdict) == Some(kind)).count()
+    });
     let tests = checks.len();
     format!("tests=\"{tests}\" failures=\"{failures}\" errors=\"{errors}\"")
 }
 
-/// A file as the name of a class. Readers take what stands before the last dot for a package, so folders are
-/// packages, and no name has a dot of its own.
-fn class(file: &str) -> String {
+/// Converts a file path to a class name. JUnit consumers treat everything before the last dot as
+/// the package, so folders are joined with dots, and dots within names become underscores.
+fn class_name(file: &str) -> String {
     let path = Path::new(file).with_extension("");
     let names = path.components().filter_map(|part| match part {
         Component::Normal(name) => Some(name.to_string_lossy().replace('.', "_")),
@@ -86,9 +97,10 @@ fn class(file: &str) -> String {
     names.collect::<Vec<_>>().join(".")
 }
 
-/// A text as an attribute, where readers would take line breaks for blanks.
-fn attribute(text: &str) -> String {
-    words::escaped(text).replace('\t', "&#9;").replace('\n', "&#10;").replace('\r', "&#13;")
+/// Escapes an attribute value, including tabs and line breaks, which XML parsers would turn into
+/// spaces.
+fn escape_attribute(text: &str) -> String {
+    format::escape_xml(text).replace('\t', "&#9;").replace('\n', "&#10;").replace('\r', "&#13;")
 }
 
 #[cfg(test)]
@@ -127,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn times_of_cases_add_up() {
+    fn suite_times_are_the_sum_of_case_times() {
         let checks =
             ["a.toml", "a.toml", "b.toml"].map(|file| check(file, "x", CheckVerdict::Passed));
         let text = xml_with_times(&checks, &[1_500, 20, 7].map(Duration::from_millis)).unwrap();
@@ -144,12 +156,12 @@ mod tests {
             ("../office.toml", "office"),
             ("/srv/office", "srv.office"),
         ] {
-            assert_eq!(class(file), expected, "{file}");
+            assert_eq!(class_name(file), expected, "{file}");
         }
     }
 
     #[test]
-    fn text_stays_text() {
+    fn special_characters_are_escaped() {
         let text = xml(&[check("a.toml", "\"&\u{1b}\n'\u{ffff}é", CheckVerdict::Passed)]).unwrap();
         assert!(text.contains("name=\"&quot;&amp;\u{fffd}&#10;'\u{fffd}é\""), "{text}");
     }

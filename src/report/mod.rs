@@ -1,14 +1,16 @@
-//! What people and programs read of a run: tables, CSV, pages, figures, sequence charts, films, stories. It makes text
-//! from plain values and never runs anything.
+//! Renders results for people and programs: tables, CSV, JSON, HTML pages, figures, sequence
+//! charts, animations and stories (event logs in sentences). These modules only format plain data
+//! and never run a simulation.
 
-pub(crate) mod answer;
-pub(crate) mod better;
+pub(crate) mod animation;
 pub(crate) mod busy_calls;
+pub(crate) mod capacity;
 pub(crate) mod chart;
 pub mod comparison;
+pub(crate) mod conclusion;
 pub mod csv;
 pub mod figure;
-pub(crate) mod film;
+pub mod format;
 pub mod github;
 pub(crate) mod headline;
 pub(crate) mod invariants;
@@ -17,18 +19,20 @@ pub mod junit;
 pub(crate) mod lists;
 pub mod origin;
 pub mod page;
-mod plain;
 pub mod sequence;
 pub mod sequence_mermaid;
 pub mod sequence_svg;
 pub mod sizing;
 pub mod story;
 pub mod tables;
-pub mod words;
+mod text_table;
 pub mod xferfaxlog;
 
+#[doc(hidden)]
+pub use crate::compat::report::*;
+
 #[cfg(test)]
-fn sample() -> crate::record::Record {
+fn sample_record() -> crate::record::Record {
     use crate::record::metrics::DEFAULT_LIMITS;
     use crate::record::{
         BridgeRecord, JobCounts, LanRecord, Record, ServerRecord, ServersUp, ServiceLevel,

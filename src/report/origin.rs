@@ -1,80 +1,81 @@
-//! Where a folder of files came from, kept in it as `origin.json`: the command that made it, the run's
-//! fingerprint where it is of one run, and which files it wrote. No dates and no paths, so that the same
-//! command writes the same octets anywhere.
+//! Records the provenance of an output folder in its `origin.json`: the command that produced the
+//! folder, the run's fingerprint if it holds a single run, and the files written. The record
+//! contains no dates or paths, so the same command produces identical bytes anywhere.
 
 use serde::{Deserialize, Serialize};
 
-use super::words::{program, quoted};
+use super::format::{program_name, shell_quote};
 use crate::record::Record;
 use crate::record::revision::REVISION;
 
-/// The name of the file.
+/// The name of the provenance file.
 pub const FILE: &str = "origin.json";
 
-/// What [`Origin::program`] says.
+/// The value of [`Origin::program`].
 const PROGRAM: &str = "faxsim";
 
-/// The origin of a folder.
+/// The provenance of an output folder.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Origin {
-    /// `faxsim`.
+    /// Always `faxsim`.
     program: String,
-    /// The command that made it.
+    /// The command that produced the folder.
     pub command: Command,
-    /// Of the model; none in folders that are older than such numbers.
+    /// The model revision. `None` in folders written before revisions were recorded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     revision: Option<u32>,
-    /// Of one run: which it was.
+    /// The run's fingerprint, if the folder holds a single run.
     #[serde(skip_serializing_if = "Option::is_none")]
-    run: Option<Fingerprint>,
-    /// The files beside this one.
+    run: Option<RunFingerprint>,
+    /// The names of the other files in the folder.
     pub files: Vec<String>,
 }
 
-/// A command: what decides every octet of its outcome.
+/// A command invocation, with everything that determines its output byte for byte.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Command {
     /// The version of the program.
     pub version: String,
-    /// The words after `faxsim`, with files by their names alone; but for where the outcome goes and how many
-    /// threads work on it.
+    /// The arguments after `faxsim`, with file paths reduced to file names. Excludes the output
+    /// location and the thread count.
+    #[doc(alias = "args")]
     pub words: Vec<String>,
-    /// BLAKE3 of what it reads; none of one that reads nothing.
+    /// The BLAKE3 hash of the command's input, or `None` if it reads no input.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub blake3: Option<String>,
 }
 
 impl Command {
-    /// A command of this version of the program.
-    pub fn new(words: impl IntoIterator<Item = String>, blake3: Option<String>) -> Self {
+    /// Creates a command for the current version of the program.
+    pub fn new(args: impl IntoIterator<Item = String>, blake3: Option<String>) -> Self {
         let version = env!("CARGO_PKG_VERSION").to_owned();
-        Self { version, words: words.into_iter().collect(), blake3 }
+        Self { version, words: args.into_iter().collect(), blake3 }
     }
 
-    /// What to type.
+    /// Returns the command line, quoted for a shell.
     pub fn line(&self) -> String {
-        let words = self.words.iter().map(|word| quoted(word));
-        std::iter::once(program().to_owned()).chain(words).collect::<Vec<_>>().join(" ")
+        let args = self.words.iter().map(|arg| shell_quote(arg));
+        std::iter::once(program_name().to_owned()).chain(args).collect::<Vec<_>>().join(" ")
     }
 }
 
-/// A run, told from all others.
+/// Uniquely identifies a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Fingerprint {
-    /// What the scenario calls itself.
+struct RunFingerprint {
+    /// The title of the scenario.
     title: String,
-    /// The rules that the servers followed.
+    /// The policy that the servers followed.
     rules: String,
-    /// Random numbers are drawn from it.
+    /// The random seed.
     seed: u64,
-    /// Events handled.
+    /// The number of events handled.
     events: u64,
-    digest: Digest,
+    digest: HexDigest,
 }
 
-/// The four grains of a run's fingerprint, in hexadecimal.
+/// The four hashes of a run's digest, in hexadecimal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Digest {
+struct HexDigest {
     outcome: String,
     messages: String,
     timing: String,
@@ -82,28 +83,29 @@ struct Digest {
 }
 
 impl Origin {
-    /// The origin of a folder with these files, and of one run if it is of one.
+    /// Creates the provenance of a folder containing `files`. Pass `record` if the folder holds a
+    /// single run.
     pub fn new(command: Command, record: Option<&Record>, files: Vec<String>) -> Self {
         let run = record.map(|record| {
             let [outcome, messages, timing, draws] =
                 record.digest.map(|word| format!("{word:016x}"));
-            Fingerprint {
+            RunFingerprint {
                 title: record.title.clone(),
                 rules: record.rules.clone(),
                 seed: record.seed,
                 events: record.events,
-                digest: Digest { outcome, messages, timing, draws },
+                digest: HexDigest { outcome, messages, timing, draws },
             }
         });
         Self { program: PROGRAM.to_owned(), command, revision: Some(REVISION), run, files }
     }
 
-    /// The text of the file.
+    /// Serialises the contents of `origin.json`.
     pub fn to_json(&self) -> String {
-        serde_json::to_string_pretty(self).expect("plain values") + "\n"
+        serde_json::to_string_pretty(self).expect("an Origin always serialises") + "\n"
     }
 
-    /// Reads the text of the file; `None` when this program did not write it.
+    /// Parses the contents of `origin.json`. Returns `None` if faxsim did not write them.
     pub fn from_json(text: &str) -> Option<Self> {
         serde_json::from_str(text).ok().filter(|origin: &Self| origin.program == PROGRAM)
     }
@@ -112,14 +114,14 @@ impl Origin {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::report::sample;
+    use crate::report::sample_record;
 
     #[test]
-    fn it_reads_what_it_writes_and_nobody_elses() {
-        let words = ["run", "my office.toml", "--set", "server14.lines=6"].map(str::to_owned);
-        let command = Command::new(words, Some("ab".to_owned()));
+    fn origin_round_trips_and_rejects_foreign_files() {
+        let args = ["run", "my office.toml", "--set", "server14.lines=6"].map(str::to_owned);
+        let command = Command::new(args, Some("ab".to_owned()));
         assert_eq!(command.line(), "faxsim run \"my office.toml\" --set server14.lines=6");
-        let origin = Origin::new(command, Some(&sample()), vec!["jobs.csv".to_owned()]);
+        let origin = Origin::new(command, Some(&sample_record()), vec!["jobs.csv".to_owned()]);
         let text = origin.to_json();
         assert_eq!(Origin::from_json(&text), Some(origin));
         assert_eq!(Origin::from_json(&text.replace("faxsim", "fax")), None);

@@ -1,34 +1,38 @@
-//! Sequence charts as text: a lifeline for each part, an arrow for each message, row by row, so
-//! that a chart of any length needs no memory. Knows names and letters, never what they mean.
+//! Renders sequence charts as text, with a lifeline per participant and an arrow per message. Rows
+//! are rendered one at a time, so a chart of any length needs constant memory.
 
-use super::words::At;
+use super::format::Timestamp;
+
+#[doc(hidden)]
+pub use crate::compat::report_sequence::*;
 
 /// A message in a chart.
 #[derive(Clone, Copy, Debug)]
 pub struct Arrow<'a> {
-    /// When it leaves.
-    pub at: At,
-    /// Its letter.
+    /// The send time.
+    pub at: Timestamp,
+    /// The letter that identifies the message type.
     pub letter: char,
-    /// Drawn double: it goes by the public line.
+    /// Whether to draw a double line, for a message sent over the PSTN.
     pub double: bool,
-    /// Drawn with a cross in place of its head: it gets lost.
+    /// Whether the message is lost. If so, a cross replaces the arrowhead.
     pub lost: bool,
-    /// What stands beside it.
+    /// The text to the right of the chart.
     pub note: &'a str,
 }
 
-/// What stands for something that is no message.
+/// The kind of marker for an event other than a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sign {
-    /// Something happens.
+pub enum MarkKind {
+    /// A general event.
+    #[doc(alias = "Event")]
     News,
-    /// A timer runs out.
+    /// A timer expiry.
     Timer,
 }
 
-impl Sign {
-    const fn letter(self) -> char {
+impl MarkKind {
+    const fn symbol(self) -> char {
         match self {
             Self::News => '*',
             Self::Timer => 'o',
@@ -36,68 +40,71 @@ impl Sign {
     }
 }
 
-/// Columns of an instant below 100 hours.
-const INSTANT: usize = 12;
+/// Width of a timestamp below 100 hours, in characters.
+const TIMESTAMP_WIDTH: usize = 12;
 
-/// Columns of text before the lifelines: an instant, and two spaces.
-const MARGIN: usize = INSTANT + 2;
+/// Width left of the lifelines: a timestamp and two spaces.
+const LEFT_MARGIN: usize = TIMESTAMP_WIDTH + 2;
 
-/// Columns from one lifeline to the next, at least: room for an arrow with its letter.
-const CLOSEST: usize = 8;
+/// Minimum distance between lifelines, which fits an arrow with its letter.
+const MIN_LIFELINE_SPACING: usize = 8;
 
-/// Columns after the last name.
-const GAP: usize = 2;
+/// Spaces after the last name.
+const RIGHT_PADDING: usize = 2;
 
-/// Columns between two names in the widest chart.
-const WIDEST_GAP: usize = 6;
+/// Maximum number of spaces between two names.
+const MAX_NAME_GAP: usize = 6;
 
-/// Where the lifelines of a chart stand.
+/// The horizontal layout of a text sequence chart.
 #[derive(Clone, Debug)]
-pub struct Chart {
+pub struct TextChart {
     names: Vec<String>,
+    /// The column of each lifeline.
     lifelines: Vec<usize>,
+    /// The column at which notes start.
     end: usize,
 }
 
-impl Chart {
-    /// A chart with these lifelines from left to right, and `notes` columns beside it: as wide as
-    /// `width` columns allow. `None` when they don't.
+impl TextChart {
+    /// Creates the widest chart that fits into `width` columns, leaving `notes` columns for notes.
+    /// `names` labels the lifelines from left to right. Returns `None` if no layout fits.
     pub fn fitting(names: &[String], notes: usize, width: usize) -> Option<Self> {
-        let charts = (1..=WIDEST_GAP).rev().map(|gap| Self::new(names.to_vec(), gap));
+        let charts = (1..=MAX_NAME_GAP).rev().map(|gap| Self::new(names.to_vec(), gap));
         charts.into_iter().find(|chart| chart.end + notes <= width)
     }
 
-    /// A chart with `gap` columns between names.
+    /// Creates a chart with `gap` columns between names.
     fn new(names: Vec<String>, gap: usize) -> Self {
         let mut lifelines = Vec::with_capacity(names.len());
-        let mut end = MARGIN;
+        let mut end = LEFT_MARGIN;
         for name in &names {
             let width = name.chars().count();
             let centred = end + width / 2;
-            let lifeline = lifelines.last().map_or(centred, |last| centred.max(last + CLOSEST));
+            let lifeline =
+                lifelines.last().map_or(centred, |last| centred.max(last + MIN_LIFELINE_SPACING));
             end = lifeline - width / 2 + width + gap;
             lifelines.push(lifeline);
         }
-        Self { names, lifelines, end: end - gap + GAP }
+        Self { names, lifelines, end: end - gap + RIGHT_PADDING }
     }
 
-    /// The names above their lifelines.
+    /// Renders the header, with each name above its lifeline.
     pub fn head(&self) -> String {
         let mut head = String::new();
         for (name, lifeline) in self.names.iter().zip(&self.lifelines) {
-            let begin = lifeline - name.chars().count() / 2;
-            head.extend(std::iter::repeat_n(' ', begin - head.chars().count()));
+            let start = lifeline - name.chars().count() / 2;
+            head.extend(std::iter::repeat_n(' ', start - head.chars().count()));
             head.push_str(name);
         }
         head
     }
 
-    /// An arrow from one lifeline to another, by their numbers from the left.
+    /// Renders an arrow between the lifelines with indices `from` and `to`.
     pub fn row(&self, from: usize, to: usize, arrow: &Arrow<'_>) -> String {
-        let mut row = self.lifelines_at(arrow.at);
+        let mut row = self.blank_row(arrow.at);
         let (from, to) = (self.lifelines[from], self.lifelines[to]);
         let (left, right) = (from.min(to), from.max(to));
-        let letter = usize::midpoint(left, right);
+        let middle = usize::midpoint(left, right);
         let stroke = stroke(arrow.double);
         match (from < to, arrow.lost) {
             (true, false) => {
@@ -109,29 +116,35 @@ impl Chart {
                 row[left + 1] = '<';
             }
             (true, true) => {
-                row[left + 1..letter + 2].fill(stroke);
-                row[letter + 2] = 'x';
+                row[left + 1..middle + 2].fill(stroke);
+                row[middle + 2] = 'x';
             }
             (false, true) => {
-                row[letter - 1..right].fill(stroke);
-                row[letter - 2] = 'x';
+                row[middle - 1..right].fill(stroke);
+                row[middle - 2] = 'x';
             }
         }
-        row[letter] = arrow.letter;
+        row[middle] = arrow.letter;
         row.into_iter().chain(arrow.note.chars()).collect()
     }
 
-    /// Something that happens on a lifeline, by its number from the left, or on none.
-    pub fn mark(&self, on: Option<usize>, sign: Sign, at: At, note: &str) -> String {
-        let mut row = self.lifelines_at(at);
-        if let Some(on) = on {
-            row[self.lifelines[on]] = sign.letter();
+    /// Renders an event, with a marker on the lifeline with index `lifeline`, if any.
+    pub fn mark(
+        &self,
+        lifeline: Option<usize>,
+        kind: MarkKind,
+        at: Timestamp,
+        note: &str,
+    ) -> String {
+        let mut row = self.blank_row(at);
+        if let Some(lifeline) = lifeline {
+            row[self.lifelines[lifeline]] = kind.symbol();
         }
         row.into_iter().chain(note.chars()).collect()
     }
 
-    fn lifelines_at(&self, at: At) -> Vec<char> {
-        let mut row: Vec<char> = format!("{at:>INSTANT$}").chars().collect();
+    fn blank_row(&self, at: Timestamp) -> Vec<char> {
+        let mut row: Vec<char> = format!("{at:>TIMESTAMP_WIDTH$}").chars().collect();
         row.resize(self.end, ' ');
         for &lifeline in &self.lifelines {
             row[lifeline] = '|';
@@ -140,19 +153,32 @@ impl Chart {
     }
 }
 
-/// The same without lifelines, for parts that are too many for a chart: `width` columns for a
-/// name.
-pub fn line(from: &str, to: &str, width: usize, arrow: &Arrow<'_>) -> String {
+/// Renders a message without lifelines, for traces with too many participants for a chart. Names
+/// are padded to `width` columns.
+pub fn arrow_line(from: &str, to: &str, width: usize, arrow: &Arrow<'_>) -> String {
     let Arrow { at, letter, double, lost, note } = *arrow;
     let shaft = String::from_iter([stroke(double); 2]);
     let head = if lost { 'x' } else { '>' };
-    format!("{at:>INSTANT$}  {from:>width$} {shaft}{letter}{shaft}{head} {to:width$}  {note}")
+    format!(
+        "{at:>TIMESTAMP_WIDTH$}  {from:>width$} {shaft}{letter}{shaft}{head} {to:width$}  {note}"
+    )
 }
 
-/// The same of something that happens to a part, or to none.
-pub fn mark_line(on: Option<&str>, sign: Sign, width: usize, at: At, note: &str) -> String {
-    let sign = if on.is_some() { sign.letter() } else { ' ' };
-    format!("{at:>INSTANT$}  {:>width$} {sign}      {:width$}  {note}", on.unwrap_or_default(), "")
+/// Renders an event without lifelines, with a marker next to its `participant`, if any. Names are
+/// padded to `width` columns.
+pub fn mark_line(
+    participant: Option<&str>,
+    kind: MarkKind,
+    width: usize,
+    at: Timestamp,
+    note: &str,
+) -> String {
+    let kind = if participant.is_some() { kind.symbol() } else { ' ' };
+    format!(
+        "{at:>TIMESTAMP_WIDTH$}  {:>width$} {kind}      {:width$}  {note}",
+        participant.unwrap_or_default(),
+        ""
+    )
 }
 
 const fn stroke(double: bool) -> char {
@@ -167,12 +193,12 @@ mod tests {
     use crate::units::Time;
 
     fn arrow(double: bool) -> Arrow<'static> {
-        let at = At::Instant(Time::from_nanos(43_210_000_000));
+        let at = Timestamp::Instant(Time::from_nanos(43_210_000_000));
         Arrow { at, letter: 'b', double, lost: false, note: "job 1" }
     }
 
-    fn chart(names: &[&str]) -> Chart {
-        Chart::new(names.iter().map(|&name| name.to_owned()).collect(), 1)
+    fn chart(names: &[&str]) -> TextChart {
+        TextChart::new(names.iter().map(|&name| name.to_owned()).collect(), 1)
     }
 
     #[test]
@@ -194,15 +220,15 @@ mod tests {
     }
 
     #[test]
-    fn what_gets_lost_has_no_head() {
+    fn lost_message_ends_in_a_cross() {
         let chart = chart(&["t0", "s0", "s1"]);
-        let lost = Arrow { at: At::Step(7), lost: true, ..arrow(false) };
+        let lost = Arrow { at: Timestamp::Step(7), lost: true, ..arrow(false) };
         let rows = [
             chart.row(0, 1, &lost),
             chart.row(2, 0, &Arrow { double: true, ..lost }),
-            chart.mark(Some(1), Sign::News, At::Step(12), "s0 stops."),
-            chart.mark(Some(0), Sign::Timer, At::Step(13), "The timer runs out."),
-            chart.mark(None, Sign::News, At::Step(14), "lan11 fails."),
+            chart.mark(Some(1), MarkKind::News, Timestamp::Step(12), "s0 stops."),
+            chart.mark(Some(0), MarkKind::Timer, Timestamp::Step(13), "The timer runs out."),
+            chart.mark(None, MarkKind::News, Timestamp::Step(14), "lan11 fails."),
         ];
         let expected = [
             "      step 7   |---b-x |       |  job 1",
@@ -213,9 +239,9 @@ mod tests {
         ];
         assert_eq!(rows, expected);
         let line = [
-            line("t0", "s0", 2, &lost),
-            mark_line(Some("s0"), Sign::News, 2, At::Step(12), "s0 stops."),
-            mark_line(None, Sign::News, 2, At::Step(12), "lan11 fails."),
+            arrow_line("t0", "s0", 2, &lost),
+            mark_line(Some("s0"), MarkKind::News, 2, Timestamp::Step(12), "s0 stops."),
+            mark_line(None, MarkKind::News, 2, Timestamp::Step(12), "lan11 fails."),
         ];
         let expected = [
             "      step 7  t0 --b--x s0  job 1",
@@ -226,8 +252,8 @@ mod tests {
     }
 
     #[test]
-    fn a_line_says_the_same_without_lifelines() {
-        let line = line("pc52", "server14", 8, &arrow(true));
+    fn arrow_line_shows_a_message_without_lifelines() {
+        let line = arrow_line("pc52", "server14", 8, &arrow(true));
         assert_eq!(line, "00:00:43.210      pc52 ==b==> server14  job 1");
     }
 
@@ -239,7 +265,7 @@ mod tests {
         ) {
             let (from, to) = (from % names.len(), to % names.len());
             prop_assume!(from != to);
-            let chart = Chart::new(names.clone(), 1);
+            let chart = TextChart::new(names.clone(), 1);
             let head = chart.head();
             prop_assert_eq!(head.split_whitespace().collect::<Vec<_>>(), names);
             let row = chart.row(from, to, &arrow(false));

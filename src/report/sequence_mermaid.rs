@@ -1,93 +1,102 @@
-//! Sequence charts as Mermaid, which many editors and code hosts draw in a text. Knows names and letters, never
-//! what they mean.
+//! Renders sequence charts in Mermaid syntax, which many editors and code hosts display inside
+//! Markdown.
 
 use std::fmt::Write as _;
 
-use super::sequence_svg::{Arrow, Drawing, End, Row};
+use super::sequence_svg::{Arrow, ArrowEnd, Row, SequenceChart};
 
-/// Mermaid shows no text that has more characters.
-const MOST: usize = 50_000;
+/// Mermaid refuses to render a diagram with more characters than this.
+const MAX_TEXT_SIZE: usize = 50_000;
 
-/// A chart, without states. What goes by the public line is dashed; what gets lost ends in a cross. Rows that are
-/// too many for Mermaid are left out, and the last line says how many.
-pub fn write(drawing: &Drawing<'_>) -> String {
-    write_first(drawing, 0)
+/// Renders a chart without its state bars. PSTN messages are dashed, and lost messages end in a
+/// cross. Rows beyond Mermaid's size limit are omitted, and the last line counts them.
+pub fn write(drawing: &SequenceChart<'_>) -> String {
+    write_truncated(drawing, 0)
 }
 
-/// The same of a chart that has so many more rows.
-pub(crate) fn write_first(&Drawing { names, rows, .. }: &Drawing<'_>, more: u64) -> String {
-    let all = format!("p0,p{}", names.len().saturating_sub(1));
+/// Like [`write()`], for a chart from which `omitted_rows` rows have already been cut.
+pub(crate) fn write_truncated(
+    &SequenceChart { names, rows, .. }: &SequenceChart<'_>,
+    omitted_rows: u64,
+) -> String {
+    let all_participants = format!("p0,p{}", names.len().saturating_sub(1));
     let mut text = "sequenceDiagram\n".to_owned();
-    for (number, name) in names.iter().enumerate() {
-        let _ = writeln!(text, "  participant p{number} as {}", plain(name));
+    for (index, name) in names.iter().enumerate() {
+        let _ = writeln!(text, "  participant p{index} as {}", sanitise(name));
     }
-    for (number, row) in rows.iter().enumerate() {
-        let before = text.len();
+    for (index, row) in rows.iter().enumerate() {
+        let previous_len = text.len();
         let _ = match row {
-            Row::Arrow(Arrow { at, from, to, letter, words, pstn, end }) => {
+            Row::Arrow(Arrow { at, from, to, letter, words: label, pstn, end }) => {
                 let line = match (pstn, end) {
-                    (false, End::Lost(_)) => "-x",
-                    (true, End::Lost(_)) => "--x",
+                    (false, ArrowEnd::Lost(_)) => "-x",
+                    (true, ArrowEnd::Lost(_)) => "--x",
                     (false, _) => "->>",
                     (true, _) => "-->>",
                 };
                 let at = at.map_or(String::new(), |at| format!("{at} "));
-                writeln!(text, "  p{from}{line}p{to}: {at}{letter} {}", plain(words))
+                writeln!(text, "  p{from}{line}p{to}: {at}{letter} {}", sanitise(label))
             }
             Row::End(_) | Row::Gap(_) => Ok(()),
-            Row::Mark { at, on, words, .. } => {
-                let on = on.map_or_else(|| all.clone(), |on| format!("p{on}"));
-                writeln!(text, "  Note over {on}: {at} {}", plain(words))
+            Row::Mark { at, on: lifeline, words: label, .. } => {
+                let lifeline = lifeline
+                    .map_or_else(|| all_participants.clone(), |lifeline| format!("p{lifeline}"));
+                writeln!(text, "  Note over {lifeline}: {at} {}", sanitise(label))
             }
-            Row::Closing(words) => writeln!(text, "  Note over {all}: {}", plain(words)),
+            Row::Closing(label) => {
+                writeln!(text, "  Note over {all_participants}: {}", sanitise(label))
+            }
         };
-        let left_out = (rows.len() - number) as u64 + more;
-        let note = format!("  Note over {all}: {left_out} more not shown (Mermaid's size limit)\n");
-        // One of the next rows may not fit, and then there must be room to say so.
-        let room = if left_out > 1 { note.len() } else { 0 };
-        if text.len() + room > MOST {
-            text.truncate(before);
+        let left_out = (rows.len() - index) as u64 + omitted_rows;
+        let note = format!(
+            "  Note over {all_participants}: {left_out} more not shown (Mermaid's size limit)\n"
+        );
+        // If more rows follow, reserve space for the truncation note in case one of them does not
+        // fit.
+        let reserved = if left_out > 1 { note.len() } else { 0 };
+        if text.len() + reserved > MAX_TEXT_SIZE {
+            text.truncate(previous_len);
             return text + &note;
         }
     }
-    if more > 0 {
-        let _ = writeln!(text, "  Note over {all}: {more} more not shown");
+    if omitted_rows > 0 {
+        let _ = writeln!(text, "  Note over {all_participants}: {omitted_rows} more not shown");
     }
     text
 }
 
-/// A text without the signs that end a statement or begin an entity.
-fn plain(text: &str) -> String {
+/// Replaces the characters that end a Mermaid statement or start an entity code.
+fn sanitise(text: &str) -> String {
     text.replace(';', ",").replace('#', "no. ")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::report::sequence::Sign;
-    use crate::report::words::At;
+    use crate::report::format::Timestamp;
+    use crate::report::sequence::MarkKind;
 
     #[test]
-    fn ways_and_losses_differ() {
+    fn arrow_style_shows_medium_and_loss() {
         let arrow = |pstn, end| {
-            let (at, words) = (Some(At::Step(1)), "a; b".to_owned());
+            let (at, words) = (Some(Timestamp::Step(1)), "a; b".to_owned());
             Row::Arrow(Arrow { at, from: 0, to: 1, letter: 'i', words, pstn, end })
         };
         let mark = |on, words: &str| {
-            let (at, words) = (At::Step(2), words.to_owned());
-            Row::Mark { at, on, sign: Sign::News, words }
+            let (at, words) = (Timestamp::Step(2), words.to_owned());
+            Row::Mark { at, on, sign: MarkKind::News, words }
         };
         let rows = [
-            arrow(false, End::Level),
-            arrow(true, End::Arrives(1)),
-            arrow(false, End::Lost(1)),
+            arrow(false, ArrowEnd::Level),
+            arrow(true, ArrowEnd::Arrives(1)),
+            arrow(false, ArrowEnd::Lost(1)),
             Row::Gap("1 min".to_owned()),
             mark(Some(1), "stops"),
             mark(None, "lan11 fails"),
             Row::Closing("A law is broken.".to_owned()),
         ];
         let names = ["one".to_owned(), "two".to_owned()];
-        let text = write(&Drawing { title: "Two", names: &names, rows: &rows, bars: &[] });
+        let text = write(&SequenceChart { title: "Two", names: &names, rows: &rows, bars: &[] });
         let expected = "sequenceDiagram\n  participant p0 as one\n  participant p1 as two\n  \
                         p0->>p1: step 1 i a, b\n  p0-->>p1: step 1 i a, b\n  p0-xp1: step 1 i a, b\n  \
                         Note over p1: step 2 stops\n  Note over p0,p1: step 2 \
@@ -96,13 +105,13 @@ mod tests {
     }
 
     #[test]
-    fn a_chart_is_no_longer_than_mermaid_takes() {
-        let (at, sign, words) = (At::Step(2), Sign::News, "stops".to_owned());
+    fn output_stays_within_the_mermaid_size_limit() {
+        let (at, sign, words) = (Timestamp::Step(2), MarkKind::News, "stops".to_owned());
         let row = Row::Mark { at, on: Some(0), sign, words };
         let names = ["one".to_owned()];
         for count in [1_700, 1_730, 5_000] {
             let rows = vec![row.clone(); count];
-            let text = write(&Drawing { title: "", names: &names, rows: &rows, bars: &[] });
+            let text = write(&SequenceChart { title: "", names: &names, rows: &rows, bars: &[] });
             let shown = text.matches("stops").count();
             assert!(text.len() <= 50_000, "{count}: {}", text.len());
             if shown < count {

@@ -1,87 +1,94 @@
-//! The answer to how much of a thing is needed, in words.
+//! Renders the result of a sizing search: the minimum value of a parameter that meets the targets.
 
 use std::fmt::Write as _;
 
 use anstyle::Style;
 
-use super::comparison::estimate;
-use super::tables::plain;
-use super::words;
+use super::comparison::format_estimate;
+use super::format;
+use super::tables::render_table;
 use crate::record::sizing::{AnalyticEstimates, ServerOutage, Sizing, SizingTrial, TargetVerdict};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 
-/// Ends the name of a method that treats the lines of all servers as one group.
-pub(crate) const POOLED: &str = "all servers pooled";
+/// The suffix in the name of a method that treats the lines of all servers as one group.
+pub(crate) const POOLED_SUFFIX: &str = "all servers pooled";
 
-/// The answer, what was tried, and what others say.
+/// Renders the result, a table of the values tried, and the estimates of other sizing methods.
 pub fn text(sizing: &Sizing) -> String {
-    text_with(sizing, "", "")
+    text_with_notes(sizing, "", "")
 }
 
-/// The same, with warnings right below the answer, and further notes above the table.
-pub(crate) fn text_with(sizing: &Sizing, warnings: &str, beside: &str) -> String {
-    let mut text = answer(sizing) + warnings;
-    let is_one = sizing.tried.iter().all(|tried| tried.target == sizing.target);
-    if !is_one || sizing.outage.is_some() {
-        text += &binds(sizing);
+/// Like [`text`], with `warnings` directly below the result and `notes` above the table.
+pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> String {
+    let mut text = describe_minimum(sizing) + warnings;
+    let is_single_target = sizing.tried.iter().all(|tried| tried.target == sizing.target);
+    if !is_single_target || sizing.outage.is_some() {
+        text += &describe_limiting_targets(sizing);
     }
     if let Some(outage) = &sizing.outage {
-        text += &outage_in_words(outage);
+        text += &describe_outage(outage);
     }
-    text += beside;
+    text += notes;
     text.push('\n');
-    text += &table(sizing, is_one);
+    text += &tried_values_table(sizing, is_single_target);
     if sizing.tried.iter().any(|tried| tried.met == TargetVerdict::Undecided) {
         text += "± is the 95 % confidence interval of one mean. Verdicts use a wider margin, so that all hold jointly.\n";
     }
     if let Some(others) = &sizing.others {
         text.push('\n');
-        let things = if sizing.path.ends_with(".channels") { "channels" } else { "lines" };
-        text += &say(others, things);
+        let resource = if sizing.path.ends_with(".channels") { "channels" } else { "lines" };
+        text += &describe_other_methods(others, resource);
     }
     text
 }
 
-/// The least value, as far as it is known.
-fn answer(sizing: &Sizing) -> String {
+/// Describes the minimum value that meets the target, as far as the runs determine it.
+fn describe_minimum(sizing: &Sizing) -> String {
     let bold = Style::new().bold();
     let Sizing { target, path, answer, undecided, misses, .. } = sizing;
-    let sure = format!("{} % confidence", DEFAULT_CONFIDENCE * 100.0);
+    let confidence = format!("{} % confidence", DEFAULT_CONFIDENCE * 100.0);
     let Some(value) = answer else {
         return format!("{bold}No value of {path} was shown to meet{bold:#} {target}.\n");
     };
-    let may = |less: &str, value: &str| {
-        let are = if undecided.len() == 1 { "is" } else { "are" };
+    let describe_inconclusive = |lower_values: &str, value: &str| {
+        let verb = if undecided.len() == 1 { "is" } else { "are" };
         format!(
-            "{bold}{path} = {value}{bold:#} meets {target} ({sure}). The minimum may be lower: {less} {are} \
+            "{bold}{path} = {value}{bold:#} meets {target} ({confidence}). The minimum may be lower: {lower_values} {verb} \
              inconclusive.\n"
         )
     };
     match (&undecided[..], misses) {
         ([], Some(_)) => {
-            format!("{bold}{path} = {value}{bold:#} is the minimum that meets {target} ({sure}).\n")
+            format!(
+                "{bold}{path} = {value}{bold:#} is the minimum that meets {target} ({confidence}).\n"
+            )
         }
         ([], None) => format!(
-            "{bold}{path} = {value}{bold:#}, the smallest value in the range, meets {target} ({sure}).\n"
+            "{bold}{path} = {value}{bold:#}, the smallest value in the range, meets {target} ({confidence}).\n"
         ),
-        ([first, .., last], _) if undecided.len() > 3 => may(&format!("{first} to {last}"), value),
-        _ => may(&words::list(undecided), value),
+        ([first, .., last], _) if undecided.len() > 3 => {
+            describe_inconclusive(&format!("{first} to {last}"), value)
+        }
+        _ => describe_inconclusive(&format::join_with_and(undecided), value),
     }
 }
 
-/// What keeps the answer from being smaller, and what is the worst for the answer itself.
-fn binds(Sizing { path, tried, answer, misses, .. }: &Sizing) -> String {
+/// Names the targets that rule out a smaller value, and the worst-case server failure at the chosen
+/// value.
+fn describe_limiting_targets(Sizing { path, tried, answer, misses, .. }: &Sizing) -> String {
     let mut text = String::new();
-    for SizingTrial { value, target, without, met, .. } in tried {
+    for SizingTrial { value, target, without: failed_server, met, .. } in tried {
         if Some(value) == misses.as_ref() && *met == TargetVerdict::No {
-            let without =
-                without.as_ref().map_or_else(String::new, |it| format!(" when {it} is down"));
-            let _ =
-                writeln!(text, "Limiting target: {target}, missed with {path} = {value}{without}.");
+            let failed_server =
+                failed_server.as_ref().map_or_else(String::new, |it| format!(" when {it} is down"));
+            let _ = writeln!(
+                text,
+                "Limiting target: {target}, missed with {path} = {value}{failed_server}."
+            );
         }
     }
-    for SizingTrial { value, target, without, .. } in tried {
-        if let (true, Some(server)) = (Some(value) == answer.as_ref(), without) {
+    for SizingTrial { value, target, without: failed_server, .. } in tried {
+        if let (true, Some(server)) = (Some(value) == answer.as_ref(), failed_server) {
             let _ =
                 writeln!(text, "Worst case for {target} with {path} = {value}: {server} fails.");
         }
@@ -89,31 +96,34 @@ fn binds(Sizing { path, tried, answer, misses, .. }: &Sizing) -> String {
     text
 }
 
-fn outage_in_words(ServerOutage { clock, after, lasts }: &ServerOutage) -> String {
-    let after = words::span(after.as_secs_f64());
-    let lasts = lasts.map_or_else(
+fn describe_outage(ServerOutage { clock, after, lasts: duration }: &ServerOutage) -> String {
+    let after = format::span(after.as_secs_f64());
+    let duration = duration.map_or_else(
         || "until the end of the run".to_owned(),
-        |lasts| format!("for {}", words::span(lasts.as_secs_f64())),
+        |duration| format!("for {}", format::span(duration.as_secs_f64())),
     );
     format!(
-        "Each server in turn fails at {clock} ({after} into the run) and stays down {lasts}.\n\
+        "Each server in turn fails at {clock} ({after} into the run) and stays down {duration}.\n\
          Targets must hold over the whole run, over the outage and in its busy hour.\n"
     )
 }
 
-/// What was tried.
-fn table(Sizing { path, tried, outage, .. }: &Sizing, is_one: bool) -> String {
-    let measured = match tried.first().map(scale) {
+fn tried_values_table(
+    Sizing { path, tried, outage, .. }: &Sizing,
+    is_single_target: bool,
+) -> String {
+    let mean_heading = match tried.first().map(display_scale) {
         None | Some((_, "")) => "mean".to_owned(),
         Some((_, unit)) => format!("mean in {unit}"),
     };
     let rows = tried.iter().map(|tried| {
-        let (times, unit) = scale(tried);
-        let [shown, reach] = tried.mean.map_or_else(
+        let (factor, unit) = display_scale(tried);
+        let [mean_text, margin] = tried.mean.map_or_else(
             || ["-".to_owned(), String::new()],
             |mean| {
-                let scaled = |it: Interval| Interval { low: it.low * times, high: it.high * times };
-                estimate(mean.value * times, mean.interval.map(scaled).as_ref(), "")
+                let scaled =
+                    |it: Interval| Interval { low: it.low * factor, high: it.high * factor };
+                format_estimate(mean.value * factor, mean.interval.map(scaled).as_ref(), "")
             },
         );
         let met = match tried.met {
@@ -123,25 +133,26 @@ fn table(Sizing { path, tried, outage, .. }: &Sizing, is_one: bool) -> String {
         };
         let runs = tried.mean.map_or(0, |mean| mean.count).to_string();
         let (value, met) = (tried.value.clone(), met.to_owned());
-        let mut row = if is_one {
-            vec![value, shown, reach, runs, met]
+        let mut row = if is_single_target {
+            vec![value, mean_text, margin, runs, met]
         } else {
-            vec![value, tried.target.clone(), shown, reach, unit.to_owned(), runs, met]
+            vec![value, tried.target.clone(), mean_text, margin, unit.to_owned(), runs, met]
         };
         row.extend(tried.without.clone());
         row
     });
-    let (mut headings, numbers) = if is_one {
-        (vec![path.as_str(), &measured, "", "runs", ""], [1, 3])
+    let (mut headings, numeric_columns) = if is_single_target {
+        (vec![path.as_str(), &mean_heading, "", "runs", ""], [1, 3])
     } else {
         (vec![path, "target", "mean", "", "", "runs", ""], [2, 5])
     };
     headings.extend(outage.as_ref().map(|_| "worst-case failure"));
-    plain(headings, |column| numbers.contains(&column), rows, None)
+    render_table(headings, |column| numeric_columns.contains(&column), rows, None)
 }
 
-/// What a value is multiplied with, and its unit: shares stand in per cent beside limits that do.
-fn scale(tried: &SizingTrial) -> (f64, &'static str) {
+/// Returns the scale factor and unit for displaying a mean. Fractions are shown as percentages if
+/// the target's limit is one.
+fn display_scale(tried: &SizingTrial) -> (f64, &'static str) {
     match tried.unit {
         "1" if tried.target.ends_with('%') => (100.0, "%"),
         "1" => (1.0, ""),
@@ -149,20 +160,29 @@ fn scale(tried: &SizingTrial) -> (f64, &'static str) {
     }
 }
 
-fn say(others: &AnalyticEstimates, things: &str) -> String {
+fn describe_other_methods(others: &AnalyticEstimates, resource: &str) -> String {
     let bold = Style::new().bold();
-    let AnalyticEstimates { server, own, all, other_lines, holding, pages_a_minute, .. } = others;
+    let AnalyticEstimates {
+        server,
+        own: server_load,
+        all: total_load,
+        other_lines,
+        holding: holding_time,
+        pages_a_minute: pages_per_minute,
+        ..
+    } = others;
     let mut text = format!(
-        "{bold}Formulas and rules of thumb, for comparison{bold:#}\nOffered traffic: {own:.2} erlangs and \
-         {pages_a_minute:.2} pages per minute to {server}, {all:.2} erlangs to all servers. Mean call duration: {}.\n",
-        words::span(*holding),
+        "{bold}Formulas and rules of thumb, for comparison{bold:#}\nOffered traffic: {server_load:.2} erlangs and \
+         {pages_per_minute:.2} pages per minute to {server}, {total_load:.2} erlangs to all servers. Mean call duration: {}.\n",
+        format::span(*holding_time),
     );
-    let rows = others.answers.iter().map(|(who, lines)| {
+    let rows = others.answers.iter().map(|(method, lines)| {
         let lines = lines.map_or_else(|| "none".to_owned(), |lines| lines.to_string());
-        vec![who.clone(), lines]
+        vec![method.clone(), lines]
     });
-    text += &plain(["", things], |column| column == 1, rows, None);
-    if *other_lines > 0 && others.answers.iter().any(|(who, _)| who.ends_with(POOLED)) {
+    text += &render_table(["", resource], |column| column == 1, rows, None);
+    if *other_lines > 0 && others.answers.iter().any(|(method, _)| method.ends_with(POOLED_SUFFIX))
+    {
         let lines = if *other_lines == 1 { "line" } else { "lines" };
         let _ = writeln!(
             text,

@@ -1,5 +1,5 @@
-//! Tables of one run for a person at a terminal. Every value is taken by its metric's name; a "-"
-//! stands where there was nothing to take it from.
+//! Renders the results of one run as tables for the terminal. Values are looked up by metric name;
+//! a "-" means that there were no samples.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -7,10 +7,10 @@ use std::fmt::Write as _;
 
 use anstyle::Style;
 
+use super::format;
 use super::headline;
-pub use super::lists::{MUTANTS, metrics, mutants};
-pub(crate) use super::plain::plain;
-use super::words;
+pub use super::lists::{MUTANT_COLUMNS, metrics, mutants};
+pub(crate) use super::text_table::render_table;
 use crate::ordering::{CollectByInsertion as _, StableSort as _};
 use crate::record::metrics::MetricValue;
 use crate::record::{
@@ -18,152 +18,157 @@ use crate::record::{
 };
 use crate::units::Span;
 
-/// A run's tables one after the other, with headings in bold (ANSI). They are as wide as their
-/// names and numbers, of which none is ever split. Of many servers or LANs those are shown that stand out.
+#[doc(hidden)]
+pub use crate::compat::report_tables::*;
+
+/// Renders the tables of a run, with ANSI bold headings. Names and numbers are never wrapped. If
+/// there are many servers or LANs, only the most notable are shown.
 pub fn run(record: &Record) -> String {
-    of_run(record, record.values(), false)
+    render_tables(record, record.values(), false)
 }
 
-/// As [`run`], with every server and every LAN, however many there are.
+/// Like [`run`], but shows every server and LAN.
 pub fn run_with_all_parts(record: &Record) -> String {
-    of_run(record, record.values(), true)
+    render_tables(record, record.values(), true)
 }
 
-/// The tables of a run with all that is measured; of many servers and LANs with every one, or with those that stand out.
-pub(crate) fn results(results: &Results, has_all_parts: bool) -> String {
-    let tables = of_run(&results.record, results.values(), has_all_parts);
-    let (about, tables) = tables.split_once("\n\n").unwrap_or(("", &tables));
+/// Renders the findings and tables of a run, including the extended metrics. Unless `show_all` is
+/// set, only the most notable causes, servers and LANs are shown.
+pub(crate) fn render_results(results: &Results, show_all: bool) -> String {
+    let tables = render_tables(&results.record, results.values(), show_all);
+    let (header, tables) = tables.split_once("\n\n").unwrap_or(("", &tables));
     let (bold, findings) = (Style::new().bold(), &results.run.findings);
     let mut causes =
-        headline::causes(results, if has_all_parts { [usize::MAX; 2] } else { MAX_CAUSES });
-    let more = headline::count_of_causes(findings) - causes.len();
-    if more > 0 {
+        headline::describe_causes(results, if show_all { [usize::MAX; 2] } else { MAX_CAUSES });
+    let omitted = headline::cause_count(findings) - causes.len();
+    if omitted > 0 {
         causes.push(format!(
             "{} (`--all` shows all).",
-            headline::counted(
-                more as u64,
+            headline::pluralise(
+                omitted as u64,
                 "minor cause is not shown",
                 "minor causes are not shown"
             )
         ));
     }
-    let [causes, times] = [causes, headline::times(findings)]
+    let [causes, times_table] = [causes, headline::describe_time_breakdown(findings)]
         .map(|lines| lines.iter().flat_map(|line| [line, "\n"]).collect::<String>());
     format!(
-        "{bold}{}{bold:#}\n{causes}\n{about}\n\n{times}\n{tables}",
-        headline::result(&findings.faxes)
+        "{bold}{}{bold:#}\n{causes}\n{header}\n\n{times_table}\n{tables}",
+        headline::summarise_faxes(&findings.faxes)
     )
 }
 
-/// How many harms and how many outages are explained.
+/// Maximum numbers of harms and of outages to explain.
 const MAX_CAUSES: [usize; 2] = [5, 3];
 
-fn of_run(record: &Record, values: Vec<MetricValue>, has_all_parts: bool) -> String {
+fn render_tables(record: &Record, values: Vec<MetricValue>, show_all: bool) -> String {
     let values = values.into_iter().map(|value| (value.name, value.value));
-    let sheet = Sheet { values: values.collect_by_insertion(), has_all_parts };
+    let metrics = MetricTables { values: values.collect_by_insertion(), show_all };
     let sections = [
-        headline(record),
-        sheet.jobs(),
-        sheet.in_time() + &sheet.calls(record),
-        sheet.times(),
-        sheet.lines(record) + &sheet.trunks(record),
-        sheet.storage(record),
-        sheet.evenness() + &sheet.stops(record),
-        sheet.takeovers(record) + &sheet.hardening(record),
-        sheet.lans(record),
-        sheet.fingerprint(record),
+        render_header(record),
+        metrics.jobs_table(),
+        metrics.on_time_table() + &metrics.calls_table(record),
+        metrics.times_table(),
+        metrics.lines_table(record) + &metrics.trunks_table(record),
+        metrics.storage_table(record),
+        metrics.load_balance_line() + &metrics.outages_table(record),
+        metrics.takeovers_table(record) + &metrics.fault_tolerance_line(record),
+        metrics.lans_table(record),
+        metrics.render_footer(record),
     ];
     sections.join("\n")
 }
 
-/// Kinds of takeovers that are shown, at most.
-const MOST_KINDS: usize = 20;
+const MAX_TAKEOVER_ROWS: usize = 20;
 
-/// Up to so many servers, or LANs, are all shown.
-const MOST_PARTS: usize = 10;
+/// A table of servers, LANs or the like is shown in full if it has at most this many rows.
+const MAX_UNTRUNCATED_ROWS: usize = 10;
 
-/// So many are shown where there are more.
-const FIRST_PARTS: usize = 3;
+/// The number of rows shown of a longer table.
+const TRUNCATED_ROWS: usize = 3;
 
-/// How a value is put into words.
-type Words = fn(f64) -> String;
+/// Formats a metric value for a table cell.
+type FormatFn = fn(f64) -> String;
 
-/// A run's values by the names of their metrics.
-struct Sheet {
+/// Builds tables from the metric values of a run, keyed by metric name.
+struct MetricTables {
     values: BTreeMap<String, Option<f64>>,
-    has_all_parts: bool,
+    show_all: bool,
 }
 
-fn headline(record: &Record) -> String {
+fn render_header(record: &Record) -> String {
     let bold = Style::new().bold();
     let Record { title, rules, seed, length, warm_up, .. } = record;
     let mut text = String::new();
     if !title.is_empty() {
         let _ = writeln!(text, "{bold}{title}{bold:#}");
     }
-    let policy = words::policy(rules);
+    let policy = format::policy_name(rules);
     let _ = write!(text, "policy {policy}, random seed {seed}, duration {length}");
     if *warm_up > Span::ZERO {
         let _ = write!(text, ", including a warm-up of {warm_up}");
     }
     text.push('\n');
     if let Some(start) = record.start {
-        let [from, until] = [Span::ZERO, *length].map(|at| words::clock(start, at.as_secs_f64()));
+        let [from, until] =
+            [Span::ZERO, *length].map(|at| format::time_of_week(start, at.as_secs_f64()));
         let _ = writeln!(text, "from {from} to {until}");
     }
     text
 }
 
-impl Sheet {
-    fn words(&self, name: &str, words: Words) -> String {
-        self.values[name].map_or_else(|| "-".to_owned(), words)
+impl MetricTables {
+    fn format_metric(&self, name: &str, formatter: FormatFn) -> String {
+        self.values[name].map_or_else(|| "-".to_owned(), formatter)
     }
 
-    fn row(&self, first: &str, prefix: &str, columns: &[(&str, &str, Words)]) -> Vec<String> {
-        let cells = columns.iter().map(|&(_, name, words)| match name {
+    fn row(&self, label: &str, prefix: &str, columns: &[(&str, &str, FormatFn)]) -> Vec<String> {
+        let cells = columns.iter().map(|&(_, name, formatter)| match name {
             "" => String::new(),
-            _ => self.words(&format!("{prefix}{name}"), words),
+            _ => self.format_metric(&format!("{prefix}{name}"), formatter),
         });
-        std::iter::once(first.to_owned()).chain(cells).collect()
+        std::iter::once(label.to_owned()).chain(cells).collect()
     }
 
-    /// A part's value, 0 for none.
+    /// Returns the value of `metric` for `part`, or 0 if there were no samples.
     fn value(&self, part: &str, metric: &str) -> f64 {
         self.values[&format!("{part}.{metric}")].unwrap_or_default()
     }
 
-    /// The parts that are shown: all, or of many those with the highest values. What is said of that.
-    fn shown<'r, T>(
+    /// Selects all `parts`, or only those with the highest `value` if there are many. Also returns
+    /// a footnote that describes the selection by `criterion`; it is empty if nothing is omitted.
+    fn select_rows<'r, T>(
         &self,
         parts: &'r [T],
         value: impl Fn(&T) -> f64,
-        what: &str,
+        criterion: &str,
     ) -> (Vec<&'r T>, String) {
-        if self.has_all_parts || parts.len() <= MOST_PARTS {
+        if self.show_all || parts.len() <= MAX_UNTRUNCATED_ROWS {
             return (parts.iter().collect(), String::new());
         }
         let mut all: Vec<_> = parts.iter().map(|part| (value(part), part)).collect();
-        all.stable_sort_by(|(one, _), (other, _)| other.total_cmp(one));
-        let first = all.into_iter().take(FIRST_PARTS).map(|(_, part)| part).collect();
+        all.stable_sort_by(|(a, _), (b, _)| b.total_cmp(a));
+        let top = all.into_iter().take(TRUNCATED_ROWS).map(|(_, part)| part).collect();
         let all = parts.len();
-        (first, format!("showing {FIRST_PARTS} of {all}: {what} (`--all` shows all)\n"))
+        (top, format!("showing {TRUNCATED_ROWS} of {all}: {criterion} (`--all` shows all)\n"))
     }
 
-    /// A table whose columns are (heading, metric, words).
+    /// Renders a table. Each column is `(heading, metric name, formatter)`.
     fn table(
         heading: &str,
-        columns: &[(&str, &str, Words)],
+        columns: &[(&str, &str, FormatFn)],
         rows: impl IntoIterator<Item = Vec<String>>,
     ) -> String {
         let headings = columns.iter().map(|(heading, ..)| *heading);
-        plain(std::iter::once(heading).chain(headings), |column| column > 0, rows, None)
+        render_table(std::iter::once(heading).chain(headings), |column| column > 0, rows, None)
     }
 
-    /// A table of parts with their sizes, and what was measured of each.
-    fn parts<'r>(
+    /// Renders a table with one row per `(name, size)` in `parts`, followed by that part's metrics.
+    fn parts_table<'r>(
         &self,
         headings: [&str; 2],
-        columns: &[(&str, &str, Words)],
+        columns: &[(&str, &str, FormatFn)],
         parts: impl Iterator<Item = (&'r String, String)>,
     ) -> String {
         let rows = parts.map(|(name, size)| {
@@ -172,10 +177,10 @@ impl Sheet {
             row
         });
         let headings = headings.into_iter().chain(columns.iter().map(|(heading, ..)| *heading));
-        plain(headings, |column| column > 0, rows, None)
+        render_table(headings, |column| column > 0, rows, None)
     }
 
-    /// Whether documents went from terminals to terminals; most networks have none.
+    /// Returns whether any faxes were sent from terminal to terminal. Most scenarios have none.
     fn has_internal(&self) -> bool {
         self.values["internal.offered"].is_some_and(|offered| offered > 0.0)
     }
@@ -185,73 +190,74 @@ impl Sheet {
         ["outgoing", "incoming"].into_iter().chain(internal)
     }
 
-    fn jobs(&self) -> String {
-        let by_direction: [(&str, &str, Words); 6] = [
-            ("offered", "offered", words::count),
-            ("delivered", "delivered", words::count),
-            ("refused", "refused", words::count),
-            ("abandoned", "abandoned", words::count),
-            ("lost", "lost", words::count),
-            ("in flight", "in_flight", words::count),
+    fn jobs_table(&self) -> String {
+        let by_direction: [(&str, &str, FormatFn); 6] = [
+            ("offered", "offered", format::count),
+            ("delivered", "delivered", format::count),
+            ("refused", "refused", format::count),
+            ("abandoned", "abandoned", format::count),
+            ("lost", "lost", format::count),
+            ("in flight", "in_flight", format::count),
         ];
-        let mut all = by_direction.to_vec();
-        all.push(("doubled", "doubled", words::count));
-        all.push(("late result", "late", words::count));
+        let mut total_columns = by_direction.to_vec();
+        total_columns.push(("doubled", "doubled", format::count));
+        total_columns.push(("late result", "late", format::count));
         let mut rows: Vec<_> = self
             .directions()
             .map(|direction| self.row(direction, &format!("{direction}."), &by_direction))
             .collect();
-        rows.push(self.row("all", "", &all));
-        Self::table("Faxes", &all, rows)
+        rows.push(self.row("all", "", &total_columns));
+        Self::table("Faxes", &total_columns, rows)
             + "refused = rejected; abandoned = failed after acceptance; doubled = duplicates;\n\
                late result = no result within `late-after`; incoming faxes are in flight until read\n"
     }
 
-    /// What came in time of all that was offered.
-    fn in_time(&self) -> String {
-        let columns: [(&str, &str, Words); 4] = [
-            ("1 min", "within(1 min)", words::share),
-            ("5 min", "within(5 min)", words::share),
-            ("15 min", "within(15 min)", words::share),
-            ("60 min", "within(1 h)", words::share),
+    /// Renders the fractions of offered faxes that were delivered within each time limit.
+    fn on_time_table(&self) -> String {
+        let columns: [(&str, &str, FormatFn); 4] = [
+            ("1 min", "within(1 min)", format::percentage),
+            ("5 min", "within(5 min)", format::percentage),
+            ("15 min", "within(15 min)", format::percentage),
+            ("60 min", "within(1 h)", format::percentage),
         ];
         let rows = self.directions().map(|it| self.row(it, &format!("{it}."), &columns));
         let rows = rows.chain([self.row("all", "", &columns)]);
         Self::table("Offered faxes\ndelivered within", &columns, rows)
     }
 
-    /// How many calls heard busy, where any came in.
-    fn calls(&self, record: &Record) -> String {
+    /// Renders the blocking probabilities, if there were incoming calls.
+    fn calls_table(&self, record: &Record) -> String {
         if self.values["calls.incoming.busy"].is_none() {
             return String::new();
         }
-        let columns: [(&str, &str, Words); 4] = [
-            ("attempts", "calls.made", words::count),
-            ("blocking", "calls.busy", words::share),
-            ("busy-hour\nblocking", "calls.busy.busiest_hour", words::share),
-            ("far-end\nbusy", "calls.engaged", words::share),
+        let columns: [(&str, &str, FormatFn); 4] = [
+            ("attempts", "calls.made", format::count),
+            ("blocking", "calls.busy", format::percentage),
+            ("busy-hour\nblocking", "calls.busy.busiest_hour", format::percentage),
+            ("far-end\nbusy", "calls.engaged", format::percentage),
         ];
         let busy = |source: &TrafficRecord| self.value(&source.name, "calls.busy");
         let has_calls = |source: &&TrafficRecord| self.value(&source.name, "calls.made") > 0.0;
         let sources: Vec<_> = record.traffic.iter().filter(has_calls).cloned().collect();
-        let (sources, note) = self.shown(&sources, busy, "those with the most blocking");
+        let (sources, note) = self.select_rows(&sources, busy, "those with the most blocking");
         let rows =
             sources.into_iter().map(|it| self.row(&it.name, &format!("{}.", it.name), &columns));
         let rows = rows.chain([self.row("all", "", &columns)]);
-        let [all, busy_hour] = ["calls.incoming.answered", "calls.incoming.answered.busiest_hour"]
-            .map(|name| self.words(name, words::share));
+        let [overall, busy_hour] =
+            ["calls.incoming.answered", "calls.incoming.answered.busiest_hour"]
+                .map(|name| self.format_metric(name, format::percentage));
         let answered =
-            format!("incoming calls answered: {all} overall, {busy_hour} in the busy hour\n");
+            format!("incoming calls answered: {overall} overall, {busy_hour} in the busy hour\n");
         format!("\n{}{note}{answered}", Self::table("Calls", &columns, rows))
     }
 
-    fn times(&self) -> String {
-        let columns: [(&str, &str, Words); 5] = [
-            ("mean", "mean", words::span),
-            ("p50", "p50", words::span),
-            ("p95", "p95", words::span),
-            ("p99", "p99", words::span),
-            ("max", "max", words::span),
+    fn times_table(&self) -> String {
+        let columns: [(&str, &str, FormatFn); 5] = [
+            ("mean", "mean", format::span),
+            ("p50", "p50", format::span),
+            ("p95", "p95", format::span),
+            ("p99", "p99", format::span),
+            ("max", "max", format::span),
         ];
         let rows = [
             ("outgoing delivery", "outgoing.delivery_time."),
@@ -265,108 +271,111 @@ impl Sheet {
             ("incoming, read", "incoming.delivery_time."),
         ]
         .into_iter()
-        .filter(|(what, _)| self.has_internal() || !what.starts_with("internal"))
-        .map(|(what, prefix)| self.row(what, prefix, &columns));
+        .filter(|(label, _)| self.has_internal() || !label.starts_with("internal"))
+        .map(|(label, prefix)| self.row(label, prefix, &columns));
         Self::table("Times", &columns, rows)
             + "delivery: delivered faxes only; result: until the client is told; reading: image retrieval\n"
     }
 
-    fn lines(&self, record: &Record) -> String {
-        let columns: [(&str, &str, Words); 8] = [
-            ("busy\nmean", "lines_busy.mean", words::mean),
-            ("busy\nmax", "lines_busy.max", words::count),
-            ("mean\nutil.", "lines_busy.share", words::share),
-            ("sent", "sent", words::count),
-            ("received", "received", words::count),
-            ("pages", "pages", words::count),
-            ("not\nanswered", "not_answered", words::count),
-            ("render\nutil.", "imaging_busy", words::share),
+    fn lines_table(&self, record: &Record) -> String {
+        let columns: [(&str, &str, FormatFn); 8] = [
+            ("busy\nmean", "lines_busy.mean", format::mean),
+            ("busy\nmax", "lines_busy.max", format::count),
+            ("mean\nutil.", "lines_busy.share", format::percentage),
+            ("sent", "sent", format::count),
+            ("received", "received", format::count),
+            ("pages", "pages", format::count),
+            ("not\nanswered", "not_answered", format::count),
+            ("render\nutil.", "imaging_busy", format::percentage),
         ];
         let busy = |server: &ServerRecord| self.value(&server.name, "lines_busy.share");
-        let (servers, note) = self.shown(&record.servers, busy, "the busiest");
+        let (servers, note) = self.select_rows(&record.servers, busy, "the busiest");
         let parts = servers.into_iter().map(|it| (&it.name, it.lines.to_string()));
-        self.parts(["Servers", "lines"], &columns, parts) + &note
+        self.parts_table(["Servers", "lines"], &columns, parts) + &note
     }
 
-    /// Trunks that servers share, where there are any.
-    fn trunks(&self, record: &Record) -> String {
+    /// Renders the utilisation of the shared trunks, if there are any.
+    fn trunks_table(&self, record: &Record) -> String {
         if record.trunks.is_empty() {
             return String::new();
         }
-        let columns: [(&str, &str, Words); 5] = [
-            ("busy\nmean", "channels_busy.mean", words::mean),
-            ("busy\nmax", "channels_busy.max", words::count),
-            ("mean\nutil.", "channels_busy.share", words::share),
-            ("all\nbusy", "channels_busy.all", words::share),
-            ("not\ncarried", "not_carried", words::count),
+        let columns: [(&str, &str, FormatFn); 5] = [
+            ("busy\nmean", "channels_busy.mean", format::mean),
+            ("busy\nmax", "channels_busy.max", format::count),
+            ("mean\nutil.", "channels_busy.share", format::percentage),
+            ("all\nbusy", "channels_busy.all", format::percentage),
+            ("not\ncarried", "not_carried", format::count),
         ];
         let busy = |trunk: &TrunkRecord| self.value(&trunk.name, "channels_busy.share");
-        let (trunks, note) = self.shown(&record.trunks, busy, "the busiest");
+        let (trunks, note) = self.select_rows(&record.trunks, busy, "the busiest");
         let parts = trunks.into_iter().map(|it| (&it.name, it.channels.to_string()));
-        format!("\n{}{note}", self.parts(["Trunks", "channels"], &columns, parts))
+        format!("\n{}{note}", self.parts_table(["Trunks", "channels"], &columns, parts))
     }
 
-    fn storage(&self, record: &Record) -> String {
-        let columns: [(&str, &str, Words); 7] = [
-            ("used\nmean", "storage.mean", words::octets),
-            ("used\nmax", "storage.max", words::octets),
-            ("mean\nutil.", "storage.share", words::share),
-            ("asked\npeers", "asked", words::count),
-            ("no peer\nfree", "unhelped", words::count),
-            ("handed\nover", "handed_over", words::count),
-            ("took\nover", "helped", words::count),
+    fn storage_table(&self, record: &Record) -> String {
+        let columns: [(&str, &str, FormatFn); 7] = [
+            ("used\nmean", "storage.mean", format::octets),
+            ("used\nmax", "storage.max", format::octets),
+            ("mean\nutil.", "storage.share", format::percentage),
+            ("asked\npeers", "asked", format::count),
+            ("no peer\nfree", "unhelped", format::count),
+            ("handed\nover", "handed_over", format::count),
+            ("took\nover", "helped", format::count),
         ];
         let used = |server: &ServerRecord| self.value(&server.name, "storage.share");
-        let (servers, note) = self.shown(&record.servers, used, "the fullest");
-        let storage = |it: &ServerRecord| words::octets(it.storage.get() as f64);
+        let (servers, note) = self.select_rows(&record.servers, used, "the fullest");
+        let storage = |it: &ServerRecord| format::octets(it.storage.get() as f64);
         let parts = servers.into_iter().map(|it| (&it.name, storage(it)));
-        self.parts(["Servers", "disk"], &columns, parts) + &note
+        self.parts_table(["Servers", "disk"], &columns, parts) + &note
     }
 
-    fn evenness(&self) -> String {
+    fn load_balance_line(&self) -> String {
         format!(
             "Load balance (Jain's index, 1 is even): carried traffic {}, pages {}, disk {}\n",
-            self.words("jain.carried", words::index),
-            self.words("jain.pages", words::index),
-            self.words("jain.storage", words::index),
+            self.format_metric("jain.carried", format::index),
+            self.format_metric("jain.pages", format::index),
+            self.format_metric("jain.storage", format::index),
         )
     }
 
-    /// The servers that did not always run, where there were any.
-    fn stops(&self, record: &Record) -> String {
+    /// Renders the availability of the servers that had downtime, if any did.
+    fn outages_table(&self, record: &Record) -> String {
         let stopped = record.servers.iter().filter(|server| server.running < 1.0);
         let stopped: Vec<_> = stopped.collect();
         if stopped.is_empty() {
             return String::new();
         }
-        let columns: [(&str, &str, Words); 1] = [("availability", "running", words::share)];
-        let (shown, rest) = self.shown(&stopped, |server| -server.running, "the least available");
+        let columns: [(&str, &str, FormatFn); 1] =
+            [("availability", "running", format::percentage)];
+        let (shown, note) =
+            self.select_rows(&stopped, |server| -server.running, "the least available");
         let rows = shown
             .into_iter()
             .map(|server| self.row(&server.name, &format!("{}.", server.name), &columns));
-        let table = Self::table("Outages", &columns, rows) + &rest;
-        let mut said = Vec::new();
-        // A queue may be all that stopped.
+        let table = Self::table("Outages", &columns, rows) + &note;
+        let mut summary = Vec::new();
+        // If only the shared queue was down, all servers were up throughout.
         if record.servers_up.all < 1.0 {
-            let [all, none] =
-                ["servers_up.all", "servers_up.none"].map(|name| self.words(name, words::share));
-            said.push(format!("all servers up {all} of the time, all down {none}"));
+            let [all_up, all_down] = ["servers_up.all", "servers_up.none"]
+                .map(|name| self.format_metric(name, format::percentage));
+            summary.push(format!("all servers up {all_up} of the time, all down {all_down}"));
         }
         if record.down_time.count > 0 {
-            let [mean, max] =
-                ["down_time.mean", "down_time.max"].map(|name| self.words(name, words::span));
-            said.push(format!("mean downtime {mean}, longest {max}"));
+            let [mean, max] = ["down_time.mean", "down_time.max"]
+                .map(|name| self.format_metric(name, format::span));
+            summary.push(format!("mean downtime {mean}, longest {max}"));
         }
-        let said = if said.is_empty() { String::new() } else { said.join("; ") + "\n" };
-        format!("\n{table}{said}{}", self.stranded(record))
+        let summary = if summary.is_empty() { String::new() } else { summary.join("; ") + "\n" };
+        format!("\n{table}{summary}{}", self.stranded_note(record))
     }
 
-    /// What it cost that clients and callers didn't turn to other servers.
-    fn stranded(&self, record: &Record) -> String {
+    /// Reports the faxes that waited or failed because clients and callers did not fail over to
+    /// another server.
+    fn stranded_note(&self, record: &Record) -> String {
         let faxes = match record.stranded {
             0 => return String::new(),
             1 => "1 fax".to_owned(),
-            _ => format!("{} faxes", self.words("stranded", words::count)),
+            _ => format!("{} faxes", self.format_metric("stranded", format::count)),
         };
         format!(
             "{faxes} waited or failed at a server that was down while another was up; \
@@ -374,27 +383,27 @@ impl Sheet {
         )
     }
 
-    fn takeovers(&self, record: &Record) -> String {
+    fn takeovers_table(&self, record: &Record) -> String {
         let bold = Style::new().bold();
         if record.takeovers.is_empty() {
             return format!("{bold}Takeovers{bold:#}: none\n");
         }
-        let count = |name| self.words(name, words::count);
+        let count = |name| self.format_metric(name, format::count);
         let mut kinds: Vec<_> = record.takeovers.iter().collect();
         kinds.stable_sort_by_key(|kind| Reverse(kind.count));
-        // Where there are many servers, there are many kinds.
-        let has_all = self.has_all_parts || record.servers.len() <= MOST_PARTS;
-        let most = if has_all { MOST_KINDS } else { FIRST_PARTS };
-        let rows = kinds.iter().take(most).map(|kind| {
+        // Many servers produce many combinations, so show only the most frequent.
+        let is_untruncated = self.show_all || record.servers.len() <= MAX_UNTRUNCATED_ROWS;
+        let max_rows = if is_untruncated { MAX_TAKEOVER_ROWS } else { TRUNCATED_ROWS };
+        let rows = kinds.iter().take(max_rows).map(|kind| {
             let count = kind.count.to_string();
             [&kind.asker, kind.cause, &kind.helper, kind.way, &count].map(str::to_owned).to_vec()
         });
         let headings = ["Takeovers from", "reason", "to", "via", "count"];
-        let mut text = plain(headings, |column| column == 4, rows, None);
-        if kinds.len() > most {
-            let more = (kinds.len() - most) as u64;
-            let more = headline::counted(more, "less frequent row", "less frequent rows");
-            let _ = writeln!(text, "and {more}");
+        let mut text = render_table(headings, |column| column == 4, rows, None);
+        if kinds.len() > max_rows {
+            let omitted = (kinds.len() - max_rows) as u64;
+            let omitted = headline::pluralise(omitted, "less frequent row", "less frequent rows");
+            let _ = writeln!(text, "and {omitted}");
         }
         let cost = match count("takeovers.cost").as_str() {
             "0" => String::new(),
@@ -414,13 +423,13 @@ impl Sheet {
         text
     }
 
-    /// What only the rules `hardened` do, where it was done.
-    fn hardening(&self, record: &Record) -> String {
+    /// Reports the counters specific to the `hardened` policy, unless all are zero.
+    fn fault_tolerance_line(&self, record: &Record) -> String {
         let Record { mirrored, adopted, in_doubt, given_up, .. } = *record;
         if [mirrored, adopted, in_doubt, given_up].iter().all(|&count| count == 0) {
             return String::new();
         }
-        let count = |name| self.words(name, words::count);
+        let count = |name| self.format_metric(name, format::count);
         format!(
             "second copies {}, taken over permanently {}; in doubt {}, outcome unknown {}\n",
             count("mirrored"),
@@ -430,20 +439,20 @@ impl Sheet {
         )
     }
 
-    fn lans(&self, record: &Record) -> String {
+    fn lans_table(&self, record: &Record) -> String {
         let bold = Style::new().bold();
         if record.lans.is_empty() {
             return format!("{bold}LANs{bold:#}: none\n");
         }
-        let mut columns: Vec<(&str, &str, Words)> = vec![
-            ("utilisation", "utilisation", words::share),
-            ("congested", "congested", words::share),
+        let mut columns: Vec<(&str, &str, FormatFn)> = vec![
+            ("utilisation", "utilisation", format::percentage),
+            ("congested", "congested", format::percentage),
         ];
         if record.lans.iter().any(|lan| lan.load > lan.utilisation) {
-            columns.push(("with other traffic", "load", words::share));
+            columns.push(("with other traffic", "load", format::percentage));
         }
         let used = |lan: &LanRecord| self.value(&lan.name, "load");
-        let (shown, note) = self.shown(&record.lans, used, "the busiest");
+        let (shown, note) = self.select_rows(&record.lans, used, "the busiest");
         let rows =
             shown.into_iter().map(|lan| self.row(&lan.name, &format!("{}.", lan.name), &columns));
         let lans = Self::table("LANs", &columns, rows) + &note;
@@ -452,15 +461,15 @@ impl Sheet {
         }
         let columns = [columns[0]];
         let used = |bridge: &BridgeRecord| self.value(&bridge.name, "utilisation");
-        let (shown, note) = self.shown(&record.bridges, used, "the busiest");
+        let (shown, note) = self.select_rows(&record.bridges, used, "the busiest");
         let rows = shown
             .into_iter()
             .map(|bridge| self.row(&bridge.name, &format!("{}.", bridge.name), &columns));
         lans + "\n" + &Self::table("Bridges", &columns, rows) + &note
     }
 
-    fn fingerprint(&self, record: &Record) -> String {
-        let count = |name| self.words(name, words::count);
+    fn render_footer(&self, record: &Record) -> String {
+        let count = |name| self.format_metric(name, format::count);
         let [outcome, messages, timing, draws] = record.digest;
         let heartbeats = match record.heartbeats {
             0 => String::new(),
@@ -482,15 +491,15 @@ mod tests {
     use crate::record;
     use crate::record::TimeStats;
     use crate::record::metrics::all;
-    use crate::report::sample;
+    use crate::report::sample_record;
 
     fn plain_text(record: &Record) -> String {
         anstream::adapter::strip_str(&run(record)).to_string()
     }
 
     #[test]
-    fn what_was_not_observed_is_a_dash_and_what_did_not_happen_is_none() {
-        let mut record = sample();
+    fn missing_values_show_a_dash_and_empty_tables_none() {
+        let mut record = sample_record();
         let text = plain_text(&record);
         assert!(text.contains("\noutgoing result         -       -"), "{text}");
         assert!(text.contains("including a warm-up of 1 min\n"), "{text}");
@@ -504,39 +513,39 @@ mod tests {
     }
 
     #[test]
-    fn servers_that_stopped_are_shown_and_no_others() {
-        let mut record = sample();
+    fn outages_table_lists_only_servers_with_downtime() {
+        let mut record = sample_record();
         assert!(!plain_text(&record).contains("Outages"));
         record.servers.push(record::ServerRecord {
             name: "down".to_owned(),
             running: 0.75,
             ..record.servers[0].clone()
         });
-        // No server, but the queue.
-        let alone = "\nOutages  availability\ndown           75.0 %\n\nTakeovers";
-        assert!(plain_text(&record).contains(alone), "{}", plain_text(&record));
+        // As if only the shared queue had been down: no summary line follows the table.
+        let table_only = "\nOutages  availability\ndown           75.0 %\n\nTakeovers";
+        assert!(plain_text(&record).contains(table_only), "{}", plain_text(&record));
         record.servers_up = record::ServersUp { none: 0.0, one: 0.25, all: 0.75 };
         let text = plain_text(&record);
-        let stops = "\nOutages  availability\ndown           75.0 %\n\
+        let with_summary = "\nOutages  availability\ndown           75.0 %\n\
                      all servers up 75.0 % of the time, all down 0.0 %\n";
-        assert!(text.contains(stops), "{text}");
+        assert!(text.contains(with_summary), "{text}");
         record.down_time = TimeStats { count: 2, mean: 60.0, max: 90.0, ..TimeStats::default() };
         let text = plain_text(&record);
-        let down = ", all down 0.0 %; mean downtime 1 min 00 s, longest 1 min 30 s\n";
-        assert!(text.contains(down), "{text}");
+        let with_downtime = ", all down 0.0 %; mean downtime 1 min 00 s, longest 1 min 30 s\n";
+        assert!(text.contains(with_downtime), "{text}");
     }
 
     #[test]
     fn the_last_line_is_the_fingerprint() {
-        let text = plain_text(&sample());
+        let text = plain_text(&sample_record());
         let last = "events 99, digest 0000000000000001 0000000000000002 0000000000000003 \
                     0000000000000abc";
         assert_eq!(text.lines().last(), Some(last));
     }
 
     #[test]
-    fn the_most_frequent_takeovers_come_first_and_the_rarest_are_only_counted() {
-        let mut record = sample();
+    fn takeovers_are_sorted_by_frequency_and_truncated() {
+        let mut record = sample_record();
         let kind = record.takeovers[0].clone();
         record.takeovers = (1..=30)
             .map(|count| {
@@ -545,8 +554,8 @@ mod tests {
             })
             .collect();
         let text = plain_text(&record);
-        let begin = text.find("\nTakeovers").unwrap();
-        let rows: Vec<_> = text[begin + 1..].lines().collect();
+        let start = text.find("\nTakeovers").unwrap();
+        let rows: Vec<_> = text[start + 1..].lines().collect();
         assert!(rows[1].starts_with("server30 ") && rows[1].ends_with(" 30"), "{text}");
         assert!(rows[20].starts_with("server11 "), "{text}");
         assert_eq!(rows[21], "and 10 less frequent rows");
@@ -554,29 +563,29 @@ mod tests {
     }
 
     #[test]
-    fn of_very_many_servers_those_are_shown_that_stand_out() {
-        let mut record = sample();
+    fn long_server_tables_show_only_the_top_rows() {
+        let mut record = sample_record();
         let server = record.servers[0].clone();
-        let named = |number: u32| record::ServerRecord {
+        let make_server = |number: u32| record::ServerRecord {
             name: format!("s{number}"),
             lines: 9,
             lines_busy_mean: f64::from(number % 1_000) / 1_000.0,
             running: 0.5,
             ..server.clone()
         };
-        record.servers = (1..=2_000).map(named).collect();
+        record.servers = (1..=2_000).map(make_server).collect();
         let text = plain_text(&record);
         let busiest: Vec<_> = text.lines().filter(|line| line.contains("  9  ")).collect();
         assert!(busiest[0].starts_with("s999 ") && busiest[1].starts_with("s1999 "), "{text}");
         assert!(text.contains("\nshowing 3 of 2000: the busiest (`--all` shows all)\n"), "{text}");
-        assert!(text.lines().count() <= 60, "it fits a screen: {text}");
-        let all = run_with_all_parts(&record);
-        assert!((1..=2_000).all(|number| all.contains(&format!("\ns{number} "))));
+        assert!(text.lines().count() <= 60, "the report should fit on a screen: {text}");
+        let full_text = run_with_all_parts(&record);
+        assert!((1..=2_000).all(|number| full_text.contains(&format!("\ns{number} "))));
     }
 
     #[test]
     fn names_and_numbers_are_never_split_and_definitions_are_wrapped() {
-        let mut record = sample();
+        let mut record = sample_record();
         record.servers[0].name = "radiology-in-the-new-building-behind-the-old-chapel".to_owned();
         assert!(
             plain_text(&record).contains("\nradiology-in-the-new-building-behind-the-old-chapel  ")
@@ -587,7 +596,7 @@ mod tests {
     }
 
     #[test]
-    fn what_mutants_do_wrong_is_wrapped_and_names_are_not() {
+    fn mutant_descriptions_are_wrapped_but_names_are_not() {
         let fault = "A call that broke counts as one in which every page has been confirmed.";
         let row = ["broken-call-counts", fault, "no job is lost", "4", "16", "18", "0.0 s"];
         let table = mutants([row.map(str::to_owned).to_vec()], Some(80));
@@ -599,7 +608,7 @@ mod tests {
     }
 
     #[test]
-    fn headings_alone_are_bold() {
+    fn only_headings_are_bold() {
         let text = metrics(all(), None);
         let lines: Vec<_> = text.lines().collect();
         let bold: Vec<_> = lines.iter().filter(|line| line.contains('\x1b')).collect();

@@ -1,59 +1,64 @@
-//! The calls of a run as an activity log of HylaFAX, after its manual page xferfaxlog(5F): 19 fields
-//! between tabs, for scripts such as `xferfaxstats`. What is not known is an empty text.
+//! Writes the calls of a run as a HylaFAX activity log, for scripts such as `xferfaxstats`. Each
+//! row has the 19 tab-separated fields of xferfaxlog(5F); unknown fields are empty strings.
 
 use std::io::{Result, Write};
 
 use crate::units::{Date, NANOS_PER_SECOND, Span};
 
+#[doc(hidden)]
+pub use crate::compat::report_xferfaxlog::*;
+
 /// A call between a server and a facsimile.
 #[derive(Clone, Copy, Debug)]
-pub struct Call<'a> {
-    /// When it began.
+pub struct CallRecord<'a> {
+    /// The start of the call.
     pub date: Date,
-    /// Whether the server sent a document; else it received one.
+    /// Whether the server sent the document rather than received it.
     pub sent: bool,
-    /// The server.
+    /// The name of the server.
     pub server: &'a str,
-    /// Its line, from 1.
+    /// The server's line, numbered from 1.
     pub line: u32,
-    /// Whose document.
+    /// The job number.
     pub job: u32,
-    /// The terminal: who sent the document, or whose number was called.
+    /// The terminal that submitted the document, or whose number was called.
     pub terminal: &'a str,
-    /// The facsimile: whose number was dialled, or who called.
+    /// The facsimile that was dialled, or that called.
     pub facsimile: &'a str,
-    /// HylaFAX's session parameters; 0 where nothing was agreed.
+    /// HylaFAX's session parameters, or 0 if none were negotiated.
     pub params: u32,
-    /// Pages that got through for good.
+    /// The number of pages transferred successfully.
     pub pages: u32,
-    /// How long it took.
+    /// The total duration of the call.
     pub job_time: Span,
-    /// How long of that it was connected.
+    /// The part of `job_time` during which the call was connected.
     pub connection_time: Span,
-    /// Why not all got through; empty when it did.
+    /// The reason for failure; empty on success.
     pub reason: &'a str,
-    /// The octets of DCS; empty where it was not sent.
+    /// The octets of the T.30 DCS frame; empty if none was sent.
     pub dcs: &'a str,
 }
 
-/// Rows of calls, written as they come.
+/// Writes the log row by row.
 #[derive(Debug)]
-pub struct Calls<W: Write> {
+pub struct LogWriter<W: Write> {
     out: W,
-    /// How many there are.
+    /// The number of rows written.
     count: u32,
 }
 
-impl<W: Write> Calls<W> {
-    /// No rows yet.
+impl<W: Write> LogWriter<W> {
+    /// Creates a writer for an empty log.
     pub const fn new(out: W) -> Self {
         Self { out, count: 0 }
     }
 
-    /// One row more.
-    pub fn write(&mut self, call: &Call<'_>) -> Result<()> {
-        let &Call { date, sent, server, line, job, terminal, facsimile, params, pages, .. } = call;
-        let &Call { job_time, connection_time, reason, dcs, .. } = call;
+    /// Writes one row.
+    pub fn write(&mut self, call: &CallRecord<'_>) -> Result<()> {
+        let &CallRecord {
+            date, sent, server, line, job, terminal, facsimile, params, pages, ..
+        } = call;
+        let &CallRecord { job_time, connection_time, reason, dcs, .. } = call;
         self.count += 1;
         let number = self.count;
         write!(self.out, "{date}\t{}\t{number:09}\t", if sent { "SEND" } else { "RECV" })?;
@@ -63,22 +68,23 @@ impl<W: Write> Calls<W> {
         } else {
             write!(self.out, "fax{job:09}.tif\t\"\"\tfax\t\"{terminal}\"")?;
         }
-        let (job_time, connection_time) = (duration(job_time), duration(connection_time));
-        // Nobody knows the identification of a facsimile that did not answer.
-        let station = if dcs.is_empty() { "" } else { facsimile };
-        write!(self.out, "\t\"{station}\"\t{params}\t{pages}\t{job_time}\t{connection_time}")?;
+        let (job_time, connection_time) =
+            (format_duration(job_time), format_duration(connection_time));
+        // The station ID of a facsimile that did not answer is unknown.
+        let station_id = if dcs.is_empty() { "" } else { facsimile };
+        write!(self.out, "\t\"{station_id}\"\t{params}\t{pages}\t{job_time}\t{connection_time}")?;
         let owner = if sent { terminal } else { "" };
         writeln!(self.out, "\t\"{reason}\"\t\"\"\t\"\"\t\"\"\t\"{owner}\"\t\"{dcs}\"")
     }
 
-    /// There will be no more.
+    /// Flushes the output.
     pub fn finish(mut self) -> Result<()> {
         self.out.flush()
     }
 }
 
-/// Whole seconds as HylaFAX writes them (`util/FmtTime.c++`).
-fn duration(span: Span) -> String {
+/// Formats whole seconds as HylaFAX does (`util/FmtTime.c++`).
+fn format_duration(span: Span) -> String {
     let seconds = span.as_nanos() / NANOS_PER_SECOND;
     format!("{}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
 }
@@ -89,7 +95,7 @@ mod tests {
 
     #[test]
     fn rows_have_the_fields_of_the_manual_page() {
-        let sent = Call {
+        let sent = CallRecord {
             date: Date::MONDAY + Span::from_secs(8 * 3_600 + 59),
             sent: true,
             server: "server14",
@@ -104,10 +110,11 @@ mod tests {
             reason: "",
             dcs: "00 46 0F 22",
         };
-        let busy = Call { params: 0, pages: 0, reason: "Busy signal detected", dcs: "", ..sent };
-        let received = Call { sent: false, job: 8, ..sent };
+        let busy =
+            CallRecord { params: 0, pages: 0, reason: "Busy signal detected", dcs: "", ..sent };
+        let received = CallRecord { sent: false, job: 8, ..sent };
         let mut out = Vec::new();
-        let mut calls = Calls::new(&mut out);
+        let mut calls = LogWriter::new(&mut out);
         for call in [&sent, &busy, &received] {
             calls.write(call).unwrap();
         }

@@ -17,7 +17,7 @@ use crate::record::metrics;
 use crate::record::revision::REVISION;
 use crate::record::study::{ExactValues, StudyMetric, StudyPlan, Variation};
 use crate::report::origin::Command;
-use crate::report::page::study::Source;
+use crate::report::page::study::StudyProvenance;
 use crate::scenario::equivalence::are_equivalent;
 use crate::scenario::{LoadedScenario, Overrides, load};
 
@@ -169,8 +169,8 @@ impl Origin {
     }
 
     /// What a report says of it, when so many replications of each variation were made with this revision of the model.
-    pub(crate) fn source(&self, plan: &StudyPlan, made: &[u32], revision: u32) -> Source {
-        Source {
+    pub(crate) fn source(&self, plan: &StudyPlan, made: &[u32], revision: u32) -> StudyProvenance {
+        StudyProvenance {
             title: self.title.clone(),
             scenario: self.scenario.clone(),
             version: format!("{}, revision {revision} of the model", self.version),

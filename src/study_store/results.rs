@@ -8,7 +8,7 @@ use super::journal::Journal;
 use super::origin::{is_read_only, replace};
 use crate::experiment::design::WorkUnit;
 use crate::record::study::{Finding, StudyPlan};
-use crate::report::better::Found;
+use crate::report::conclusion::StudySummary;
 use crate::report::figure::Size;
 use crate::report::page::{FILE, study as page};
 use crate::report::{comparison, json};
@@ -39,7 +39,7 @@ pub(crate) fn write(
     let mut trouble = None;
     let runs = folder.join(FILES[0]);
     let written = replace(&runs, |out| {
-        let mut rows = comparison::Runs::of(plan, out)?;
+        let mut rows = comparison::RunsWriter::for_plan(plan, out)?;
         for (variation, made) in made.iter().enumerate() {
             for replication in 1..=*made {
                 let unit = WorkUnit { variation: variation as u32, replication };
@@ -56,7 +56,7 @@ pub(crate) fn write(
     });
     trouble.map_or(written, Err)?;
     replace(&folder.join(FILES[1]), |out| comparison::csv(plan, found, out))?;
-    let json = json::study::table(journal.revision(), plan, found);
+    let json = json::study::render(journal.revision(), plan, found);
     replace(&folder.join(FILES[2]), |out| out.write_all(json.as_bytes()))?;
     Ok(WriteStatus::Written)
 }
@@ -69,29 +69,29 @@ pub(crate) fn write_report<E: From<StoreError>>(
     folder: &Path,
     (plan, found): (&StudyPlan, &[Finding]),
     (journal, made): (&mut Journal, &[u32]),
-    source: &page::Source,
+    source: &page::StudyProvenance,
     size: Size,
     after_figure: &dyn Fn(&Path, &str) -> Result<(), E>,
 ) -> Result<(), E> {
     if folder.join(FILE).exists() && is_read_only(folder) {
         return Ok(());
     }
-    let figures = page::figures_as(size, plan, found);
+    let figures = page::figures_sized(size, plan, found);
     for figure in &figures {
         let path = folder.join(format!("{}.svg", figure.name));
         replace(&path, |out| out.write_all(figure.svg.as_bytes()))?;
         after_figure(&path, &figure.svg)?;
     }
-    let found = Found::new(plan, found);
+    let found = StudySummary::new(plan, found);
     let variation = found.conclusion.variation as u32;
     let shown = 1..=made[found.conclusion.variation].min(RUNS);
     let outcomes = shown.map(|replication| journal.outcome(WorkUnit { variation, replication }));
-    let runs = page::runs(&found, &outcomes.collect::<Result<Vec<_>, _>>()?);
+    let runs = page::run_charts(&found, &outcomes.collect::<Result<Vec<_>, _>>()?);
     for (_, picture) in &runs {
         let path = folder.join(format!("{}.svg", picture.name));
-        replace(&path, |out| out.write_all(picture.file().as_bytes()))?;
+        replace(&path, |out| out.write_all(picture.to_svg().as_bytes()))?;
     }
-    let text = page::report(&found, &figures, &runs, source);
+    let text = page::html_with_runs(&found, &figures, &runs, source);
     Ok(replace(&folder.join(FILE), |out| out.write_all(text.as_bytes()))?)
 }
 

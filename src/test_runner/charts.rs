@@ -21,8 +21,8 @@ pub(crate) fn charts(
     checks: &[CheckRecord],
     faxes: &[Option<Fax>],
     subjects: &[Subject],
-) -> Result<Vec<page::Chart>, TestError> {
-    let mut charts: Vec<page::Chart> = Vec::new();
+) -> Result<Vec<page::FailureChart>, TestError> {
+    let mut charts: Vec<page::FailureChart> = Vec::new();
     let mut drawn = BTreeSet::new();
     for (check, fax) in checks.iter().zip(faxes) {
         let Some(subject) = subjects.iter().find(|it| it.file == check.file) else { continue };
@@ -37,7 +37,7 @@ pub(crate) fn charts(
         };
         if let Some(svg) = svg {
             let file = format!("run-{}.svg", charts.len() + 1);
-            charts.push(page::Chart { check: check.full_name(), svg, file });
+            charts.push(page::FailureChart { check: check.full_name(), svg, file });
         }
     }
     Ok(charts)

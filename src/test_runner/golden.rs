@@ -12,7 +12,7 @@ use super::plan::{self, Ran};
 use super::{Host, TestError};
 use crate::record::revision::REVISION;
 use crate::record::verdict::CheckVerdict;
-use crate::report::words;
+use crate::report::format;
 use crate::trace::{self, Run};
 use crate::units::Time;
 use crate::verify::golden::{Divergence, RecordedRun, StoredRecord, Transcript};
@@ -179,7 +179,7 @@ pub(super) fn letters(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found
     let Some(found) = found else {
         return Ok(Found::passed(format!("{} messages", pieces.concat().len())));
     };
-    let file = words::file(&subject.file);
+    let file = format::path_argument(&subject.file);
     let bless = if has_comments {
         "edit the file by hand: --bless would lose its comments and gaps".to_owned()
     } else {
@@ -228,7 +228,7 @@ fn where_it_begins(difference: Divergence, story: &[(Time, String)]) -> String {
     let Some((differs, differs_at)) = differs else {
         return format!("first     after line {same}, the last checkpoint\n");
     };
-    let instant = words::instant(differs_at);
+    let instant = format::instant(differs_at);
     let mut lines = vec![match differs - same {
         1 => format!("first     in line {differs}, at {instant} (> marks the current run)"),
         _ => format!(
@@ -251,14 +251,14 @@ fn where_it_begins(difference: Divergence, story: &[(Time, String)]) -> String {
 }
 
 fn bless_command(subject: &Subject) -> String {
-    format!("faxsim test {} --bless", words::file(&subject.file))
+    format!("faxsim test {} --bless", format::path_argument(&subject.file))
 }
 
 /// How to see it again, and what to do if it is right.
 fn commands(subject: &Subject) -> String {
     format!(
         "replay    faxsim trace {} --format story\nto accept {}\n",
-        words::file(&subject.file),
+        format::path_argument(&subject.file),
         bless_command(subject)
     )
 }

@@ -10,8 +10,8 @@ use super::plan::{Ran, Runs, seeds};
 use super::{Host, TestError};
 use crate::ids::JobId;
 use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
-use crate::report::busy_calls::Calls;
-use crate::report::words::{self, quoted};
+use crate::report::busy_calls::CallMetricNames;
+use crate::report::format::{self, shell_quote};
 use crate::scenario::{Comparison, MetricClaim, ScenarioError};
 use crate::statistics::interval::{Interval, MeanEstimate};
 use crate::verify::expect::{self, Agreement};
@@ -138,7 +138,7 @@ fn no_checks(subject: &Subject) -> Found {
     let report = format!(
         "the scenario has no expectations and no golden record; add an [[expect]] table, or run\n\
          faxsim test {} --bless\n",
-        words::file(&subject.file)
+        format::path_argument(&subject.file)
     );
     Found::new(CheckVerdict::Vacuous, "there is nothing to check".to_owned(), report)
 }
@@ -171,15 +171,17 @@ fn claim<'r>(
         None => format!("{} has no value", that.measure),
     };
     let heard = runs.iter().filter_map(|ran| ran.heard(about)).reduce(|one, other| one + other);
-    let calls = Calls::beside(&that.measure, subject.scenario(about.variant)).zip(heard);
-    let seen = seen + &calls.map_or_else(String::new, |(calls, heard)| calls.after(&heard));
+    let calls = CallMetricNames::for_blocked_metric(&that.measure, subject.scenario(about.variant))
+        .zip(heard);
+    let seen = seen + &calls.map_or_else(String::new, |(calls, heard)| calls.claim_suffix(&heard));
     let warning = that.triviality_error().map(|said| format!(" (warning: {said})"));
     let seen = seen + &warning.unwrap_or_default();
     let worst = judgement.worst.filter(|_| is_about_mean);
     let of_mean = about.replications.map_or(String::new(), |of| format!(", the mean of {of} runs"));
     let options = subject.options(about.variant);
     let rules = options.iter().find_map(|option| option.strip_prefix("rules="));
-    let under = rules.map_or(String::new(), |rules| format!(", under {}", words::policy(rules)));
+    let under =
+        rules.map_or(String::new(), |rules| format!(", under {}", format::policy_name(rules)));
     let mut lines = vec![format!("expected  {that}{of_mean}{under}"), format!("seen      {seen}")];
     if let Some((seed, value)) = worst {
         lines.push(format!("worst     {}, with seed {seed}", amount(that, value)));
@@ -282,7 +284,7 @@ fn precise(claim: &MetricClaim, value: f64) -> String {
 
 /// A value of the claim's measure.
 fn amount(claim: &MetricClaim, value: f64) -> String {
-    words::beside_limit(value, claim.unit, claim.limit, &claim.limit_text)
+    format::value_against_limit(value, claim.unit, claim.limit, &claim.limit_text)
 }
 
 /// The command that runs it again.
@@ -294,11 +296,11 @@ fn replay(file: &str, seed: Option<u64>, options: &[String]) -> String {
 pub(super) fn arguments(file: &str, seed: Option<u64>, options: &[String]) -> String {
     let seed = seed.map_or(String::new(), |seed| format!(" --seed {seed}"));
     let shown = |option: &String| match option.strip_prefix("rules=") {
-        Some(policy) => format!("rules={}", words::policy(policy)),
+        Some(policy) => format!("rules={}", format::policy_name(policy)),
         None => option.clone(),
     };
-    let options = options.iter().flat_map(|it| [" --set ".to_owned(), quoted(&shown(it))]);
-    format!("{}{seed}{}", words::file(file), options.collect::<String>())
+    let options = options.iter().flat_map(|it| [" --set ".to_owned(), shell_quote(&shown(it))]);
+    format!("{}{seed}{}", format::path_argument(file), options.collect::<String>())
 }
 
 #[cfg(test)]

@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 use super::cases::{About, Subject, What};
 use super::{Host, TestError};
 use crate::ordering::CollectByInsertion as _;
-use crate::report::busy_calls::{Calls, Heard};
+use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
+use crate::report::format::Timestamp;
 use crate::report::story::{self, Sentence};
-use crate::report::words::At;
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, Progress, TraceEvent};
 use crate::trace::news::Watch;
@@ -46,7 +46,7 @@ pub(crate) struct Ran {
     /// What claims are about.
     values: BTreeMap<ClaimKey, Option<f64>>,
     /// How many calls heard busy, beside claims about documents that are blocked.
-    heard: BTreeMap<ClaimKey, Heard>,
+    heard: BTreeMap<ClaimKey, BusyCallCounts>,
     /// How far faxes came in the messages that are expected.
     messages: BTreeMap<usize, BestMatch>,
     /// How long it took.
@@ -66,7 +66,7 @@ impl Ran {
     }
 
     /// How many calls heard busy, beside that.
-    pub(super) fn heard(&self, about: About) -> Option<Heard> {
+    pub(super) fn heard(&self, about: About) -> Option<BusyCallCounts> {
         self.heard.get(&(about.expectation, about.claim)).copied()
     }
 
@@ -157,7 +157,8 @@ pub(super) fn story(
 fn run(scenario: &Scenario, wanted: &Wanted, progress: Progress) -> Option<Ran> {
     let begun = Instant::now();
     let mut lines = Vec::new();
-    let hear = |at, said: &Sentence<'_>| lines.push((at, story::line(At::Instant(at), said)));
+    let hear =
+        |at, said: &Sentence<'_>| lines.push((at, story::line(Timestamp::Instant(at), said)));
     let teller = wanted.story.then(|| Watch::new(scenario, Teller::new(None, hear)));
     let witness = wanted.golden.then(|| TranscriptRecorder::new(scenario));
     let letters = wanted.letters.then(|| Letters { scenario, lines: Vec::new() });
@@ -175,7 +176,10 @@ fn run(scenario: &Scenario, wanted: &Wanted, progress: Progress) -> Option<Ran> 
     };
     let heard = |&(expectation, claim): &ClaimKey| {
         let that = &scenario.expect[expectation].that[claim];
-        Some(((expectation, claim), Calls::beside(&that.measure, scenario)?.in_run(&values)?))
+        Some((
+            (expectation, claim),
+            CallMetricNames::for_blocked_metric(&that.measure, scenario)?.counts_in_run(&values)?,
+        ))
     };
     Some(Ran {
         heard: wanted.claims.iter().filter_map(heard).collect_by_insertion(),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::protocol::Node;
-use crate::report::sequence::Chart;
+use crate::report::sequence::TextChart;
 use crate::scenario::Scenario;
 use crate::simulation::Departure;
 
@@ -64,9 +64,9 @@ impl<'s> Cast<'s> {
     }
 
     /// The chart with everybody in it, if it fits.
-    pub(super) fn chart(&self) -> Option<Chart> {
+    pub(super) fn chart(&self) -> Option<TextChart> {
         let note = "job ".len() + self.digits() + "  ".len() + self.longest_message;
-        Chart::fitting(&self.names(), note, self.width)
+        TextChart::fitting(&self.names(), note, self.width)
     }
 
     /// Whether somebody is in it.

@@ -7,8 +7,8 @@ use super::cast::Cast;
 use super::rows::{Change, Fate, Mark, Row};
 use crate::ordering::StableSort as _;
 use crate::protocol::Medium;
-use crate::report::sequence_svg::{self, Arrow, Bar, End, State};
-use crate::report::words::{self, At};
+use crate::report::format::{self, Timestamp};
+use crate::report::sequence_svg::{self, Arrow, ArrowEnd, BarState, StateBar};
 use crate::simulation::Departure;
 use crate::units::Span;
 
@@ -16,7 +16,10 @@ use crate::units::Span;
 const GAP: Span = Span::from_secs(10);
 
 /// The rows and bars of a picture of what stands in order.
-pub(super) fn drawn(cast: &Cast<'_>, all: &[(At, Row)]) -> (Vec<sequence_svg::Row>, Vec<Bar>) {
+pub(super) fn drawn(
+    cast: &Cast<'_>,
+    all: &[(Timestamp, Row)],
+) -> (Vec<sequence_svg::Row>, Vec<StateBar>) {
     let mut rows = Rows::default();
     let mut changes = Vec::new();
     for (at, row) in all {
@@ -42,16 +45,16 @@ struct Pending {
 /// Rows, each with where it stands; those in which only time passes stand nowhere.
 #[derive(Default)]
 struct Rows {
-    all: Vec<(Option<At>, sequence_svg::Row)>,
+    all: Vec<(Option<Timestamp>, sequence_svg::Row)>,
     pending: Vec<Pending>,
 }
 
 impl Rows {
-    fn add(&mut self, cast: &Cast<'_>, at: At, row: &Row) {
+    fn add(&mut self, cast: &Cast<'_>, at: Timestamp, row: &Row) {
         let step = match (at, row) {
             (_, Row::Closing(_)) => u32::MAX,
-            (At::Step(step), _) => step,
-            (At::Instant(_), _) => 0,
+            (Timestamp::Step(step), _) => step,
+            (Timestamp::Instant(_), _) => 0,
         };
         self.end(step);
         let row = match row {
@@ -78,11 +81,13 @@ impl Rows {
     }
 
     /// Much time may pass between the last row and one that stands here.
-    fn time_passes(&mut self, at: At) {
-        if let (Some((Some(At::Instant(last)), _)), At::Instant(now)) = (self.all.last(), at) {
+    fn time_passes(&mut self, at: Timestamp) {
+        if let (Some((Some(Timestamp::Instant(last)), _)), Timestamp::Instant(now)) =
+            (self.all.last(), at)
+        {
             let passes = now.since(*last);
             if passes >= GAP {
-                let words = words::span(passes.as_secs_f64());
+                let words = format::span(passes.as_secs_f64());
                 self.all.push((None, sequence_svg::Row::Gap(words)));
             }
         }
@@ -95,16 +100,18 @@ impl Rows {
         for Pending { step, row, is_lost } in self.pending.drain(..due) {
             let here = self.all.len();
             if let (_, sequence_svg::Row::Arrow(arrow)) = &mut self.all[row] {
-                arrow.end = if is_lost { End::Lost(here) } else { End::Arrives(here) };
+                arrow.end = if is_lost { ArrowEnd::Lost(here) } else { ArrowEnd::Arrives(here) };
             }
-            self.all.push((Some(At::Step(step)), sequence_svg::Row::End(At::Step(step))));
+            self.all
+                .push((Some(Timestamp::Step(step)), sequence_svg::Row::End(Timestamp::Step(step))));
         }
     }
 
     /// Where something stands, in rows, that comes when there are so many of them.
-    fn place(&self, at: At, after: usize) -> f64 {
+    fn place(&self, at: Timestamp, after: usize) -> f64 {
         let (before, from) = self.all.split_at(after);
-        let place = |(row, (at, _)): (usize, &(Option<At>, _))| Some((row as f64, seconds((*at)?)));
+        let place =
+            |(row, (at, _)): (usize, &(Option<Timestamp>, _))| Some((row as f64, seconds((*at)?)));
         let now = seconds(at);
         match (
             before.iter().enumerate().rev().find_map(place),
@@ -122,16 +129,16 @@ impl Rows {
     }
 }
 
-fn seconds(at: At) -> f64 {
+fn seconds(at: Timestamp) -> f64 {
     match at {
-        At::Instant(at) => at.as_secs_f64(),
-        At::Step(step) => f64::from(step),
+        Timestamp::Instant(at) => at.as_secs_f64(),
+        Timestamp::Step(step) => f64::from(step),
     }
 }
 
 /// A bar for each stretch in which a server is in a state, for whatever reasons.
-fn bars(cast: &Cast<'_>, rows: &Rows, changes: &[(At, usize, Change)]) -> Vec<Bar> {
-    let mut reasons: BTreeMap<(usize, State), (u32, f64)> = BTreeMap::new();
+fn bars(cast: &Cast<'_>, rows: &Rows, changes: &[(Timestamp, usize, Change)]) -> Vec<StateBar> {
+    let mut reasons: BTreeMap<(usize, BarState), (u32, f64)> = BTreeMap::new();
     let mut bars = Vec::new();
     for &(at, after, Change { on, state, begins, .. }) in changes {
         let place = rows.place(at, after);
@@ -146,7 +153,7 @@ fn bars(cast: &Cast<'_>, rows: &Rows, changes: &[(At, usize, Change)]) -> Vec<Ba
                 *count = 0;
                 // What is over before the first row can't be seen.
                 if place > -0.5 {
-                    bars.push(Bar { on, state, from: *from, to: place });
+                    bars.push(StateBar { on, state, from: *from, to: place });
                 }
             }
             (false, before) => *count = before.saturating_sub(1),
@@ -154,11 +161,11 @@ fn bars(cast: &Cast<'_>, rows: &Rows, changes: &[(At, usize, Change)]) -> Vec<Ba
     }
     let end = rows.all.len() as f64 - 0.5;
     let open = reasons.into_iter().filter(|(_, (count, _))| *count > 0);
-    bars.extend(open.map(|((on, state), (_, from))| Bar { on, state, from, to: end }));
+    bars.extend(open.map(|((on, state), (_, from))| StateBar { on, state, from, to: end }));
     bars
 }
 
-fn arrow(cast: &Cast<'_>, at: At, departure: &Departure, fate: Fate) -> Arrow {
+fn arrow(cast: &Cast<'_>, at: Timestamp, departure: &Departure, fate: Fate) -> Arrow {
     let &Departure { from, to, way, message, .. } = departure;
     Arrow {
         at: Some(at),
@@ -167,7 +174,7 @@ fn arrow(cast: &Cast<'_>, at: At, departure: &Departure, fate: Fate) -> Arrow {
         letter: message.letter(),
         words: message.to_string(),
         pstn: way == Medium::Pstn,
-        end: if fate == Fate::Usual { End::Level } else { End::Open },
+        end: if fate == Fate::Usual { ArrowEnd::Level } else { ArrowEnd::Open },
     }
 }
 
@@ -176,7 +183,7 @@ mod tests {
     use super::*;
     use crate::ids::{JobId, ServerId};
     use crate::protocol::Node;
-    use crate::report::story::{NetworkNews, Sentence};
+    use crate::report::story::{NetworkEvent, Sentence};
     use crate::scenario::{self, Overrides, Part};
     use crate::simulation::{CallParties, TraceEvent};
     use crate::trace::rows::changes;
@@ -184,30 +191,30 @@ mod tests {
 
     const S0: ServerId = ServerId(0);
 
-    fn second(second: u64) -> At {
-        At::Instant(Time::from_nanos(second * NANOS_PER_SECOND))
+    fn second(second: u64) -> Timestamp {
+        Timestamp::Instant(Time::from_nanos(second * NANOS_PER_SECOND))
     }
 
-    fn mark(at: u64) -> (At, Row) {
-        let sentence = Sentence::Network(NetworkNews::WarmUpOver);
+    fn mark(at: u64) -> (Timestamp, Row) {
+        let sentence = Sentence::Network(NetworkEvent::WarmUpOver);
         (second(at), Row::mark(Some(Node::Server(S0)), &sentence))
     }
 
-    fn change(at: u64, happening: &TraceEvent) -> (At, Row) {
+    fn change(at: u64, happening: &TraceEvent) -> (Timestamp, Row) {
         (second(at), Row::Change(changes(happening)[0]))
     }
 
-    fn call(at: u64, begins: bool) -> (At, Row) {
+    fn call(at: u64, begins: bool) -> (Timestamp, Row) {
         let caller = CallParties { server: S0, peer: None, job: JobId(1) };
         let call = if begins { TraceEvent::CallBegins } else { TraceEvent::CallEnds };
         change(at, &call(caller))
     }
 
-    fn fails(at: u64) -> (At, Row) {
+    fn fails(at: u64) -> (Timestamp, Row) {
         change(at, &TraceEvent::FaultBegins { part: Part::Server(S0), line: None })
     }
 
-    fn seen(all: &[(At, Row)]) -> (Vec<sequence_svg::Row>, Vec<(State, f64, f64)>) {
+    fn seen(all: &[(Timestamp, Row)]) -> (Vec<sequence_svg::Row>, Vec<(BarState, f64, f64)>) {
         let text = scenario::template();
         let loaded = scenario::parse("a.toml", text, &Overrides::default()).expect("a scenario");
         let mut cast = Cast::new(&loaded.scenario, usize::MAX);
@@ -231,20 +238,20 @@ mod tests {
         let (rows, bars) =
             seen(&[mark(100), call(102, true), mark(104), call(109, false), mark(124)]);
         assert_eq!(rows.len(), 4, "three marks and a gap");
-        assert_eq!(bars, [(State::Call, 0.5, 1.5)]);
+        assert_eq!(bars, [(BarState::Call, 0.5, 1.5)]);
     }
 
     #[test]
     fn a_state_of_the_instant_of_a_row_begins_or_ends_there() {
         let (_, bars) = seen(&[mark(100), call(100, true), mark(104), call(108, false), mark(108)]);
-        assert_eq!(bars, [(State::Call, 0.0, 2.0)]);
+        assert_eq!(bars, [(BarState::Call, 0.0, 2.0)]);
     }
 
     #[test]
     fn states_reach_to_the_ends_of_a_chart() {
         let all = [fails(1), mark(100), call(101, true), mark(104), call(105, false)];
         let (_, bars) = seen(&all);
-        assert_eq!(bars, [(State::Call, 0.25, 1.5), (State::Broken, -0.5, 1.5)]);
+        assert_eq!(bars, [(BarState::Call, 0.25, 1.5), (BarState::Broken, -0.5, 1.5)]);
     }
 
     #[test]
@@ -252,6 +259,6 @@ mod tests {
         let calls = [(100, true), (101, true), (102, false)].map(|(at, begins)| call(at, begins));
         let (_, bars) =
             seen(&[vec![mark(100)], calls.to_vec(), vec![call(104, false), mark(104)]].concat());
-        assert_eq!(bars, [(State::Call, 0.0, 1.0)]);
+        assert_eq!(bars, [(BarState::Call, 0.0, 1.0)]);
     }
 }

@@ -9,9 +9,11 @@ use super::{Run, TraceError};
 use crate::ids::{JobId, ServerId};
 use crate::ordering::StableSort as _;
 use crate::protocol::{CallResult, HandoverPurpose, Medium, Message, Node, Part};
-use crate::report::film::{self, Film, Kind, Level, Line, Move, Network, Server};
+use crate::report::animation::{
+    self, Caption, CaptionKind, MapServer, Recording, ServerSnapshot, Topology, Transfer,
+};
 use crate::report::page;
-use crate::report::story::{End, JobNews, NetworkNews, Sentence, What};
+use crate::report::story::{JobEnd, JobEvent, MessageKind, NetworkEvent, Sentence};
 use crate::scenario::{self, Scenario};
 use crate::simulation::{CallParties, Departure, Observer, ServerLoad, Simulation, TraceEvent};
 use crate::units::Time;
@@ -30,7 +32,7 @@ const CONGESTED: &str = "▲ congested";
 /// Plays the run and makes the page of its film, or of what is about one job; none where there are too many servers.
 pub(crate) fn page(run: &Run<'_>, job: Option<JobId>) -> Result<Option<String>, TraceError> {
     let film = film(run, job)?;
-    Ok(film.map(|film| page::film::html(&film)))
+    Ok(film.map(|film| page::animation::html(&film)))
 }
 
 /// A film as an SVG that plays.
@@ -43,16 +45,17 @@ pub(crate) struct Animation {
 /// Plays the run and makes a picture of it that plays; none where nothing moves.
 pub(crate) fn animate(run: &Run<'_>, job: Option<JobId>) -> Result<Option<Animation>, TraceError> {
     let film = film(run, job)?.ok_or(TraceError::TooManyServers { max: SERVERS })?;
-    if film.moves.is_empty() {
+    if film.transfers.is_empty() {
         return Ok(None);
     }
-    let (count, max) = (film.moves.len(), film::MOST);
-    let svg = film::animation(&film).ok_or(TraceError::TooManyMessages { count, max })?;
+    let (count, max) = (film.transfers.len(), animation::MAX_TRANSFERS);
+    let svg =
+        animation::render_animated_svg(&film).ok_or(TraceError::TooManyMessages { count, max })?;
     Ok(Some(Animation { moves: count as u64, svg }))
 }
 
 /// Plays the run and films it.
-fn film<'s>(run: &Run<'s>, job: Option<JobId>) -> Result<Option<Film<'s>>, TraceError> {
+fn film<'s>(run: &Run<'s>, job: Option<JobId>) -> Result<Option<Recording<'s>>, TraceError> {
     let scenario = run.scenario;
     if scenario.sites().len() > SERVERS {
         return Ok(None);
@@ -69,7 +72,7 @@ fn film<'s>(run: &Run<'s>, job: Option<JobId>) -> Result<Option<Film<'s>>, Trace
 struct Camera<'s> {
     scenario: &'s Scenario,
     job: Option<JobId>,
-    film: Film<'s>,
+    film: Recording<'s>,
     /// Documents and calls that are on their way.
     open: Vec<Open>,
     /// What has failed of each server.
@@ -99,7 +102,7 @@ impl<'s> Camera<'s> {
     fn new(scenario: &'s Scenario, job: Option<JobId>) -> Self {
         let sites = scenario.sites();
         let count = sites.len();
-        let servers = sites.into_iter().map(|site| Server {
+        let servers = sites.into_iter().map(|site| MapServer {
             lan: site.lan.id().index(),
             lines: site.lines,
             storage: site.storage.get(),
@@ -110,23 +113,23 @@ impl<'s> Camera<'s> {
         let bridges = scenario.bridges.iter().map(|bridge| {
             (&*bridge.name, bridge.joins.iter().map(|lan| lan.id().index()).collect())
         });
-        let network = Network {
+        let network = Topology {
             servers: servers.collect(),
             terminals: terminals.collect(),
             facsimiles: scenario.facsimiles.iter().map(|it| &*it.name).collect(),
             lans: scenario.lans.iter().map(|it| &*it.name).collect(),
             bridges: bridges.collect(),
         };
-        let film = Film {
+        let film = Recording {
             title: &scenario.title,
-            rules: scenario.rules,
-            clock: scenario.start.since_monday().as_nanos() / 1_000_000_000,
-            until: millis(Time::ZERO + scenario.length),
-            is_cut: false,
-            moves: Vec::new(),
-            lines: Vec::new(),
-            levels: vec![Vec::new(); count],
-            links: vec![Vec::new(); network.lans.len() + network.bridges.len()],
+            policy: scenario.rules,
+            start_secs: scenario.start.since_monday().as_nanos() / 1_000_000_000,
+            end: millis(Time::ZERO + scenario.length),
+            is_truncated: false,
+            transfers: Vec::new(),
+            captions: Vec::new(),
+            server_states: vec![Vec::new(); count],
+            link_states: vec![Vec::new(); network.lans.len() + network.bridges.len()],
             network,
         };
         Self {
@@ -144,26 +147,31 @@ impl<'s> Camera<'s> {
     fn number(&self, node: Node) -> usize {
         match node {
             Node::Server(id) => id.index(),
-            Node::Terminal(id) => self.film.network.terminal(id.index()),
-            Node::Facsimile(id) => self.film.network.facsimile(id.index()),
+            Node::Terminal(id) => self.film.network.terminal_node(id.index()),
+            Node::Facsimile(id) => self.film.network.facsimile_node(id.index()),
         }
     }
 
     /// A sentence of the story, without what only those want to know who know the patent's letters.
     fn say(&mut self, at: Time, said: &Sentence<'_>) {
-        let words = said.plain(self.reason(millis(at), said).as_deref());
-        self.film.lines.push(Line { at: millis(at), words, job: said.job(), kind: kind(said) });
+        let words = said.to_plain_text(self.reason(millis(at), said).as_deref());
+        self.film.captions.push(Caption {
+            at: millis(at),
+            text: words,
+            job: said.job(),
+            kind: kind(said),
+        });
     }
 
     /// Why a document is handed over by telephone, where its server's LAN says so.
     fn reason(&self, at: u64, said: &Sentence<'_>) -> Option<String> {
         let Sentence::Message(message, _) = said else { return None };
-        if !(message.public_line && matches!(message.what, What::HandOver(_))) {
+        if !(message.public_line && matches!(message.what, MessageKind::HandOver(_))) {
             return None;
         }
         let network = &self.film.network;
         let lan = network.servers.iter().find(|server| server.name == message.from)?.lan;
-        let state = self.film.links[lan].iter().rfind(|(since, _)| *since <= at);
+        let state = self.film.link_states[lan].iter().rfind(|(since, _)| *since <= at);
         let is_congested = state.is_some_and(|(_, state)| *state == CONGESTED);
         is_congested.then(|| format!(", because {} is congested", network.lans[lan]))
     }
@@ -173,15 +181,15 @@ impl<'s> Camera<'s> {
         if self.job.is_some() && message.job() != self.job {
             return;
         }
-        let (number, by_phone) = (self.film.moves.len(), way == Medium::Pstn);
+        let (number, by_phone) = (self.film.transfers.len(), way == Medium::Pstn);
         let is_document = message.is_document() && !header_only;
         let said = (!is_document).then(|| words(&message));
-        self.film.moves.push(Move {
-            from: self.now,
-            until: self.now,
-            ends: [self.number(from), self.number(to)],
-            by_phone,
-            words: said,
+        self.film.transfers.push(Transfer {
+            start: self.now,
+            end: self.now,
+            endpoints: [self.number(from), self.number(to)],
+            via_pstn: by_phone,
+            label: said,
             job: message.job().map(|job| job.0),
         });
         if let (Some(job), true) = (message.job(), is_document || by_phone) {
@@ -191,11 +199,11 @@ impl<'s> Camera<'s> {
 
     fn call_ends(&mut self, call: CallParties) {
         let (now, server) = (self.now, Node::Server(call.server));
-        let moves = &mut self.film.moves;
+        let moves = &mut self.film.transfers;
         self.open.retain(|it| {
             let is_over = it.by_phone && it.job == call.job && [it.from, it.to].contains(&server);
             if is_over {
-                moves[it.number].until = now;
+                moves[it.number].end = now;
             }
             !is_over
         });
@@ -242,18 +250,18 @@ impl<'s> Camera<'s> {
     }
 
     fn link(&mut self, number: usize, state: &'static str) {
-        self.film.links[number].push((self.now, state));
+        self.film.link_states[number].push((self.now, state));
     }
 
     /// Looks at how things stand after an event; whether there is room for more.
     fn look<O: Observer>(&mut self, run: &Simulation<'_, O>) -> bool {
         let now = millis(run.now());
         self.now = now;
-        let moves = &mut self.film.moves;
+        let moves = &mut self.film.transfers;
         self.open.retain(|it| {
             let goes_on = it.by_phone || run.is_moving(it.job, it.from, it.to);
             if !goes_on {
-                moves[it.number].until = now;
+                moves[it.number].end = now;
             }
             goes_on
         });
@@ -264,17 +272,17 @@ impl<'s> Camera<'s> {
                 self.link(number, if congested { CONGESTED } else { "" });
                 let is = if congested { "is" } else { "is no longer" };
                 let words = format!("{} {is} congested.", self.film.network.lans[number]);
-                let kind = if congested { Kind::Fault } else { Kind::Plain };
-                self.film.lines.push(Line { at: now, words, job: None, kind });
+                let kind = if congested { CaptionKind::Fault } else { CaptionKind::Plain };
+                self.film.captions.push(Caption { at: now, text: words, job: None, kind });
             }
         }
         for server in 0..self.seen.len() {
             self.look_at(server, run.levels(server.into()));
         }
-        let has_room = self.film.moves.len() < MOST;
+        let has_room = self.film.transfers.len() < MOST;
         if !has_room {
-            self.film.until = now;
-            self.film.is_cut = true;
+            self.film.end = now;
+            self.film.is_truncated = true;
         }
         has_room
     }
@@ -286,7 +294,7 @@ impl<'s> Camera<'s> {
             return;
         }
         self.seen[server] = seen;
-        let Server { lines, storage, low_water, .. } = self.film.network.servers[server];
+        let MapServer { lines, storage, low_water, .. } = self.film.network.servers[server];
         let stored = levels.stored.get();
         let failed =
             states.iter().find(|state| [STOPPED, PAUSED].contains(state)).or(states.last());
@@ -298,18 +306,18 @@ impl<'s> Camera<'s> {
             None => "".into(),
         };
         let (at, busy, waiting) = (self.now, levels.lines_busy, levels.waiting);
-        let rows = &mut self.film.levels[server];
+        let rows = &mut self.film.server_states[server];
         // Within a millisecond the last counts.
         rows.pop_if(|last| last.at == at);
-        rows.push(Level { at, busy, waiting, stored, words });
+        rows.push(ServerSnapshot { at, busy_lines: busy, waiting, stored, status: words });
     }
 
-    fn finish(mut self) -> Film<'s> {
+    fn finish(mut self) -> Recording<'s> {
         for it in &self.open {
-            self.film.moves[it.number].until = self.film.until;
+            self.film.transfers[it.number].end = self.film.end;
         }
-        self.film.lines.retain(|line| line.at <= self.film.until);
-        self.film.lines.stable_sort_by_key(|line| line.at);
+        self.film.captions.retain(|line| line.at <= self.film.end);
+        self.film.captions.stable_sort_by_key(|line| line.at);
         self.film
     }
 }
@@ -341,29 +349,29 @@ impl<'s> Listener<'s> for &RefCell<Camera<'s>> {
 }
 
 /// How much a sentence matters.
-fn kind(said: &Sentence<'_>) -> Kind {
+fn kind(said: &Sentence<'_>) -> CaptionKind {
     match said {
         Sentence::Message(message, _) => match message.what {
-            What::HandOver(of) if of != HandoverPurpose::Mirror => Kind::Takeover,
-            _ => Kind::Plain,
+            MessageKind::HandOver(of) if of != HandoverPurpose::Mirror => CaptionKind::Takeover,
+            _ => CaptionKind::Plain,
         },
         Sentence::Job(_, news) => match news {
-            JobNews::TakenOver(_) | JobNews::Moved(..) => Kind::Takeover,
-            JobNews::Settled(End::Refused | End::Abandoned, _) => Kind::Refusal,
-            JobNews::Settled(End::Lost, _) | JobNews::Doubled => Kind::Loss,
-            JobNews::PageConfirmed(..) | JobNews::SetAside(..) | JobNews::FreeAgain(..) => {
-                Kind::Detail
+            JobEvent::TakenOver(_) | JobEvent::Moved(..) => CaptionKind::Takeover,
+            JobEvent::Settled(JobEnd::Refused | JobEnd::Abandoned, _) => CaptionKind::Refusal,
+            JobEvent::Settled(JobEnd::Lost, _) | JobEvent::Doubled => CaptionKind::Loss,
+            JobEvent::PageConfirmed(..) | JobEvent::SetAside(..) | JobEvent::FreeAgain(..) => {
+                CaptionKind::Detail
             }
-            _ => Kind::Plain,
+            _ => CaptionKind::Plain,
         },
         Sentence::Network(news) => match news {
-            NetworkNews::Fails(_) | NetworkNews::GoesSlow(_) | NetworkNews::DrainBegins(_) => {
-                Kind::Fault
+            NetworkEvent::Fails(_) | NetworkEvent::GoesSlow(_) | NetworkEvent::DrainBegins(_) => {
+                CaptionKind::Fault
             }
-            NetworkNews::CanTake(..) | NetworkNews::AsksWhat(..) | NetworkNews::Searches(..) => {
-                Kind::Detail
+            NetworkEvent::CanTake(..) | NetworkEvent::AsksWhat(..) | NetworkEvent::Searches(..) => {
+                CaptionKind::Detail
             }
-            _ => Kind::Plain,
+            _ => CaptionKind::Plain,
         },
     }
 }

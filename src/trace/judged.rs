@@ -7,9 +7,9 @@ use super::rows::{Row, Rows};
 use super::story::Teller;
 use super::{Play, TraceError, WriteErrorSlot};
 use crate::ids::JobId;
+use crate::report::format::Timestamp;
 use crate::report::invariants;
-use crate::report::story::{NetworkNews, Sentence};
-use crate::report::words::At;
+use crate::report::story::{NetworkEvent, Sentence};
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Simulation};
 use crate::units::Time;
@@ -27,7 +27,7 @@ pub(crate) struct Judged<'s> {
 impl<'s> Judged<'s> {
     /// The run of a scenario of which this has come.
     pub(crate) fn new(scenario: &'s Scenario, trial: &TrialResult) -> Self {
-        let broken = trial.broken.as_ref().map(|it| invariants::violation(it.law, &it.what));
+        let broken = trial.broken.as_ref().map(|it| invariants::format_violation(it.law, &it.what));
         Self { scenario, end: trial.end, broken }
     }
 
@@ -48,8 +48,8 @@ impl Play for Judged<'_> {
         self.scenario
     }
 
-    fn at(now: Time) -> At {
-        At::Instant(now)
+    fn at(now: Time) -> Timestamp {
+        Timestamp::Instant(now)
     }
 
     fn rows(
@@ -75,7 +75,7 @@ impl Play for Judged<'_> {
         let mut watch = Watch::new(self.scenario, &mut *teller);
         self.run(&mut watch, &|| trouble.borrow().is_none());
         if let Some(law) = &self.broken {
-            teller.say(self.end, Sentence::Network(NetworkNews::LawBroken(law)));
+            teller.say(self.end, Sentence::Network(NetworkEvent::LawBroken(law)));
         }
         Ok(())
     }

@@ -22,8 +22,8 @@ use std::io;
 
 use crate::ids::JobId;
 use crate::protocol::Medium;
+use crate::report::format::Timestamp;
 use crate::report::story::Sentence;
-use crate::report::words::At;
 use crate::scenario::Scenario;
 use crate::simulation::Departure;
 use crate::units::{Span, Time};
@@ -63,7 +63,7 @@ pub(crate) trait Play {
     fn scenario(&self) -> &Scenario;
 
     /// Where an instant of it stands.
-    fn at(now: Time) -> At;
+    fn at(now: Time) -> Timestamp;
 
     /// The time of the week at its start, if its story has times of day.
     fn start(&self) -> Option<Span> {

@@ -7,7 +7,7 @@ use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::events::{Annotation, AnnotationKind};
-use crate::report::story::{Scene, Sentence, sentence};
+use crate::report::story::{Sentence, StoryContext, sentence_for_event};
 use crate::scenario::Scenario;
 use crate::simulation::{Departure, Observer, Settlement, TraceEvent};
 use crate::units::Time;
@@ -54,7 +54,7 @@ impl<'s, A: Listener<'s>, B: Listener<'s>> Listener<'s> for (A, B) {
 
 /// Watches a run for a listener.
 pub(crate) struct Watch<'s, L> {
-    scene: Scene<'s>,
+    scene: StoryContext<'s>,
     /// Faxes in calls that were told of when the call began; `None` if each is told when its first page leaves.
     announced: Option<HashSet<JobId>>,
     pub(crate) listener: L,
@@ -63,7 +63,7 @@ pub(crate) struct Watch<'s, L> {
 impl<'s, L> Watch<'s, L> {
     /// Each message is told when it leaves. Stored stories have this form.
     pub(crate) fn new(scenario: &'s Scenario, listener: L) -> Self {
-        Self { scene: Scene::new(scenario), announced: None, listener }
+        Self { scene: StoryContext::new(scenario), announced: None, listener }
     }
 
     /// The same, but a fax whose call has a given length is told of when that call begins.
@@ -74,7 +74,7 @@ impl<'s, L> Watch<'s, L> {
 
 impl<'s, L: Listener<'s>> Observer for Watch<'s, L> {
     fn see(&mut self, at: Time, happening: &TraceEvent) {
-        self.scene.learn(happening);
+        self.scene.observe(happening);
         let is_told = self.announced.as_mut().is_some_and(|announced| match *happening {
             TraceEvent::Departure(Departure { from, to, message, .. }) => {
                 let is_fax = [from, to].iter().any(|end| matches!(end, Node::Facsimile(_)));
@@ -86,7 +86,7 @@ impl<'s, L: Listener<'s>> Observer for Watch<'s, L> {
             }
             _ => false,
         });
-        let said = if is_told { None } else { sentence(&self.scene, at, happening) };
+        let said = if is_told { None } else { sentence_for_event(&self.scene, at, happening) };
         self.listener.hear(&News { at, what: *happening, said });
     }
 
@@ -96,7 +96,11 @@ impl<'s, L: Listener<'s>> Observer for Watch<'s, L> {
         {
             announced.extend(departure.message.job());
             let what = TraceEvent::Departure(departure);
-            self.listener.hear(&News { at, what, said: sentence(&self.scene, at, &what) });
+            self.listener.hear(&News {
+                at,
+                what,
+                said: sentence_for_event(&self.scene, at, &what),
+            });
         }
     }
 

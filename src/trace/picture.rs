@@ -4,14 +4,14 @@ use super::cast::Cast;
 use super::rows::Row;
 use super::{Play, TraceError, drawn, is_seen, join};
 use crate::ids::JobId;
-use crate::report::headline::counted;
-use crate::report::sequence_svg::{self, Drawing};
+use crate::report::headline::pluralise;
+use crate::report::sequence_svg::{self, SequenceChart};
 
 /// Rows in a picture, at most: messages, and what else happens.
 pub(crate) const PICTURE: u64 = 1_000;
 
 /// How a picture is drawn, and how many rows it has not.
-pub(crate) type Draw = fn(&Drawing<'_>, u64) -> String;
+pub(crate) type Draw = fn(&SequenceChart<'_>, u64) -> String;
 
 /// A picture of the first rows.
 pub(crate) struct Picture {
@@ -33,14 +33,14 @@ pub(crate) fn draw<P: Play>(play: &P, job: Option<JobId>) -> Result<Picture, Tra
 }
 
 /// As SVG, which says in its last row what is left out.
-pub(crate) fn svg(drawing: &Drawing<'_>, left_out: u64) -> String {
+pub(crate) fn svg(drawing: &SequenceChart<'_>, left_out: u64) -> String {
     if left_out == 0 {
         return sequence_svg::draw(drawing);
     }
     let closing =
-        sequence_svg::Row::Closing(counted(left_out, "more row", "more rows") + " not shown");
+        sequence_svg::Row::Closing(pluralise(left_out, "more row", "more rows") + " not shown");
     let rows = [drawing.rows, &[closing]].concat();
-    sequence_svg::draw(&Drawing { rows: &rows, ..*drawing })
+    sequence_svg::draw(&SequenceChart { rows: &rows, ..*drawing })
 }
 
 /// Draws all, or what is about one job, with `draw`.
@@ -62,7 +62,11 @@ pub(crate) fn drawn<P: Play>(
     play.rows(job, &mut see, &|| true)?;
     rows.retain(|(_, row)| is_seen(&cast, job, row));
     let (rows, bars) = drawn::drawn(&cast, &rows);
-    let drawing =
-        Drawing { title: &play.scenario().title, names: &cast.names(), rows: &rows, bars: &bars };
+    let drawing = SequenceChart {
+        title: &play.scenario().title,
+        names: &cast.names(),
+        rows: &rows,
+        bars: &bars,
+    };
     Ok(Picture { count, text: draw(&drawing, count.saturating_sub(PICTURE)) })
 }

@@ -6,7 +6,7 @@ use super::{Play as _, Run, TraceError, ends};
 use crate::ids::JobId;
 use crate::report::csv;
 use crate::report::headline::{self, Headline};
-use crate::report::sequence_svg::{self, Arrow, Drawing, End};
+use crate::report::sequence_svg::{self, Arrow, ArrowEnd, SequenceChart};
 use crate::scenario::Scenario;
 use crate::simulation::{self, Departure, Outcome};
 use crate::units::Time;
@@ -17,7 +17,7 @@ pub(crate) fn headline(play: &Run<'_>, job: Option<JobId>) -> Result<Headline, T
     let scenario = play.scenario;
     let Some(JobId(job)) = job else {
         let run = simulation::run(scenario, &mut (), &mut |_| true);
-        return Ok(headline::of(&run.expect("nobody stops it").results(scenario)));
+        return Ok(headline::for_run(&run.expect("nobody stops it").results(scenario)));
     };
     let became = match play.settlement(JobId(job))?.and_then(|settlement| settlement.outcome) {
         Some(Outcome::Delivered) => "was delivered",
@@ -60,10 +60,14 @@ pub(crate) fn messages(
 }
 
 /// A message as a row of CSV.
-pub(crate) fn row<'s>(scenario: &'s Scenario, at: Time, departure: &Departure) -> csv::Message<'s> {
+pub(crate) fn row<'s>(
+    scenario: &'s Scenario,
+    at: Time,
+    departure: &Departure,
+) -> csv::MessageRow<'s> {
     let (from, to, way) = ends(scenario, departure);
     let message = departure.message;
-    csv::Message {
+    csv::MessageRow {
         at_s: at.as_secs_f64(),
         job: message.job().map(|job| job.0),
         from,
@@ -93,10 +97,10 @@ pub(crate) fn described(scenario: &Scenario, letters: &[ExpectedMessage]) -> Str
             letter: letter.letter,
             words: letter.comment.clone(),
             pstn: letter.pstn,
-            end: End::Level,
+            end: ArrowEnd::Level,
         })
     };
     let rows: Vec<_> = letters.iter().map(arrow).collect();
     let title = format!("{}, expected sequence", scenario.title);
-    sequence_svg::draw(&Drawing { title: &title, names: &names, rows: &rows, bars: &[] })
+    sequence_svg::draw(&SequenceChart { title: &title, names: &names, rows: &rows, bars: &[] })
 }

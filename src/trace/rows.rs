@@ -8,9 +8,9 @@ use super::news::{Listener, News};
 use super::story::SOON;
 use crate::ids::JobId;
 use crate::protocol::Node;
-use crate::report::sequence::Sign;
-use crate::report::sequence_svg::State;
-use crate::report::story::{JobNews, NetworkNews, Sentence, timer};
+use crate::report::sequence::MarkKind;
+use crate::report::sequence_svg::BarState;
+use crate::report::story::{JobEvent, NetworkEvent, Sentence, timer_description};
 use crate::scenario::Scenario;
 use crate::simulation::{CallParties, Departure, TraceEvent};
 use crate::units::Time;
@@ -48,7 +48,7 @@ pub(crate) struct Mark {
     about: Option<JobId>,
     /// To whom; to none of those who have a lifeline, where it happens to a LAN or a bridge.
     pub(super) on: Option<Node>,
-    pub(super) sign: Sign,
+    pub(super) sign: MarkKind,
     pub(super) words: String,
 }
 
@@ -57,7 +57,7 @@ pub(crate) struct Mark {
 pub(crate) struct Change {
     about: Option<JobId>,
     pub(super) on: Node,
-    pub(super) state: State,
+    pub(super) state: BarState,
     pub(super) begins: bool,
 }
 
@@ -66,13 +66,13 @@ impl Row {
     pub(crate) fn mark(on: Option<Node>, sentence: &Sentence<'_>) -> Self {
         let is_timer = matches!(
             sentence,
-            Sentence::Job(_, JobNews::TimerOver(..))
-                | Sentence::Network(NetworkNews::TimerOver(..) | NetworkNews::Silence(..))
+            Sentence::Job(_, JobEvent::TimerOver(..))
+                | Sentence::Network(NetworkEvent::TimerOver(..) | NetworkEvent::Silence(..))
         );
         Self::Mark(Mark {
             about: sentence.job().map(JobId),
             on,
-            sign: if is_timer { Sign::Timer } else { Sign::News },
+            sign: if is_timer { MarkKind::Timer } else { MarkKind::News },
             words: sentence.to_string(),
         })
     }
@@ -212,7 +212,7 @@ impl<'r, 's> Rows<'r, 's> {
         match news.what {
             TraceEvent::Elapsed { server, timer: of } => {
                 let server = name(self.scenario, Node::Server(server));
-                Some(Sentence::Job(of.job()?.0, JobNews::TimerOver(server, timer(of))))
+                Some(Sentence::Job(of.job()?.0, JobEvent::TimerOver(server, timer_description(of))))
             }
             _ => news.said.clone(),
         }
@@ -295,20 +295,20 @@ pub(crate) fn changes(happening: &TraceEvent) -> Vec<Change> {
     };
     match *happening {
         TraceEvent::FaultBegins { part, .. } => {
-            part.server().map(|on| change(None, on, State::Broken, true)).into_iter().collect()
+            part.server().map(|on| change(None, on, BarState::Broken, true)).into_iter().collect()
         }
-        TraceEvent::GoesSlow(on) => vec![change(None, on, State::Broken, true)],
-        TraceEvent::SlowNoMore(on) => vec![change(None, on, State::Broken, false)],
+        TraceEvent::GoesSlow(on) => vec![change(None, on, BarState::Broken, true)],
+        TraceEvent::SlowNoMore(on) => vec![change(None, on, BarState::Broken, false)],
         TraceEvent::Repaired { part, .. } => {
-            part.server().map(|on| change(None, on, State::Broken, false)).into_iter().collect()
+            part.server().map(|on| change(None, on, BarState::Broken, false)).into_iter().collect()
         }
         TraceEvent::CallBegins(CallParties { server, peer, job }) => {
             let both = std::iter::once(server).chain(peer);
-            both.map(|on| change(Some(job), on, State::Call, true)).collect()
+            both.map(|on| change(Some(job), on, BarState::Call, true)).collect()
         }
         TraceEvent::CallEnds(CallParties { server, peer, job }) => {
             let both = std::iter::once(server).chain(peer);
-            both.map(|on| change(Some(job), on, State::Call, false)).collect()
+            both.map(|on| change(Some(job), on, BarState::Call, false)).collect()
         }
         _ => Vec::new(),
     }

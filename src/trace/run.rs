@@ -5,8 +5,8 @@ use super::rows::{Row, Rows};
 use super::story::Teller;
 use super::{Play, TraceError, WriteErrorSlot};
 use crate::ids::JobId;
+use crate::report::format::Timestamp;
 use crate::report::story::Sentence;
-use crate::report::words::At;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Progress, Settlement, Simulation, TraceEvent};
 use crate::units::{Span, Time};
@@ -102,8 +102,8 @@ impl Play for Run<'_> {
         self.scenario
     }
 
-    fn at(now: Time) -> At {
-        At::Instant(now)
+    fn at(now: Time) -> Timestamp {
+        Timestamp::Instant(now)
     }
 
     fn start(&self) -> Option<Span> {

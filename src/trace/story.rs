@@ -8,7 +8,7 @@ use super::news::{Listener, News};
 use super::{Play, TraceError, WriteErrorSlot};
 use crate::ids::JobId;
 use crate::record::causes::{FailureReason, LatencyBreakdown};
-use crate::report::story::{self, JobNews, Sentence};
+use crate::report::story::{self, JobEvent, Sentence};
 use crate::simulation::TraceEvent;
 use crate::units::{Span, Time};
 
@@ -24,7 +24,8 @@ pub(crate) fn write<P: Play>(
 ) -> Result<u64, TraceError> {
     let trouble = WriteErrorSlot::default();
     let write = |at, said: &Sentence<'_>| {
-        if let Err(error) = writeln!(out, "{}", story::line_by_clock(play.start(), P::at(at), said))
+        if let Err(error) =
+            writeln!(out, "{}", story::line_with_clock(play.start(), P::at(at), said))
         {
             trouble.borrow_mut().get_or_insert(error);
         }
@@ -43,7 +44,7 @@ pub(crate) fn lines<P: Play>(
     start: Option<Span>,
 ) -> Result<Vec<String>, TraceError> {
     let mut lines = Vec::new();
-    let hear = |at, said: &Sentence<'_>| lines.push(story::line_by_clock(start, P::at(at), said));
+    let hear = |at, said: &Sentence<'_>| lines.push(story::line_with_clock(start, P::at(at), said));
     let mut teller = Teller::new(job, hear);
     play.tell(&mut teller, &WriteErrorSlot::default())?;
     teller.finish();
@@ -83,7 +84,7 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Listener<'r> for Teller<'r, F> {
             let times =
                 times.map(|(cause, span)| (cause.story_words(), span.as_secs_f64())).collect();
             let why = reckoning.end.map(FailureReason::story_words);
-            self.say(at, Sentence::Job(job.0, JobNews::Reckoned(times, why)));
+            self.say(at, Sentence::Job(job.0, JobEvent::Reckoned(times, why)));
         }
     }
 }
@@ -93,7 +94,7 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Teller<'r, F> {
     pub(crate) fn say(&mut self, now: Time, sentence: Sentence<'r>) {
         self.tell(Some(now));
         let about = sentence.job();
-        let concerns = about == self.job || about.is_none() && !sentence.is_of_all_jobs();
+        let concerns = about == self.job || about.is_none() && !sentence.concerns_all_jobs();
         if self.job.is_none() || concerns {
             self.add(now, sentence);
         }
@@ -121,7 +122,7 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Teller<'r, F> {
         let recent = &mut self.recent;
         if let Some(begin) = recent.iter().position(|(_, earlier)| sentence.undoes(earlier)) {
             recent.remove(begin);
-        } else if !recent.iter_mut().any(|(at, earlier)| earlier.takes_in(&sentence, *at == now)) {
+        } else if !recent.iter_mut().any(|(at, earlier)| earlier.try_merge(&sentence, *at == now)) {
             let follows = |(at, other): &(Time, Sentence)| *at == now && sentence.leads_to(other);
             let place = recent.iter().position(follows).unwrap_or(recent.len());
             recent.insert(place, (now, sentence));

@@ -10,8 +10,8 @@ use super::rows::{Fate, Mark, Row};
 use super::{Play, TraceError, WriteErrorSlot, ends, is_seen, join};
 use crate::ids::JobId;
 use crate::protocol::{Medium, Message};
+use crate::report::format::Timestamp;
 use crate::report::sequence::{self, Arrow};
-use crate::report::words::At;
 use crate::simulation::Departure;
 use crate::units::Time;
 use crate::verify::letters;
@@ -64,8 +64,8 @@ pub(crate) fn write_json<P: Play>(
         let (from, to, way) = ends(scenario, departure);
         let Departure { message, .. } = departure;
         let (at_s, step) = match P::at(now) {
-            At::Instant(now) => (Some(now.as_secs_f64()), None),
-            At::Step(number) => (None, Some(number)),
+            Timestamp::Instant(now) => (Some(now.as_secs_f64()), None),
+            Timestamp::Step(number) => (None, Some(number)),
         };
         let (arrives, lost) = match fate {
             Fate::Arrives(step) => (Some(step), None),
@@ -147,7 +147,7 @@ fn list<P: Play>(
                 let (from, to, _) = ends(scenario, departure);
                 let note = note(&departure.message, &words(at, departure, *fate), 1);
                 let arrow = arrow(at, departure, *fate, &note);
-                writeln!(out, "{}", sequence::line(from, to, width, &arrow))
+                writeln!(out, "{}", sequence::arrow_line(from, to, width, &arrow))
             }
             Row::Mark(Mark { on, sign, words, .. }) => {
                 let on = on.map(|on| name(scenario, on));
@@ -207,17 +207,17 @@ fn write_messages<P: Play>(
     Ok(messages)
 }
 
-fn arrow<'n>(at: At, departure: &Departure, fate: Fate, note: &'n str) -> Arrow<'n> {
+fn arrow<'n>(at: Timestamp, departure: &Departure, fate: Fate, note: &'n str) -> Arrow<'n> {
     let double = departure.way == Medium::Pstn;
     let lost = matches!(fate, Fate::Lost(_));
     Arrow { at, letter: departure.message.letter(), double, lost, note }
 }
 
 /// What a message says, and when it arrives where that is not soon.
-fn words(at: At, departure: &Departure, fate: Fate) -> String {
+fn words(at: Timestamp, departure: &Departure, fate: Fate) -> String {
     let message = departure.message;
     match fate {
-        Fate::Arrives(step) if At::Step(step.saturating_sub(1)) != at => {
+        Fate::Arrives(step) if Timestamp::Step(step.saturating_sub(1)) != at => {
             format!("{message}, arrives in step {step}")
         }
         Fate::Usual | Fate::Arrives(_) => message.to_string(),

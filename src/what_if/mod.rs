@@ -16,8 +16,8 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use crate::experiment::capacity::incremental::{IncrementalPlanner, RunCache};
-use crate::report::page::what_if::{Shown, controls, outputs};
-use crate::report::{tables, words};
+use crate::report::page::what_if::{WhatIfView, render_controls, render_outputs};
+use crate::report::{format, tables};
 use crate::scenario::LoadedScenario;
 use crate::simulation;
 use site::Site;
@@ -74,10 +74,10 @@ impl Page {
             // A browser has no command line to choose the name of the patent's policy.
             let writes_seed =
                 ["\"seed\"", "\"seed/", "'seed'", "'seed/"].map(|it| given.text.contains(it));
-            words::set_says_patent(!writes_seed.contains(&true));
+            format::set_use_patent_name(!writes_seed.contains(&true));
         }
         let site = Site::new(given)?;
-        let choices: Vec<_> = site.controls.iter().map(|control| control.now).collect();
+        let choices: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
         let former = std::mem::take(self);
         self.site = Some(site);
         if let Err(problem) = self.set(choices) {
@@ -85,7 +85,7 @@ impl Page {
             return Err(problem);
         }
         let site = self.site.as_ref().expect("it was just opened");
-        Ok(json!({ "html": { "controls": controls(&site.controls) }, "title": site.title }))
+        Ok(json!({ "html": { "controls": render_controls(&site.controls) }, "title": site.title }))
     }
 
     fn set(&mut self, choices: Vec<usize>) -> Result<Json, String> {
@@ -110,25 +110,25 @@ impl Page {
             return json!({ "html": { "asked": "", "say": said, "results": "", "more": "" } });
         };
         let (answer, is_whole) = growing.answer();
-        let own: Vec<_> = site.controls.iter().map(|control| control.now).collect();
+        let own: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
         let own = self.known.get(&site.beside_supply(&own));
         let own = own.map(|known| growing.curves_from(known));
-        let shown = Shown {
+        let shown = WhatIfView {
             answer: &answer,
-            is_whole,
+            is_complete: is_whole,
             curves: &growing.curves(),
-            own_curves: own.as_deref(),
+            baseline_curves: own.as_deref(),
             controls: &site.controls,
             choices: &self.choices,
         };
-        json!({ "html": outputs(&shown) })
+        json!({ "html": render_outputs(&shown) })
     }
 
     fn print(&self) -> Json {
         let Some(loaded) = &self.loaded else { return Json::Null };
         let run = simulation::run(&loaded.scenario, &mut (), &mut |_| true);
         let results = run.expect("nobody stops it").results(&loaded.scenario);
-        json!({ "printed": plain(&tables::results(&results, false)) })
+        json!({ "printed": plain(&tables::render_results(&results, false)) })
     }
 }
 

@@ -9,8 +9,8 @@ use crate::experiment::capacity::situations::default_failure_time;
 use crate::experiment::capacity::{CapacityRequest, default_targets};
 use crate::experiment::criteria::Targets;
 use crate::record::capacity::{OutageSpec, OutageTarget, SituationKind};
-use crate::report::page::what_if::{Control, Form};
-use crate::report::words;
+use crate::report::format;
+use crate::report::page::what_if::{Control, ControlKind};
 use crate::scenario::{
     Arrivals, Axis, Fault, FaultSchedule, LoadedScenario, MetricClaim, Overrides, Scenario,
     Traffic, parse, unquote,
@@ -104,19 +104,19 @@ impl Site {
         &mut self,
         name: &str,
         label: &str,
-        form: Form,
+        form: ControlKind,
         now: usize,
         choices: Vec<(String, Change)>,
     ) {
-        if choices.len() < 2 && form != Form::Supply {
+        if choices.len() < 2 && form != ControlKind::CapacitySlider {
             return;
         }
         let (values, changes) = choices.into_iter().unzip();
         self.controls.push(Control {
             name: name.to_owned(),
             label: label.to_owned(),
-            form,
-            now,
+            kind: form,
+            initial: now,
             values,
         });
         self.changes.push(changes);
@@ -176,7 +176,7 @@ impl Site {
             }
         };
         let choices = choices.collect();
-        self.add(supply.noun(), &label, Form::Supply, now, choices);
+        self.add(supply.noun(), &label, ControlKind::CapacitySlider, now, choices);
         self.supply = Some(supply);
         Ok(())
     }
@@ -192,7 +192,7 @@ impl Site {
             let load = (scenario.load * f64::from(*share) * 100.0).round() / 10_000.0;
             (format!("{share}%"), Change::Set(vec![format!("load={load:?}")]))
         };
-        self.add("faxes", "Faxes", Form::Range, now, LOADS.iter().map(choice).collect());
+        self.add("faxes", "Faxes", ControlKind::Slider, now, LOADS.iter().map(choice).collect());
     }
 
     fn add_parts(&mut self, scenario: &Scenario) {
@@ -201,7 +201,7 @@ impl Site {
         let parts = parts.map(|part| (part.clone(), Change::Down(part.clone())));
         let nothing = ("nothing".to_owned(), Change::Set(Vec::new()));
         let choices = std::iter::once(nothing).chain(parts).collect();
-        self.add("down", "Outage", Form::List, 0, choices);
+        self.add("down", "Outage", ControlKind::DropDown, 0, choices);
     }
 
     fn add_rules(&mut self, scenario: &Scenario) {
@@ -219,9 +219,9 @@ impl Site {
         names.retain(is_possible);
         let now = names.iter().position(|name| *name == scenario.rules).unwrap_or(0);
         let choice = |name: &&str| {
-            ((*name).to_owned(), Change::Set(vec![format!("rules={}", words::policy(name))]))
+            ((*name).to_owned(), Change::Set(vec![format!("rules={}", format::policy_name(name))]))
         };
-        self.add("rules", "Policy", Form::List, now, names.iter().map(choice).collect());
+        self.add("rules", "Policy", ControlKind::DropDown, now, names.iter().map(choice).collect());
     }
 
     /// What was asked for, or what the scenario says that its studies vary.
@@ -250,7 +250,11 @@ impl Site {
             if now.is_none() {
                 choices.insert(0, ("as it is".to_owned(), Change::Set(Vec::new())));
             }
-            let form = if now.is_some() && choices.len() > 2 { Form::Range } else { Form::List };
+            let form = if now.is_some() && choices.len() > 2 {
+                ControlKind::Slider
+            } else {
+                ControlKind::DropDown
+            };
             self.add(&axis.path, &axis.path, form, now.unwrap_or(0), choices);
         }
         Ok(())
@@ -261,7 +265,7 @@ impl Site {
         let (mut text, mut set) = (self.given.text.clone(), Vec::new());
         for ((control, changes), &choice) in self.controls.iter().zip(&self.changes).zip(choices) {
             match changes.get(choice) {
-                Some(_) if choice == control.now => {}
+                Some(_) if choice == control.initial => {}
                 Some(Change::Set(more)) => set.extend(more.iter().cloned()),
                 Some(Change::Down(part)) => text += &self.fault(part)?,
                 None => return Err(format!("{} has no choice {choice}", control.label)),

@@ -51,7 +51,7 @@ fn each_law_that_a_search_finds_broken_is_broken_again() {
         let (_, complaint) = place.faxsim(&format!("replay found/{log}")).ended(1);
         let law = log.strip_prefix("seed-").and_then(|log| log.strip_suffix(".log")).unwrap();
         assert!(complaint.starts_with("error: an invariant is violated "), "{complaint}");
-        let name = format!(": {}. ", invariants::name(&law.replace('-', " ")));
+        let name = format!(": {}. ", invariants::display_name(&law.replace('-', " ")));
         assert!(complaint.contains(&name), "{complaint}");
     }
 }

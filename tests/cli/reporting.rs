@@ -128,7 +128,7 @@ fn searches_are_reported_with_the_shortest_ways() {
 #[test]
 fn of_each_law_it_is_said_what_can_go_wrong() {
     use faxsim::report::origin::Command;
-    use faxsim::report::page::{breach::Breach, search};
+    use faxsim::report::page::{search, violation::ViolationReport};
     use faxsim::verify::fuzz::campaign::DETERMINISM;
     use faxsim::verify::invariants as laws;
 
@@ -142,7 +142,7 @@ fn of_each_law_it_is_said_what_can_go_wrong() {
         DETERMINISM,
     ];
     let heading = |law| {
-        let breach = Breach {
+        let breach = ViolationReport {
             law,
             what: String::new(),
             told: Vec::new(),
@@ -151,7 +151,7 @@ fn of_each_law_it_is_said_what_can_go_wrong() {
             story: Vec::new(),
             files: Vec::new(),
         };
-        let search = search::Search {
+        let search = search::SearchSummary {
             system: "",
             states: 1,
             transitions: 0,

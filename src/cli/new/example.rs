@@ -7,7 +7,7 @@ use std::path::Path;
 use super::file::write_new;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::screen;
-use crate::report::words;
+use crate::report::format;
 use crate::scenario::hint;
 
 struct Example {
@@ -118,7 +118,7 @@ pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
         })?;
     }
     let names: Vec<_> = files.iter().map(|(path, _)| path.display().to_string()).collect();
-    let file = words::file(path);
+    let file = format::path_argument(path);
     screen::print(&format!("Wrote {}. Simulate it with `faxsim run {file}`.\n", names.join(", ")))
 }
 

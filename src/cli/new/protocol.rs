@@ -7,7 +7,7 @@ use clap::Args;
 
 use super::super::exit::{Exit, Failure};
 use super::super::folder::whole;
-use crate::report::words;
+use crate::report::format;
 use crate::scenario::template;
 use crate::systems;
 
@@ -72,7 +72,7 @@ impl Protocol {
             let _ = fs::remove_dir_all(folder);
         }
         written?;
-        let folder = words::file(folder);
+        let folder = format::path_argument(folder);
         Ok(Some(format!(
             "Created the crate {folder} with the policy `{name}`. To try it:\n\n  cd {folder}\n  \
              cargo run -- compare office.toml --policy {name},hardened\n  \

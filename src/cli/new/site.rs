@@ -8,7 +8,7 @@ use clap::Args;
 use toml::{Table, Value};
 
 use crate::cli::exit::{Exit, Failure};
-use crate::report::words;
+use crate::report::format;
 use crate::scenario::ScenarioWriter;
 
 /// From the beginning of a call to its answer by a machine that lets it ring once: the mean delay until a trunk call rings
@@ -285,7 +285,7 @@ impl Site {
 
     /// What to type next, for its scenario in the file at `path`.
     pub(super) fn next(&self, path: &Path) -> String {
-        let file = words::file(path);
+        let file = format::path_argument(path);
         let day = format!("{file}: {}\n\nSimulate a day:\n  faxsim run {file}\n", self.title());
         if self.channels.is_some() || self.lines.is_multiple_of(self.servers) {
             let what = if self.channels.is_some() { "channels" } else { "lines" };

@@ -7,7 +7,7 @@ use super::super::exit::Failure;
 use super::super::running;
 use crate::call_logs::{CallOutcome, Direction, LogCapabilities, ObservedCall};
 use crate::protocol::CallEnd;
-use crate::report::{tables, words};
+use crate::report::{format, tables};
 use crate::scenario::{Overrides, SiteLog, SiteSummary, parse};
 use crate::simulation::{self, Observer, Simulation, TraceEvent};
 use crate::statistics::interval;
@@ -122,33 +122,33 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
         1 => "time with the line busy".to_owned(),
         lines => format!("time with all {lines} lines busy"),
     };
-    let minutes = |value: f64| words::span(value * 60.0);
+    let minutes = |value: f64| format::span(value * 60.0);
     let mut rows = vec![
-        row("faxes", SiteSummary::total_faxes, words::count),
-        row("sent", |it| it.sent, words::count),
-        row("received", |it| it.received, words::count),
+        row("faxes", SiteSummary::total_faxes, format::count),
+        row("sent", |it| it.sent, format::count),
+        row("received", |it| it.received, format::count),
     ];
     if known.has_pages {
-        rows.push(row("pages", |it| it.pages, words::count));
+        rows.push(row("pages", |it| it.pages, format::count));
     }
     rows.extend([
-        row("line minutes", |it| it.line_minutes, words::count),
-        row("faxes in the busy hour", |it| it.busy_hour_faxes, words::count),
+        row("line minutes", |it| it.line_minutes, format::count),
+        row("faxes in the busy hour", |it| it.busy_hour_faxes, format::count),
         // What is rare differs too much by chance to tell anything.
-        shown("peak concurrent calls", |it| it.peak_calls, words::count, false),
+        shown("peak concurrent calls", |it| it.peak_calls, format::count, false),
         shown(&all_busy, |it| it.all_busy_minutes, minutes, false),
     ]);
     if known.has_failures && all.sent > 0.0 {
         let since = if known.has_submissions { "submission" } else { "first attempt" };
         rows.extend([
-            row("far-end busy", |it| it.busy_fraction, words::share),
-            row("delivered within 5 min", |it| it.on_time_fraction, words::share),
+            row("far-end busy", |it| it.busy_fraction, format::percentage),
+            row("delivered within 5 min", |it| it.on_time_fraction, format::percentage),
             row(
                 &format!("{since} to delivery, median"),
                 |it| it.delivery_percentiles[0],
-                words::span,
+                format::span,
             ),
-            row("95th percentile", |it| it.delivery_percentiles[1], words::span),
+            row("95th percentile", |it| it.delivery_percentiles[1], format::span),
         ]);
     }
     let days = (hours(late) / 86_400.0).ceil();
@@ -160,7 +160,7 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
     }
     header.extend(["model", ""]);
     let count = header.len();
-    let table = tables::plain(header, |column| column > 0 && column + 1 < count, rows, None);
+    let table = tables::render_table(header, |column| column > 0 && column + 1 < count, rows, None);
     let note = if parts.is_some() {
         "For this comparison, the model was fitted to the earlier days only."
     } else {

@@ -9,8 +9,8 @@ use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{CapacityRequest, plan_capacity, situations};
 use crate::experiment::criteria::Targets;
 use crate::record::capacity::{CapacityPlan, OutageTarget, SituationKind};
-use crate::report::page::{self, answer as page_of_answer};
-use crate::report::{answer as words, json};
+use crate::report::page::{self, capacity as page_of_answer};
+use crate::report::{capacity as words, json};
 use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::study_store::fingerprint::fingerprint;
 use crate::what_if::Given;
@@ -46,7 +46,7 @@ impl Plan {
         if let Some(mut report) = report {
             let name = self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy();
             let title = &loaded.scenario.title;
-            let source = page_of_answer::Source { title, name: &name, text: loaded.text() };
+            let source = page_of_answer::ScenarioSource { title, name: &name, text: loaded.text() };
             let asked = Given {
                 targets: self.targets.clone(),
                 choose: self.choose.clone(),
@@ -61,9 +61,9 @@ impl Plan {
             })?;
         }
         screen::print(&if self.json {
-            json::plan::of_answer(&answer)
+            json::plan::render_plan(&answer)
         } else {
-            words::text(&answer)
+            words::render_text(&answer)
         })?;
         if let (Some(place), true) = (&self.report, self.open) {
             screen::open(&place.join(page::FILE))?;

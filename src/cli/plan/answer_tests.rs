@@ -3,11 +3,13 @@
 use crate::experiment::capacity::CapacityRequest;
 use crate::experiment::capacity::tests::{answer_for, build_request, inbound_scenario, solve};
 use crate::record::capacity::{CapacityPlan, Headroom, PlanningInput, Prices};
-use crate::report::answer::costs;
-use crate::report::answer::effects::{self, busiest, formula, headroom, main_wait};
-use crate::report::answer::verdict::{headline, needed};
+use crate::report::capacity::costs;
+use crate::report::capacity::details::{
+    self, describe_formula, describe_headroom, describe_main_wait, describe_peak_hours,
+};
+use crate::report::capacity::verdict::{describe_needed, headline};
 use crate::report::origin::Command;
-use crate::report::page::answer::{Source, html};
+use crate::report::page::capacity::{ScenarioSource, html};
 use crate::units::Span;
 
 const BUSY: [&str; 1] = ["calls.busy <= 2 %"];
@@ -18,7 +20,7 @@ fn said(text: &str, targets: &[&str], also: &[&str]) -> String {
 
 /// The notes of all situations.
 fn harms(answer: &CapacityPlan) -> Vec<String> {
-    answer.situations.iter().flat_map(|found| effects::notes(answer, found)).collect()
+    answer.situations.iter().flat_map(|found| details::notes(answer, found)).collect()
 }
 
 /// So many lines for three callers who come at once.
@@ -94,7 +96,7 @@ fn default_targets_hold_in_the_outages_of_the_file() {
 fn what_is_needed_stands_beside_what_there_is() {
     let needed = |lines, targets: &[&str]| {
         let answer = answer_for(&three_callers(lines), targets, &[]);
-        needed(&answer, &answer.situations[0])
+        describe_needed(&answer, &answer.situations[0])
     };
     assert_eq!(needed(4, &BUSY), ["3 needed", "1 to spare"]);
     assert_eq!(needed(3, &BUSY), ["3 needed", "none to spare"]);
@@ -123,7 +125,7 @@ fn quick(text: &str) -> String {
 fn the_main_wait_is_named() {
     let why = |text: &str| {
         let answer = answer_for(text, &[], &[]);
-        main_wait(&answer.situations[0])
+        describe_main_wait(&answer.situations[0])
     };
     let stops = "[[faults]]\npart = \"fax1\"\nat = \"1 h\"\nrepair-after = \"1 h\"";
     let slow = sent(20, 0.0, EVEN).replace("count = 2", "count = 2\nimaging-rate = \"20 kbit/s\"");
@@ -142,7 +144,8 @@ fn the_main_wait_is_named() {
 
 #[test]
 fn the_busiest_time_is_told_where_there_is_one() {
-    let busiest = |arrivals: &str| busiest(&answer_for(&sent(20, 0.0, arrivals), &[], &[]));
+    let busiest =
+        |arrivals: &str| describe_peak_hours(&answer_for(&sent(20, 0.0, arrivals), &[], &[]));
     let day = "stages = [{ at = \"00:00\", rate = \"10 /h\" }, { at = \"01:00\", rate = \"60 /h\" }, \
                { at = \"02:00\", rate = \"5 /h\" }]";
     assert_eq!(busiest(day).as_deref(), Some("Traffic peaks from 01:00 to 02:00"));
@@ -164,20 +167,20 @@ fn faxes_that_wait_for_a_server_are_told_of() {
 
 #[test]
 fn a_formula_is_told_with_what_it_leaves_out() {
-    let formula = |text: &str| formula(&answer_for(text, &BUSY, &[])).unwrap();
+    let formula = |text: &str| describe_formula(&answer_for(text, &BUSY, &[])).unwrap();
     let says = "180 calls of 3 min 00 s in one hour are 9.0 erlangs. For this traffic, Erlang B gives 15 lines.";
     let [heading, text] = formula(&inbound_scenario(20, "180 /h", "redials = 0"));
     assert!(heading.ends_with(" agrees") && text == says, "{heading}: {text}");
     let [_, text] = formula(&inbound_scenario(20, "180 /h", "redials = 9"));
     assert!(text.starts_with(says), "{text}");
     // No formula is about three who come at once.
-    assert_eq!(effects::formula(&answer_for(&three_callers(4), &BUSY, &[])), None);
+    assert_eq!(details::describe_formula(&answer_for(&three_callers(4), &BUSY, &[])), None);
     let mailing = answer_for(
         &sent(4, 0.0, "at = \"1 min\"\nbatch = 60"),
         &["outgoing.within(1 h) >= 100 %"],
         &[],
     );
-    let [heading, text] = effects::formula(&mailing).unwrap();
+    let [heading, text] = details::describe_formula(&mailing).unwrap();
     let says = "60 calls of 3 min 00 s take 3 hours in total. Finishing within 1 hour requires 2 lines per server.";
     assert_eq!((&*heading, &*text), ("A simple calculation agrees", says));
 }
@@ -226,7 +229,7 @@ fn a_page_says_how_sure_it_is() {
     let page = |text: &str, target| {
         let asked = build_request(text, &[target], &[]);
         let answer = solve(&CapacityRequest { wants_curves: true, ..asked });
-        let source = Source { title: "", name: "office.toml", text };
+        let source = ScenarioSource { title: "", name: "office.toml", text };
         html(&answer, &source, &Command::new(["plan".to_owned()], None), &[])
     };
     let clear = page(&three_callers(4), "calls.busy <= 2 %");
@@ -242,7 +245,7 @@ fn a_page_says_how_sure_it_is() {
 fn headroom_is_a_range_between_what_is_met_and_missed() {
     let answer = answer_for(&three_callers(4), &BUSY, &[]);
     let say = |met_at, missed_at| {
-        headroom(
+        describe_headroom(
             &answer,
             &Headroom { input: PlanningInput::Pages, current: 2.0, met_at, missed_at },
         )
@@ -283,6 +286,6 @@ fn the_number_that_costs_least_is_said() {
     assert_eq!((four.capacity_price, four.lost_faxes, four.loss_price), (72.0, 20.0, 20.0));
     assert_eq!((ten.capacity_price, ten.lost_faxes, ten.loss_price), (90.0, 0.0, 0.0));
     assert_eq!(headline(&cost(11.0, "redials = 0"))[0], "1 line costs least.");
-    assert_eq!(costs::note(worth_it.costs.as_ref().unwrap()), None);
-    assert!(costs::note(cost(9.0, "redials = 1").costs.as_ref().unwrap()).is_some());
+    assert_eq!(costs::redial_note(worth_it.costs.as_ref().unwrap()), None);
+    assert!(costs::redial_note(cost(9.0, "redials = 1").costs.as_ref().unwrap()).is_some());
 }

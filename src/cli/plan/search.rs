@@ -17,8 +17,8 @@ use crate::experiment::sizing::Search;
 use crate::record::capacity::{Assessment, Bottleneck, OutageTarget, SituationKind};
 use crate::record::metrics::{canonical_name, offered_metric};
 use crate::record::sizing::{ServerOutage, Sizing, TargetVerdict};
-use crate::report::answer::{Clock, effects, verdict};
-use crate::report::{json, sizing, words};
+use crate::report::capacity::{RunClock, details, verdict};
+use crate::report::{format, json, sizing};
 use crate::scenario::{
     Axis, Combine, LoadedScenario, MetricClaim, Overrides, Scenario, load, unquote,
 };
@@ -95,13 +95,16 @@ impl Plan {
             others: theory::others(&self.file, loaded, &self.set, axis, claims, taken_over)?,
         };
         screen::print(&if self.json {
-            json::plan::of_search(&sizing, &self.assess(loaded, targets, axis, None, replications)?)
+            json::plan::render_search(
+                &sizing,
+                &self.assess(loaded, targets, axis, None, replications)?,
+            )
         } else {
             let told = answer.unwrap_or(axis.values.len() - 1);
             let setting = format!("{} = {}", axis.path, named(told));
             let calls = busy_calls(&beside, (&place, &design), claims, (&setting, &cases[told]));
             let (warnings, notes) = self.explanation(loaded, targets, axis, &search)?;
-            sizing::text_with(&sizing, &warnings, &(notes + &calls))
+            sizing::text_with_notes(&sizing, &warnings, &(notes + &calls))
         })?;
         match (answer, largest) {
             (Some(_), _) => Ok(()),
@@ -124,7 +127,7 @@ impl Plan {
         axis: &Axis,
         search: &Search,
     ) -> Result<(String, String), Failure> {
-        let clock = Clock {
+        let clock = RunClock {
             start: loaded.scenario.start.since_monday(),
             end: loaded.scenario.measured_window().until,
         };
@@ -145,25 +148,30 @@ impl Plan {
         };
         let mut assessed = assess(told)?;
         for (kind, assessment, _) in &assessed {
-            for warning in verdict::blind_spots(clock, kind, assessment) {
+            for warning in verdict::blind_spot_warnings(clock, kind, assessment) {
                 let _ = writeln!(warnings, "{warning}");
             }
             if kind.outage().is_some() && !assessment.is_vacuous() {
-                say(told, &effects::outage(clock, kind, assessment));
+                say(told, &details::outage_notes(clock, kind, assessment));
             }
         }
         let limit = assessed
             .iter()
             .find_map(|(.., limit)| limit.as_ref())
             .filter(|_| search.answer().is_none());
-        say(told, &Vec::from_iter(limit.map(|it| words::capital(&verdict::limit(it)) + ".")));
+        say(
+            told,
+            &Vec::from_iter(
+                limit.map(|it| format::capitalise(&verdict::describe_bottleneck(it)) + "."),
+            ),
+        );
         if let Some(missed) =
             search.undecided().start.checked_sub(1).or(search.answer().is_none().then_some(told))
         {
             if missed != told {
                 assessed = assess(missed)?;
             }
-            say(missed, &effects::given_up(&assessed[0].1));
+            say(missed, &details::unsent_fax_notes(&assessed[0].1));
         }
         Ok((warnings, text))
     }
@@ -244,10 +252,10 @@ fn busy_calls(
             |variation: usize| cases.iter().any(|case| case.variation as usize == variation);
         let heard = heard.into_iter().filter(|([variation, _], _)| is_told(*variation));
         let (_, worst) =
-            heard.max_by(|(_, one), (_, other)| one.share().total_cmp(&other.share()))?;
-        let claim = claims.iter().find(|claim| claim.measure == calls.asked)?;
-        let target = MetricClaim { measure: calls.busy.clone(), ..claim.clone() };
-        let said = worst.in_words();
+            heard.max_by(|(_, one), (_, other)| one.busy_fraction().total_cmp(&other.busy_fraction()))?;
+        let claim = claims.iter().find(|claim| claim.measure == calls.blocked_metric)?;
+        let target = MetricClaim { measure: calls.busy_metric.clone(), ..claim.clone() };
+        let said = worst.describe();
         Some(format!(
             "Callers redial: with {value}, {said}. To limit busy signals, use --target \"{target}\".\n"
         ))

@@ -10,7 +10,7 @@ use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::erlang_sizing::{ErlangTarget, LineGroup};
 use crate::experiment::offered::{UNLIMITED_LINES, offered, sum};
 use crate::record::sizing::AnalyticEstimates;
-use crate::report::sizing::POOLED;
+use crate::report::sizing::POOLED_SUFFIX;
 use crate::scenario::{
     Arrivals, Axis, FacsimileSpec, LoadedScenario, MetricClaim, Named, Scenario,
 };
@@ -74,7 +74,7 @@ pub(super) fn others(
             if trunk.is_none() && scenario.servers.len() > 1 {
                 let of_each = |lines: u32| lines.saturating_sub(other_lines).div_ceil(count);
                 let as_one = least(all * times).map(of_each);
-                answers.push((format!("{formula}{when}, {POOLED}"), as_one));
+                answers.push((format!("{formula}{when}, {POOLED_SUFFIX}"), as_one));
             }
         }
     }

@@ -12,8 +12,8 @@ use crate::cli::load;
 use crate::ids::{JobId, ServerId};
 use crate::live::{JOURNAL_FILE, JournalEntry, SERVERS_FOLDER, read_journal};
 use crate::protocol::{Input, Message};
-use crate::report::headline::counted;
-use crate::report::words;
+use crate::report::format;
+use crate::report::headline::pluralise;
 use crate::scenario::{Overrides, Scenario};
 use crate::simulation::{Observer, Simulation, Step, TraceEvent};
 use crate::trace::Run;
@@ -53,7 +53,7 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     match replay.format {
         None if parted.is_some() => {}
         None => {
-            let said = counted(steps as u64, "step", "steps");
+            let said = pluralise(steps as u64, "step", "steps");
             let law = if trial.broken.is_none() { " No invariant is violated." } else { "" };
             screen::print(&format!("The journals have {said} and match the simulation.{law}\n"))?;
         }
@@ -72,7 +72,7 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     match trial.broken {
         None => Ok(()),
         Some(law) => {
-            let (after, violation) = (words::instant(trial.end), super::described(&law));
+            let (after, violation) = (format::instant(trial.end), super::described(&law));
             let message = format_args!("an invariant is violated after {after}: {violation}");
             Err(Failure::new(Exit::CheckFailed, message))
         }
@@ -107,7 +107,7 @@ impl Journals {
             steps.next().map(|taken| (server, Time::from_nanos(taken.at), Some(taken)))
         });
         let (server, at, taken) = self.parted.or(more)?;
-        let (name, after) = (scenario.server_name(server), words::instant(at));
+        let (name, after) = (scenario.server_name(server), format::instant(at));
         let what = match taken {
             None => {
                 format!(

@@ -159,7 +159,7 @@ impl Replay {
 
 /// The invariant's display name and what violates it.
 fn described(violation: &Violation) -> String {
-    invariants::violation(violation.law, &violation.what)
+    invariants::format_violation(violation.law, &violation.what)
 }
 
 /// A log in which no law is broken says little where not all of it could happen.

@@ -10,7 +10,7 @@ use super::super::{screen, trace};
 use super::{Format, Replay};
 use crate::cli::load;
 use crate::ids::JobId;
-use crate::report::words;
+use crate::report::format;
 use crate::scenario::{ActionLog, LogLine, NetworkHeader, Overrides};
 use crate::trace::Run;
 use crate::trace::judged::Judged;
@@ -68,7 +68,7 @@ pub(super) fn replay(replay: &Replay, log: &ActionLog, head: NetworkHeader) -> R
     match &trial.broken {
         None => super::all_was_done(skipped.is_empty()),
         Some(law) => {
-            let after = words::span(trial.end.as_secs_f64());
+            let after = format::span(trial.end.as_secs_f64());
             let message =
                 format_args!("an invariant is violated after {after}: {}", super::described(law));
             Err(Failure::new(Exit::CheckFailed, message))

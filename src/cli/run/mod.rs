@@ -74,8 +74,11 @@ impl Run {
             running::run(scenario)?
         };
         refuse_vacuous(&results.record)?;
-        let text =
-            if self.json { json::run::text(&results) } else { tables::results(&results, self.all) };
+        let text = if self.json {
+            json::run::render(&results)
+        } else {
+            tables::render_results(&results, self.all)
+        };
         screen::print(&text)?;
         match &self.report {
             Some(place) if self.open => screen::open(&place.join(page::FILE)),
@@ -100,8 +103,9 @@ impl Run {
         let mut files: Vec<String> = FILES.map(str::to_owned).into();
         let record = &results.record;
         refuse_vacuous(record)?;
-        folder.write("metrics.csv", &|out| csv::values(results.values(), out))?;
-        folder.write("servers.csv", &|out| csv::servers_with(record, results.values(), out))?;
+        folder.write("metrics.csv", &|out| csv::write_values(results.values(), out))?;
+        folder
+            .write("servers.csv", &|out| csv::servers_with_values(record, results.values(), out))?;
         folder.write("takeovers.csv", &|out| csv::takeovers(record, out))?;
         if let Some(diary) = diary {
             let day = diary.finish();

@@ -9,12 +9,12 @@ use super::stories;
 use crate::record::Results;
 use crate::record::time_series::{RunData, TimeSeries};
 use crate::record::timeline::RunTimeline;
-use crate::report::busy_calls::Calls;
+use crate::report::busy_calls::CallMetricNames;
 use crate::report::csv;
+use crate::report::format;
 use crate::report::origin::Command;
-use crate::report::page::run::{self, Expected, Report};
+use crate::report::page::run::{self, ExpectationResult, RunReport};
 use crate::report::page::{self, FILE};
-use crate::report::words;
 use crate::scenario::Scenario;
 use crate::trace::{self, film};
 use crate::verify::expect;
@@ -33,18 +33,20 @@ pub(super) fn write(
 ) -> Result<Vec<String>, Failure> {
     let record = &results.record;
     stories::tell(scenario, record.start, &mut course.remarkable)?;
-    folder.write(run::OVER_TIME, &|out| csv::over_time(&course, out))?;
-    folder.write(run::OUTAGES, &|out| csv::outages(&course, out))?;
-    folder.write(run::DISTRIBUTIONS, &|out| csv::delivery_times(&course, out))?;
+    folder.write(run::TIME_SERIES_FILE, &|out| csv::time_series(&course, out))?;
+    folder.write(run::OUTAGES_FILE, &|out| csv::outages(&course, out))?;
+    folder.write(run::DISTRIBUTIONS_FILE, &|out| csv::delivery_times(&course, out))?;
     let seen = RunData { record, course: &course };
     let figures = run::figures(seen);
-    folder.write(run::ARRIVALS, &|out| run::arrivals(day, out))?;
+    folder.write(run::ARRIVALS_FILE, &|out| run::write_arrivals_csv(day, out))?;
     let expected = expected(scenario, results);
-    let report = Report { run: seen, results, day, figures: &figures, expected: &expected };
-    let pictures = report.pictures();
+    let report = RunReport { run: seen, results, day, figures: &figures, expected: &expected };
+    let pictures = report.charts();
     let mut files: Vec<String> =
-        [run::OVER_TIME, run::OUTAGES, run::DISTRIBUTIONS, run::ARRIVALS].map(str::to_owned).into();
-    let drawn = pictures.iter().map(|(picture, ..)| (&*picture.name, picture.file()));
+        [run::TIME_SERIES_FILE, run::OUTAGES_FILE, run::DISTRIBUTIONS_FILE, run::ARRIVALS_FILE]
+            .map(str::to_owned)
+            .into();
+    let drawn = pictures.iter().map(|(picture, ..)| (&*picture.name, picture.to_svg()));
     let all = figures.iter().map(|figure| (&*figure.name, figure.svg.clone()));
     for (name, svg) in drawn.chain(all) {
         let name = format!("{name}.svg");
@@ -52,8 +54,8 @@ pub(super) fn write(
         files.push(name);
     }
     if let Some(film) = film::page(&trace::Run::new(scenario, &Console), None)? {
-        folder.write(page::film::FILE, &|mut out| Ok(out.write_all(film.as_bytes())?))?;
-        files.push(page::film::FILE.to_owned());
+        folder.write(page::animation::FILE, &|mut out| Ok(out.write_all(film.as_bytes())?))?;
+        files.push(page::animation::FILE.to_owned());
     }
     if let Some((name, page)) = other {
         folder.write(name, &|mut out| Ok(out.write_all(page.as_bytes())?))?;
@@ -67,7 +69,7 @@ pub(super) fn write(
 }
 
 /// What the scenario expects of this very run, judged.
-fn expected(scenario: &Scenario, results: &Results) -> Vec<Expected> {
+fn expected(scenario: &Scenario, results: &Results) -> Vec<ExpectationResult> {
     let of_this_run = scenario.expect.iter().filter(|expectation| {
         let rules = expectation.rules.as_ref();
         expectation.replications.is_none()
@@ -79,12 +81,15 @@ fn expected(scenario: &Scenario, results: &Results) -> Vec<Expected> {
     let judged = claims.map(|claim| {
         let value = expect::find_metric_value(claim, &values);
         let judgement = expect::evaluate(claim, false, &[(results.record.seed, value)]);
-        let beside = |it| words::beside_limit(it, claim.unit, claim.limit, &claim.limit_text);
+        let beside =
+            |it| format::value_against_limit(it, claim.unit, claim.limit, &claim.limit_text);
         let mut seen = value.map_or_else(|| "no value".to_owned(), beside);
-        if let Some(calls) = Calls::beside(&claim.measure, scenario) {
-            seen += &calls.in_run(&values).map_or_else(String::new, |heard| calls.after(&heard));
+        if let Some(calls) = CallMetricNames::for_blocked_metric(&claim.measure, scenario) {
+            seen += &calls
+                .counts_in_run(&values)
+                .map_or_else(String::new, |heard| calls.claim_suffix(&heard));
         }
-        Expected { claim: claim.to_string(), seen, verdict: judgement.verdict }
+        ExpectationResult { claim: claim.to_string(), seen, verdict: judgement.verdict }
     });
     judged.collect()
 }

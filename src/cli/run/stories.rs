@@ -7,8 +7,8 @@ use super::super::running;
 use crate::ids::JobId;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::time_series::NotableJob;
+use crate::report::format::Timestamp;
 use crate::report::story::{self, Sentence};
-use crate::report::words::At;
 use crate::scenario::Scenario;
 use crate::simulation::TraceEvent;
 use crate::trace::news::{Listener, News, Watch};
@@ -30,7 +30,7 @@ pub(super) fn tell(
     let lines: Vec<_> = jobs.iter().map(|_| RefCell::new(Vec::new())).collect();
     let tellers = jobs.iter().zip(&lines).map(|(job, lines)| {
         let hear = |at, said: &Sentence<'_>| {
-            lines.borrow_mut().push(story::line_by_clock(start, At::Instant(at), said));
+            lines.borrow_mut().push(story::line_with_clock(start, Timestamp::Instant(at), said));
         };
         (JobId(job.job), Teller::new(Some(JobId(job.job)), hear))
     });

@@ -6,7 +6,7 @@ use std::path::Path;
 use super::paper::Drawing;
 use crate::cli::exit::Failure;
 use crate::record::study::{Finding, StudyPlan};
-use crate::report::page::study::Source;
+use crate::report::page::study::StudyProvenance;
 use crate::study_store::journal::Journal;
 use crate::study_store::origin::replace;
 use crate::study_store::results::{self, WriteStatus};
@@ -31,7 +31,7 @@ pub(in crate::cli) fn write_report(
     folder: &Path,
     findings: (&StudyPlan, &[Finding]),
     runs: (&mut Journal, &[u32]),
-    source: &Source,
+    source: &StudyProvenance,
     Drawing { size, format }: Drawing,
 ) -> Result<(), Failure> {
     results::write_report(folder, findings, runs, source, size, &|path, svg| {

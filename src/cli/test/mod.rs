@@ -252,8 +252,8 @@ fn write_report(
     faxes: &[Option<Fax>],
     subjects: &[Subject],
 ) -> Result<(), Failure> {
-    report.add(page::CHECKS, &|out| page::csv(checks, out))?;
-    report.add(page::EXACT, &|out| page::exact(checks, out))?;
+    report.add(page::CHECKS_FILE, &|out| page::csv(checks, out))?;
+    report.add(page::EXACT_VALUES_FILE, &|out| page::write_exact_values_csv(checks, out))?;
     let charts = test_runner::charts(&Console, checks, faxes, subjects)?;
     for chart in &charts {
         report.add_text(&chart.file, &chart.svg)?;

@@ -12,7 +12,7 @@ use super::reporting::ReportArguments;
 use super::running::Console;
 use super::{ScenarioArguments, examples, screen};
 use crate::ids::JobId;
-use crate::report::headline::counted;
+use crate::report::headline::pluralise;
 use crate::report::sequence_mermaid;
 use crate::simulation::{Outcome, Settlement};
 use crate::trace::film::{self, Animation};
@@ -131,7 +131,7 @@ impl Trace {
             Some(number) => match run.settlement(JobId(number))? {
                 Some(Settlement { outcome: Some(Outcome::Refused), dials, .. }) => format!(
                     "job {number} exchanged no messages: it was rejected after {}",
-                    counted(dials.into(), "call attempt", "call attempts")
+                    pluralise(dials.into(), "call attempt", "call attempts")
                 ),
                 Some(_) => format!("job {number} exchanged no messages"),
                 None => format!(
@@ -154,7 +154,7 @@ pub(super) fn show<P: Play>(play: &P, job: Option<JobId>, format: Format) -> Res
         }
         Format::Story => story::write(play, job, &mut screen::stream())?,
         Format::Svg => picture(play, job, picture::svg)?,
-        Format::Mermaid => picture(play, job, sequence_mermaid::write_first)?,
+        Format::Mermaid => picture(play, job, sequence_mermaid::write_truncated)?,
         Format::Letters => text::write_letters(play, job, &mut screen::stream())?,
         Format::Json => text::write_json(play, job, &mut screen::stream())?,
     })

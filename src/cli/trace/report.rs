@@ -11,7 +11,7 @@ use super::{Trace, say_what_is_left_out};
 use crate::ids::JobId;
 use crate::report::csv;
 use crate::report::page;
-use crate::report::page::sequence::{self, Described, Sequence};
+use crate::report::page::sequence::{self, ExpectedChart, SequenceReport};
 use crate::scenario::LoadedScenario;
 use crate::study_store::fingerprint::fingerprint;
 use crate::test_runner::LETTERS;
@@ -57,16 +57,16 @@ impl Trace {
             if !same {
                 headline = differs(&written.file, &pieces, &said);
             }
-            Described { chart: described(scenario, &written.letters), same, file: written.file }
+            ExpectedChart { chart: described(scenario, &written.letters), same, file: written.file }
         });
-        report.add_text(sequence::CHART, &chart)?;
+        report.add_text(sequence::CHART_FILE, &chart)?;
         let rows: Vec<_> = messages.iter().map(|(at, it)| row(scenario, *at, it)).collect();
-        report.add(sequence::MESSAGES, &|out| csv::messages(&rows, out))?;
-        report.add_text(sequence::STORY, &(story.join("\n") + "\n"))?;
+        report.add(sequence::MESSAGES_FILE, &|out| csv::messages(&rows, out))?;
+        report.add_text(sequence::STORY_FILE, &(story.join("\n") + "\n"))?;
         if let Some(film) = film::page(&play, job)? {
-            report.add_text(page::film::FILE, &film)?;
+            report.add_text(page::animation::FILE, &film)?;
         }
-        let sequence = Sequence {
+        let sequence = SequenceReport {
             title: &scenario.title,
             rules: scenario.rules,
             job: self.job,
@@ -74,7 +74,7 @@ impl Trace {
             described: described.as_ref(),
             story: &story,
         };
-        report.finish(&[], |made| sequence::report(&sequence, &headline, made))?;
+        report.finish(&[], |made| sequence::html_with_headline(&sequence, &headline, made))?;
         Ok(count)
     }
 

@@ -1,7 +1,8 @@
 //! Axes: their ranges, ticks and labels.
 
-/// A unit of time in which so many seconds are read well, and its length in seconds.
-pub(in crate::report) fn unit_of_time(seconds: f64) -> (&'static str, f64) {
+/// Returns the most readable unit for a duration of `seconds`: its symbol and its length in
+/// seconds.
+pub(in crate::report) fn time_unit_for(seconds: f64) -> (&'static str, f64) {
     match seconds {
         ..300.0 => ("s", 1.0),
         ..18_000.0 => ("min", 60.0),
@@ -10,27 +11,31 @@ pub(in crate::report) fn unit_of_time(seconds: f64) -> (&'static str, f64) {
     }
 }
 
-/// Round values between two, about so many: a 1, 2 or 5 followed by noughts apart.
-fn ticks(low: f64, high: f64, about: u32) -> Vec<f64> {
-    let rough = (high - low) / f64::from(about.max(1));
-    if !(rough > 0.0 && rough.is_finite()) {
+/// Returns about `target_count` ticks between `low` and `high`, spaced by 1, 2 or 5 times a power
+/// of ten.
+fn round_ticks(low: f64, high: f64, target_count: u32) -> Vec<f64> {
+    let rough_step = (high - low) / f64::from(target_count.max(1));
+    if !(rough_step > 0.0 && rough_step.is_finite()) {
         return vec![low];
     }
-    let power = libm::pow(10.0, libm::floor(libm::log10(rough)));
+    let power = libm::pow(10.0, libm::floor(libm::log10(rough_step)));
     let step = [1.0, 2.0, 5.0, 10.0].into_iter().map(|factor| factor * power);
-    let step = step.into_iter().find(|step| *step >= rough * 0.999).unwrap_or(power * 10.0);
+    let step = step.into_iter().find(|step| *step >= rough_step * 0.999).unwrap_or(power * 10.0);
     let first = (low / step - 1e-9).ceil() as i64;
     let last = (high / step + 1e-9).floor() as i64;
-    (first..=last).map(|number| number as f64 * step).collect()
+    (first..=last).map(|multiple| multiple as f64 * step).collect()
 }
 
-/// As [`ticks`], but three at least.
-pub(in crate::report) fn enough_ticks(low: f64, high: f64, about: u32) -> Vec<f64> {
-    let mut finer = (about..about + 8).map(|about| ticks(low, high, about));
-    finer.find(|ticks| ticks.len() >= 3).unwrap_or_else(|| ticks(low, high, about))
+/// Like [`round_ticks`], but uses a finer step if needed to get at least three ticks.
+pub(in crate::report) fn linear_ticks(low: f64, high: f64, target_count: u32) -> Vec<f64> {
+    let mut candidates =
+        (target_count..target_count + 8).map(|target_count| round_ticks(low, high, target_count));
+    candidates
+        .find(|ticks| ticks.len() >= 3)
+        .unwrap_or_else(|| round_ticks(low, high, target_count))
 }
 
-/// The axis of what is measured.
+/// A linear or logarithmic axis for the values of a metric.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::report) struct ValueAxis {
     low: f64,
@@ -39,25 +44,31 @@ pub(in crate::report) struct ValueAxis {
 }
 
 impl ValueAxis {
-    /// An axis for means, each with the ends of its interval. It is logarithmic if most of them would lie in the lowest fifth of a
-    /// linear one. A linear one begins at 0, or with `may_zoom` near the values if these are all far from 0.
+    /// Fits an axis to `points`, each a mean and its confidence interval as `[mean, low, high]`.
+    ///
+    /// The axis is logarithmic if most means would lie in the lowest fifth of a linear one. A
+    /// linear axis starts at 0, unless `may_zoom` is set and all values are far from 0.
     pub(in crate::report) fn new(points: &[[f64; 3]], may_zoom: bool) -> Self {
         let means = || points.iter().map(|[mean, ..]| *mean);
-        let least = means().fold(f64::INFINITY, f64::min);
-        let low = points.iter().map(|it| it[1]).fold(least, f64::min);
+        let min_mean = means().fold(f64::INFINITY, f64::min);
+        let low = points.iter().map(|it| it[1]).fold(min_mean, f64::min);
         let high = points.iter().map(|it| it[2]).fold(f64::NEG_INFINITY, f64::max);
-        let crowded = means().filter(|mean| *mean < high / 5.0).count();
-        if least > 0.0 && high >= least * 10.0 && crowded > 1 && crowded * 2 >= points.len() {
+        let crowded_count = means().filter(|mean| *mean < high / 5.0).count();
+        if min_mean > 0.0
+            && high >= min_mean * 10.0
+            && crowded_count > 1
+            && crowded_count * 2 >= points.len()
+        {
             return Self {
-                low: low.max(least / 2.0) / 1.1,
+                low: low.max(min_mean / 2.0) / 1.1,
                 high: high * 1.1,
                 is_logarithmic: true,
             };
         }
-        let zooms = may_zoom && low > 0.0 && low >= high * 0.6 && high > low;
-        let low = if zooms {
+        let is_zoomed = may_zoom && low > 0.0 && low >= high * 0.6 && high > low;
+        let low = if is_zoomed {
             low - (high - low) * 0.1
-        } else if least < 0.0 {
+        } else if min_mean < 0.0 {
             low
         } else {
             0.0
@@ -66,8 +77,8 @@ impl ValueAxis {
         Self { low, high, is_logarithmic: false }
     }
 
-    /// Where a value lies, from 0 to 1.
-    pub(in crate::report) fn place(self, value: f64) -> f64 {
+    /// Returns the position of `value` along the axis, from 0 to 1.
+    pub(in crate::report) fn position(self, value: f64) -> f64 {
         let value = value.clamp(self.low, self.high);
         if self.is_logarithmic {
             return libm::log(value / self.low) / libm::log(self.high / self.low);
@@ -75,29 +86,29 @@ impl ValueAxis {
         (value - self.low) / (self.high - self.low)
     }
 
-    /// About so many ticks and three at least, each with its label.
-    pub(in crate::report) fn ticks(self, about: u32) -> Vec<(f64, String)> {
+    /// Returns about `target_count` ticks, and at least three, each with its label.
+    pub(in crate::report) fn ticks(self, target_count: u32) -> Vec<(f64, String)> {
         let ticks = if self.is_logarithmic {
-            let coarse = logarithmic_ticks(self.low, self.high, about + 2);
+            let coarse = logarithmic_ticks(self.low, self.high, target_count + 2);
             if coarse.len() >= 3 {
                 coarse
             } else {
                 logarithmic_ticks(self.low, self.high, u32::MAX)
             }
         } else {
-            enough_ticks(self.low, self.high, about)
+            linear_ticks(self.low, self.high, target_count)
         };
-        ticks.iter().copied().zip(labels(&ticks)).collect()
+        ticks.iter().copied().zip(tick_labels(&ticks)).collect()
     }
 
-    /// The title of the axis.
-    pub(in crate::report) fn title(self, what: &str) -> String {
-        if self.is_logarithmic { format!("{what} (log scale)") } else { what.to_owned() }
+    /// Returns the axis title for `quantity`, noting a logarithmic scale.
+    pub(in crate::report) fn title(self, quantity: &str) -> String {
+        if self.is_logarithmic { format!("{quantity} (log scale)") } else { quantity.to_owned() }
     }
 }
 
-/// A number without noughts that say nothing.
-fn number(value: f64) -> String {
+/// Formats `value` without trailing zeros.
+fn format_number(value: f64) -> String {
     if value == 0.0 {
         return "0".to_owned();
     }
@@ -108,27 +119,29 @@ fn number(value: f64) -> String {
     text.to_owned()
 }
 
-/// Round values between two on a logarithmic scale, about so many at most.
-pub(in crate::report) fn logarithmic_ticks(low: f64, high: f64, about: u32) -> Vec<f64> {
-    let between = |factors: &[f64]| {
+/// Returns the ticks of a logarithmic axis: 1, 2 and 5 times each power of ten, or only the powers
+/// of ten if there would be more than `target_count`.
+pub(in crate::report) fn logarithmic_ticks(low: f64, high: f64, target_count: u32) -> Vec<f64> {
+    let ticks_with = |factors: &[f64]| {
         let [first, last] = [low, high].map(|end| libm::floor(libm::log10(end)) as i32);
         let powers = (first..=last).map(|power| libm::pow(10.0, f64::from(power)));
-        let all = powers.flat_map(|power| factors.iter().map(move |factor| factor * power));
-        all.filter(|tick| (low * 0.999..=high * 1.001).contains(tick)).collect::<Vec<_>>()
+        let candidates = powers.flat_map(|power| factors.iter().map(move |factor| factor * power));
+        candidates.filter(|tick| (low * 0.999..=high * 1.001).contains(tick)).collect::<Vec<_>>()
     };
-    let fine = between(&[1.0, 2.0, 5.0]);
-    if fine.len() <= about as usize { fine } else { between(&[1.0]) }
+    let fine = ticks_with(&[1.0, 2.0, 5.0]);
+    if fine.len() <= target_count as usize { fine } else { ticks_with(&[1.0]) }
 }
 
-/// What stands at ticks: as many decimals as it takes to tell them apart, and thousands of thousands in short.
-pub(in crate::report) fn labels(ticks: &[f64]) -> Vec<String> {
-    let most = ticks.iter().fold(0.0, |most: f64, tick| most.max(tick.abs()));
+/// Formats `ticks` with just enough decimals to tell them apart. Millions and above get an SI
+/// prefix.
+pub(in crate::report) fn tick_labels(ticks: &[f64]) -> Vec<String> {
+    let max_abs = ticks.iter().fold(0.0, |max_abs: f64, tick| max_abs.max(tick.abs()));
     let step = ticks.windows(2).map(|pair| pair[1] - pair[0]).fold(f64::INFINITY, f64::min);
     if !step.is_finite() {
-        return ticks.iter().map(|&tick| number(tick)).collect();
+        return ticks.iter().map(|&tick| format_number(tick)).collect();
     }
     let units = [(1e12, " T"), (1e9, " G"), (1e6, " M")];
-    let (scale, unit) = units.into_iter().find(|(scale, _)| most >= *scale).unwrap_or((1.0, ""));
+    let (scale, unit) = units.into_iter().find(|(scale, _)| max_abs >= *scale).unwrap_or((1.0, ""));
     let decimals = libm::ceil(-libm::log10(step / scale) - 1e-9).clamp(0.0, 9.0) as usize;
     let label = |tick: &f64| {
         let text = format!("{:.decimals$}", tick / scale);
@@ -146,27 +159,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn labels_of_ticks_differ() {
+    fn tick_labels_are_distinct() {
         assert_eq!(
-            labels(&ticks(0.94, 0.97, 6)),
+            tick_labels(&round_ticks(0.94, 0.97, 6)),
             ["0.94", "0.945", "0.95", "0.955", "0.96", "0.965", "0.97"]
         );
-        assert_eq!(labels(&ticks(10.0, 12.0, 4)), ["10", "10.5", "11", "11.5", "12"]);
-        assert_eq!(labels(&ticks(0.0, 2e9, 4)), ["0", "0.5 G", "1 G", "1.5 G", "2 G"]);
-        assert_eq!(labels(&ticks(0.0, 8.0, 4)), ["0", "2", "4", "6", "8"]);
-        assert_eq!(labels(&logarithmic_ticks(1.0, 1000.0, 5)), ["1", "10", "100", "1000"]);
+        assert_eq!(tick_labels(&round_ticks(10.0, 12.0, 4)), ["10", "10.5", "11", "11.5", "12"]);
+        assert_eq!(tick_labels(&round_ticks(0.0, 2e9, 4)), ["0", "0.5 G", "1 G", "1.5 G", "2 G"]);
+        assert_eq!(tick_labels(&round_ticks(0.0, 8.0, 4)), ["0", "2", "4", "6", "8"]);
+        assert_eq!(tick_labels(&logarithmic_ticks(1.0, 1000.0, 5)), ["1", "10", "100", "1000"]);
         assert_eq!(logarithmic_ticks(1.0, 50.0, 9), [1.0, 2.0, 5.0, 10.0, 20.0, 50.0]);
     }
 
     proptest::proptest! {
         #[test]
-        fn an_axis_has_three_ticks_and_holds_its_means(
-            exponents in proptest::collection::vec(-3.0..5.0_f64, 1..12), spread in 0.0..1.5_f64, about in 3_u32..7,
+        fn axis_has_three_ticks_and_covers_all_means(
+            exponents in proptest::collection::vec(-3.0..5.0_f64, 1..12), spread in 0.0..1.5_f64, target_count in 3_u32..7,
         ) {
             let point = |exponent: &f64| [1.0, 1.0 - spread, 1.0 + spread].map(|it| it * libm::pow(10.0, *exponent));
             let points: Vec<_> = exponents.iter().map(point).collect();
             let axis = ValueAxis::new(&points, true);
-            let mut labels: Vec<_> = axis.ticks(about).into_iter().map(|(_, label)| label).collect();
+            let mut labels: Vec<_> = axis.ticks(target_count).into_iter().map(|(_, label)| label).collect();
             labels.dedup();
             proptest::prop_assert!(labels.len() >= 3, "{axis:?}: {labels:?}");
             proptest::prop_assert!(points.iter().all(|[mean, ..]| (axis.low..=axis.high).contains(mean)));
@@ -174,26 +187,26 @@ mod tests {
     }
 
     #[test]
-    fn curves_that_would_coincide_get_a_log_scale() {
+    fn crowded_means_get_a_log_scale() {
         let axis = |means: [f64; 4]| ValueAxis::new(&means.map(|mean| [mean; 3]), true);
         assert!(axis([300.0, 320.0, 400.0, 9_000.0]).is_logarithmic);
         assert!(!axis([300.0, 3_000.0, 6_000.0, 9_000.0]).is_logarithmic);
-        assert!(!axis([0.0, 320.0, 400.0, 9_000.0]).is_logarithmic, "it has no place for 0");
+        assert!(!axis([0.0, 320.0, 400.0, 9_000.0]).is_logarithmic, "a log scale cannot show 0");
     }
 
     #[test]
-    fn ticks_are_round_and_inside() {
-        assert_eq!(ticks(0.0, 10.0, 5), [0.0, 2.0, 4.0, 6.0, 8.0, 10.0]);
-        assert_eq!(ticks(0.0, 0.3, 3).len(), 4);
-        assert_eq!(ticks(3.0, 47.0, 4), [20.0, 40.0]);
-        assert_eq!(ticks(1.0, 1.0, 4), [1.0]);
+    fn ticks_are_round_and_within_range() {
+        assert_eq!(round_ticks(0.0, 10.0, 5), [0.0, 2.0, 4.0, 6.0, 8.0, 10.0]);
+        assert_eq!(round_ticks(0.0, 0.3, 3).len(), 4);
+        assert_eq!(round_ticks(3.0, 47.0, 4), [20.0, 40.0]);
+        assert_eq!(round_ticks(1.0, 1.0, 4), [1.0]);
     }
 
     #[test]
-    fn numbers_have_no_noughts_that_say_nothing() {
+    fn numbers_have_no_trailing_zeros() {
         let cases = [(0.0, "0"), (40.0, "40"), (0.5, "0.5"), (0.25, "0.25"), (1200.0, "1200")];
-        for (value, words) in cases {
-            assert_eq!(number(value), words);
+        for (value, expected) in cases {
+            assert_eq!(format_number(value), expected);
         }
     }
 }

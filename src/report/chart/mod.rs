@@ -1,15 +1,15 @@
-//! Building blocks shared by pages, figures, sequence charts and films.
+//! Building blocks shared by pages, figures, sequence charts and animations.
 //!
 //! - `palette` defines the colours.
-//! - `picture` writes responsive SVG with Maud; `drawn` wraps plotters.
+//! - `svg` writes responsive SVG with Maud; `plotting` wraps plotters.
 //! - `axis` chooses ranges, ticks and labels; `size` converts paper sizes.
 //! - `series` prepares the means of a study.
 
 pub(super) mod axis;
-#[cfg(feature = "figures")]
-pub(super) mod drawn;
 pub(super) mod palette;
-pub(crate) mod picture;
+#[cfg(feature = "figures")]
+pub(super) mod plotting;
 #[cfg(feature = "figures")]
 pub(super) mod series;
 pub(super) mod size;
+pub(crate) mod svg;

@@ -1,5 +1,5 @@
-//! The colours of all charts. Figures that plotters draws use their values directly. Pages, sequence charts and films use
-//! them through CSS variables and classes of the same name.
+//! The colours of all charts. Figures drawn with plotters use the values directly. Pages, sequence
+//! charts and animations use CSS variables and classes named after each colour.
 //!
 //! The hues are those of Okabe and Ito (2008, Color Universal Design).
 
@@ -58,7 +58,8 @@ const ALL: [Colour; 13] = [
 pub(in crate::report) const SERIES: [Colour; 7] =
     [DARK_GREY, ORANGE, BLUE, PURPLE, VERMILION, LIGHT_GREY, GREEN];
 
-/// The CSS rules that define a variable for each colour: for light screens, dark screens and print.
+/// Returns the CSS rules that define a variable for each colour, for light screens, dark screens
+/// and print.
 pub(super) fn css_variables() -> String {
     let declarations = |theme: fn(&Colour) -> Option<u32>| {
         let declare =
@@ -75,7 +76,7 @@ pub(super) fn css_variables() -> String {
     )
 }
 
-/// The shortest hexadecimal notation of a value: `#fff` or `#1a1d21`.
+/// Formats `value` in the shortest CSS hexadecimal notation: `#fff` or `#1a1d21`.
 fn css_hex(value: u32) -> String {
     let [_, channels @ ..] = value.to_be_bytes();
     if channels.iter().all(|channel| channel.is_multiple_of(0x11)) {

@@ -5,22 +5,23 @@ use crate::record::conclusion::IDEAL_POLICY;
 use crate::record::study::{StudyPlan, SweepAxis};
 use crate::statistics::interval::Interval;
 
-/// The number of the colour and mark of some rules: the baseline has the first, the ideal pool the last.
-pub(in crate::report) fn look(plan: &StudyPlan, rules: usize) -> usize {
-    if rules == plan.baseline {
+/// Returns the index of the colour and marker for `policy`. The baseline gets the first, the ideal
+/// pool the last, and the other policies cycle through the five between.
+pub(in crate::report) fn style_index(plan: &StudyPlan, policy: usize) -> usize {
+    if policy == plan.baseline {
         return 0;
     }
-    let is_other = |it: &usize| *it != plan.baseline && plan.rules[*it] != IDEAL_POLICY;
-    if is_other(&rules) { 1 + (0..rules).filter(is_other).count() % 5 } else { 6 }
+    let is_regular = |it: &usize| *it != plan.baseline && plan.rules[*it] != IDEAL_POLICY;
+    if is_regular(&policy) { 1 + (0..policy).filter(is_regular).count() % 5 } else { 6 }
 }
 
-/// A value with the ends of its interval.
-pub(in crate::report) fn with_ends(value: f64, interval: Option<Interval>) -> [f64; 3] {
+/// Returns `[value, low, high]`. Without an `interval`, both bounds equal `value`.
+pub(in crate::report) fn with_bounds(value: f64, interval: Option<Interval>) -> [f64; 3] {
     let Interval { low, high } = interval.unwrap_or(Interval { low: value, high: value });
     [value, low, high]
 }
 
-/// The title of an axis of what is varied.
+/// Returns the axis title for the parameter that a study varies.
 pub(in crate::report) fn scale_title(scale: &SweepAxis) -> String {
     match scale.unit.trim() {
         "" if scale.path == "load" => "load (1 = the scenario\u{2019}s traffic)".to_owned(),
@@ -29,7 +30,8 @@ pub(in crate::report) fn scale_title(scale: &SweepAxis) -> String {
     }
 }
 
-/// An axis that holds the means with their intervals, and the exact values from theory.
+/// Returns an axis that covers the `means`, their confidence intervals and the `exact` values from
+/// theory.
 pub(in crate::report) fn value_axis(
     means: impl Iterator<Item = [f64; 3]>,
     exact: impl Iterator<Item = f64>,

@@ -1,44 +1,46 @@
-//! Counts as bars, one below the other, by the logarithm of the count: one in a million can be seen, too.
+//! A horizontal bar chart of counts. The scale is logarithmic, so that a count of one is visible
+//! beside a million.
 
 use maud::html;
 
-use crate::report::chart::picture::{FILE, alone, percent};
-use crate::report::headline::counted;
-use crate::report::words::abridged;
+use crate::report::chart::svg::{FILE_WIDTH, css_percent, standalone_svg};
+use crate::report::format::abbreviate;
+use crate::report::headline::pluralise;
 
-/// A count.
+/// One bar of the chart.
 #[derive(Clone, Copy, Debug)]
 pub struct Bar<'a> {
-    /// Of what.
+    /// The bar's label.
     pub name: &'a str,
-    /// How many; `None` where that is not known.
+    /// The count, or `None` if it is unknown.
     pub count: Option<u64>,
 }
 
-/// The picture. `what` is counted; `none` stands in place of a bar of nought, and of what is not known.
-pub fn draw(title: &str, what: &str, none: &str, bars: &[Bar<'_>]) -> String {
-    draw_counts(title, [what, what], none, bars)
+/// Draws `bars` as SVG. `unit` names the things counted; `placeholder` is shown instead of a bar
+/// whose count is zero or unknown.
+pub fn draw(title: &str, unit: &str, placeholder: &str, bars: &[Bar<'_>]) -> String {
+    draw_counts(title, [unit, unit], placeholder, bars)
 }
 
 /// Like [`draw`], with the singular and the plural of the unit.
 pub(crate) fn draw_counts(
     title: &str,
-    [one, several]: [&str; 2],
-    none: &str,
+    [singular, plural]: [&str; 2],
+    placeholder: &str,
     bars: &[Bar<'_>],
 ) -> String {
-    let most = bars.iter().filter_map(|bar| bar.count).max().unwrap_or(0).max(9) as f64;
-    let length = |count: u64| percent(libm::log1p(count as f64) / libm::log1p(most));
+    let max_count = bars.iter().filter_map(|bar| bar.count).max().unwrap_or(0).max(9) as f64;
+    let length = |count: u64| css_percent(libm::log1p(count as f64) / libm::log1p(max_count));
     let body = html! { @for (y, bar) in (0..).step_by(30).zip(bars) {
-        text y=(y + 12) { (abridged(bar.name, 40)) }
+        text y=(y + 12) { (abbreviate(bar.name, 40)) }
         rect.lane y=(y + 17) width="100%" height="5" {}
         @match bar.count.filter(|count| *count > 0) {
             Some(count) => {
-                text.s.e x="100%" y=(y + 12) { (counted(count, one, several)) }
+                text.s.e x="100%" y=(y + 12) { (pluralise(count, singular, plural)) }
                 rect.f.work y=(y + 17) width=(length(count)) height="5" {}
             }
-            None => text.b.f.bad.e x="100%" y=(y + 12) { (none) },
+            None => text.b.f.bad.e x="100%" y=(y + 12) { (placeholder) },
         }
     } };
-    alone(title, title, &[], [FILE, bars.len() as i32 * 30], false, &body)
+    standalone_svg(title, title, &[], [FILE_WIDTH, bars.len() as i32 * 30], false, &body)
 }

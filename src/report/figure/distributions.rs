@@ -1,68 +1,85 @@
-//! Distributions of spans as steps (empirical distribution functions) over the logarithm of time.
+//! A step plot of the empirical distribution functions of durations, on a logarithmic time axis.
 
 use std::fmt::Write as _;
 
 use maud::{Markup, html};
 
 use crate::record::time_series::DeliveryTimeCdf;
-use crate::report::chart::picture::{FILE, Sign, alone, along, percent, stretched};
-use crate::report::words;
+use crate::report::chart::svg::{
+    FILE_WIDTH, LegendEntry, css_percent, label_row, standalone_svg, stretch_to_width,
+};
+use crate::report::format;
 
-/// Instants that may stand on the axis, in seconds.
-pub(in crate::report) const STEPS: [f64; 19] = [
+/// Candidate ticks for the time axis, in seconds.
+pub(in crate::report) const TIME_TICKS: [f64; 19] = [
     0.001, 0.01, 0.1, 1.0, 5.0, 10.0, 30.0, 60.0, 120.0, 300.0, 600.0, 1_200.0, 3_600.0, 7_200.0,
     18_000.0, 43_200.0, 86_400.0, 604_800.0, 3.1536e7,
 ];
 
-/// How high the steps are with their axis.
+/// The height of the plot including its axis, in pixels.
 pub(in crate::report) const HEIGHT: i32 = 209;
 
-/// The picture.
+/// Draws `distributions` as SVG.
 pub fn draw(title: &str, distributions: &[DeliveryTimeCdf]) -> String {
-    let all: Vec<_> = distributions.iter().map(|it| (it.direction, &*it.points)).collect();
-    let (body, legend) = steps(&all);
-    alone(title, title, &legend, [FILE, HEIGHT], false, &body)
+    let curves: Vec<_> = distributions.iter().map(|it| (it.direction, &*it.points)).collect();
+    let (body, legend) = render_cdfs(&curves);
+    standalone_svg(title, title, &legend, [FILE_WIDTH, HEIGHT], false, &body)
 }
 
-/// Curves with their names, and what they look like: of so many seconds, the share that took no longer.
-pub(in crate::report) fn steps(curves: &[(&str, &[(f64, f64)])]) -> (Markup, Vec<Sign>) {
-    let all = || curves.iter().flat_map(|(_, points)| points.iter().map(|(seconds, _)| *seconds));
-    let (low, high) = (all().fold(f64::INFINITY, f64::min), all().fold(0.0, f64::max));
-    let low = STEPS.iter().copied().filter(|step| *step <= low).fold(STEPS[0], f64::max);
-    let high = STEPS.iter().rev().copied().filter(|step| *step >= high).fold(STEPS[18], f64::min);
-    let place = |seconds: f64| {
+/// Renders named distribution functions and returns the plot and its legend. Each point is a
+/// duration in seconds and the fraction of faxes that took no longer.
+pub(in crate::report) fn render_cdfs(
+    curves: &[(&str, &[(f64, f64)])],
+) -> (Markup, Vec<LegendEntry>) {
+    let durations =
+        || curves.iter().flat_map(|(_, points)| points.iter().map(|(seconds, _)| *seconds));
+    let (low, high) = (durations().fold(f64::INFINITY, f64::min), durations().fold(0.0, f64::max));
+    let low = TIME_TICKS.iter().copied().filter(|step| *step <= low).fold(TIME_TICKS[0], f64::max);
+    let high = TIME_TICKS
+        .iter()
+        .rev()
+        .copied()
+        .filter(|step| *step >= high)
+        .fold(TIME_TICKS[18], f64::min);
+    let position = |seconds: f64| {
         (libm::log(seconds.max(low) / low) / libm::log(high / low).max(0.1)).min(1.0)
     };
-    let marks = STEPS.into_iter().filter(|step| (low..=high).contains(step));
-    let marks: Vec<_> = marks.map(|step| (place(step), words::round_span(step))).collect();
+    let ticks = TIME_TICKS.into_iter().filter(|step| (low..=high).contains(step));
+    let ticks: Vec<_> = ticks.map(|step| (position(step), format::short_span(step))).collect();
     let line = |colour: &str, dashes: &str, path: &str| {
         html! { path.l.n.(colour) stroke-width="2.2" stroke-dasharray=(dashes) d=(path) {} }
     };
-    let curve = |points: &[(f64, f64)]| {
-        let begin = place(points[0].0) * 1_000.0;
-        let path = points.iter().fold(format!("M{begin:.0} 168"), |mut path, (seconds, share)| {
-            let _ = write!(path, "H{:.0}V{:.1}", place(*seconds) * 1_000.0, 168.0 * (1.0 - share));
-            path
-        });
+    let step_path = |points: &[(f64, f64)]| {
+        let start_x = position(points[0].0) * 1_000.0;
+        let path =
+            points.iter().fold(format!("M{start_x:.0} 168"), |mut path, (seconds, fraction)| {
+                let _ = write!(
+                    path,
+                    "H{:.0}V{:.1}",
+                    position(*seconds) * 1_000.0,
+                    168.0 * (1.0 - fraction)
+                );
+                path
+            });
         path + "H1000"
     };
-    let looks = [("work", "none"), ("ink", "5 3"), ("slow", "1 3")].into_iter().cycle();
-    let curves = curves.iter().zip(looks).filter(|((_, points), _)| !points.is_empty());
+    let styles = [("work", "none"), ("ink", "5 3"), ("slow", "1 3")].into_iter().cycle();
+    let curves = curves.iter().zip(styles).filter(|((_, points), _)| !points.is_empty());
     let curves: Vec<_> = curves
-        .map(|((name, points), (colour, dashes))| (name, curve(points), colour, dashes))
+        .map(|((name, points), (colour, dashes))| (name, step_path(points), colour, dashes))
         .collect();
     let body = html! {
         @for y in [8, 92, 176] { line.g x2="100%" y1=(y) y2=(y) {} }
-        @for (at, _) in &marks { line.g x1=(percent(*at)) x2=(percent(*at)) y1="8" y2="176" {} }
-        (along(190, true, marks.iter().map(|(at, words)| (*at, words.as_str()))))
+        @for (at, _) in &ticks { line.g x1=(css_percent(*at)) x2=(css_percent(*at)) y1="8" y2="176" {} }
+        (label_row(190, true, ticks.iter().map(|(at, label)| (*at, label.as_str()))))
         @for (_, path, colour, dashes) in &curves {
-            (stretched(8, 168, 1_000, &line(colour, dashes, path)))
+            (stretch_to_width(8, 168, 1_000, &line(colour, dashes, path)))
         }
         text.s y="20" { "100 % of faxes" } text.s y="104" { "50 %" } text.s y="172" { "0 %" }
         text.s.m x="50%" y="205" { "Completed within (log scale)" }
     };
-    let signs = curves
+    let legend = curves
         .iter()
-        .map(|(name, _, colour, dashes)| Sign::new(line(colour, dashes, "M0 5h14"), name));
-    (body, signs.collect())
+        .map(|(name, _, colour, dashes)| LegendEntry::new(line(colour, dashes, "M0 5h14"), name));
+    (body, legend.collect())
 }

@@ -1,140 +1,170 @@
-//! Values as dots with their intervals, one below the other, in groups.
+//! A forest plot: groups of rows, each showing a value as a dot with its confidence interval.
 
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, VPos};
 
 use super::Size;
-use crate::report::chart::axis::{enough_ticks, labels};
-use crate::report::chart::drawn::{
-    COLOURS, GRID, INK, INTO_A_TEXT, LINE, PALE, fine, line, picture_of, put_lines, text, width_of,
-    wrapped,
+use crate::report::chart::axis::{linear_ticks, tick_labels};
+use crate::report::chart::plotting::{
+    COLOURS, DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, draw_text_lines, line_style,
+    render_svg, scaled, text_style, text_width, wrap_to_width,
 };
 
-/// A value with its interval.
+#[doc(hidden)]
+pub use crate::compat::report_figure_intervals::*;
+
+/// One row of the plot: a value with its confidence interval.
 #[derive(Clone, Debug)]
 pub struct Dot<'a> {
-    /// Whose it is.
+    /// The row's label.
     pub name: &'a str,
-    /// Its place among those that have a colour each.
+    /// The colour index, which wraps around at the end of the palette.
+    #[doc(alias = "colour_index")]
     pub place: usize,
-    /// The value, and where it is in doubt; `None` where nothing is known.
+    /// The value and its confidence interval as `[value, low, high]`, or `None` if there is no
+    /// data.
     pub value: Option<[f64; 3]>,
-    /// What stands at the end of its row.
+    /// The annotation shown at the end of the row.
+    #[doc(alias = "annotation")]
     pub said: &'a str,
-    /// Whether it is drawn full, not hollow.
+    /// Whether the dot is filled rather than hollow.
+    #[doc(alias = "filled")]
     pub full: bool,
 }
 
-const RIGHT: i32 = 122;
-const ROW: i32 = 24;
-const HEADING: i32 = 28;
-const TOP: i32 = 10;
-const BOTTOM: i32 = 32;
+const RIGHT_MARGIN: i32 = 122;
+const ROW_HEIGHT: i32 = 24;
+const HEADING_HEIGHT: i32 = 28;
+const TOP_MARGIN: i32 = 10;
+const BOTTOM_MARGIN: i32 = 32;
 
-/// The picture of groups, each with its heading where there is more than one. With `zero` a line stands there.
-pub fn draw(title: &str, what: &str, zero: bool, groups: &[(&str, Vec<Dot<'_>>)]) -> String {
-    draw_as(Size::SCREEN, title, what, zero, groups)
+/// Draws `groups` as SVG at screen size. Each group gets a heading if there is more than one. If
+/// `has_zero_line` is set, the axis includes 0 and a vertical line marks it.
+pub fn draw(
+    title: &str,
+    x_title: &str,
+    has_zero_line: bool,
+    groups: &[(&str, Vec<Dot<'_>>)],
+) -> String {
+    draw_sized(Size::SCREEN, title, x_title, has_zero_line, groups)
 }
 
-/// The same as wide as this; how high it is depends on the number of rows.
-pub fn draw_as(
+/// Like [`draw`], with the width of `size`. The height depends on the number of rows.
+pub fn draw_sized(
     size: Size,
     title: &str,
-    what: &str,
-    zero: bool,
+    x_title: &str,
+    has_zero_line: bool,
     groups: &[(&str, Vec<Dot<'_>>)],
 ) -> String {
     let width = size.units[0] as i32;
     let has_headings = groups.len() > 1;
     let dots = || groups.iter().flat_map(|(_, dots)| dots);
-    let names = dots().map(|dot| width_of(dot.name, 12)).max().unwrap_or(0);
-    let left_edge = (names + 24).clamp(84, 240).min(width * 3 / 10);
-    // Long texts take several lines.
-    let heading_of =
-        |group: &str| if has_headings { wrapped(group, width - 16, 12) } else { Vec::new() };
-    let name_of = |dot: &Dot<'_>| wrapped(dot.name, left_edge - 20, 12);
-    let height_of = |lines: &[String], first: i32| {
-        if lines.is_empty() { 0 } else { first + (lines.len() as i32 - 1) * LINE }
+    let name_width = dots().map(|dot| text_width(dot.name, 12)).max().unwrap_or(0);
+    let left_edge = (name_width + 24).clamp(84, 240).min(width * 3 / 10);
+    // Long headings and names wrap onto several lines.
+    let heading_lines =
+        |group: &str| if has_headings { wrap_to_width(group, width - 16, 12) } else { Vec::new() };
+    let name_lines = |dot: &Dot<'_>| wrap_to_width(dot.name, left_edge - 20, 12);
+    let height_of = |lines: &[String], first_line_height: i32| {
+        if lines.is_empty() {
+            0
+        } else {
+            first_line_height + (lines.len() as i32 - 1) * LINE_HEIGHT
+        }
     };
-    let rows = groups.iter().map(|(group, _)| height_of(&heading_of(group), HEADING));
-    let rows: i32 = rows.chain(dots().map(|dot| height_of(&name_of(dot), ROW))).sum();
-    let what = wrapped(what, width - 16, 12);
-    let seen = || dots().filter_map(|dot| dot.value).flatten();
-    let least = seen().fold(f64::INFINITY, f64::min);
-    let most = seen().fold(f64::NEG_INFINITY, f64::max);
-    let [least, most] = match (least <= most, zero) {
+    let rows_height =
+        groups.iter().map(|(group, _)| height_of(&heading_lines(group), HEADING_HEIGHT));
+    let rows_height: i32 =
+        rows_height.chain(dots().map(|dot| height_of(&name_lines(dot), ROW_HEIGHT))).sum();
+    let x_title = wrap_to_width(x_title, width - 16, 12);
+    let values = || dots().filter_map(|dot| dot.value).flatten();
+    let x_min = values().fold(f64::INFINITY, f64::min);
+    let x_max = values().fold(f64::NEG_INFINITY, f64::max);
+    let [x_min, x_max] = match (x_min <= x_max, has_zero_line) {
         (false, _) => [0.0, 1.0],
-        (true, true) => [least.min(0.0), most.max(0.0)],
-        (true, false) => [least, most],
+        (true, true) => [x_min.min(0.0), x_max.max(0.0)],
+        (true, false) => [x_min, x_max],
     };
-    let margin = if most > least { (most - least) * 0.05 } else { 0.5 };
-    let [least, most] = [least - margin, most + margin];
+    let margin = if x_max > x_min { (x_max - x_min) * 0.05 } else { 0.5 };
+    let [x_min, x_max] = [x_min - margin, x_max + margin];
     let (left, right) = (
-        fine(left_edge),
-        fine(
+        scaled(left_edge),
+        scaled(
             width
                 - if dots().all(|dot| dot.said.is_empty()) && size.is_narrow() {
                     14
                 } else {
-                    RIGHT
+                    RIGHT_MARGIN
                 },
         ),
     );
-    let x = |value: f64| left + ((value - least) / (most - least) * f64::from(right - left)) as i32;
-    let floor = fine(TOP + rows);
-    let size = size.with_height((TOP + rows + BOTTOM + what.len() as i32 * LINE) as u32);
-    picture_of(title, size, |area| {
+    let x =
+        |value: f64| left + ((value - x_min) / (x_max - x_min) * f64::from(right - left)) as i32;
+    let plot_bottom = scaled(TOP_MARGIN + rows_height);
+    let size = size.with_height(
+        (TOP_MARGIN + rows_height + BOTTOM_MARGIN + x_title.len() as i32 * LINE_HEIGHT) as u32,
+    );
+    render_svg(title, size, |area| {
         let stroke = |points: Vec<(i32, i32)>, style: ShapeStyle| {
-            area.draw(&PathElement::new(points, style)).expect(INTO_A_TEXT);
+            area.draw(&PathElement::new(points, style)).expect(DRAWING_CANNOT_FAIL);
         };
-        let put = |words: &str, at: (i32, i32), style: TextStyle<'_>| {
-            area.draw(&Text::new(words, at, style)).expect(INTO_A_TEXT);
+        let draw_text = |label: &str, at: (i32, i32), style: TextStyle<'_>| {
+            area.draw(&Text::new(label, at, style)).expect(DRAWING_CANNOT_FAIL);
         };
-        let across = enough_ticks(least, most, ((right - left) / fine(75)).clamp(3, 6) as u32);
-        // Labels don't overlap: one that has no room is left out.
-        let mut taken = i32::MIN;
-        for (&tick, label) in across.iter().zip(labels(&across)) {
-            stroke(vec![(x(tick), fine(TOP)), (x(tick), floor + fine(4))], line(GRID, 1.0));
-            let half = fine(width_of(&label, 12)) / 2;
-            if x(tick) - half >= taken {
-                put(&label, (x(tick), floor + fine(7)), text(12, PALE, HPos::Center, VPos::Top));
-                taken = x(tick) + half + fine(2);
+        let x_ticks = linear_ticks(x_min, x_max, ((right - left) / scaled(75)).clamp(3, 6) as u32);
+        // Omit any label that would overlap the previous one.
+        let mut occupied_until = i32::MIN;
+        for (&tick, label) in x_ticks.iter().zip(tick_labels(&x_ticks)) {
+            stroke(
+                vec![(x(tick), scaled(TOP_MARGIN)), (x(tick), plot_bottom + scaled(4))],
+                line_style(GRID, 1.0),
+            );
+            let half_width = scaled(text_width(&label, 12)) / 2;
+            if x(tick) - half_width >= occupied_until {
+                draw_text(
+                    &label,
+                    (x(tick), plot_bottom + scaled(7)),
+                    text_style(12, PALE, HPos::Center, VPos::Top),
+                );
+                occupied_until = x(tick) + half_width + scaled(2);
             }
         }
-        if zero {
-            stroke(vec![(x(0.0), fine(TOP)), (x(0.0), floor)], line(INK, 1.0));
+        if has_zero_line {
+            stroke(vec![(x(0.0), scaled(TOP_MARGIN)), (x(0.0), plot_bottom)], line_style(INK, 1.0));
         }
-        stroke(vec![(left, floor), (right, floor)], line(PALE, 1.0));
-        let style = text(12, PALE, HPos::Center, VPos::Top);
-        put_lines(area, &what, (fine(width / 2), floor + fine(25)), &style);
-        let mut y = TOP;
+        stroke(vec![(left, plot_bottom), (right, plot_bottom)], line_style(PALE, 1.0));
+        let style = text_style(12, PALE, HPos::Center, VPos::Top);
+        draw_text_lines(area, &x_title, (scaled(width / 2), plot_bottom + scaled(25)), &style);
+        let mut y = TOP_MARGIN;
         for (group, dots) in groups {
-            let heading = heading_of(group);
-            put_lines(
+            let heading = heading_lines(group);
+            draw_text_lines(
                 area,
                 &heading,
-                (fine(8), fine(y + HEADING - 9)),
-                &text(12, INK, HPos::Left, VPos::Center),
+                (scaled(8), scaled(y + HEADING_HEIGHT - 9)),
+                &text_style(12, INK, HPos::Left, VPos::Center),
             );
-            y += height_of(&heading, HEADING);
+            y += height_of(&heading, HEADING_HEIGHT);
             for dot in dots {
-                let name = name_of(dot);
-                let height = height_of(&name, ROW);
-                let middle = fine(y + height / 2);
-                put_lines(
+                let name = name_lines(dot);
+                let height = height_of(&name, ROW_HEIGHT);
+                let middle = scaled(y + height / 2);
+                draw_text_lines(
                     area,
                     &name,
-                    (left - fine(10), fine(y + ROW / 2)),
-                    &text(12, PALE, HPos::Right, VPos::Center),
+                    (left - scaled(10), scaled(y + ROW_HEIGHT / 2)),
+                    &text_style(12, PALE, HPos::Right, VPos::Center),
                 );
                 if let Some([value, low, high]) = dot.value {
                     let colour = COLOURS[dot.place % COLOURS.len()];
-                    stroke(vec![(x(low), middle), (x(high), middle)], line(colour, 2.0));
-                    let style = if dot.full { colour.filled() } else { line(colour, 2.0) };
-                    area.draw(&Circle::new((x(value), middle), fine(5), style)).expect(INTO_A_TEXT);
+                    stroke(vec![(x(low), middle), (x(high), middle)], line_style(colour, 2.0));
+                    let style = if dot.full { colour.filled() } else { line_style(colour, 2.0) };
+                    area.draw(&Circle::new((x(value), middle), scaled(5), style))
+                        .expect(DRAWING_CANNOT_FAIL);
                 }
-                let style = text(12, INK, HPos::Left, VPos::Center);
-                put(dot.said, (right + fine(12), middle), style);
+                let style = text_style(12, INK, HPos::Left, VPos::Center);
+                draw_text(dot.said, (right + scaled(12), middle), style);
                 y += height;
             }
         }

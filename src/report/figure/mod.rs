@@ -1,10 +1,12 @@
-//! Figures as SVG: text as text, for light and dark surroundings, readable without colours, with a text for
-//! those who can't see them. Plotters draws those of studies, which papers have, too.
+//! SVG figures. They keep text as text, support light and dark themes, are readable without colour,
+//! and have a text alternative for screen readers.
+//!
+//! The figures of studies, which are also meant for print, are drawn with plotters.
 
-pub mod agreements;
 pub mod bars;
 #[cfg(feature = "figures")]
 pub mod curves;
+pub mod deviations;
 pub mod distributions;
 #[cfg(feature = "figures")]
 pub mod intervals;
@@ -14,17 +16,22 @@ pub mod topology;
 
 pub use super::chart::size::Size;
 
-/// A figure, and what belongs to it.
+#[doc(hidden)]
+pub use crate::compat::report_figure::*;
+
+/// A rendered figure with its title, caption and data file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Figure {
-    /// The name of its file, without the ending.
+    /// The file name, without the extension.
     pub name: String,
-    /// What it shows.
+    /// The figure's heading.
     pub title: String,
-    /// How it is to be read.
+    /// The caption, which explains how to read the figure.
+    #[doc(alias = "caption")]
     pub reading: &'static str,
-    /// The picture.
+    /// The SVG document.
     pub svg: String,
-    /// The file that has its values.
+    /// The name of the file that holds the plotted data.
+    #[doc(alias = "data_file")]
     pub values: &'static str,
 }

@@ -1,34 +1,38 @@
-//! Who was broken when, and who helped whom meanwhile: a row for each part, over time.
+//! A timeline of outages and takeovers, with one row per network component.
 
-use super::over_time::{self, Panel, Times};
-use crate::report::words;
+use super::over_time::{self, Panel, TimeAxis};
+use crate::report::format;
 
-/// A row.
+/// The timeline of one component.
 #[derive(Clone, Debug)]
 pub struct Row<'a> {
-    /// Whose it is.
+    /// The component's name.
     pub name: String,
-    /// What was broken of it, from when to when in seconds since the start.
+    /// The component's outages: the part that failed, and the start and end in seconds since the
+    /// start of the run.
+    #[doc(alias = "outages")]
     pub broken: Vec<(&'static str, f64, f64)>,
-    /// Documents that it handed over in each stretch; empty for what is no server.
+    /// The number of documents handed over to peers in each time interval. Empty unless the
+    /// component is a server.
     pub handed_over: &'a [u32],
-    /// Documents that it took over in each stretch.
+    /// The number of documents taken over from peers in each time interval.
     pub helped: &'a [u32],
 }
 
-/// The picture: how much each took over, and when it was out of order.
-pub fn draw(title: &str, times: Times, rows: &[Row<'_>]) -> String {
-    let helped = |row: &Row<'_>| row.helped.iter().map(|&count| count.into()).collect::<Vec<f64>>();
-    let levels: Vec<_> = rows.iter().map(helped).collect();
-    let most = levels.iter().flatten().copied().fold(1.0, f64::max);
-    let panels = rows.iter().zip(&levels).map(|(row, values)| {
+/// Draws each row's takeovers and outages over time as SVG.
+pub fn draw(title: &str, times: TimeAxis, rows: &[Row<'_>]) -> String {
+    let takeovers =
+        |row: &Row<'_>| row.helped.iter().map(|&count| count.into()).collect::<Vec<f64>>();
+    let series: Vec<_> = rows.iter().map(takeovers).collect();
+    let max_count = series.iter().flatten().copied().fold(1.0, f64::max);
+    let panels = rows.iter().zip(&series).map(|(row, values)| {
         let handed_over: u32 = row.handed_over.iter().sum();
         Panel {
             title: format!("{}, {handed_over} handed over", row.name),
             values,
             most: None,
-            top: most,
-            words: words::count,
+            top: max_count,
+            words: format::count,
             broken: row.broken.iter().map(|(_, from, until)| (*from, *until)).collect(),
         }
     });

@@ -1,23 +1,24 @@
-//! The network as a map, with how busy its parts were, mean over the run.
+//! A map of the network showing the mean utilisation of each component over a run.
 
 use maud::PreEscaped;
 
 use crate::record::Record;
 use crate::record::time_series::NetworkLayout;
-use crate::report::chart::picture::{FILE, alone};
-use crate::report::film::{self, Changes, Map, drawn};
-use crate::report::words;
+use crate::report::animation::{self, MapLayout, MapOverlay, render_map};
+use crate::report::chart::svg::{FILE_WIDTH, standalone_svg};
+use crate::report::format;
 
-/// The picture.
+/// Draws the map as SVG.
 pub fn draw(title: &str, record: &Record, network: &NetworkLayout) -> String {
-    let counted = |count: usize, what: &str| match count {
+    let count_label = |count: usize, noun: &str| match count {
         0 => None,
-        1 => Some(format!("1 {what}")),
-        _ => Some(format!("{count} {what}s")),
+        1 => Some(format!("1 {noun}")),
+        _ => Some(format!("{count} {noun}s")),
     };
-    let number = |name: &String| network.lans.iter().position(|(lan, ..)| lan == name);
-    let lan_of = |name: &String| network.lans.iter().position(|(_, on, _)| on.contains(name));
-    let servers = record.servers.iter().map(|server| film::Server {
+    let lan_index = |name: &String| network.lans.iter().position(|(lan, ..)| lan == name);
+    let lan_of =
+        |name: &String| network.lans.iter().position(|(_, members, _)| members.contains(name));
+    let servers = record.servers.iter().map(|server| animation::MapServer {
         name: server.name.as_str().into(),
         lan: lan_of(&server.name).unwrap_or_default(),
         lines: server.lines,
@@ -25,50 +26,52 @@ pub fn draw(title: &str, record: &Record, network: &NetworkLayout) -> String {
         low_water: 0,
     });
     let terminals = network.lans.iter().enumerate();
-    let terminals = terminals.filter_map(|(lan, it)| Some((counted(it.2, "client")?, lan)));
+    let terminals = terminals.filter_map(|(lan, it)| Some((count_label(it.2, "client")?, lan)));
     let terminals: Vec<_> = terminals.collect();
-    let facsimiles = counted(network.facsimiles, "fax machine");
+    let facsimiles = count_label(network.facsimiles, "fax machine");
     let bridges = network.bridges.iter();
-    let on_map = film::Network {
+    let topology = animation::Topology {
         servers: servers.collect(),
-        terminals: terminals.iter().map(|(words, lan)| (words.as_str(), *lan)).collect(),
+        terminals: terminals.iter().map(|(label, lan)| (label.as_str(), *lan)).collect(),
         facsimiles: facsimiles.iter().map(String::as_str).collect(),
         lans: network.lans.iter().map(|(name, ..)| name.as_str()).collect(),
         bridges: bridges
-            .map(|(name, joins)| (name.as_str(), joins.iter().filter_map(number).collect()))
+            .map(|(name, joined_lans)| {
+                (name.as_str(), joined_lans.iter().filter_map(lan_index).collect())
+            })
             .collect(),
     };
-    let map = Map::new(&on_map, FILE);
-    let body = PreEscaped(drawn(&on_map, &map, &Busy(record)));
-    alone(title, title, &[], map.size, true, &body)
+    let map = MapLayout::new(&topology, FILE_WIDTH);
+    let body = PreEscaped(render_map(&topology, &map, &MeanUtilisation(record)));
+    standalone_svg(title, title, &[], map.size, true, &body)
 }
 
-/// How busy everything was.
-struct Busy<'a>(&'a Record);
+/// A map overlay that shows the mean utilisation of lines, disks and LANs.
+struct MeanUtilisation<'a>(&'a Record);
 
-impl Changes for Busy<'_> {
-    fn level(&self, server: usize, is_storage: bool, full: i32) -> (i32, String) {
+impl MapOverlay for MeanUtilisation<'_> {
+    fn usage_bar(&self, server: usize, is_storage: bool, full_width: i32) -> (i32, String) {
         let server = &self.0.servers[server];
-        let share = if is_storage {
+        let fraction = if is_storage {
             server.storage_mean / server.storage.get().max(1) as f64
         } else {
             server.lines_busy_mean / f64::from(server.lines.max(1))
         };
-        ((f64::from(full) * share.min(1.0)) as i32, String::new())
+        ((f64::from(full_width) * fraction.min(1.0)) as i32, String::new())
     }
 
-    fn server(&self, _: usize, _: [i32; 2]) -> String {
+    fn server_status(&self, _: usize, _: [i32; 2]) -> String {
         String::new()
     }
 
-    fn link(&self, number: usize) -> String {
+    fn link_status(&self, index: usize) -> String {
         self.0
             .lans
-            .get(number)
-            .map_or_else(String::new, |lan| format!(", {}", words::share(lan.utilisation)))
+            .get(index)
+            .map_or_else(String::new, |lan| format!(", {}", format::percentage(lan.utilisation)))
     }
 
-    fn jam(&self, _: usize) -> String {
+    fn congestion_style(&self, _: usize) -> String {
         String::new()
     }
 }

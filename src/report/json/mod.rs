@@ -1,4 +1,4 @@
-//! Findings as JSON, for scripts. `docs/reports.md` describes the fields.
+//! Renders findings as JSON for scripts. `docs/reports.md` describes the fields.
 
 pub(crate) mod plan;
 pub(crate) mod run;
@@ -10,22 +10,23 @@ use crate::record::metrics::Better;
 use crate::statistics::interval::Interval;
 use crate::statistics::significance::PairedVerdict;
 
-/// A document as it is printed.
-fn printed(document: &Json) -> String {
-    serde_json::to_string_pretty(document).expect("plain values") + "\n"
+/// Serialises `document` with indentation and a final newline.
+fn pretty_print(document: &Json) -> String {
+    serde_json::to_string_pretty(document).expect("a JSON value always serialises") + "\n"
 }
 
-/// A number without those of its last digits in which platforms differ.
-pub(super) fn rounded(value: f64) -> f64 {
-    format!("{value:.9e}").parse().expect("a number that was just written")
+/// Rounds `value` to ten significant digits, dropping the digits that differ between platforms.
+pub(super) fn round_portably(value: f64) -> f64 {
+    format!("{value:.9e}").parse().expect("a formatted float parses back")
 }
 
-/// The two ends of an interval.
-pub(super) fn ends(interval: Option<Interval>) -> Json {
-    interval.map_or(Json::Null, |it| json!([rounded(it.low), rounded(it.high)]))
+/// Returns `[low, high]`, or `null` if there is no interval.
+pub(super) fn interval_json(interval: Option<Interval>) -> Json {
+    interval.map_or(Json::Null, |it| json!([round_portably(it.low), round_portably(it.high)]))
 }
 
-/// A verdict as CSV and JSON have it: of a metric of which people want less, less is better.
+/// Returns the name of a verdict in CSV and JSON. If the metric has a preferred direction
+/// (`better`), a significant difference is "better" or "worse" rather than "more" or "less".
 pub fn verdict_name(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
     match (verdict, better) {
         (PairedVerdict::NotToldApart | PairedVerdict::Same, _) => "not told apart",

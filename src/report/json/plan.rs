@@ -1,8 +1,8 @@
-//! The findings of `faxsim plan`.
+//! Renders the results of `faxsim plan` as JSON.
 
 use serde_json::{Value as Json, json};
 
-use super::{ends, printed, rounded};
+use super::{interval_json, pretty_print, round_portably};
 use crate::record::capacity::{
     Assessment, BlindSpot, Bottleneck, CapacityPlan, CostAnalysis, Counter, Headroom,
     PlanningInput, Remedy, RequiredCapacity, SituationKind, SituationResult, TargetResult,
@@ -12,34 +12,38 @@ use crate::record::revision::REVISION;
 use crate::record::sizing::{Sizing, SizingTrial, TargetVerdict};
 use crate::record::window::Window;
 
-/// The answer about the lines or channels of a file.
-pub(crate) fn of_answer(answer: &CapacityPlan) -> String {
-    let found = |found: &SituationResult| {
-        let mut all =
-            situation(&found.kind, &found.present, found.remedy.as_ref().map(|it| &it.bottleneck));
-        all["needed"] = needed(&found.needed);
-        all["headroom"] = found.headroom.iter().map(headroom).collect();
-        if let Some(Remedy { capacities: Some((capacity, sized)), next, .. }) = &found.remedy {
-            all["remedy"]["capacity"] = json!(capacity);
-            all["remedy"]["needed"] = needed(sized);
-            all["remedy"]["next"] = next.as_ref().map_or(Json::Null, remedy);
+/// Renders the capacity assessment of a scenario's lines or channels.
+pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
+    let situation = |situation: &SituationResult| {
+        let mut object = situation_json(
+            &situation.kind,
+            &situation.present,
+            situation.remedy.as_ref().map(|it| &it.bottleneck),
+        );
+        object["needed"] = needed_json(&situation.needed);
+        object["headroom"] = situation.headroom.iter().map(headroom_json).collect();
+        if let Some(Remedy { capacities: Some((capacity, sized)), next, .. }) = &situation.remedy {
+            object["remedy"]["capacity"] = json!(capacity);
+            object["remedy"]["needed"] = needed_json(sized);
+            object["remedy"]["next"] = next.as_ref().map_or(Json::Null, remedy_json);
         }
-        all
+        object
     };
-    let formula = answer.formula.as_ref();
-    printed(&json!({
+    let formula = plan.formula.as_ref();
+    pretty_print(&json!({
         "revision": REVISION,
-        "resource": answer.resource,
-        "capacity": answer.current,
-        "servers": answer.servers,
-        "situations": answer.situations.iter().map(found).collect::<Json>(),
-        "formula": formula.map(|it| json!({ "name": it.name, "erlangs": rounded(it.erlangs()), "needed": it.required })),
-        "costs": answer.costs.as_ref().map(costs),
+        "resource": plan.resource,
+        "capacity": plan.current,
+        "servers": plan.servers,
+        "situations": plan.situations.iter().map(situation).collect::<Json>(),
+        "formula": formula.map(|it| json!({ "name": it.name, "erlangs": round_portably(it.erlangs()), "needed": it.required })),
+        "costs": plan.costs.as_ref().map(costs_json),
     }))
 }
 
-/// A search among the values of `--choose`, and the situations with the value that the file has.
-pub(crate) fn of_search(
+/// Renders a search over the values of `--choose`, and the situations evaluated with the scenario's
+/// current value.
+pub(crate) fn render_search(
     sizing: &Sizing,
     situations: &[(SituationKind, Assessment, Option<Bottleneck>)],
 ) -> String {
@@ -47,17 +51,17 @@ pub(crate) fn of_search(
         json!({
             "value": tried.value,
             "target": tried.target,
-            "verdict": verdict(tried.met),
-            "mean": tried.mean.map(|it| rounded(it.value)),
-            "interval": ends(tried.mean.and_then(|it| it.interval)),
+            "verdict": verdict_name(tried.met),
+            "mean": tried.mean.map(|it| round_portably(it.value)),
+            "interval": interval_json(tried.mean.and_then(|it| it.interval)),
             "runs": tried.mean.map_or(0, |it| it.count),
             "failed_part": tried.without,
         })
     };
-    let situations = situations
-        .iter()
-        .map(|(kind, assessment, limit)| situation(kind, assessment, limit.as_ref()));
-    printed(&json!({
+    let situations = situations.iter().map(|(kind, assessment, bottleneck)| {
+        situation_json(kind, assessment, bottleneck.as_ref())
+    });
+    pretty_print(&json!({
         "revision": REVISION,
         "situations": situations.collect::<Json>(),
         "search": {
@@ -70,7 +74,7 @@ pub(crate) fn of_search(
     }))
 }
 
-const fn verdict(met: TargetVerdict) -> &'static str {
+const fn verdict_name(met: TargetVerdict) -> &'static str {
     match met {
         TargetVerdict::Yes => "met",
         TargetVerdict::No => "missed",
@@ -78,7 +82,11 @@ const fn verdict(met: TargetVerdict) -> &'static str {
     }
 }
 
-fn situation(kind: &SituationKind, assessment: &Assessment, limit: Option<&Bottleneck>) -> Json {
+fn situation_json(
+    kind: &SituationKind,
+    assessment: &Assessment,
+    bottleneck: Option<&Bottleneck>,
+) -> Json {
     let counts = [
         ("lost", Counter::Lost),
         ("unread", Counter::Unread),
@@ -89,7 +97,7 @@ fn situation(kind: &SituationKind, assessment: &Assessment, limit: Option<&Bottl
         ("delayed", Counter::Delayed),
         ("outgoing", Counter::Sent),
     ];
-    let counts = counts.map(|(name, count)| (name, rounded(assessment.counts.get(count))));
+    let counts = counts.map(|(name, count)| (name, round_portably(assessment.counts.get(count))));
     json!({
         "kind": match kind {
             SituationKind::Baseline => "baseline",
@@ -97,48 +105,48 @@ fn situation(kind: &SituationKind, assessment: &Assessment, limit: Option<&Bottl
             SituationKind::Outage(_) => "outage",
             SituationKind::Overrides(_) => "change",
         },
-        "verdict": verdict(assessment.met),
-        "load_factor": if let SituationKind::HigherLoad(times) = kind { Some(rounded(*times)) } else { None },
-        "set": if let SituationKind::Overrides(set) = kind { Some(set) } else { None },
-        "window_s": kind.outage().map(|outage| window(outage.window)),
-        "busy_hours_s": assessment.busy_hours.iter().copied().map(window).collect::<Json>(),
+        "verdict": verdict_name(assessment.met),
+        "load_factor": if let SituationKind::HigherLoad(factor) = kind { Some(round_portably(*factor)) } else { None },
+        "set": if let SituationKind::Overrides(overrides) = kind { Some(overrides) } else { None },
+        "window_s": kind.outage().map(|outage| window_json(outage.window)),
+        "busy_hours_s": assessment.busy_hours.iter().copied().map(window_json).collect::<Json>(),
         "failed_part": assessment.failed.as_ref().map(Component::path),
         "runs": assessment.runs,
-        "targets": assessment.targets.iter().map(target).collect::<Json>(),
-        "blind_spots": assessment.blind_spots.iter().map(blind_spot).collect::<Json>(),
+        "targets": assessment.targets.iter().map(target_json).collect::<Json>(),
+        "blind_spots": assessment.blind_spots.iter().map(blind_spot_json).collect::<Json>(),
         "counts": counts.into_iter().collect::<Json>(),
-        "remedy": limit.map(remedy),
+        "remedy": bottleneck.map(remedy_json),
     })
 }
 
-fn window(Window { from, until }: Window) -> Json {
+fn window_json(Window { from, until }: Window) -> Json {
     json!([from.as_secs_f64(), until.as_secs_f64()])
 }
 
-fn target(held: &TargetResult) -> Json {
+fn target_json(result: &TargetResult) -> Json {
     json!({
-        "target": format!("{} {}", held.target.metric, held.target.text),
-        "verdict": held.applies.then_some(verdict(held.met)),
-        "metric": held.metric,
-        "window_s": held.window.map(window),
-        "failed_part": held.failed.as_ref().map(Component::path),
-        "mean": held.mean.map(|it| rounded(it.value)),
-        "interval": ends(held.mean.and_then(|it| it.interval)),
-        "margin": held.margin.map(rounded),
+        "target": format!("{} {}", result.target.metric, result.target.text),
+        "verdict": result.applies.then_some(verdict_name(result.met)),
+        "metric": result.metric,
+        "window_s": result.window.map(window_json),
+        "failed_part": result.failed.as_ref().map(Component::path),
+        "mean": result.mean.map(|it| round_portably(it.value)),
+        "interval": interval_json(result.mean.and_then(|it| it.interval)),
+        "margin": result.margin.map(round_portably),
     })
 }
 
-fn blind_spot(spot: &BlindSpot) -> Json {
+fn blind_spot_json(spot: &BlindSpot) -> Json {
     json!({
         "metric": spot.metric,
-        "mean": rounded(1.0 - spot.fraction),
-        "window_s": spot.window.map(window),
+        "mean": round_portably(1.0 - spot.fraction),
+        "window_s": spot.window.map(window_json),
         "failed_part": spot.failed.as_ref().map(Component::path),
     })
 }
 
-fn remedy(limit: &Bottleneck) -> Json {
-    let (name, part) = match limit {
+fn remedy_json(bottleneck: &Bottleneck) -> Json {
+    let (name, part) = match bottleneck {
         Bottleneck::SinglePoint(part) => ("single_point", Some(part.path())),
         Bottleneck::Outage(part) => ("outage", Some(part.path())),
         Bottleneck::NoFailover => ("failover", None),
@@ -154,11 +162,11 @@ fn remedy(limit: &Bottleneck) -> Json {
     json!({ "limit": name, "part": part })
 }
 
-fn needed(needed: &RequiredCapacity) -> Json {
+fn needed_json(needed: &RequiredCapacity) -> Json {
     json!({ "enough": needed.min_sufficient, "inconclusive": needed.undecided, "too_few": needed.max_insufficient })
 }
 
-fn headroom(headroom: &Headroom) -> Json {
+fn headroom_json(headroom: &Headroom) -> Json {
     json!({
         "input": match headroom.input {
             PlanningInput::Faxes => "faxes",
@@ -170,10 +178,10 @@ fn headroom(headroom: &Headroom) -> Json {
     })
 }
 
-fn costs(costs: &CostAnalysis) -> Json {
-    let of_each = costs.by_capacity.iter().map(|cost| {
-        let [lines, faxes, lost] = [cost.capacity_price, cost.lost_faxes, cost.loss_price].map(rounded);
-        json!({ "capacity": cost.capacity, "capacity_cost": lines, "lost_faxes": faxes, "lost_cost": lost })
+fn costs_json(costs: &CostAnalysis) -> Json {
+    let tried = costs.by_capacity.iter().map(|cost| {
+        let [capacity_cost, lost_faxes, lost_cost] = [cost.capacity_price, cost.lost_faxes, cost.loss_price].map(round_portably);
+        json!({ "capacity": cost.capacity, "capacity_cost": capacity_cost, "lost_faxes": lost_faxes, "lost_cost": lost_cost })
     });
-    json!({ "cheapest": costs.cheapest, "inconclusive": costs.undecided, "tried": of_each.collect::<Json>() })
+    json!({ "cheapest": costs.cheapest, "inconclusive": costs.undecided, "tried": tried.collect::<Json>() })
 }

@@ -1,20 +1,21 @@
-//! The findings of `faxsim run`.
+//! Renders the results of `faxsim run` as JSON.
 
 use serde_json::{Map, Value as Json, json};
 
-use super::{printed, rounded};
+use super::{pretty_print, round_portably};
 use crate::record::Results;
 use crate::record::causes::Cause;
 use crate::record::events::Direction;
 use crate::record::findings::{Component, Harm, OutageFinding, PartState, TimeBreakdown};
 use crate::record::revision::REVISION;
 
-/// The findings, and every metric by its name.
-pub(crate) fn text(results: &Results) -> String {
+/// Renders the findings, and every metric keyed by name.
+pub(crate) fn render(results: &Results) -> String {
     let (record, findings) = (&results.record, &results.run.findings);
     let faxes = findings.faxes;
-    let metrics = results.values().into_iter().map(|it| (it.name, json!(it.value.map(rounded))));
-    printed(&json!({
+    let metrics =
+        results.values().into_iter().map(|it| (it.name, json!(it.value.map(round_portably))));
+    pretty_print(&json!({
         "revision": REVISION,
         "rules": record.rules,
         "seed": record.seed,
@@ -30,16 +31,16 @@ pub(crate) fn text(results: &Results) -> String {
             "late": faxes.late,
         },
         "late_after_s": findings.late_after.as_secs_f64(),
-        "harms": findings.harms.iter().map(harm).collect::<Vec<_>>(),
-        "outages": findings.outages.iter().map(outage).collect::<Vec<_>>(),
-        "times": findings.times.iter().map(times).collect::<Vec<_>>(),
+        "harms": findings.harms.iter().map(harm_json).collect::<Vec<_>>(),
+        "outages": findings.outages.iter().map(outage_json).collect::<Vec<_>>(),
+        "times": findings.times.iter().map(time_breakdown_json).collect::<Vec<_>>(),
         "main_delay": findings.main_delay().map(Cause::name),
         "disks_filled_by": findings.disks_filled_by.map(Cause::name),
         "metrics": metrics.collect::<Map<_, _>>(),
     }))
 }
 
-fn harm(harm: &Harm) -> Json {
+fn harm_json(harm: &Harm) -> Json {
     json!({
         "kind": harm.kind.name(),
         "direction": harm.direction.name(),
@@ -50,7 +51,7 @@ fn harm(harm: &Harm) -> Json {
     })
 }
 
-fn outage(outage: &OutageFinding) -> Json {
+fn outage_json(outage: &OutageFinding) -> Json {
     let delayed = Direction::ALL.into_iter().zip(outage.delayed);
     let delayed = delayed.map(|(direction, count)| (direction.name().to_owned(), json!(count)));
     json!({
@@ -64,18 +65,20 @@ fn outage(outage: &OutageFinding) -> Json {
         "first_s": outage.downtime.first_start,
         "downtime_s": outage.downtime.seconds,
         "delayed": delayed.collect::<Map<_, _>>(),
-        "total_delay_s": rounded(outage.delay),
+        "total_delay_s": round_portably(outage.delay),
         "lacked_second_copy": outage.lacked_copy,
     })
 }
 
-fn times(times: &TimeBreakdown) -> Json {
-    let causes =
-        times.causes.iter().map(|(it, seconds)| (it.name().to_owned(), json!(rounded(*seconds))));
+fn time_breakdown_json(breakdown: &TimeBreakdown) -> Json {
+    let causes = breakdown
+        .causes
+        .iter()
+        .map(|(it, seconds)| (it.name().to_owned(), json!(round_portably(*seconds))));
     json!({
-        "direction": times.direction.name(),
-        "faxes": times.faxes,
-        "mean_s": rounded(times.mean),
+        "direction": breakdown.direction.name(),
+        "faxes": breakdown.faxes,
+        "mean_s": round_portably(breakdown.mean),
         "causes_s": causes.collect::<Map<_, _>>(),
     })
 }

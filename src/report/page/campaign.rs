@@ -1,52 +1,58 @@
-//! The report of random runs: which laws they broke, and what they have reached.
+//! The report of a fuzzing campaign: the violated invariants and the coverage reached.
 
 use std::io::Write;
 
 use maud::html;
 
-use super::breach::{self, Breach};
-use super::{figure, folded, head, origin, page, sign};
+use super::violation::{self, ViolationReport};
+use super::{collapsible, page_header, provenance, render_figure, render_page, status_icon};
 use crate::report::figure::{Figure, bars};
-use crate::report::headline::{counted, grouped};
+use crate::report::headline::{format_thousands, pluralise};
 use crate::report::invariants;
 use crate::report::origin::Command;
 
-/// The file that has the marks.
-pub const MARKS: &str = "marks.csv";
+#[doc(hidden)]
+pub use crate::compat::report_page_campaign::*;
 
-/// Random runs of a network.
+/// The name of the CSV file with the coverage counts.
+pub const COVERAGE_FILE: &str = "marks.csv";
+
+/// The summary of a fuzzing campaign: many random runs of one network.
 #[derive(Clone, Debug)]
 pub struct Campaign<'a> {
-    /// What the network's scenario calls itself.
+    /// The scenario's title.
     pub title: &'a str,
-    /// The seed of the first; the others have the next ones.
+    /// The seed of the first run. Later runs use consecutive seeds.
     pub seed: u64,
-    /// How many.
+    /// The number of runs.
     pub runs: u64,
-    /// It was stopped after these, by a span of time or by hand.
+    /// Whether a time limit or the user stopped the campaign.
     pub stopped: bool,
-    /// How many of them were run twice.
+    /// The number of runs that were repeated to check determinism.
+    #[doc(alias = "repeated")]
     pub twice: u64,
-    /// How many broke a law.
+    /// The number of runs that violated an invariant.
+    #[doc(alias = "violations")]
     pub broken: usize,
-    /// In how many each mark was reached.
+    /// Each coverage point, with the number of runs that reached it.
+    #[doc(alias = "coverage")]
     pub marks: Vec<(&'static str, u32)>,
 }
 
-/// How many runs have reached each mark.
-pub fn marks(campaign: &Campaign<'_>, out: impl Write) -> csv::Result<()> {
+/// Writes the number of runs that reached each coverage point as CSV.
+pub fn write_coverage_csv(campaign: &Campaign<'_>, out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["mark", "runs"])?;
-    for (mark, runs) in &campaign.marks {
-        out.write_record([*mark, &runs.to_string()])?;
+    for (point, runs) in &campaign.marks {
+        out.write_record([*point, &runs.to_string()])?;
     }
     Ok(out.flush()?)
 }
 
-/// The figures.
+/// Returns the coverage figure.
 pub fn figures(campaign: &Campaign<'_>) -> Vec<Figure> {
     let bar = |&(name, runs): &(&'static str, u32)| bars::Bar {
-        name: invariants::mark(name),
+        name: invariants::coverage_point_name(name),
         count: Some(runs.into()),
     };
     vec![Figure {
@@ -60,14 +66,14 @@ pub fn figures(campaign: &Campaign<'_>) -> Vec<Figure> {
             "never",
             &campaign.marks.iter().map(bar).collect::<Vec<_>>(),
         ),
-        values: MARKS,
+        values: COVERAGE_FILE,
     }]
 }
 
-/// The page.
+/// Renders the page. `files` are the names of the files written beside it.
 pub fn html(
     campaign: &Campaign<'_>,
-    breaches: &[Breach],
+    violations: &[ViolationReport],
     figures: &[Figure],
     (command, files): (&Command, &[&str]),
 ) -> String {
@@ -75,37 +81,43 @@ pub fn html(
     let title = if title.is_empty() { "A network" } else { title };
     let noun = |runs: u64| if runs == 1 { "run" } else { "runs" };
     let reached = marks.iter().filter(|(_, runs)| *runs > 0).count();
-    let none = match runs {
+    let no_violation_text = match runs {
         0 => "No run finished.".to_owned(),
         _ => {
-            format!("No invariant is violated in {}.", counted(*runs, "random run", "random runs"))
+            format!(
+                "No invariant is violated in {}.",
+                pluralise(*runs, "random run", "random runs")
+            )
         }
     };
-    let [result, others] = breach::found(breaches, &none);
-    let about = html! {
+    let [result, lead] = violation::summarise(violations, &no_violation_text);
+    let context = html! {
         b { (title) }
         span { "random runs, seeds " (seed) " to " (seed + runs.saturating_sub(1)) }
     };
-    let figures_of_all = [
+    let key_figures = [
         (
-            html! { (grouped(*runs)) },
+            html! { (format_thousands(*runs)) },
             format!("{} with random faxes, settings and faults", noun(*runs)),
         ),
-        (html! { (broken) " " (sign(*broken == 0)) }, "violated an invariant".to_owned()),
+        (html! { (broken) " " (status_icon(*broken == 0)) }, "violated an invariant".to_owned()),
         (html! { (reached) " of " (marks.len()) }, "coverage marks reached".to_owned()),
-        (html! { (grouped(*twice)) }, format!("{} repeated to check determinism", noun(*twice))),
+        (
+            html! { (format_thousands(*twice)) },
+            format!("{} repeated to check determinism", noun(*twice)),
+        ),
     ];
     let body = html! {
-        (head(&about, &result, &others, &figures_of_all))
-        (breach::all(breaches))
+        (page_header(&context, &result, &lead, &key_figures))
+        (violation::render_violations(violations))
         section {
-            @for it in figures {
-                @if breaches.is_empty() { (figure(it)) } @else { (folded(&it.title, "runs per kind of event", &figure(it))) }
+            @for figure in figures {
+                @if violations.is_empty() { (render_figure(figure)) } @else { (collapsible(&figure.title, "runs per kind of event", &render_figure(figure))) }
             }
-            (folded("How to reproduce", "and data files", &origin(command, files, &html! {
+            (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {
                 @if *stopped { " Fuzzing stopped after " (runs) " " (noun(*runs)) "; use " code { "--runs " (runs) } " to stop at the same point." }
             })))
         }
     };
-    page(&format!("{title}: random runs"), &body)
+    render_page(&format!("{title}: random runs"), &body)
 }

@@ -1,35 +1,41 @@
-//! The report of checks of scenarios: what did not pass, how near exact values were met, and all that was
-//! looked at.
+//! The report of scenario checks: the checks that did not pass, the agreement with exact values,
+//! and a list of all checks.
 
 use std::io::Write;
 
 use maud::{Markup, html};
 
-use super::{chart, figure, folded, head, origin, page, sign};
+use super::{
+    collapsible, page_header, provenance, render_figure, render_page, sequence_chart, status_icon,
+};
 use crate::ordering::StableSort as _;
 use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
-use crate::report::figure::{Figure, agreements};
-use crate::report::headline::counted;
+use crate::report::figure::{Figure, deviations};
+use crate::report::headline::pluralise;
 use crate::report::origin::Command;
 
-/// The file that has all checks.
-pub const CHECKS: &str = "checks.csv";
+#[doc(hidden)]
+pub use crate::compat::report_page_checks::*;
 
-/// The file that has the exact values.
-pub const EXACT: &str = "exact-values.csv";
+/// The name of the CSV file with all checks.
+pub const CHECKS_FILE: &str = "checks.csv";
 
-/// The sequence chart of a run that is not as it is recorded, or of the fax that shows why it is not as expected.
+/// The name of the CSV file with the exact values.
+pub const EXACT_VALUES_FILE: &str = "exact-values.csv";
+
+/// A sequence chart that explains a failed check. It shows either a run that differs from its
+/// golden record, or a fax that violates an expectation.
 #[derive(Clone, Debug)]
-pub struct Chart {
-    /// The first check that it did not pass, by its full name.
+pub struct FailureChart {
+    /// The full name of the first check that the run did not pass.
     pub check: String,
     /// The chart as SVG.
     pub svg: String,
-    /// The file that has it.
+    /// The name of the SVG file.
     pub file: String,
 }
 
-/// All checks.
+/// Writes all `checks` as CSV.
 pub fn csv(checks: &[CheckRecord], out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["file", "line", "check", "verdict", "seen"])?;
@@ -40,13 +46,13 @@ pub fn csv(checks: &[CheckRecord], out: impl Write) -> csv::Result<()> {
     Ok(out.flush()?)
 }
 
-/// Those that are about exact values.
+/// Returns the checks that compare a mean with an exact value.
 fn with_exact(checks: &[CheckRecord]) -> impl Iterator<Item = (&CheckRecord, ExactComparison)> {
     checks.iter().filter_map(|check| Some((check, check.exact?)))
 }
 
-/// The exact values, and what was seen of each.
-pub fn exact(checks: &[CheckRecord], out: impl Write) -> csv::Result<()> {
+/// Writes each exact value, with the observed mean and its confidence interval, as CSV.
+pub fn write_exact_values_csv(checks: &[CheckRecord], out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["file", "check", "exact", "seen", "low", "high"])?;
     for (CheckRecord { file, name, .. }, exact) in with_exact(checks) {
@@ -57,10 +63,10 @@ pub fn exact(checks: &[CheckRecord], out: impl Write) -> csv::Result<()> {
     Ok(out.flush()?)
 }
 
-/// The figures.
+/// Returns the figure of deviations from exact values, or nothing if no check has one.
 pub fn figures(checks: &[CheckRecord]) -> Vec<Figure> {
-    let distances: Vec<_> = with_exact(checks).filter_map(|(_, it)| it.distance()).collect();
-    if distances.is_empty() {
+    let deviations: Vec<_> = with_exact(checks).filter_map(|(_, it)| it.distance()).collect();
+    if deviations.is_empty() {
         return Vec::new();
     }
     vec![Figure {
@@ -68,73 +74,76 @@ pub fn figures(checks: &[CheckRecord]) -> Vec<Figure> {
         title: "Agreement with exact values".to_owned(),
         reading: "Each dot is the simulated mean minus the exact value, in half-widths of the 99\u{a0}% confidence \
             interval, sorted by size. About one in a hundred is expected to lie outside the interval.",
-        svg: agreements::draw(
+        svg: deviations::draw(
             "Deviation of means from exact values, in confidence interval half-widths",
             &format!(
                 "{}, sorted by deviation",
-                counted(distances.len() as u64, "exact value", "exact values")
+                pluralise(deviations.len() as u64, "exact value", "exact values")
             ),
-            &distances,
+            &deviations,
         ),
-        values: EXACT,
+        values: EXACT_VALUES_FILE,
     }]
 }
 
-/// Checks that are shown at once, at most.
-const SHOWN: usize = 3;
+/// The maximum number of checks shown in full. Any others are collapsed.
+const MAX_EXPANDED: usize = 3;
 
-/// The page.
+/// Renders the page. `summary` is a line of totals, and `files` are the names of the files written
+/// beside the page.
 pub fn html(
     checks: &[CheckRecord],
-    sum: &str,
-    (charts, figures): (&[Chart], &[Figure]),
+    summary: &str,
+    (charts, figures): (&[FailureChart], &[Figure]),
     (command, files): (&Command, &[&str]),
 ) -> String {
-    let of_files: Vec<_> = checks.chunk_by(|one, other| one.file == other.file).collect();
+    let by_file: Vec<_> = checks.chunk_by(|a, b| a.file == b.file).collect();
     let mut not_passed: Vec<_> =
         checks.iter().filter(|check| check.verdict != CheckVerdict::Passed).collect();
-    // What is wrong comes before what could not be judged.
+    // List failures before inconclusive checks.
     not_passed.stable_sort_by_key(|check| std::cmp::Reverse(check.verdict));
-    let [result, first] = said(checks.len(), &not_passed);
-    let scenarios = counted(of_files.len() as u64, "scenario", "scenarios");
-    let about = html! { b { "Checks" } span { (scenarios) } span { (sum) } };
-    let chart_of = |check: &CheckRecord| charts.iter().find(|it| it.check == check.full_name());
-    let (shown, others) = not_passed.split_at(not_passed.len().min(SHOWN));
+    let [result, lead] = summarise(checks.len(), &not_passed);
+    let scenarios = pluralise(by_file.len() as u64, "scenario", "scenarios");
+    let context = html! { b { "Checks" } span { (scenarios) } span { (summary) } };
+    let chart_of =
+        |check: &CheckRecord| charts.iter().find(|figure| figure.check == check.full_name());
+    let (expanded, collapsed) = not_passed.split_at(not_passed.len().min(MAX_EXPANDED));
     let body = html! {
-        (head(&about, &result, &first, &[]))
-        @for check in shown { section { (told(check, chart_of(check))) } }
+        (page_header(&context, &result, &lead, &[]))
+        @for check in expanded { section { (render_failure(check, chart_of(check))) } }
         section {
-            @for check in others {
-                (folded(&format!("{} {}", check.verdict.word(), check.full_name()), &check.seen, &told(check, chart_of(check))))
+            @for check in collapsed {
+                (collapsible(&format!("{} {}", check.verdict.word(), check.full_name()), &check.seen, &render_failure(check, chart_of(check))))
             }
         }
-        @for it in figures { (figure(it)) }
+        @for figure in figures { (render_figure(figure)) }
         section {
-            (folded("All checks", "by scenario", &html! {
-                p.pale { a href=(CHECKS) { "CSV" } }
-                @for of_file in of_files { (of_one(of_file)) }
+            (collapsible("All checks", "by scenario", &html! {
+                p.pale { a href=(CHECKS_FILE) { "CSV" } }
+                @for file_checks in by_file { (render_scenario_checks(file_checks)) }
             }))
-            (folded("How to reproduce", "and data files", &origin(command, files, &html! {})))
+            (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {})))
         }
     };
-    page(&format!("Checks: {sum}"), &body)
+    render_page(&format!("Checks: {summary}"), &body)
 }
 
-/// How many checks did not pass, and what was seen of the first.
-fn said(all: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
+/// Returns the page's headline and lead sentence: how many checks did not pass, and the observation
+/// for the first of them.
+fn summarise(total: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
     let Some(first) = not_passed.first() else {
-        let result = if all == 1 {
+        let result = if total == 1 {
             "The check passed.".to_owned()
         } else {
-            format!("All {all} checks passed.")
+            format!("All {total} checks passed.")
         };
         return [result, String::new()];
     };
     let failed = not_passed.iter().filter(|it| it.verdict >= CheckVerdict::Failed).count();
-    let checks = if all == 1 { "check" } else { "checks" };
+    let checks = if total == 1 { "check" } else { "checks" };
     let result = match (failed, not_passed.len()) {
-        (0, open) => format!("{open} of {all} {checks} could not be decided."),
-        (failed, _) => format!("{failed} of {all} {checks} failed."),
+        (0, undecided) => format!("{undecided} of {total} {checks} could not be decided."),
+        (failed, _) => format!("{failed} of {total} {checks} failed."),
     };
     [
         result,
@@ -142,26 +151,26 @@ fn said(all: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
     ]
 }
 
-/// Details of a check that did not pass: a picture of what happened where there is one.
-fn told(check: &CheckRecord, drawn: Option<&Chart>) -> Markup {
+/// Renders the details of a check that did not pass, with its sequence chart if there is one.
+fn render_failure(check: &CheckRecord, chart: Option<&FailureChart>) -> Markup {
     let line = check.line.map_or_else(String::new, |line| format!(":{line}"));
-    let place = format!("{}{line}. Observed: {}.", check.file, check.seen);
+    let caption = format!("{}{line}. Observed: {}.", check.file, check.seen);
     let heading = format!("{} {}", check.verdict.word(), check.name);
     html! {
-        @match drawn {
-            Some(Chart { svg, file, .. }) => (chart(svg, &heading, &place, &[file])),
-            None => { h2 { (heading) } p { (place) } }
+        @match chart {
+            Some(FailureChart { svg, file, .. }) => (sequence_chart(svg, &heading, &caption, &[file])),
+            None => { h2 { (heading) } p { (caption) } }
         }
-        details open[drawn.is_none()] { summary { "Details" } pre { (check.report) } }
+        details open[chart.is_none()] { summary { "Details" } pre { (check.report) } }
     }
 }
 
-/// The checks of a scenario.
-fn of_one(checks: &[CheckRecord]) -> Markup {
+/// Renders the table of one scenario's checks.
+fn render_scenario_checks(checks: &[CheckRecord]) -> Markup {
     let passed = checks.iter().filter(|check| check.verdict == CheckVerdict::Passed).count();
     html! {
         details {
-            summary { (sign(passed == checks.len())) " " (checks[0].file) ": " (passed) " of " (checks.len()) " passed" }
+            summary { (status_icon(passed == checks.len())) " " (checks[0].file) ": " (passed) " of " (checks.len()) " passed" }
             div.wide { table {
                 thead { tr { th { "check" } th { "verdict" } th { "observed" } } }
                 tbody { @for check in checks { tr {
@@ -179,7 +188,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_failed_is_said_and_what_is_not_judged_only_where_nothing_failed() {
+    fn summary_counts_undecided_checks_only_if_none_failed() {
         let check = |verdict| CheckRecord {
             file: "office.toml".to_owned(),
             line: None,
@@ -189,10 +198,10 @@ mod tests {
             report: String::new(),
             exact: None,
         };
-        let [failed, open] = [CheckVerdict::Failed, CheckVerdict::Undecided].map(check);
-        assert_eq!(said(7, &[]), ["All 7 checks passed.", ""]);
-        let seen = "office.toml: lost == 0. Observed: 3.";
-        assert_eq!(said(7, &[&failed, &open]), ["1 of 7 checks failed.", seen]);
-        assert_eq!(said(7, &[&open]), ["1 of 7 checks could not be decided.", seen]);
+        let [failed, undecided] = [CheckVerdict::Failed, CheckVerdict::Undecided].map(check);
+        assert_eq!(summarise(7, &[]), ["All 7 checks passed.", ""]);
+        let lead = "office.toml: lost == 0. Observed: 3.";
+        assert_eq!(summarise(7, &[&failed, &undecided]), ["1 of 7 checks failed.", lead]);
+        assert_eq!(summarise(7, &[&undecided]), ["1 of 7 checks could not be decided.", lead]);
     }
 }

@@ -1,12 +1,13 @@
-//! Pages: HTML that stands alone, with everything in one file and nothing from elsewhere, readable without scripts but for films;
-//! for light and dark surroundings, narrow and wide ones.
+//! Self-contained HTML report pages, and the components that they share.
+//!
+//! Each page is a single file that loads no external resources, supports light and dark themes, and
+//! adapts to narrow screens. Only the animation and the what-if page need JavaScript.
 
-pub(crate) mod answer;
-pub mod breach;
+pub(crate) mod animation;
 pub mod campaign;
+pub(crate) mod capacity;
 pub mod checks;
-mod day;
-pub(crate) mod film;
+mod delivery_times;
 #[cfg(feature = "figures")]
 mod means;
 pub mod mutants;
@@ -16,39 +17,43 @@ pub mod search;
 pub mod sequence;
 #[cfg(feature = "figures")]
 pub mod study;
-mod times;
+mod timeline;
+pub mod violation;
 pub(crate) mod what_if;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
-use super::chart::picture::{self, Picture, Sign};
+use super::chart::svg::{self, LegendEntry, SvgChart};
 use super::figure::Figure;
 use super::origin::Command;
-use super::{sequence_svg, words};
+use super::{format, sequence_svg};
 use crate::record::revision::REVISION;
 
-/// The name of a page's file.
+#[doc(hidden)]
+pub use crate::compat::report_page::*;
+
+/// The file name of a report's main page.
 pub const FILE: &str = "index.html";
 
-/// The name of the what-if page's file.
+/// The file name of the what-if page.
 pub(crate) const WHAT_IF_FILE: &str = "what-if.html";
 
 const STYLE: &str = include_str!("page.css");
 
-/// Lets readers save pictures as PNG.
-const PNG: &str = include_str!("png.js");
+/// Lets readers save charts as PNG.
+const PNG_EXPORT_SCRIPT: &str = include_str!("png.js");
 
-/// A page.
-fn page(title: &str, body: &Markup) -> String {
+/// Wraps `body` in an HTML document, adding the PNG export script if it is needed.
+fn render_page(title: &str, body: &Markup) -> String {
     let body = html! {
         (body)
-        @if body.0.contains("class=\"png\"") { script { (PreEscaped(PNG)) } }
+        @if body.0.contains("class=\"png\"") { script { (PreEscaped(PNG_EXPORT_SCRIPT)) } }
     };
-    page_with(title, &html! {}, &body)
+    render_page_with_head(title, &html! {}, &body)
 }
 
-/// A page with something else in its head.
-fn page_with(title: &str, head: &Markup, body: &Markup) -> String {
+/// Wraps `body` in an HTML document, appending `head` to its `<head>` element.
+fn render_page_with_head(title: &str, head: &Markup, body: &Markup) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -58,90 +63,102 @@ fn page_with(title: &str, head: &Markup, body: &Markup) -> String {
                 meta name="generator" content="faxsim";
                 link rel="icon" href="data:,";
                 title { (title) }
-                style { (PreEscaped(picture::STYLE.as_str())) }
+                style { (PreEscaped(svg::STYLE.as_str())) }
                 style { (PreEscaped(STYLE)) }
                 (head)
             }
             body {
                 @if body.0.contains("class=\"out\"") {
-                    svg width="0" height="0" style="position:absolute" aria-hidden="true" { (PreEscaped(picture::HATCHING)) }
+                    svg width="0" height="0" style="position:absolute" aria-hidden="true" { (PreEscaped(svg::HATCHING)) }
                 }
                 (body)
             }
         }
     };
-    words::legal(&page.0) + "\n"
+    format::sanitise_xml(&page.0) + "\n"
 }
 
-/// The head of a page: what it is about, what was found, why, and at most four figures.
-fn head(about: &Markup, result: &str, cause: &str, figures: &[(Markup, String)]) -> Markup {
+/// Renders a page's header: the `context` line, the main `result`, its `cause`, and up to four key
+/// figures, each a value and a label.
+fn page_header(
+    context: &Markup,
+    result: &str,
+    cause: &str,
+    key_figures: &[(Markup, String)],
+) -> Markup {
     html! {
         header {
-            div.top { (about) }
-            h1 { (together(result)) }
+            div.top { (context) }
+            h1 { (bind_numbers_to_units(result)) }
             @if !cause.is_empty() { p.lead { (cause) } }
-            @if !figures.is_empty() { dl.key {
-                @for (value, what) in figures { div { dt { (what) } dd { (value) } } }
+            @if !key_figures.is_empty() { dl.key {
+                @for (value, label) in key_figures { div { dt { (label) } dd { (value) } } }
             } }
         }
     }
 }
 
-/// Numbers stay in a line with the word after them.
-fn together(text: &str) -> String {
-    let mut before = ' ';
-    let keep = |c: char| {
-        let kept = if c == ' ' && before.is_ascii_digit() { '\u{a0}' } else { c };
-        before = c;
-        kept
+/// Replaces each space after a digit with a no-break space, so that a number stays on the same line
+/// as its unit.
+fn bind_numbers_to_units(text: &str) -> String {
+    let mut previous = ' ';
+    let substitute = |c: char| {
+        let replacement = if c == ' ' && previous.is_ascii_digit() { '\u{a0}' } else { c };
+        previous = c;
+        replacement
     };
-    text.chars().map(keep).collect()
+    text.chars().map(substitute).collect()
 }
 
-/// Whether something is as it should be.
-fn sign(is_good: bool) -> Markup {
-    let (colour, sign, said) =
+/// Renders a check mark or a cross.
+fn status_icon(is_good: bool) -> Markup {
+    let (colour, symbol, label) =
         if is_good { ("good", "✓", "OK") } else { ("bad", "✕", "problem") };
-    html! { span.sign.(colour) role="img" aria-label=(said) { (sign) } }
+    html! { span.sign.(colour) role="img" aria-label=(label) { (symbol) } }
 }
 
-/// A picture with its heading, what it shows, and a legend, where it has one of its own.
-fn shown(picture: &Picture, heading: &str, what: &str, legend: &[Sign]) -> Markup {
+/// Renders `chart` with its `heading`, `caption` and `legend`, each of which may be empty.
+fn captioned_chart(
+    chart: &SvgChart,
+    heading: &str,
+    caption: &str,
+    legend: &[LegendEntry],
+) -> Markup {
     html! {
         figure {
             @if !heading.is_empty() { h2 { (heading) } }
-            @if !what.is_empty() { p { (what) } }
-            (picture::legend(legend))
-            (picture.html())
+            @if !caption.is_empty() { p { (caption) } }
+            (svg::render_legend(legend))
+            (chart.to_html())
         }
     }
 }
 
-/// A link to the what-if page, if it is among these files.
+/// Renders a link to the what-if page, if that page is among `files`.
 fn what_if_link(files: &[&str]) -> Markup {
     html! { @if files.contains(&WHAT_IF_FILE) { a href=(WHAT_IF_FILE) { "Try other values" } } }
 }
 
-/// What only some readers want to see.
-fn folded(what: &str, more: &str, body: &Markup) -> Markup {
-    html! { details { summary { (what) " " span { (more) } } div { (body) } } }
+/// Renders `body` in a `<details>` element that is initially collapsed.
+fn collapsible(summary: &str, hint: &str, body: &Markup) -> Markup {
+    html! { details { summary { (summary) " " span { (hint) } } div { (body) } } }
 }
 
-/// A figure with its heading, how it is to be read, and where its values are.
-fn figure(it: &Figure) -> Markup {
+/// Renders `figure` with its heading, caption and download links.
+fn render_figure(figure: &Figure) -> Markup {
     html! {
-        figure id=(it.name) {
-            h2 { (it.title) }
-            p { (it.reading) }
-            div.wide { (picture::within(&it.svg)) }
-            (picture::links(&it.name, it.values))
+        figure id=(figure.name) {
+            h2 { (figure.title) }
+            p { (figure.reading) }
+            div.wide { (svg::inline_svg(&figure.svg)) }
+            (svg::download_links(&figure.name, figure.values))
         }
     }
 }
 
-/// A sequence chart with its heading, what is said of it, and the files that have it.
-fn chart(svg: &str, heading: &str, what: &str, files: &[&str]) -> Markup {
-    let name = |file: &str| match file.rsplit('.').next() {
+/// Renders a sequence chart with its `heading`, `caption` and links to `files`.
+fn sequence_chart(svg: &str, heading: &str, caption: &str, files: &[&str]) -> Markup {
+    let link_text = |file: &str| match file.rsplit('.').next() {
         Some("svg") => "SVG",
         Some("csv") => "messages",
         Some("toml") => "scenario",
@@ -150,35 +167,36 @@ fn chart(svg: &str, heading: &str, what: &str, files: &[&str]) -> Markup {
     html! {
         figure {
             h2 { (heading) }
-            p { (what) }
-            (picture::legend(&sequence_svg::legend(svg)))
-            div.wide { (picture::within(svg)) }
+            p { (caption) }
+            (svg::render_legend(&sequence_svg::legend(svg)))
+            div.wide { (svg::inline_svg(svg)) }
             div.get {
-                @for file in files { a href=(file) { (name(file)) } }
-                @for file in files.iter().filter(|it| name(it) == "SVG") { a.png href=(file) { "PNG" } }
+                @for file in files { a href=(file) { (link_text(file)) } }
+                @for file in files.iter().filter(|it| link_text(it) == "SVG") { a.png href=(file) { "PNG" } }
             }
         }
     }
 }
 
-/// A table whose first column has names and the others numbers.
-fn table(headings: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> Markup {
+/// Renders a table with names in the first column and numbers in the others.
+fn numeric_table(headings: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> Markup {
     html! {
         div.wide {
             table {
-                thead { tr { @for (number, heading) in headings.iter().enumerate() {
-                    th class=[(number > 0).then_some("n")] { (heading) }
+                thead { tr { @for (index, heading) in headings.iter().enumerate() {
+                    th class=[(index > 0).then_some("n")] { (heading) }
                 } } }
                 tbody { @for row in rows {
-                    tr { @for (number, cell) in row.iter().enumerate() { td class=[(number > 0).then_some("n")] { (cell) } } }
+                    tr { @for (index, cell) in row.iter().enumerate() { td class=[(index > 0).then_some("n")] { (cell) } } }
                 } }
             }
         }
     }
 }
 
-/// How a page was made, with what else there is to say of that, and the files beside it.
-fn origin(command: &Command, files: &[&str], more: &Markup) -> Markup {
+/// Renders how a page was produced: the command line, the version, any further `notes`, and links
+/// to `files`.
+fn provenance(command: &Command, files: &[&str], notes: &Markup) -> Markup {
     html! {
         pre { (command.line()) " --report DIR" }
         p.pale {
@@ -186,10 +204,10 @@ fn origin(command: &Command, files: &[&str], more: &Markup) -> Markup {
             @if let Some(blake3) = &command.blake3 {
                 " Input hash: BLAKE3 " (blake3.get(..16).unwrap_or_default()) "…."
             }
-            (more)
+            (notes)
         }
-        p { "Files: " @for (number, file) in files.iter().enumerate() {
-            @if number > 0 { ", " } a href=(file) { (file) }
+        p { "Files: " @for (index, file) in files.iter().enumerate() {
+            @if index > 0 { ", " } a href=(file) { (file) }
         } }
     }
 }

@@ -1,50 +1,54 @@
-//! The report of mutants: by which law each is found, and how soon.
+//! The mutation testing report: which invariant detects each mutant, and how quickly.
 
 use std::io::Write;
 
 use maud::html;
 
-use super::{figure, folded, head, origin, page, sign};
+use super::{collapsible, page_header, provenance, render_figure, render_page, status_icon};
 use crate::ordering::StableSort as _;
-use crate::report::chart::picture::percent;
+use crate::report::chart::svg::css_percent;
 use crate::report::figure::{Figure, bars};
-use crate::report::headline::grouped;
+use crate::report::headline::format_thousands;
 use crate::report::invariants;
 use crate::report::origin::Command;
 
-/// The file that has all of them.
-pub const MUTANTS: &str = "mutants.csv";
+#[doc(hidden)]
+pub use crate::compat::report_page_mutants::*;
 
-/// A mutant that was looked for.
+/// The name of the CSV file with the results for all mutants.
+pub const MUTANTS_FILE: &str = "mutants.csv";
+
+/// The result of testing one mutant by exhaustive search and by random runs.
 #[derive(Clone, Copy, Debug)]
-pub struct Looked {
-    /// Its name.
+pub struct MutantResult {
+    /// The mutant's name.
     pub mutant: &'static str,
-    /// What it does wrong.
+    /// A description of the injected bug.
     pub fault: &'static str,
-    /// The law that a search has found broken; none where it has found nothing.
+    /// The invariant that the exhaustive search found violated, or `None` if it found no violation.
+    #[doc(alias = "invariant")]
     pub law: Option<&'static str>,
-    /// Steps of the shortest way to break it.
+    /// The number of steps in the shortest counterexample.
     pub steps: Option<usize>,
-    /// States that were met until then.
+    /// The number of states that the search explored.
     pub states: u32,
-    /// Random runs until one broke a law; none where none did.
+    /// The number of random runs until one violated an invariant, or `None` if none did.
     pub runs: Option<u64>,
 }
 
-impl Looked {
-    /// Whether both have found it.
+impl MutantResult {
+    /// Whether both the exhaustive search and the random runs detected the mutant.
     pub const fn is_found(&self) -> bool {
         self.law.is_some() && self.runs.is_some()
     }
 }
 
-/// All of them.
-pub fn csv(looked: &[Looked], out: impl Write) -> csv::Result<()> {
+/// Writes `results` as CSV.
+pub fn csv(results: &[MutantResult], out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["mutant", "fault", "law", "steps", "states", "runs"])?;
     let cell = |value: Option<u64>| value.map_or(String::new(), |value| value.to_string());
-    for &Looked { mutant, fault, law, steps, states, runs } in looked {
+    for &MutantResult { mutant, fault, law, steps, states, runs } in results {
         let (steps, states) = (cell(steps.map(|it| it as u64)), states.to_string());
         let law = law.unwrap_or_default();
         out.write_record([mutant, fault, law, &steps, &states, &cell(runs)])?;
@@ -52,10 +56,10 @@ pub fn csv(looked: &[Looked], out: impl Write) -> csv::Result<()> {
     Ok(out.flush()?)
 }
 
-/// The figures.
-pub fn figures(looked: &[Looked]) -> Vec<Figure> {
-    let bars = |count: fn(&Looked) -> Option<u64>| -> Vec<_> {
-        looked.iter().map(|it| bars::Bar { name: it.mutant, count: count(it) }).collect()
+/// Returns the figures of the states and the runs needed to detect each mutant.
+pub fn figures(results: &[MutantResult]) -> Vec<Figure> {
+    let bars = |count: fn(&MutantResult) -> Option<u64>| -> Vec<_> {
+        results.iter().map(|it| bars::Bar { name: it.mutant, count: count(it) }).collect()
     };
     let states = bars(|it| it.law.map(|_| it.states.into()));
     let runs = bars(|it| it.runs);
@@ -70,7 +74,7 @@ pub fn figures(looked: &[Looked]) -> Vec<Figure> {
                 "not detected",
                 &states,
             ),
-            values: MUTANTS,
+            values: MUTANTS_FILE,
         },
         Figure {
             name: "runs".to_owned(),
@@ -82,77 +86,82 @@ pub fn figures(looked: &[Looked]) -> Vec<Figure> {
                 "not detected",
                 &runs,
             ),
-            values: MUTANTS,
+            values: MUTANTS_FILE,
         },
     ]
 }
 
-/// The page.
+/// Renders the page. `files` are the names of the files written beside it.
 pub fn html(
-    looked: &[Looked],
+    results: &[MutantResult],
     figures: &[Figure],
     (command, files): (&Command, &[&str]),
 ) -> String {
-    let [result, more] = said(looked);
-    let found = |by: fn(&Looked) -> bool| {
-        let count = looked.iter().filter(|it| by(it)).count();
-        html! { (count) " " (sign(count == looked.len())) }
+    let [result, lead] = summarise(results);
+    let detected_count = |is_detected: fn(&MutantResult) -> bool| {
+        let count = results.iter().filter(|it| is_detected(it)).count();
+        html! { (count) " " (status_icon(count == results.len())) }
     };
-    let figures_of_all = [
-        (found(|it| it.law.is_some()), "detected by exhaustive search".to_owned()),
-        (found(|it| it.runs.is_some()), "detected by random runs".to_owned()),
+    let key_figures = [
+        (detected_count(|it| it.law.is_some()), "detected by exhaustive search".to_owned()),
+        (detected_count(|it| it.runs.is_some()), "detected by random runs".to_owned()),
     ];
-    let about = html! {
+    let context = html! {
         b { "Mutation testing" } span { "small bugs injected into the hardened policy, one at a time" }
     };
-    let most = |of: fn(&Looked) -> u64| looked.iter().map(of).max().unwrap_or(0).max(9) as f64;
-    let (states, runs) = (most(|it| it.states.into()), most(|it| it.runs.unwrap_or(0)));
-    let bar = |count: Option<u64>, most: f64| {
-        let Some(count) = count else {
-            return html! { td { b { "not detected " (sign(false)) } } };
-        };
-        let width = format!("--v:{}", percent(libm::log1p(count as f64) / libm::log1p(most)));
-        html! { td { (grouped(count)) i.bar.work style=(width) {} } }
+    let max_count = |count: fn(&MutantResult) -> u64| {
+        results.iter().map(count).max().unwrap_or(0).max(9) as f64
     };
-    // The harder it was to find, the sooner it is shown.
-    let mut sorted: Vec<_> = looked.iter().collect();
+    let (states, runs) = (max_count(|it| it.states.into()), max_count(|it| it.runs.unwrap_or(0)));
+    let bar = |count: Option<u64>, max_count: f64| {
+        let Some(count) = count else {
+            return html! { td { b { "not detected " (status_icon(false)) } } };
+        };
+        let width =
+            format!("--v:{}", css_percent(libm::log1p(count as f64) / libm::log1p(max_count)));
+        html! { td { (format_thousands(count)) i.bar.work style=(width) {} } }
+    };
+    // List undetected mutants first, then the others from hardest to easiest.
+    let mut sorted: Vec<_> = results.iter().collect();
     sorted.stable_sort_by_key(|it| (it.is_found(), std::cmp::Reverse(it.runs)));
     let body = html! {
-        (head(&about, &result, &more, &figures_of_all))
+        (page_header(&context, &result, &lead, &key_figures))
         section { div.wide { table.full {
             thead { tr {
                 th { "bug" } th { "violated invariant, steps" } th { "states until detected" } th { "random runs until detected" }
             } }
             tbody { @for it in sorted { tr {
                 th scope="row" { (it.mutant) span.pale { (it.fault) } }
-                td { @if let (Some(law), Some(steps)) = (it.law, it.steps) { (invariants::name(law)) ", " (steps) } @else { "-" } }
+                td { @if let (Some(law), Some(steps)) = (it.law, it.steps) { (invariants::display_name(law)) ", " (steps) } @else { "-" } }
                 (bar(it.law.map(|_| it.states.into()), states)) (bar(it.runs, runs))
             } } }
         } } }
         section {
-            @for it in figures { (folded(&it.title, "chart", &figure(it))) }
-            (folded("How to reproduce", "and data files", &origin(command, files, &html! {})))
+            @for it in figures { (collapsible(&it.title, "chart", &render_figure(it))) }
+            (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {})))
         }
     };
-    page("Mutation testing", &body)
+    render_page("Mutation testing", &body)
 }
 
-/// Whether all were found, and which was the hardest to find or was not.
-fn said(looked: &[Looked]) -> [String; 2] {
-    let missed: Vec<_> = looked.iter().filter(|it| !it.is_found()).map(|it| it.mutant).collect();
+/// Returns the page's headline and lead sentence: whether all mutants were detected, and which were
+/// missed or hardest to detect.
+fn summarise(results: &[MutantResult]) -> [String; 2] {
+    let missed: Vec<_> = results.iter().filter(|it| !it.is_found()).map(|it| it.mutant).collect();
     if !missed.is_empty() {
-        let result = format!("Injected bugs not detected: {} of {}.", missed.len(), looked.len());
+        let result = format!("Injected bugs not detected: {} of {}.", missed.len(), results.len());
         return [result, format!("Missed: {}.", missed.join(", "))];
     }
-    let hardest = looked.iter().max_by_key(|it| it.runs).filter(|_| looked.len() > 1);
+    let hardest = results.iter().max_by_key(|it| it.runs).filter(|_| results.len() > 1);
     let hardest = hardest.and_then(|it| Some((it.mutant, it.runs.filter(|runs| *runs > 1)?)));
-    let result = match looked {
+    let result = match results {
         [only] => format!("The injected bug {} was detected.", only.mutant),
-        _ => format!("All {} injected bugs were detected.", looked.len()),
+        _ => format!("All {} injected bugs were detected.", results.len()),
     };
-    let more = hardest
-        .map(|(name, runs)| format!("The hardest, {name}, took {} random runs.", grouped(runs)));
-    [result, more.unwrap_or_default()]
+    let lead = hardest.map(|(name, runs)| {
+        format!("The hardest, {name}, took {} random runs.", format_thousands(runs))
+    });
+    [result, lead.unwrap_or_default()]
 }
 
 #[cfg(test)]
@@ -160,8 +169,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_not_found_is_said_or_else_what_was_the_hardest() {
-        let looked = |mutant, runs| Looked {
+    fn summary_names_missed_mutants_or_else_the_hardest() {
+        let mutant_result = |mutant, runs| MutantResult {
             mutant,
             fault: "",
             law: Some("a law"),
@@ -169,12 +178,15 @@ mod tests {
             states: 9,
             runs,
         };
-        let [easy, hard, missed] =
-            [looked("easy", Some(1)), looked("hard", Some(4_429)), looked("missed", None)];
+        let [easy, hard, missed] = [
+            mutant_result("easy", Some(1)),
+            mutant_result("hard", Some(4_429)),
+            mutant_result("missed", None),
+        ];
         let hardest = "The hardest, hard, took 4,429 random runs.";
-        assert_eq!(said(&[easy, hard]), ["All 2 injected bugs were detected.", hardest]);
-        assert_eq!(said(&[easy]), ["The injected bug easy was detected.", ""]);
+        assert_eq!(summarise(&[easy, hard]), ["All 2 injected bugs were detected.", hardest]);
+        assert_eq!(summarise(&[easy]), ["The injected bug easy was detected.", ""]);
         let not_found = ["Injected bugs not detected: 1 of 3.", "Missed: missed."];
-        assert_eq!(said(&[easy, hard, missed]), not_found);
+        assert_eq!(summarise(&[easy, hard, missed]), not_found);
     }
 }

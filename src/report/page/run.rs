@@ -1,13 +1,15 @@
-//! The report of a run: what came of it, how it went, who helped whom, and the jobs that are worth a look.
+//! The report of a single run: its results, charts over time, takeovers between servers, and
+//! notable jobs.
 
 use std::collections::BTreeMap;
 use std::io::Write;
 
 use maud::{Markup, html};
 
-pub(crate) use super::times::ARRIVALS;
+pub(crate) use super::delivery_times::ARRIVALS_FILE;
 use super::{
-    day, figure, film, folded, head, origin, page, shown, sign, table, times, what_if_link,
+    animation, captioned_chart, collapsible, delivery_times, numeric_table, page_header,
+    provenance, render_figure, render_page, status_icon, timeline, what_if_link,
 };
 use crate::ordering::StableSort as _;
 use crate::record::findings::{FaxCounts, PartState, RunFindings};
@@ -15,247 +17,264 @@ use crate::record::time_series::{NotableJob, OutagePeriod, RunData, TimeSeries};
 use crate::record::timeline::{RunTimeline, SLOW_AFTER_SECS};
 use crate::record::verdict::CheckVerdict;
 use crate::record::{ExtendedMetrics, OnTimeCounts, Record, Results, ServerRecord, TakeoverCount};
-use crate::report::chart::picture::{self, Picture};
+use crate::report::chart::svg::{self, SvgChart};
 use crate::report::figure::{Figure, over_time, topology};
-use crate::report::headline::{self, Headline, grouped};
+use crate::report::format;
+use crate::report::headline::{self, Headline, format_thousands};
 use crate::report::origin::Command;
-use crate::report::words;
 use crate::units::Span;
 
-/// The file that has the values of figures over time.
-pub const OVER_TIME: &str = "over-time.csv";
-/// The file that says what was broken when.
-pub const OUTAGES: &str = "outages.csv";
-/// The file that has the distributions of delivery times.
-pub const DISTRIBUTIONS: &str = "delivery-times.csv";
-/// The file that has the measures of each server.
-const SERVERS: &str = "servers.csv";
+#[doc(hidden)]
+pub use crate::compat::report_page_run::*;
 
-/// Servers of which there are panels: the busiest.
-const PANELS: usize = 6;
+/// The name of the CSV file with the time series.
+pub const TIME_SERIES_FILE: &str = "over-time.csv";
+/// The name of the CSV file with the outages.
+pub const OUTAGES_FILE: &str = "outages.csv";
+/// The name of the CSV file with the distributions of delivery times.
+pub const DISTRIBUTIONS_FILE: &str = "delivery-times.csv";
+/// The name of the CSV file with each server's metrics.
+const SERVERS_FILE: &str = "servers.csv";
 
-/// What the scenario expects of its run, and whether it is so.
+/// The maximum number of servers or LANs that get a panel in a figure.
+const MAX_PANELS: usize = 6;
+
+/// One of the scenario's expectations, checked against the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Expected {
-    /// What.
+pub struct ExpectationResult {
+    /// The expectation.
     pub claim: String,
-    /// What was seen.
+    /// The observed value.
+    #[doc(alias = "observed")]
     pub seen: String,
-    /// Whether it is so.
+    /// Whether the run meets the expectation.
     pub verdict: CheckVerdict,
 }
 
-/// The figures of a run.
+/// Returns the figures of `run`: the network map, disk usage, and queues and LANs.
 pub fn figures(run: RunData<'_>) -> Vec<Figure> {
     let RunData { record, course } = run;
-    let mut all = vec![Figure {
+    let mut figures = vec![Figure {
         name: "network".to_owned(),
         title: "Network utilisation".to_owned(),
         reading: "Bars show the mean utilisation of each server's lines (blue) and disk (grey). The figure beside \
                   each LAN is its utilisation by the fax system.",
-        svg: topology::draw(&sentence("Network map", record), record, &course.network),
-        values: SERVERS,
+        svg: topology::draw(&alt_text("Network map", record), record, &course.network),
+        values: SERVERS_FILE,
     }];
-    let times = over_time::Times { from: course.from, until: course.until(), start: record.start };
-    let mut add = |name: &str, title: &str, reading, panels: &[over_time::Panel<'_>]| {
-        let svg = over_time::draw(&sentence(&format!("{title} over time"), record), times, panels);
+    let time_axis =
+        over_time::TimeAxis { from: course.from, until: course.until(), start: record.start };
+    let mut add = |name: &str, title: &str, caption, panels: &[over_time::Panel<'_>]| {
+        let svg =
+            over_time::draw(&alt_text(&format!("{title} over time"), record), time_axis, panels);
         let (name, title) = (name.to_owned(), title.to_owned());
-        all.push(Figure { name, title, reading, svg, values: OVER_TIME });
+        figures.push(Figure { name, title, reading: caption, svg, values: TIME_SERIES_FILE });
     };
-    let stores = busiest(run, |server| {
+    let disks = busiest_servers(run, |server| {
         sum(&course.servers[server].stored) / record.servers[server].storage.get() as f64
     });
-    let stores: Vec<_> = stores.iter().map(|&server| storage_of(run, server)).collect();
+    let disks: Vec<_> = disks.iter().map(|&server| storage_panel(run, server)).collect();
     add(
         "storage",
         "Disk usage",
         "Averages over short intervals, all on the same scale. A dashed line marks the disk's capacity if it is in range. Hatching: \
          the server was down or drained, or its disk had failed.",
-        &stores,
+        &disks,
     );
     add(
         "load",
         "Queues and LANs",
         "Faxes in the system, faxes waiting for a line, and the utilisation of each LAN by the \
          fax system. Hatching: the LAN was down.",
-        &load(run, &total_waiting(course)),
+        &load_panels(run, &total_waiting(course)),
     );
-    all
+    figures
 }
 
-fn sentence(what: &str, record: &Record) -> String {
-    format!("{what}. {}, policy {}.", record.title, words::policy(&record.rules))
+fn alt_text(subject: &str, record: &Record) -> String {
+    format!("{subject}. {}, policy {}.", record.title, format::policy_name(&record.rules))
 }
 
 fn sum(values: &[f64]) -> f64 {
     values.iter().sum()
 }
 
-fn highest(values: &[f64]) -> f64 {
+fn max_value(values: &[f64]) -> f64 {
     values.iter().copied().fold(0.0, f64::max)
 }
 
-/// The servers with the largest measure, as many as there are panels, in the scenario's order.
-fn busiest(run: RunData<'_>, measure: impl Fn(usize) -> f64) -> Vec<usize> {
+/// Returns up to [`MAX_PANELS`] servers with the largest `metric`, in scenario order.
+fn busiest_servers(run: RunData<'_>, metric: impl Fn(usize) -> f64) -> Vec<usize> {
     let mut servers: Vec<_> = (0..run.course.servers.len()).collect();
-    servers.stable_sort_by(|&one, &other| {
-        measure(other).total_cmp(&measure(one)).then(one.cmp(&other))
-    });
-    servers.truncate(PANELS);
+    servers.stable_sort_by(|&a, &b| metric(b).total_cmp(&metric(a)).then(a.cmp(&b)));
+    servers.truncate(MAX_PANELS);
     servers.sort_unstable();
     servers
 }
 
-/// When something of these kinds was broken of a part.
-fn broken(course: &TimeSeries, of: &str, kinds: &[&str]) -> Vec<(f64, f64)> {
+/// Returns the start and end of each outage of `component` that is of one of the given `kinds`.
+fn outage_intervals(course: &TimeSeries, component: &str, kinds: &[&str]) -> Vec<(f64, f64)> {
     let until = course.until();
-    let is_one = |outage: &&OutagePeriod| outage.of == of && kinds.contains(&outage.what);
-    let outages = course.outages.iter().filter(is_one);
+    let is_match = |outage: &&OutagePeriod| outage.of == component && kinds.contains(&outage.what);
+    let outages = course.outages.iter().filter(is_match);
     outages.map(|outage| (outage.from, outage.until.unwrap_or(until))).collect()
 }
 
-fn storage_of(run: RunData<'_>, server: usize) -> over_time::Panel<'_> {
-    let of = &run.course.servers[server];
+fn storage_panel(run: RunData<'_>, server: usize) -> over_time::Panel<'_> {
+    let series = &run.course.servers[server];
     over_time::Panel {
-        title: of.name.clone(),
-        values: &of.stored,
+        title: series.name.clone(),
+        values: &series.stored,
         most: Some(run.record.servers[server].storage.get() as f64),
-        top: top_of_storages(run),
-        words: words::octets,
-        broken: broken(run.course, &of.name, &["server", "storage", "drain"]),
+        top: storage_axis_max(run),
+        words: format::octets,
+        broken: outage_intervals(run.course, &series.name, &["server", "storage", "drain"]),
     }
 }
 
-/// What is stored at most anywhere, or the largest storage of which that is a good part.
-fn top_of_storages(run: RunData<'_>) -> f64 {
-    let highest = run.course.servers.iter().map(|it| highest(&it.stored)).fold(0.0, f64::max);
+/// Returns the y-axis limit shared by the storage panels: the largest disk capacity below five
+/// times the peak usage, or else the peak usage itself.
+fn storage_axis_max(run: RunData<'_>) -> f64 {
+    let peak = run.course.servers.iter().map(|it| max_value(&it.stored)).fold(0.0, f64::max);
     let sizes = run.record.servers.iter().map(|server| server.storage.get() as f64);
-    sizes.filter(|size| *size < highest * 5.0).fold(highest, f64::max)
+    sizes.filter(|size| *size < peak * 5.0).fold(peak, f64::max)
 }
 
-/// Documents that wait for a line anywhere.
+/// Returns the number of documents waiting for a line in each time interval, summed over all
+/// servers.
 fn total_waiting(course: &TimeSeries) -> Vec<f64> {
-    let at = |stretch: usize| course.servers.iter().map(|server| server.waiting[stretch]).sum();
-    (0..course.interval_count()).map(at).collect()
+    let total =
+        |interval: usize| course.servers.iter().map(|server| server.waiting[interval]).sum();
+    (0..course.interval_count()).map(total).collect()
 }
 
-fn load<'a>(run: RunData<'a>, waiting: &'a [f64]) -> Vec<over_time::Panel<'a>> {
-    let count = |title: &str, values: &'a [f64]| over_time::Panel {
+fn load_panels<'a>(run: RunData<'a>, waiting: &'a [f64]) -> Vec<over_time::Panel<'a>> {
+    let count_panel = |title: &str, values: &'a [f64]| over_time::Panel {
         title: title.to_owned(),
         values,
         most: None,
-        top: highest(values),
-        words: words::mean,
+        top: max_value(values),
+        words: format::mean,
         broken: Vec::new(),
     };
-    let mut panels = vec![count("faxes in the system", &run.course.in_system)];
-    panels.push(count("faxes waiting for a line", waiting));
-    panels.extend(run.course.lans.iter().take(PANELS).map(|lan| over_time::Panel {
-        title: format!("{} utilisation", words::abridged(&lan.name, 24)),
+    let mut panels = vec![count_panel("faxes in the system", &run.course.in_system)];
+    panels.push(count_panel("faxes waiting for a line", waiting));
+    panels.extend(run.course.lans.iter().take(MAX_PANELS).map(|lan| over_time::Panel {
+        title: format!("{} utilisation", format::abbreviate(&lan.name, 24)),
         values: &lan.utilisation,
         most: None,
-        top: run.course.lans.iter().map(|it| highest(&it.utilisation)).fold(0.0, f64::max),
-        words: words::share,
-        broken: broken(run.course, &lan.name, &["LAN"]),
+        top: run.course.lans.iter().map(|it| max_value(&it.utilisation)).fold(0.0, f64::max),
+        words: format::percentage,
+        broken: outage_intervals(run.course, &lan.name, &["LAN"]),
     }));
     panels
 }
 
-/// The page of a run, with its figures. `files` are the other files beside it.
+/// Renders the page of `run` with its `figures`. `files` are the names of the files written beside
+/// it.
 pub fn html(
     run: RunData<'_>,
     figures: &[Figure],
-    expected: &[Expected],
+    expected: &[ExpectationResult],
     command: &Command,
     files: &[&str],
 ) -> String {
     let record = run.record.clone();
     let findings = RunFindings { faxes: FaxCounts::from_record(&record), ..RunFindings::default() };
-    let more = ExtendedMetrics { findings, ..ExtendedMetrics::default() };
-    let results = Results { record, run: more, servers: Vec::new(), traffic: Vec::new() };
-    let report = Report { run, results: &results, day: &RunTimeline::default(), figures, expected };
-    report.html(&report.pictures(), command, files)
+    let extended = ExtendedMetrics { findings, ..ExtendedMetrics::default() };
+    let results = Results { record, run: extended, servers: Vec::new(), traffic: Vec::new() };
+    let report =
+        RunReport { run, results: &results, day: &RunTimeline::default(), figures, expected };
+    report.html(&report.charts(), command, files)
 }
 
-/// All that the page of a run is made of.
+/// The inputs of a run's page.
 #[derive(Clone, Copy)]
-pub(crate) struct Report<'a> {
+pub(crate) struct RunReport<'a> {
     pub(crate) run: RunData<'a>,
     pub(crate) results: &'a Results,
     pub(crate) day: &'a RunTimeline,
     pub(crate) figures: &'a [Figure],
-    pub(crate) expected: &'a [Expected],
+    pub(crate) expected: &'a [ExpectationResult],
 }
 
-/// A picture with its heading, and what it shows.
-type Shown = (Picture, String, &'static str);
+/// A chart with its heading and caption.
+type CaptionedChart = (SvgChart, String, &'static str);
 
-/// How soon faxes arrived: seconds, and the share of all that had arrived by then.
-pub(crate) fn arrivals(day: &RunTimeline, out: impl Write) -> csv::Result<()> {
+/// Writes the distribution of delivery times as CSV: seconds, and the fraction of all faxes
+/// delivered by then.
+pub(crate) fn write_arrivals_csv(day: &RunTimeline, out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["direction", "seconds", "share"])?;
-    for (took, direction) in day.latencies.iter().zip(["outgoing", "incoming"]) {
-        for (seconds, share) in took.cdf() {
-            out.write_record([direction, &format!("{seconds:.3}"), &format!("{share:.6}")])?;
+    for (times, direction) in day.latencies.iter().zip(["outgoing", "incoming"]) {
+        for (seconds, fraction) in times.cdf() {
+            out.write_record([direction, &format!("{seconds:.3}"), &format!("{fraction:.6}")])?;
         }
     }
     Ok(out.flush()?)
 }
 
-impl Report<'_> {
-    /// The pictures that the page shows at once, as far as the run has something for them.
-    pub(crate) fn pictures(&self) -> Vec<Shown> {
+impl RunReport<'_> {
+    /// Returns the page's main charts, omitting those for which the run has no data.
+    pub(crate) fn charts(&self) -> Vec<CaptionedChart> {
         let Self { run, day, results, .. } = self;
         let outages = results.run.findings.outages.iter();
         let paused = outages.filter(|it| it.downtime.state == PartState::Paused);
         let paused: Vec<_> = paused.map(|it| it.component.owner.as_str()).collect();
-        let whole =
-            (!day.faxes.is_empty()).then(|| (day::draw(*run, day, &paused), String::new(), ""));
-        let spent = times::spent(&results.run.findings, &day.latencies)
-            .map(|(picture, heading)| (picture, heading, "Mean time per delivered fax, by cause."));
-        let soon = times::soon(&day.latencies).map(|(picture, heading)| {
-            (picture, heading, "Percentage of faxes delivered within a given time.")
-        });
-        whole.into_iter().chain(spent).chain(soon).collect()
+        let overview = (!day.faxes.is_empty())
+            .then(|| (timeline::draw(*run, day, &paused), String::new(), ""));
+        let breakdown = delivery_times::breakdown_chart(&results.run.findings, &day.latencies)
+            .map(|(chart, heading)| (chart, heading, "Mean time per delivered fax, by cause."));
+        let distribution =
+            delivery_times::distribution_chart(&day.latencies).map(|(chart, heading)| {
+                (chart, heading, "Percentage of faxes delivered within a given time.")
+            });
+        overview.into_iter().chain(breakdown).chain(distribution).collect()
     }
 
-    /// The page, with these pictures.
-    pub(crate) fn html(&self, pictures: &[Shown], command: &Command, files: &[&str]) -> String {
+    /// Renders the page with the given `charts`.
+    pub(crate) fn html(
+        &self,
+        charts: &[CaptionedChart],
+        command: &Command,
+        files: &[&str],
+    ) -> String {
         let Self { run: RunData { record, course }, results, figures, expected, .. } = *self;
         let title = if record.title.is_empty() { "Simulation run" } else { &record.title };
-        let Headline { result, cause } = headline::of(results);
-        let causes = headline::causes(results, [SHOWN; 2]);
+        let Headline { result, cause } = headline::for_run(results);
+        let causes = headline::describe_causes(results, [MAX_LIST_ROWS; 2]);
         let (wide, small): (Vec<_>, Vec<_>) =
-            pictures.iter().partition(|(_, heading, _)| heading.is_empty());
-        let failed = course.remarkable.iter().any(|job| job.outcome != "delivered");
-        let worth_a_look = if failed { "Undelivered and slowest faxes" } else { "Slowest faxes" };
+            charts.iter().partition(|(_, heading, _)| heading.is_empty());
+        let has_undelivered = course.remarkable.iter().any(|job| job.outcome != "delivered");
+        let notable_heading =
+            if has_undelivered { "Undelivered and slowest faxes" } else { "Slowest faxes" };
         let body = html! {
-            (head(&about(record, files), &result, &cause, &self.key_figures()))
+            (page_header(&run_context(record, files), &result, &cause, &self.key_figures()))
             @for it in expected.iter().filter(|it| it.verdict != CheckVerdict::Passed) {
                 p.harm { b { (it.verdict.word()) } " The scenario expects " (it.claim) ". Observed: " (it.seen) "." }
             }
-            @for (picture, heading, what) in wide { (shown(picture, heading, what, &picture.legend)) }
+            @for (chart, heading, caption) in wide { (captioned_chart(chart, heading, caption, &chart.legend)) }
             div.grid {
-                @for (picture, heading, what) in small { (shown(picture, heading, what, &picture.legend)) }
-                (utilisation(record))
+                @for (chart, heading, caption) in small { (captioned_chart(chart, heading, caption, &chart.legend)) }
+                (utilisation_table(record))
             }
             section {
                 @if !causes.is_empty() {
-                    (folded("Problems and outages", "with their causes", &html! { ul { @for it in &causes { li { (it) } } } }))
+                    (collapsible("Problems and outages", "with their causes", &html! { ul { @for it in &causes { li { (it) } } } }))
                 }
                 @if !expected.is_empty() {
-                    (folded("Expectations", "checked against this run", &verdicts(expected)))
+                    (collapsible("Expectations", "checked against this run", &expectations_table(expected)))
                 }
                 @if !course.remarkable.is_empty() {
-                    (folded(worth_a_look, "with their event logs", &remarkable(&course.remarkable, record.start)))
+                    (collapsible(notable_heading, "with their event logs", &notable_jobs(&course.remarkable, record.start)))
                 }
                 @if !record.takeovers.is_empty() {
-                    (folded("Takeovers", "by server and reason", &takeovers(&record.takeovers)))
+                    (collapsible("Takeovers", "by server and reason", &takeover_tables(&record.takeovers)))
                 }
-                (folded("Disks, queues and LANs", "over time", &html! {
-                    @for it in figures { (figure(it)) }
-                    @if course.servers.len() > PANELS {
-                        p.pale { "The charts over time show the " (PANELS) " busiest of " (course.servers.len())
+                (collapsible("Disks, queues and LANs", "over time", &html! {
+                    @for it in figures { (render_figure(it)) }
+                    @if course.servers.len() > MAX_PANELS {
+                        p.pale { "The charts over time show the " (MAX_PANELS) " busiest of " (course.servers.len())
                             " servers; the data files cover all of them." }
                     }
                     @if course.more_outages > 0 {
@@ -263,81 +282,84 @@ impl Report<'_> {
                             (course.more_outages) " more followed." }
                     }
                 }))
-                (folded("How to reproduce", "and data files", &origin(command, files, &html! {
+                (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {
                     " Random seed " (record.seed) ", " (record.events) " events, digest "
                     (record.digest.map(|word| format!("{word:016x}")).join(" ")) "."
                 })))
             }
         };
-        page(title, &body)
+        render_page(title, &body)
     }
 
-    /// What says the most, in four numbers at most.
+    /// Returns up to four key figures for the page's header, each a value and a label.
     fn key_figures(&self) -> Vec<(Markup, String)> {
         let record = self.run.record;
-        let soon = record.within.iter().find(|it| it.limit.as_secs_f64() == SLOW_AFTER_SECS);
-        let soon = soon.map(|it| {
+        let on_time = record.within.iter().find(|it| it.limit.as_secs_f64() == SLOW_AFTER_SECS);
+        let on_time = on_time.map(|it| {
             [(it.outgoing, "outgoing faxes delivered"), (it.incoming, "incoming faxes received")]
         });
-        let soon = soon.into_iter().flatten().filter(|(it, _)| it.offered > 0);
-        let mut figures: Vec<_> = soon
-            .map(|(OnTimeCounts { offered, delivered }, which)| {
-                let share = words::percent(delivered as f64 / offered as f64);
-                (html! { (share) }, format!("of {which} within 5 minutes"))
+        let on_time = on_time.into_iter().flatten().filter(|(it, _)| it.offered > 0);
+        let mut figures: Vec<_> = on_time
+            .map(|(OnTimeCounts { offered, delivered }, label)| {
+                let fraction = format::short_percentage(delivered as f64 / offered as f64);
+                (html! { (fraction) }, format!("of {label} within 5 minutes"))
             })
             .collect();
         let taken_over: u64 = record.takeovers.iter().map(|it| it.count).sum();
         if taken_over > 0 {
-            let what = if taken_over == 1 { "fax taken over" } else { "faxes taken over" };
-            figures.push((html! { (grouped(taken_over)) }, format!("{what} by a peer")));
+            let noun = if taken_over == 1 { "fax taken over" } else { "faxes taken over" };
+            figures.push((html! { (format_thousands(taken_over)) }, format!("{noun} by a peer")));
         }
-        let wrong = record.jobs().lost + record.doubled;
+        let lost_or_duplicated = record.jobs().lost + record.doubled;
         figures.push((
-            html! { (grouped(wrong)) " " (sign(wrong == 0)) },
+            html! { (format_thousands(lost_or_duplicated)) " " (status_icon(lost_or_duplicated == 0)) },
             "lost or duplicated".to_owned(),
         ));
         figures
     }
 }
 
-/// What the run is about.
-fn about(record: &Record, files: &[&str]) -> Markup {
+/// Renders the header's context line: the title, simulated period, policy and links to related
+/// pages.
+fn run_context(record: &Record, files: &[&str]) -> Markup {
     let [length, warm_up] = [record.length, record.warm_up].map(Span::as_secs_f64);
     html! {
         b { @if record.title.is_empty() { "Simulation run" } @else { (record.title) } }
         span {
             @match record.start {
-                Some(start) => { (words::clock(start, 0.0)) " to " (words::clock(start, length)) }
-                None => (words::round_span(length)),
+                Some(start) => { (format::time_of_week(start, 0.0)) " to " (format::time_of_week(start, length)) }
+                None => (format::short_span(length)),
             }
-            @if warm_up > 0.0 { ", excluding a warm-up of " (words::round_span(warm_up)) }
+            @if warm_up > 0.0 { ", excluding a warm-up of " (format::short_span(warm_up)) }
         }
-        span { "policy " (words::policy(&record.rules)) }
-        (film::link(files))
+        span { "policy " (format::policy_name(&record.rules)) }
+        (animation::link(files))
         (what_if_link(files))
     }
 }
 
-fn verdicts(expected: &[Expected]) -> Markup {
-    let row = |it: &Expected| vec![it.claim.clone(), it.seen.clone(), it.verdict.word().to_owned()];
-    table(&["expected", "observed", ""], expected.iter().map(row))
+fn expectations_table(expected: &[ExpectationResult]) -> Markup {
+    let row = |it: &ExpectationResult| {
+        vec![it.claim.clone(), it.seen.clone(), it.verdict.word().to_owned()]
+    };
+    numeric_table(&["expected", "observed", ""], expected.iter().map(row))
 }
 
-/// How much of each server's lines, disk and image processing was in use.
-fn utilisation(record: &Record) -> Markup {
+/// Renders the utilisation of each server's lines, disk and image processing.
+fn utilisation_table(record: &Record) -> Markup {
     let lines = |it: &ServerRecord| it.lines_all_busy;
     let storage =
         |it: &ServerRecord| it.storage_max.get() as f64 / (it.storage.get() as f64).max(1.0);
     let mut servers: Vec<_> = record.servers.iter().filter(|it| it.lines > 0).collect();
-    let all = servers.len();
-    if all > LIMITS {
+    let total = servers.len();
+    if total > MAX_UTILISATION_ROWS {
         let used = |it: &ServerRecord| lines(it) + storage(it);
-        servers.stable_sort_by(|one, other| used(other).total_cmp(&used(one)));
-        servers.truncate(LIMITS - 1);
+        servers.stable_sort_by(|a, b| used(b).total_cmp(&used(a)));
+        servers.truncate(MAX_UTILISATION_ROWS - 1);
     }
-    let cell = |share: f64, colour: &str| {
-        let width = format!("--v:{}", picture::percent(share.min(1.0)));
-        html! { td { (words::percent(share)) i.bar.(colour) style=(width) {} } }
+    let cell = |fraction: f64, colour: &str| {
+        let width = format!("--v:{}", svg::css_percent(fraction.min(1.0)));
+        html! { td { (format::short_percentage(fraction)) i.bar.(colour) style=(width) {} } }
     };
     html! {
         figure {
@@ -346,24 +368,24 @@ fn utilisation(record: &Record) -> Markup {
             div.wide { table.full {
                 thead { tr { th { } th { "all lines busy" } th { "peak disk use" } th { "rendering" } } }
                 tbody { @for server in &servers { tr {
-                    th scope="row" { (words::abridged(&server.name, 24)) }
+                    th scope="row" { (format::abbreviate(&server.name, 24)) }
                     (cell(lines(server), "work")) (cell(storage(server), "rest")) (cell(server.imaging_busy, "rest"))
                 } } }
             } }
-            @if all > servers.len() { p.pale { "and " (all - servers.len()) " less busy servers" } }
-            div.get { a href=(SERVERS) { "data" } }
+            @if total > servers.len() { p.pale { "and " (total - servers.len()) " less busy servers" } }
+            div.get { a href=(SERVERS_FILE) { "data" } }
         }
     }
 }
 
-/// Servers in the table of limits, at most.
-const LIMITS: usize = 6;
+const MAX_UTILISATION_ROWS: usize = 6;
 
-/// Rows of a folded list or table, at most.
-const SHOWN: usize = 40;
+/// The maximum number of rows in a collapsible list or table.
+const MAX_LIST_ROWS: usize = 40;
 
-/// Who helped whom: askers below one another, helpers beside one another; then why, and which way.
-fn takeovers(kinds: &[TakeoverCount]) -> Markup {
+/// Renders a matrix of takeovers, with requesters as rows and helpers as columns, followed by a
+/// table by reason and medium.
+fn takeover_tables(kinds: &[TakeoverCount]) -> Markup {
     let mut pairs: BTreeMap<(&str, &str), u64> = BTreeMap::new();
     let mut causes: BTreeMap<(&str, &str), u64> = BTreeMap::new();
     for kind in kinds {
@@ -373,48 +395,49 @@ fn takeovers(kinds: &[TakeoverCount]) -> Markup {
     let mut helpers: Vec<_> = pairs.keys().map(|(_, helper)| *helper).collect();
     helpers.sort_unstable();
     helpers.dedup();
-    let mut askers: Vec<_> = pairs.keys().map(|(asker, _)| *asker).collect();
-    askers.dedup();
-    let most = pairs.values().copied().max().unwrap_or(1) as f64;
-    let (shown_askers, shown_helpers) = (askers.len().min(SHOWN), helpers.len().min(PAIRS));
-    let shade = |count: u64| format!("--share:{:.0}%", count as f64 / most * 55.0);
+    let mut requesters: Vec<_> = pairs.keys().map(|(requester, _)| *requester).collect();
+    requesters.dedup();
+    let max_count = pairs.values().copied().max().unwrap_or(1) as f64;
+    let (row_count, column_count) =
+        (requesters.len().min(MAX_LIST_ROWS), helpers.len().min(MAX_HELPER_COLUMNS));
+    let shade = |count: u64| format!("--share:{:.0}%", count as f64 / max_count * 55.0);
     html! {
             p.pale { "Faxes handed over by the server in each row to the server in each column. "
                 a href="takeovers.csv" { "data" } }
             div.wide { table {
                 thead { tr {
                     th { "from" }
-                    @for helper in &helpers[..shown_helpers] { th.n { (helper) } }
+                    @for helper in &helpers[..column_count] { th.n { (helper) } }
                 } }
-                tbody { @for asker in &askers[..shown_askers] { tr {
-                    th { (asker) }
-                    @for helper in &helpers[..shown_helpers] {
-                        @match pairs.get(&(*asker, *helper)) {
+                tbody { @for requester in &requesters[..row_count] { tr {
+                    th { (requester) }
+                    @for helper in &helpers[..column_count] {
+                        @match pairs.get(&(*requester, *helper)) {
                             Some(count) => td.cell style=(shade(*count)) { (count) },
-                            None => td.cell { @if asker == helper { "" } @else { "0" } },
+                            None => td.cell { @if requester == helper { "" } @else { "0" } },
                         }
                     }
                 } } }
             } }
-            @if askers.len() > shown_askers || helpers.len() > shown_helpers {
+            @if requesters.len() > row_count || helpers.len() > column_count {
                 p.pale { "Only the first servers are shown; the data file has all of them." }
             }
-            (table(&["reason", "over the LAN", "over the PSTN"], by_cause(&causes)))
+            (numeric_table(&["reason", "over the LAN", "over the PSTN"], rows_by_cause(&causes)))
     }
 }
 
-/// Helpers beside one another, at most.
-const PAIRS: usize = 12;
+/// The maximum number of columns in the takeover matrix.
+const MAX_HELPER_COLUMNS: usize = 12;
 
-fn by_cause(causes: &BTreeMap<(&str, &str), u64>) -> Vec<Vec<String>> {
+fn rows_by_cause(causes: &BTreeMap<(&str, &str), u64>) -> Vec<Vec<String>> {
     let mut names: Vec<_> = causes.keys().map(|(cause, _)| *cause).collect();
     names.dedup();
-    let count = |cause, way| causes.get(&(cause, way)).copied().unwrap_or(0).to_string();
+    let count = |cause, medium| causes.get(&(cause, medium)).copied().unwrap_or(0).to_string();
     let reason = |cause| match cause {
         "storage" => "disk space",
         "unit" => "fax modem",
         "imaging" => "rendering",
-        other => other,
+        b => b,
     };
     names
         .into_iter()
@@ -422,25 +445,25 @@ fn by_cause(causes: &BTreeMap<(&str, &str), u64>) -> Vec<Vec<String>> {
         .collect()
 }
 
-fn outcome_in_words(outcome: &str) -> &str {
+fn outcome_label(outcome: &str) -> &str {
     match outcome {
         "refused" => "rejected",
         "abandoned" => "failed",
-        other => other,
+        b => b,
     }
 }
 
-fn remarkable(jobs: &[NotableJob], start: Option<Span>) -> Markup {
+fn notable_jobs(jobs: &[NotableJob], start: Option<Span>) -> Markup {
     html! {
         p.pale { "The first faxes with each outcome other than delivery, and the slowest delivered faxes." }
         @for job in jobs {
             details {
                 summary {
-                    "job " (job.job) ", " b { (outcome_in_words(job.outcome)) } " after " (words::span(job.took))
+                    "job " (job.job) ", " b { (outcome_label(job.outcome)) } " after " (format::span(job.took))
                     ", offered "
                     @match start {
-                        Some(start) => (words::clock(start, job.arrived)),
-                        None => { "at " (words::span(job.arrived)) }
+                        Some(start) => (format::time_of_week(start, job.arrived)),
+                        None => { "at " (format::span(job.arrived)) }
                     }
                 }
                 pre { @for line in &job.story { (line) "\n" } }

@@ -1,39 +1,43 @@
-//! The report of a search through everything that can happen: which laws can be broken, and how far it went.
+//! The model checking report: the violated invariants and the extent of the search.
 
 use std::io::Write;
 
 use maud::html;
 
-use super::breach::{self, Breach};
-use super::{figure, folded, head, origin, page};
+use super::violation::{self, ViolationReport};
+use super::{collapsible, page_header, provenance, render_figure, render_page};
 use crate::report::figure::{Figure, curves};
-use crate::report::headline::grouped;
+use crate::report::headline::format_thousands;
 use crate::report::origin::Command;
 
-/// The file that has the states by depth.
-pub const DEPTHS: &str = "depths.csv";
+#[doc(hidden)]
+pub use crate::compat::report_page_search::*;
 
-/// A search.
+/// The name of the CSV file with the number of states by depth.
+pub const DEPTHS_FILE: &str = "depths.csv";
+
+/// The statistics of an exhaustive search.
 #[derive(Clone, Debug)]
-pub struct Search<'a> {
-    /// The rules, and what there is, in words.
+pub struct SearchSummary<'a> {
+    /// A description of the policy and the modelled system.
     pub system: &'a str,
-    /// States that were met.
+    /// The number of distinct states found.
     pub states: u32,
-    /// Steps between them.
+    /// The number of transitions explored.
     pub transitions: u64,
-    /// Steps to the last state that was looked at.
+    /// The depth of the last state explored, in steps from the initial state.
     pub depth: u32,
-    /// Octets for all of it.
+    /// The memory used by the search, in octets.
     pub octets: usize,
-    /// Whether every state has been looked at.
+    /// Whether every reachable state was explored.
     pub is_exhausted: bool,
-    /// Kinds of messages, timers and faults that never came up.
+    /// The kinds of messages, timers and faults that never occurred.
+    #[doc(alias = "uncovered")]
     pub never: Vec<&'static str>,
 }
 
-/// How many states are so many steps deep, or less: for none, one, two, and so on.
-pub fn depths(depths: &[u32], out: impl Write) -> csv::Result<()> {
+/// Writes `depths` as CSV. `depths[n]` is the number of states reachable in at most `n` steps.
+pub fn write_depths_csv(depths: &[u32], out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["steps", "states"])?;
     for (depth, states) in depths.iter().enumerate() {
@@ -42,7 +46,7 @@ pub fn depths(depths: &[u32], out: impl Write) -> csv::Result<()> {
     Ok(out.flush()?)
 }
 
-/// The figures.
+/// Returns the figure of states by depth, or nothing if there are fewer than two depths.
 pub fn figures(depths: &[u32]) -> Vec<Figure> {
     if depths.len() < 2 {
         return Vec::new();
@@ -58,46 +62,47 @@ pub fn figures(depths: &[u32]) -> Vec<Figure> {
         reading: "States reachable within each number of steps. If the search stopped early, the count for the \
             greatest depth is incomplete.",
         svg: curves::draw("States found, by steps from the initial state", &axes, &[curve], None),
-        values: DEPTHS,
+        values: DEPTHS_FILE,
     }]
 }
 
-/// The page.
+/// Renders the page. `files` are the names of the files written beside it.
 pub fn html(
-    search: &Search<'_>,
-    breaches: &[Breach],
+    search: &SearchSummary<'_>,
+    violations: &[ViolationReport],
     figures: &[Figure],
     (command, files): (&Command, &[&str]),
 ) -> String {
-    let Search { system, states, transitions, depth, octets, is_exhausted, never } = search;
-    let none = if *is_exhausted { "No violation in this small system." } else { "Inconclusive." };
-    let [result, others] = breach::found(breaches, none);
-    let more = match breaches {
+    let SearchSummary { system, states, transitions, depth, octets, is_exhausted, never } = search;
+    let no_violation_text =
+        if *is_exhausted { "No violation in this small system." } else { "Inconclusive." };
+    let [result, other_violations] = violation::summarise(violations, no_violation_text);
+    let lead = match violations {
         [] if *is_exhausted => {
             "Every reachable state was checked. Larger systems may behave differently."
         }
         [] => "No invariant is violated so far, but the search is incomplete. Raise --max-states.",
-        _ => &others,
+        _ => &other_violations,
     };
-    let about = html! { b { "Model check" } span { "policy " (system) } };
-    let whole =
+    let context = html! { b { "Model check" } span { "policy " (system) } };
+    let states_label =
         if *is_exhausted { "states (search complete)" } else { "states (search incomplete)" };
-    let figures_of_all = [
-        (html! { (grouped((*states).into())) }, whole.to_owned()),
-        (html! { (grouped(*transitions)) }, "transitions".to_owned()),
+    let key_figures = [
+        (html! { (format_thousands((*states).into())) }, states_label.to_owned()),
+        (html! { (format_thousands(*transitions)) }, "transitions".to_owned()),
         (html! { (depth) }, "steps to the deepest state".to_owned()),
         (html! { (octets / (*states).max(1) as usize) }, "bytes per state".to_owned()),
     ];
     let body = html! {
-        (head(&about, &result, more, &figures_of_all))
-        (breach::all(breaches))
+        (page_header(&context, &result, lead, &key_figures))
+        (violation::render_violations(violations))
         section {
             @if !never.is_empty() {
-                (folded("Not covered", "messages, timers and faults that never occurred", &html! { ul { @for kind in never { li { (kind) } } } }))
+                (collapsible("Not covered", "messages, timers and faults that never occurred", &html! { ul { @for kind in never { li { (kind) } } } }))
             }
-            @for it in figures { (folded(&it.title, "", &figure(it))) }
-            (folded("How to reproduce", "and data files", &origin(command, files, &html! {})))
+            @for figure in figures { (collapsible(&figure.title, "", &render_figure(figure))) }
+            (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {})))
         }
     };
-    page("Model check", &body)
+    render_page("Model check", &body)
 }

@@ -1,88 +1,93 @@
-//! The report of a run's messages: its sequence chart, beside it the same as somebody has described it, and the
-//! story.
+//! The report of a run's messages: the sequence chart, the expected sequence beside it if there is
+//! one, and the event log.
 
 use maud::html;
 
-use super::{film, folded, head, origin, page};
+use super::{animation, collapsible, page_header, provenance, render_page};
+use crate::report::format;
 use crate::report::headline::Headline;
 use crate::report::origin::Command;
-use crate::report::words;
 
-/// The file that has the chart.
-pub const CHART: &str = "chart.svg";
-/// The file that has the messages.
-pub const MESSAGES: &str = "messages.csv";
-/// The file that has the story.
-pub const STORY: &str = "story.txt";
+#[doc(hidden)]
+pub use crate::compat::report_page_sequence::*;
 
-/// What is on the page.
+/// The name of the SVG file with the sequence chart.
+pub const CHART_FILE: &str = "chart.svg";
+/// The name of the CSV file with the messages.
+pub const MESSAGES_FILE: &str = "messages.csv";
+/// The name of the text file with the story (the event log in sentences).
+pub const STORY_FILE: &str = "story.txt";
+
+/// The contents of the page.
 #[derive(Clone, Copy, Debug)]
-pub struct Sequence<'a> {
-    /// What the scenario calls itself.
+pub struct SequenceReport<'a> {
+    /// The scenario's title.
     pub title: &'a str,
-    /// The rules that the servers follow.
+    /// The name of the policy that the servers follow.
     pub rules: &'a str,
-    /// The job that alone is shown, if one is.
+    /// The job to which the report is restricted, if any.
     pub job: Option<u32>,
-    /// The chart of the run.
+    /// The run's sequence chart as SVG.
     pub chart: &'a str,
-    /// The same as somebody has described it, if somebody has.
-    pub described: Option<&'a Described>,
-    /// Line by line.
+    /// The expected sequence, if the user supplied one.
+    #[doc(alias = "expected")]
+    pub described: Option<&'a ExpectedChart>,
+    /// The event log, one sentence per line.
     pub story: &'a [String],
 }
 
-/// What somebody has described.
+/// An expected message sequence, read from a file.
 #[derive(Clone, Debug)]
-pub struct Described {
-    /// Its chart.
+pub struct ExpectedChart {
+    /// The expected sequence as an SVG chart.
     pub chart: String,
-    /// The name of the file that describes it.
+    /// The name of the file that defines the sequence.
     pub file: String,
-    /// Whether the run has the same letters.
+    /// Whether the run's message letters match the expected ones.
     pub same: bool,
 }
 
-/// The page.
-pub fn html(sequence: &Sequence<'_>, made: (&Command, &[&str])) -> String {
-    report(
+/// Renders the page. `origin` is the command that produced it and the names of the files written
+/// beside it.
+pub fn html(sequence: &SequenceReport<'_>, origin: (&Command, &[&str])) -> String {
+    html_with_headline(
         sequence,
         &Headline { result: "Message sequence".to_owned(), cause: String::new() },
-        made,
+        origin,
     )
 }
 
-/// The page with what came of the run.
-pub(crate) fn report(
-    sequence: &Sequence<'_>,
+/// Like [`html`], with the run's result as the headline.
+pub(crate) fn html_with_headline(
+    sequence: &SequenceReport<'_>,
     Headline { result, cause }: &Headline,
     (command, files): (&Command, &[&str]),
 ) -> String {
-    let Sequence { title, rules, job, chart, described, story } = *sequence;
+    let SequenceReport { title, rules, job, chart, described, story } = *sequence;
     let title = if title.is_empty() { "Simulation run" } else { title };
-    let about = html! {
+    let context = html! {
         b { (title) }
-        span { "policy " (words::policy(rules)) @if let Some(job) = job { ", job " (job) " only" } }
-        (film::link(files))
+        span { "policy " (format::policy_name(rules)) @if let Some(job) = job { ", job " (job) " only" } }
+        (animation::link(files))
     };
-    let how =
+    let caption =
         "Times are from the start of the run. Each arrow is drawn at the time its message is sent.";
     let body = html! {
-        (head(&about, result, cause, &[]))
+        (page_header(&context, result, cause, &[]))
         div.beside[described.is_some()] {
-            (super::chart(chart, "Message sequence", how, &[MESSAGES, CHART]))
-            @if let Some(Described { chart, file, same }) = described {
-                (super::chart(chart, if *same { "Expected sequence" } else { "Expected sequence (differs)" }, &format!(
+            (super::sequence_chart(chart, "Message sequence", caption, &[MESSAGES_FILE, CHART_FILE]))
+            @if let Some(ExpectedChart { chart, file, same }) = described {
+                (super::sequence_chart(chart, if *same { "Expected sequence" } else { "Expected sequence (differs)" }, &format!(
                     "From {file}. {}", if *same { "The run matches it." } else { "The run does not match it." }
                 ), &[]))
             }
         }
         section {
-            (folded("Event log", "of the run", &html! { pre { @for line in story { (line) "\n" } } }))
-            (folded("How to reproduce", "and data files", &origin(command, files, &html! {})))
+            (collapsible("Event log", "of the run", &html! { pre { @for line in story { (line) "\n" } } }))
+            (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {})))
         }
     };
-    page(title, &body)
+    render_page(title, &body)
 }
 
 #[cfg(test)]
@@ -90,8 +95,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_described_stands_beside_what_happens() {
-        let sequence = Sequence {
+    fn expected_sequence_is_shown_beside_the_actual_one() {
+        let sequence = SequenceReport {
             title: "Two",
             rules: "seed",
             job: Some(7),
@@ -100,20 +105,26 @@ mod tests {
             story: &["One < two.".to_owned()],
         };
         let command = Command::new(["trace".to_owned()], None);
-        let made: (&Command, &[&str]) = (&command, &[CHART]);
-        let alone = html(&sequence, made);
-        assert!(alone.contains("<svg>run</svg>") && alone.contains(", job 7 only"), "{alone}");
-        assert!(alone.contains("One &lt; two.\n</pre>"), "{alone}");
-        assert!(!alone.contains("class=\"beside\""), "{alone}");
+        let origin: (&Command, &[&str]) = (&command, &[CHART_FILE]);
+        let run_only = html(&sequence, origin);
+        assert!(
+            run_only.contains("<svg>run</svg>") && run_only.contains(", job 7 only"),
+            "{run_only}"
+        );
+        assert!(run_only.contains("One &lt; two.\n</pre>"), "{run_only}");
+        assert!(!run_only.contains("class=\"beside\""), "{run_only}");
         let (chart, file) = ("<svg>text</svg>".to_owned(), "two.letters".to_owned());
-        let described = Described { chart, file, same: true };
-        let page = |described: &Described| {
-            html(&Sequence { described: Some(described), ..sequence }, made)
+        let expected = ExpectedChart { chart, file, same: true };
+        let page = |expected: &ExpectedChart| {
+            html(&SequenceReport { described: Some(expected), ..sequence }, origin)
         };
-        let both = page(&described);
-        assert!(both.contains("class=\"beside\"") && both.contains("<svg>text</svg>"), "{both}");
-        assert!(both.contains("From two.letters. The run matches it."), "{both}");
-        let other = page(&Described { same: false, ..described });
-        assert!(other.contains("The run does not match it."), "{other}");
+        let matching = page(&expected);
+        assert!(
+            matching.contains("class=\"beside\"") && matching.contains("<svg>text</svg>"),
+            "{matching}"
+        );
+        assert!(matching.contains("From two.letters. The run matches it."), "{matching}");
+        let differing = page(&ExpectedChart { same: false, ..expected });
+        assert!(differing.contains("The run does not match it."), "{differing}");
     }
 }

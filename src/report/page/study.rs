@@ -1,69 +1,75 @@
-//! The report of a study: who is better at what, metric by metric, and by how much.
+//! The report of a study: for each metric, which policies are better than the baseline, and by how
+//! much.
 
 use maud::{Markup, html};
 
-use super::{figure, folded, head, means, page, shown};
+use super::{captioned_chart, collapsible, means, page_header, render_figure, render_page};
 use crate::ordering::StableSort as _;
 use crate::record::conclusion::{FindingIndex, IDEAL_POLICY, is_significant};
 use crate::record::metrics::{Better, is_fraction, population_suffix};
 use crate::record::study::{Finding, ReplicationValues, StudyMetric, StudyPlan};
-use crate::report::better::{Found, gloss, heading};
-use crate::report::chart::picture::{self, Picture};
-use crate::report::chart::series::{look, scale_title, with_ends};
-use crate::report::comparison::{constant_value, estimate, shown_verdict};
+use crate::report::chart::series::{scale_title, style_index, with_bounds};
+use crate::report::chart::svg::{self, SvgChart};
+use crate::report::comparison::{constant_value, format_estimate, verdict_label};
+use crate::report::conclusion::{StudySummary, metric_heading, prose_term};
 use crate::report::figure::{Figure, Size, curves, intervals};
-use crate::report::words::policy;
+use crate::report::format::policy_name;
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 use crate::statistics::significance::PairedVerdict;
 
-/// The file that has the figures' values.
-const VALUES: &str = "summary.csv";
+#[doc(hidden)]
+pub use crate::compat::report_page_study::*;
 
-/// Variations that are drawn one below the other, at most.
-const MOST: usize = 12;
+/// The name of the CSV file with the figures' data.
+const SUMMARY_FILE: &str = "summary.csv";
 
-/// What the page says of where it comes from.
+/// The maximum number of variations shown as rows of a figure or table.
+const MAX_VARIATIONS: usize = 12;
+
+/// The origin of a study, as stated on its page.
 #[derive(Clone, Debug)]
-pub struct Source {
-    /// What the scenario calls itself.
+pub struct StudyProvenance {
+    /// The scenario's title.
     pub title: String,
     /// The scenario file's name.
     pub scenario: String,
-    /// The version of the program.
+    /// The faxsim version.
     pub version: String,
-    /// BLAKE3 of the scenario file.
+    /// The BLAKE3 hash of the scenario file.
     pub blake3: String,
-    /// How many replications were made, in words.
+    /// The number of replications, as text.
+    #[doc(alias = "replications")]
     pub made: String,
 }
 
-/// The figures of a study: of each metric that is not the same everywhere the means, and the differences from
-/// the baseline.
-pub fn figures(plan: &StudyPlan, found: &[Finding]) -> Vec<Figure> {
-    figures_as(Size::SCREEN, plan, found)
+/// Returns the figures of a study at screen size. Each metric that is not constant gets a figure of
+/// its means and one of the differences from the baseline.
+pub fn figures(plan: &StudyPlan, findings: &[Finding]) -> Vec<Figure> {
+    figures_sized(Size::SCREEN, plan, findings)
 }
 
-/// The same in this size.
-pub fn figures_as(size: Size, plan: &StudyPlan, found: &[Finding]) -> Vec<Figure> {
+/// Like [`figures`], with the given `size`.
+pub fn figures_sized(size: Size, plan: &StudyPlan, findings: &[Finding]) -> Vec<Figure> {
     let metrics = plan.metrics.iter().enumerate();
-    let of_metric = metrics.flat_map(|(number, metric)| {
-        let of_metric: Vec<_> = found.iter().filter(|it| it.at[2] == number).collect();
-        if constant_value(&of_metric).is_some() || of_metric.iter().all(|it| it.mean.is_none()) {
+    let per_metric = metrics.flat_map(|(index, metric)| {
+        let per_metric: Vec<_> = findings.iter().filter(|it| it.at[2] == index).collect();
+        if constant_value(&per_metric).is_some() || per_metric.iter().all(|it| it.mean.is_none()) {
             return Vec::new();
         }
-        let means = means(size, plan, number, metric, &of_metric);
-        let differences = differences(size, plan, number, metric, &of_metric);
+        let means = means_figure(size, plan, index, metric, &per_metric);
+        let differences = differences_figure(size, plan, index, metric, &per_metric);
         std::iter::once(means).chain(differences).collect()
     });
-    of_metric.collect()
+    per_metric.collect()
 }
 
-/// The factor with which figures show a metric: shares are percentages.
-fn factor(measured: &StudyMetric) -> f64 {
+/// Returns the factor by which figures scale a metric: 100 for fractions, which are shown as
+/// percentages.
+fn display_factor(measured: &StudyMetric) -> f64 {
     if is_fraction(&measured.name) { 100.0 } else { 1.0 }
 }
 
-fn with_unit(measured: &StudyMetric) -> String {
+fn name_with_unit(measured: &StudyMetric) -> String {
     match measured.unit {
         _ if is_fraction(&measured.name) => format!("{} in %", measured.name),
         "1" => measured.name.clone(),
@@ -71,7 +77,7 @@ fn with_unit(measured: &StudyMetric) -> String {
     }
 }
 
-fn wanted(better: Option<Better>) -> &'static str {
+fn direction_hint(better: Option<Better>) -> &'static str {
     match better {
         Some(Better::Less) => ": lower is better",
         Some(Better::More) => ": higher is better",
@@ -79,92 +85,119 @@ fn wanted(better: Option<Better>) -> &'static str {
     }
 }
 
-/// The finding of a variation under some rules.
-fn of<'f>(found: &[&'f Finding], variation: usize, rules: usize) -> &'f Finding {
-    let is_it = |finding: &&&Finding| finding.at[..2] == [variation, rules];
-    found.iter().find(is_it).expect("one for each of the rules")
+/// Returns the finding for the given variation and policy.
+fn find_finding<'f>(
+    findings: &[&'f Finding],
+    variation: usize,
+    policy_index: usize,
+) -> &'f Finding {
+    let is_match = |finding: &&&Finding| finding.at[..2] == [variation, policy_index];
+    findings.iter().find(is_match).expect("every variation has a finding for each policy")
 }
 
-fn mean_of(finding: &Finding, metric: &StudyMetric) -> Option<[f64; 3]> {
+fn scaled_mean(finding: &Finding, metric: &StudyMetric) -> Option<[f64; 3]> {
     let MeanEstimate { value, interval, .. } = finding.mean?;
-    Some(with_ends(value, interval).map(|it| it * factor(metric)))
+    Some(with_bounds(value, interval).map(|it| it * display_factor(metric)))
 }
 
-fn means(
+fn means_figure(
     size: Size,
     plan: &StudyPlan,
-    number: usize,
+    index: usize,
     metric: &StudyMetric,
-    found: &[&Finding],
+    findings: &[&Finding],
 ) -> Figure {
-    let title =
-        format!("{}{}{}", metric.name, population_suffix(&metric.name), wanted(metric.better));
-    let text = format!("Means of {}, by variation and policy.", metric.name);
-    let names: Vec<_> = plan.rules.iter().map(|name| policy(name)).collect();
-    let (svg, reading) = if let Some(scale) = plan.scale() {
-        let curve = |rules: usize| {
-            let points = (0..plan.variations.len()).map(|it| mean_of(of(found, it, rules), metric));
-            curves::Curve { name: &names[rules], points: points.collect() }
+    let title = format!(
+        "{}{}{}",
+        metric.name,
+        population_suffix(&metric.name),
+        direction_hint(metric.better)
+    );
+    let alt_text = format!("Means of {}, by variation and policy.", metric.name);
+    let names: Vec<_> = plan.rules.iter().map(|name| policy_name(name)).collect();
+    let (svg, caption) = if let Some(scale) = plan.scale() {
+        let curve = |policy_index: usize| {
+            let points = (0..plan.variations.len())
+                .map(|it| scaled_mean(find_finding(findings, it, policy_index), metric));
+            curves::Curve { name: &names[policy_index], points: points.collect() }
         };
-        // The baseline is the first, as in the page.
-        let mut rules: Vec<_> = (0..plan.rules.len()).collect();
-        rules.stable_sort_by_key(|&rules| look(plan, rules));
-        let curves: Vec<_> = rules.into_iter().map(curve).collect();
-        let across = scale_title(&scale);
-        let axes = curves::Axes { across, values: &scale.values, up: with_unit(metric) };
-        let reading = "Each point is the mean over all replications of one variation; bands are individual 95\u{a0}% \
+        // Put the baseline first, as on the page.
+        let mut policy_index: Vec<_> = (0..plan.rules.len()).collect();
+        policy_index.stable_sort_by_key(|&policy_index| style_index(plan, policy_index));
+        let curves: Vec<_> = policy_index.into_iter().map(curve).collect();
+        let x_title = scale_title(&scale);
+        let axes =
+            curves::Axes { across: x_title, values: &scale.values, up: name_with_unit(metric) };
+        let caption = "Each point is the mean over all replications of one variation; bands are individual 95\u{a0}% \
                        confidence intervals. A difference can be significant even where bands overlap, because all \
                        policies use the same random numbers. Crosses, if any, mark exact values from theory.";
-        let known = metric.exact.iter().flat_map(|exact| &exact.values);
-        let known: Vec<_> = known.map(|value| value.map(|it| it * factor(metric))).collect();
-        let exact =
-            metric.exact.as_ref().map(|it| curves::Exact { name: &it.formula, points: &known });
-        (curves::draw_as(size, &text, &axes, &curves, exact.as_ref()), reading)
+        let exact_values = metric.exact.iter().flat_map(|exact| &exact.values);
+        let exact_values: Vec<_> =
+            exact_values.map(|value| value.map(|it| it * display_factor(metric))).collect();
+        let exact = metric
+            .exact
+            .as_ref()
+            .map(|it| curves::ExactValues { name: &it.formula, points: &exact_values });
+        (curves::draw_sized(size, &alt_text, &axes, &curves, exact.as_ref()), caption)
     } else {
-        let groups: Vec<_> = plan.variations.iter().take(MOST).enumerate().collect();
+        let groups: Vec<_> = plan.variations.iter().take(MAX_VARIATIONS).enumerate().collect();
         let groups = groups.iter().map(|(variation, it)| {
-            let dots = names.iter().enumerate().map(|(rules, name)| intervals::Dot {
+            let dots = names.iter().enumerate().map(|(policy_index, name)| intervals::Dot {
                 name,
-                place: look(plan, rules),
-                value: mean_of(of(found, *variation, rules), metric),
+                place: style_index(plan, policy_index),
+                value: scaled_mean(find_finding(findings, *variation, policy_index), metric),
                 said: "",
                 full: true,
             });
             (it.name.as_str(), dots.collect())
         });
-        let reading = "Dots are means over all replications; lines are individual 95\u{a0}% confidence intervals. A \
+        let caption = "Dots are means over all replications; lines are individual 95\u{a0}% confidence intervals. A \
                        difference can be significant even where they overlap, because all policies use the same \
                        random numbers.";
         (
-            intervals::draw_as(size, &text, &with_unit(metric), false, &groups.collect::<Vec<_>>()),
-            reading,
+            intervals::draw_sized(
+                size,
+                &alt_text,
+                &name_with_unit(metric),
+                false,
+                &groups.collect::<Vec<_>>(),
+            ),
+            caption,
         )
     };
-    Figure { name: file_name(number, &metric.name, "means"), title, reading, svg, values: VALUES }
+    Figure {
+        name: file_name(index, &metric.name, "means"),
+        title,
+        reading: caption,
+        svg,
+        values: SUMMARY_FILE,
+    }
 }
 
-fn differences(
+fn differences_figure(
     size: Size,
     plan: &StudyPlan,
-    number: usize,
+    index: usize,
     metric: &StudyMetric,
-    found: &[&Finding],
+    findings: &[&Finding],
 ) -> Option<Figure> {
     if plan.rules.len() == 1 {
         return None;
     }
-    let names: Vec<_> = plan.rules.iter().map(|name| policy(name)).collect();
-    let base = &names[plan.baseline];
-    let groups = plan.variations.iter().take(MOST).enumerate().map(|(variation, it)| {
-        let others = names.iter().enumerate().filter(|(rules, _)| *rules != plan.baseline);
-        let dots = others.map(|(rules, name)| {
-            let difference = of(found, variation, rules).difference;
+    let names: Vec<_> = plan.rules.iter().map(|name| policy_name(name)).collect();
+    let baseline = &names[plan.baseline];
+    let groups = plan.variations.iter().take(MAX_VARIATIONS).enumerate().map(|(variation, it)| {
+        let others =
+            names.iter().enumerate().filter(|(policy_index, _)| *policy_index != plan.baseline);
+        let dots = others.map(|(policy_index, name)| {
+            let difference = find_finding(findings, variation, policy_index).difference;
             intervals::Dot {
                 name,
-                place: look(plan, rules),
-                value: difference
-                    .map(|it| with_ends(it.value, it.interval).map(|it| it * factor(metric))),
-                said: difference.map_or("", |it| shown_verdict(it.verdict, metric.better)),
+                place: style_index(plan, policy_index),
+                value: difference.map(|it| {
+                    with_bounds(it.value, it.interval).map(|it| it * display_factor(metric))
+                }),
+                said: difference.map_or("", |it| verdict_label(it.verdict, metric.better)),
                 full: difference.is_some_and(|it| {
                     matches!(it.verdict, PairedVerdict::More | PairedVerdict::Less)
                 }),
@@ -172,127 +205,142 @@ fn differences(
         });
         (it.name.as_str(), dots.collect())
     });
-    let what = format!("{}, difference from {base}", with_unit(metric));
-    let text = format!("Differences in {} from {base}.", metric.name);
+    let x_title = format!("{}, difference from {baseline}", name_with_unit(metric));
+    let alt_text = format!("Differences in {} from {baseline}.", metric.name);
     Some(Figure {
-        name: file_name(number, &metric.name, "differences"),
-        title: format!("{}: difference from {base}", metric.name),
+        name: file_name(index, &metric.name, "differences"),
+        title: format!("{}: difference from {baseline}", metric.name),
         reading: "Dots are means of paired differences; lines are joint 95\u{a0}% confidence intervals. A filled dot \
                   marks a significant difference.",
-        svg: intervals::draw_as(size, &text, &what, true, &groups.collect::<Vec<_>>()),
-        values: VALUES,
+        svg: intervals::draw_sized(size, &alt_text, &x_title, true, &groups.collect::<Vec<_>>()),
+        values: SUMMARY_FILE,
     })
 }
 
-/// The name of a figure's file.
-fn file_name(number: usize, metric: &str, what: &str) -> String {
-    format!("{:02}-{metric}-{what}", number + 1)
+/// Returns a figure's file name, without the extension.
+fn file_name(index: usize, metric: &str, suffix: &str) -> String {
+    format!("{:02}-{metric}-{suffix}", index + 1)
 }
 
-/// The page of a study, with its figures.
-pub fn html(plan: &StudyPlan, found: &[Finding], figures: &[Figure], source: &Source) -> String {
-    report(&Found::new(plan, found), figures, &[], source)
+/// Renders the page of a study with its `figures`.
+pub fn html(
+    plan: &StudyPlan,
+    findings: &[Finding],
+    figures: &[Figure],
+    source: &StudyProvenance,
+) -> String {
+    html_with_runs(&StudySummary::new(plan, findings), figures, &[], source)
 }
 
-/// Pictures of single runs, where these are given: at what the best rules are better, and how soon faxes arrived.
-pub(crate) fn runs(found: &Found<'_>, outcomes: &[ReplicationValues]) -> Vec<(String, Picture)> {
-    let plan = found.plan;
-    let best = found.best().map(|(_, metric)| metric);
-    let times = plan.metrics.iter().position(|metric| metric.name.ends_with("delivery_time.p95"));
-    let mut metrics: Vec<_> = best.into_iter().chain(times).collect();
+/// Returns charts of individual runs, each with its heading: one for the metric in which the best
+/// policy wins, and one for the 95th percentile of delivery time. Omits a chart unless `outcomes`
+/// has several runs for it.
+pub(crate) fn run_charts(
+    analysis: &StudySummary<'_>,
+    outcomes: &[ReplicationValues],
+) -> Vec<(String, SvgChart)> {
+    let plan = analysis.plan;
+    let best = analysis.best_policy().map(|(_, metric)| metric);
+    let delivery_time =
+        plan.metrics.iter().position(|metric| metric.name.ends_with("delivery_time.p95"));
+    let mut metrics: Vec<_> = best.into_iter().chain(delivery_time).collect();
     metrics.dedup();
-    let values = |metric: usize, rules: usize| -> Vec<f64> {
+    let values = |metric: usize, policy_index: usize| -> Vec<f64> {
         let batches = outcomes.iter().flat_map(|outcome| outcome.chunks(plan.rules.len()));
-        batches.filter_map(|batch| batch[rules][metric]).collect()
+        batches.filter_map(|batch| batch[policy_index][metric]).collect()
     };
-    let picture = |metric: usize| {
-        let values: Vec<_> = (0..plan.rules.len()).map(|rules| values(metric, rules)).collect();
+    let chart = |metric: usize| {
+        let values: Vec<_> =
+            (0..plan.rules.len()).map(|policy_index| values(metric, policy_index)).collect();
         let name = file_name(metric, &plan.metrics[metric].name, "runs");
-        let is_worth_it = values.iter().any(|values| values.len() > 1);
-        is_worth_it.then(|| {
-            let heading = found.worst_run(metric, &values);
-            let picture = means::runs(found, metric, name, &values);
-            (heading.unwrap_or_else(|| "Individual runs".to_owned()), picture)
+        let has_several_runs = values.iter().any(|values| values.len() > 1);
+        has_several_runs.then(|| {
+            let heading = analysis.compare_worst_runs(metric, &values);
+            let chart = means::runs_chart(analysis, metric, name, &values);
+            (heading.unwrap_or_else(|| "Individual runs".to_owned()), chart)
         })
     };
-    metrics.into_iter().filter_map(picture).collect()
+    metrics.into_iter().filter_map(chart).collect()
 }
 
-/// The page with pictures of single runs.
-pub(crate) fn report(
-    found: &Found<'_>,
+/// Like [`html`], but also shows the charts of individual `runs`.
+pub(crate) fn html_with_runs(
+    analysis: &StudySummary<'_>,
     figures: &[Figure],
-    runs: &[(String, Picture)],
-    source: &Source,
+    runs: &[(String, SvgChart)],
+    source: &StudyProvenance,
 ) -> String {
-    let plan = found.plan;
+    let plan = analysis.plan;
     let title = if source.title.is_empty() { "Study" } else { &source.title };
-    let [result, more] = found.sentences();
-    let differ: Vec<_> =
-        (0..plan.metrics.len()).filter(|&metric| found.table.varies(metric)).collect();
-    let of_metric = |&metric: &usize| {
-        means::means(found, metric, file_name(metric, &plan.metrics[metric].name, "means"))
+    let [result, lead] = analysis.sentences();
+    let varying: Vec<_> =
+        (0..plan.metrics.len()).filter(|&metric| analysis.table.varies(metric)).collect();
+    let chart_for = |&metric: &usize| {
+        means::means_chart(analysis, metric, file_name(metric, &plan.metrics[metric].name, "means"))
     };
-    let pictures: Vec<_> = differ.iter().map(of_metric).collect();
-    let legend = means::legend(found);
-    let usual = match plan.variations.len() {
+    let charts: Vec<_> = varying.iter().map(chart_for).collect();
+    let legend = means::legend(analysis);
+    let variation_note = match plan.variations.len() {
         1 => String::new(),
-        _ => format!(" with {}", plan.variations[found.conclusion.variation].name),
+        _ => format!(" with {}", plan.variations[analysis.conclusion.variation].name),
     };
-    let about = html! {
+    let context = html! {
         b { (title) }
-        span { (counted(plan.rules.len(), "policy", "policies")) }
-        span { (counted(plan.variations.len(), "variation", "variations")) ", " (source.made) " each" }
+        span { (count_with_noun(plan.rules.len(), "policy", "policies")) }
+        span { (count_with_noun(plan.variations.len(), "variation", "variations")) ", " (source.made) " each" }
     };
     let body = html! {
-        (head(&about, &result, &more, &[]))
-        section { @if plan.rules.len() == 1 { (by_variation(found, &differ)) } @else { (told(found, &differ)) } (without_figures(plan, found.table.findings)) }
+        (page_header(&context, &result, &lead, &[]))
+        section { @if plan.rules.len() == 1 { (single_policy_table(analysis, &varying)) } @else { (comparison_table(analysis, &varying)) } (constant_metrics(plan, analysis.table.findings)) }
         section {
-            (picture::legend(&legend))
+            (svg::render_legend(&legend))
             div.grid {
-                @for it in &pictures { (shown(it, &it.title, "", &[])) }
+                @for it in &charts { (captioned_chart(it, &it.title, "", &[])) }
             }
         }
         div.grid style="--min:25rem" {
-            @for (heading, it) in runs { (shown(it, heading, &format!("{}. Each mark is one run{usual}.", it.title), &[])) }
+            @for (heading, it) in runs { (captioned_chart(it, heading, &format!("{}. Each mark is one run{variation_note}.", it.title), &[])) }
         }
         section {
             @if plan.rules.len() > 1 {
-                (folded(&format!("All differences from {}", found.policy(plan.baseline)), "with joint confidence intervals", &html! {
-                    @for it in figures.iter().filter(|it| it.name.ends_with("-differences")) { (figure(it)) }
-                    @if plan.variations.len() > MOST {
-                        p.pale { "The first " (MOST) " variations are shown; " (VALUES) " has all of them." }
+                (collapsible(&format!("All differences from {}", analysis.policy_name(plan.baseline)), "with joint confidence intervals", &html! {
+                    @for it in figures.iter().filter(|it| it.name.ends_with("-differences")) { (render_figure(it)) }
+                    @if plan.variations.len() > MAX_VARIATIONS {
+                        p.pale { "The first " (MAX_VARIATIONS) " variations are shown; " (SUMMARY_FILE) " has all of them." }
                     }
                 }))
             }
-            (folded("Method", "and data files", &html! {
+            (collapsible("Method", "and data files", &html! {
                 p {
                     "faxsim " (source.version) ", " (source.scenario) " (BLAKE3 "
-                    (source.blake3.get(..16).unwrap_or_default()) "…), baseline " (found.policy(plan.baseline)) "; "
-                    (counted(plan.comparisons(), "comparison", "comparisons")) " at a joint confidence level of "
+                    (source.blake3.get(..16).unwrap_or_default()) "…), baseline " (analysis.policy_name(plan.baseline)) "; "
+                    (count_with_noun(plan.comparisons(), "comparison", "comparisons")) " at a joint confidence level of "
                     (DEFAULT_CONFIDENCE * 100.0) " %. In each replication, all policies get the same traffic, pages and faults."
                 }
-                p { "Files: " @for (number, file) in FILES.into_iter().enumerate() {
-                    @if number > 0 { ", " } a href=(file) { (file) }
+                p { "Files: " @for (index, file) in DATA_FILES.into_iter().enumerate() {
+                    @if index > 0 { ", " } a href=(file) { (file) }
                 } }
             }))
         }
     };
-    page(title, &body)
+    render_page(title, &body)
 }
 
-/// Variations that have a sign each in the table, at most.
-const SIGNS: usize = 12;
+/// The maximum number of variations for which the table shows a verdict symbol each.
+const MAX_VERDICT_SYMBOLS: usize = 12;
 
-/// Who is how good at what in the worst variation, and for each variation whether that is significantly better than the baseline.
-fn told(found: &Found<'_>, metrics: &[usize]) -> Markup {
-    let plan = found.plan;
-    let several = plan.variations.len() > 1 && plan.variations.len() <= SIGNS;
-    let sign = |variation: usize, rules: usize, metric: usize| {
-        let finding = found.at(variation, rules, metric);
+/// Renders each policy's means in the worst variation, with a symbol per variation that shows
+/// whether it differs significantly from the baseline.
+fn comparison_table(analysis: &StudySummary<'_>, metrics: &[usize]) -> Markup {
+    let plan = analysis.plan;
+    let per_variation = plan.variations.len() > 1 && plan.variations.len() <= MAX_VERDICT_SYMBOLS;
+    let symbol = |variation: usize, policy_index: usize, metric: usize| {
+        let finding = analysis.finding(variation, policy_index, metric);
         let name = &plan.variations[variation].name;
-        let (sign, colour, said) = match found.table.is_better(finding) {
-            Some(true) => ("■", means::looks(found, rules).0, "significantly better"),
+        let (symbol, colour, verdict) = match analysis.table.is_better(finding) {
+            Some(true) => {
+                ("■", means::policy_style(analysis, policy_index).0, "significantly better")
+            }
             Some(false) => ("✕", "bad", "significantly worse"),
             None if is_significant(finding) => ("■", "rest", "significantly different"),
             None if finding.difference.is_some_and(|it| it.verdict == PairedVerdict::Same) => {
@@ -300,39 +348,39 @@ fn told(found: &Found<'_>, metrics: &[usize]) -> Markup {
             }
             None => ("–", "rest", "no significant difference"),
         };
-        html! { span.sign.(colour) title=(format!("{name}: {said}")) { (sign) } }
+        html! { span.sign.(colour) title=(format!("{name}: {verdict}")) { (symbol) } }
     };
-    let cell = |rules: usize, metric: usize| {
+    let cell = |policy_index: usize, metric: usize| {
         html! { td {
-            (mean(found, [found.conclusion.variation, rules, metric]))
-            @if rules != plan.baseline { div {
-                @if several { @for it in 0..plan.variations.len() { (sign(it, rules, metric)) } }
-                @else { (sign(found.conclusion.variation, rules, metric)) }
+            (mean_cell(analysis, [analysis.conclusion.variation, policy_index, metric]))
+            @if policy_index != plan.baseline { div {
+                @if per_variation { @for it in 0..plan.variations.len() { (symbol(it, policy_index, metric)) } }
+                @else { (symbol(analysis.conclusion.variation, policy_index, metric)) }
             } }
         } }
     };
-    let signs = if several { "One symbol per variation, in order: " } else { "" };
+    let symbols_note = if per_variation { "One symbol per variation, in order: " } else { "" };
     html! {
         div.wide { table.full.told[plan.rules.len() <= 4] style=(format!("--n:{}", plan.rules.len())) {
             thead { tr {
-                th { @if plan.variations.len() > 1 { "Worst variation: " (plan.variations[found.conclusion.variation].name) } }
-                @for (rules, name) in plan.rules.iter().enumerate() { th { b { (means::mark_of(found, rules)) (policy(name)) } } }
+                th { @if plan.variations.len() > 1 { "Worst variation: " (plan.variations[analysis.conclusion.variation].name) } }
+                @for (policy_index, name) in plan.rules.iter().enumerate() { th { b { (means::policy_marker(analysis, policy_index)) (policy_name(name)) } } }
             } }
             tbody { @for &metric in metrics { tr {
                 th scope="row" {
                     @let StudyMetric { name, better, .. } = &plan.metrics[metric];
-                    (heading(name))
+                    (metric_heading(name))
                     span.pale {
-                        @if gloss(name).is_some() { " " (name) (wanted(*better)) }
-                        @else { (wanted(*better).replace(": ", " ")) }
+                        @if prose_term(name).is_some() { " " (name) (direction_hint(*better)) }
+                        @else { (direction_hint(*better).replace(": ", " ")) }
                     }
                 }
-                @for rules in 0..plan.rules.len() { (cell(rules, metric)) }
+                @for policy_index in 0..plan.rules.len() { (cell(policy_index, metric)) }
             } } }
         } }
-        p.pale { "Means " @if several { "of this variation" } @else { "of all runs" } ", with 95 % confidence intervals. "
+        p.pale { "Means " @if per_variation { "of this variation" } @else { "of all runs" } ", with 95 % confidence intervals. "
             @if plan.rules.len() > 1 {
-                (signs) "■ significantly better than " (found.policy(plan.baseline)) ", ✕ significantly worse, = identical, – no significant difference."
+                (symbols_note) "■ significantly better than " (analysis.policy_name(plan.baseline)) ", ✕ significantly worse, = identical, – no significant difference."
             }
             @if plan.rules.iter().any(|name| name == IDEAL_POLICY) {
                 " " (IDEAL_POLICY) " is an idealised reference that pools all lines and storage at no cost. It is not a bound \
@@ -342,59 +390,61 @@ fn told(found: &Found<'_>, metrics: &[usize]) -> Markup {
     }
 }
 
-/// A mean with its interval.
-fn mean(found: &Found<'_>, at: FindingIndex) -> Markup {
-    let Some(mean) = found.table.get(at).mean else { return html! { "-" } };
+/// Renders a mean with its confidence interval.
+fn mean_cell(analysis: &StudySummary<'_>, at: FindingIndex) -> Markup {
+    let Some(mean) = analysis.table.get(at).mean else { return html! { "-" } };
     let interval = mean.interval.filter(|it| it.low < it.high);
     html! {
         @if mean.value == 0.0 && interval.is_none() { b { "none" } " " span.pale { "in " (mean.count) " runs" } }
         @else {
-            b { (found.value(at)) } " "
-            @if let Some(interval) = interval { span.pale { (found.unit(at[2]).range(interval)) } }
+            b { (analysis.format_mean(at)) } " "
+            @if let Some(interval) = interval { span.pale { (analysis.display_unit(at[2]).format_interval(interval)) } }
         }
     }
 }
 
-/// The table of a single policy: a row for each variation, the worst first.
-fn by_variation(found: &Found<'_>, metrics: &[usize]) -> Markup {
-    let plan = found.plan;
+/// Renders the table for a study of a single policy: a row for each variation, worst first.
+fn single_policy_table(analysis: &StudySummary<'_>, metrics: &[usize]) -> Markup {
+    let plan = analysis.plan;
     let mut variations: Vec<_> = (0..plan.variations.len()).collect();
-    if let Some(&[.., metric]) = found.conclusion.worst.first() {
-        let badness =
-            |it: &usize| found.table.badness(found.at(*it, 0, metric)).unwrap_or(f64::NEG_INFINITY);
-        variations.stable_sort_by(|one, other| badness(other).total_cmp(&badness(one)));
+    if let Some(&[.., metric]) = analysis.conclusion.worst.first() {
+        let badness = |it: &usize| {
+            analysis.table.badness(analysis.finding(*it, 0, metric)).unwrap_or(f64::NEG_INFINITY)
+        };
+        variations.stable_sort_by(|a, b| badness(b).total_cmp(&badness(a)));
     }
     html! { @if !metrics.is_empty() {
         div.wide { table.full {
             thead { tr {
-                th { "Policy " (found.policy(0)) }
-                @for &metric in metrics { th { (heading(&plan.metrics[metric].name)) } }
+                th { "Policy " (analysis.policy_name(0)) }
+                @for &metric in metrics { th { (metric_heading(&plan.metrics[metric].name)) } }
             } }
-            tbody { @for &variation in variations.iter().take(MOST) { tr {
+            tbody { @for &variation in variations.iter().take(MAX_VARIATIONS) { tr {
                 th scope="row" { (plan.variations[variation].name) }
-                @for &metric in metrics { td { (mean(found, [variation, 0, metric])) } }
+                @for &metric in metrics { td { (mean_cell(analysis, [variation, 0, metric])) } }
             } } }
         } }
         p.pale {
             "Means of all runs, with 95 % confidence intervals."
-            @if variations.len() > MOST { " The worst " (MOST) " variations are shown; " (VALUES) " has all of them." }
+            @if variations.len() > MAX_VARIATIONS { " The worst " (MAX_VARIATIONS) " variations are shown; " (SUMMARY_FILE) " has all of them." }
         }
     } }
 }
 
-/// The files beside it.
-const FILES: [&str; 4] = ["summary.csv", "summary.json", "runs.csv", "study.json"];
+/// The data files written beside the page.
+const DATA_FILES: [&str; 4] = ["summary.csv", "summary.json", "runs.csv", "study.json"];
 
-fn counted(count: usize, one: &str, several: &str) -> String {
-    format!("{count} {}", if count == 1 { one } else { several })
+fn count_with_noun(count: usize, singular: &str, plural: &str) -> String {
+    format!("{count} {}", if count == 1 { singular } else { plural })
 }
 
-/// The metrics that are the same in every run, in a sentence each.
-fn without_figures(plan: &StudyPlan, found: &[Finding]) -> Markup {
-    let same = plan.metrics.iter().enumerate().filter_map(|(number, metric)| {
-        let of_metric: Vec<_> = found.iter().filter(|it| it.at[2] == number).collect();
-        let [value, _] = estimate(constant_value(&of_metric)? * factor(metric), None, "");
-        Some(format!("{}: {value} in every run.", with_unit(metric)))
+/// Renders a sentence for each metric that has the same value in every run.
+fn constant_metrics(plan: &StudyPlan, findings: &[Finding]) -> Markup {
+    let sentences = plan.metrics.iter().enumerate().filter_map(|(index, metric)| {
+        let per_metric: Vec<_> = findings.iter().filter(|it| it.at[2] == index).collect();
+        let [value, _] =
+            format_estimate(constant_value(&per_metric)? * display_factor(metric), None, "");
+        Some(format!("{}: {value} in every run.", name_with_unit(metric)))
     });
-    html! { p.pale { @for sentence in same { (sentence) " " } } }
+    html! { p.pale { @for sentence in sentences { (sentence) " " } } }
 }

@@ -1,65 +1,67 @@
-//! The axes of a chart: names, lifelines with the time that passes on them, and bars for states.
+//! Draws the vertical elements of a chart: name boxes, lifelines (dashed where time is skipped) and
+//! state bars.
 
 use std::fmt::Write;
 
-use super::{BOX, Bar, Drawing, GAP, Layout, Row, State, TOP};
-use crate::report::words::escaped;
+use super::{
+    BarState, GAP_HEIGHT, Layout, NAME_BOX_WIDTH, Row, SequenceChart, StateBar, TOP_MARGIN,
+};
+use crate::report::format::escape_xml;
 
-/// Above the first row, down to where names end.
-const HEAD: usize = TOP - 28;
-/// Width of a bar on a lifeline.
-const CALL: usize = 8;
-/// Left of the lifeline is a bar of what is out of order.
-const ASIDE: usize = 14;
-/// No bar is shorter.
-const SHORTEST: f64 = 6.0;
+/// The y coordinate of the bottom of the name boxes, where the lifelines start.
+const LIFELINE_TOP: usize = TOP_MARGIN - 28;
+const BAR_WIDTH: usize = 8;
+/// Distance of an outage bar to the left of its lifeline.
+const OUTAGE_BAR_OFFSET: usize = 14;
+const MIN_BAR_HEIGHT: f64 = 6.0;
 
-/// Draws all of them.
-pub(super) fn draw(svg: &mut String, drawing: &Drawing<'_>, layout: &Layout) {
-    let gaps = drawing.rows.iter().zip(&layout.middles);
+/// Draws the name boxes, lifelines and state bars.
+pub(super) fn draw(svg: &mut String, drawing: &SequenceChart<'_>, layout: &Layout) {
+    let gaps = drawing.rows.iter().zip(&layout.row_centres);
     let gaps = gaps.filter(|(row, _)| matches!(row, Row::Gap(_)));
-    let gaps: Vec<_> = gaps.map(|(_, y)| (y - GAP / 2, y + GAP / 2)).collect();
-    for (number, name) in drawing.names.iter().enumerate() {
-        lifeline(svg, layout.lifeline(number), layout.lives, &gaps);
-        let (x, left) = (layout.lifeline(number), layout.lifeline(number) - BOX / 2);
+    let gaps: Vec<_> = gaps.map(|(_, y)| (y - GAP_HEIGHT / 2, y + GAP_HEIGHT / 2)).collect();
+    for (index, name) in drawing.names.iter().enumerate() {
+        draw_lifeline(svg, layout.lifeline_x(index), layout.lifeline_bottom, &gaps);
+        let (x, left) = (layout.lifeline_x(index), layout.lifeline_x(index) - NAME_BOX_WIDTH / 2);
         let _ = write!(
             svg,
-            "<rect class=\"card\" x=\"{left}\" y=\"{}\" width=\"{BOX}\" height=\"28\" rx=\"4\"/>\n\
+            "<rect class=\"card\" x=\"{left}\" y=\"{}\" width=\"{NAME_BOX_WIDTH}\" height=\"28\" rx=\"4\"/>\n\
              <text class=\"b m\" x=\"{x}\" y=\"{}\">{}</text>\n",
-            HEAD - 28,
-            HEAD - 9,
-            escaped(name),
+            LIFELINE_TOP - 28,
+            LIFELINE_TOP - 9,
+            escape_xml(name),
         );
     }
-    for &Bar { on, state, from, to } in drawing.bars {
-        let [top, bottom] = [from, to].map(|rows| layout.height_of(rows).min(layout.lives as f64));
-        let missing = (SHORTEST - (bottom - top)).max(0.0) / 2.0;
-        bar(svg, state, layout.lifeline(on), top - missing, bottom + missing);
+    for &StateBar { on, state, from, to } in drawing.bars {
+        let [top, bottom] =
+            [from, to].map(|rows| layout.row_y(rows).min(layout.lifeline_bottom as f64));
+        let padding = (MIN_BAR_HEIGHT - (bottom - top)).max(0.0) / 2.0;
+        draw_bar(svg, state, layout.lifeline_x(on), top - padding, bottom + padding);
     }
 }
 
-fn lifeline(svg: &mut String, x: usize, end: usize, gaps: &[(usize, usize)]) {
-    let mut life = format!("M{x},{HEAD}");
+fn draw_lifeline(svg: &mut String, x: usize, end: usize, gaps: &[(usize, usize)]) {
+    let mut solid = format!("M{x},{LIFELINE_TOP}");
     let mut dashed = String::new();
     for (top, bottom) in gaps {
-        let _ = write!(life, " V{top} M{x},{bottom}");
+        let _ = write!(solid, " V{top} M{x},{bottom}");
         let _ = write!(dashed, "M{x},{top} V{bottom} ");
     }
-    let _ = writeln!(svg, "<path class=\"life\" d=\"{life} V{end}\"/>");
+    let _ = writeln!(svg, "<path class=\"life\" d=\"{solid} V{end}\"/>");
     if !dashed.is_empty() {
         let _ = writeln!(svg, "<path class=\"gap\" d=\"{}\"/>", dashed.trim_end());
     }
 }
 
-/// A bar of a lifeline.
-fn bar(svg: &mut String, state: State, x: usize, top: f64, bottom: f64) {
+/// Draws a state bar for the lifeline at `x`.
+fn draw_bar(svg: &mut String, state: BarState, x: usize, top: f64, bottom: f64) {
     let (class, left) = match state {
-        State::Call => ("call", x - CALL / 2),
-        State::Broken => ("out", x - ASIDE),
+        BarState::Call => ("call", x - BAR_WIDTH / 2),
+        BarState::Broken => ("out", x - OUTAGE_BAR_OFFSET),
     };
     let height = bottom - top;
     let _ = writeln!(
         svg,
-        "<rect class=\"{class}\" x=\"{left}\" y=\"{top:.1}\" width=\"{CALL}\" height=\"{height:.1}\"/>"
+        "<rect class=\"{class}\" x=\"{left}\" y=\"{top:.1}\" width=\"{BAR_WIDTH}\" height=\"{height:.1}\"/>"
     );
 }

@@ -1,234 +1,241 @@
-//! Sequence charts as pictures: SVG that stands alone, with text as text, for light and dark
-//! surroundings. Knows names and letters, never what they mean.
+//! Renders sequence charts as standalone SVG, with selectable text and support for light and dark
+//! themes.
 //!
-//! - `axis`: names, lifelines with the time that passes on them, and states of their parts;
-//! - `rows`: messages, and what else happens.
+//! - `axis`: name boxes, lifelines and state bars.
+//! - `rows`: messages and other events.
 
 mod axis;
 mod rows;
 
 use maud::{PreEscaped, html};
 
-use super::chart::picture::{self, alone};
-use super::sequence::Sign;
-use super::words::At;
+use super::chart::svg::{self, standalone_svg};
+use super::format::Timestamp;
+use super::sequence::MarkKind;
 
-/// A chart.
+#[doc(hidden)]
+pub use crate::compat::report_sequence_svg::*;
+
+/// The contents of a sequence chart.
 #[derive(Clone, Copy, Debug)]
-pub struct Drawing<'a> {
-    /// What stands above it.
+pub struct SequenceChart<'a> {
+    /// The title above the chart.
     pub title: &'a str,
-    /// Names of the lifelines, from the left.
+    /// The names of the lifelines, from left to right.
     pub names: &'a [String],
-    /// From above.
+    /// The rows, from top to bottom.
     pub rows: &'a [Row],
-    /// States of parts, in no order.
-    pub bars: &'a [Bar],
+    /// The state bars, in any order.
+    pub bars: &'a [StateBar],
 }
 
 /// A row of a chart.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Row {
-    /// A message leaves.
+    /// A message is sent.
     Arrow(Arrow),
-    /// One that left before ends here, as its arrow says.
-    End(At),
-    /// Something else happens.
+    /// A message from an earlier row arrives or is lost here, as its [`Arrow::end`] specifies.
+    End(Timestamp),
+    /// An event other than a message.
     Mark {
-        /// When.
-        at: At,
-        /// The number of the lifeline, from the left; none for what happens to nobody here.
+        /// The time of the event.
+        at: Timestamp,
+        /// The index of the lifeline, or `None` if the event concerns no participant in the chart.
         on: Option<usize>,
-        /// How it is drawn.
-        sign: Sign,
-        /// What, in words.
+        /// The kind of marker to draw.
+        sign: MarkKind,
+        /// A description of the event.
         words: String,
     },
-    /// So much time passes before the next row.
+    /// Skipped time before the next row, as a formatted duration.
     Gap(String),
-    /// What there is to say in the end.
+    /// A closing remark below the chart.
     Closing(String),
 }
 
 /// A message in a chart.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Arrow {
-    /// When it leaves, where that is known.
-    pub at: Option<At>,
-    /// The number of its sender's lifeline, from the left.
+    /// The send time, if known.
+    pub at: Option<Timestamp>,
+    /// The index of the sender's lifeline.
     pub from: usize,
-    /// The number of its receiver's.
+    /// The index of the receiver's lifeline.
     pub to: usize,
-    /// Its letter.
+    /// The letter that identifies the message type.
     pub letter: char,
-    /// What it says.
+    /// The label that describes the message.
+    #[doc(alias = "label")]
     pub words: String,
-    /// It goes by the public line.
+    /// Whether the message is sent over the PSTN.
     pub pstn: bool,
-    /// What becomes of it.
-    pub end: End,
+    /// Where and how the arrow ends.
+    pub end: ArrowEnd,
 }
 
 impl Arrow {
-    /// The width of its label, with room at both ends.
-    fn label(&self) -> usize {
-        (self.words.chars().count() + 3) * LETTER + 16
+    /// Returns the estimated width of the label, including padding at both ends.
+    fn label_width(&self) -> usize {
+        (self.words.chars().count() + 3) * LABEL_CHAR_WIDTH + 16
     }
 }
 
-/// What becomes of a message.
+/// Where and how the arrow of a message ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
-    /// It is drawn level, whenever it arrives.
+pub enum ArrowEnd {
+    /// The arrow is horizontal, regardless of when the message arrives.
+    #[doc(alias = "Horizontal")]
     Level,
-    /// It arrives in the row of this number.
+    /// The message arrives in the row with this index.
     Arrives(usize),
-    /// It gets lost in the row of this number.
+    /// The message is lost in the row with this index.
     Lost(usize),
-    /// It is still on its way in the last row.
+    /// The message is still in transit at the last row.
     Open,
 }
 
-/// How a part is for a while.
+/// The state of a participant that a bar shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum State {
-    /// It has a call.
+pub enum BarState {
+    /// The participant is in a call.
     Call,
-    /// Something of it is out of use, or all.
+    /// The participant is down or has a failed part.
     Broken,
 }
 
-/// A state of a part.
+/// A period during which a participant is in some state.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Bar {
-    /// The number of the lifeline, from the left.
+pub struct StateBar {
+    /// The index of the participant's lifeline.
     pub on: usize,
-    /// Which.
-    pub state: State,
-    /// Where it begins, in rows: 2.5 lies half way between the middles of rows 2 and 3.
+    /// The state shown.
+    pub state: BarState,
+    /// The start, in rows: 2.5 is halfway between the centres of rows 2 and 3.
     pub from: f64,
-    /// Where it ends.
+    /// The end, in rows.
     pub to: f64,
 }
 
-/// Room for the instants, left of the names.
-const INSTANTS: usize = 76;
-/// From one lifeline to the next, where no label needs more.
-const COLUMN: usize = 168;
-/// The most that a label gets: five lifelines fit on a usual screen then.
-const WIDE_COLUMN: usize = 210;
-/// Right of the last lifeline.
-const RIGHT: usize = BOX / 2 + EDGE;
-/// Above the first row.
-const TOP: usize = 58;
-/// Height of a row.
-const ROW: usize = 34;
-/// Height of a row in which only time passes.
-const GAP: usize = 24;
-/// Width of a box with a name.
-const BOX: usize = 120;
-/// About the width of a letter in a label.
-const LETTER: usize = 6;
-/// No letter in a text is wider, on average.
-const WIDE_LETTER: usize = 7;
-/// From a lifeline to the text of a mark on it.
-const BESIDE: usize = 10;
-/// Beside texts.
-const EDGE: usize = 24;
-/// Lifelines go on below the last row.
-const TAIL: usize = 2;
+/// Width of the timestamp column, left of the name boxes.
+const TIMESTAMP_WIDTH: usize = 76;
+/// Distance between lifelines, unless a label needs more.
+const MIN_COLUMN_WIDTH: usize = 168;
+/// Maximum distance between lifelines, chosen so that five fit on a typical screen.
+const MAX_COLUMN_WIDTH: usize = 210;
+/// Space to the right of the last lifeline.
+const RIGHT_MARGIN: usize = NAME_BOX_WIDTH / 2 + PADDING;
+/// Space above the first row.
+const TOP_MARGIN: usize = 58;
+const ROW_HEIGHT: usize = 34;
+/// Height of a [`Row::Gap`].
+const GAP_HEIGHT: usize = 24;
+const NAME_BOX_WIDTH: usize = 120;
+/// Approximate width of a character in an arrow's label.
+const LABEL_CHAR_WIDTH: usize = 6;
+/// Upper bound on the mean character width of any text.
+const MAX_CHAR_WIDTH: usize = 7;
+/// Distance from a lifeline to the text of a marker on it.
+const TEXT_OFFSET: usize = 10;
+/// Space between text and the edge of the image.
+const PADDING: usize = 24;
+/// Length by which lifelines extend below the last row.
+const LIFELINE_TAIL: usize = 2;
 
-/// Where everything stands.
+/// The coordinates of a chart's elements, in pixels.
 struct Layout {
-    /// The first lifeline.
+    /// The x coordinate of the first lifeline.
     left: usize,
-    /// From one lifeline to the next.
-    column: usize,
-    /// The middle of each row.
-    middles: Vec<usize>,
-    /// Where the lifelines end: above what there is to say in the end.
-    lives: usize,
-    /// Where the rows end.
+    /// The distance between adjacent lifelines.
+    column_width: usize,
+    /// The y coordinate of each row's centre.
+    row_centres: Vec<usize>,
+    /// The y coordinate at which the lifelines end, above any closing remarks.
+    lifeline_bottom: usize,
+    /// The y coordinate of the bottom of the last row.
     bottom: usize,
     width: usize,
 }
 
 impl Layout {
-    fn new(drawing: &Drawing<'_>) -> Self {
-        let Drawing { names, rows, .. } = drawing;
-        let timeless = |row: &Row| matches!(row, Row::Arrow(Arrow { at: None, .. }));
-        let instants = if rows.iter().all(timeless) { 0 } else { INSTANTS };
-        let mut bottom = TOP;
-        let middles = rows.iter().map(|row| {
-            let height = if matches!(row, Row::Gap(_)) { GAP } else { ROW };
+    fn new(chart: &SequenceChart<'_>) -> Self {
+        let SequenceChart { names, rows, .. } = chart;
+        let is_untimed = |row: &Row| matches!(row, Row::Arrow(Arrow { at: None, .. }));
+        let timestamp_width = if rows.iter().all(is_untimed) { 0 } else { TIMESTAMP_WIDTH };
+        let mut bottom = TOP_MARGIN;
+        let row_centres = rows.iter().map(|row| {
+            let height = if matches!(row, Row::Gap(_)) { GAP_HEIGHT } else { ROW_HEIGHT };
             bottom += height;
             bottom - height / 2
         });
-        let middles = middles.collect();
-        let left = EDGE + instants + BOX / 2;
-        let closing = rows.iter().rev().take_while(|row| matches!(row, Row::Closing(_))).count();
-        let lives = bottom - closing * ROW + TAIL;
-        let labels = rows.iter().map(|row| match row {
-            Row::Arrow(arrow) => arrow.label(),
+        let row_centres = row_centres.collect();
+        let left = PADDING + timestamp_width + NAME_BOX_WIDTH / 2;
+        let closing_rows =
+            rows.iter().rev().take_while(|row| matches!(row, Row::Closing(_))).count();
+        let lifeline_bottom = bottom - closing_rows * ROW_HEIGHT + LIFELINE_TAIL;
+        let label_widths = rows.iter().map(|row| match row {
+            Row::Arrow(arrow) => arrow.label_width(),
             _ => 0,
         });
-        let column = labels.fold(COLUMN, usize::max).min(WIDE_COLUMN);
-        let layout = Self { left, column, middles, lives, bottom, width: 0 };
-        let base = layout.lifeline(names.len().max(2) - 1) + RIGHT;
-        let width = rows.iter().map(|row| layout.room(row)).fold(base, usize::max);
+        let column_width = label_widths.fold(MIN_COLUMN_WIDTH, usize::max).min(MAX_COLUMN_WIDTH);
+        let layout = Self { left, column_width, row_centres, lifeline_bottom, bottom, width: 0 };
+        let base = layout.lifeline_x(names.len().max(2) - 1) + RIGHT_MARGIN;
+        let width = rows.iter().map(|row| layout.required_width(row)).fold(base, usize::max);
         Self { width, ..layout }
     }
 
-    fn lifeline(&self, number: usize) -> usize {
-        self.left + number * self.column
+    fn lifeline_x(&self, index: usize) -> usize {
+        self.left + index * self.column_width
     }
 
-    /// Where something stands that is so many rows from the first, between two of them too.
-    fn height_of(&self, rows: f64) -> f64 {
-        let Some(last) = self.middles.len().checked_sub(1) else { return TOP as f64 };
+    /// Returns the y coordinate of the fractional row index `rows`, interpolating between row
+    /// centres.
+    fn row_y(&self, rows: f64) -> f64 {
+        let Some(last) = self.row_centres.len().checked_sub(1) else { return TOP_MARGIN as f64 };
         let above = (rows.max(0.0) as usize).min(last);
-        let y = self.middles[above] as f64;
-        let next = self.middles.get(above + 1).filter(|_| rows >= 0.0);
-        y + (rows - above as f64) * next.map_or(ROW as f64, |next| *next as f64 - y)
+        let y = self.row_centres[above] as f64;
+        let next = self.row_centres.get(above + 1).filter(|_| rows >= 0.0);
+        y + (rows - above as f64) * next.map_or(ROW_HEIGHT as f64, |next| *next as f64 - y)
     }
 
-    /// The width that a row's text needs.
-    fn room(&self, row: &Row) -> usize {
-        let wide = |words: &str| words.chars().count() * WIDE_LETTER + EDGE;
+    /// Returns the image width that the text of `row` needs.
+    fn required_width(&self, row: &Row) -> usize {
+        let text_width = |text: &str| text.chars().count() * MAX_CHAR_WIDTH + PADDING;
         match row {
-            Row::Arrow(arrow) => wide(&arrow.words),
+            Row::Arrow(arrow) => text_width(&arrow.words),
             Row::End(_) | Row::Gap(_) => 0,
-            Row::Mark { on, words, .. } => self.lifeline(on.unwrap_or(0)) + BESIDE + wide(words),
-            Row::Closing(words) => EDGE + wide(words),
+            Row::Mark { on, words: text, .. } => {
+                self.lifeline_x(on.unwrap_or(0)) + TEXT_OFFSET + text_width(text)
+            }
+            Row::Closing(text) => PADDING + text_width(text),
         }
     }
 }
 
-/// A chart as a picture.
-pub fn draw(drawing: &Drawing<'_>) -> String {
-    let layout = Layout::new(drawing);
+/// Renders a chart as an SVG document.
+pub fn draw(chart: &SequenceChart<'_>) -> String {
+    let layout = Layout::new(chart);
     let mut svg = String::new();
-    axis::draw(&mut svg, drawing, &layout);
-    rows::draw(&mut svg, drawing.rows, &layout);
-    let text = format!("{}: sequence chart", drawing.title);
-    let size = [layout.width, layout.bottom + TAIL].map(|length| length as i32);
-    alone(&text, drawing.title, &legend(&svg), size, true, &PreEscaped(svg))
+    axis::draw(&mut svg, chart, &layout);
+    rows::draw(&mut svg, chart.rows, &layout);
+    let text = format!("{}: sequence chart", chart.title);
+    let size = [layout.width, layout.bottom + LIFELINE_TAIL].map(|length| length as i32);
+    standalone_svg(&text, chart.title, &legend(&svg), size, true, &PreEscaped(svg))
 }
 
-/// What the signs mean that are in these charts.
-pub(crate) fn legend(charts: &str) -> Vec<picture::Sign> {
-    use picture::Sign;
-    let way = |class: &str| html! { path.(class) d="M0 4.5h14" {} };
+/// Returns legend entries for the symbols that occur in the SVG markup `charts`.
+pub(crate) fn legend(charts: &str) -> Vec<svg::LegendEntry> {
+    use svg::LegendEntry;
+    let line_sample = |class: &str| html! { path.(class) d="M0 4.5h14" {} };
     let timer = html! { circle.timer r="4" {} };
-    let signs = [
-        ("lan", Sign::new(way("lan"), "over the LAN")),
-        ("pstn", Sign::new(way("pstn"), "over the PSTN")),
-        ("call", Sign::face("work", "in a call")),
-        ("out", Sign::broken("down or partly failed")),
-        ("timer", Sign::centred(&timer, "timeout")),
+    let entries = [
+        ("lan", LegendEntry::new(line_sample("lan"), "over the LAN")),
+        ("pstn", LegendEntry::new(line_sample("pstn"), "over the PSTN")),
+        ("call", LegendEntry::swatch("work", "in a call")),
+        ("out", LegendEntry::hatched("down or partly failed")),
+        ("timer", LegendEntry::centred(&timer, "timeout")),
     ];
-    let is_there = |class: &str| charts.contains(&format!("class=\"{class}\""));
-    signs.into_iter().filter(|(class, _)| is_there(class)).map(|(_, sign)| sign).collect()
+    let is_used = |class: &str| charts.contains(&format!("class=\"{class}\""));
+    entries.into_iter().filter(|(class, _)| is_used(class)).map(|(_, entry)| entry).collect()
 }
 
 #[cfg(test)]
@@ -236,55 +243,59 @@ mod tests {
     use super::*;
     use crate::units::Time;
 
-    fn arrow(from: usize, to: usize, pstn: bool, end: End) -> Row {
-        let at = Some(At::Instant(Time::from_nanos(43_210_000_000)));
+    fn arrow(from: usize, to: usize, pstn: bool, end: ArrowEnd) -> Row {
+        let at = Some(Timestamp::Instant(Time::from_nanos(43_210_000_000)));
         let words = "memory none".to_owned();
         Row::Arrow(Arrow { at, from, to, letter: 'b', words, pstn, end })
     }
 
-    fn mark(step: u32, on: Option<usize>, sign: Sign, words: &str) -> Row {
-        Row::Mark { at: At::Step(step), on, sign, words: words.to_owned() }
+    fn mark(step: u32, on: Option<usize>, sign: MarkKind, words: &str) -> Row {
+        Row::Mark { at: Timestamp::Step(step), on, sign, words: words.to_owned() }
     }
 
-    fn drawn(title: &str, rows: &[Row], bars: &[Bar]) -> String {
+    fn render(title: &str, rows: &[Row], bars: &[StateBar]) -> String {
         let names: Vec<_> = ["server14", "server15"].map(str::to_owned).into();
-        draw(&Drawing { title, names: &names, rows, bars })
+        draw(&SequenceChart { title, names: &names, rows, bars })
     }
 
-    /// The values of an attribute of all elements of a class.
-    fn values(svg: &str, class: &str, attribute: &str) -> Vec<String> {
-        let elements = svg.split('<').filter(|it| it.contains(&format!("class=\"{class}\"")));
-        let value = |it: &str| {
-            it.split(&format!(" {attribute}=\"")).nth(1)?.split('"').next().map(str::to_owned)
+    /// Returns the values of `attribute` for all elements of `class`.
+    fn attribute_values(svg: &str, class: &str, attribute: &str) -> Vec<String> {
+        let elements =
+            svg.split('<').filter(|element| element.contains(&format!("class=\"{class}\"")));
+        let value = |element: &str| {
+            element.split(&format!(" {attribute}=\"")).nth(1)?.split('"').next().map(str::to_owned)
         };
         elements.filter_map(value).collect()
     }
 
     #[test]
-    fn every_message_is_drawn_with_its_way_letter_and_words() {
-        let svg =
-            drawn("Two", &[arrow(0, 1, false, End::Level), arrow(1, 0, true, End::Level)], &[]);
+    fn messages_show_medium_letter_and_label() {
+        let svg = render(
+            "Two",
+            &[arrow(0, 1, false, ArrowEnd::Level), arrow(1, 0, true, ArrowEnd::Level)],
+            &[],
+        );
         assert_eq!(svg.matches("class=\"said\"").count(), 2);
         assert_eq!(svg.matches("class=\"lanhead\"").count(), 1);
         assert_eq!(svg.matches("class=\"pstnhead\"").count(), 1);
         assert!(svg.contains(">b</tspan>  memory none<"));
         assert!(svg.contains("00:00:43.210"));
         assert_eq!(svg.matches(" by the ").count(), 0);
-        assert_eq!(svg.matches(">over the ").count(), 2, "the legend says what there is: {svg}");
+        assert_eq!(svg.matches(">over the ").count(), 2, "the legend lists both media: {svg}");
     }
 
     #[test]
-    fn what_arrives_later_or_never_is_drawn_so() {
+    fn delayed_lost_and_pending_messages_are_distinguished() {
         let rows = [
-            arrow(0, 1, false, End::Arrives(2)),
-            arrow(1, 0, false, End::Lost(3)),
-            Row::End(At::Step(2)),
-            Row::End(At::Step(3)),
-            arrow(0, 1, true, End::Open),
-            mark(4, Some(1), Sign::News, "s1 stops."),
+            arrow(0, 1, false, ArrowEnd::Arrives(2)),
+            arrow(1, 0, false, ArrowEnd::Lost(3)),
+            Row::End(Timestamp::Step(2)),
+            Row::End(Timestamp::Step(3)),
+            arrow(0, 1, true, ArrowEnd::Open),
+            mark(4, Some(1), MarkKind::News, "s1 stops."),
             Row::Closing("A law is broken.".to_owned()),
         ];
-        let svg = drawn("Two", &rows, &[]);
+        let svg = render("Two", &rows, &[]);
         assert_eq!(svg.matches("class=\"lanhead\"").count(), 1);
         assert_eq!(svg.matches("class=\"pstnhead\"").count(), 0);
         assert_eq!(svg.matches("class=\"cross\"").count(), 1);
@@ -294,72 +305,80 @@ mod tests {
     }
 
     #[test]
-    fn timers_are_open_marks_and_what_happens_to_nobody_has_none() {
+    fn timers_are_hollow_markers_and_global_events_have_none() {
         let rows = [
-            mark(1, Some(1), Sign::Timer, "The timer runs out."),
-            mark(2, None, Sign::News, "lan11 fails."),
+            mark(1, Some(1), MarkKind::Timer, "The timer runs out."),
+            mark(2, None, MarkKind::News, "lan11 fails."),
         ];
-        let svg = drawn("Two", &rows, &[]);
-        assert_eq!(values(&svg, "timer", "cx"), ["328"]);
+        let svg = render("Two", &rows, &[]);
+        assert_eq!(attribute_values(&svg, "timer", "cx"), ["328"]);
         assert_eq!(svg.matches("class=\"mark\"").count(), 0);
         assert!(svg.contains(">lan11 fails.<") && svg.contains(">timeout<"), "{svg}");
     }
 
     #[test]
-    fn where_time_passes_lifelines_are_dashed_and_it_is_said_how_much() {
-        let row = || arrow(0, 1, false, End::Level);
-        let without = drawn("Two", &[row(), row()], &[]);
-        assert_eq!(without.matches("class=\"gap\"").count(), 0);
-        let svg = drawn("Two", &[row(), Row::Gap("1 min 32 s".to_owned()), row()], &[]);
+    fn time_gaps_are_dashed_and_labelled() {
+        let row = || arrow(0, 1, false, ArrowEnd::Level);
+        let without_gap = render("Two", &[row(), row()], &[]);
+        assert_eq!(without_gap.matches("class=\"gap\"").count(), 0);
+        let svg = render("Two", &[row(), Row::Gap("1 min 32 s".to_owned()), row()], &[]);
         assert!(svg.contains(">1 min 32 s</text>"), "{svg}");
-        assert_eq!(values(&svg, "gap", "d"), ["M160,92 V116", "M328,92 V116"]);
-        assert_eq!(values(&svg, "life", "d")[0], "M160,30 V92 M160,116 V152");
-        let heads = [without, svg].map(|svg| values(&svg, "lan", "y1")[1].parse::<usize>());
-        assert_eq!(heads, [Ok(109), Ok(133)], "the gap takes a short row");
+        assert_eq!(attribute_values(&svg, "gap", "d"), ["M160,92 V116", "M328,92 V116"]);
+        assert_eq!(attribute_values(&svg, "life", "d")[0], "M160,30 V92 M160,116 V152");
+        let arrow_ys =
+            [without_gap, svg].map(|svg| attribute_values(&svg, "lan", "y1")[1].parse::<usize>());
+        assert_eq!(arrow_ys, [Ok(109), Ok(133)], "the gap takes a short row");
     }
 
     #[test]
-    fn states_are_bars_from_where_they_begin_to_where_they_end() {
-        let row = || arrow(0, 1, false, End::Level);
+    fn state_bars_span_their_rows() {
+        let row = || arrow(0, 1, false, ArrowEnd::Level);
         let bars = [
-            Bar { on: 0, state: State::Call, from: 0.0, to: 1.0 },
-            Bar { on: 1, state: State::Broken, from: -0.5, to: 0.5 },
-            Bar { on: 1, state: State::Call, from: 1.0, to: 1.0 },
+            StateBar { on: 0, state: BarState::Call, from: 0.0, to: 1.0 },
+            StateBar { on: 1, state: BarState::Broken, from: -0.5, to: 0.5 },
+            StateBar { on: 1, state: BarState::Call, from: 1.0, to: 1.0 },
         ];
-        let svg = drawn("Two", &[row(), row()], &bars);
-        let calls = ["x", "y", "height"].map(|it| values(&svg, "call", it)[..2].join(" "));
-        assert_eq!(calls, ["156 324", "75.0 106.0", "34.0 6.0"], "short ones are seen, too");
+        let svg = render("Two", &[row(), row()], &bars);
+        let calls =
+            ["x", "y", "height"].map(|it| attribute_values(&svg, "call", it)[..2].join(" "));
+        assert_eq!(
+            calls,
+            ["156 324", "75.0 106.0", "34.0 6.0"],
+            "short bars get the minimum height"
+        );
         let broken = "<rect class=\"out\" x=\"314\" y=\"58.0\" width=\"8\" height=\"34.0\"/>";
         assert!(svg.contains(broken), "{svg}");
         assert!(svg.contains(">in a call<") && svg.contains(">down or partly failed<"));
-        let none = drawn("Two", &[row()], &[]);
-        assert!(!none.contains(">in a call<") && !none.contains(">out of order"));
+        let without_bars = render("Two", &[row()], &[]);
+        assert!(!without_bars.contains(">in a call<") && !without_bars.contains(">out of order"));
     }
 
     #[test]
-    fn a_chart_without_times_leaves_no_room_for_them() {
-        let Row::Arrow(timed) = arrow(0, 1, false, End::Level) else { return };
-        let svg = drawn("Two", &[Row::Arrow(Arrow { at: None, ..timed })], &[]);
+    fn untimed_chart_has_no_timestamp_column() {
+        let Row::Arrow(timed) = arrow(0, 1, false, ArrowEnd::Level) else { return };
+        let svg = render("Two", &[Row::Arrow(Arrow { at: None, ..timed })], &[]);
         assert_eq!(svg.matches("class=\"at\"").count(), 0);
-        assert_eq!(values(&svg, "lan", "x1")[0], "84");
+        assert_eq!(attribute_values(&svg, "lan", "x1")[0], "84");
     }
 
     #[test]
-    fn a_picture_is_wide_enough_for_its_texts() {
-        let words = "word ".repeat(40);
-        let length = words.len() * WIDE_LETTER;
+    fn image_is_wide_enough_for_its_text() {
+        let text = "word ".repeat(40);
+        let length = text.len() * MAX_CHAR_WIDTH;
         let width = |row: Row| {
-            let svg = drawn("Two", &[row], &[]);
+            let svg = render("Two", &[row], &[]);
             let width = svg.split("width=\"").nth(1).and_then(|rest| rest.split('"').next());
-            width.and_then(|width| width.parse::<usize>().ok()).expect("a width")
+            width
+                .and_then(|width| width.parse::<usize>().ok())
+                .expect("the SVG has a numeric width")
         };
-        assert!(width(Row::Closing(words.clone())) > EDGE + length);
-        assert!(width(mark(1, Some(1), Sign::News, &words)) > 328 + BESIDE + length);
+        assert!(width(Row::Closing(text.clone())) > PADDING + length);
+        assert!(width(mark(1, Some(1), MarkKind::News, &text)) > 328 + TEXT_OFFSET + length);
     }
 
     #[test]
-    fn markup_in_a_title_is_text() {
-        let svg = drawn("a < b & \"c\"", &[], &[]);
+    fn markup_in_the_title_is_escaped() {
+        let svg = render("a < b & \"c\"", &[], &[]);
         assert!(svg.contains("a &lt; b &amp; &quot;c&quot;"));
     }
 }

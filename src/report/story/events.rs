@@ -1,10 +1,10 @@
-//! What is said in a story of what happens in a run: names in place of identities, and values that
-//! stand for words. Never knows the words.
+//! Converts trace events to [`Sentence`] values, resolving IDs to names. The wording is left to
+//! `message` and `news`.
 
-use super::scene::{Scene, tie};
+use super::context::{StoryContext, handover_key};
 use super::{
-    CallTrouble, End, JobNews, NetworkNews, Reach, Sentence, Thing, Turned, Void, What,
-    message as words,
+    BlockedCallOutcome, CallFailure, CancelReason, JobEnd, JobEvent, MessageKind, NetworkComponent,
+    NetworkEvent, Reachability, Sentence, message as words,
 };
 use crate::ids::ServerId;
 use crate::protocol::{CallEnd, HandoverSide, Medium, Message, Node, Part, Parts, Request, Timer};
@@ -12,79 +12,82 @@ use crate::record::events::{Departure, Outcome, Settlement, TraceEvent};
 use crate::scenario::{self, Scenario};
 use crate::units::Time;
 
-/// What is said about a happening, if anything.
-pub(crate) fn sentence<'s>(
-    scene: &Scene<'s>,
+/// Returns the sentence for `event`, or `None` if the story omits it.
+pub(crate) fn sentence_for_event<'s>(
+    context: &StoryContext<'s>,
     now: Time,
-    happening: &TraceEvent,
+    event: &TraceEvent,
 ) -> Option<Sentence<'s>> {
-    let scenario = scene.scenario;
+    let scenario = context.scenario;
     let server = |id: ServerId| scenario.name_of(Node::Server(id));
-    let network = |news| Some(Sentence::Network(news));
-    let (job, news) = match *happening {
-        TraceEvent::Departure(ref departure) => return message(scene, departure),
+    let network = |story_event| Some(Sentence::Network(story_event));
+    let (job, story_event) = match *event {
+        TraceEvent::Departure(ref departure) => return sentence_for_message(context, departure),
         TraceEvent::FaultBegins { part, line } => {
-            return network(NetworkNews::Fails(thing(scenario, part, line)));
+            return network(NetworkEvent::Fails(to_component(scenario, part, line)));
         }
         TraceEvent::Repaired { part, line } => {
-            return network(NetworkNews::Works(thing(scenario, part, line)));
+            return network(NetworkEvent::Works(to_component(scenario, part, line)));
         }
-        TraceEvent::GoesSlow(id) => return network(NetworkNews::GoesSlow(server(id))),
-        TraceEvent::SlowNoMore(id) => return network(NetworkNews::SlowNoMore(server(id))),
-        TraceEvent::DrainBegins(id) => return network(NetworkNews::DrainBegins(server(id))),
-        TraceEvent::DrainEnds(id) => return network(NetworkNews::DrainEnds(server(id))),
-        TraceEvent::Drained(id) => return network(NetworkNews::Drained(server(id))),
-        TraceEvent::Reach { server: id, peer, way, .. } => {
-            return network(NetworkNews::Reach(server(id), server(peer), reach(way)));
+        TraceEvent::GoesSlow(id) => return network(NetworkEvent::GoesSlow(server(id))),
+        TraceEvent::SlowNoMore(id) => return network(NetworkEvent::SlowNoMore(server(id))),
+        TraceEvent::DrainBegins(id) => return network(NetworkEvent::DrainBegins(server(id))),
+        TraceEvent::DrainEnds(id) => return network(NetworkEvent::DrainEnds(server(id))),
+        TraceEvent::Drained(id) => return network(NetworkEvent::Drained(server(id))),
+        TraceEvent::Reach { server: id, peer, way: medium, .. } => {
+            return network(NetworkEvent::Reach(server(id), server(peer), to_reachability(medium)));
         }
         TraceEvent::Heartbeat { from, to, way: Medium::Pstn } => {
-            return network(NetworkNews::Calls(server(from), server(to)));
+            return network(NetworkEvent::Calls(server(from), server(to)));
         }
-        TraceEvent::WarmUpOver => return network(NetworkNews::WarmUpOver),
-        TraceEvent::NotAnswered { job, .. } if scene.was_turned_away(job) => return None,
-        TraceEvent::NotAnswered { server: id, job } => (job, JobNews::NotAnswered(server(id))),
+        TraceEvent::WarmUpOver => return network(NetworkEvent::WarmUpOver),
+        TraceEvent::NotAnswered { job, .. } if context.was_blocked_by_trunk(job) => return None,
+        TraceEvent::NotAnswered { server: id, job } => (job, JobEvent::NotAnswered(server(id))),
         TraceEvent::TurnedAway { trunk, server: id, job, is_down, waits } => {
             let trunk = &*scenario.trunks[trunk.index()].name;
-            let what = match (waits, scene.comes_in(job)) {
-                (true, _) => Turned::Waits,
-                (false, true) => Turned::HearsBusy,
-                (false, false) => Turned::Rejected,
+            let outcome = match (waits, context.is_incoming(job)) {
+                (true, _) => BlockedCallOutcome::Waits,
+                (false, true) => BlockedCallOutcome::HearsBusy,
+                (false, false) => BlockedCallOutcome::Rejected,
             };
-            (job, JobNews::TurnedAway(server(id), trunk, is_down, what))
+            (job, JobEvent::TurnedAway(server(id), trunk, is_down, outcome))
         }
-        TraceEvent::Accepted { server: id, job } => (job, JobNews::Accepted(server(id))),
-        TraceEvent::Unhelped { asker, job } => (job, JobNews::Unhelped(server(asker))),
-        TraceEvent::Reserved { server: id, asker, job, parts } => {
-            (job, JobNews::SetAside(server(id), set_aside(parts), server(asker)))
+        TraceEvent::Accepted { server: id, job } => (job, JobEvent::Accepted(server(id))),
+        TraceEvent::Unhelped { asker: requester, job } => {
+            (job, JobEvent::Unhelped(server(requester)))
         }
-        TraceEvent::Released { server: id, asker, job } => {
-            (job, JobNews::FreeAgain(server(id), server(asker)))
+        TraceEvent::Reserved { server: id, asker: requester, job, parts } => {
+            (job, JobEvent::SetAside(server(id), reservable_parts(parts), server(requester)))
         }
-        TraceEvent::Moved { job, from, to } => (job, JobNews::Moved(server(from), server(to))),
+        TraceEvent::Released { server: id, asker: requester, job } => {
+            (job, JobEvent::FreeAgain(server(id), server(requester)))
+        }
+        TraceEvent::Moved { job, from, to } => (job, JobEvent::Moved(server(from), server(to))),
         TraceEvent::TransferBroken { from, to, job } => {
-            (job, JobNews::TransferBroken(server(from), server(to)))
+            (job, JobEvent::TransferBroken(server(from), server(to)))
         }
         TraceEvent::Disturbed { from, to, message, effect } => {
             let (from, to) = (scenario.name_of(from), scenario.name_of(to));
-            (message.job()?, JobNews::Disturbed(from, to, message.letter(), effect))
+            (message.job()?, JobEvent::Disturbed(from, to, message.letter(), effect))
         }
         TraceEvent::Confirmed { server: id, job, page } => {
-            (job, JobNews::PageConfirmed(server(id), page))
+            (job, JobEvent::PageConfirmed(server(id), page))
         }
         TraceEvent::Held { server: id, job } => {
-            (job, JobNews::Held(server(id), scene.has_error_correction(id, job)))
+            (job, JobEvent::Held(server(id), context.has_error_correction(id, job)))
         }
-        TraceEvent::HeldNoMore { server: id, job } => (job, JobNews::HeldNoMore(server(id))),
-        TraceEvent::CallBroken { job, .. } if scene.was_turned_away(job) => return None,
+        TraceEvent::HeldNoMore { server: id, job } => (job, JobEvent::HeldNoMore(server(id))),
+        TraceEvent::CallBroken { job, .. } if context.was_blocked_by_trunk(job) => return None,
         TraceEvent::CallBroken { server: id, job, end } => {
-            (job, JobNews::CallFailed(server(id), call_trouble(end)?))
+            (job, JobEvent::CallFailed(server(id), to_call_failure(end)?))
         }
-        TraceEvent::Expired { server: id, job } => (job, JobNews::Expired(server(id))),
-        TraceEvent::InDoubt { server: id, job } => (job, JobNews::InDoubt(server(id))),
-        TraceEvent::Adopted { server: id, job } => (job, JobNews::TakenOver(server(id))),
-        TraceEvent::Doubled(job) => (job, JobNews::Doubled),
-        TraceEvent::Settled(ref settlement) => (settlement.job, settled(now, settlement)),
-        // A message tells of these, or of their jobs' end, and heartbeats would drown the rest.
+        TraceEvent::Expired { server: id, job } => (job, JobEvent::Expired(server(id))),
+        TraceEvent::InDoubt { server: id, job } => (job, JobEvent::InDoubt(server(id))),
+        TraceEvent::Adopted { server: id, job } => (job, JobEvent::TakenOver(server(id))),
+        TraceEvent::Doubled(job) => (job, JobEvent::Doubled),
+        TraceEvent::Settled(ref settlement) => (settlement.job, settlement_event(now, settlement)),
+        // Messages or the job's settlement already cover these events, and LAN heartbeats would
+        // flood the story.
         TraceEvent::Offered { .. }
         | TraceEvent::Dialled(_)
         | TraceEvent::FirstDialled { .. }
@@ -106,11 +109,11 @@ pub(crate) fn sentence<'s>(
         | TraceEvent::GivenUp(_)
         | TraceEvent::Heartbeat { way: Medium::Lan, .. } => return None,
     };
-    Some(Sentence::Job(job.0, news))
+    Some(Sentence::Job(job.0, story_event))
 }
 
-/// What a server waits for until this timer runs out.
-pub(crate) const fn timer(timer: Timer) -> &'static str {
+/// Describes what a server is waiting for while `timer` runs.
+pub(crate) const fn timer_description(timer: Timer) -> &'static str {
     match timer {
         Timer::Answers(_) => "the answers",
         Timer::LineUse(_) => "the answer about a line",
@@ -124,147 +127,170 @@ pub(crate) const fn timer(timer: Timer) -> &'static str {
     }
 }
 
-fn settled(now: Time, settlement: &Settlement) -> JobNews<'static> {
+fn settlement_event(now: Time, settlement: &Settlement) -> JobEvent<'static> {
     let end = match settlement.outcome {
-        Some(Outcome::Delivered) => End::Delivered,
-        Some(Outcome::Refused) => End::Refused,
-        Some(Outcome::Abandoned) => End::Abandoned,
-        Some(Outcome::Lost) => End::Lost,
-        None => End::InFlight,
+        Some(Outcome::Delivered) => JobEnd::Delivered,
+        Some(Outcome::Refused) => JobEnd::Refused,
+        Some(Outcome::Abandoned) => JobEnd::Abandoned,
+        Some(Outcome::Lost) => JobEnd::Lost,
+        None => JobEnd::InFlight,
     };
-    JobNews::Settled(end, now.since(settlement.arrived).as_secs_f64())
+    JobEvent::Settled(end, now.since(settlement.arrived).as_secs_f64())
 }
 
-fn thing(scenario: &Scenario, part: scenario::Part, line: Option<u32>) -> Thing<'_> {
+fn to_component(
+    scenario: &Scenario,
+    part: scenario::Part,
+    line: Option<u32>,
+) -> NetworkComponent<'_> {
     let server = |id: ServerId| scenario.name_of(Node::Server(id));
     let line = line.map_or(0, |line| line + 1);
     match part {
-        scenario::Part::Server(id) if line > 0 => Thing::Line(server(id), 0),
-        scenario::Part::Server(id) => Thing::Server(server(id)),
-        scenario::Part::Line(id) => Thing::Line(server(id), line),
-        scenario::Part::Hook(id) => Thing::Hook(server(id), line),
-        scenario::Part::Unit(id) => Thing::Unit(server(id)),
-        scenario::Part::Storage(id) => Thing::Storage(server(id)),
-        scenario::Part::Imaging(id) => Thing::Imaging(server(id)),
-        scenario::Part::Lan(id) => Thing::Link(&scenario.lans[id.index()].name),
-        scenario::Part::Bridge(id) => Thing::Link(&scenario.bridges[id.index()].name),
-        scenario::Part::Trunk(id) => Thing::Trunk(&scenario.trunks[id.index()].name),
-        scenario::Part::Facsimile(id) => Thing::Facsimile(&scenario.facsimiles[id.index()].name),
+        scenario::Part::Server(id) if line > 0 => NetworkComponent::Line(server(id), 0),
+        scenario::Part::Server(id) => NetworkComponent::Server(server(id)),
+        scenario::Part::Line(id) => NetworkComponent::Line(server(id), line),
+        scenario::Part::Hook(id) => NetworkComponent::Hook(server(id), line),
+        scenario::Part::Unit(id) => NetworkComponent::Unit(server(id)),
+        scenario::Part::Storage(id) => NetworkComponent::Storage(server(id)),
+        scenario::Part::Imaging(id) => NetworkComponent::Imaging(server(id)),
+        scenario::Part::Lan(id) => NetworkComponent::Link(&scenario.lans[id.index()].name),
+        scenario::Part::Bridge(id) => NetworkComponent::Link(&scenario.bridges[id.index()].name),
+        scenario::Part::Trunk(id) => NetworkComponent::Trunk(&scenario.trunks[id.index()].name),
+        scenario::Part::Facsimile(id) => {
+            NetworkComponent::Facsimile(&scenario.facsimiles[id.index()].name)
+        }
     }
 }
 
-/// Those parts of which something can be set aside.
-fn set_aside(parts: Parts) -> Vec<Part> {
+/// Returns those of `parts` that can be reserved.
+fn reservable_parts(parts: Parts) -> Vec<Part> {
     [Part::Storage, Part::Line].into_iter().filter(|&part| parts.has(part)).collect()
 }
 
-const fn reach(way: Option<Medium>) -> Reach {
-    match way {
-        Some(Medium::Lan) => Reach::Lan,
-        Some(Medium::Pstn) => Reach::PublicLine,
-        None => Reach::Dead,
+const fn to_reachability(medium: Option<Medium>) -> Reachability {
+    match medium {
+        Some(Medium::Lan) => Reachability::Lan,
+        Some(Medium::Pstn) => Reachability::PublicLine,
+        None => Reachability::Dead,
     }
 }
 
-const fn call_trouble(end: CallEnd) -> Option<CallTrouble> {
+const fn to_call_failure(end: CallEnd) -> Option<CallFailure> {
     match end {
         CallEnd::Complete => None,
-        CallEnd::Busy => Some(CallTrouble::Busy),
-        CallEnd::NoAnswer => Some(CallTrouble::NoAnswer),
-        CallEnd::Broken | CallEnd::Unconfirmed => Some(CallTrouble::Broken),
-        CallEnd::UnitFailed => Some(CallTrouble::UnitFailed),
-        CallEnd::NotDialled => Some(CallTrouble::NotDialled),
+        CallEnd::Busy => Some(CallFailure::Busy),
+        CallEnd::NoAnswer => Some(CallFailure::NoAnswer),
+        CallEnd::Broken | CallEnd::Unconfirmed => Some(CallFailure::Broken),
+        CallEnd::UnitFailed => Some(CallFailure::UnitFailed),
+        CallEnd::NotDialled => Some(CallFailure::NotDialled),
     }
 }
 
-/// A message as a sentence; heartbeats are left out, and what servers say of all jobs is news.
-fn message<'s>(scene: &Scene<'s>, departure: &Departure) -> Option<Sentence<'s>> {
-    let scenario = scene.scenario;
-    let Departure { from, to, way, message, header_only } = departure;
+/// Returns the sentence for a sent message. Heartbeats are omitted, and messages that concern no
+/// particular job become network events.
+fn sentence_for_message<'s>(
+    context: &StoryContext<'s>,
+    departure: &Departure,
+) -> Option<Sentence<'s>> {
+    let scenario = context.scenario;
+    let Departure { from, to, way: medium, message, header_only } = departure;
     let (sender, receiver) = (scenario.name_of(*from), scenario.name_of(*to));
     match *message {
         Message::WorkWanted { lines, .. } | Message::CanTake { lines, .. } => {
-            return Some(Sentence::Network(NetworkNews::CanTake(sender, receiver, lines)));
+            return Some(Sentence::Network(NetworkEvent::CanTake(sender, receiver, lines)));
         }
         Message::Search(terminal) => {
-            let whose = scenario.name_of(Node::Terminal(terminal));
-            return Some(Sentence::Network(NetworkNews::Searches(sender, receiver, whose)));
+            let terminal_name = scenario.name_of(Node::Terminal(terminal));
+            return Some(Sentence::Network(NetworkEvent::Searches(
+                sender,
+                receiver,
+                terminal_name,
+            )));
         }
         Message::QueueRuns => {
-            return Some(Sentence::Network(NetworkNews::AsksWhat(sender, receiver)));
+            return Some(Sentence::Network(NetworkEvent::AsksWhat(sender, receiver)));
         }
         _ => {}
     }
-    let what = what(scene, *from, *to, message)?;
-    let message = words::Message {
+    let kind = message_kind(context, *from, *to, message)?;
+    let message = words::StoryMessage {
         from: sender,
         job: message.job()?.0,
-        what,
+        what: kind,
         letter: message.letter(),
-        round: round(message),
+        round: displayed_round(message),
         header_only: *header_only,
-        public_line: *way == Medium::Pstn,
+        public_line: *medium == Medium::Pstn,
     };
     Some(Sentence::Message(message, vec![receiver]))
 }
 
-fn what<'s>(scene: &Scene<'s>, from: Node, to: Node, message: &Message) -> Option<What<'s>> {
-    let node = |node| scene.scenario.name_of(node);
+fn message_kind<'s>(
+    context: &StoryContext<'s>,
+    from: Node,
+    to: Node,
+    message: &Message,
+) -> Option<MessageKind<'s>> {
+    let name_of = |name_of| context.scenario.name_of(name_of);
     Some(match *message {
         Message::Image { request, header, .. } => match (from, to, request) {
-            (Node::Server(_), queue, _) if scene.is_queue(queue) => What::IntoQueue,
-            (queue, Node::Server(_), _) if scene.is_queue(queue) => What::FromQueue,
-            (Node::Server(_), Node::Server(_), _) => What::HandOver(header.purpose),
+            (Node::Server(_), queue, _) if context.is_queue(queue) => MessageKind::IntoQueue,
+            (queue, Node::Server(_), _) if context.is_queue(queue) => MessageKind::FromQueue,
+            (Node::Server(_), Node::Server(_), _) => MessageKind::HandOver(header.purpose),
             (_, Node::Terminal(terminal), _) => {
-                What::Image(scene.scenario.terminals[terminal.index()].resolution)
+                MessageKind::Image(context.scenario.terminals[terminal.index()].resolution)
             }
             (Node::Terminal(_), _, Request::Send(facsimile)) => {
-                What::Submission(node(Node::Facsimile(facsimile)))
+                MessageKind::Submission(name_of(Node::Facsimile(facsimile)))
             }
             (Node::Terminal(_), _, Request::Keep(terminal)) => {
-                What::Submission(node(Node::Terminal(terminal)))
+                MessageKind::Submission(name_of(Node::Terminal(terminal)))
             }
-            (_, _, Request::Send(facsimile)) => What::Submission(node(Node::Facsimile(facsimile))),
-            (_, _, Request::Keep(terminal)) => What::Reception(node(Node::Terminal(terminal))),
+            (_, _, Request::Send(facsimile)) => {
+                MessageKind::Submission(name_of(Node::Facsimile(facsimile)))
+            }
+            (_, _, Request::Keep(terminal)) => {
+                MessageKind::Reception(name_of(Node::Terminal(terminal)))
+            }
         },
         Message::CodedData { header, .. } => match to {
-            Node::Server(_) => What::HandOver(header.purpose),
-            _ => What::Sending,
+            Node::Server(_) => MessageKind::HandOver(header.purpose),
+            _ => MessageKind::Sending,
         },
-        Message::Notice { .. } if scene.is_leaving(from) => What::Leaving,
-        Message::Notice { trouble, .. } => What::Question(trouble),
-        Message::Answer { trouble, usable: true, free, .. } => {
-            What::Offer(trouble, free.memory, free.lines)
+        Message::Notice { .. } if context.is_draining(from) => MessageKind::Leaving,
+        Message::Notice { trouble: shortage, .. } => MessageKind::Question(shortage),
+        Message::Answer { trouble: shortage, usable: true, free, .. } => {
+            MessageKind::Offer(shortage, free.memory, free.lines)
         }
-        Message::Answer { usable: false, .. } => What::Refusal,
-        Message::LineUse { .. } => What::LineWanted,
-        Message::LineUseAnswer { usable: true, .. } => What::LineGranted,
-        Message::LineUseAnswer { usable: false, .. } => What::LineRefused,
-        Message::ReceptionComplete { job, round } => {
-            What::Stored(scene.stored(tie(from, to, HandoverSide::Taker, job, round)))
-        }
-        Message::ImageReceived(_) => What::HasCome,
-        Message::ImageRequest(_) => What::Request,
+        Message::Answer { usable: false, .. } => MessageKind::Refusal,
+        Message::LineUse { .. } => MessageKind::LineWanted,
+        Message::LineUseAnswer { usable: true, .. } => MessageKind::LineGranted,
+        Message::LineUseAnswer { usable: false, .. } => MessageKind::LineRefused,
+        Message::ReceptionComplete { job, round } => MessageKind::Stored(
+            context.handover_purpose(handover_key(from, to, HandoverSide::Taker, job, round)),
+        ),
+        Message::ImageReceived(_) => MessageKind::HasCome,
+        Message::ImageRequest(_) => MessageKind::Request,
         Message::ForwardedRequest { terminal, .. } => {
-            What::PassedOn(node(Node::Terminal(terminal)))
+            MessageKind::PassedOn(name_of(Node::Terminal(terminal)))
         }
-        Message::TransferComplete { .. } => What::Shown,
-        Message::Result { result, .. } => What::Report(result),
-        Message::Acknowledged { .. } => What::Acknowledgement,
-        Message::StatusRequest { .. } => What::StatusRequest,
-        Message::Wanted { job, round, side } => {
-            What::Wanted(scene.wanted(tie(from, to, side, job, round), side))
-        }
-        Message::Void { .. } if scene.is_queue(to) => What::Void(Void::GivenBack),
+        Message::TransferComplete { .. } => MessageKind::Shown,
+        Message::Result { result, .. } => MessageKind::Report(result),
+        Message::Acknowledged { .. } => MessageKind::Acknowledgement,
+        Message::StatusRequest { .. } => MessageKind::StatusRequest,
+        Message::Wanted { job, round, side } => MessageKind::Wanted(
+            context.continue_reason(handover_key(from, to, side, job, round), side),
+        ),
+        Message::Void { .. } if context.is_queue(to) => MessageKind::Void(CancelReason::GivenBack),
         Message::Void { job, round, side } => {
-            What::Void(scene.void(tie(from, to, side, job, round), side))
+            MessageKind::Void(context.cancel_reason(handover_key(from, to, side, job, round), side))
         }
-        Message::Assigned { purpose: of, .. } => What::Assignment(of),
-        Message::Claim { of, .. } => What::Claim(node(Node::Server(of))),
-        Message::Adopted { .. } => What::Adopted,
-        Message::Read(_) => What::Read,
-        Message::Own { .. } => What::Own,
-        // They are about no job.
+        Message::Assigned { purpose: subject, .. } => MessageKind::Assignment(subject),
+        Message::Claim { of: subject, .. } => MessageKind::Claim(name_of(Node::Server(subject))),
+        Message::Adopted { .. } => MessageKind::Adopted,
+        Message::Read(_) => MessageKind::Read,
+        Message::Own { .. } => MessageKind::Own,
+        // These messages concern no particular job.
         Message::Heartbeat { .. }
         | Message::State { .. }
         | Message::WorkWanted { .. }
@@ -274,8 +300,9 @@ fn what<'s>(scene: &Scene<'s>, from: Node, to: Node, message: &Message) -> Optio
     })
 }
 
-/// The round, where a reader may have to tell it from others of the same job.
-const fn round(message: &Message) -> Option<u32> {
+/// Returns the round number of a message, if a reader may need it to distinguish rounds of the same
+/// job.
+const fn displayed_round(message: &Message) -> Option<u32> {
     match *message {
         Message::Notice { round, .. }
         | Message::StatusRequest { round, .. }

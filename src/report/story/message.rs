@@ -1,148 +1,154 @@
-//! Messages in sentences: who says what to whom, with its letter. Knows no part of a server but by
-//! name.
+//! Phrases protocol messages as sentences that give the sender, the content, the receivers and the
+//! message letter.
 
 pub use crate::protocol::{CallResult as Outcome, HandoverPurpose, Part};
-use crate::report::words;
+use crate::report::format;
 use crate::units::{DotsPerInch, Octets};
 
-/// Why a hand-over is to go on.
+/// The reason why a handover should continue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wanted {
-    /// The receiver works on what it was given.
+pub enum ContinueReason {
+    /// The receiver of the message should keep working on the job.
     Work,
-    /// The receiver keeps a second copy.
+    /// The receiver of the message should keep its second copy.
     Copy,
-    /// The sender has not got yet what the receiver gives it.
+    /// The sender of the message is still waiting for the document.
+    #[doc(alias = "InTransit")]
     OnItsWay,
 }
 
-/// Why there is nothing to a hand-over, or no longer.
+/// The reason why a handover is cancelled or does not exist. "Sender" and "receiver" refer to the
+/// cancellation message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Void {
-    /// The sender needs the receiver's second copy no longer.
+pub enum CancelReason {
+    /// The sender no longer needs the receiver's second copy.
     CopyNotNeeded,
-    /// The sender wants back what it has handed over.
+    /// The sender takes back the job that it handed over.
     TakenBack,
-    /// The sender needs nothing of the receiver any more.
+    /// The sender no longer needs anything from the receiver.
     NotNeeded,
-    /// The sender does not take what the receiver hands over.
+    /// The sender refuses the job that the receiver is handing over.
     Refused,
-    /// The sender has not, or no longer, what the receiver has handed over.
+    /// The sender does not have the job that the receiver handed over.
     NotHere,
-    /// The sender can't send what the queue has given it.
+    /// The sender cannot send the job and returns it to the shared queue.
     GivenBack,
     /// The sender keeps no second copy for the receiver.
     NoCopy,
-    /// The sender does not work on what the receiver claims.
+    /// The sender is not working on the job that the receiver claims.
     NotAtWork,
 }
 
-/// What a message says.
+/// The meaning of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum What<'a> {
-    /// A terminal gives a server a document for this facsimile or terminal.
+pub enum MessageKind<'a> {
+    /// A terminal submits a document for the named facsimile or terminal.
     Submission(&'a str),
-    /// A server gives another one a document.
+    /// A server hands a document over to another server.
     HandOver(HandoverPurpose),
-    /// A server passes a document on to the queue's store.
+    /// A server forwards a document to the shared queue.
     IntoQueue,
-    /// The queue gives a server a document to send.
+    /// The shared queue gives a server a document to send.
     FromQueue,
-    /// A facsimile sends a document for this terminal.
+    /// A facsimile sends a document for the named terminal.
     Reception(&'a str),
-    /// A server sends a document to its facsimile.
+    /// A server sends a document to the destination facsimile.
     Sending,
-    /// A terminal gets its image, scaled to this resolution if to any.
+    /// A server sends a terminal its image, optionally scaled to the given resolution.
     Image(Option<DotsPerInch>),
-    /// A server needs this and asks for help.
+    /// A server lacks the given part and asks its peers for help.
     Question(Part),
-    /// A server that is to have nothing left to do looks for another one.
+    /// A draining server looks for a peer to take a job.
     Leaving,
-    /// What was asked for is to be had at the sender, which has so much memory and so many idle lines left, as far
-    /// as it says.
+    /// The sender offers the requested part, and reports its free storage and its number of idle
+    /// lines (0 if not reported).
     Offer(Part, Octets, u32),
-    /// It is not to be had there.
+    /// The sender cannot provide the requested part.
     Refusal,
-    /// A server wants to hand a document over by the other one's line.
+    /// A server asks for a peer's line, to hand a document over through the PSTN.
     LineWanted,
-    /// It can.
+    /// The peer grants the use of its line.
     LineGranted,
-    /// It can't.
+    /// The peer refuses the use of its line.
     LineRefused,
-    /// A document that was handed over for this is whole in its new place.
+    /// The sender has stored the whole document that was handed over for the given purpose.
     Stored(HandoverPurpose),
-    /// A document has come, as its terminal is told.
+    /// Arrival notification: a server notifies a terminal of a received document.
+    #[doc(alias = "ArrivalNotification")]
     HasCome,
-    /// A terminal asks for its image.
+    /// A terminal requests its image.
     Request,
-    /// A server passes on that this terminal asks for its image.
+    /// A server forwards the named terminal's request for its image.
     PassedOn(&'a str),
-    /// The terminal has its image.
+    /// The terminal has received its image.
     Shown,
-    /// How a sending ended.
+    /// The result of sending a fax.
     Report(Outcome),
-    /// What the receiver told has been taken.
+    /// The sender acknowledges a message from the receiver.
     Acknowledgement,
-    /// How does a hand-over stand?
+    /// A request for the status of a handover.
     StatusRequest,
-    /// It is to go on.
-    Wanted(Wanted),
-    /// It is void.
-    Void(Void),
-    /// The receiver's copy is for something else from now on.
+    /// The handover should continue.
+    Wanted(ContinueReason),
+    /// The handover is cancelled.
+    Void(CancelReason),
+    /// The receiver's copy is reassigned to the given purpose.
     Assignment(HandoverPurpose),
-    /// A job of this dead server's is the sender's now: who works on it?
+    /// The sender claims a job of the named dead server, and asks who is working on it.
     Claim(&'a str),
-    /// A job of the receiver's is the sender's for good.
+    /// The sender has permanently taken over one of the receiver's jobs.
     Adopted,
-    /// A document that circulates has been there.
+    /// A terminal notifies another that a circulating document has been read or sent.
     Read,
-    /// Something that only the protocol itself knows.
+    /// A custom message that only its protocol can interpret.
+    #[doc(alias = "Custom")]
     Own,
 }
 
-/// A message, but for its receivers.
+/// A message in a story, without its receivers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Message<'a> {
+pub struct StoryMessage<'a> {
     /// The sender's name.
     pub from: &'a str,
-    /// The number of the job that it is about.
+    /// The number of the job that the message concerns.
     pub job: u32,
-    /// What it says.
-    pub what: What<'a>,
-    /// Its letter.
+    /// The kind of message.
+    #[doc(alias = "kind")]
+    pub what: MessageKind<'a>,
+    /// The letter that identifies the message type.
     pub letter: char,
-    /// The round of asking or the hand-over, where it must be told from others.
+    /// The number of the query round or handover, if needed to distinguish it from others.
     pub round: Option<u32>,
-    /// Only the header of a document goes.
+    /// Whether only the document's header is sent.
     pub header_only: bool,
-    /// It goes by the public line, not by the LAN.
+    /// Whether the message is sent over the PSTN rather than the LAN.
+    #[doc(alias = "pstn")]
     pub public_line: bool,
 }
 
-impl Message<'_> {
-    /// Whether it is put to several servers, each for itself.
-    pub(super) const fn is_question(&self) -> bool {
-        matches!(self.what, What::Question(_) | What::Leaving | What::Claim(_))
+impl StoryMessage<'_> {
+    /// Returns whether the message is a query sent separately to each of several servers.
+    pub(super) const fn is_peer_query(&self) -> bool {
+        matches!(self.what, MessageKind::Question(_) | MessageKind::Leaving | MessageKind::Claim(_))
     }
 
-    /// The whole sentence, with the receivers as they are named in it.
+    /// Returns the full sentence. `to` is the formatted list of receivers.
     pub(super) fn sentence(&self, to: &str) -> String {
-        let by = if self.public_line { " by the public line" } else { "" };
-        let by = match self.what {
-            // These always do, and the sentence says so.
-            What::HandOver(_)
-            | What::IntoQueue
-            | What::FromQueue
-            | What::Reception(_)
-            | What::Sending => "",
-            _ => by,
+        let via = if self.public_line { " by the public line" } else { "" };
+        let via = match self.what {
+            // For these kinds the medium is implied, or the clause already names it.
+            MessageKind::HandOver(_)
+            | MessageKind::IntoQueue
+            | MessageKind::FromQueue
+            | MessageKind::Reception(_)
+            | MessageKind::Sending => "",
+            _ => via,
         };
         let round = self.round.map_or_else(String::new, |round| format!(", round {round}"));
-        format!("{} ({}{by}{round}).", self.clause(to), self.letter)
+        format!("{} ({}{via}{round}).", self.clause(to), self.letter)
     }
 
-    /// The same without its letter, way and round, and without a full stop.
+    /// Returns the sentence without the letter, medium, round and full stop.
     pub(super) fn clause(&self, to: &str) -> String {
         let header = if self.header_only { ": the header, since the image is there" } else { "" };
         format!("{} {}{header}", self.from, self.predicate(to))
@@ -151,76 +157,90 @@ impl Message<'_> {
     fn predicate(&self, to: &str) -> String {
         let job = self.job;
         match self.what {
-            What::Submission(receiver) => {
+            MessageKind::Submission(receiver) => {
                 format!("gives {to} job {job}, a document for {receiver}")
             }
-            What::HandOver(purpose) => {
-                let way = if self.public_line { "the public line" } else { "the LAN" };
+            MessageKind::HandOver(purpose) => {
+                let medium = if self.public_line { "the public line" } else { "the LAN" };
                 match purpose {
-                    HandoverPurpose::Help => format!("hands job {job} over to {to} by {way}"),
+                    HandoverPurpose::Help => format!("hands job {job} over to {to} by {medium}"),
                     HandoverPurpose::Mirror => {
-                        format!("gives {to} a second copy of job {job} by {way}")
+                        format!("gives {to} a second copy of job {job} by {medium}")
                     }
                     HandoverPurpose::Adopt => {
-                        format!("leaves job {job} to {to} for good, by {way}")
+                        format!("leaves job {job} to {to} for good, by {medium}")
                     }
                 }
             }
-            What::IntoQueue => format!("passes job {job} on to {to}"),
-            What::FromQueue => format!("gives {to} job {job} to send"),
-            What::Reception(terminal) => {
+            MessageKind::IntoQueue => format!("passes job {job} on to {to}"),
+            MessageKind::FromQueue => format!("gives {to} job {job} to send"),
+            MessageKind::Reception(terminal) => {
                 format!("begins to send {to} job {job}, a document for {terminal}")
             }
-            What::Sending => format!("begins to send {to} job {job}"),
-            What::Image(None) => format!("sends {to} the image of job {job}"),
-            What::Image(Some(dots)) => {
-                format!("sends {to} the image of job {job}, scaled to {dots}")
+            MessageKind::Sending => format!("begins to send {to} job {job}"),
+            MessageKind::Image(None) => format!("sends {to} the image of job {job}"),
+            MessageKind::Image(Some(resolution)) => {
+                format!("sends {to} the image of job {job}, scaled to {resolution}")
             }
-            What::Question(part) => format!("{} for job {job} and asks {to}", wanting(part)),
-            What::Offer(part, memory, lines) => {
-                format!("{}offers {to} {} for job {job}", left(part, memory, lines), offered(part))
+            MessageKind::Question(part) => {
+                format!("{} for job {job} and asks {to}", describe_shortage(part))
             }
-            What::Leaving => {
+            MessageKind::Offer(part, memory, lines) => {
+                format!(
+                    "{}offers {to} {} for job {job}",
+                    describe_spare_capacity(part, memory, lines),
+                    describe_offered_part(part)
+                )
+            }
+            MessageKind::Leaving => {
                 format!("looks for a server that takes job {job} and asks {to}")
             }
-            What::Refusal => format!("can't help {to} with job {job}"),
-            What::LineWanted => format!("asks {to} for its line, to hand job {job} over by it"),
-            What::LineGranted => format!("lets {to} use its line for job {job}"),
-            What::LineRefused => format!("can't let {to} use its line for job {job}"),
-            What::Stored(HandoverPurpose::Mirror) => {
+            MessageKind::Refusal => format!("can't help {to} with job {job}"),
+            MessageKind::LineWanted => {
+                format!("asks {to} for its line, to hand job {job} over by it")
+            }
+            MessageKind::LineGranted => format!("lets {to} use its line for job {job}"),
+            MessageKind::LineRefused => format!("can't let {to} use its line for job {job}"),
+            MessageKind::Stored(HandoverPurpose::Mirror) => {
                 format!("confirms to {to} that it has the second copy of job {job} on disk")
             }
-            What::Stored(_) => format!("confirms to {to} that it has job {job} on disk"),
-            What::HasCome => format!("tells {to} that job {job} has come"),
-            What::Request => format!("asks {to} for the image of job {job}"),
-            What::PassedOn(terminal) => {
+            MessageKind::Stored(_) => format!("confirms to {to} that it has job {job} on disk"),
+            MessageKind::HasCome => format!("tells {to} that job {job} has come"),
+            MessageKind::Request => format!("asks {to} for the image of job {job}"),
+            MessageKind::PassedOn(terminal) => {
                 format!("passes on to {to} that {terminal} asks for the image of job {job}")
             }
-            What::Shown => format!("tells {to} that the terminal has the image of job {job}"),
-            What::Report(outcome) => format!("tells {to} that {}", told(outcome, job)),
-            What::Acknowledgement => format!("acknowledges what {to} told it of job {job}"),
-            What::StatusRequest => format!("asks {to} how job {job} stands"),
-            What::Wanted(why) => why.predicate(to, job),
-            What::Void(why) => why.predicate(to, job),
-            What::Assignment(HandoverPurpose::Help) => format!("has {to} do the work of job {job}"),
-            What::Assignment(HandoverPurpose::Mirror) => {
+            MessageKind::Shown => {
+                format!("tells {to} that the terminal has the image of job {job}")
+            }
+            MessageKind::Report(outcome) => {
+                format!("tells {to} that {}", describe_outcome(outcome, job))
+            }
+            MessageKind::Acknowledgement => format!("acknowledges what {to} told it of job {job}"),
+            MessageKind::StatusRequest => format!("asks {to} how job {job} stands"),
+            MessageKind::Wanted(reason) => reason.predicate(to, job),
+            MessageKind::Void(reason) => reason.predicate(to, job),
+            MessageKind::Assignment(HandoverPurpose::Help) => {
+                format!("has {to} do the work of job {job}")
+            }
+            MessageKind::Assignment(HandoverPurpose::Mirror) => {
                 format!("has {to} keep job {job} as a second copy only")
             }
-            What::Assignment(HandoverPurpose::Adopt) => {
+            MessageKind::Assignment(HandoverPurpose::Adopt) => {
                 format!("leaves job {job} to {to} for good")
             }
-            What::Claim(dead) => {
-                format!("asks {to} who works on job {job}, which was {dead}'s")
+            MessageKind::Claim(dead_server) => {
+                format!("asks {to} who works on job {job}, which was {dead_server}'s")
             }
-            What::Read => format!("tells {to} that job {job} has been there"),
-            What::Own => format!("has a word with {to} about job {job}"),
-            What::Adopted => format!("tells {to} that it has taken job {job} over for good"),
+            MessageKind::Read => format!("tells {to} that job {job} has been there"),
+            MessageKind::Own => format!("has a word with {to} about job {job}"),
+            MessageKind::Adopted => format!("tells {to} that it has taken job {job} over for good"),
         }
     }
 }
 
-/// What a server that asks for help says of its own part.
-const fn wanting(part: Part) -> &'static str {
+/// Returns the phrase for a server that lacks `part`.
+const fn describe_shortage(part: Part) -> &'static str {
     match part {
         Part::Storage => "needs room",
         Part::Line => "finds no idle line",
@@ -229,8 +249,8 @@ const fn wanting(part: Part) -> &'static str {
     }
 }
 
-/// What it offers to another server.
-pub(super) const fn offered(part: Part) -> &'static str {
+/// Returns the phrase for `part` when it is offered to another server.
+pub(super) const fn describe_offered_part(part: Part) -> &'static str {
     match part {
         Part::Storage => "room",
         Part::Line => "a line",
@@ -239,17 +259,17 @@ pub(super) const fn offered(part: Part) -> &'static str {
     }
 }
 
-/// What a server that offers a part has left of it, as far as it says.
-fn left(part: Part, memory: Octets, lines: u32) -> String {
+/// Describes the spare capacity that an offering server reports, if any.
+fn describe_spare_capacity(part: Part, memory: Octets, lines: u32) -> String {
     match (part, lines) {
-        (Part::Storage, _) => format!("has {} left and ", words::octets(memory.get() as f64)),
+        (Part::Storage, _) => format!("has {} left and ", format::octets(memory.get() as f64)),
         (_, 0) => String::new(),
         (_, 1) => "has an idle line and ".to_owned(),
         (_, lines) => format!("has {lines} idle lines and "),
     }
 }
 
-impl Wanted {
+impl ContinueReason {
     fn predicate(self, to: &str, job: u32) -> String {
         match self {
             Self::Work => format!("tells {to} to go on with job {job}"),
@@ -259,7 +279,7 @@ impl Wanted {
     }
 }
 
-impl Void {
+impl CancelReason {
     fn predicate(self, to: &str, job: u32) -> String {
         match self {
             Self::CopyNotNeeded => {
@@ -278,9 +298,9 @@ impl Void {
     }
 }
 
-/// What became of a sending.
-fn told(outcome: Outcome, job: u32) -> String {
-    let why = match outcome {
+/// Describes the result of sending `job`.
+fn describe_outcome(outcome: Outcome, job: u32) -> String {
+    let reason = match outcome {
         Outcome::Sent => return format!("job {job} has been sent"),
         Outcome::Unknown => return format!("nobody knows whether job {job} has been sent"),
         Outcome::Busy => "the facsimile was busy",
@@ -290,32 +310,40 @@ fn told(outcome: Outcome, job: u32) -> String {
         Outcome::NoLine => "no line was idle, and no more documents may wait",
         Outcome::StorageFailed => "the storage lost it",
     };
-    format!("job {job} has not been sent: {why}")
+    format!("job {job} has not been sent: {reason}")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn message(what: What<'_>) -> Message<'_> {
+    fn message(kind: MessageKind<'_>) -> StoryMessage<'_> {
         let letter = 'y';
         let (round, header_only, public_line) = (None, false, false);
-        Message { from: "server14", job: 7, what, letter, round, header_only, public_line }
+        StoryMessage {
+            from: "server14",
+            job: 7,
+            what: kind,
+            letter,
+            round,
+            header_only,
+            public_line,
+        }
     }
 
-    fn told(what: What<'_>) -> String {
-        message(what).sentence("server15")
+    fn sentence_for(kind: MessageKind<'_>) -> String {
+        message(kind).sentence("server15")
     }
 
     #[test]
-    fn offers_say_what_is_left() {
+    fn offers_state_the_spare_capacity() {
         let sentences = [
-            What::Offer(Part::Storage, Octets::new(3 << 20), 9),
-            What::Offer(Part::Line, Octets::ZERO, 0),
-            What::Offer(Part::Line, Octets::ZERO, 1),
-            What::Offer(Part::Unit, Octets::ZERO, 2),
+            MessageKind::Offer(Part::Storage, Octets::new(3 << 20), 9),
+            MessageKind::Offer(Part::Line, Octets::ZERO, 0),
+            MessageKind::Offer(Part::Line, Octets::ZERO, 1),
+            MessageKind::Offer(Part::Unit, Octets::ZERO, 2),
         ]
-        .map(told);
+        .map(sentence_for);
         let expected = [
             "server14 has 3.00 MiB left and offers server15 room for job 7 (y).",
             "server14 offers server15 a line for job 7 (y).",
@@ -326,13 +354,13 @@ mod tests {
     }
 
     #[test]
-    fn the_public_line_is_named_once() {
-        let by_public_line =
-            |what| Message { public_line: true, ..message(what) }.sentence("server15");
+    fn pstn_is_mentioned_at_most_once() {
+        let via_pstn =
+            |kind| StoryMessage { public_line: true, ..message(kind) }.sentence("server15");
         let sentences = [
-            by_public_line(What::HandOver(HandoverPurpose::Mirror)),
-            by_public_line(What::Sending),
-            by_public_line(What::Report(Outcome::Unknown)),
+            via_pstn(MessageKind::HandOver(HandoverPurpose::Mirror)),
+            via_pstn(MessageKind::Sending),
+            via_pstn(MessageKind::Report(Outcome::Unknown)),
         ];
         let expected = [
             "server14 gives server15 a second copy of job 7 by the public line (y).",
@@ -344,30 +372,30 @@ mod tests {
     }
 
     #[test]
-    fn every_message_between_servers_reads_well() {
+    fn server_messages_have_the_expected_wording() {
         let sentences = [
-            What::HandOver(HandoverPurpose::Help),
-            What::HandOver(HandoverPurpose::Adopt),
-            What::IntoQueue,
-            What::FromQueue,
-            What::Void(Void::GivenBack),
-            What::Report(Outcome::Busy),
-            What::Acknowledgement,
-            What::StatusRequest,
-            What::Leaving,
-            What::Refusal,
-            What::Stored(HandoverPurpose::Help),
-            What::Stored(HandoverPurpose::Mirror),
-            What::Wanted(Wanted::Work),
-            What::Wanted(Wanted::Copy),
-            What::Wanted(Wanted::OnItsWay),
-            What::Assignment(HandoverPurpose::Help),
-            What::Assignment(HandoverPurpose::Mirror),
-            What::Assignment(HandoverPurpose::Adopt),
-            What::Claim("server58"),
-            What::Adopted,
+            MessageKind::HandOver(HandoverPurpose::Help),
+            MessageKind::HandOver(HandoverPurpose::Adopt),
+            MessageKind::IntoQueue,
+            MessageKind::FromQueue,
+            MessageKind::Void(CancelReason::GivenBack),
+            MessageKind::Report(Outcome::Busy),
+            MessageKind::Acknowledgement,
+            MessageKind::StatusRequest,
+            MessageKind::Leaving,
+            MessageKind::Refusal,
+            MessageKind::Stored(HandoverPurpose::Help),
+            MessageKind::Stored(HandoverPurpose::Mirror),
+            MessageKind::Wanted(ContinueReason::Work),
+            MessageKind::Wanted(ContinueReason::Copy),
+            MessageKind::Wanted(ContinueReason::OnItsWay),
+            MessageKind::Assignment(HandoverPurpose::Help),
+            MessageKind::Assignment(HandoverPurpose::Mirror),
+            MessageKind::Assignment(HandoverPurpose::Adopt),
+            MessageKind::Claim("server58"),
+            MessageKind::Adopted,
         ]
-        .map(told);
+        .map(sentence_for);
         let expected = [
             "server14 hands job 7 over to server15 by the LAN (y).",
             "server14 leaves job 7 to server15 for good, by the LAN (y).",
@@ -394,17 +422,17 @@ mod tests {
     }
 
     #[test]
-    fn a_void_hand_over_says_why() {
+    fn cancelled_handover_states_the_reason() {
         let sentences = [
-            Void::CopyNotNeeded,
-            Void::TakenBack,
-            Void::NotNeeded,
-            Void::Refused,
-            Void::NotHere,
-            Void::NoCopy,
-            Void::NotAtWork,
+            CancelReason::CopyNotNeeded,
+            CancelReason::TakenBack,
+            CancelReason::NotNeeded,
+            CancelReason::Refused,
+            CancelReason::NotHere,
+            CancelReason::NoCopy,
+            CancelReason::NotAtWork,
         ]
-        .map(|why| told(What::Void(why)));
+        .map(|reason| sentence_for(MessageKind::Void(reason)));
         let expected = [
             "server14 tells server15 that its second copy of job 7 is needed no longer (y).",
             "server14 takes job 7 back from server15 (y).",

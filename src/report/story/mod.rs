@@ -1,75 +1,82 @@
-//! A run told in sentences, one a line: who did what, and why. Knows names, numbers and what a
-//! sentence is about, never how it came about.
+//! Renders a run as a story: an event log with one sentence per line, which says who did what and
+//! why.
 //!
-//! - `events`: which sentence an event of a run becomes, if any;
-//! - `scene`: what a reader knows from what was told before;
-//! - `message`: what is said between servers, terminals and facsimiles;
-//! - `news`: what becomes of jobs and of the network.
+//! - `events`: converts trace events to sentences.
+//! - `context`: state gathered from earlier events, needed to phrase later ones.
+//! - `message`: sentences for messages between servers, terminals and facsimiles.
+//! - `news`: sentences for job and network events other than messages.
 
+mod context;
 mod events;
 mod message;
 mod news;
-mod scene;
 
 use std::fmt;
 
-pub(crate) use events::{sentence, timer};
-pub use message::{HandoverPurpose, Message, Outcome, Part, Void, Wanted, What};
-pub use news::{CallTrouble, End, JobNews, Mishap, NetworkNews, Reach, Thing, Turned};
+pub(crate) use events::{sentence_for_event, timer_description};
+pub use message::{
+    CancelReason, ContinueReason, HandoverPurpose, MessageKind, Outcome, Part, StoryMessage,
+};
+pub use news::{
+    BlockedCallOutcome, CallFailure, JobEnd, JobEvent, Mishap, NetworkComponent, NetworkEvent,
+    Reachability,
+};
 
-pub(crate) use scene::Scene;
+pub(crate) use context::StoryContext;
 
-use super::words::{self, At};
+use super::format::{self, Timestamp};
 use crate::units::{Span, Time};
 
 #[doc(hidden)]
 pub use crate::compat::report_story::*;
 
-/// Columns of an instant below some eleven days, in seconds.
-const INSTANT: usize = 12;
+/// Width of a timestamp in seconds, enough for about eleven days.
+const TIMESTAMP_WIDTH: usize = 12;
 
 /// One sentence of a story.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Sentence<'a> {
-    /// A message leaves, to these receivers.
-    Message(Message<'a>, Vec<&'a str>),
-    /// Something becomes of the job with this number.
-    Job(u32, JobNews<'a>),
-    /// Something becomes of the network.
-    Network(NetworkNews<'a>),
+    /// A message is sent to the named receivers.
+    Message(StoryMessage<'a>, Vec<&'a str>),
+    /// An event concerning the job with this number.
+    Job(u32, JobEvent<'a>),
+    /// An event concerning the network.
+    Network(NetworkEvent<'a>),
 }
 
 impl<'a> Sentence<'a> {
-    /// The number of the job that it is about, where it is about one.
+    /// Returns the number of the job that the sentence concerns, if any.
     pub const fn job(&self) -> Option<u32> {
         match self {
-            Self::Message(Message { job, .. }, _) | Self::Job(job, _) => Some(*job),
+            Self::Message(StoryMessage { job, .. }, _) | Self::Job(job, _) => Some(*job),
             Self::Network(_) => None,
         }
     }
 
-    /// Whether it goes for every job, and would drown the story of one.
-    pub const fn is_of_all_jobs(&self) -> bool {
+    /// Returns whether the sentence applies to all jobs alike, and would clutter the story of a
+    /// single job.
+    pub const fn concerns_all_jobs(&self) -> bool {
         matches!(
             self,
             Self::Network(
-                NetworkNews::CanTake(..) | NetworkNews::AsksWhat(..) | NetworkNews::Searches(..)
+                NetworkEvent::CanTake(..) | NetworkEvent::AsksWhat(..) | NetworkEvent::Searches(..)
             )
         )
     }
 
-    /// Becomes one sentence with a later one, if both are the same message to different receivers: of
-    /// the same instant, or a question that leaves one after the other.
-    pub fn takes_in(&mut self, other: &Sentence<'a>, same_instant: bool) -> bool {
+    /// Merges the later sentence `other` into `self` if both are the same message to different
+    /// receivers. They must be sent at the same instant, unless the message is a query that goes to
+    /// one peer after another. Returns whether they were merged.
+    pub fn try_merge(&mut self, other: &Sentence<'a>, same_instant: bool) -> bool {
         match (self, other) {
-            (Self::Message(this, to), Self::Message(other, too))
-                if this == other && (same_instant || this.is_question()) =>
+            (Self::Message(message, receivers), Self::Message(other, new_receivers))
+                if message == other && (same_instant || message.is_peer_query()) =>
             {
-                let others = too.iter().all(|name| !to.contains(name));
-                if others {
-                    to.extend(too);
+                let is_disjoint = new_receivers.iter().all(|name| !receivers.contains(name));
+                if is_disjoint {
+                    receivers.extend(new_receivers);
                 }
-                others
+                is_disjoint
             }
             _ => false,
         }
@@ -77,54 +84,55 @@ impl<'a> Sentence<'a> {
 }
 
 impl Sentence<'_> {
-    /// The sentence for those who don't know the patent's letters, with the reason for a message where there is one.
-    pub(crate) fn plain(&self, reason: Option<&str>) -> String {
+    /// Returns the sentence without the patent's message letter. `reason`, if given, is appended to
+    /// a message.
+    pub(crate) fn to_plain_text(&self, reason: Option<&str>) -> String {
         match self {
             Self::Message(message, to) => {
-                format!("{}{}.", message.clause(&list(to)), reason.unwrap_or_default())
+                format!("{}{}.", message.clause(&join_names(to)), reason.unwrap_or_default())
             }
             _ => self.to_string(),
         }
     }
 
-    /// Whether this is the end of what began with an earlier sentence, so that neither is worth
-    /// telling if little time is between them.
+    /// Returns whether this sentence ends the hold that `earlier` began. If little time separates
+    /// them, neither is worth showing.
     pub fn undoes(&self, earlier: &Sentence<'_>) -> bool {
         match (earlier, self) {
             (
-                Sentence::Job(one, JobNews::Held(at, _)),
-                Self::Job(same, JobNews::HeldNoMore(here)),
-            ) => one == same && at == here,
+                Sentence::Job(earlier_job, JobEvent::Held(earlier_server, _)),
+                Self::Job(job, JobEvent::HeldNoMore(server)),
+            ) => earlier_job == job && earlier_server == server,
             _ => false,
         }
     }
 
-    /// Whether it says how things are now with what of the network an earlier one was about.
+    /// Returns whether this sentence supersedes the network state that `earlier` reported.
     pub fn outdates(&self, earlier: &Sentence<'_>) -> bool {
         match (earlier, self) {
-            (Sentence::Network(earlier), Self::Network(this)) => this.outdates(earlier),
+            (Sentence::Network(earlier), Self::Network(later)) => later.supersedes(earlier),
             _ => false,
         }
     }
 
-    /// Whether something of the network is not as it should be from then on.
+    /// Returns whether the sentence reports an abnormal network state that persists afterwards.
     pub fn lasts(&self) -> bool {
-        matches!(self, Self::Network(news) if news.lasts())
+        matches!(self, Self::Network(news) if news.is_persistent_fault())
     }
 
-    /// Whether it is the last there is to say.
+    /// Returns whether the sentence ends the story, as an invariant violation does.
     pub fn is_end(&self) -> bool {
-        matches!(self, Self::Network(NetworkNews::LawBroken(_)))
+        matches!(self, Self::Network(NetworkEvent::LawBroken(_)))
     }
 
-    /// Whether the other one, of the same instant, follows from this: a confirmed page may be the
-    /// last.
+    /// Returns whether `other`, at the same instant, is a consequence of this sentence: confirming
+    /// the last page completes a job.
     pub fn leads_to(&self, other: &Sentence<'_>) -> bool {
         match (self, other) {
             (
-                Self::Job(one, JobNews::PageConfirmed(..)),
-                Sentence::Job(same, JobNews::Settled(..) | JobNews::Doubled),
-            ) => one == same,
+                Self::Job(job, JobEvent::PageConfirmed(..)),
+                Sentence::Job(other_job, JobEvent::Settled(..) | JobEvent::Doubled),
+            ) => job == other_job,
             _ => false,
         }
     }
@@ -133,42 +141,46 @@ impl Sentence<'_> {
 impl fmt::Display for Sentence<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Message(message, to) => f.write_str(&message.sentence(&list(to))),
+            Self::Message(message, to) => f.write_str(&message.sentence(&join_names(to))),
             Self::Job(job, news) => f.write_str(&news.sentence(*job)),
             Self::Network(news) => news.fmt(f),
         }
     }
 }
 
-/// A line of the story of a run that starts so long after a Monday's midnight, where that is known: it begins with weekday and
-/// time of day then.
-pub(crate) fn line_by_clock(start: Option<Span>, at: At, sentence: &Sentence<'_>) -> String {
-    /// Columns of a weekday and a time of day, and a blank.
-    const CLOCK: usize = 13;
+/// Like [`line()`], but prefixed with the weekday and time of day if `start`, the run's offset from
+/// Monday 00:00, is known.
+pub(crate) fn line_with_clock(
+    start: Option<Span>,
+    at: Timestamp,
+    sentence: &Sentence<'_>,
+) -> String {
+    /// Width of a weekday and time of day, plus a space.
+    const CLOCK_WIDTH: usize = 13;
     let line = line(at, sentence);
     match (start, at) {
-        (Some(start), At::Instant(now)) => {
+        (Some(start), Timestamp::Instant(now)) => {
             let seconds = now.since(Time::ZERO).as_secs_f64();
-            format!("{:CLOCK$}{line}", words::clock(start, seconds))
+            format!("{:CLOCK_WIDTH$}{line}", format::time_of_week(start, seconds))
         }
         _ => line,
     }
 }
 
-/// A line of the story.
-pub fn line(at: At, sentence: &Sentence<'_>) -> String {
+/// Formats one line of the story: the timestamp and the sentence.
+pub fn line(at: Timestamp, sentence: &Sentence<'_>) -> String {
     let at = match at {
-        At::Instant(at) => {
+        Timestamp::Instant(at) => {
             let millis = at.as_nanos() / 1_000_000;
             format!("{}.{:03} s", millis / 1_000, millis % 1_000)
         }
-        At::Step(_) => at.to_string(),
+        Timestamp::Step(_) => at.to_string(),
     };
-    format!("{at:>INSTANT$}  {sentence}")
+    format!("{at:>TIMESTAMP_WIDTH$}  {sentence}")
 }
 
-/// Names in a sentence.
-fn list(names: &[&str]) -> String {
+/// Joins `names` as in "a, b and c".
+fn join_names(names: &[&str]) -> String {
     match names {
         [] => String::new(),
         [name] => (*name).to_owned(),
@@ -182,10 +194,10 @@ mod tests {
     use crate::units::Time;
 
     #[test]
-    fn a_line_has_its_instant_in_seconds() {
+    fn line_starts_with_the_time_in_seconds() {
         let line = |nanos| {
-            let sentence = Sentence::Network(NetworkNews::WarmUpOver);
-            line(At::Instant(Time::from_nanos(nanos)), &sentence)
+            let sentence = Sentence::Network(NetworkEvent::WarmUpOver);
+            line(Timestamp::Instant(Time::from_nanos(nanos)), &sentence)
         };
         assert_eq!(line(1_999_999), "     0.001 s  The warm-up is over.");
         assert_eq!(line(86_400_000_000_000), " 86400.000 s  The warm-up is over.");
@@ -193,24 +205,24 @@ mod tests {
     }
 
     #[test]
-    fn a_hold_that_ends_soon_is_none() {
-        let held = Sentence::Job(7, JobNews::Held("server14", true));
-        let no_more = |job| Sentence::Job(job, JobNews::HeldNoMore("server14"));
-        assert!(no_more(7).undoes(&held));
-        assert!(!no_more(8).undoes(&held) && !held.undoes(&no_more(7)));
+    fn release_undoes_the_hold_of_the_same_job() {
+        let held = Sentence::Job(7, JobEvent::Held("server14", true));
+        let released = |job| Sentence::Job(job, JobEvent::HeldNoMore("server14"));
+        assert!(released(7).undoes(&held));
+        assert!(!released(8).undoes(&held) && !held.undoes(&released(7)));
     }
 
     #[test]
-    fn the_last_page_comes_before_the_end() {
-        let page = Sentence::Job(7, JobNews::PageConfirmed("server14", 5));
-        let end = |job| Sentence::Job(job, JobNews::Settled(End::Delivered, 92.0));
+    fn confirmed_page_leads_to_settlement() {
+        let page = Sentence::Job(7, JobEvent::PageConfirmed("server14", 5));
+        let end = |job| Sentence::Job(job, JobEvent::Settled(JobEnd::Delivered, 92.0));
         assert!(page.leads_to(&end(7)));
         assert!(!page.leads_to(&end(8)) && !end(7).leads_to(&page));
     }
 
     #[test]
-    fn one_question_to_several_servers_is_one_sentence() {
-        let message = |what| Message {
+    fn query_to_several_servers_merges_into_one_sentence() {
+        let message = |what| StoryMessage {
             from: "server14",
             job: 7,
             what,
@@ -219,21 +231,22 @@ mod tests {
             header_only: false,
             public_line: false,
         };
-        let question = message(What::Question(Part::Imaging));
-        let mut asks = Sentence::Message(question, vec!["server15"]);
+        let question = message(MessageKind::Question(Part::Imaging));
+        let mut merged = Sentence::Message(question, vec!["server15"]);
         for peer in ["server16", "server58"] {
-            assert!(asks.takes_in(&Sentence::Message(question, vec![peer]), false));
+            assert!(merged.try_merge(&Sentence::Message(question, vec![peer]), false));
         }
-        let again = Sentence::Message(question, vec!["server16"]);
-        let other = message(What::StatusRequest);
-        assert!(!asks.takes_in(&again, true));
-        assert!(!asks.takes_in(&Sentence::Message(other, vec!["server17"]), true));
-        assert!(!asks.takes_in(&Sentence::Job(7, JobNews::Unhelped("server14")), true));
+        let duplicate = Sentence::Message(question, vec!["server16"]);
+        let other = message(MessageKind::StatusRequest);
+        assert!(!merged.try_merge(&duplicate, true));
+        assert!(!merged.try_merge(&Sentence::Message(other, vec!["server17"]), true));
+        assert!(!merged.try_merge(&Sentence::Job(7, JobEvent::Unhelped("server14")), true));
         let mut other = Sentence::Message(other, vec!["server15"]);
-        let too = Sentence::Message(message(What::StatusRequest), vec!["server16"]);
-        assert!(!other.takes_in(&too, false) && other.takes_in(&too, true));
-        let words = "server14 needs image processing for job 7 and asks server15, server16 and \
+        let second_request =
+            Sentence::Message(message(MessageKind::StatusRequest), vec!["server16"]);
+        assert!(!other.try_merge(&second_request, false) && other.try_merge(&second_request, true));
+        let expected = "server14 needs image processing for job 7 and asks server15, server16 and \
                      server58 (n, round 3).";
-        assert_eq!(asks.to_string(), words);
+        assert_eq!(merged.to_string(), expected);
     }
 }

@@ -1,47 +1,46 @@
-//! What becomes of jobs and of the network, in sentences, beside the messages. Knows names and
-//! numbers only.
+//! Phrases job and network events other than messages as sentences.
 
 use std::fmt;
 
-use super::message::{Part, offered};
+use super::message::{Part, describe_offered_part};
 pub use crate::record::events::MessageFault as Mishap;
-use crate::report::words;
+use crate::report::format;
 
 /// How a job ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
-    /// The document is where it was to go.
+pub enum JobEnd {
+    /// The document reached its destination.
     Delivered,
-    /// The servers never took it.
+    /// No server accepted the job.
     Refused,
-    /// The servers took it and gave it up.
+    /// The servers accepted the job but failed to deliver it.
     Abandoned,
-    /// It exists nowhere any more.
+    /// No copy of the document remains.
     Lost,
-    /// It has not ended, but the run has.
+    /// The job was still in progress when the run ended.
     InFlight,
 }
 
-/// Why a call did not get its document through.
+/// The reason why a call failed to transfer its document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CallTrouble {
+pub enum CallFailure {
     /// The facsimile was busy.
     Busy,
-    /// Nobody answered.
+    /// The call was not answered.
     NoAnswer,
-    /// The call broke.
+    /// The call was dropped.
     Broken,
-    /// The FAX unit failed.
+    /// The FAX unit (fax modem) failed.
     UnitFailed,
-    /// It could not be dialled.
+    /// The server could not dial.
     NotDialled,
 }
 
-/// What becomes of a call that a trunk does not carry.
+/// The outcome of a call that a trunk cannot carry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Turned {
-    /// A facsimile has dialled, and hears busy.
+pub enum BlockedCallOutcome {
+    /// The calling facsimile gets a busy signal.
     HearsBusy,
     /// The server's call is rejected.
     Rejected,
@@ -59,133 +58,149 @@ impl fmt::Display for Mishap {
     }
 }
 
-/// What the time of a job went to, and why it did not arrive.
-fn reckoned(job: u32, times: &[(&str, f64)], why: Option<&str>) -> String {
-    let time = |&(cause, seconds): &(_, f64)| format!("{cause} ({})", words::span(seconds));
-    let times: Vec<_> = times.iter().take(MOST_CAUSES).map(time).collect();
-    let why = why.map_or_else(String::new, |why| format!(" It did not arrive: {why}."));
-    format!("The time of job {job} went to {}.{why}", times.join(", "))
+/// Describes where a job spent its time and, if it was not delivered, the `reason`.
+fn describe_time_breakdown(job: u32, times: &[(&str, f64)], reason: Option<&str>) -> String {
+    let time = |&(cause, seconds): &(_, f64)| format!("{cause} ({})", format::span(seconds));
+    let times: Vec<_> = times.iter().take(MAX_CAUSES).map(time).collect();
+    let reason = reason.map_or_else(String::new, |reason| format!(" It did not arrive: {reason}."));
+    format!("The time of job {job} went to {}.{reason}", times.join(", "))
 }
 
-/// So many causes of a job's time are named.
-const MOST_CAUSES: usize = 4;
+/// Maximum number of causes to name in a job's time breakdown.
+const MAX_CAUSES: usize = 4;
 
-/// What becomes of a job. The first name is that of the server where it happens.
+/// An event concerning one job. Unless noted otherwise, the first field names the server at which
+/// it occurs.
 #[derive(Clone, Debug, PartialEq)]
-pub enum JobNews<'a> {
-    /// Its facsimile's call is not answered.
+pub enum JobEvent<'a> {
+    /// The server does not answer the incoming call.
     NotAnswered(&'a str),
-    /// This trunk of the server's does not carry its call, since it is out of service or else full.
-    TurnedAway(&'a str, &'a str, bool, Turned),
-    /// The servers have it, and its sender knows.
+    /// A trunk cannot carry the call: `(server, trunk, is_down, outcome)`. If the trunk is not
+    /// down, it is full.
+    TurnedAway(&'a str, &'a str, bool, BlockedCallOutcome),
+    /// The job is accepted, and its submitter has been notified.
     Accepted(&'a str),
-    /// Nobody helps with it.
+    /// No peer can help with the job.
+    #[doc(alias = "NoPeerAvailable")]
     Unhelped(&'a str),
-    /// These parts are set aside for it, and for this server whose job it is.
+    /// Parts are reserved for the job: `(server, parts, requester)`.
+    #[doc(alias = "Reserved")]
     SetAside(&'a str, Vec<Part>, &'a str),
-    /// They are free again.
+    /// An unused reservation is released: `(server, requester)`.
+    #[doc(alias = "Released")]
     FreeAgain(&'a str, &'a str),
-    /// A copy on its way to the second server will not arrive there.
+    /// A transfer between servers is aborted: `(from, to)`.
     TransferBroken(&'a str, &'a str),
-    /// A message about it, by its letter, from this one to that one, is disturbed.
+    /// A message about the job is lost, duplicated or delayed: `(from, to, letter, fault)`.
     Disturbed(&'a str, &'a str, char, Mishap),
-    /// It has moved from this server to that one, at once.
+    /// The job moves instantly between servers: `(from, to)`.
     Moved(&'a str, &'a str),
-    /// A page of it, by its number, has been confirmed.
+    /// The page with this number is confirmed.
     PageConfirmed(&'a str, u32),
-    /// Its facsimile has to wait with a page; it is told so (RNR) or hears nothing.
+    /// The server makes the sending facsimile wait. The flag is whether it signals RNR (receiver
+    /// not ready) rather than staying silent.
     Held(&'a str, bool),
-    /// It has not any more.
+    /// The server stops making the facsimile wait.
     HeldNoMore(&'a str),
-    /// Its call did not get it through.
-    CallFailed(&'a str, CallTrouble),
-    /// Nobody can tell whether its facsimile has it.
+    /// A call failed to transfer the document.
+    CallFailed(&'a str, CallFailure),
+    /// The server cannot determine whether the facsimile received the document.
     InDoubt(&'a str),
-    /// Its time is over.
+    /// The job expired.
     Expired(&'a str),
-    /// It is another server's for good.
+    /// The server takes the job over permanently.
     TakenOver(&'a str),
-    /// What the first told the second about it, by this letter, is lost.
+    /// A message about the job is lost: `(from, to, letter)`.
     MessageLost(&'a str, &'a str, char),
-    /// The same comes twice.
+    /// A message about the job is duplicated: `(from, to, letter)`.
     MessageTwice(&'a str, &'a str, char),
-    /// That the second has taken what the first told it is lost.
+    /// The acknowledgement of a message is lost: `(from, to)` of the original message.
+    #[doc(alias = "AcknowledgementLost")]
     TakenUnheard(&'a str, &'a str),
-    /// Its facsimile does not call any more.
+    /// The calling facsimile stops redialling.
     GivenUpCalling,
-    /// A timer of this server for this of it runs out.
+    /// A timer for the job expires: `(server, timer description)`.
+    #[doc(alias = "TimerExpired")]
     TimerOver(&'a str, &'static str),
-    /// It has been delivered or reported before.
+    /// The job is delivered or reported a second time.
+    #[doc(alias = "Duplicated")]
     Doubled,
-    /// It has come to its end, so many seconds after it arrived.
-    Settled(End, f64),
-    /// What its time went to, with seconds, the most first; and why it did not arrive.
+    /// The job settles, this many seconds after its arrival.
+    Settled(JobEnd, f64),
+    /// The job's time breakdown as `(cause, seconds)`, largest first, and the reason if it was not
+    /// delivered.
+    #[doc(alias = "TimeBreakdown")]
     Reckoned(Vec<(&'static str, f64)>, Option<&'static str>),
 }
 
-impl JobNews<'_> {
-    /// The whole sentence.
+impl JobEvent<'_> {
+    /// Returns the full sentence for the job with number `job`.
     pub(super) fn sentence(&self, job: u32) -> String {
         match self {
             Self::NotAnswered(server) => {
                 format!("{server} does not answer the call that brings job {job}.")
             }
-            Self::TurnedAway(server, trunk, is_down, what) => {
-                let why = if *is_down { "is out of service" } else { "has no idle channel" };
-                match what {
-                    Turned::HearsBusy => {
-                        format!("The trunk {trunk} {why}: the facsimile of job {job} hears busy.")
-                    }
-                    Turned::Rejected => {
+            Self::TurnedAway(server, trunk, is_down, outcome) => {
+                let reason = if *is_down { "is out of service" } else { "has no idle channel" };
+                match outcome {
+                    BlockedCallOutcome::HearsBusy => {
                         format!(
-                            "The trunk {trunk} {why}: the call of {server} for job {job} is rejected."
+                            "The trunk {trunk} {reason}: the facsimile of job {job} hears busy."
                         )
                     }
-                    Turned::Waits => {
-                        format!("The trunk {trunk} {why}: job {job} waits for one at {server}.")
+                    BlockedCallOutcome::Rejected => {
+                        format!(
+                            "The trunk {trunk} {reason}: the call of {server} for job {job} is rejected."
+                        )
+                    }
+                    BlockedCallOutcome::Waits => {
+                        format!("The trunk {trunk} {reason}: job {job} waits for one at {server}.")
                     }
                 }
             }
             Self::Accepted(server) => format!("{server} accepts job {job}."),
             Self::Unhelped(server) => format!("Nobody can help {server} with job {job} now."),
-            Self::SetAside(server, parts, asker) => {
-                let parts: Vec<_> = parts.iter().map(|&part| offered(part)).collect();
-                format!("{server} sets {} aside for job {job} of {asker}.", super::list(&parts))
-            }
-            Self::FreeAgain(server, asker) => {
+            Self::SetAside(server, parts, requester) => {
+                let parts: Vec<_> = parts.iter().map(|&part| describe_offered_part(part)).collect();
                 format!(
-                    "What {server} set aside for job {job} of {asker} and did not use is free again."
+                    "{server} sets {} aside for job {job} of {requester}.",
+                    super::join_names(&parts)
+                )
+            }
+            Self::FreeAgain(server, requester) => {
+                format!(
+                    "What {server} set aside for job {job} of {requester} and did not use is free again."
                 )
             }
             Self::TransferBroken(from, to) => {
                 format!("The transfer of job {job} from {from} to {to} breaks off.")
             }
-            Self::Disturbed(from, to, letter, mishap) => {
-                format!("What {from} tells {to} of job {job} ({letter}) {mishap}.")
+            Self::Disturbed(from, to, letter, fault) => {
+                format!("What {from} tells {to} of job {job} ({letter}) {fault}.")
             }
             Self::Moved(from, to) => format!("Job {job} moves from {from} to {to} at once."),
             Self::PageConfirmed(server, page) => {
                 format!("Page {page} of job {job} is confirmed in the call of {server}.")
             }
-            Self::Held(server, told) => {
-                let told = if *told { " (RNR)" } else { "" };
-                format!("{server} keeps the facsimile of job {job} waiting{told}.")
+            Self::Held(server, signal) => {
+                let signal = if *signal { " (RNR)" } else { "" };
+                format!("{server} keeps the facsimile of job {job} waiting{signal}.")
             }
             Self::HeldNoMore(server) => {
                 format!("{server} keeps the facsimile of job {job} waiting no longer.")
             }
-            Self::CallFailed(server, trouble) => match trouble {
-                CallTrouble::Busy => format!("{server} finds the facsimile of job {job} busy."),
-                CallTrouble::NoAnswer => {
+            Self::CallFailed(server, failure) => match failure {
+                CallFailure::Busy => format!("{server} finds the facsimile of job {job} busy."),
+                CallFailure::NoAnswer => {
                     format!("Nobody answers the call of {server} for job {job}.")
                 }
-                CallTrouble::Broken => format!("The call of {server} for job {job} breaks off."),
-                CallTrouble::UnitFailed => {
+                CallFailure::Broken => format!("The call of {server} for job {job} breaks off."),
+                CallFailure::UnitFailed => {
                     format!(
                         "The call of {server} for job {job} breaks off: its FAX unit has failed."
                     )
                 }
-                CallTrouble::NotDialled => format!("{server} can't dial for job {job} now."),
+                CallFailure::NotDialled => format!("{server} can't dial for job {job} now."),
             },
             Self::InDoubt(server) => {
                 format!("{server} can't tell whether the facsimile has job {job}.")
@@ -206,36 +221,38 @@ impl JobNews<'_> {
             Self::GivenUpCalling => {
                 format!("The facsimile does not call with job {job} any more.")
             }
-            Self::TimerOver(server, what) => {
-                format!("The timer of {server} for {what} of job {job} runs out.")
+            Self::TimerOver(server, outcome) => {
+                format!("The timer of {server} for {outcome} of job {job} runs out.")
             }
             Self::Doubled => format!("Job {job} is delivered or reported once more."),
-            Self::Reckoned(times, why) => reckoned(job, times, *why),
-            Self::Settled(end, after) => {
-                let after = words::span(*after);
+            Self::Reckoned(times, reason) => describe_time_breakdown(job, times, *reason),
+            Self::Settled(end, elapsed) => {
+                let elapsed = format::span(*elapsed);
                 match end {
-                    End::Delivered => format!("Job {job} is delivered, {after} after it came."),
-                    End::Refused => format!("Job {job} is refused: no server has taken it."),
-                    End::Abandoned => format!("Job {job} is given up, {after} after it came."),
-                    End::Lost => format!("Job {job} is lost: it exists nowhere any more."),
-                    End::InFlight => format!("Job {job} is still in flight when the run ends."),
+                    JobEnd::Delivered => {
+                        format!("Job {job} is delivered, {elapsed} after it came.")
+                    }
+                    JobEnd::Refused => format!("Job {job} is refused: no server has taken it."),
+                    JobEnd::Abandoned => format!("Job {job} is given up, {elapsed} after it came."),
+                    JobEnd::Lost => format!("Job {job} is lost: it exists nowhere any more."),
+                    JobEnd::InFlight => format!("Job {job} is still in flight when the run ends."),
                 }
             }
         }
     }
 }
 
-/// What can fail and be repaired.
+/// A component that can fail and be repaired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Thing<'a> {
+pub enum NetworkComponent<'a> {
     /// A whole server.
     Server(&'a str),
-    /// A line of a server, by its number from 1: it is out of order, or somebody else's call is on
-    /// it. With 0, the whole server is paused.
+    /// A server's line, numbered from 1, that is out of order or occupied by an unrelated call.
+    /// Line 0 means that the whole server is paused.
     Line(&'a str, u32),
-    /// The same, when it stays busy after its call.
+    /// A server's line, numbered from 1, that stays off-hook after its call.
     Hook(&'a str, u32),
-    /// The FAX unit of a server.
+    /// The FAX unit (fax modem) of a server.
     Unit(&'a str),
     /// The storage of a server.
     Storage(&'a str),
@@ -243,13 +260,13 @@ pub enum Thing<'a> {
     Imaging(&'a str),
     /// A LAN or a bridge.
     Link(&'a str),
-    /// A trunk to the public network.
+    /// A trunk to the PSTN.
     Trunk(&'a str),
-    /// A facsimile, or a group of like ones.
+    /// A facsimile, or a group of identical ones.
     Facsimile(&'a str),
 }
 
-impl fmt::Display for Thing<'_> {
+impl fmt::Display for NetworkComponent<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Server(name) | Self::Link(name) | Self::Facsimile(name) => f.write_str(name),
@@ -264,119 +281,128 @@ impl fmt::Display for Thing<'_> {
     }
 }
 
-/// By which way a server reaches a peer, as it believes.
+/// The medium over which a server believes that it can reach a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reach {
-    /// By the LAN.
+pub enum Reachability {
+    /// The peer is reachable over the LAN.
     Lan,
-    /// By the public line only.
+    /// The peer is reachable only over the PSTN.
+    #[doc(alias = "Pstn")]
     PublicLine,
-    /// By none: the peer is dead.
+    /// The peer is unreachable and presumed dead.
     Dead,
 }
 
-/// What becomes of the network.
+/// An event that concerns the network rather than one job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NetworkNews<'a> {
-    /// Something fails.
-    Fails(Thing<'a>),
-    /// It works again.
-    Works(Thing<'a>),
-    /// The image processing of this server goes slow.
+pub enum NetworkEvent<'a> {
+    /// A component fails.
+    Fails(NetworkComponent<'a>),
+    /// A component recovers.
+    Works(NetworkComponent<'a>),
+    /// The server's image processing slows down.
     GoesSlow(&'a str),
-    /// It has its own pace again.
+    /// The server's image processing returns to normal speed.
     SlowNoMore(&'a str),
-    /// This server is to be taken out of use.
+    /// The server starts draining.
     DrainBegins(&'a str),
-    /// It has nothing left to do.
+    /// The server has finished draining.
     Drained(&'a str),
-    /// This server calls that peer by the public line to find out whether it runs.
+    /// A server calls a peer over the PSTN to check whether it is up: `(server, peer)`.
     Calls(&'a str, &'a str),
-    /// This server can take so many documents of that queue's.
+    /// A server reports how many documents it can take from the shared queue:
+    /// `(server, queue, count)`.
     CanTake(&'a str, &'a str, u32),
-    /// This queue runs again and asks that server what it can do.
+    /// The shared queue has restarted and queries a server's capacity: `(queue, server)`.
+    #[doc(alias = "CapacityQuery")]
     AsksWhat(&'a str, &'a str),
-    /// This one asks that server or queue what has come for a terminal: itself, or one whose question
-    /// it passes on.
+    /// A query for the documents received for a terminal: `(from, to, terminal)`. `from` is the
+    /// terminal itself or a server that forwards its query; `to` is a server or the shared queue.
     Searches(&'a str, &'a str, &'a str),
-    /// What this server believes of that peer.
-    Reach(&'a str, &'a str, Reach),
-    /// This server stops for good, with all that it has.
+    /// A server's view of a peer changes: `(server, peer, reachability)`.
+    Reach(&'a str, &'a str, Reachability),
+    /// The server stops permanently and loses everything that it stored.
     StopsForGood(&'a str),
-    /// This server finds its LAN congested, or no longer.
+    /// The server detects the start (`true`) or end (`false`) of congestion on its LAN.
     Congestion(&'a str, bool),
-    /// This server, which was to be taken out of use, no longer is.
+    /// The server's drain is cancelled.
     DrainEnds(&'a str),
-    /// A message of no job, by its letter, from the first to the second is lost.
+    /// A message that concerns no job is lost: `(from, to, letter)`.
     MessageLost(&'a str, &'a str, char),
-    /// The same comes twice.
+    /// A message that concerns no job is duplicated: `(from, to, letter)`.
     MessageTwice(&'a str, &'a str, char),
-    /// A timer of this server for this runs out.
+    /// A timer expires: `(server, timer description)`.
+    #[doc(alias = "TimerExpired")]
     TimerOver(&'a str, &'static str),
-    /// This server has heard nothing from that peer for too long.
+    /// A server has received nothing from a peer for too long: `(server, peer)`.
     Silence(&'a str, &'a str),
-    /// A law that is looked at does not hold: which, and what is wrong.
+    /// An invariant is violated. The text names the invariant and describes the violation.
+    #[doc(alias = "InvariantViolated")]
     LawBroken(&'a str),
     /// The warm-up is over.
     WarmUpOver,
 }
 
-impl NetworkNews<'_> {
+impl NetworkEvent<'_> {
     /// See [`Sentence::outdates`](super::Sentence::outdates).
-    pub(super) fn outdates(&self, earlier: &Self) -> bool {
+    pub(super) fn supersedes(&self, earlier: &Self) -> bool {
         match (*earlier, *self) {
-            (Self::Fails(one), Self::Works(same)) => one == same,
-            (Self::GoesSlow(one), Self::SlowNoMore(same))
-            | (Self::DrainBegins(one), Self::Drained(same) | Self::DrainEnds(same))
-            // Who runs again has forgotten what it believed.
-            | (Self::Drained(one) | Self::Reach(one, ..), Self::Works(Thing::Server(same)))
-            | (Self::Congestion(one, _), Self::Congestion(same, _)) => one == same,
-            (Self::Reach(one, peer, _), Self::Reach(same, other, _)) => {
-                (one, peer) == (same, other)
+            (Self::Fails(old), Self::Works(new)) => old == new,
+            (Self::GoesSlow(old), Self::SlowNoMore(new))
+            | (Self::DrainBegins(old), Self::Drained(new) | Self::DrainEnds(new))
+            // A restarted server has forgotten its drain state and its view of its peers.
+            | (Self::Drained(old) | Self::Reach(old, ..), Self::Works(NetworkComponent::Server(new)))
+            | (Self::Congestion(old, _), Self::Congestion(new, _)) => old == new,
+            (Self::Reach(old, old_peer, _), Self::Reach(new, new_peer, _)) => {
+                (old, old_peer) == (new, new_peer)
             }
             _ => false,
         }
     }
 
     /// See [`Sentence::lasts`](super::Sentence::lasts).
-    pub(super) const fn lasts(&self) -> bool {
+    pub(super) const fn is_persistent_fault(&self) -> bool {
         matches!(
             self,
             Self::Fails(_)
                 | Self::GoesSlow(_)
                 | Self::DrainBegins(_)
                 | Self::Drained(_)
-                | Self::Reach(_, _, Reach::PublicLine | Reach::Dead)
+                | Self::Reach(_, _, Reachability::PublicLine | Reachability::Dead)
                 | Self::StopsForGood(_)
                 | Self::Congestion(_, true)
         )
     }
 }
 
-impl fmt::Display for NetworkNews<'_> {
+impl fmt::Display for NetworkEvent<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Fails(thing) => match thing {
-                Thing::Server(_) => write!(f, "{thing} stops."),
-                Thing::Line(server, 0) => write!(f, "{server} pauses."),
-                Thing::Line(..) => write!(f, "{thing} is out of use."),
-                Thing::Hook(..) => write!(f, "{thing} stays busy after its call."),
-                Thing::Storage(_) => write!(f, "{thing} fails and loses everything."),
-                Thing::Trunk(_) => write!(f, "{thing} is out of service."),
-                Thing::Facsimile(_) => write!(f, "{thing} is switched off."),
-                _ => write!(f, "{thing} fails."),
+            Self::Fails(component) => match component {
+                NetworkComponent::Server(_) => write!(f, "{component} stops."),
+                NetworkComponent::Line(server, 0) => write!(f, "{server} pauses."),
+                NetworkComponent::Line(..) => write!(f, "{component} is out of use."),
+                NetworkComponent::Hook(..) => write!(f, "{component} stays busy after its call."),
+                NetworkComponent::Storage(_) => {
+                    write!(f, "{component} fails and loses everything.")
+                }
+                NetworkComponent::Trunk(_) => write!(f, "{component} is out of service."),
+                NetworkComponent::Facsimile(_) => write!(f, "{component} is switched off."),
+                _ => write!(f, "{component} fails."),
             },
-            Self::Works(thing) => match thing {
-                Thing::Facsimile(_) => write!(f, "{thing} is switched on."),
-                Thing::Server(_) => write!(f, "{thing} runs again."),
-                Thing::Line(server, 0) => write!(f, "{server} continues after its pause."),
-                Thing::Line(..) => write!(f, "{thing} can be used again."),
-                Thing::Hook(..) => write!(f, "{thing} is idle at last."),
-                _ => write!(f, "{thing} works again."),
+            Self::Works(component) => match component {
+                NetworkComponent::Facsimile(_) => write!(f, "{component} is switched on."),
+                NetworkComponent::Server(_) => write!(f, "{component} runs again."),
+                NetworkComponent::Line(server, 0) => {
+                    write!(f, "{server} continues after its pause.")
+                }
+                NetworkComponent::Line(..) => write!(f, "{component} can be used again."),
+                NetworkComponent::Hook(..) => write!(f, "{component} is idle at last."),
+                _ => write!(f, "{component} works again."),
             },
-            Self::GoesSlow(server) => write!(f, "{} goes slow.", Thing::Imaging(server)),
+            Self::GoesSlow(server) => write!(f, "{} goes slow.", NetworkComponent::Imaging(server)),
             Self::SlowNoMore(server) => {
-                write!(f, "{} has its own pace again.", Thing::Imaging(server))
+                write!(f, "{} has its own pace again.", NetworkComponent::Imaging(server))
             }
             Self::DrainBegins(server) => {
                 write!(f, "{server} is to be taken out of use and gets no new jobs.")
@@ -395,13 +421,15 @@ impl fmt::Display for NetworkNews<'_> {
                 write!(f, "{queue} asks {server} how many documents it can take (o).")
             }
             Self::Searches(from, to, terminal) => {
-                let whom = if from == terminal { "it" } else { terminal };
-                write!(f, "{from} asks {to} what has come for {whom} (S).")
+                let recipient = if from == terminal { "it" } else { terminal };
+                write!(f, "{from} asks {to} what has come for {recipient} (S).")
             }
             Self::Reach(server, peer, reach) => match reach {
-                Reach::Lan => write!(f, "{server} reaches {peer} by the LAN again."),
-                Reach::PublicLine => write!(f, "{server} reaches {peer} by the public line only."),
-                Reach::Dead => write!(f, "{server} takes {peer} for dead."),
+                Reachability::Lan => write!(f, "{server} reaches {peer} by the LAN again."),
+                Reachability::PublicLine => {
+                    write!(f, "{server} reaches {peer} by the public line only.")
+                }
+                Reachability::Dead => write!(f, "{server} takes {peer} for dead."),
             },
             Self::StopsForGood(server) => {
                 write!(f, "{server} stops for good, and what it has stored is gone.")
@@ -417,13 +445,13 @@ impl fmt::Display for NetworkNews<'_> {
             Self::MessageTwice(from, to, letter) => {
                 write!(f, "A message of {from} to {to} comes twice ({letter}).")
             }
-            Self::TimerOver(server, what) => {
-                write!(f, "The timer of {server} for {what} runs out.")
+            Self::TimerOver(server, timer) => {
+                write!(f, "The timer of {server} for {timer} runs out.")
             }
             Self::Silence(server, peer) => {
                 write!(f, "{server} has heard nothing from {peer} for too long.")
             }
-            Self::LawBroken(law) => write!(f, "Violated: {law}."),
+            Self::LawBroken(violation) => write!(f, "Violated: {violation}."),
             Self::WarmUpOver => f.write_str("The warm-up is over."),
         }
     }

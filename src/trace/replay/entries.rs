@@ -11,7 +11,7 @@ use crate::protocol::{
     CallEnd, HandoverSide, Header, Input, Medium, Message, Node, Output, Part, Parts, Request,
     Timer,
 };
-use crate::report::story::{JobNews, NetworkNews, Sentence, timer};
+use crate::report::story::{JobEvent, NetworkEvent, Sentence, timer_description};
 use crate::scenario::{self, Scenario};
 use crate::simulation::{Departure, TraceEvent};
 use crate::trace::cast::name;
@@ -110,11 +110,11 @@ impl<'s> Entries<'s> {
         self.add(What::TraceEvent(Node::Server(to), happening));
     }
 
-    fn job_news(&mut self, to: Node, job: JobId, news: JobNews<'s>) {
+    fn job_news(&mut self, to: Node, job: JobId, news: JobEvent<'s>) {
         self.add(What::News(to, Sentence::Job(job.0, news)));
     }
 
-    fn network_news(&mut self, to: Node, news: NetworkNews<'s>) {
+    fn network_news(&mut self, to: Node, news: NetworkEvent<'s>) {
         self.add(What::News(to, Sentence::Network(news)));
     }
 
@@ -139,7 +139,7 @@ impl<'s> Entries<'s> {
                     self.fates.document_ends(terminal, server(to), id, true);
                 }
             }
-            Action::GiveUp(job) => self.job_news(FACSIMILE, job, JobNews::GivenUpCalling),
+            Action::GiveUp(job) => self.job_news(FACSIMILE, job, JobEvent::GivenUpCalling),
             Action::Read(job, from) => {
                 let terminal = Node::Terminal(world.job(job).terminal);
                 self.leaves(terminal, server(from), Medium::Lan, Message::ImageRequest(job));
@@ -147,11 +147,11 @@ impl<'s> Entries<'s> {
             Action::Deliver(mail) => self.fates.arrives(&mail),
             Action::Lose(mail) => {
                 self.fates.is_lost(&mail);
-                self.tell_of_mail(&mail, JobNews::MessageLost, NetworkNews::MessageLost);
+                self.tell_of_mail(&mail, JobEvent::MessageLost, NetworkEvent::MessageLost);
             }
             Action::Double(mail) => {
                 self.fates.twice(&mail);
-                self.tell_of_mail(&mail, JobNews::MessageTwice, NetworkNews::MessageTwice);
+                self.tell_of_mail(&mail, JobEvent::MessageTwice, NetworkEvent::MessageTwice);
             }
             Action::Confirm(id, job) => {
                 self.fates.document_ends(server(id), FACSIMILE, job, true);
@@ -166,7 +166,7 @@ impl<'s> Entries<'s> {
                 self.happens(id, TraceEvent::Repaired { part, line: None });
             }
             Action::Die(id) => {
-                self.network_news(server(id), NetworkNews::StopsForGood(self.server(id)));
+                self.network_news(server(id), NetworkEvent::StopsForGood(self.server(id)));
             }
             Action::Fail(id, PAUSE) => self.happens(id, TraceEvent::pause_started(id)),
             Action::Repair(id, PAUSE) => self.happens(id, TraceEvent::pause_ended(id)),
@@ -177,7 +177,7 @@ impl<'s> Entries<'s> {
                 self.happens(id, TraceEvent::Repaired { part: part(id, of), line: None });
             }
             Action::Congest(id, congested) => {
-                let news = NetworkNews::Congestion(self.server(id), congested);
+                let news = NetworkEvent::Congestion(self.server(id), congested);
                 self.network_news(server(id), news);
             }
             Action::Drain(id, true) => self.happens(id, TraceEvent::DrainBegins(id)),
@@ -219,8 +219,8 @@ impl<'s> Entries<'s> {
     fn tell_of_mail(
         &mut self,
         mail: &Envelope,
-        of_job: fn(&'s str, &'s str, char) -> JobNews<'s>,
-        of_none: fn(&'s str, &'s str, char) -> NetworkNews<'s>,
+        of_job: fn(&'s str, &'s str, char) -> JobEvent<'s>,
+        of_none: fn(&'s str, &'s str, char) -> NetworkEvent<'s>,
     ) {
         let (from, to) = (self.name(mail.from), self.name(mail.to));
         match mail.parcel {
@@ -230,7 +230,7 @@ impl<'s> Entries<'s> {
             },
             // It is the terminal's, so that the server is its receiver.
             Payload::Told(job) | Payload::Shown(job) => {
-                self.job_news(mail.to, job, JobNews::TakenUnheard(to, from));
+                self.job_news(mail.to, job, JobEvent::TakenUnheard(to, from));
             }
         }
     }
@@ -238,11 +238,15 @@ impl<'s> Entries<'s> {
     fn timer_over(&mut self, id: ServerId, of: Timer) {
         let (server, node) = (self.server(id), Node::Server(id));
         match (of.job(), of) {
-            (Some(job), _) => self.job_news(node, job, JobNews::TimerOver(server, timer(of))),
-            (None, Timer::Silence(peer)) => {
-                self.network_news(node, NetworkNews::Silence(server, self.server(peer)));
+            (Some(job), _) => {
+                self.job_news(node, job, JobEvent::TimerOver(server, timer_description(of)))
             }
-            (None, _) => self.network_news(node, NetworkNews::TimerOver(server, timer(of))),
+            (None, Timer::Silence(peer)) => {
+                self.network_news(node, NetworkEvent::Silence(server, self.server(peer)));
+            }
+            (None, _) => {
+                self.network_news(node, NetworkEvent::TimerOver(server, timer_description(of)))
+            }
         }
     }
 
@@ -306,7 +310,7 @@ impl<'s> Entries<'s> {
                     let now = *deliveries as usize + reports.len();
                     if now > told && (*deliveries > 1 || reports.len() > 1) {
                         let on = Node::Terminal(job.terminal);
-                        self.job_news(on, id, JobNews::Doubled);
+                        self.job_news(on, id, JobEvent::Doubled);
                     }
                 }
                 JobProgress::Incoming { .. } => {}

@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 
 use crate::ids::JobId;
 use crate::protocol::Node;
-use crate::report::story::{NetworkNews, Scene, Sentence, sentence};
-use crate::report::words::At;
+use crate::report::format::Timestamp;
+use crate::report::story::{NetworkEvent, Sentence, StoryContext, sentence_for_event};
 use crate::scenario::{self, Overrides, Scenario};
 use crate::simulation::{Departure, Observer as _, TraceEvent};
 use crate::trace::news::Watch;
@@ -69,7 +69,7 @@ impl<'s> Played<'s> {
 
     /// What there is to say in the end.
     fn closing(&self) -> Option<Sentence<'_>> {
-        self.broken.as_deref().map(|law| Sentence::Network(NetworkNews::LawBroken(law)))
+        self.broken.as_deref().map(|law| Sentence::Network(NetworkEvent::LawBroken(law)))
     }
 
     /// The last step.
@@ -90,8 +90,8 @@ impl Play for Played<'_> {
         self.scenario
     }
 
-    fn at(now: Time) -> At {
-        At::Step((now.as_nanos() / NANOS_PER_SECOND) as u32)
+    fn at(now: Time) -> Timestamp {
+        Timestamp::Step((now.as_nanos() / NANOS_PER_SECOND) as u32)
     }
 
     fn rows(
@@ -100,24 +100,24 @@ impl Play for Played<'_> {
         see: &mut dyn FnMut(Time, &Row),
         wanted: &dyn Fn() -> bool,
     ) -> Result<(), TraceError> {
-        let mut scene = Scene::new(self.scenario);
+        let mut scene = StoryContext::new(self.scenario);
         for Entry { step, what } in &self.entries {
             let now = Self::time(*step);
             let happening = match *what {
                 What::Message(departure, _) => Some(TraceEvent::Departure(departure)),
                 What::TraceEvent(_, happening) => Some(happening),
-                What::News(Node::Server(id), Sentence::Network(NetworkNews::StopsForGood(_))) => {
+                What::News(Node::Server(id), Sentence::Network(NetworkEvent::StopsForGood(_))) => {
                     Some(TraceEvent::FaultBegins { part: scenario::Part::Server(id), line: None })
                 }
                 What::News(..) => None,
             };
             if let Some(happening) = &happening {
-                scene.learn(happening);
+                scene.observe(happening);
             }
             let row = match what {
                 What::Message(departure, fate) => Some(Row::Message(*departure, *fate)),
                 What::TraceEvent(on, happening) => {
-                    let sentence = sentence(&scene, now, happening);
+                    let sentence = sentence_for_event(&scene, now, happening);
                     sentence.map(|sentence| Row::mark(Some(*on), &sentence))
                 }
                 What::News(on, news) => Some(Row::mark(Some(*on), news)),

@@ -1,5 +1,8 @@
-//! The page that answers back: sliders and lists for what can be changed of a site, and the answer to each change. The simulator
-//! itself is in it; here is what both write: the program the page, and the module in it what changes there.
+//! The interactive what-if page: sliders and drop-down lists change a site's parameters, and the
+//! page shows the effect.
+//!
+//! The page embeds the simulator as WebAssembly. The command-line program writes the static
+//! document (`page`); the embedded simulator renders the controls and results with this module.
 
 #[cfg(feature = "cli")]
 mod page;
@@ -9,188 +12,202 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use super::answer::{curve, hours, path, value, waits};
+use super::capacity::{concat_paths, hourly_usage_chart, target_chart, target_result, waits_table};
 use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult};
 use crate::record::sizing::TargetVerdict;
-use crate::report::answer::{Clock, Words, about, counted, effects, question, verdict};
-use crate::report::words;
+use crate::report::capacity::{
+    RunClock, TargetLabels, details, format_approx, format_question, rate_period, verdict,
+};
+use crate::report::format;
 
 #[cfg(feature = "cli")]
 pub(crate) use page::page;
 
-/// Something that can be changed.
+/// An input on the page that changes one parameter.
 #[derive(Clone, Debug)]
 pub(crate) struct Control {
-    /// What the page's address calls it.
+    /// The parameter's name in the page's URL.
     pub(crate) name: String,
     pub(crate) label: String,
-    pub(crate) form: Form,
-    /// What it can be.
+    pub(crate) kind: ControlKind,
+    /// The selectable values.
     pub(crate) values: Vec<String>,
-    /// Which of these it is in the scenario.
-    pub(crate) now: usize,
+    /// The index of the scenario's own value in `values`.
+    pub(crate) initial: usize,
 }
 
-/// How it is changed.
+/// The widget that a control uses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Form {
-    /// By a slider below a box for each line or channel.
-    Supply,
-    /// By a slider.
-    Range,
-    /// By a choice from a list.
-    List,
+pub(crate) enum ControlKind {
+    /// A slider below a row of boxes, one for each line or channel.
+    CapacitySlider,
+    /// A plain slider.
+    Slider,
+    /// A drop-down list.
+    DropDown,
 }
 
-/// What is shown of an answer.
-pub(crate) struct Shown<'s> {
+/// The current results and control settings to display.
+pub(crate) struct WhatIfView<'s> {
     pub(crate) answer: &'s CapacityPlan,
-    /// Whether it is known how many are needed.
-    pub(crate) is_whole: bool,
-    /// What is measured for each target, by the number of lines or channels.
+    /// Whether the required number of lines or channels has been determined.
+    pub(crate) is_complete: bool,
+    /// For each target, its metric by number of lines or channels.
     pub(crate) curves: &'s [Vec<(u32, f64)>],
-    /// The same of the site as it is, where something beside that number is changed.
-    pub(crate) own_curves: Option<&'s [Vec<(u32, f64)>]>,
+    /// The same curves for the unmodified site, if a parameter other than that number has been
+    /// changed.
+    pub(crate) baseline_curves: Option<&'s [Vec<(u32, f64)>]>,
     pub(crate) controls: &'s [Control],
-    /// What each control is set to.
+    /// The index of each control's selected value.
     pub(crate) choices: &'s [usize],
 }
 
-/// The controls of a site.
-pub(crate) fn controls(controls: &[Control]) -> String {
-    let control = |number: usize, it: &Control| {
-        let id = format!("c{number}");
-        let out = html! { label.ask for=(id) { (it.label) " " output id=(format!("o{number}")) for=(id) {} } };
-        let last = it.values.len().saturating_sub(1).max(1);
-        let values = it.values.join("|");
-        if it.form == Form::List {
+/// Renders `controls` as HTML.
+pub(crate) fn render_controls(controls: &[Control]) -> String {
+    let render_control = |index: usize, control: &Control| {
+        let id = format!("c{index}");
+        let label = html! { label.ask for=(id) { (control.label) " " output id=(format!("o{index}")) for=(id) {} } };
+        let last = control.values.len().saturating_sub(1).max(1);
+        let values = control.values.join("|");
+        if control.kind == ControlKind::DropDown {
             return html! { div {
-                (out)
-                select id=(id) name=(it.name) data-now=(it.now) data-values=(values) {
-                    @for (at, value) in it.values.iter().enumerate() {
-                        option selected[at == it.now] { (option(it, value)) }
+                (label)
+                select id=(id) name=(control.name) data-now=(control.initial) data-values=(values) {
+                    @for (at, value) in control.values.iter().enumerate() {
+                        option selected[at == control.initial] { (option_label(control, value)) }
                     }
                 }
             } };
         }
-        let ends = [it.values.first(), it.values.last()]
+        let ends = [control.values.first(), control.values.last()]
             .map(|end| end.and_then(|end| end.parse::<f64>().ok()));
-        // The thumb stands below the end of the last box that it changes.
-        let scale = match (it.form, ends) {
-            (Form::Supply, [Some(low), Some(high)]) => format!("--low:{:.5};", low / high),
+        // Offset the track so that the thumb sits below the right edge of the last box that it
+        // selects.
+        let scale = match (control.kind, ends) {
+            (ControlKind::CapacitySlider, [Some(low), Some(high)]) => {
+                format!("--low:{:.5};", low / high)
+            }
             _ => String::new(),
         };
-        let now = it.now as f64 / last as f64;
-        html! { div.supply[it.form == Form::Supply] {
-            (out)
-            @if it.form == Form::Supply { div id="boxes" {} }
-            div.track style=(format!("{scale}--now:{now:.5}")) {
-                input id=(id) name=(it.name) type="range" min="0" max=(last) value=(it.now) data-now=(it.now) data-values=(values);
+        let initial = control.initial as f64 / last as f64;
+        html! { div.supply[control.kind == ControlKind::CapacitySlider] {
+            (label)
+            @if control.kind == ControlKind::CapacitySlider { div id="boxes" {} }
+            div.track style=(format!("{scale}--now:{initial:.5}")) {
+                input id=(id) name=(control.name) type="range" min="0" max=(last) value=(control.initial) data-now=(control.initial) data-values=(values);
                 span.now { "now" }
             }
         } }
     };
-    let all =
-        controls.iter().enumerate().map(|(number, it)| control(number, it)).collect::<Vec<_>>();
+    let rendered = controls
+        .iter()
+        .enumerate()
+        .map(|(index, control)| render_control(index, control))
+        .collect::<Vec<_>>();
     let (first, others) = match controls.first() {
-        Some(Control { form: Form::Supply, .. }) => all.split_at(1),
-        _ => all.split_at(0),
+        Some(Control { kind: ControlKind::CapacitySlider, .. }) => rendered.split_at(1),
+        _ => rendered.split_at(0),
     };
-    html! { @for it in first { (it) } div.two { @for it in others { (it) } } }.0
+    html! { @for control in first { (control) } div.two { @for control in others { (control) } } }.0
 }
 
-/// The text of an option. The page's address has its value.
-fn option<'v>(control: &Control, value: &'v str) -> Cow<'v, str> {
+/// Returns the display text of a drop-down option. The page's URL uses the raw `value`.
+fn option_label<'v>(control: &Control, value: &'v str) -> Cow<'v, str> {
     match (&*control.name, value) {
-        ("rules", _) => words::policy(value),
+        ("rules", _) => format::policy_name(value),
         ("down", "nothing") => "none".into(),
         _ => value.into(),
     }
 }
 
-/// What changes with each choice and each run, by the element that shows it.
-pub(crate) fn outputs(shown: &Shown<'_>) -> BTreeMap<String, String> {
-    let Shown { answer, is_whole, .. } = *shown;
+/// Renders the parts of the page that change with each setting and each run, keyed by element ID.
+pub(crate) fn render_outputs(view: &WhatIfView<'_>) -> BTreeMap<String, String> {
+    let WhatIfView { answer, is_complete, .. } = *view;
     let mut outputs = BTreeMap::new();
     let mut add = |id: &str, content: Markup| outputs.insert(id.to_owned(), content.0);
-    add("asked", html! { (question(answer)) });
-    add("say", html! { (verdict::of_change(answer, is_whole)) });
-    for (number, (control, &choice)) in shown.controls.iter().zip(shown.choices).enumerate() {
-        add(&format!("o{number}"), output(shown, control, choice));
+    add("asked", html! { (format_question(answer)) });
+    add("say", html! { (verdict::what_if_verdict(answer, is_complete)) });
+    for (index, (control, &choice)) in view.controls.iter().zip(view.choices).enumerate() {
+        add(&format!("o{index}"), render_setting(view, control, choice));
     }
-    add("boxes", boxes(shown));
-    add("results", results(shown));
-    add("more", more(shown));
+    add("boxes", capacity_boxes(view));
+    add("results", target_results(view));
+    add("more", detail_sections(view));
     outputs
 }
 
-/// What a control is set to, in words.
-fn output(shown: &Shown<'_>, control: &Control, choice: usize) -> Markup {
-    let Shown { answer, is_whole, .. } = *shown;
-    let found = &answer.situations[0];
+/// Renders the selected value of `control` as text.
+fn render_setting(view: &WhatIfView<'_>, control: &Control, choice: usize) -> Markup {
+    let WhatIfView { answer, is_complete, .. } = *view;
+    let result = &answer.situations[0];
     let value = control.values.get(choice).map_or("", String::as_str);
-    match (control.form, &*control.name) {
-        (Form::Supply, _) => {
-            let [needed, spare] =
-                if is_whole { verdict::needed(answer, found) } else { Default::default() };
+    match (control.kind, &*control.name) {
+        (ControlKind::CapacitySlider, _) => {
+            let [needed, spare] = if is_complete {
+                verdict::describe_needed(answer, result)
+            } else {
+                Default::default()
+            };
             html! { (value) " " small { (needed) @if !spare.is_empty() { ", " b { (spare) } } } }
         }
-        (Form::Range, "faxes") => {
-            let (times, each) = counted(answer);
-            let share = value.trim_end_matches('%').parse().unwrap_or(100_i32) - 100;
-            let than = match share {
+        (ControlKind::Slider, "faxes") => {
+            let (divisor, unit) = rate_period(answer);
+            let change = value.trim_end_matches('%').parse().unwrap_or(100_i32) - 100;
+            let comparison = match change {
                 0 => "current volume".to_owned(),
-                1.. => format!("{share} % more than now"),
-                _ => format!("{} % fewer than now", -share),
+                1.. => format!("{change} % more than now"),
+                _ => format!("{} % fewer than now", -change),
             };
-            html! { (about(found.expected_faxes / times)) (each) " " small { (than) } }
+            html! { (format_approx(result.expected_faxes / divisor)) (unit) " " small { (comparison) } }
         }
-        (Form::List, _) => {
-            let outage = found.kind.outage().filter(|_| control.name == "down");
-            html! { @if let Some(outage) = outage { small { (Clock::of(answer).window(outage.window)) } } }
+        (ControlKind::DropDown, _) => {
+            let outage = result.kind.outage().filter(|_| control.name == "down");
+            html! { @if let Some(outage) = outage { small { (RunClock::for_plan(answer).format_window(outage.window)) } } }
         }
-        (Form::Range, _) => html! { (value) },
+        (ControlKind::Slider, _) => html! { (value) },
     }
 }
 
-/// A box for each line or channel: needed, to spare, or too few.
-fn boxes(shown: &Shown<'_>) -> Markup {
-    let Shown { answer, is_whole, .. } = *shown;
-    let (have, found) = (answer.current, &answer.situations[0]);
-    let numbers = shown.controls.first().and_then(|control| control.values.last()?.parse().ok());
-    let most: u32 = numbers.unwrap_or(have);
-    let needed = match found.needed.min_sufficient {
-        Some(least) if is_whole && found.present.met != TargetVerdict::Undecided => least,
+/// Renders a box for each line or channel, coloured as needed, spare or missing.
+fn capacity_boxes(view: &WhatIfView<'_>) -> Markup {
+    let WhatIfView { answer, is_complete, .. } = *view;
+    let (have, result) = (answer.current, &answer.situations[0]);
+    let slider_max = view.controls.first().and_then(|control| control.values.last()?.parse().ok());
+    let box_count: u32 = slider_max.unwrap_or(have);
+    let needed = match result.needed.min_sufficient {
+        Some(least) if is_complete && result.present.met != TargetVerdict::Undecided => least,
         _ => have,
     };
-    // As much between two of a few as between two of many.
-    let between = (f64::from(most) * 0.025).min(3.0);
+    // Scale the gap with the number of boxes, so that its rendered width stays constant.
+    let gap = (f64::from(box_count) * 0.025).min(3.0);
     let outline = |range: std::ops::Range<u32>| {
-        let (left, width) = (between / 2.0, 10.0 - between);
-        path(range, |at| format!("M{:.2} 1h{width:.2}v18h-{width:.2}z", f64::from(at * 10) + left))
+        let (left, width) = (gap / 2.0, 10.0 - gap);
+        concat_paths(range, |at| {
+            format!("M{:.2} 1h{width:.2}v18h-{width:.2}z", f64::from(at * 10) + left)
+        })
     };
-    let parts = [
+    let segments = [
         ("need", 0..needed.min(have)),
         ("spare", needed.min(have)..have),
-        ("miss", have..needed.clamp(have, most.max(have))),
+        ("miss", have..needed.clamp(have, box_count.max(have))),
     ];
     html! {
-        svg.wide viewBox=(format!("0 0 {} 20", most * 10)) preserveAspectRatio="none" aria-hidden="true" {
-            @for (class, range) in parts { @if !range.is_empty() { path class=(class) d=(outline(range)) {} } }
+        svg.wide viewBox=(format!("0 0 {} 20", box_count * 10)) preserveAspectRatio="none" aria-hidden="true" {
+            @for (class, range) in segments { @if !range.is_empty() { path class=(class) d=(outline(range)) {} } }
         }
     }
 }
 
-/// What came of each target.
-fn results(shown: &Shown<'_>) -> Markup {
-    let found = &shown.answer.situations[0].present;
-    html! { @for held in found.targets.iter().filter(|held| held.applies) {
-        @let target = Words::new(&held.target);
+/// Renders the measured value and verdict for each target.
+fn target_results(view: &WhatIfView<'_>) -> Markup {
+    let result = &view.answer.situations[0].present;
+    html! { @for outcome in result.targets.iter().filter(|outcome| outcome.applies) {
+        @let target = TargetLabels::new(&outcome.target);
         p {
-            b { (value(held)) }
+            b { (target_result(outcome)) }
             span.range {
-                @match held.mean.as_ref().and_then(|mean| target.range(&held.target, mean)) {
-                    Some(range) => { (range) " after " (found.runs) " runs" }
+                @match outcome.mean.as_ref().and_then(|mean| target.format_interval(&outcome.target, mean)) {
+                    Some(range) => { (range) " after " (result.runs) " runs" }
                     None => { "after one run" }
                 }
             }
@@ -198,36 +215,37 @@ fn results(shown: &Shown<'_>) -> Markup {
     } }
 }
 
-/// The curves, and what held faxes up.
-fn more(shown: &Shown<'_>) -> Markup {
-    let answer = shown.answer;
-    let curves = shown.curves.iter().enumerate().filter(|(_, curve)| curve.len() > 1);
+/// Renders the warnings, the target curves, the causes of delay and the hourly usage.
+fn detail_sections(view: &WhatIfView<'_>) -> Markup {
+    let answer = view.answer;
+    let curves = view.curves.iter().enumerate().filter(|(_, curve)| curve.len() > 1);
     let curves = curves.map(|(target, points)| {
         let mut answer = answer.clone();
-        let found = &mut answer.situations[0];
-        if found.limiting_target != target {
-            // It is not for this one that so many are needed.
-            (found.needed.max_insufficient, found.needed.min_sufficient) = (None, None);
+        let result = &mut answer.situations[0];
+        if result.limiting_target != target {
+            // The required capacity was determined by another target, so do not mark it on this
+            // curve.
+            (result.needed.max_insufficient, result.needed.min_sufficient) = (None, None);
         }
-        found.limiting_target = target;
-        found.curve.clone_from(points);
-        if let Some(own) = shown.own_curves.and_then(|curves| curves.get(target)) {
-            let mut own = SituationResult { curve: own.clone(), ..found.clone() };
-            own.kind = SituationKind::Baseline;
-            (own.needed.max_insufficient, own.needed.min_sufficient) = (None, None);
-            found.kind = SituationKind::Overrides(vec!["Your settings".to_owned()]);
-            answer.situations.push(own);
+        result.limiting_target = target;
+        result.curve.clone_from(points);
+        if let Some(baseline) = view.baseline_curves.and_then(|curves| curves.get(target)) {
+            let mut baseline = SituationResult { curve: baseline.clone(), ..result.clone() };
+            baseline.kind = SituationKind::Baseline;
+            (baseline.needed.max_insufficient, baseline.needed.min_sufficient) = (None, None);
+            result.kind = SituationKind::Overrides(vec!["Your settings".to_owned()]);
+            answer.situations.push(baseline);
         }
-        curve(&answer)
+        target_chart(&answer)
     });
     html! {
         @for warning in verdict::warnings(answer) { p.note { b { (warning) } } }
-        @let notes = effects::notes(answer, &answer.situations[0]);
+        @let notes = details::notes(answer, &answer.situations[0]);
         @if !notes.is_empty() { p.effects { (notes.join(" ")) } }
         div.more {
             @for curve in curves { section { (curve) } }
-            @if let Some(waits) = waits(answer) { section { (waits) } }
-            @if let Some(hours) = hours(answer) { section { (hours) } }
+            @if let Some(waits) = waits_table(answer) { section { (waits) } }
+            @if let Some(hours) = hourly_usage_chart(answer) { section { (hours) } }
         }
     }
 }

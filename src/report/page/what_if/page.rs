@@ -1,20 +1,22 @@
-//! What the program writes: the page with a site and the simulator in it. What changes there comes from the module above.
+//! The static what-if document, which embeds a site and the simulator. The parent module renders
+//! the parts that change.
 
 use maud::{PreEscaped, html};
 
-use super::super::answer::STYLE as ANSWER;
-use super::super::page_with;
+use super::super::capacity::STYLE as ANSWER;
+use super::super::render_page_with_head;
 
 const STYLE: &str = include_str!("style.css");
 const SCRIPT: &str = include_str!("page.js");
 const WORKER: &str = include_str!("worker.js");
 
-/// Nothing is loaded from anywhere and nothing sent, whatever stands in the page.
-const POLICY: &str = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob:; worker-src blob:; \
+/// Prevents the page from loading or sending anything, whatever its content.
+const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob:; worker-src blob:; \
                       style-src 'unsafe-inline'; img-src data:; form-action 'none'; base-uri 'none'";
 
-/// The page: with a site as JSON, its title, how many faxes of logs are in it, and the simulator, packed by gzip and in base64.
-pub(crate) fn page(site: &str, title: &str, rows: usize, module: &str) -> String {
+/// Renders the page. `site` is JSON, `logged_faxes` is the number of faxes from logs that it
+/// contains, and `wasm` is the simulator, gzipped and Base64-encoded.
+pub(crate) fn page(site: &str, title: &str, logged_faxes: usize, wasm: &str) -> String {
     let body = html! {
         header {
             p.asked { span id="title" { (title) } " " span id="asked" {} }
@@ -41,8 +43,8 @@ pub(crate) fn page(site: &str, title: &str, rows: usize, module: &str) -> String
                 label { "Open another scenario: " input id="file" type="file" accept=".toml,text/plain"; }
             }
             p.pale {
-                @if rows > 0 {
-                    "This page contains " (rows) @if rows == 1 { " fax" } @else { " faxes" } " from a log: the time, page count and \
+                @if logged_faxes > 0 {
+                    "This page contains " (logged_faxes) @if logged_faxes == 1 { " fax" } @else { " faxes" } " from a log: the time, page count and \
                      call duration of each, but no phone numbers or names. "
                 }
                 "The page works offline and sends no data. Your settings are kept in its URL."
@@ -50,12 +52,12 @@ pub(crate) fn page(site: &str, title: &str, rows: usize, module: &str) -> String
         }
         script id="site" type="application/json" { (PreEscaped(site.replace('<', "\\u003c"))) }
         script id="worker" type="text/plain" { (PreEscaped(WORKER)) }
-        script id="module" type="text/plain" { (PreEscaped(module)) }
+        script id="module" type="text/plain" { (PreEscaped(wasm)) }
         script { (PreEscaped(SCRIPT)) }
     };
     let head = html! {
-        meta http-equiv="Content-Security-Policy" content=(POLICY);
+        meta http-equiv="Content-Security-Policy" content=(CONTENT_SECURITY_POLICY);
         style { (PreEscaped(ANSWER)) (PreEscaped(STYLE)) }
     };
-    page_with(&format!("What if? {title}"), &head, &body)
+    render_page_with_head(&format!("What if? {title}"), &head, &body)
 }

@@ -1,26 +1,26 @@
 use super::*;
 
 #[test]
-fn news_of_jobs_read_well() {
+fn job_events_have_the_expected_wording() {
     let sentences = [
-        JobNews::NotAnswered("server14"),
-        JobNews::Unhelped("server14"),
-        JobNews::SetAside("server15", vec![Part::Storage, Part::Line], "server14"),
-        JobNews::FreeAgain("server15", "server14"),
-        JobNews::TransferBroken("server14", "server15"),
-        JobNews::Disturbed("server14", "server15", 'd', Mishap::Lost),
-        JobNews::Disturbed("server15", "pc52", 'm', Mishap::Doubled),
-        JobNews::PageConfirmed("server15", 3),
-        JobNews::Held("server14", true),
-        JobNews::Held("server14", false),
-        JobNews::HeldNoMore("server14"),
-        JobNews::CallFailed("server14", CallTrouble::Busy),
-        JobNews::CallFailed("server14", CallTrouble::UnitFailed),
-        JobNews::InDoubt("server14"),
-        JobNews::Settled(End::Delivered, 92.0),
-        JobNews::Settled(End::Lost, 92.0),
+        JobEvent::NotAnswered("server14"),
+        JobEvent::Unhelped("server14"),
+        JobEvent::SetAside("server15", vec![Part::Storage, Part::Line], "server14"),
+        JobEvent::FreeAgain("server15", "server14"),
+        JobEvent::TransferBroken("server14", "server15"),
+        JobEvent::Disturbed("server14", "server15", 'd', Mishap::Lost),
+        JobEvent::Disturbed("server15", "pc52", 'm', Mishap::Doubled),
+        JobEvent::PageConfirmed("server15", 3),
+        JobEvent::Held("server14", true),
+        JobEvent::Held("server14", false),
+        JobEvent::HeldNoMore("server14"),
+        JobEvent::CallFailed("server14", CallFailure::Busy),
+        JobEvent::CallFailed("server14", CallFailure::UnitFailed),
+        JobEvent::InDoubt("server14"),
+        JobEvent::Settled(JobEnd::Delivered, 92.0),
+        JobEvent::Settled(JobEnd::Lost, 92.0),
     ]
-    .map(|news| news.sentence(7));
+    .map(|event| event.sentence(7));
     let expected = [
         "server14 does not answer the call that brings job 7.",
         "Nobody can help server14 with job 7 now.",
@@ -43,15 +43,15 @@ fn news_of_jobs_read_well() {
 }
 
 #[test]
-fn what_goes_wrong_without_time_reads_well() {
-    let of_a_job = [
-        JobNews::MessageLost("s0", "t0", 'e'),
-        JobNews::MessageTwice("s0", "s1", 'b'),
-        JobNews::TakenUnheard("s0", "t0"),
-        JobNews::GivenUpCalling,
-        JobNews::TimerOver("s0", "the answers"),
+fn model_checker_events_have_the_expected_wording() {
+    let job_sentences = [
+        JobEvent::MessageLost("s0", "t0", 'e'),
+        JobEvent::MessageTwice("s0", "s1", 'b'),
+        JobEvent::TakenUnheard("s0", "t0"),
+        JobEvent::GivenUpCalling,
+        JobEvent::TimerOver("s0", "the answers"),
     ]
-    .map(|news| news.sentence(7));
+    .map(|event| event.sentence(7));
     let expected = [
         "The message of s0 to t0 about job 7 is lost (e).",
         "The message of s0 to s1 about job 7 comes twice (b).",
@@ -59,19 +59,19 @@ fn what_goes_wrong_without_time_reads_well() {
         "The facsimile does not call with job 7 any more.",
         "The timer of s0 for the answers of job 7 runs out.",
     ];
-    assert_eq!(of_a_job, expected);
-    let of_the_network = [
-        NetworkNews::StopsForGood("s0"),
-        NetworkNews::Congestion("s0", true),
-        NetworkNews::Congestion("s0", false),
-        NetworkNews::DrainEnds("s0"),
-        NetworkNews::MessageLost("s0", "s1", 't'),
-        NetworkNews::MessageTwice("s0", "s1", 't'),
-        NetworkNews::TimerOver("s0", "the next heartbeat"),
-        NetworkNews::Silence("s0", "s1"),
-        NetworkNews::LawBroken("no job is lost: job 1 is"),
+    assert_eq!(job_sentences, expected);
+    let network_sentences = [
+        NetworkEvent::StopsForGood("s0"),
+        NetworkEvent::Congestion("s0", true),
+        NetworkEvent::Congestion("s0", false),
+        NetworkEvent::DrainEnds("s0"),
+        NetworkEvent::MessageLost("s0", "s1", 't'),
+        NetworkEvent::MessageTwice("s0", "s1", 't'),
+        NetworkEvent::TimerOver("s0", "the next heartbeat"),
+        NetworkEvent::Silence("s0", "s1"),
+        NetworkEvent::LawBroken("no job is lost: job 1 is"),
     ]
-    .map(|news| news.to_string());
+    .map(|event| event.to_string());
     let expected = [
         "s0 stops for good, and what it has stored is gone.",
         "s0 finds its LAN congested.",
@@ -83,34 +83,34 @@ fn what_goes_wrong_without_time_reads_well() {
         "s0 has heard nothing from s1 for too long.",
         "Violated: no job is lost: job 1 is.",
     ];
-    assert_eq!(of_the_network, expected);
+    assert_eq!(network_sentences, expected);
 }
 
 #[test]
-fn what_fails_and_works_again_is_named() {
+fn failures_and_recoveries_name_the_component() {
     let sentences = [
-        NetworkNews::Fails(Thing::Server("server14")),
-        NetworkNews::Works(Thing::Server("server14")),
-        NetworkNews::Fails(Thing::Line("server14", 2)),
-        NetworkNews::Works(Thing::Line("server14", 2)),
-        NetworkNews::Fails(Thing::Hook("server14", 2)),
-        NetworkNews::Works(Thing::Hook("server14", 2)),
-        NetworkNews::Fails(Thing::Storage("server14")),
-        NetworkNews::GoesSlow("server14"),
-        NetworkNews::SlowNoMore("server14"),
-        NetworkNews::Works(Thing::Imaging("server14")),
-        NetworkNews::Works(Thing::Link("bridge13")),
-        NetworkNews::Calls("server14", "server15"),
-        NetworkNews::Reach("server14", "server15", Reach::Dead),
-        NetworkNews::Reach("server14", "server15", Reach::Lan),
-        NetworkNews::CanTake("server14", "queue", 0),
-        NetworkNews::CanTake("server14", "queue", 1),
-        NetworkNews::CanTake("server14", "queue", 2),
-        NetworkNews::AsksWhat("queue", "server14"),
-        NetworkNews::Searches("pc52", "server14", "pc52"),
-        NetworkNews::Searches("server14", "queue", "pc52"),
+        NetworkEvent::Fails(NetworkComponent::Server("server14")),
+        NetworkEvent::Works(NetworkComponent::Server("server14")),
+        NetworkEvent::Fails(NetworkComponent::Line("server14", 2)),
+        NetworkEvent::Works(NetworkComponent::Line("server14", 2)),
+        NetworkEvent::Fails(NetworkComponent::Hook("server14", 2)),
+        NetworkEvent::Works(NetworkComponent::Hook("server14", 2)),
+        NetworkEvent::Fails(NetworkComponent::Storage("server14")),
+        NetworkEvent::GoesSlow("server14"),
+        NetworkEvent::SlowNoMore("server14"),
+        NetworkEvent::Works(NetworkComponent::Imaging("server14")),
+        NetworkEvent::Works(NetworkComponent::Link("bridge13")),
+        NetworkEvent::Calls("server14", "server15"),
+        NetworkEvent::Reach("server14", "server15", Reachability::Dead),
+        NetworkEvent::Reach("server14", "server15", Reachability::Lan),
+        NetworkEvent::CanTake("server14", "queue", 0),
+        NetworkEvent::CanTake("server14", "queue", 1),
+        NetworkEvent::CanTake("server14", "queue", 2),
+        NetworkEvent::AsksWhat("queue", "server14"),
+        NetworkEvent::Searches("pc52", "server14", "pc52"),
+        NetworkEvent::Searches("server14", "queue", "pc52"),
     ]
-    .map(|news| news.to_string());
+    .map(|event| event.to_string());
     let expected = [
         "server14 stops.",
         "server14 runs again.",

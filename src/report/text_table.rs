@@ -1,48 +1,48 @@
-//! How a table looks at a terminal. Never knows what stands in it.
+//! Lays out plain-text tables for the terminal.
 
 use anstyle::Style;
 use comfy_table::presets::NOTHING;
 use comfy_table::{CellAlignment, ColumnConstraint, ContentArrangement, Table};
 
-/// A table without lines, the columns with numbers aligned to the right. Where a width is given, the
-/// columns named with it are wrapped, and no others.
-pub(crate) fn plain<'h>(
+/// Renders a borderless table with bold headings and right-aligned numeric columns. If `wrapping`
+/// is `Some((width, columns))`, only those columns are wrapped to fit the table into `width`.
+pub(crate) fn render_table<'h>(
     headings: impl IntoIterator<Item = &'h str>,
-    has_numbers: impl Fn(usize) -> bool,
+    is_numeric: impl Fn(usize) -> bool,
     rows: impl IntoIterator<Item = Vec<String>>,
-    wrapped: Option<(u16, &[usize])>,
+    wrapping: Option<(u16, &[usize])>,
 ) -> String {
     let headings: Vec<&str> = headings.into_iter().collect();
-    render(&headings, &has_numbers, &mut rows.into_iter(), wrapped)
+    render_dyn(&headings, &is_numeric, &mut rows.into_iter(), wrapping)
 }
 
-/// Not generic, so that it is compiled once.
-fn render(
+/// The non-generic body of [`render_table`], so that it is compiled only once.
+fn render_dyn(
     headings: &[&str],
-    has_numbers: &dyn Fn(usize) -> bool,
+    is_numeric: &dyn Fn(usize) -> bool,
     rows: &mut dyn Iterator<Item = Vec<String>>,
-    wrapped: Option<(u16, &[usize])>,
+    wrapping: Option<(u16, &[usize])>,
 ) -> String {
     let height = |heading: &str| heading.lines().count().max(1);
     let lines = headings.iter().map(|heading| height(heading)).max().unwrap_or(0);
-    // The last line of every heading stands right above the column.
-    let lowered = |text: &&str| "\n".repeat(lines - height(text)) + text;
+    // Bottom-align the headings, so that the last line of each is directly above its column.
+    let align_bottom = |text: &&str| "\n".repeat(lines - height(text)) + text;
     let mut table = Table::new();
     table.load_style(NOTHING);
     #[cfg(feature = "cli")]
     table.force_no_tty();
-    table.set_header(headings.iter().map(lowered).collect::<Vec<_>>());
+    table.set_header(headings.iter().map(align_bottom).collect::<Vec<_>>());
     table.add_rows(rows);
-    if let Some((width, _)) = wrapped {
+    if let Some((width, _)) = wrapping {
         table.set_content_arrangement(ContentArrangement::Dynamic).set_width(width);
     }
     let columns = headings.len();
     for (index, column) in table.column_iter_mut().enumerate() {
         column.set_padding((0, if index + 1 < columns { 2 } else { 0 }));
-        if has_numbers(index) {
+        if is_numeric(index) {
             column.set_cell_alignment(CellAlignment::Right);
         }
-        if wrapped.is_none_or(|(_, wrapped)| !wrapped.contains(&index)) {
+        if wrapping.is_none_or(|(_, wrapping)| !wrapping.contains(&index)) {
             column.set_constraint(ColumnConstraint::ContentWidth);
         }
     }

@@ -1,39 +1,39 @@
-//! The film of a run: the one page with a script, which has all it needs in itself.
+//! The HTML page that plays a run's animation. The script, styles and data are all embedded.
 
 use maud::{Markup, PreEscaped, html};
 
-use super::{head, page_with};
-use crate::report::chart::picture;
-use crate::report::film::{Film, for_script, legend};
-use crate::report::words;
+use super::{page_header, render_page_with_head};
+use crate::report::animation::{Recording, map_legend, render_player_data};
+use crate::report::chart::svg;
+use crate::report::format;
 
-/// The page's file.
+/// The page's file name.
 pub(crate) const FILE: &str = "film.html";
 
-const LOOKS: &str = include_str!("../film/film.css");
-const SCRIPT: &str = include_str!("../film/film.js");
+const STYLE: &str = include_str!("../animation/film.css");
+const SCRIPT: &str = include_str!("../animation/film.js");
 
-/// Leads to the film, where it is among these files.
+/// Renders a link to the animation, if its page is among `files`.
 pub(super) fn link(files: &[&str]) -> Markup {
     html! {
         @if files.contains(&FILE) { a href=(FILE) { "Watch the animation" } }
     }
 }
 
-/// The page.
-pub(crate) fn html(film: &Film<'_>) -> String {
-    let title = if film.title.is_empty() { "Simulation run" } else { film.title };
-    let (maps, data) = for_script(film);
-    let looks = html! { style { (PreEscaped(LOOKS)) } };
-    let about = html! { span { "policy " (words::policy(film.rules)) } a href=(super::FILE) { "Back to the report" } };
-    let cut = if film.is_cut {
+/// Renders the page.
+pub(crate) fn html(recording: &Recording<'_>) -> String {
+    let title = if recording.title.is_empty() { "Simulation run" } else { recording.title };
+    let (maps, data) = render_player_data(recording);
+    let style = html! { style { (PreEscaped(STYLE)) } };
+    let context = html! { span { "policy " (format::policy_name(recording.policy)) } a href=(super::FILE) { "Back to the report" } };
+    let truncation_note = if recording.is_truncated {
         " It ends before the run does, because the number of messages is limited."
     } else {
         ""
     };
     let body = html! {
-        (head(&about, title, &format!("An animation of the run. Idle periods are fast-forwarded.{cut}"), &[]))
-        (picture::legend(&legend()))
+        (page_header(&context, title, &format!("An animation of the run. Idle periods are fast-forwarded.{truncation_note}"), &[]))
+        (svg::render_legend(&map_legend()))
         noscript { p { "The animation needs JavaScript. " a href=(super::FILE) { "The report" } " does not." } }
         div #stage {
             @for map in &maps { div.of hidden { (PreEscaped(map)) } }
@@ -59,7 +59,7 @@ pub(crate) fn html(film: &Film<'_>) -> String {
             summary { "Current state of each server" }
             div.wide { table #servers {
                 thead { tr { th { "server" } th.n { "busy lines" } th.n { "waiting" } th.n { "stored" } th { } } }
-                tbody { @for server in &film.network.servers {
+                tbody { @for server in &recording.network.servers {
                     tr { td { (server.name) } td.n { } td.n { } td.n { } td { } }
                 } }
             } }
@@ -71,5 +71,5 @@ pub(crate) fn html(film: &Film<'_>) -> String {
         script #data type="application/json" { (PreEscaped(data)) }
         script { (PreEscaped(SCRIPT)) }
     };
-    page_with(title, &looks, &body)
+    render_page_with_head(title, &style, &body)
 }

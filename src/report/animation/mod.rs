@@ -1,0 +1,173 @@
+//! Animates a run: faxes and messages move across a map of the network while servers fill up. Works
+//! on plain names, indices and times in milliseconds, and does not depend on the simulator.
+//!
+//! - `map` lays out the network and routes messages across it.
+//! - `render` draws the map as SVG.
+//! - `pacing` maps simulated time to playback time.
+//! - `animated_svg` writes a self-playing SVG.
+//! - `script_data` serializes a recording for the player script of the HTML page.
+
+mod animated_svg;
+mod map;
+mod pacing;
+mod render;
+mod script_data;
+
+use std::borrow::Cow;
+
+pub(crate) use animated_svg::{MAX_TRANSFERS, render_animated_svg};
+pub(super) use map::MapLayout;
+pub(super) use render::{MapOverlay, map_legend, render_map};
+pub(super) use script_data::render_player_data;
+
+/// The events of a run, recorded for playback. Times are milliseconds of simulated time.
+#[derive(Debug)]
+pub(crate) struct Recording<'a> {
+    pub(crate) title: &'a str,
+    pub(crate) policy: &'a str,
+    /// The start of the run, in seconds since Monday 00:00.
+    pub(crate) start_secs: u64,
+    /// The time at which the recording ends.
+    pub(crate) end: u64,
+    /// Whether the run continues after `end`.
+    pub(crate) is_truncated: bool,
+    pub(crate) network: Topology<'a>,
+    /// Sorted by start time.
+    pub(crate) transfers: Vec<Transfer>,
+    /// Sorted by time.
+    pub(crate) captions: Vec<Caption>,
+    /// The state changes of each server.
+    pub(crate) server_states: Vec<Vec<ServerSnapshot>>,
+    /// The state changes of each LAN, followed by those of each bridge: the time and the new status
+    /// text, which is empty in normal operation.
+    pub(crate) link_states: Vec<Vec<(u64, &'static str)>>,
+}
+
+/// The nodes and links shown on the map.
+///
+/// Nodes share one index space: servers first, then terminals, then facsimiles.
+#[derive(Debug)]
+pub(crate) struct Topology<'a> {
+    pub(crate) servers: Vec<MapServer<'a>>,
+    /// The name and LAN index of each terminal.
+    pub(crate) terminals: Vec<(&'a str, usize)>,
+    pub(crate) facsimiles: Vec<&'a str>,
+    pub(crate) lans: Vec<&'a str>,
+    /// The name of each bridge and the indices of the LANs that it joins.
+    pub(crate) bridges: Vec<(&'a str, Vec<usize>)>,
+}
+
+/// A server on the map.
+#[derive(Debug)]
+pub(crate) struct MapServer<'a> {
+    pub(crate) name: Cow<'a, str>,
+    /// The index of the server's LAN.
+    pub(crate) lan: usize,
+    pub(crate) lines: u32,
+    /// The disk capacity in octets.
+    pub(crate) storage: u64,
+    /// The server is low on disk space when this many octets or fewer are free.
+    pub(crate) low_water: u64,
+}
+
+impl Topology<'_> {
+    /// Returns the node index of the terminal at `index`.
+    pub(crate) const fn terminal_node(&self, index: usize) -> usize {
+        self.servers.len() + index
+    }
+
+    /// Returns the node index of the facsimile at `index`.
+    pub(crate) const fn facsimile_node(&self, index: usize) -> usize {
+        self.terminal_node(self.terminals.len()) + index
+    }
+
+    /// Returns the names of all nodes, in index order.
+    fn node_names(&self) -> impl Iterator<Item = &str> {
+        let servers = self.servers.iter().map(|server| &*server.name);
+        let terminals = self.terminals.iter().map(|(name, _)| *name);
+        servers.chain(terminals).chain(self.facsimiles.iter().copied())
+    }
+}
+
+/// A document or message travelling from one node to another.
+#[derive(Debug)]
+pub(crate) struct Transfer {
+    pub(crate) start: u64,
+    /// The arrival time. Equals `start` if the transfer takes negligible time.
+    pub(crate) end: u64,
+    /// The node indices of the sender and the receiver.
+    pub(crate) endpoints: [usize; 2],
+    /// Whether the transfer uses the telephone network rather than the LANs.
+    pub(crate) via_pstn: bool,
+    /// A short description of the message, or `None` for a document.
+    pub(crate) label: Option<Cow<'static, str>>,
+    pub(crate) job: Option<u32>,
+}
+
+/// A server's load and status from the time `at` until the next snapshot.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct ServerSnapshot {
+    pub(crate) at: u64,
+    pub(crate) busy_lines: u32,
+    pub(crate) waiting: u64,
+    pub(crate) stored: u64,
+    /// The status text. Its first character is a symbol: ▨ for a failure, ▲ for a shortage.
+    pub(crate) status: Cow<'static, str>,
+}
+
+/// A sentence that describes an event.
+#[derive(Clone, Debug)]
+pub(crate) struct Caption {
+    pub(crate) at: u64,
+    pub(crate) text: String,
+    pub(crate) job: Option<u32>,
+    pub(crate) kind: CaptionKind,
+}
+
+/// The category of a caption, which determines how prominently it is shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CaptionKind {
+    /// Shown only when the viewer follows a single job.
+    Detail,
+    Plain,
+    Fault,
+    Takeover,
+    Refusal,
+    Loss,
+}
+
+/// Returns a topology with the given numbers of `servers` and `lans`, joined by one bridge.
+#[cfg(test)]
+fn test_topology(servers: usize, lans: usize) -> Topology<'static> {
+    let server = |index| MapServer {
+        name: format!("server{index}").into(),
+        lan: index % lans,
+        lines: 2,
+        storage: 1_000,
+        low_water: 100,
+    };
+    Topology {
+        servers: (0..servers).map(server).collect(),
+        terminals: (0..servers).map(|index| ("pc", index % lans)).collect(),
+        facsimiles: vec!["fax57"],
+        lans: vec!["lan11"; lans],
+        bridges: vec![("bridge13", (0..lans).collect())],
+    }
+}
+
+/// Returns a recording without any events.
+#[cfg(test)]
+fn empty_recording() -> Recording<'static> {
+    Recording {
+        title: "",
+        policy: "seed",
+        start_secs: 0,
+        end: 1_000,
+        is_truncated: false,
+        transfers: Vec::new(),
+        captions: Vec::new(),
+        server_states: vec![Vec::new(); 3],
+        link_states: vec![Vec::new(); 3],
+        network: test_topology(3, 2),
+    }
+}

@@ -1,0 +1,211 @@
+//! Renders the network map as SVG. A [`MapOverlay`] supplies the parts that depend on the state of
+//! the run.
+
+use std::fmt::Write as _;
+
+use maud::html;
+
+use super::Topology;
+use super::map::{CHIP_SIZE, Chip, MapLayout, Point, WIRE_OFFSET};
+use crate::report::chart::svg::LegendEntry;
+use crate::report::format::{abbreviate, escape_xml};
+
+/// Returns the legend for the symbols on a map.
+pub(in crate::report) fn map_legend() -> Vec<LegendEntry> {
+    let wire = |class: &str| html! { path.(class) d="M0 4.5h14" {} };
+    vec![
+        LegendEntry::new(html! { path.l.ink d="M3 0h6l3 3v6H3z" {} }, "fax"),
+        LegendEntry::new(html! { rect.l.ink y="1" width="14" height="7" rx="3.5" {} }, "message"),
+        LegendEntry::new(wire("lan"), "over the LAN"),
+        LegendEntry::new(wire("pstn"), "over the PSTN"),
+        LegendEntry::swatch("work", "lines busy"),
+        LegendEntry::swatch("rest", "disk used (low on space past the mark)"),
+        LegendEntry::hatched("down"),
+    ]
+}
+
+/// Supplies the state-dependent parts of a map as SVG fragments.
+pub(in crate::report) trait MapOverlay {
+    /// Returns the width of `server`'s bar for busy lines, or for disk usage if `is_storage` is
+    /// set, and any child element that animates it. `full_width` is the width at full utilisation.
+    fn usage_bar(&self, server: usize, is_storage: bool, full_width: i32) -> (i32, String);
+
+    /// Returns the status text of `server`, positioned at `at`.
+    fn server_status(&self, server: usize, at: Point) -> String;
+
+    /// Returns the status text that follows the name of a link. `index` counts the LANs first, then
+    /// the bridges.
+    fn link_status(&self, index: usize) -> String;
+
+    /// Returns the child elements that mark the line of `lan` as congested.
+    fn congestion_style(&self, lan: usize) -> String;
+}
+
+/// An overlay of empty elements that the player script fills in.
+struct ScriptPlaceholders;
+
+impl MapOverlay for ScriptPlaceholders {
+    fn usage_bar(&self, _: usize, _: bool, _: i32) -> (i32, String) {
+        (0, String::new())
+    }
+
+    fn server_status(&self, _: usize, [x, y]: Point) -> String {
+        format!("<text class=\"state b\" x=\"{x}\" y=\"{y}\"/>")
+    }
+
+    fn link_status(&self, index: usize) -> String {
+        format!("<tspan class=\"state b\" data-link=\"{index}\"/>")
+    }
+
+    fn congestion_style(&self, _: usize) -> String {
+        String::new()
+    }
+}
+
+/// Renders the static map that the player script animates.
+pub(super) fn render_for_script(network: &Topology<'_>, map: &MapLayout) -> String {
+    let [width, height] = map.size;
+    format!(
+        "<svg viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" class=\"p\" \
+         role=\"group\"><title>Map of the network</title>{}<g class=\"tokens\"/></svg>",
+        render_map(network, map, &ScriptPlaceholders)
+    )
+}
+
+/// Renders all elements of the map, without an enclosing `<svg>` element.
+pub(in crate::report) fn render_map(
+    network: &Topology<'_>,
+    map: &MapLayout,
+    overlay: &dyn MapOverlay,
+) -> String {
+    let mut svg = String::new();
+    let wires = map
+        .wires
+        .iter()
+        .map(|(is_pstn, from, to)| (if *is_pstn { "pstn" } else { "lan" }, from, to));
+    let trunk = ("pstn trunk", &map.pstn_line.0, &map.pstn_line.1);
+    for (class, [x, y], [to_x, to_y]) in wires.chain([trunk]) {
+        let _ = write!(svg, "<path class=\"{class}\" d=\"M{x} {y}L{to_x} {to_y}\"/>");
+    }
+    for (lan, [x, y], [end, _]) in &map.lans {
+        let _ = write!(
+            svg,
+            "<path class=\"lan trunk\" data-lan=\"{lan}\" d=\"M{x} {y}H{end}\">{}</path>",
+            overlay.congestion_style(*lan)
+        );
+    }
+    write_link_labels(&mut svg, network, map, overlay);
+    for Chip { at: [x, y], node } in &map.chips {
+        let name = match node {
+            Ok(index) => network.node_names().nth(*index).unwrap_or_default(),
+            Err(group_label) => group_label,
+        };
+        let [width, height] = CHIP_SIZE;
+        let _ = write!(
+            svg,
+            "<g><title>{}</title><rect class=\"card\" x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" \
+             rx=\"12\"/><text x=\"{}\" y=\"{}\" text-anchor=\"middle\">{}</text></g>",
+            escape_xml(name),
+            x + width / 2,
+            y + 16,
+            escape_xml(&truncate_to_width(name, width - 4)),
+        );
+    }
+    for index in 0..network.servers.len() {
+        write_server_card(&mut svg, network, map, index, overlay);
+    }
+    svg
+}
+
+/// Writes the names of the telephone network, the LANs and the bridges.
+fn write_link_labels(
+    svg: &mut String,
+    network: &Topology<'_>,
+    map: &MapLayout,
+    overlay: &dyn MapOverlay,
+) {
+    let [x, y] = map.pstn_line.1;
+    let _ = write!(svg, "<text x=\"{x}\" y=\"{}\" text-anchor=\"end\">PSTN</text>", y - 8);
+    for (row, (lan, [x, y], [end, _])) in map.lans.iter().enumerate() {
+        let continues_below = map.lans.get(row + 1).is_some_and(|(next, ..)| next == lan);
+        if !continues_below {
+            let _ = write!(
+                svg,
+                "<text x=\"{}\" y=\"{}\">{}{}</text>",
+                x + WIRE_OFFSET + 6,
+                y + 18,
+                escape_xml(&truncate_to_width(network.lans[*lan], end - x - 90)),
+                overlay.link_status(*lan)
+            );
+        }
+    }
+    for (index, position) in map.bridges.iter().enumerate() {
+        let Some(([x, y], anchor)) = position else { continue };
+        let _ = write!(
+            svg,
+            "<text x=\"{x}\" y=\"{y}\" text-anchor=\"{anchor}\">{}{}</text>",
+            escape_xml(&truncate_to_width(network.bridges[index].0, 76)),
+            overlay.link_status(network.lans.len() + index)
+        );
+    }
+}
+
+/// Writes the card of the server at `index`, with bars for its lines and its disk.
+fn write_server_card(
+    svg: &mut String,
+    network: &Topology<'_>,
+    map: &MapLayout,
+    index: usize,
+    overlay: &dyn MapOverlay,
+) {
+    let server = &network.servers[index];
+    let ([x, y], [width, height]) = (map.cards[index], map.card_size);
+    let _ = write!(
+        svg,
+        "<g class=\"server\"><title>{0}</title><rect class=\"card\" x=\"{x}\" y=\"{y}\" width=\"{width}\" \
+         height=\"{height}\" rx=\"6\"/><text class=\"b\" x=\"{1}\" y=\"{2}\">{3}</text>",
+        escape_xml(&server.name),
+        x + 8,
+        y + if map.is_compact { 14 } else { 18 },
+        escape_xml(&truncate_to_width(&server.name, width - if map.is_compact { 26 } else { 16 })),
+    );
+    let status_at = if map.is_compact { [x + width - 16, y + 14] } else { [x + 8, y + 34] };
+    svg.push_str(&overlay.server_status(index, status_at));
+    let (left, bar_height) = if map.is_compact { (x + 8, 7) } else { (x + 60, 11) };
+    let full_width = x + width - 8 - left;
+    let low_water = server.storage.saturating_sub(server.low_water);
+    let tick = f64::from(full_width) * low_water as f64 / server.storage.max(1) as f64;
+    for (is_storage, name, y_offset) in [(false, "lines", 43), (true, "disk", 62)] {
+        let top = y + if map.is_compact { 20 + 10 * i32::from(is_storage) } else { y_offset };
+        if !map.is_compact {
+            let _ =
+                write!(svg, "<text class=\"s\" x=\"{}\" y=\"{}\">{name}</text>", x + 8, top + 10);
+        }
+        let class = if is_storage { "stored f rest" } else { "busy f work" };
+        let (length, animation) = overlay.usage_bar(index, is_storage, full_width);
+        let _ = write!(
+            svg,
+            "<rect class=\"lane\" x=\"{left}\" y=\"{top}\" width=\"{full_width}\" height=\"{bar_height}\"/>\
+             <rect class=\"{class}\" x=\"{left}\" y=\"{top}\" width=\"{length}\" height=\"{bar_height}\" \
+             data-full=\"{full_width}\">{animation}</rect>"
+        );
+        let ticks: Vec<i32> = match (is_storage, server.lines) {
+            (true, _) => vec![tick as i32],
+            (false, lines @ 2..=12) => {
+                (1..lines as i32).map(|line| full_width * line / lines as i32).collect()
+            }
+            _ => Vec::new(),
+        };
+        for tick in ticks {
+            let class = if is_storage { "l ink" } else { "l rest" };
+            let at = left + tick;
+            let _ = write!(svg, "<path class=\"{class}\" d=\"M{at} {top}V{}\"/>", top + bar_height);
+        }
+    }
+    svg.push_str("</g>");
+}
+
+/// Shortens `name` to fit into `width`.
+fn truncate_to_width(name: &str, width: i32) -> String {
+    abbreviate(name, (width / 7).max(1) as usize)
+}

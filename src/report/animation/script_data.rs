@@ -1,0 +1,152 @@
+//! Serializes a recording for the player script, `film.js`.
+//!
+//! To keep the page small, tables are flat lists of integers, each row starts with the time since
+//! the previous row, and strings are interned.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+
+use super::map::{MapLayout, Point};
+use super::pacing::Pacing;
+use super::render::render_for_script;
+use super::{CaptionKind, Recording};
+
+/// The widths for which a map is laid out: phone, tablet and desktop.
+const MAP_WIDTHS: [i32; 3] = [340, 640, 950];
+
+/// Replaces the job number in a caption, so that different jobs share one interned string.
+const JOB_PLACEHOLDER: char = '\u{1}';
+
+/// The JSON document that the script reads. Strings in table rows are indices into `words`.
+#[derive(Serialize)]
+struct ScriptData<'a> {
+    clock: u64,
+    until: u64,
+    names: Vec<&'a str>,
+    /// Each server's number of lines and disk capacity.
+    servers: Vec<(u32, u64)>,
+    /// The string table.
+    words: Vec<String>,
+    /// The pacing keyframes. Columns: simulated time, playback time.
+    beats: Vec<u64>,
+    /// The transfers. Columns: time, duration, sender, receiver, label (0 for a document), job (0
+    /// for none), whether via the PSTN.
+    moves: Vec<u64>,
+    /// A table for each server. Columns: time, busy lines, waiting documents, octets stored,
+    /// status.
+    levels: Vec<Vec<u64>>,
+    /// A table for each LAN and bridge. Columns: time, status.
+    links: Vec<Vec<u64>>,
+    /// The captions. Columns: time, text, job, kind.
+    lines: Vec<u64>,
+    /// For each map, every node's path to the LAN backbone and to the PSTN backbone.
+    maps: Vec<[Vec<Vec<Point>>; 2]>,
+}
+
+/// Interns strings, so that each is serialized once.
+#[derive(Default)]
+struct StringTable {
+    strings: Vec<String>,
+    indices: BTreeMap<String, u64>,
+}
+
+impl StringTable {
+    fn intern(&mut self, text: &str) -> u64 {
+        if let Some(index) = self.indices.get(text) {
+            return *index;
+        }
+        let index = self.strings.len() as u64;
+        self.strings.push(text.to_owned());
+        self.indices.insert(text.to_owned(), index);
+        index
+    }
+}
+
+/// Advances `last` to `at` and returns the difference.
+fn advance_to(last: &mut u64, at: u64) -> u64 {
+    let delta = at - *last;
+    *last = at;
+    delta
+}
+
+/// Returns an SVG map for each of the [`MAP_WIDTHS`], and `recording` as JSON that is safe to embed
+/// in a `<script>` element.
+pub(in crate::report) fn render_player_data(recording: &Recording<'_>) -> (Vec<String>, String) {
+    let maps = MAP_WIDTHS.map(|width| MapLayout::new(&recording.network, width));
+    let svgs = maps.iter().map(|map| render_for_script(&recording.network, map)).collect();
+    (svgs, serialize_recording(recording, maps.into()))
+}
+
+fn serialize_recording(recording: &Recording<'_>, maps: Vec<MapLayout>) -> String {
+    let mut strings = StringTable::default();
+    strings.intern("");
+    let mut last_time = 0;
+    let mut moves = Vec::with_capacity(recording.transfers.len() * 7);
+    for item in &recording.transfers {
+        let text = item.label.as_ref().map_or(0, |text| strings.intern(text));
+        let job = item.job.unwrap_or(0).into();
+        let [from, to] = item.endpoints.map(|end| end as u64);
+        let delta = advance_to(&mut last_time, item.start);
+        moves.extend([delta, item.end - item.start, from, to, text, job, item.via_pstn.into()]);
+    }
+    let mut lines = Vec::with_capacity(recording.captions.len() * 4);
+    last_time = 0;
+    for caption in &recording.captions {
+        let text = match caption.job {
+            Some(job) => {
+                caption.text.replace(&format!("ob {job}"), &format!("ob {JOB_PLACEHOLDER}"))
+            }
+            None => caption.text.clone(),
+        };
+        let kind = match caption.kind {
+            CaptionKind::Detail => 0,
+            CaptionKind::Plain => 1,
+            CaptionKind::Fault => 2,
+            CaptionKind::Takeover => 3,
+            CaptionKind::Refusal => 4,
+            CaptionKind::Loss => 5,
+        };
+        let job = caption.job.unwrap_or(0).into();
+        lines.extend([advance_to(&mut last_time, caption.at), strings.intern(&text), job, kind]);
+    }
+    let levels = recording.server_states.iter().map(|levels| {
+        let mut last_time = 0;
+        let row = |item: &super::ServerSnapshot| {
+            let delta = advance_to(&mut last_time, item.at);
+            [delta, item.busy_lines.into(), item.waiting, item.stored, strings.intern(&item.status)]
+        };
+        levels.iter().flat_map(row).collect()
+    });
+    let levels = levels.collect();
+    let link_states = recording.link_states.iter().map(|link_states| {
+        let mut last_time = 0;
+        link_states
+            .iter()
+            .flat_map(|(at, state)| [advance_to(&mut last_time, *at), strings.intern(state)])
+            .collect()
+    });
+    let link_states = link_states.collect();
+    let mut last = [0, 0];
+    let beats = Pacing::new(recording).0.into_iter().flat_map(|keyframe| {
+        let delta = [keyframe[0] - last[0], keyframe[1] - last[1]];
+        last = keyframe;
+        delta
+    });
+    let data = ScriptData {
+        clock: recording.start_secs,
+        until: recording.end,
+        names: recording.network.node_names().collect(),
+        servers: recording.network.servers.iter().map(|item| (item.lines, item.storage)).collect(),
+        beats: beats.collect(),
+        moves,
+        levels,
+        links: link_states,
+        lines,
+        maps: maps.into_iter().map(|map| map.backbone_paths).collect(),
+        words: strings.strings,
+    };
+    serde_json::to_string(&data)
+        .expect("integers and strings always serialize")
+        .replace('<', "\\u003c")
+}

@@ -1,0 +1,58 @@
+//! Describes the costs of lines or channels and of lost faxes: the cheapest capacity, and a table
+//! of nearby capacities.
+
+use super::target::spell_out_span;
+use super::{format_approx, format_capacity, format_money};
+use crate::record::capacity::{CapacityPlan, CostAnalysis, CostEstimate};
+
+/// Returns a sentence that names the cheapest number of lines or channels.
+pub(super) fn describe_cheapest(plan: &CapacityPlan, costs: &CostAnalysis) -> String {
+    let Some(cheapest) = costs.cheapest else {
+        let max_tried =
+            costs.by_capacity.iter().map(|verb| verb.capacity).max().unwrap_or(plan.current);
+        return format!(
+            "The cheapest number of {} is unknown: it may be more than {max_tried}.",
+            plan.resource
+        );
+    };
+    let verb = if cheapest == 1 { "costs" } else { "cost" };
+    match &costs.undecided[..] {
+        [] => format!("{} {verb} least.", format_capacity(plan, cheapest)),
+        [fewest, ..] => format!("{fewest} to {} {verb} least.", format_capacity(plan, cheapest)),
+    }
+}
+
+/// Returns the heading of the cost table.
+pub(crate) fn heading(costs: &CostAnalysis) -> String {
+    format!("Costs over {}", spell_out_span(costs.prices.period))
+}
+
+/// Returns the column headings of the cost table.
+pub(crate) fn columns(plan: &CapacityPlan) -> [String; 5] {
+    let noun = plan.resource;
+    let per_server = if plan.servers > 1 { " per server" } else { "" };
+    let cost = format!("cost of {noun}");
+    [&format!("{noun}{per_server}"), &cost, "lost faxes", "cost of lost faxes", "total"]
+        .map(str::to_owned)
+}
+
+/// Returns the table row for one capacity.
+pub(crate) fn row(costs: &CostAnalysis, cost: &CostEstimate) -> [String; 5] {
+    let CostEstimate { capacity, capacity_price, lost_faxes, loss_price } = *cost;
+    let highest = costs.by_capacity.iter().map(|cost| cost.capacity_price).fold(0.0, f64::max);
+    let money = |amount| format_money(amount, highest);
+    [
+        capacity.to_string(),
+        money(capacity_price),
+        format_approx(lost_faxes),
+        money(loss_price),
+        money(capacity_price + loss_price),
+    ]
+}
+
+/// Returns a caveat for scenarios in which blocked callers redial, so that few faxes count as lost.
+pub(crate) fn redial_note(costs: &CostAnalysis) -> Option<&'static str> {
+    costs.callers_redial.then_some(
+        "Blocked callers redial, and count as lost only when they give up. If they go elsewhere at once, set redials = 0.",
+    )
+}

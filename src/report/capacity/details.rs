@@ -1,0 +1,283 @@
+//! Phrases the figures that support a verdict. Each figure describes the worst case of one
+//! situation at the current capacity.
+
+use super::{RunClock, TargetLabels, format_approx, rate_period, spell_out_span};
+use crate::record::capacity::{
+    Assessment, CapacityPlan, Counter, Headroom, OutageTarget, PlanningInput, SituationKind,
+    SituationResult, TargetResult,
+};
+use crate::record::causes::FailureReason;
+use crate::record::metrics;
+use crate::record::sizing::TargetVerdict;
+use crate::report::format;
+use crate::report::headline::component_name;
+
+/// The smallest fraction of calls worth mentioning.
+const MIN_REPORTED_FRACTION: f64 = 0.005;
+/// The smallest mean count worth mentioning.
+const MIN_REPORTED_COUNT: f64 = 0.5;
+
+/// Returns the notes on a situation, excluding its verdict, its waits and the baseline's headroom.
+pub(crate) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<String> {
+    let (clock, assessment) = (RunClock::for_plan(plan), &situation.present);
+    let mut notes = Vec::new();
+    if situation.kind.outage().is_some() && !assessment.is_vacuous() {
+        notes.extend(outage_notes(clock, &situation.kind, assessment));
+        let is_baseline_met = plan.situations[0].present.met == TargetVerdict::Yes;
+        let headroom = situation
+            .headroom
+            .iter()
+            .filter(|_| is_baseline_met)
+            .map(|it| describe_headroom(plan, it));
+        notes.extend(headroom.map(|[input, limit]| format!("Headroom: {input} {limit}.")));
+    }
+    notes.extend(unsent_fax_notes(assessment));
+    if situation.kind == SituationKind::Baseline {
+        let busy =
+            plan.call_blocking.iter().filter(|(_, fraction)| *fraction >= MIN_REPORTED_FRACTION);
+        notes.extend(busy.map(|(metric, fraction)| {
+            format!(
+                "Callers redial: {} of calls get a busy signal (`{metric}`).",
+                format::percentage(*fraction)
+            )
+        }));
+    }
+    notes.extend(long_call_note(plan, situation));
+    notes.extend(
+        assessment.targets.iter().filter_map(|result| sampling_error_note(result, assessment.runs)),
+    );
+    notes
+}
+
+/// Describes an outage: the worst case, the windows in which targets are evaluated, and the harm
+/// done.
+pub(crate) fn outage_notes(
+    clock: RunClock,
+    kind: &SituationKind,
+    assessment: &Assessment,
+) -> Vec<String> {
+    let Assessment { failed, busy_hours, counts, .. } = assessment;
+    let mut sentences = Vec::new();
+    if let (Some(part), Some(OutageTarget::EachServer | OutageTarget::EachTrunk)) =
+        (failed, kind.outage().map(|it| &it.part))
+    {
+        sentences.push(format!("Worst case: {} fails.", component_name(part)));
+    }
+    let hours: Vec<_> = busy_hours.iter().map(|hour| clock.format_window(*hour)).collect();
+    sentences.push(match &hours[..] {
+        [] => "Targets are evaluated over the outage.".to_owned(),
+        _ => format!(
+            "Targets are evaluated over the outage and over its busy hour, {}.",
+            format::join_with_and(&hours)
+        ),
+    });
+    let cut_off = counts.get(Counter::CutOff);
+    let cut_off = if cut_off < MIN_REPORTED_COUNT {
+        String::new()
+    } else {
+        format!(" ({} of them cut off)", format_approx(cut_off))
+    };
+    let harms = [
+        (Counter::Lost, "fax is lost", "faxes are lost", ""),
+        (
+            Counter::Unread,
+            "received fax stays",
+            "received faxes stay",
+            " unread on the failed server",
+        ),
+        (Counter::Duplicates, "duplicate is delivered", "duplicates are delivered", ""),
+        (Counter::GaveUp, "caller gives up", "callers give up", &cut_off),
+        (Counter::SendFailed, "fax is never sent", "faxes are never sent", ""),
+        (Counter::Delayed, "fax is delayed", "faxes are delayed", ""),
+    ];
+    let harms =
+        harms.into_iter().filter(|(counter, ..)| counts.get(*counter) >= MIN_REPORTED_COUNT);
+    let describe_harm = |(counter, singular, plural, suffix): (Counter, &str, &str, &str)| {
+        let count = format_approx(counts.get(counter));
+        format!("{count} {}{suffix}", if count == "1" { singular } else { plural })
+    };
+    let harms: Vec<_> = harms.map(describe_harm).collect();
+    if !harms.is_empty() {
+        sentences.push(format!("On average {}.", format::join_with_and(&harms)));
+    }
+    let unanswered = counts.get(Counter::Unanswered) / counts.get(Counter::IncomingCalls);
+    if unanswered >= MIN_REPORTED_FRACTION {
+        sentences.push(format!(
+            "Over the whole run, {} of incoming calls are answered, counting each redial.",
+            format::short_percentage(1.0 - unanswered)
+        ));
+    }
+    sentences
+}
+
+/// Describes the faxes that are not sent because of a configured limit: they expire, or exceed the
+/// disk size.
+pub(crate) fn unsent_fax_notes(Assessment { counts, .. }: &Assessment) -> Vec<String> {
+    let ends =
+        [(Counter::Expired, FailureReason::Expired), (Counter::TooLarge, FailureReason::TooLarge)];
+    let ends = ends.into_iter().filter(|(counter, _)| counts.get(*counter) >= MIN_REPORTED_COUNT);
+    let sentence = |(counter, end): (Counter, FailureReason)| {
+        let [faxes, total] = [counter, Counter::Sent].map(|it| format_approx(counts.get(it)));
+        let verb = if faxes == "1" { "is" } else { "are" };
+        format!("About {faxes} of {total} faxes {verb} not sent: {}.", end.description())
+    };
+    ends.map(sentence).collect()
+}
+
+/// Explains that no capacity can meet the target, if the mean call alone exceeds the allowed
+/// delivery time.
+fn long_call_note(plan: &CapacityPlan, situation: &SituationResult) -> Option<String> {
+    let call_time = situation.present.counts.mean_call_seconds();
+    let allowed =
+        metrics::span(&situation.present.targets[situation.limiting_target].target.metric)?;
+    (situation.needed.is_out_of_reach() && call_time >= allowed.as_secs_f64()).then(|| {
+        let (call_time, allowed) = (format::span(call_time), spell_out_span(allowed));
+        format!(
+            "A call takes {call_time} on average: no number of {} delivers a fax within {allowed}.",
+            plan.resource
+        )
+    })
+}
+
+/// States the sampling error of a target whose result is inconclusive.
+fn sampling_error_note(result: &TargetResult, runs: u32) -> Option<String> {
+    let margin = result.margin.filter(|_| result.met == TargetVerdict::Undecided)?;
+    let labels = TargetLabels::new(&result.target);
+    let margin = labels.format_difference(&result.target, margin);
+    Some(format!(
+        "The target ({}) is undecided after {runs} runs: the sampling error is ± {margin}.",
+        labels.requirement()
+    ))
+}
+
+/// Returns a label for an input, and a phrase for how far the input can change before the verdict
+/// does.
+pub(crate) fn describe_headroom(plan: &CapacityPlan, headroom: &Headroom) -> [String; 2] {
+    let (periods, suffix) = rate_period(plan);
+    let value = |factor: f64| match headroom.input {
+        PlanningInput::Faxes => format_approx(factor * headroom.current / periods),
+        PlanningInput::Pages => format!("{:.1}", factor * headroom.current),
+        PlanningInput::CallTime => format::span(factor * headroom.current),
+    };
+    let input = match headroom.input {
+        PlanningInput::Faxes => format!("volume ({} faxes{suffix})", value(1.0)),
+        PlanningInput::Pages => format!("fax length ({} pages)", value(1.0)),
+        PlanningInput::CallTime => format!("call duration ({})", value(1.0)),
+    };
+    let percent = |factor: f64| ((factor - 1.0).abs() * 100.0).round();
+    let (met_percent, met_value) = (percent(headroom.met_at), value(headroom.met_at));
+    let limit = match headroom.missed_at {
+        _ if headroom.met_at < 1.0 => {
+            format!(
+                "is too high; the targets are met at {met_value}, which is {met_percent} % less"
+            )
+        }
+        Some(missed) if met_percent == 0.0 => {
+            format!(
+                "can grow by less than {} % (a target is missed at {})",
+                percent(missed),
+                value(missed)
+            )
+        }
+        Some(missed) => {
+            format!(
+                "can grow by {met_percent} to {} % (targets met at {met_value})",
+                percent(missed)
+            )
+        }
+        None if met_percent == 0.0 => "may have no room to grow".to_owned(),
+        None => format!("can grow by {met_percent} % or more (targets met at {met_value})"),
+    };
+    [input, limit]
+}
+
+/// Describes when traffic peaks. Returns `None` unless there are one or two peaks.
+pub(crate) fn describe_peak_hours(plan: &CapacityPlan) -> Option<String> {
+    let time = |at| RunClock::for_plan(plan).time_of_day(at);
+    let times: Vec<_> = plan
+        .busy_hours
+        .iter()
+        .map(|&(from, to)| format!("from {} to {}", time(from), time(to)))
+        .collect();
+    match &times[..] {
+        [first] => Some(format!("Traffic peaks {first}")),
+        [first, second] => Some(format!("Traffic peaks {first} and {second}")),
+        _ => None,
+    }
+}
+
+/// Names what faxes are waiting for in the given kind of wait.
+pub(crate) const fn wait_cause(kind: Counter) -> &'static str {
+    match kind {
+        Counter::HeldByLines => "a free line or channel",
+        Counter::HeldByOutage => "an outage",
+        Counter::HeldByServer => "rendering or disk space",
+        _ => "a busy number or a retry",
+    }
+}
+
+/// Describes the most frequent wait of outgoing faxes. Returns `None` if there are no outgoing
+/// faxes.
+pub(crate) fn describe_main_wait(situation: &SituationResult) -> Option<String> {
+    let Assessment { counts, main_wait, failed, .. } = &situation.present;
+    (counts.get(Counter::Sent) > 0.0).then(|| match (main_wait, failed) {
+        (None, _) => "Outgoing faxes rarely have to wait".to_owned(),
+        (Some(Counter::HeldByOutage), Some(part)) => {
+            format!("Outgoing faxes mostly wait because {} is down", component_name(part))
+        }
+        (Some(Counter::HeldByOutage), None) => {
+            "Outgoing faxes mostly wait because of an outage".to_owned()
+        }
+        (Some(kind), _) => {
+            let percentage =
+                format::short_percentage(counts.get(*kind) / counts.get(Counter::Sent));
+            format!(
+                "The most frequent wait is for {} ({percentage} of outgoing faxes)",
+                wait_cause(*kind)
+            )
+        }
+    })
+}
+
+/// Compares the simulated baseline with a queueing formula. Returns a heading and an explanation.
+pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
+    let formula = plan.formula.as_ref()?;
+    let [low, high] = plan.situations[0].needed.range()?;
+    let (noun, required) = (plan.resource, formula.required);
+    let method = if formula.within.is_some() { "A simple calculation" } else { formula.name };
+    let agrees = (low..=high).contains(&required);
+    let comparison = match required.abs_diff(high) {
+        _ if agrees => "agrees",
+        difference if difference * 10 <= high => "nearly agrees",
+        _ if required < high => "gives a lower number",
+        _ => "gives a higher number",
+    };
+    let per_server = if plan.servers > 1 { " per server" } else { "" };
+    let calls =
+        format!("{} calls of {}", format_approx(formula.calls), format::span(formula.seconds));
+    let groups = match formula.groups {
+        1 => String::new(),
+        groups => format!(" in total, split between {groups} groups of lines"),
+    };
+    let noun = if required == 1 { noun.trim_end_matches('s') } else { noun };
+    let hours = format_approx(formula.erlangs());
+    let text = match formula.within {
+        Some(within) => format!(
+            "{calls} take {hours} {} in total. Finishing within {} requires {required} {noun}{per_server}.",
+            if hours == "1" { "hour" } else { "hours" },
+            spell_out_span(within),
+        ),
+        None => format!(
+            "{calls} in one hour are {:.1} erlangs{groups}. For this traffic, {} gives {required} {noun}{per_server}.",
+            formula.erlangs(),
+            formula.name,
+        ),
+    };
+    let ignored: Vec<_> = formula.ignored_features.iter().map(|it| (*it).to_owned()).collect();
+    let text = if agrees || ignored.is_empty() {
+        text
+    } else {
+        format!("{text} The formula ignores {}.", format::join_with_and(&ignored))
+    };
+    Some([format!("{method} {comparison}"), text])
+}

@@ -1,0 +1,245 @@
+//! Phrases the results of `faxsim plan` as sentences, for both the terminal and the HTML pages. The
+//! results themselves are computed elsewhere.
+//!
+//! - `verdict`: whether the capacity is enough, how much is needed, and what to change if more
+//!   capacity does not help.
+//! - `details`: the figures that support a verdict, such as harm, waits and headroom.
+//! - `target` and `costs`: labels for targets and prices.
+//! - `terminal`: the plain-text layout.
+
+pub(crate) mod costs;
+pub(crate) mod details;
+mod target;
+mod terminal;
+pub(crate) mod verdict;
+
+use self::target::format_percent;
+pub(crate) use self::target::{TargetLabels, spell_out_span};
+pub(crate) use self::terminal::render_text;
+use super::format::{self, capitalise};
+use super::headline::component_name;
+use crate::record::capacity::{
+    CapacityPlan, CostAnalysis, OutageSpec, OutageTarget, SituationKind, SituationResult,
+};
+use crate::record::window::Window;
+use crate::units::{Span, Time};
+
+/// Formats `number` with thousands separators, rounded to a whole number of at most three
+/// significant digits.
+pub(crate) fn format_approx(number: f64) -> String {
+    let mut scale = 1.0;
+    while number / scale >= 999.5 {
+        scale *= 10.0;
+    }
+    with_commas((number / scale).round() * scale)
+}
+
+/// Formats `number` as a whole number with thousands separators.
+fn with_commas(number: f64) -> String {
+    let digits = format!("{number:.0}");
+    let mut text = String::new();
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+/// Formats one of several amounts of money. Decimals are shown only if `highest`, the largest
+/// amount, is below 100.
+fn format_money(amount: f64, highest: f64) -> String {
+    if highest >= 100.0 || highest.fract() == 0.0 && amount.fract() == 0.0 {
+        with_commas(amount)
+    } else {
+        format!("{amount:.2}")
+    }
+}
+
+/// Formats `count` with the resource being sized, such as "4 lines per server".
+fn format_capacity(plan: &CapacityPlan, count: u32) -> String {
+    let noun = plan.resource;
+    let noun = if count == 1 { noun.trim_end_matches('s') } else { noun };
+    match plan.servers {
+        1 => format!("{count} {noun}"),
+        _ => format!("{count} {noun} per server"),
+    }
+}
+
+const fn is_or_are(count: u32) -> &'static str {
+    if count == 1 { "is" } else { "are" }
+}
+
+/// Formats simulated times as times of day.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct RunClock {
+    /// The start of the run, as an offset from Monday 00:00.
+    pub(crate) start: Span,
+    pub(crate) end: Time,
+}
+
+impl RunClock {
+    pub(crate) const fn for_plan(plan: &CapacityPlan) -> Self {
+        Self { start: plan.start, end: plan.end }
+    }
+
+    /// Formats `at` without the weekday.
+    fn time_of_day(self, at: Time) -> String {
+        let text = format::time_of_week(self.start, at.as_secs_f64());
+        text.split_once(' ').map_or_else(|| text.clone(), |(_, time)| time.to_owned())
+    }
+
+    /// Formats `at`, with the weekday if the run is longer than a day, and also the day number if
+    /// it is longer than a week.
+    fn format_instant(self, at: Time) -> String {
+        const DAY: f64 = 86_400.0;
+        let with_weekday = format::time_of_week(self.start, at.as_secs_f64());
+        match self.end.as_secs_f64() / DAY {
+            ..=1.0 => self.time_of_day(at),
+            ..=7.0 => with_weekday,
+            _ => format!("{with_weekday} (day {})", (at.as_secs_f64() / DAY).floor() + 1.0),
+        }
+    }
+
+    /// Formats a window, such as "from 10:00 to 14:00".
+    pub(crate) fn format_window(self, Window { from, until }: Window) -> String {
+        let end = if until == self.end { " (the end of the run)" } else { "" };
+        format!("from {} to {}{end}", self.format_instant(from), self.format_instant(until))
+    }
+}
+
+/// Returns the name and the details of a situation, for a table row.
+pub(crate) fn situation_label(plan: &CapacityPlan, situation: &SituationResult) -> [String; 2] {
+    match &situation.kind {
+        SituationKind::Baseline => ["Baseline".to_owned(), String::new()],
+        SituationKind::HigherLoad(_) => [
+            capitalise(&describe_change(&situation.kind)),
+            format_volume_without_noun(plan, situation),
+        ],
+        SituationKind::Outage(OutageSpec { part, window, .. }) => {
+            let [from, until] =
+                [window.from, window.until].map(|at| RunClock::for_plan(plan).format_instant(at));
+            let name = match part {
+                OutageTarget::EachServer => "Server outage".to_owned(),
+                OutageTarget::EachTrunk => "Carrier outage".to_owned(),
+                OutageTarget::Scripted(_) => capitalise(&describe_change(&situation.kind)),
+            };
+            [name, format!("{from} to {until}")]
+        }
+        SituationKind::Overrides(overrides) => [overrides.join(", "), String::new()],
+    }
+}
+
+/// Returns the name and the details of a situation on one line.
+pub(crate) fn situation_name(plan: &CapacityPlan, situation: &SituationResult) -> String {
+    let [name, details] = situation_label(plan, situation);
+    if details.is_empty() { name } else { format!("{name}, {details}") }
+}
+
+/// Chooses the period for reporting fax volume: an hour if the rate is constant, otherwise a day,
+/// or the whole run if it is shorter. Returns the number of periods in a run and a suffix such as "
+/// an hour".
+pub(crate) fn rate_period(plan: &CapacityPlan) -> (f64, &'static str) {
+    match plan.days {
+        days if plan.has_constant_rate => (days * 24.0, " an hour"),
+        days @ 0.9.. => (days, " a day"),
+        _ => (1.0, ""),
+    }
+}
+
+/// Formats the fax volume of a situation, such as "5,600 faxes a day".
+pub(crate) fn format_volume(plan: &CapacityPlan, situation: &SituationResult) -> String {
+    let (periods, suffix) = rate_period(plan);
+    let count = format_approx(situation.expected_faxes / periods);
+    let noun = if count == "1" { "fax" } else { "faxes" };
+    format!("{count} {noun}{suffix}")
+}
+
+/// Formats the fax volume for a row whose name already mentions faxes, such as "5,600 a day".
+fn format_volume_without_noun(plan: &CapacityPlan, situation: &SituationResult) -> String {
+    match rate_period(plan) {
+        (periods, "") => format!("{} in total", format_approx(situation.expected_faxes / periods)),
+        (periods, suffix) => {
+            format!("{}{suffix}", format_approx(situation.expected_faxes / periods))
+        }
+    }
+}
+
+/// Describes how a situation differs from the baseline.
+fn describe_change(kind: &SituationKind) -> String {
+    match kind {
+        SituationKind::Baseline => "the baseline".to_owned(),
+        SituationKind::HigherLoad(factor) if *factor >= 1.0 => {
+            format!("{} more faxes", format_percent(factor - 1.0))
+        }
+        SituationKind::HigherLoad(factor) => {
+            format!("{} fewer faxes", format_percent(1.0 - factor))
+        }
+        SituationKind::Outage(OutageSpec { part: OutageTarget::EachServer, .. }) => {
+            "a server down".to_owned()
+        }
+        SituationKind::Outage(OutageSpec { part: OutageTarget::EachTrunk, .. }) => {
+            "the carrier down".to_owned()
+        }
+        SituationKind::Outage(OutageSpec { part: OutageTarget::Scripted(part), .. }) => {
+            format!("{} down", component_name(part))
+        }
+        SituationKind::Overrides(overrides) => overrides.join(" and "),
+    }
+}
+
+/// Describes a situation as a phrase, such as "with a server down from 10:00 to 14:00".
+pub(crate) fn describe_condition(clock: RunClock, kind: &SituationKind) -> String {
+    match kind {
+        SituationKind::Baseline => "in the baseline".to_owned(),
+        SituationKind::Outage(outage) => {
+            format!("with {} {}", describe_change(kind), clock.format_window(outage.window))
+        }
+        SituationKind::HigherLoad(_) | SituationKind::Overrides(_) => {
+            format!("with {}", describe_change(kind))
+        }
+    }
+}
+
+/// Returns whether a situation has the same targets as the baseline.
+pub(crate) fn has_baseline_targets(plan: &CapacityPlan, situation: &SituationResult) -> bool {
+    let baseline = plan.situations[0].present.targets.iter().map(|result| &result.target);
+    baseline.eq(situation.present.targets.iter().map(|result| &result.target))
+}
+
+/// Phrases the prices and targets as the questions that the report answers.
+pub(crate) fn format_question(plan: &CapacityPlan) -> String {
+    let baseline = &plan.situations[0];
+    let noun = plan.resource;
+    let costs = plan.costs.as_ref().map(|CostAnalysis { prices, .. }| {
+        let [line, fax] = [prices.per_line, prices.per_lost_fax].map(|price| format_money(price, price));
+        let (singular, time) = (noun.trim_end_matches('s'), spell_out_span(prices.period));
+        format!("A {singular} costs {line} for {time} and a lost fax costs {fax}. How many {noun} cost least?")
+    });
+    let questions =
+        baseline.present.targets.iter().map(|result| TargetLabels::new(&result.target).question);
+    costs.into_iter().chain(questions).collect::<Vec<_>>().join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::record::capacity::ServiceTarget;
+
+    #[test]
+    fn percentages_are_never_rounded_up_to_the_target() {
+        let busy = ServiceTarget {
+            metric: "calls.busy".to_owned(),
+            unit: "1",
+            is_upper_bound: true,
+            limit: 0.01,
+            text: "<= 1 %".to_owned(),
+        };
+        let format_value = |value| TargetLabels::new(&busy).format_value(&busy, value);
+        let percentages = [0.000_001, 0.0, 0.01, 0.010_01].map(format_value);
+        assert_eq!(percentages, ["99.99 %", "100 %", "99.00 %", "98.99 %"]);
+        assert_eq!(TargetLabels::new(&busy).question, "Do 99 % of calls avoid a busy signal?");
+        assert_eq!([4_001.0, 1_234_567.0, 86.4].map(format_approx), ["4,000", "1,230,000", "86"]);
+    }
+}

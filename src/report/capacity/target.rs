@@ -1,0 +1,221 @@
+//! Phrases capacity targets and their measured values for readers.
+
+use crate::record::capacity::{ServiceTarget, TargetResult};
+use crate::record::metrics;
+use crate::record::sizing::TargetVerdict;
+use crate::report::format::{self, capitalise};
+use crate::statistics::interval::MeanEstimate;
+use crate::units::Span;
+
+/// The display texts for a target.
+pub(crate) struct TargetLabels {
+    /// The measured quantity, as a column heading.
+    pub(crate) heading: String,
+    /// A short form of the heading, to follow a value.
+    pub(crate) short_label: String,
+    /// The required level, such as "99 %".
+    pub(crate) threshold: String,
+    /// The title of the curve: the rate of failures where there is one, otherwise the measured
+    /// quantity.
+    pub(crate) curve_title: String,
+    /// The target as a question, such as "Are 99 % of incoming calls answered?".
+    pub(crate) question: String,
+    /// Whether values are shown as the complement of the metric: calls that get through rather than
+    /// calls that are blocked.
+    is_value_inverted: bool,
+    /// Whether the curve plots the complement of the metric.
+    is_curve_inverted: bool,
+}
+
+impl TargetLabels {
+    pub(crate) fn new(target: &ServiceTarget) -> Self {
+        let limit = target.limit;
+        let hour = if target.metric.ends_with("busiest_hour") { " in the busy hour" } else { "" };
+        if !target.is_upper_bound && target.metric.contains("calls.incoming.answered") {
+            let threshold = format_percent(limit);
+            return Self {
+                heading: format!("Incoming calls answered{hour}"),
+                short_label: "of calls answered".to_owned(),
+                question: format!("Are {threshold} of incoming calls answered{hour}?"),
+                curve_title: format!("Incoming calls not answered{hour}"),
+                threshold,
+                is_value_inverted: false,
+                is_curve_inverted: true,
+            };
+        }
+        if target.unit == "1"
+            && target.is_upper_bound
+            && target.metric.contains("calls.")
+            && target.metric.contains(".busy")
+        {
+            let calls =
+                if target.metric.contains("incoming.") { "incoming calls" } else { "calls" };
+            let threshold = format_percent(1.0 - limit);
+            return Self {
+                heading: format!("{} without a busy signal{hour}", capitalise(calls)),
+                short_label: format!("of {calls} not blocked"),
+                question: format!("Do {threshold} of {calls} avoid a busy signal{hour}?"),
+                curve_title: format!("{} that get a busy signal{hour}", capitalise(calls)),
+                threshold,
+                is_value_inverted: true,
+                is_curve_inverted: false,
+            };
+        }
+        if let (Some(span), false) = (metrics::span(&target.metric), target.is_upper_bound) {
+            let subject = match target.metric.split('.').next() {
+                Some("outgoing") => "outgoing faxes",
+                Some("incoming") => "incoming faxes",
+                _ => "faxes",
+            };
+            let (threshold, span) = (format_percent(limit), spell_out_span(span));
+            return Self {
+                heading: format!("{} delivered within {span}", capitalise(subject)),
+                short_label: format!("of {subject} within {span}"),
+                question: format!("Are {threshold} of {subject} delivered within {span}?"),
+                curve_title: format!("{} not delivered within {span}", capitalise(subject)),
+                threshold,
+                is_value_inverted: false,
+                is_curve_inverted: true,
+            };
+        }
+        if target.unit == "1" && target.is_upper_bound && target.metric.ends_with("blocked") {
+            let threshold = format_percent(1.0 - limit);
+            return Self {
+                heading: "Faxes that eventually get through".to_owned(),
+                short_label: "of faxes eventually get through".to_owned(),
+                question: format!("Do {threshold} of faxes eventually get through?"),
+                curve_title: "Faxes that never get through".to_owned(),
+                threshold,
+                is_value_inverted: true,
+                is_curve_inverted: false,
+            };
+        }
+        let ServiceTarget { metric, text, .. } = target;
+        let time_label = time_metric_label(metric);
+        let article = if time_label.is_some() { "the " } else { "" };
+        let name = time_label.unwrap_or_else(|| metric.clone());
+        Self {
+            heading: capitalise(&name),
+            short_label: name.clone(),
+            threshold: text.clone(),
+            curve_title: capitalise(&name),
+            question: format!("Is {article}{name} {text}?"),
+            is_value_inverted: false,
+            is_curve_inverted: false,
+        }
+    }
+
+    /// Returns the target in short form, such as "99 % of calls answered".
+    pub(super) fn requirement(&self) -> String {
+        let Self { threshold, short_label, .. } = self;
+        if threshold.starts_with(['<', '>']) {
+            format!("{short_label} {threshold}")
+        } else {
+            format!("{threshold} {short_label}")
+        }
+    }
+
+    /// Formats `value` to match the heading. Percentages are rounded towards the worse side.
+    pub(crate) fn format_value(&self, target: &ServiceTarget, value: f64) -> String {
+        if target.unit != "1" || metrics::is_count(&target.metric) {
+            return match target.unit {
+                "s" => format::span(value),
+                "B" => format::octets(value),
+                unit => format::value_with_unit(value, unit),
+            };
+        }
+        let fraction = if self.is_value_inverted { 1.0 - value } else { value };
+        let more_is_better = self.is_value_inverted || !target.is_upper_bound;
+        let hundredths = fraction * 10_000.0;
+        // The tolerance absorbs floating-point error from taking the complement.
+        let rounded =
+            if more_is_better { (hundredths + 1e-6).floor() } else { (hundredths - 1e-6).ceil() };
+        if rounded >= 10_000.0 { "100 %".to_owned() } else { format!("{:.2} %", rounded / 100.0) }
+    }
+
+    /// Formats the distance between two values, in percentage points for fractions.
+    pub(super) fn format_difference(&self, target: &ServiceTarget, distance: f64) -> String {
+        if target.unit != "1" || metrics::is_count(&target.metric) {
+            return self.format_value(target, distance);
+        }
+        format!("{:.2} percentage points", (distance * 10_000.0).ceil() / 100.0)
+    }
+
+    /// Formats the confidence interval of `mean` to match the heading.
+    pub(crate) fn format_interval(
+        &self,
+        target: &ServiceTarget,
+        mean: &MeanEstimate,
+    ) -> Option<String> {
+        let interval = mean.interval?;
+        let max_value = if target.unit == "1" && !metrics::is_count(&target.metric) {
+            1.0
+        } else {
+            f64::INFINITY
+        };
+        let mut bounds = [interval.low, interval.high]
+            .map(|bound| self.format_value(target, bound.clamp(0.0, max_value)));
+        if self.is_value_inverted {
+            bounds.reverse();
+        }
+        let [low, high] = bounds;
+        Some(if low == high { low } else { format!("{} to {high}", low.trim_end_matches(" %")) })
+    }
+
+    /// Converts `value` to the quantity that the curve plots.
+    pub(crate) fn curve_value(&self, value: f64) -> f64 {
+        if self.is_curve_inverted { 1.0 - value } else { value }
+    }
+}
+
+/// Returns a label such as "median delivery time" if `metric` is a statistic of a wait or delivery
+/// time.
+fn time_metric_label(metric: &str) -> Option<String> {
+    let (prefix, statistic) = metric.rsplit_once('.')?;
+    let time = match prefix {
+        "wait" => "wait for a line",
+        "delivery_time" => "delivery time",
+        "outgoing.delivery_time" => "outgoing delivery time",
+        _ => return None,
+    };
+    let statistic = match statistic {
+        "mean" => "mean",
+        "p50" => "median",
+        "p95" => "95th percentile",
+        "p99" => "99th percentile",
+        "max" => "maximum",
+        _ => return None,
+    };
+    Some(format!("{statistic} {time}"))
+}
+
+/// Formats `fraction` as a percentage with up to three decimals and no trailing zeros.
+pub(super) fn format_percent(fraction: f64) -> String {
+    let text = format!("{:.3}", fraction * 100.0);
+    format!("{} %", text.trim_end_matches('0').trim_end_matches('.'))
+}
+
+/// Formats `span` in the largest unit that divides it, such as "2 hours" or "90 minutes".
+pub(crate) fn spell_out_span(span: Span) -> String {
+    let seconds = span.as_nanos() / 1_000_000_000;
+    let (count, unit) = match seconds {
+        0 => return format::span(span.as_secs_f64()),
+        _ if seconds.is_multiple_of(86_400) => (seconds / 86_400, "day"),
+        _ if seconds.is_multiple_of(3_600) => (seconds / 3_600, "hour"),
+        _ if seconds.is_multiple_of(60) => (seconds / 60, "minute"),
+        _ => (seconds, "second"),
+    };
+    format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
+}
+
+impl TargetResult {
+    /// Returns the verdict as shown next to the measured value.
+    pub(crate) const fn verdict_label(&self) -> &'static str {
+        match self.met {
+            _ if !self.applies => "no traffic",
+            TargetVerdict::Yes => "target met",
+            TargetVerdict::No => "target missed",
+            TargetVerdict::Undecided => "inconclusive",
+        }
+    }
+}

@@ -1,0 +1,96 @@
+//! Lays out the results of `faxsim plan` as text for a terminal.
+
+use std::fmt::Write as _;
+
+use anstyle::Style;
+
+use super::{
+    TargetLabels, costs, details, format_approx, has_baseline_targets, situation_name, verdict,
+};
+use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult, TargetResult};
+use crate::report::text_table::render_table;
+
+const BOLD: Style = Style::new().bold();
+
+/// Renders the verdicts, a table of the situations, and the notes on each situation.
+pub(crate) fn render_text(plan: &CapacityPlan) -> String {
+    let mut text = String::new();
+    for sentence in verdict::headline(plan) {
+        let _ = writeln!(text, "{BOLD}{sentence}{BOLD:#}");
+    }
+    for warning in verdict::warnings(plan) {
+        let _ = writeln!(text, "{warning}");
+    }
+    let _ = write!(text, "\n{}", situation_table(plan));
+    if let Some(costs) = &plan.costs {
+        let _ = writeln!(text, "\n{BOLD}{}{BOLD:#}", costs::heading(costs));
+        let columns = costs::columns(plan);
+        let rows = costs.by_capacity.iter().map(|cost| costs::row(costs, cost).to_vec());
+        text += &render_table(columns.iter().map(String::as_str), |_| true, rows, None);
+        if let Some(note) = costs::redial_note(costs) {
+            let _ = writeln!(text, "{note}");
+        }
+    }
+    for situation in &plan.situations {
+        let notes = situation_notes(plan, situation);
+        if !notes.is_empty() {
+            let _ = writeln!(text, "\n{BOLD}{}{BOLD:#}", situation_name(plan, situation));
+        }
+        for note in notes {
+            let _ = writeln!(text, "  {note}");
+        }
+    }
+    text
+}
+
+/// Renders one row per situation: the capacity needed and the result of each target.
+fn situation_table(plan: &CapacityPlan) -> String {
+    let targets = plan.situations[0].present.targets.iter();
+    let headings: Vec<_> =
+        targets.map(|result| TargetLabels::new(&result.target).requirement()).collect();
+    let rows = plan.situations.iter().map(|situation| {
+        let same_targets = has_baseline_targets(plan, situation);
+        let format_cell = |result: &TargetResult| {
+            let labels = TargetLabels::new(&result.target);
+            let prefix =
+                if same_targets { String::new() } else { format!("{}: ", labels.requirement()) };
+            let value = result
+                .mean
+                .map_or_else(|| "-".to_owned(), |it| labels.format_value(&result.target, it.value));
+            format!("{prefix}{value} ({})", result.verdict_label())
+        };
+        let mut values: Vec<_> = situation.present.targets.iter().map(format_cell).collect();
+        if !same_targets {
+            values = vec![values.join("; ")];
+            values.resize(headings.len(), String::new());
+        }
+        let [needed, spare] = verdict::describe_needed(plan, situation);
+        let needed = if spare.is_empty() { needed } else { format!("{needed}, {spare}") };
+        [situation_name(plan, situation), needed].into_iter().chain(values).collect()
+    });
+    let columns = ["", plan.resource].into_iter().chain(headings.iter().map(String::as_str));
+    render_table(columns, |column| column > 1, rows, None)
+}
+
+fn situation_notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<String> {
+    let mut notes = details::notes(plan, situation);
+    let is_baseline = situation.kind == SituationKind::Baseline;
+    if is_baseline || situation.present.main_wait != plan.situations[0].present.main_wait {
+        notes.extend(details::describe_main_wait(situation).map(|it| it + "."));
+    }
+    if !is_baseline {
+        return notes;
+    }
+    notes.extend(details::describe_peak_hours(plan).map(|peak_hours| {
+        let [mean, max] = situation.present.peak_use().map(format_approx);
+        let scope = if plan.servers > 1 { ", across all servers" } else { "" };
+        let noun = if mean == "1" { plan.resource.trim_end_matches('s') } else { plan.resource };
+        format!("{peak_hours}: {mean} {noun} in use on average, {max} at most{scope}.")
+    }));
+    let has_no_outages = plan.situations.iter().all(|it| it.kind.outage().is_none());
+    let qualifier = if has_no_outages { "" } else { " without an outage" };
+    let headroom = situation.headroom.iter().map(|it| details::describe_headroom(plan, it));
+    notes.extend(headroom.map(|[input, limit]| format!("Headroom{qualifier}: {input} {limit}.")));
+    notes.extend(details::describe_formula(plan).map(|[_, formula]| formula));
+    notes
+}

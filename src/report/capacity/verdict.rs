@@ -1,0 +1,311 @@
+//! Phrases the verdict: whether the capacity is enough, how much is needed, and what to change if
+//! more capacity does not help.
+
+use super::{
+    RunClock, TargetLabels, costs, describe_condition, format_capacity, format_volume, is_or_are,
+};
+use crate::record::capacity::{
+    Assessment, BlindSpot, Bottleneck, CapacityPlan, Remedy, RequiredCapacity, SituationKind,
+    SituationResult, TargetResult,
+};
+use crate::record::metrics;
+use crate::record::sizing::TargetVerdict;
+use crate::report::format::{self, capitalise};
+use crate::report::headline::component_name;
+
+/// Returns the verdicts: one sentence per missed situation, one per inconclusive situation, and one
+/// for all that meet their targets.
+pub(crate) fn headline(plan: &CapacityPlan) -> Vec<String> {
+    let with_verdict = |met: TargetVerdict| {
+        plan.situations.iter().filter(move |situation| situation.present.met == met)
+    };
+    let mut sentences: Vec<_> =
+        plan.costs.iter().map(|it| costs::describe_cheapest(plan, it)).collect();
+    for situation in with_verdict(TargetVerdict::No).chain(with_verdict(TargetVerdict::Undecided)) {
+        sentences.push(qualify_statement(plan, situation, &describe_shortfall(plan, situation)));
+    }
+    let met: Vec<_> = with_verdict(TargetVerdict::Yes).collect();
+    let conditions =
+        met.iter().map(|situation| describe_condition(RunClock::for_plan(plan), &situation.kind));
+    let conditions: Vec<_> = conditions.collect();
+    let statement =
+        describe_sufficient(plan, met.iter().any(|situation| has_none_to_spare(plan, situation)));
+    // An outage outside the busy hour can meet the targets even if the baseline misses them.
+    let is_partial = plan.situations[0].present.met != TargetVerdict::Yes
+        && met.iter().any(|it| it.kind.outage().is_some());
+    let statement = if is_partial {
+        format!("{statement}, but only the outage period is evaluated")
+    } else {
+        statement
+    };
+    sentences.extend(match &conditions[..] {
+        [] => None,
+        [only] if plan.situations.len() > 1 => Some(capitalise(&format!("{only}, {statement}."))),
+        _ if met.len() < plan.situations.len() => {
+            Some(format!("In each of the other situations, {statement}."))
+        }
+        [_] => Some(format!("{statement}.")),
+        [_, others @ ..] => Some(format!("{statement}, even {}.", others.join(" or "))),
+    });
+    sentences
+}
+
+/// Returns the verdict for the single situation of the what-if page. The verdict is provisional
+/// unless `is_complete`.
+pub(crate) fn what_if_verdict(plan: &CapacityPlan, is_complete: bool) -> String {
+    let situation = &plan.situations[0];
+    let is_beyond_limit = |result: &TargetResult| {
+        let excess = result.mean.map_or(0.0, |mean| mean.value - result.target.limit);
+        if result.target.is_upper_bound { excess > 0.0 } else { excess < 0.0 }
+    };
+    let capacity = format_capacity(plan, plan.current);
+    let seems = if plan.current == 1 { "seems" } else { "seem" };
+    let load = format_volume(plan, situation);
+    let statement = match situation.present.met {
+        TargetVerdict::Yes => {
+            format!("{} for {load}", describe_sufficient(plan, has_none_to_spare(plan, situation)))
+        }
+        _ if is_complete || situation.present.is_vacuous() => describe_shortfall(plan, situation),
+        TargetVerdict::No => format!("the target is missed with {capacity}"),
+        TargetVerdict::Undecided if situation.present.targets.iter().any(is_beyond_limit) => {
+            format!("the target seems to be missed with {capacity}")
+        }
+        TargetVerdict::Undecided => format!("{capacity} {seems} enough for {load}"),
+    };
+    qualify_statement(plan, situation, &statement)
+}
+
+/// Turns `statement` into a sentence that names the situation it applies to.
+fn qualify_statement(plan: &CapacityPlan, situation: &SituationResult, statement: &str) -> String {
+    let clock = RunClock::for_plan(plan);
+    let change = (situation.kind != SituationKind::Baseline)
+        .then(|| describe_condition(clock, &situation.kind));
+    let scheduled = deciding_target(&situation.present).and_then(|result| result.window);
+    let scheduled = scheduled.filter(|_| {
+        situation.kind.outage().is_none() && situation.present.met != TargetVerdict::Yes
+    });
+    let scheduled = scheduled
+        .map(|it| format!("during the scenario\u{2019}s outage, {}", clock.format_window(it)));
+    let parts: Vec<_> = change.into_iter().chain(scheduled).chain([statement.to_owned()]).collect();
+    capitalise(&parts.join(", ")) + "."
+}
+
+/// Returns the first applicable target whose verdict equals the overall verdict.
+fn deciding_target(assessment: &Assessment) -> Option<&TargetResult> {
+    assessment.targets.iter().find(|result| result.applies && result.met == assessment.met)
+}
+
+fn has_none_to_spare(plan: &CapacityPlan, situation: &SituationResult) -> bool {
+    situation.needed.range() == Some([plan.current; 2])
+}
+
+fn describe_sufficient(plan: &CapacityPlan, is_minimum: bool) -> String {
+    let just = if is_minimum { "just " } else { "" };
+    format!("{} {} {just}enough", format_capacity(plan, plan.current), is_or_are(plan.current))
+}
+
+/// Describes a situation whose targets are missed or inconclusive.
+fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> String {
+    let SituationResult { present: assessment, needed, remedy, .. } = situation;
+    let capacity = plan.current;
+    let subject = format!("{} {}", format_capacity(plan, capacity), is_or_are(capacity));
+    if assessment.is_vacuous() {
+        return "there is no traffic, so the targets cannot be evaluated".to_owned();
+    }
+    if let Some(remedy) = remedy {
+        let is_useless = matches!(remedy.bottleneck, Bottleneck::SinglePoint(_));
+        let remark = if is_useless { "do not help" } else { "alone are not enough" };
+        return format!(
+            "the target is missed, and more {} {remark}: {}",
+            plan.resource,
+            describe_remedy(plan, remedy)
+        );
+    }
+    match (assessment.met, needed.range()) {
+        (TargetVerdict::No, Some(range)) => {
+            format!("{subject} too few: {} are needed", format_range(range))
+        }
+        (TargetVerdict::No, None) if needed.is_out_of_reach() && needed.max_tried > capacity => {
+            format!(
+                "{subject} not enough, and neither {} {}",
+                is_or_are(needed.max_tried),
+                needed.max_tried
+            )
+        }
+        (TargetVerdict::No, None) => format!("{subject} not enough"),
+        (_, range) => {
+            let value = deciding_target(assessment).and_then(compare_with_target);
+            let value = value.map_or_else(String::new, |it| format!(" ({it})"));
+            let remark = range.map(|[_, high]| high).filter(|high| *high > capacity);
+            let remark = remark.map_or_else(String::new, |high| format!("; {high} are enough"));
+            format!("it is inconclusive whether {subject} enough{value}{remark}")
+        }
+    }
+}
+
+/// Returns a phrase such as "95.20 % against a target of 95 %".
+fn compare_with_target(result: &TargetResult) -> Option<String> {
+    let labels = TargetLabels::new(&result.target);
+    Some(format!(
+        "{} against a target of {}",
+        labels.format_value(&result.target, result.mean?.value),
+        labels.threshold
+    ))
+}
+
+/// Formats a range as "20", "20 or 21" or "20 to 23".
+fn format_range([low, high]: [u32; 2]) -> String {
+    match high - low {
+        0 => high.to_string(),
+        1 => format!("{low} or {high}"),
+        _ => format!("{low} to {high}"),
+    }
+}
+
+/// Describes the bottleneck that keeps a target from being met, and what to change.
+pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
+    match bottleneck {
+        Bottleneck::SinglePoint(part) => {
+            format!("{} is a single point of failure", component_name(part))
+        }
+        Bottleneck::Outage(part) => {
+            format!("nothing takes the place of {} while it is down", component_name(part))
+        }
+        Bottleneck::NoFailover => {
+            "calls and faxes still go to the failed server; set `failover = true`".to_owned()
+        }
+        Bottleneck::Lines(Some(server)) => {
+            format!("the lines of server {server} are the bottleneck")
+        }
+        Bottleneck::Lines(None) => "the lines of the working servers are the bottleneck".to_owned(),
+        Bottleneck::Channels(Some(trunk)) => {
+            format!("the channels of trunk {trunk} are the bottleneck")
+        }
+        Bottleneck::Channels(None) => {
+            "the channels of the working trunks are the bottleneck".to_owned()
+        }
+        Bottleneck::Disk(server) => format!("the disk of {server} is too small (`storage`)"),
+        Bottleneck::SecondCopy => {
+            "faxes wait for a server that can keep their second copy (`copies`)".to_owned()
+        }
+        Bottleneck::SingleCopy => {
+            "faxes exist only on the failed server; keep a second copy (`copies`)".to_owned()
+        }
+        Bottleneck::Delay(cause) => format!("the main delay comes from {}", cause.description()),
+    }
+}
+
+/// Describes the bottleneck, and the capacity needed once it is removed.
+fn describe_remedy(
+    plan: &CapacityPlan,
+    Remedy { bottleneck, capacities, next }: &Remedy,
+) -> String {
+    let description = describe_bottleneck(bottleneck);
+    let Some((capacity, Some(range))) =
+        capacities.as_ref().map(|(capacity, needed)| (*capacity, needed.range()))
+    else {
+        return next.as_ref().map_or_else(
+            || description.clone(),
+            |next| format!("{description}; in addition, {}", describe_bottleneck(next)),
+        );
+    };
+    match bottleneck {
+        Bottleneck::NoFailover if range[1] <= capacity => {
+            format!(
+                "{description}, and then {} {} enough",
+                format_capacity(plan, capacity),
+                is_or_are(capacity)
+            )
+        }
+        Bottleneck::NoFailover => {
+            format!(
+                "{description}, and then {} {}{} are needed",
+                format_range(range),
+                plan.resource,
+                if plan.servers > 1 { " per server" } else { "" }
+            )
+        }
+        Bottleneck::Lines(_) => {
+            format!("{description}; each server has {capacity} and needs {}", format_range(range))
+        }
+        _ => format!("{description}; it has {capacity} and needs {}", format_range(range)),
+    }
+}
+
+/// Returns the capacity needed in a situation, and how that compares with the current capacity.
+pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) -> [String; 2] {
+    let capacity = plan.current;
+    let Some(range @ [low, high]) = situation.needed.range() else {
+        return [describe_unknown_need(plan, situation), String::new()];
+    };
+    let spare = match situation.present.met {
+        TargetVerdict::Undecided => "inconclusive".to_owned(),
+        TargetVerdict::Yes if low == capacity => "none to spare".to_owned(),
+        TargetVerdict::Yes => {
+            format!("{} to spare", format_range([capacity - high, capacity - low]))
+        }
+        TargetVerdict::No => format!("add {}", format_range([low - capacity, high - capacity])),
+    };
+    [format!("{} needed", format_range(range)), spare]
+}
+
+/// Explains why no sufficient capacity was found.
+fn describe_unknown_need(plan: &CapacityPlan, situation: &SituationResult) -> String {
+    let RequiredCapacity { max_tried, .. } = situation.needed;
+    match situation.present.met {
+        _ if situation.present.is_vacuous() => "no traffic".to_owned(),
+        _ if situation.remedy.is_some() => "needs another change first".to_owned(),
+        _ if situation.needed.is_out_of_reach() => {
+            format!("{max_tried} {} not enough", is_or_are(max_tried))
+        }
+        TargetVerdict::No => format!("more than {} needed", plan.current),
+        TargetVerdict::Yes | TargetVerdict::Undecided => "inconclusive".to_owned(),
+    }
+}
+
+/// Returns warnings, for all situations, about harm that no target counts.
+pub(crate) fn warnings(plan: &CapacityPlan) -> Vec<String> {
+    let warnings_for = |situation: &SituationResult| {
+        blind_spot_warnings(RunClock::for_plan(plan), &situation.kind, &situation.present)
+    };
+    plan.situations.iter().flat_map(warnings_for).collect()
+}
+
+/// Returns warnings, for one situation, about harm that no target counts.
+pub(crate) fn blind_spot_warnings(
+    clock: RunClock,
+    kind: &SituationKind,
+    assessment: &Assessment,
+) -> Vec<String> {
+    let sentence = |BlindSpot { metric, fraction: share, window, failed }: &BlindSpot| {
+        let context = match (kind, failed, window) {
+            (SituationKind::Outage(_), Some(part), Some(window)) => {
+                format!("with {} down {}", component_name(part), clock.format_window(*window))
+            }
+            (_, _, Some(window)) => {
+                format!(
+                    "{}, during the scenario\u{2019}s outage {}",
+                    describe_condition(clock, kind),
+                    clock.format_window(*window)
+                )
+            }
+            (_, _, None) => describe_condition(clock, kind),
+        };
+        let (uncounted, harm) = match metrics::span(metric) {
+            Some(span) => (
+                "faxes delayed by an outage",
+                format!(
+                    "of outgoing faxes are not delivered within {}",
+                    super::spell_out_span(span)
+                ),
+            ),
+            None => ("unanswered calls", "of incoming calls are not answered".to_owned()),
+        };
+        let share = format::short_percentage(*share);
+        format!(
+            "Warning: your targets do not count {uncounted}. {}, {share} {harm} (`{metric}`).",
+            capitalise(&context)
+        )
+    };
+    assessment.blind_spots.iter().map(sentence).collect()
+}

@@ -1,0 +1,165 @@
+//! Helpers for the figures drawn with plotters: colours, text and line styles, and the enclosing
+//! SVG document.
+
+use std::fmt::Write as _;
+
+use plotters::coord::Shift;
+use plotters::prelude::*;
+use plotters::style::text_anchor::{HPos, Pos, VPos};
+
+use super::palette::{self, SERIES};
+use super::size::Size;
+use crate::report::format;
+
+/// The smallest legible width of a figure, in pixels. Narrower viewports scroll.
+const MIN_WIDTH: u32 = 560;
+
+/// The plotters drawing area, backed by an SVG string.
+pub(in crate::report) type Canvas<'a> = DrawingArea<SVGBackend<'a>, Shift>;
+
+/// Canvas units per unit of a [`Size`]. Plotters only has integer coordinates, so figures are drawn
+/// enlarged.
+const SCALE: u32 = 10;
+
+/// The foreground colour, for text and for lines that carry data.
+pub(in crate::report) const INK: RGBColor = rgb(palette::INK.light);
+/// The colour of secondary text.
+pub(in crate::report) const PALE: RGBColor = rgb(palette::PALE.light);
+/// The colour of grid lines.
+pub(in crate::report) const GRID: RGBColor = rgb(palette::GRID.light);
+
+/// The colours of [`SERIES`] on a light background.
+pub(in crate::report) const COLOURS: [RGBColor; SERIES.len()] = {
+    let mut colours = [INK; SERIES.len()];
+    let mut index = 0;
+    while index < SERIES.len() {
+        colours[index] = rgb(SERIES[index].light);
+        index += 1;
+    }
+    colours
+};
+
+const fn rgb(value: u32) -> RGBColor {
+    let [_, red, green, blue] = value.to_be_bytes();
+    RGBColor(red, green, blue)
+}
+
+/// The `expect` message for drawing operations, which write to a `String` and so cannot fail.
+pub(in crate::report) const DRAWING_CANNOT_FAIL: &str = "a text takes all";
+
+/// Calls `draw` on a canvas of the given `size` and returns the SVG document, with `alt_text` as
+/// its text alternative.
+pub(in crate::report) fn render_svg(
+    alt_text: &str,
+    size: Size,
+    draw: impl FnOnce(&Canvas<'_>),
+) -> String {
+    let [width, height] = size.units;
+    let mut svg = String::new();
+    {
+        let backend = SVGBackend::with_string(&mut svg, (width * SCALE, height * SCALE));
+        let area = backend.into_drawing_area();
+        draw(&area);
+        area.present().expect(DRAWING_CANNOT_FAIL);
+    }
+    // Replace the opening tag: plotters supports neither text alternatives nor style sheets.
+    let body = svg.split_once('>').map_or("", |(_, body)| body);
+    let mut dark_css = String::new();
+    for colour in [palette::INK, palette::PALE, palette::GRID].iter().chain(&SERIES) {
+        let Some(dark) = colour.dark else { continue };
+        let [light, dark] = [colour.light, dark].map(|value| format!("#{value:06X}"));
+        let _ = write!(
+            dark_css,
+            "[fill=\"{light}\"]{{fill:{dark}}}[stroke=\"{light}\"]{{stroke:{dark}}}"
+        );
+    }
+    // A figure for print is sized in millimetres and must not shrink.
+    let lengths = size.units.map(|length| match size.mm_per_unit {
+        Some(unit) => format!("{:.1}mm", f64::from(length) * unit),
+        None => length.to_string(),
+    });
+    let min_width = match size.mm_per_unit {
+        Some(_) => lengths[0].clone(),
+        None => format!("{}px", width.min(MIN_WIDTH)),
+    };
+    let [svg_width, svg_height] = lengths;
+    format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {} {}\" width=\"{svg_width}\" \
+         height=\"{svg_height}\" role=\"img\" class=\"figure\" \
+         style=\"min-width:{min_width}\">\n<title>{}</title>\n<style>.figure \
+         text{{font-family:ui-sans-serif,system-ui,'DejaVu Sans',sans-serif}}@media \
+         (prefers-color-scheme:dark){{{dark_css}}}</style>{body}",
+        width * SCALE,
+        height * SCALE,
+        format::escape_xml(alt_text),
+    )
+}
+
+/// Converts a length in units of a [`Size`] to canvas units.
+pub(in crate::report) const fn scaled(length: i32) -> i32 {
+    length * SCALE as i32
+}
+
+/// Returns a text style of the given `size` and `colour`, anchored at `x` and `y`.
+pub(in crate::report) fn text_style<'a>(
+    size: u32,
+    colour: RGBColor,
+    x: HPos,
+    y: VPos,
+) -> TextStyle<'a> {
+    // Plotters divides font sizes by 1.24, so compensate.
+    ("sans-serif", f64::from(size * SCALE) * 1.24).into_font().color(&colour).pos(Pos::new(x, y))
+}
+
+/// Returns a stroke style of the given `colour` and `width`.
+pub(in crate::report) fn line_style(colour: RGBColor, width: f64) -> ShapeStyle {
+    colour.stroke_width((width * f64::from(SCALE)) as u32)
+}
+
+/// Returns a translucent fill style.
+pub(in crate::report) fn fill_style(colour: RGBColor, opacity: f64) -> ShapeStyle {
+    colour.mix(opacity).filled()
+}
+
+/// Estimates an upper bound on the width of `label` at font size `size`.
+pub(in crate::report) fn text_width(label: &str, size: u32) -> i32 {
+    (label.chars().count() as u32 * size * 6 / 10) as i32
+}
+
+/// Wraps `text` into lines that fit into `width` at font size `size`.
+pub(in crate::report) fn wrap_to_width(text: &str, width: i32, size: u32) -> Vec<String> {
+    // Invert the estimate of `text_width` to get the characters per line.
+    format::wrap(text, ((width * 10 + 9) / (size as i32 * 6)).max(1) as usize)
+}
+
+/// The distance between consecutive lines of text.
+pub(in crate::report) const LINE_HEIGHT: i32 = 14;
+
+/// Draws `lines` of text, the first at `(x, y)` in canvas units.
+pub(in crate::report) fn draw_text_lines(
+    area: &Canvas<'_>,
+    lines: &[String],
+    (x, y): (i32, i32),
+    style: &TextStyle<'_>,
+) {
+    for (index, line) in (0..).zip(lines) {
+        area.draw(&Text::new(line.as_str(), (x, y + scaled(index * LINE_HEIGHT)), style))
+            .expect(DRAWING_CANNOT_FAIL);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn svg_has_alt_text_size_and_dark_theme_colours() {
+        let size = Size { units: [100, 50], mm_per_unit: None };
+        let svg = render_svg("a < b", size, |area| {
+            area.draw(&Rectangle::new([(0, 0), (10, 10)], fill_style(COLOURS[2], 0.5))).unwrap();
+        });
+        assert!(svg.contains("<title>a &lt; b</title>"), "{svg}");
+        assert!(svg.contains("viewBox=\"0 0 1000 500\" width=\"100\""), "{svg}");
+        assert!(svg.contains("fill=\"#0072B2\"") && svg.contains("{fill:#56B4E9}"), "{svg}");
+    }
+}

@@ -1,0 +1,243 @@
+//! Responsive SVG charts, which fill the available width while their text keeps its size. Each
+//! chart can be embedded in a page or saved as a standalone file.
+//!
+//! Horizontal positions are fractions of the chart's width. Colours are CSS classes, explained to
+//! the reader by [`LegendEntry`] items.
+
+use std::sync::LazyLock;
+
+use maud::{Markup, PreEscaped, Render, html};
+
+use super::palette;
+use crate::report::format;
+
+/// The style sheet for charts. A page includes it once; a standalone file embeds its own copy.
+pub(crate) static STYLE: LazyLock<String> =
+    LazyLock::new(|| palette::css_variables() + include_str!("picture.css"));
+
+/// The fill pattern that marks outages. A page includes it once; a standalone file embeds its own
+/// copy.
+pub(crate) const HATCHING: &str = "<pattern id=\"out\" width=\"4\" height=\"4\" patternUnits=\"userSpaceOnUse\" patternTransform=\"rotate(45)\">\
+     <rect width=\"4\" height=\"4\"/><path d=\"M0 0v4\"/></pattern>";
+
+/// The minimum width of a chart, and the width from which it counts as wide, in pixels.
+const BREAKPOINTS: [f64; 2] = [300.0, 600.0];
+
+/// The width of a chart in a standalone file, in pixels.
+pub(crate) const FILE_WIDTH: i32 = 960;
+
+/// A responsive chart with its title, legend and data file.
+#[derive(Clone, Debug)]
+pub(crate) struct SvgChart {
+    /// The file name, without the extension.
+    pub(crate) name: String,
+    /// The title shown in the standalone file.
+    pub(crate) title: String,
+    /// The text alternative, for screen readers.
+    pub(crate) alt_text: String,
+    pub(crate) legend: Vec<LegendEntry>,
+    /// The height in pixels.
+    pub(crate) height: i32,
+    /// The SVG elements of the chart itself.
+    pub(crate) body: Markup,
+    /// The name of the file that holds the plotted data.
+    pub(crate) data_file: &'static str,
+}
+
+/// A colour or symbol in a legend, with its label.
+#[derive(Clone, Debug)]
+pub(crate) struct LegendEntry {
+    symbol: Markup,
+    label: String,
+}
+
+impl LegendEntry {
+    /// A filled rectangle with the CSS class `colour`.
+    pub(crate) fn swatch(colour: &str, label: &str) -> Self {
+        Self::new(html! { rect.f.(colour) width="14" height="9" {} }, label)
+    }
+
+    /// A hatched rectangle, which marks an outage.
+    pub(crate) fn hatched(label: &str) -> Self {
+        Self::new(html! { rect.out x=".5" y=".5" width="13" height="8" {} }, label)
+    }
+
+    /// A cross, which marks a failed fax or a caller who gave up.
+    pub(crate) fn cross(label: &str) -> Self {
+        Self::centred(&PreEscaped(CROSS), label)
+    }
+
+    /// Tick marks, which stand for instantaneous events.
+    pub(crate) fn ticks(label: &str) -> Self {
+        Self::new(html! { path.l.bad d="M3 1v8M7 3v6M11 0v9" {} }, label)
+    }
+
+    /// Creates an entry whose `symbol` is drawn in a box of 14 by 9 pixels.
+    pub(crate) fn new(symbol: Markup, label: &str) -> Self {
+        Self { symbol, label: label.to_owned() }
+    }
+
+    /// Creates an entry from a `symbol` drawn around the origin, moving it to the centre of the
+    /// box.
+    pub(crate) fn centred(symbol: &impl Render, label: &str) -> Self {
+        Self::new(html! { g transform="translate(7 4.5)" { (symbol) } }, label)
+    }
+}
+
+const CROSS: &str = "<path class=\"l bad\" stroke-width=\"2\" d=\"M-3-3l6 6M3-3l-6 6\"/>";
+
+/// Renders the HTML legend that a page shows above its charts.
+pub(crate) fn render_legend(entries: &[LegendEntry]) -> Markup {
+    html! {
+        @if !entries.is_empty() { ul.legend { @for LegendEntry { symbol, label } in entries {
+            li { svg viewBox="0 0 14 9" aria-hidden="true" { (symbol) } (label) }
+        } } }
+    }
+}
+
+impl SvgChart {
+    /// Renders the chart as a standalone SVG document.
+    pub(crate) fn to_svg(&self) -> String {
+        let size = [FILE_WIDTH, self.height];
+        standalone_svg(&self.alt_text, &self.title, &self.legend, size, false, &self.body)
+    }
+
+    /// Renders the chart for embedding in a page, with download links.
+    pub(crate) fn to_html(&self) -> Markup {
+        html! { (inline_svg(&self.to_svg())) (download_links(&self.name, self.data_file)) }
+    }
+}
+
+/// Renders a standalone SVG document with `title` and `legend` above `body`.
+///
+/// If `has_view_box` is set, `body` uses absolute coordinates and scales as a whole. Otherwise its
+/// horizontal positions are fractions of the width.
+pub(crate) fn standalone_svg(
+    alt_text: &str,
+    title: &str,
+    legend: &[LegendEntry],
+    [width, height]: [i32; 2],
+    has_view_box: bool,
+    body: &Markup,
+) -> String {
+    let (mut x, mut row) = (0, 0);
+    let place_entry = |entry: &LegendEntry| {
+        let entry_width = 34 + self::text_width(&entry.label, 12.0) as i32;
+        if x > 0 && x + entry_width > width {
+            (x, row) = (0, row + 1);
+        }
+        x += entry_width;
+        (x - entry_width, row * 18)
+    };
+    let positions: Vec<_> = legend.iter().map(place_entry).collect();
+    let header_height = if legend.is_empty() { 40 } else { 58 + row * 18 };
+    let outer_size = [width + 20, height + header_height + 20];
+    let outer_view_box = format!("-10 {} {} {}", -header_height - 10, outer_size[0], outer_size[1]);
+    let view_box = has_view_box.then(|| format!("0 0 {width} {height}"));
+    let document = html! {
+        svg xmlns="http://www.w3.org/2000/svg" viewBox=(outer_view_box) width=(outer_size[0]) height=(outer_size[1]) {
+            style { (PreEscaped(STYLE.as_str())) "svg{background:var(--bg)}" }
+            (PreEscaped(HATCHING))
+            svg.p width=(width) height=(height) viewBox=[view_box] role="img" {
+                title { (alt_text) }
+                g.head data-above=(header_height) {
+                    text.b y=(16 - header_height) font-size="15" { (title) }
+                    @for (LegendEntry { symbol, label }, (x, y)) in legend.iter().zip(positions) {
+                        g transform={ "translate(" (x) " " (30 - header_height + y) ")" } { (symbol) text x="20" y="9" { (label) } }
+                    }
+                }
+                (body)
+            }
+        }
+    };
+    format::sanitise_xml(&document.0) + "\n"
+}
+
+/// Extracts the part of a standalone SVG `document` to embed in a page. The page already has the
+/// style sheet and the hatching pattern.
+pub(crate) fn inline_svg(document: &str) -> PreEscaped<&str> {
+    let parts = document.split_once(HATCHING);
+    PreEscaped(
+        parts.and_then(|(_, chart)| chart.trim_end().strip_suffix("</svg>")).unwrap_or(document),
+    )
+}
+
+/// Renders links to a chart's data and to its SVG and PNG versions.
+pub(crate) fn download_links(name: &str, data_file: &str) -> Markup {
+    let file = format!("{name}.svg");
+    html! { div.get { a href=(data_file) { "data" } a href=(file) { "SVG" } a.png href=(file) { "PNG" } } }
+}
+
+/// Estimates an upper bound on the width of `label` at font size `size`.
+pub(crate) fn text_width(label: &str, size: f64) -> f64 {
+    label.chars().count() as f64 * size * 0.6
+}
+
+/// Renders `labels` in a row at height `y`. Each label is centred on its position if `is_centred`
+/// is set, and starts there otherwise. A label that would overflow the chart ends at its position
+/// instead.
+///
+/// Labels never overlap at any chart width: one that does not fit is omitted, or shown only in wide
+/// charts.
+pub(crate) fn label_row<'a>(
+    y: i32,
+    is_centred: bool,
+    labels: impl IntoIterator<Item = (f64, &'a str)>,
+) -> Markup {
+    let mut out = String::new();
+    // The right edge of the previous label at each breakpoint, in pixels.
+    let mut occupied_until = [f64::NEG_INFINITY; 2];
+    for (at, label) in labels {
+        let width = text_width(label, 11.0);
+        let [narrow, wide] = BREAKPOINTS;
+        let fits = |from: f64, chart_width: f64| from >= 0.0 && from + width <= chart_width;
+        // The fraction of the label's width that lies left of its position.
+        let anchor = |chart_width: f64| match is_centred {
+            true if fits(at * chart_width - width / 2.0, chart_width) => 0.5,
+            _ if fits(at * chart_width, chart_width) => 0.0,
+            _ => 1.0,
+        };
+        let from = |chart_width: f64, anchor: f64| at * chart_width - width * anchor;
+        let is_free = |anchor: f64, breakpoint: usize| {
+            let from = from(BREAKPOINTS[breakpoint], anchor);
+            from >= occupied_until[breakpoint] + 6.0 && fits(from, BREAKPOINTS[breakpoint] + 1.0)
+        };
+        let narrow_anchor = anchor(narrow);
+        let (anchor, class) = if is_free(narrow_anchor, 0) && is_free(narrow_anchor, 1) {
+            occupied_until[0] = from(narrow, narrow_anchor) + width;
+            (narrow_anchor, "s")
+        } else if is_free(anchor(wide), 1) {
+            (anchor(wide), "s w")
+        } else {
+            continue;
+        };
+        occupied_until[1] = from(wide, anchor) + width;
+        let anchor_class = if anchor > 0.5 {
+            " e"
+        } else if anchor > 0.0 {
+            " m"
+        } else {
+            ""
+        };
+        out += &html! { text.{ (class) (anchor_class) } x=(css_percent(at)) y=(y) { (label) } }.0;
+    }
+    PreEscaped(out)
+}
+
+/// Formats `fraction` as a CSS percentage.
+pub(crate) fn css_percent(fraction: f64) -> String {
+    let text = format!("{:.2}", fraction * 100.0);
+    format!("{}%", text.trim_end_matches('0').trim_end_matches('.'))
+}
+
+/// Renders a cross at the horizontal position `at` and height `y`.
+pub(crate) fn cross_at(at: f64, y: i32) -> Markup {
+    html! { svg x=(css_percent(at)) y=(y) overflow="visible" { (PreEscaped(CROSS)) } }
+}
+
+/// Wraps `content`, whose x coordinates run from 0 to `units`, in a nested SVG element that
+/// stretches to the chart's full width.
+pub(crate) fn stretch_to_width(y: i32, height: i32, units: usize, content: &Markup) -> Markup {
+    let view_box = format!("0 0 {units} {height}");
+    html! { svg y=(y) width="100%" height=(height) viewBox=(view_box) preserveAspectRatio="none" { (content) } }
+}

@@ -1,0 +1,448 @@
+//! Phrases the conclusion of a study: first its worst cases, then how the policies compare.
+
+use std::borrow::Cow;
+
+use super::capacity::spell_out_span;
+use super::chart::axis::time_unit_for;
+use super::format;
+use crate::ordering::StableSort as _;
+use crate::record::conclusion::{
+    Comparison, Conclusion, FindingIndex, FindingsTable, IDEAL_POLICY,
+};
+use crate::record::metrics::{self, Better};
+use crate::record::study::{Finding, StudyMetric, StudyPlan};
+use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
+
+/// Maximum number of values to list in one sentence.
+const MAX_LISTED: usize = 5;
+/// Upper limit on the number of replications to recommend.
+const MAX_ADVISED_REPLICATIONS: f64 = 2_000.0;
+
+/// The findings of a study together with its conclusion.
+#[derive(Clone, Debug)]
+pub(crate) struct StudySummary<'a> {
+    pub(crate) plan: &'a StudyPlan,
+    pub(crate) table: FindingsTable<'a>,
+    pub(crate) conclusion: Conclusion,
+}
+
+impl<'a> StudySummary<'a> {
+    pub(crate) fn new(plan: &'a StudyPlan, findings: &'a [Finding]) -> Self {
+        let table = FindingsTable { plan, findings };
+        Self { plan, table, conclusion: Conclusion::new(table) }
+    }
+
+    /// Returns the display name of the policy with index `policy`.
+    pub(crate) fn policy_name(&self, policy: usize) -> Cow<'a, str> {
+        format::policy_name(&self.plan.rules[policy])
+    }
+
+    /// Returns the finding for one variation, policy and metric.
+    pub(crate) fn finding(&self, variation: usize, policy: usize, metric: usize) -> &'a Finding {
+        self.table.get([variation, policy, metric])
+    }
+
+    /// Returns `(policy, metric)` if a policy is significantly better than the baseline in the
+    /// worst variation.
+    pub(crate) fn best_policy(&self) -> Option<(usize, usize)> {
+        match self.conclusion.comparison {
+            Some(Comparison::Better { at: [variation, policy, metric], .. }) => {
+                (variation == self.conclusion.variation).then_some((policy, metric))
+            }
+            _ => None,
+        }
+    }
+
+    /// Compares the worst single runs of the best policy and the baseline, if the best policy's is
+    /// better. `values` holds the per-run values of each policy.
+    pub(crate) fn compare_worst_runs(&self, metric: usize, values: &[Vec<f64>]) -> Option<String> {
+        let (best, _) = self.best_policy()?;
+        let better = self.plan.metrics[metric].better?;
+        let worst = |policy: usize| {
+            let pick = if better == Better::Less { f64::max } else { f64::min };
+            values[policy].iter().copied().reduce(pick)
+        };
+        let (best_value, base_value) = (worst(best)?, worst(self.plan.baseline)?);
+        let is_better =
+            if better == Better::Less { best_value < base_value } else { best_value > base_value };
+        let [best_value, base_value] = [best_value, base_value]
+            .map(|value| self.display_unit(metric).format_with_suffix(value, None));
+        let (runs, policy) = (values[best].len(), self.policy_name(best));
+        let base = self.policy_name(self.plan.baseline);
+        is_better.then(|| {
+            format!("Worst of {runs} runs: {best_value} under {policy}, {base_value} under {base}")
+        })
+    }
+
+    /// Returns the headline and the supporting details.
+    pub(crate) fn sentences(&self) -> [String; 2] {
+        let Conclusion { worst, comparison, variation, .. } = &self.conclusion;
+        // The comparison sentence already gives the baseline's value in the worst variation.
+        let compared =
+            self.best_policy().map(|(_, metric)| [*variation, self.plan.baseline, metric]);
+        let is_reported = |at: &&FindingIndex| {
+            Some(**at) != compared
+                && (comparison.is_none() || self.plan.variations.len() > 1 || self.is_harm(at[2]))
+        };
+        let worst_in_variation =
+            worst.iter().find(|at| at[0] == *variation).filter(|_| compared.is_none());
+        let is_leading =
+            |at: &&FindingIndex| [worst.first(), worst_in_variation].contains(&Some(*at));
+        let (leading, others): (Vec<&FindingIndex>, Vec<&FindingIndex>) =
+            worst.iter().filter(is_reported).partition(is_leading);
+        let mut headline: Vec<_> =
+            leading.iter().map(|at| self.describe_worst_case(**at)).collect();
+        let mut supporting: Vec<_> =
+            others.iter().map(|at| self.describe_worst_case(**at)).collect();
+        if let Some(comparison) = comparison {
+            let (first, details) = self.describe_comparison(comparison);
+            headline.push(first);
+            supporting.splice(0..0, details);
+        } else if let Some(at) = leading.last() {
+            supporting.splice(0..0, self.describe_other_variations(**at));
+        }
+        supporting.extend(self.describe_near_worst());
+        if headline.is_empty() {
+            headline.push("No run produced a value for these metrics.".to_owned());
+        }
+        [headline.join(" "), supporting.join(" ")]
+    }
+
+    fn is_harm(&self, metric: usize) -> bool {
+        crate::record::conclusion::harm_rank(&self.plan.metrics[metric].name).is_some()
+    }
+
+    /// Returns a sentence such as "Rejected faxes: 193 on average with outage.part=sip (the worst
+    /// mean)."
+    fn describe_worst_case(&self, at @ [variation, policy, metric]: FindingIndex) -> String {
+        let plan = self.plan;
+        let (label, value) = (metric_heading(&plan.metrics[metric].name), self.format_mean(at));
+        if !self.table.varies(metric) {
+            return format!("{label}: {value} in every run.");
+        }
+        let with_variation = (plan.variations.len() > 1)
+            .then(|| format!("with {}", plan.variations[variation].name));
+        let under_policy = (plan.rules.len() > 1 || with_variation.is_none())
+            .then(|| format!("under {}", self.policy_name(policy)));
+        let qualifiers: Vec<_> = with_variation.into_iter().chain(under_policy).collect();
+        let extreme = match plan.metrics[metric].better {
+            _ if plan.variations.len() * plan.rules.len() == 1 => "",
+            Some(_) => " (the worst mean)",
+            None => " (the highest mean)",
+        };
+        let mean = if metrics::is_count(&plan.metrics[metric].name) { " on average" } else { "" };
+        format!("{label}: {value}{mean} {}{extreme}.", qualifiers.join(" "))
+    }
+
+    /// Lists the values of the other variations, from worst to best.
+    fn describe_other_variations(&self, [worst, policy, metric]: FindingIndex) -> Option<String> {
+        let others =
+            (0..self.plan.variations.len()).filter(|it| *it != worst && self.table.varies(metric));
+        let mut others: Vec<_> = others.map(|it| [it, policy, metric]).collect();
+        others.stable_sort_by(|a, b| self.badness(*b).total_cmp(&self.badness(*a)));
+        let items = others.iter().map(|&at| {
+            format!("{} with {}", self.format_mean(at), self.plan.variations[at[0]].name)
+        });
+        join_truncated(items.collect()).map(|list| format!("Other variations: {list}."))
+    }
+
+    fn describe_near_worst(&self) -> Option<String> {
+        let Conclusion { near_worst, variation, worst, .. } = &self.conclusion;
+        let name = |variation: &usize| self.plan.variations[*variation].name.clone();
+        let near = join_truncated(near_worst.iter().map(name).collect());
+        let near = near.filter(|_| worst.iter().any(|at| self.table.varies(at[2])))?;
+        Some(format!("Within sampling error, {near} may be as bad as {}.", name(variation)))
+    }
+
+    fn badness(&self, at: FindingIndex) -> f64 {
+        self.table.badness(self.table.get(at)).unwrap_or(f64::NEG_INFINITY)
+    }
+
+    /// Returns the main result of the comparison and its supporting details.
+    fn describe_comparison(&self, comparison: &Comparison) -> (String, Vec<String>) {
+        let base = self.policy_name(self.plan.baseline);
+        match comparison {
+            Comparison::Better { at, worse } => {
+                (self.compare_in_variation(*at), self.describe_improvement(*at, worse))
+            }
+            Comparison::Different(indices) => {
+                let is_better = |at: &&FindingIndex| self.table.is_better(self.table.get(**at));
+                let subject = if indices.iter().any(|at| is_better(&at) == Some(true)) {
+                    format!("Only {IDEAL_POLICY}, an idealised reference,")
+                } else {
+                    "No policy".to_owned()
+                };
+                let mut first_per_policy: Vec<&FindingIndex> = Vec::new();
+                for at in indices {
+                    if first_per_policy.iter().all(|known| known[1] != at[1]) {
+                        first_per_policy.push(at);
+                    }
+                }
+                let details = first_per_policy.iter().take(MAX_LISTED).map(|at| {
+                    let relation = is_better(at).map_or("different", |is_better| {
+                        if is_better { "better" } else { "worse" }
+                    });
+                    let variation = &self.plan.variations[at[0]].name;
+                    let with_variation = match self.plan.variations.len() {
+                        1 => String::new(),
+                        _ => format!(" with {variation}"),
+                    };
+                    format!(
+                        "Significantly {relation}{with_variation}: {}",
+                        self.compare_with_baseline(**at)
+                    )
+                });
+                (format!("{subject} is significantly better than {base}."), details.collect())
+            }
+            Comparison::NotSignificant(needed) => {
+                let advice = match *needed {
+                    Some((metric, runs @ ..MAX_ADVISED_REPLICATIONS)) => {
+                        let magnitude = libm::pow(10.0, libm::floor(libm::log10(runs.max(1.0))));
+                        let (runs, name) = (
+                            libm::ceil(runs * 1.2 / magnitude) * magnitude,
+                            &self.plan.metrics[metric].name,
+                        );
+                        format!(
+                            "About {runs} replications would be needed to detect a difference in {name}."
+                        )
+                    }
+                    Some(_) => "More replications are unlikely to reveal one; a higher load may."
+                        .to_owned(),
+                    None => "More replications may reveal one.".to_owned(),
+                };
+                (format!("No policy differs significantly from {base}."), vec![advice])
+            }
+            Comparison::Identical => (
+                "All policies had the same results for these metrics in every run.".to_owned(),
+                vec!["A higher load or a fault may reveal a difference.".to_owned()],
+            ),
+        }
+    }
+
+    /// Describes the size of the best policy's gain, the metrics on which it is worse, and the
+    /// other policies' values.
+    fn describe_improvement(
+        &self,
+        at @ [variation, best, metric]: FindingIndex,
+        worse: &[FindingIndex],
+    ) -> Vec<String> {
+        let (plan, unit) = (self.plan, self.display_unit(metric));
+        let mut sentences = Vec::new();
+        if let Some(Interval { low, high }) =
+            self.table.get(at).difference.and_then(|it| it.interval)
+        {
+            let change = if high < 0.0 { "a reduction" } else { "an increase" };
+            let bounds = unit.format_interval(Interval {
+                low: low.abs().min(high.abs()),
+                high: low.abs().max(high.abs()),
+            });
+            let name =
+                if unit.name == "%" { " percentage points".to_owned() } else { unit.suffix() };
+            let level = DEFAULT_CONFIDENCE * 100.0;
+            sentences.push(format!(
+                "The difference is significant: {change} of {bounds}{name}, with {level} % confidence."
+            ));
+        }
+        let mut names: Vec<_> = worse.iter().map(|at| at[2]).collect();
+        names.sort_unstable();
+        names.dedup();
+        let names =
+            join_truncated(names.into_iter().map(|it| plan.metrics[it].name.clone()).collect());
+        let policy = self.policy_name(best);
+        sentences.push(match (names, plan.variations.len() > 1) {
+            (None, false) => format!("No metric is significantly worse under {policy}."),
+            (None, true) => {
+                format!("No metric is significantly worse under {policy} in any variation.")
+            }
+            (Some(names), false) => format!("{policy} is significantly worse on {names}."),
+            (Some(names), true) => {
+                format!("{policy} is significantly worse on {names} in some variations.")
+            }
+        });
+        let others = (0..plan.rules.len()).filter(|it| ![best, plan.baseline].contains(it));
+        let mut others: Vec<_> = others.map(|it| [variation, it, metric]).collect();
+        others.stable_sort_by(|a, b| self.badness(*a).total_cmp(&self.badness(*b)));
+        let others = others
+            .iter()
+            .map(|&at| format!("{} for {}", self.format_mean(at), self.policy_name(at[1])));
+        let label = metric_heading(&plan.metrics[metric].name);
+        let others = join_truncated(others.collect());
+        sentences.extend(others.map(|list| format!("{label} under the other policies: {list}.")));
+        sentences
+    }
+
+    /// Returns a sentence that compares a policy's value with the baseline's.
+    fn compare_with_baseline(&self, [variation, policy, metric]: FindingIndex) -> String {
+        let plan = self.plan;
+        let [value, base] =
+            [policy, plan.baseline].map(|it| self.format_mean([variation, it, metric]));
+        let [policy, baseline] = [policy, plan.baseline].map(|it| self.policy_name(it));
+        let predicate = describe_value(&plan.metrics[metric], &value);
+        format!("{policy} {predicate}, compared with {base} for {baseline}.")
+    }
+
+    /// Like [`Self::compare_with_baseline`], but names the variation if there are several.
+    fn compare_in_variation(&self, at @ [variation, ..]: FindingIndex) -> String {
+        let (plan, sentence) = (self.plan, self.compare_with_baseline(at));
+        match plan.variations.len() {
+            1 => sentence,
+            _ if variation == self.conclusion.variation => {
+                format!("In the worst variation ({}), {sentence}", plan.variations[variation].name)
+            }
+            _ => format!("With {}, {sentence}", plan.variations[variation].name),
+        }
+    }
+
+    /// Formats a mean with its unit, using the same digits as the tables.
+    pub(crate) fn format_mean(&self, at: FindingIndex) -> String {
+        let mean = self.table.get(at).mean;
+        mean.map_or_else(
+            || "no value".to_owned(),
+            |it| self.display_unit(at[2]).format_with_suffix(it.value, it.interval),
+        )
+    }
+
+    /// Chooses a unit that suits the magnitude of the metric's means.
+    pub(crate) fn display_unit(&self, metric: usize) -> DisplayUnit {
+        let means =
+            self.table.findings.iter().filter(|it| it.at[2] == metric).filter_map(|it| it.mean);
+        let max = means.map(|mean| mean.value.abs()).fold(0.0, f64::max);
+        let study_metric = &self.plan.metrics[metric];
+        let (name, size) = match study_metric.unit {
+            "s" => time_unit_for(max),
+            "1" if metrics::is_fraction(&study_metric.name) => ("%", 0.01),
+            "1" => ("", 1.0),
+            name => (name, 1.0),
+        };
+        DisplayUnit { name, size }
+    }
+}
+
+/// Joins `items`, replacing the tail of a long list with its count. Returns `None` if there are no
+/// items.
+fn join_truncated(mut items: Vec<String>) -> Option<String> {
+    if items.len() > MAX_LISTED + 1 {
+        let omitted = items.split_off(MAX_LISTED).len();
+        items.push(format!("{omitted} more"));
+    }
+    (!items.is_empty()).then(|| format::join_with_and(&items))
+}
+
+/// Returns the predicate of a sentence about a policy, such as "rejects 23 faxes on average".
+fn describe_value(study_metric: &StudyMetric, value: &str) -> String {
+    let noun = if value == "1" { "fax" } else { "faxes" };
+    let faxes = |verb: &str| format!("{verb} {value} {noun} on average");
+    match study_metric.name.as_str() {
+        "refused" => faxes("rejects"),
+        "lost" => faxes("loses"),
+        "abandoned" => faxes("fails to deliver"),
+        "blocked" => format!("blocks {value} of faxes"),
+        "late" => format!("has {value} late {noun} on average"),
+        "jain.carried" => format!("has a load-balancing fairness of {value}"),
+        name if &name[direction_adjective(name).len()..] == "delivery_time.mean" => {
+            format!("has a mean {}delivery time of {value}", direction_adjective(name))
+        }
+        name if &name[direction_adjective(name).len()..] == "delivery_time.p95" => {
+            format!("has a 95th percentile {}delivery time of {value}", direction_adjective(name))
+        }
+        name => format!("has {name} = {value}"),
+    }
+}
+
+/// Returns "outgoing " or "incoming " for a metric of one direction, otherwise an empty string.
+fn direction_adjective(name: &str) -> &'static str {
+    match name.split_once('.') {
+        Some(("outgoing", _)) => "outgoing ",
+        Some(("incoming", _)) => "incoming ",
+        _ => "",
+    }
+}
+
+/// Returns the prose term for a metric, if it differs from the metric's name.
+pub(crate) fn prose_term(name: &str) -> Option<&'static str> {
+    match name {
+        "refused" => Some("rejected faxes"),
+        "abandoned" => Some("failed faxes"),
+        "given_up" => Some("outcome unknown"),
+        "doubled" => Some("duplicates"),
+        _ => None,
+    }
+}
+
+/// Returns a descriptive heading for a metric, or its name if there is none.
+pub(crate) fn metric_heading(name: &str) -> String {
+    let direction = direction_adjective(name);
+    let rest = &name[direction.len()..];
+    let heading = match rest {
+        "refused" => format!("rejected {direction}faxes"),
+        "abandoned" => format!("failed {direction}faxes"),
+        "late" => format!("{direction}faxes with a late result"),
+        "lost" | "blocked" => format!("{rest} {direction}faxes"),
+        "given_up" => format!("{direction}faxes with an unknown outcome"),
+        "doubled" => format!("duplicate {direction}deliveries or reports"),
+        "takeovers" => format!("{direction}faxes taken over by a peer"),
+        "delivery_time.mean" => format!("mean {direction}delivery time"),
+        "delivery_time.p50" => format!("median {direction}delivery time"),
+        "delivery_time.p95" => format!("95th percentile {direction}delivery time"),
+        "delivery_time.p99" => format!("99th percentile {direction}delivery time"),
+        "jain.carried" => "load-balancing fairness (1 = even)".to_owned(),
+        _ => match metrics::span(name).filter(|_| rest.starts_with("within(")) {
+            Some(span) => format!("{direction}faxes delivered within {}", spell_out_span(span)),
+            None => return name.to_owned(),
+        },
+    };
+    format::capitalise(&heading)
+}
+
+/// The unit in which a metric is displayed.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct DisplayUnit {
+    pub(crate) name: &'static str,
+    /// The size of this unit in the metric's base unit, such as 60 for minutes.
+    pub(crate) size: f64,
+}
+
+impl DisplayUnit {
+    /// Returns the unit's name with a leading space, or an empty string if it has no name.
+    pub(crate) fn suffix(&self) -> String {
+        if self.name.is_empty() { String::new() } else { format!(" {}", self.name) }
+    }
+
+    /// Returns enough decimals to show one digit of the interval's half-width. Without an interval,
+    /// `value` gets two or three significant digits.
+    fn decimals(&self, value: f64, interval: Option<Interval>) -> usize {
+        let half_width =
+            interval.map_or(0.0, |interval| (interval.high - interval.low) / 2.0) / self.size;
+        let value = value / self.size;
+        match if half_width > 0.0 { half_width } else { value.abs() / 10.0 } {
+            _ if half_width <= 0.0 && value.fract() == 0.0 => 0,
+            0.95.. => 0,
+            0.095.. => 1,
+            0.009_5.. => 2,
+            _ => 3,
+        }
+    }
+
+    /// Formats a mean in this unit, without the unit's name.
+    pub(crate) fn format_value(&self, value: f64, interval: Option<Interval>) -> String {
+        let (value, decimals) = (value / self.size, self.decimals(value, interval));
+        // Add a decimal if a non-zero value would print as zero.
+        let rounds_to_zero = value.abs() < 0.5 * libm::pow(10.0, -(decimals as f64));
+        let decimals = if rounds_to_zero && value.abs() > 0.0 { decimals + 1 } else { decimals };
+        format!("{value:.decimals$}")
+    }
+
+    fn format_with_suffix(&self, value: f64, interval: Option<Interval>) -> String {
+        self.format_value(value, interval) + &self.suffix()
+    }
+
+    /// Formats an interval as "low to high". A negative lower bound is shown as 0, since the values
+    /// cannot be negative.
+    pub(crate) fn format_interval(&self, interval: Interval) -> String {
+        let Interval { low, high } = interval;
+        let decimals = self.decimals(high, Some(interval));
+        let low =
+            if low <= 0.0 { "0".to_owned() } else { format!("{:.decimals$}", low / self.size) };
+        format!("{low} to {:.decimals$}", high / self.size)
+    }
+}

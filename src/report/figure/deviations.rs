@@ -1,0 +1,34 @@
+//! A plot of how far simulated means deviate from exact values, relative to their confidence
+//! intervals and sorted by deviation.
+
+use maud::html;
+
+use crate::ordering::StableSort as _;
+use crate::report::chart::svg::{FILE_WIDTH, css_percent, standalone_svg};
+
+/// The distance from the centre line (the exact value) to the top and bottom edges, in pixels.
+const HALF_HEIGHT: f64 = 90.0;
+
+/// Draws `deviations` as SVG. Each is in half-widths of its confidence interval, so a deviation
+/// between -1 and 1 means that the interval contains the exact value.
+pub fn draw(title: &str, x_title: &str, deviations: &[f64]) -> String {
+    let mut sorted = deviations.to_vec();
+    sorted.stable_sort_by(f64::total_cmp);
+    let y_range = sorted.iter().fold(1.3, |y_range: f64, it| y_range.max(it.abs() * 1.08));
+    let y = |deviation: f64| libm::round(10.0 * HALF_HEIGHT * (1.0 - deviation / y_range)) / 10.0;
+    let count = sorted.len().max(1) as f64;
+    let levels =
+        [(1.0, "upper confidence limit"), (0.0, "exact value"), (-1.0, "lower confidence limit")];
+    let body = html! {
+        rect.lane y=(y(1.0)) width="100%" height=(y(-1.0) - y(1.0)) {}
+        line.l.ink x2="100%" y1=(HALF_HEIGHT) y2=(HALF_HEIGHT) {}
+        @for (index, deviation) in sorted.iter().enumerate() {
+            circle.f.(if deviation.abs() > 1.0 { "bad" } else { "work" }) r="3" cx=(css_percent((index as f64 + 0.5) / count)) cy=(y(*deviation)) {}
+        }
+        @for (level, label) in levels {
+            @if level > 0.0 { text.s y=(y(level) + 12.0) { (label) } } @else { text.s.e x="100%" y=(y(level) - 4.0) { (label) } }
+        }
+        text.s.m x="50%" y=(HALF_HEIGHT * 2.0 + 14.0) { (x_title) }
+    };
+    standalone_svg(title, title, &[], [FILE_WIDTH, HALF_HEIGHT as i32 * 2 + 18], false, &body)
+}

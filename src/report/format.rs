@@ -1,0 +1,429 @@
+//! Formats numbers and text for display: "1 min 32 s", "3.40 MiB", "12.3 %". Values are rounded for
+//! readability; data files get the exact values.
+
+use std::borrow::Cow;
+use std::fmt;
+use std::path::Path;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use crate::scenario::display_policy_name;
+use crate::units::{Date, Span, Time};
+
+#[doc(hidden)]
+pub use crate::compat::report_format::*;
+
+/// The position of an event in a trace: a simulated time or a step number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Timestamp {
+    /// A simulated time.
+    Instant(Time),
+    /// A step number, for traces that have no clock.
+    Step(u32),
+}
+
+impl fmt::Display for Timestamp {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Instant(at) => f.pad(&instant(*at)),
+            Self::Step(number) => f.pad(&format!("step {number}")),
+        }
+    }
+}
+
+/// The name of a downstream program that adds its own protocols. Unset in faxsim itself.
+static PROGRAM_NAME: OnceLock<String> = OnceLock::new();
+
+/// Returns the program name to show in command lines.
+pub(crate) fn program_name() -> &'static str {
+    PROGRAM_NAME.get().map_or("faxsim", String::as_str)
+}
+
+/// Sets the program name. Only the first call has an effect.
+pub(crate) fn set_program_name(name: String) {
+    let _ = PROGRAM_NAME.set(name);
+}
+
+/// Whether prose calls the patent's policy `patent`. Results and stored files always call it
+/// `seed`.
+static USE_PATENT_NAME: AtomicBool = AtomicBool::new(false);
+
+/// Chooses the name of the patent's policy in prose. The command line passes `false` if the user
+/// wrote `seed`.
+pub(crate) fn set_use_patent_name(use_patent_name: bool) {
+    USE_PATENT_NAME.store(use_patent_name, Ordering::Relaxed);
+}
+
+/// Returns the display name of a policy, with its selection strategy if it has one. Not for CSV,
+/// JSON or file names.
+pub(crate) fn policy_name(name: &str) -> Cow<'_, str> {
+    if USE_PATENT_NAME.load(Ordering::Relaxed) { display_policy_name(name) } else { name.into() }
+}
+
+/// Formats `path` as a command-line argument, with `./` prepended if it would otherwise look like
+/// an option.
+pub(crate) fn path_argument(path: impl AsRef<Path>) -> String {
+    let path = path.as_ref().display().to_string();
+    shell_quote(&if path.starts_with('-') { format!("./{path}") } else { path })
+}
+
+/// Quotes a command-line argument for the platform's shells, if it needs quoting.
+pub fn shell_quote(text: &str) -> String {
+    shell_quote_for(text, cfg!(windows))
+}
+
+/// Quotes `text` for Windows or Unix shells. Reports are shared between platforms, so both cases
+/// use syntax that all shells read alike where possible.
+fn shell_quote_for(text: &str, is_windows: bool) -> String {
+    let is_safe = |c: char| {
+        c.is_alphanumeric() || "/._-+=:@%,".contains(c) || is_windows && "\\~".contains(c)
+    };
+    if !text.is_empty() && text.chars().all(is_safe) {
+        text.to_owned()
+    } else if is_windows {
+        // Windows programs read `\"` as an escaped quote, so double a trailing backslash.
+        let extra_backslash = if text.ends_with('\\') { "\\" } else { "" };
+        format!("\"{}{extra_backslash}\"", text.replace('"', "\\\""))
+    } else if text.contains(['"', '$', '`', '\\', '!']) {
+        format!("'{}'", text.replace('\'', r"'\''"))
+    } else {
+        format!("\"{text}\"")
+    }
+}
+
+/// Formats a duration in `seconds` to about three significant digits.
+pub fn span(seconds: f64) -> String {
+    let tenths = (seconds * 10.0).round() as u64;
+    let whole_seconds = seconds.round() as u64;
+    let minutes = (seconds / 60.0).round() as u64;
+    let hours = (seconds / 3_600.0).round() as u64;
+    if seconds < 0.9995 {
+        format!("{:.0} ms", seconds * 1_000.0)
+    } else if tenths < 600 {
+        format!("{}.{} s", tenths / 10, tenths % 10)
+    } else if whole_seconds < 3_600 {
+        format!("{} min {:02} s", whole_seconds / 60, whole_seconds % 60)
+    } else if minutes < 24 * 60 {
+        format!("{} h {:02} min", minutes / 60, minutes % 60)
+    } else if hours < 100 * 24 {
+        format!("{} d {:02} h", hours / 24, hours % 24)
+    } else {
+        format!("{:.0} d", seconds / 86_400.0)
+    }
+}
+
+/// Formats the time since the start of the run as `hh:mm:ss.mmm`.
+pub fn instant(at: Time) -> String {
+    let millis = at.as_nanos() / 1_000_000;
+    let (seconds, millis) = (millis / 1_000, millis % 1_000);
+    let (minutes, seconds) = (seconds / 60, seconds % 60);
+    let (hours, minutes) = (minutes / 60, minutes % 60);
+    format!("{hours:02}:{minutes:02}:{seconds:02}.{millis:03}")
+}
+
+/// Formats the weekday and time of day at `seconds` into a run. `start` is the run's offset from
+/// Monday 00:00.
+pub fn time_of_week(start: Span, seconds: f64) -> String {
+    (Date::MONDAY + start + Span::from_secs(seconds as u64)).time_of_week()
+}
+
+/// Formats a size in octets to three significant digits, with a binary unit.
+pub fn octets(octets: f64) -> String {
+    const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
+    let (mut size, mut unit) = (octets, 0);
+    while size >= 999.5 && unit + 1 < UNITS.len() {
+        size /= 1_024.0;
+        unit += 1;
+    }
+    let decimals = if unit == 0 { 0 } else { decimals_for_three_digits(size) };
+    format!("{size:.decimals$} {}", UNITS[unit])
+}
+
+/// Formats `fraction` as a percentage with one decimal.
+pub fn percentage(fraction: f64) -> String {
+    format!("{:.1} %", fraction * 100.0)
+}
+
+/// Formats `fraction` as a percentage for prose, usually without decimals. Never rounds to 0 % or
+/// 100 %.
+pub(crate) fn short_percentage(fraction: f64) -> String {
+    let percent = fraction * 100.0;
+    match percent {
+        ..=0.0 | 100.0.. => format!("{percent:.0} %"),
+        ..0.1 => "< 0.1 %".to_owned(),
+        99.9.. => "> 99.9 %".to_owned(),
+        0.95..99.0 => format!("{percent:.0} %"),
+        _ => format!("{percent:.1} %"),
+    }
+}
+
+/// Like [`span`], but omits a smaller unit that is zero: "5 min", not "5 min 00 s".
+pub(crate) fn short_span(seconds: f64) -> String {
+    let text = span(seconds);
+    let text = [" 00 s", " 00 min", " 00 h"]
+        .iter()
+        .fold(text.as_str(), |text, suffix| text.trim_end_matches(suffix));
+    text.replace(".0 s", " s")
+}
+
+/// Converts the first letter of `text` to upper case.
+pub(crate) fn capitalise(text: &str) -> String {
+    let mut chars = text.chars();
+    chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
+}
+
+/// Joins `items` as in "a, b and c".
+pub(crate) fn join_with_and(items: &[String]) -> String {
+    match items {
+        [] => String::new(),
+        [only] => only.clone(),
+        [items @ .., last] => format!("{} and {last}", items.join(", ")),
+    }
+}
+
+/// Formats a count without decimals.
+pub fn count(count: f64) -> String {
+    format!("{count:.0}")
+}
+
+/// Formats a mean of counts to three significant digits.
+pub fn mean(mean: f64) -> String {
+    let decimals = decimals_for_three_digits(mean);
+    format!("{mean:.decimals$}")
+}
+
+/// Formats an index between 0 and 1, such as Jain's fairness index, with three decimals.
+pub fn index(index: f64) -> String {
+    format!("{index:.3}")
+}
+
+/// Formats `value` with its `unit` (`1`, `s`, `B`, `erlang`), precisely enough to compare it with a
+/// limit.
+pub fn value_with_unit(value: f64, unit: &str) -> String {
+    let decimals = match unit {
+        "s" => 3,
+        "B" => 0,
+        _ => 4,
+    };
+    let number = trimmed_decimal(value, decimals);
+    if unit == "1" { number } else { format!("{number} {unit}") }
+}
+
+/// Formats `value` with enough decimals to show which side of `limit` it is on. Uses a percentage
+/// if `limit_text` is one.
+pub(crate) fn value_against_limit(value: f64, unit: &str, limit: f64, limit_text: &str) -> String {
+    /// The precision limit of an `f64`.
+    const MAX_DECIMALS: usize = 15;
+    let (scale, unit, min_decimals) = match unit {
+        "1" if limit_text.ends_with('%') => (100.0, " %".to_owned(), 2),
+        "1" => (1.0, String::new(), 4),
+        "s" => (1.0, " s".to_owned(), 3),
+        "B" => (1.0, " B".to_owned(), 0),
+        unit => (1.0, format!(" {unit}"), 4),
+    };
+    let [value, limit] = [value, limit].map(|number| number * scale);
+    let is_distinguishable =
+        |&decimals: &usize| trimmed_decimal(value, decimals) != trimmed_decimal(limit, decimals);
+    let equals_limit = (value - limit).abs() <= limit.abs() * f64::EPSILON;
+    let decimals = (min_decimals..MAX_DECIMALS)
+        .find(is_distinguishable)
+        .filter(|_| !equals_limit)
+        .unwrap_or(min_decimals);
+    trimmed_decimal(value, decimals) + &unit
+}
+
+/// Formats `number` with at most `decimals` decimals, dropping trailing zeros.
+fn trimmed_decimal(number: f64, decimals: usize) -> String {
+    let number = format!("{number:.decimals$}");
+    match number.split_once('.') {
+        Some(_) => number.trim_end_matches('0').trim_end_matches('.').to_owned(),
+        None => number,
+    }
+}
+
+/// Replaces the characters that XML forbids with U+FFFD.
+pub(crate) fn sanitise_xml(text: &str) -> String {
+    // Fast path: pages are long and rarely contain such characters, which a byte scan can rule out.
+    let is_suspect = |octet: &u8| *octet < b' ' && !b"\t\n\r".contains(octet) || *octet == 0xef;
+    if !text.as_bytes().iter().any(is_suspect) {
+        return text.to_owned();
+    }
+    let is_forbidden = |c: char| c < ' ' && !"\t\n\r".contains(c) || "\u{fffe}\u{ffff}".contains(c);
+    text.replace(is_forbidden, "\u{fffd}")
+}
+
+/// Escapes `text` for XML and HTML, and replaces the characters that XML forbids.
+pub fn escape_xml(text: &str) -> String {
+    sanitise_xml(text)
+        .replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;")
+        .replace('"', "&quot;")
+}
+
+fn decimals_for_three_digits(number: f64) -> usize {
+    match number {
+        ..9.995 => 2,
+        ..99.95 => 1,
+        _ => 0,
+    }
+}
+
+/// Splits `text` into lines of at most `width` characters, at spaces where possible.
+pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
+    let (mut lines, mut rest) = (Vec::new(), text);
+    while let Some((end, next)) = rest.char_indices().nth(width.max(1)) {
+        let space =
+            if next == ' ' { Some(end) } else { rest[..end].rfind(' ').filter(|at| *at > 0) };
+        let end =
+            space.or_else(|| rest[..end].rfind(['/', '=', '.']).map(|at| at + 1)).unwrap_or(end);
+        lines.push(rest[..end].to_owned());
+        rest = rest[end..].trim_start();
+    }
+    lines.push(rest.to_owned());
+    lines
+}
+
+/// Shortens `name` to `max_chars` characters with an ellipsis in the middle. The end is kept
+/// because similar names often differ there.
+pub(crate) fn abbreviate(name: &str, max_chars: usize) -> String {
+    let (count, tail_len) = (name.chars().count(), max_chars / 3);
+    if count <= max_chars {
+        return name.to_owned();
+    }
+    let head = name.chars().take(max_chars - 1 - tail_len);
+    head.chain(['…']).chain(name.chars().skip(count - tail_len)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_get_enough_digits_to_differ_from_the_limit() {
+        assert_eq!(value_against_limit(0.2141, "1", 0.01, "1 %"), "21.41 %");
+        assert_eq!(value_against_limit(0.01, "1", 0.01, "1 %"), "1 %");
+        assert_eq!(value_against_limit(0.2141, "1", 0.01, "0.01"), "0.2141");
+        assert_eq!(value_against_limit(0.949_986, "1", 0.95, "95 %"), "94.999 %");
+        assert_eq!(value_against_limit(0.949_999_999, "1", 0.95, "0.95"), "0.949999999");
+        assert_eq!(value_against_limit(120.000_04, "s", 120.0, "2 min"), "120.00004 s");
+        assert_eq!(value_against_limit(1.5, "erlang", 2.0, "2 erlang"), "1.5 erlang");
+    }
+
+    #[test]
+    fn arguments_are_quoted_for_unix_and_windows_shells() {
+        let cases = [
+            ("office.toml", "office.toml", "office.toml"),
+            ("", "\"\"", "\"\""),
+            ("my office.toml", "\"my office.toml\"", "\"my office.toml\""),
+            ("refused < 40", "\"refused < 40\"", "\"refused < 40\""),
+            ("it's mine", "\"it's mine\"", "\"it's mine\""),
+            (r"C:\sites\a.toml", r"'C:\sites\a.toml'", r"C:\sites\a.toml"),
+            (r"my sites\", r"'my sites\'", r#""my sites\\""#),
+            (r#"a="2 h""#, r#"'a="2 h"'"#, r#""a=\"2 h\"""#),
+            ("it's $5", r"'it'\''s $5'", "\"it's $5\""),
+        ];
+        for (text, on_unix, on_windows) in cases {
+            assert_eq!(shell_quote_for(text, false), on_unix);
+            assert_eq!(shell_quote_for(text, true), on_windows);
+        }
+    }
+
+    #[test]
+    fn wrapping_preserves_the_text() {
+        assert_eq!(wrap("load=1.5, part=große", 12), ["load=1.5,", "part=große"]);
+        assert_eq!(wrap("hardened/round-robin", 12), ["hardened/", "round-robin"]);
+        assert_eq!(wrap("äöüäöüäö", 3), ["äöü", "äöü", "äö"]);
+    }
+
+    #[test]
+    fn abbreviated_names_stay_distinct() {
+        assert_eq!(abbreviate("hardened/nearest", 16), "hardened/nearest");
+        assert_eq!(abbreviate("hardened/near-first", 16), "hardened/n…first");
+        assert_eq!(abbreviate("hardened/near-last", 16), "hardened/n…-last");
+        assert_eq!(abbreviate("hardened", 1), "…");
+    }
+
+    #[test]
+    fn span_unit_changes_at_rounding_boundaries() {
+        let cases = [
+            (0.0, "0 ms"),
+            (0.0126, "13 ms"),
+            (0.9994, "999 ms"),
+            (0.9996, "1.0 s"),
+            (41.27, "41.3 s"),
+            (59.94, "59.9 s"),
+            (59.96, "1 min 00 s"),
+            (92.0, "1 min 32 s"),
+            (3_599.4, "59 min 59 s"),
+            (3_599.6, "1 h 00 min"),
+            (7_500.0, "2 h 05 min"),
+            (86_369.0, "23 h 59 min"),
+            (86_371.0, "1 d 00 h"),
+            (360_000.0, "4 d 04 h"),
+            (8_638_199.0, "99 d 23 h"),
+            (8_638_201.0, "100 d"),
+        ];
+        for (seconds, expected) in cases {
+            assert_eq!(span(seconds), expected, "{seconds} s");
+        }
+    }
+
+    #[test]
+    fn instants_count_hours_beyond_a_day() {
+        assert_eq!(instant(Time::from_nanos(43_210_999_999)), "00:00:43.210");
+        assert_eq!(instant(Time::from_nanos(360_061_001_000_000)), "100:01:01.001");
+    }
+
+    #[test]
+    fn time_of_week_wraps_into_the_next_week() {
+        let sunday = Span::from_secs(6 * 86_400 + 23 * 3_600);
+        assert_eq!(time_of_week(sunday, 59.9), "Sun 23:00:59");
+        assert_eq!(time_of_week(sunday, 5_400.0), "Mon 00:30");
+    }
+
+    #[test]
+    fn octets_have_three_digits() {
+        let cases = [
+            (0.0, "0 B"),
+            (999.4, "999 B"),
+            (1_000.0, "0.98 KiB"),
+            (262_144.0, "256 KiB"),
+            (3_565_158.4, "3.40 MiB"),
+            (20_971_520.0, "20.0 MiB"),
+            (1e18, "909495 TiB"),
+        ];
+        for (size, expected) in cases {
+            assert_eq!(octets(size), expected, "{size}");
+        }
+    }
+
+    #[test]
+    fn short_percentages_never_round_to_0_or_100() {
+        let cases = [
+            (0.0, "0 %"),
+            (0.000_1, "< 0.1 %"),
+            (0.004, "0.4 %"),
+            (0.86, "86 %"),
+            (0.994, "99.4 %"),
+        ];
+        for (fraction, expected) in cases.into_iter().chain([(0.999_6, "> 99.9 %"), (1.0, "100 %")])
+        {
+            assert_eq!(short_percentage(fraction), expected, "{fraction}");
+        }
+        assert_eq!(
+            [300.0, 330.0, 86_400.0, 20.0].map(short_span),
+            ["5 min", "5 min 30 s", "1 d", "20 s"]
+        );
+    }
+
+    #[test]
+    fn formats_percentages_means_indices_and_counts() {
+        assert_eq!(percentage(0.123_49), "12.3 %");
+        assert_eq!(mean(0.0), "0.00");
+        assert_eq!(mean(9.996), "10.0");
+        assert_eq!(mean(123.4), "123");
+        assert_eq!(index(0.999_6), "1.000");
+        assert_eq!(count(12_345.0), "12345");
+    }
+}

@@ -1,0 +1,153 @@
+//! Two charts of a run's delivery times: their distribution, and their breakdown by cause.
+
+use maud::{PreEscaped, html};
+
+use crate::record::causes::Cause;
+use crate::record::events::Direction;
+use crate::record::findings::RunFindings;
+use crate::record::timeline::LatencyHistogram;
+use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent};
+use crate::report::figure::distributions::{HEIGHT, TIME_TICKS, render_cdfs};
+use crate::report::format::{self, span};
+use crate::report::headline;
+
+/// The name of the CSV file with the distribution of delivery times.
+pub(crate) const ARRIVALS_FILE: &str = "arrivals.csv";
+
+/// The segments of the breakdown: the CSS class, the label and the causes that each covers.
+const CAUSE_GROUPS: [(&str, &str, &[Cause]); 5] = [
+    ("work", "in calls", &[Cause::Call]),
+    ("bad", "waiting for a line", &[Cause::Line, Cause::Channel]),
+    ("slow", "retries", &[Cause::Number, Cause::Pause, Cause::Caller]),
+    ("out", "outages", &[Cause::Down]),
+    (
+        "rest",
+        "other",
+        &[
+            Cause::Transfer,
+            Cause::Coding,
+            Cause::Later,
+            Cause::Storage,
+            Cause::Peers,
+            Cause::SecondCopy,
+        ],
+    ),
+];
+
+/// Sums `seconds` over the causes in each of the [`CAUSE_GROUPS`].
+fn sum_by_group(seconds: &dyn Fn(Cause) -> f64) -> [f64; 5] {
+    CAUSE_GROUPS.map(|(.., causes)| causes.iter().map(|&cause| seconds(cause)).sum())
+}
+
+/// Returns the chart of delivery time by cause, and a heading that names the main delay.
+pub(super) fn breakdown_chart(
+    findings: &RunFindings,
+    latency: &[LatencyHistogram; 2],
+) -> Option<(SvgChart, String)> {
+    let mut body = String::new();
+    let mut bars = Vec::new();
+    for times in &findings.times {
+        let name = match times.direction {
+            Direction::Outgoing => "Outgoing, until delivered",
+            Direction::Incoming => "Incoming, until stored",
+            Direction::Internal => "Internal, until stored",
+        };
+        bars.push((name, Some(times.mean), sum_by_group(&|cause| times.seconds(cause))));
+        let slowest =
+            latency.get(times.direction as usize).and_then(|latency| latency.slowest_mean(20));
+        bars.extend(
+            slowest.map(|it| ("slowest 5 %", None, sum_by_group(&|cause| it[cause as usize]))),
+        );
+    }
+    let longest = bars.iter().map(|(.., groups)| groups.iter().sum::<f64>()).fold(0.0, f64::max);
+    if longest <= 0.0 {
+        return None;
+    }
+    let mut y = 0;
+    for (name, mean, groups) in &bars {
+        let is_overall_mean = mean.is_some();
+        y += if is_overall_mean && y > 0 { 12 } else { 0 };
+        body += &html! {
+            text class=[is_overall_mean.then_some("b")] y=(y + 11) { (name) }
+            text.e x="100%" y=(y + 11) { (span(mean.unwrap_or_else(|| groups.iter().sum()))) }
+        }
+        .0;
+        let mut from = 0.0;
+        for (seconds, (colour, ..)) in groups.iter().zip(CAUSE_GROUPS) {
+            let width = seconds / longest;
+            let class = if colour == "out" { "out" } else { &format!("f {colour}") };
+            if width > 0.002 {
+                body += &html! {
+                    rect.(class) x=(css_percent(from)) y=(y + 17) width=(css_percent(width)) height="16" stroke="var(--bg)" {}
+                }.0;
+            }
+            from += width;
+        }
+        y += 40;
+    }
+    let is_visible = |group: usize| bars.iter().any(|(.., groups)| groups[group] > longest * 0.002);
+    let visible_groups = CAUSE_GROUPS.iter().enumerate().filter(|(group, _)| is_visible(*group));
+    let legend = visible_groups.map(|(_, (colour, label, _))| match *colour {
+        "out" => LegendEntry::hatched(label),
+        colour => LegendEntry::swatch(colour, label),
+    });
+    let chart = SvgChart {
+        name: "spent".to_owned(),
+        title: "Breakdown of delivery time".to_owned(),
+        alt_text: "Breakdown of delivery time for outgoing and incoming faxes: the mean and the slowest 5 %"
+            .to_owned(),
+        legend: legend.collect(),
+        height: y,
+        body: PreEscaped(body),
+        data_file: "metrics.csv",
+    };
+    Some((chart, headline::main_delay_heading(findings)))
+}
+
+/// Returns the chart of the delivery time distribution, and a heading that summarises it.
+pub(super) fn distribution_chart(latency: &[LatencyHistogram; 2]) -> Option<(SvgChart, String)> {
+    let points = latency.each_ref().map(LatencyHistogram::cdf);
+    if points.iter().all(Vec::is_empty) {
+        return None;
+    }
+    let (body, legend) = render_cdfs(&[("outgoing", &points[0]), ("incoming", &points[1])]);
+    let chart = SvgChart {
+        name: "soon".to_owned(),
+        title: "Percentage of faxes delivered within a given time".to_owned(),
+        alt_text: "Percentage of outgoing and incoming faxes delivered within a given time"
+            .to_owned(),
+        legend,
+        height: HEIGHT,
+        body,
+        data_file: ARRIVALS_FILE,
+    };
+    Some((chart, distribution_heading(latency)))
+}
+
+/// Formats a heading such as "93 % delivered within 5 min". It uses the first round duration that
+/// covers 90 % of the faxes, or failing that 50 %.
+fn distribution_heading(latency: &[LatencyHistogram; 2]) -> String {
+    let total: u64 = latency.iter().map(|latency| latency.delivered_count() + latency.failed).sum();
+    let fraction = |limit: f64| {
+        let delivered = |latency: &LatencyHistogram| {
+            let last_point =
+                latency.cdf().into_iter().take_while(|(seconds, _)| *seconds <= limit).last();
+            last_point.map_or(0.0, |(_, fraction)| fraction)
+                * (latency.delivered_count() + latency.failed) as f64
+        };
+        latency.iter().map(delivered).sum::<f64>() / total.max(1) as f64
+    };
+    let limits =
+        || TIME_TICKS.into_iter().filter(|step| *step >= 1.0).map(|limit| (limit, fraction(limit)));
+    let chosen = limits()
+        .find(|(_, fraction)| *fraction >= 0.9)
+        .or_else(|| limits().find(|(_, fraction)| *fraction >= 0.5));
+    chosen.map_or_else(
+        || "Most faxes were not delivered".to_owned(),
+        |(limit, fraction)| {
+            let fraction =
+                if fraction >= 1.0 { "All".to_owned() } else { format::short_percentage(fraction) };
+            format!("{fraction} delivered within {}", format::short_span(limit))
+        },
+    )
+}

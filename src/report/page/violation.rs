@@ -1,0 +1,153 @@
+//! The page section for invariant violations: the consequence, the counterexample and links to its
+//! files.
+
+use maud::{Markup, html};
+
+use super::{collapsible, sequence_chart};
+use crate::ordering::StableSort as _;
+use crate::report::invariants;
+
+#[doc(hidden)]
+pub use crate::compat::report_page_violation::*;
+
+/// An invariant violation and its counterexample, prepared for display.
+#[derive(Clone, Debug)]
+pub struct ViolationReport {
+    /// The violated invariant.
+    #[doc(alias = "invariant")]
+    pub law: &'static str,
+    /// A description of the violation.
+    #[doc(alias = "description")]
+    pub what: String,
+    /// Notes on the counterexample, such as its length, one sentence each.
+    #[doc(alias = "notes")]
+    pub told: Vec<String>,
+    /// The counterexample's actions and faults, one per line.
+    pub actions: Vec<String>,
+    /// The sequence chart of the relevant messages as SVG, or `None` if it would be too large.
+    pub chart: Option<String>,
+    /// The event log of the counterexample, in sentences.
+    pub story: Vec<String>,
+    /// The name and contents of each accompanying file.
+    pub files: Vec<(String, String)>,
+}
+
+/// Invariants and the consequences of violating them, most severe first.
+const CONSEQUENCES: [(&str, &str); 9] = [
+    ("no job is lost", "a fax can get lost"),
+    ("no document is doubled without a doubt", "a fax can be delivered twice"),
+    ("every job comes to an end", "a fax can get stuck"),
+    ("nobody is told twice", "a client can get two results for one fax"),
+    ("every wait has a timer", "a server can wait for ever"),
+    ("servers ask only for what can be", "a server can request an invalid operation"),
+    ("nothing is left behind", "a server can leak state"),
+    ("the same plan gives the same run", "the same seed can give different results"),
+    ("nothing panics", "the program can crash"),
+];
+
+/// Returns the severity rank of violating `invariant` (0 is the most severe) and a description of
+/// the consequence.
+fn consequence(invariant: &str) -> (usize, String) {
+    let rank = CONSEQUENCES.iter().position(|(name, _)| *name == invariant);
+    rank.map_or_else(
+        || {
+            (
+                CONSEQUENCES.len(),
+                format!("an invariant can be violated: {}", invariants::display_name(invariant)),
+            )
+        },
+        |it| (it, CONSEQUENCES[it].1.to_owned()),
+    )
+}
+
+fn capitalise(text: &str) -> String {
+    let mut chars = text.chars();
+    chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
+}
+
+/// Returns `violations` sorted with the most severe first.
+fn by_severity(violations: &[ViolationReport]) -> Vec<&ViolationReport> {
+    let mut sorted: Vec<_> = violations.iter().collect();
+    sorted.stable_sort_by_key(|it| consequence(it.law).0);
+    sorted
+}
+
+/// Returns a page's headline and lead sentence: the most severe consequence, then the others.
+pub(super) fn summarise(violations: &[ViolationReport], no_violation_text: &str) -> [String; 2] {
+    let consequences: Vec<_> =
+        by_severity(violations).iter().map(|it| consequence(it.law).1).collect();
+    match &consequences[..] {
+        [] => [no_violation_text.to_owned(), String::new()],
+        [only] => [capitalise(only) + ".", String::new()],
+        [first, others @ .., last] => {
+            let others =
+                if others.is_empty() { String::new() } else { others.join(", ") + ", and " };
+            [capitalise(first) + ".", format!("Also, {others}{last}.")]
+        }
+    }
+}
+
+/// Renders the most severe violation in full, and the others collapsed.
+pub(super) fn render_violations(violations: &[ViolationReport]) -> Markup {
+    let sorted = by_severity(violations);
+    html! {
+        @if let [first, ..] = sorted[..] { section { (render_counterexample(first)) } }
+        @if sorted.len() > 1 { section { @for violation in &sorted[1..] {
+            (collapsible(&capitalise(&consequence(violation.law).1), violation.told.first().map_or("", String::as_str), &render_counterexample(violation)))
+        } } }
+    }
+}
+
+/// Renders the sequence chart, the steps and the event log that lead to `violation`.
+fn render_counterexample(violation: &ViolationReport) -> Markup {
+    let files: Vec<_> = violation.files.iter().map(|(file, _)| file.as_str()).collect();
+    let notes: Vec<_> = violation.told.iter().map(|line| capitalise(line)).collect();
+    let notes =
+        format!("Violated: {}. {}.", invariants::display_name(violation.law), notes.join(". "));
+    let heading = invariants::capitalise_description(&violation.what);
+    html! {
+        @match &violation.chart {
+            Some(svg) => (sequence_chart(svg, &heading, &notes, &files)),
+            None => { h2 { (heading) } p { (notes) } }
+        }
+        details open[violation.chart.is_none()] {
+            summary { "Step by step" }
+            pre { @for action in &violation.actions { (action) "\n" } }
+        }
+        @if !violation.story.is_empty() {
+            details { summary { "Event log" } pre { @for line in &violation.story { (line) "\n" } } }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn summary_lists_violations_most_severe_first() {
+        let violation = |invariant| ViolationReport {
+            law: invariant,
+            what: String::new(),
+            told: Vec::new(),
+            actions: Vec::new(),
+            chart: None,
+            story: Vec::new(),
+            files: Vec::new(),
+        };
+        let summary = |violated: &[&'static str]| {
+            summarise(&violated.iter().copied().map(violation).collect::<Vec<_>>(), "None.")
+                .join(" ")
+        };
+        assert_eq!(summary(&[]), "None. ");
+        for (invariant, expected) in CONSEQUENCES {
+            assert_eq!(summary(&[invariant]), capitalise(expected) + ". ");
+        }
+        let both = "A fax can get lost. Also, a fax can get stuck.";
+        assert_eq!(summary(&[CONSEQUENCES[2].0, CONSEQUENCES[0].0]), both);
+        let three =
+            "A fax can get lost. Also, a fax can be delivered twice, and a fax can get stuck.";
+        assert_eq!(summary(&[CONSEQUENCES[2].0, CONSEQUENCES[1].0, CONSEQUENCES[0].0]), three);
+        assert_eq!(summary(&["mine"]), "An invariant can be violated: mine. ");
+    }
+}
