@@ -24,8 +24,8 @@ use crate::report::page::violation::ViolationReport;
 use crate::scenario::{LoadedScenario, Overrides, Scenario};
 use crate::simulation;
 use crate::study_store::fingerprint::fingerprint;
-use crate::trace::judged::Judged;
-use crate::trace::picture::draw;
+use crate::trace::chart_image::draw_svg;
+use crate::trace::checked_run::CheckedRun;
 use crate::trace::story;
 use crate::units::Span;
 use crate::verify::fuzz::campaign::{self, CampaignConfig, CampaignResult, DETERMINISM};
@@ -231,7 +231,7 @@ impl Fuzz {
         // The whole sentence is too long for a small chart.
         let title = format!("Violated: {}", invariants::display_name(what.law));
         let scenario = Scenario { title, ..network.apply_plan(&small.plan)? };
-        let play = Judged::new(&scenario, &small.trial);
+        let play = CheckedRun::new(&scenario, &small.trial);
         let job = job(what);
         let all = chart(&play, None)?;
         let of_job = job.map_or(Ok(None), |job| chart(&play, Some(job)))?;
@@ -383,6 +383,6 @@ fn job(what: &Violation) -> Option<JobId> {
 }
 
 /// The chart of a run, or of a job in it, if it is not too large.
-fn chart(play: &Judged<'_>, job: Option<JobId>) -> Result<Option<String>, Failure> {
-    Ok(draw(play, job)?.whole())
+fn chart(play: &CheckedRun<'_>, job: Option<JobId>) -> Result<Option<String>, Failure> {
+    Ok(draw_svg(play, job)?.into_complete_text())
 }

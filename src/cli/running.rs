@@ -18,7 +18,7 @@ use crate::record::time_series::TimeSeries;
 use crate::report::format;
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, Progress};
-use crate::trace::{Driver, Run, RunError};
+use crate::trace::{RunDriver, RunError, ScenarioRun};
 use crate::units::Time;
 
 /// A run that takes less shows no bar.
@@ -57,13 +57,13 @@ pub(super) fn look(
     observer: &mut dyn Observer,
     wanted: &dyn Fn() -> bool,
 ) -> Result<(), Failure> {
-    Ok(Run::new(scenario, &Console).look(observer, wanted)?)
+    Ok(ScenarioRun::new(scenario, &Console).observe_while(observer, wanted)?)
 }
 
 /// Drives runs with a progress bar, and cancels them on Ctrl-C.
 pub(super) struct Console;
 
-impl Driver for Console {
+impl RunDriver for Console {
     fn drive(&self, scenario: &Scenario, run: &mut dyn FnMut(Progress)) -> Result<(), RunError> {
         let run = |progress: Progress| {
             run(progress);

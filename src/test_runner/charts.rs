@@ -9,7 +9,7 @@ use super::judge::Fax;
 use super::{Host, TestError};
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::page::checks as page;
-use crate::trace::{Run, picture};
+use crate::trace::{ScenarioRun, chart_image};
 
 /// Charts in a report, at most.
 const CHARTS: usize = 20;
@@ -31,7 +31,8 @@ pub(crate) fn charts(
             _ if check.verdict != CheckVerdict::Failed || charts.len() == CHARTS => None,
             Some((variant, seed, job)) => Wrong { host, subject, variant, seed }.chart(job)?,
             None if is_record && drawn.insert(&check.file) => {
-                picture::draw(&Run::new(subject.scenario(None), host), None)?.whole()
+                chart_image::draw_svg(&ScenarioRun::new(subject.scenario(None), host), None)?
+                    .into_complete_text()
             }
             None => None,
         };

@@ -5,7 +5,7 @@ use super::judge::arguments;
 use super::{Host, TestError};
 use crate::ids::JobId;
 use crate::scenario::{Comparison, MetricClaim, Scenario};
-use crate::trace::{Run, picture, story};
+use crate::trace::{ScenarioRun, chart_image, story};
 use crate::units::Time;
 use crate::verify::suspect::SuspectFinder;
 
@@ -42,20 +42,24 @@ impl Wrong<'_> {
         let Some(mut search) = SuspectFinder::new(&scenario, &that.measure, is_large) else {
             return Ok(None);
         };
-        Run::new(&scenario, self.host).look(&mut search, &|| true)?;
+        ScenarioRun::new(&scenario, self.host).observe_while(&mut search, &|| true)?;
         Ok(search.finish(Time::ZERO + scenario.length))
     }
 
     /// The sequence chart of this fax, if it is not too large.
     pub(super) fn chart(&self, job: JobId) -> Result<Option<String>, TestError> {
-        Ok(picture::draw(&Run::new(&self.scenario(), self.host), Some(job))?.whole())
+        Ok(chart_image::draw_svg(&ScenarioRun::new(&self.scenario(), self.host), Some(job))?
+            .into_complete_text())
     }
 
     /// This fax.
     pub(super) fn tell(&self, job: JobId) -> Result<String, TestError> {
         let scenario = self.scenario();
-        let lines =
-            story::lines(&Run::new(&scenario, self.host), Some(job), scenario.known_start())?;
+        let lines = story::lines(
+            &ScenarioRun::new(&scenario, self.host),
+            Some(job),
+            scenario.known_start(),
+        )?;
         let options = self.subject.options(self.variant);
         let arguments = arguments(&self.subject.file, self.seed, &options);
         let mut told = vec![format!(

@@ -13,7 +13,7 @@ use super::{Host, TestError};
 use crate::record::revision::REVISION;
 use crate::record::verdict::CheckVerdict;
 use crate::report::format;
-use crate::trace::{self, Run};
+use crate::trace::{self, ScenarioRun};
 use crate::units::Time;
 use crate::verify::golden::{Divergence, RecordedRun, StoredRecord, Transcript};
 use crate::verify::letters::{self, ExpectedMessage};
@@ -138,7 +138,8 @@ pub(super) fn story(
     if before != now {
         // The file may be as `trace` prints it: with times of day, and with timed calls told when they begin.
         let scenario = subject.scenario(None);
-        let printed = trace::story::lines(&Run::new(scenario, host), None, scenario.known_start())?;
+        let printed =
+            trace::story::lines(&ScenarioRun::new(scenario, host), None, scenario.known_start())?;
         let common = |lines: &[String]| {
             lines.iter().zip(&before).take_while(|(one, other)| one == other).count()
         };

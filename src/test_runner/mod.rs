@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 
 use crate::scenario::{LoadedScenario, Overrides, ScenarioError};
 use crate::simulation::Progress;
-use crate::trace::{Driver, RunError, TraceError};
+use crate::trace::{RunDriver, RunError, TraceError};
 pub(crate) use cases::{Subject, select};
 pub(crate) use charts::charts;
 pub(crate) use find::{GOLDEN, LETTERS, STORY, scenarios};
@@ -25,7 +25,7 @@ pub(crate) use judge::{Fax, all as run};
 pub(crate) use plan::Ran;
 
 /// The services that the test runner needs from its caller.
-pub(crate) trait Host: Driver {
+pub(crate) trait Host: RunDriver {
     /// Loads a scenario file.
     fn load(&self, path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError>;
 

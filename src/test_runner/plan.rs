@@ -12,8 +12,8 @@ use crate::report::format::Timestamp;
 use crate::report::story::{self, Sentence};
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, Progress, TraceEvent};
-use crate::trace::news::Watch;
-use crate::trace::story::Teller;
+use crate::trace::listener::TraceObserver;
+use crate::trace::story::Narrator;
 use crate::units::Time;
 use crate::verify::golden::{RecordedRun, TranscriptRecorder};
 use crate::verify::sequence::{BestMatch, SequenceMatcher};
@@ -159,7 +159,7 @@ fn run(scenario: &Scenario, wanted: &Wanted, progress: Progress) -> Option<Ran> 
     let mut lines = Vec::new();
     let hear =
         |at, said: &Sentence<'_>| lines.push((at, story::line(Timestamp::Instant(at), said)));
-    let teller = wanted.story.then(|| Watch::new(scenario, Teller::new(None, hear)));
+    let teller = wanted.story.then(|| TraceObserver::new(scenario, Narrator::new(None, hear)));
     let witness = wanted.golden.then(|| TranscriptRecorder::new(scenario));
     let letters = wanted.letters.then(|| Letters { scenario, lines: Vec::new() });
     let follower = SequenceMatcher::new(scenario, wanted.messages.iter().copied());

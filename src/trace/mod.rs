@@ -1,15 +1,17 @@
-//! Builds traces of runs and replays: sequence charts, stories, films, and events for Perfetto.
+//! Builds traces of runs and replays: sequence charts, stories, animations, and events for
+//! Perfetto.
 //!
-//! Every format is made from a [`Play`]: a [`Run`] of a scenario, a [`judged`] run, or the [`replay`] of a
-//! log. The caller supplies the writer and, through a [`Driver`], progress and cancellation.
+//! Every format is built from a [`TraceSource`]: a [`Run`] of a scenario, a run checked against
+//! invariants ([`checked_run`]), or the [`replay`] of a log. The caller supplies the writer and,
+//! through a [`RunDriver`], progress reporting and cancellation.
 
-mod cast;
+pub(crate) mod animation;
+pub(crate) mod chart_image;
+pub(crate) mod checked_run;
 pub(crate) mod chrome;
-mod drawn;
-pub(crate) mod film;
-pub(crate) mod judged;
-pub(crate) mod news;
-pub(crate) mod picture;
+mod layout;
+pub(crate) mod listener;
+mod participants;
 pub(crate) mod replay;
 pub(crate) mod report;
 mod rows;
@@ -27,10 +29,10 @@ use crate::report::story::Sentence;
 use crate::scenario::Scenario;
 use crate::simulation::Departure;
 use crate::units::{Span, Time};
-use cast::{Cast, name};
-use rows::{Mark, Row};
-pub(crate) use run::{Driver, Run, RunError};
-use story::Teller;
+use participants::{Participants, node_name};
+use rows::{ChartRow, EventMark};
+pub(crate) use run::{RunDriver, RunError, ScenarioRun};
+use story::Narrator;
 
 /// Why a trace could not be made.
 #[derive(Debug)]
@@ -51,68 +53,82 @@ impl From<RunError> for TraceError {
     }
 }
 
-/// Holds the first write error of an observer, which cannot return it. The run stops once it is set.
+/// Holds the first write error of an observer, which cannot return it. The run stops once it is
+/// set.
 type WriteErrorSlot = RefCell<Option<io::Error>>;
 
-/// What is shown; it can be played again and again, and is the same each time.
-pub(crate) trait Play {
-    /// How there can be fewer rows.
-    const LESS: &'static str;
+/// A deterministic source of trace events, which can be played any number of times.
+pub(crate) trait TraceSource {
+    /// Advice on how to get fewer rows, shown when a chart is too long.
+    const FEWER_ROWS_HINT: &'static str;
 
-    /// The names of all who take part.
+    /// Returns the scenario, which supplies the participants' names.
     fn scenario(&self) -> &Scenario;
 
-    /// Where an instant of it stands.
-    fn at(now: Time) -> Timestamp;
+    /// Converts `now` to the position shown in the trace: a time or a step number.
+    fn position(now: Time) -> Timestamp;
 
-    /// The time of the week at its start, if its story has times of day.
-    fn start(&self) -> Option<Span> {
+    /// Returns the start time as an offset from Monday 00:00, if the story shows times of day.
+    fn clock_start(&self) -> Option<Span> {
         None
     }
 
-    /// Plays it as long as more is wanted, and has `see` see its rows: all, or those of one job.
-    fn rows(
+    /// Passes each chart row to `on_row` while `should_continue` returns true. If `job` is given,
+    /// omits the rows of other jobs.
+    fn for_each_row(
         &self,
         job: Option<JobId>,
-        see: &mut dyn FnMut(Time, &Row),
-        wanted: &dyn Fn() -> bool,
+        on_row: &mut dyn FnMut(Time, &ChartRow),
+        should_continue: &dyn Fn() -> bool,
     ) -> Result<(), TraceError>;
 
-    /// Plays it before a teller, unless there is trouble.
-    fn tell<'s>(
+    /// Feeds all events to `narrator`. Stops early if `write_error` is set.
+    fn narrate<'s>(
         &'s self,
-        teller: &mut Teller<'s, impl FnMut(Time, &Sentence<'s>)>,
-        trouble: &WriteErrorSlot,
+        narrator: &mut Narrator<'s, impl FnMut(Time, &Sentence<'s>)>,
+        write_error: &WriteErrorSlot,
     ) -> Result<(), TraceError>;
 }
 
-/// Those join who send or receive a message, and those to whom something else happens that was asked for:
-/// everything, or what is about the job.
-fn join(cast: &mut Cast<'_>, job: Option<JobId>, row: &Row, words: &str) {
+/// Adds the nodes in `row` to `participants`. The node of a network-level mark is added only if no
+/// `job` is selected.
+fn add_participants(
+    participants: &mut Participants<'_>,
+    job: Option<JobId>,
+    row: &ChartRow,
+    label: &str,
+) {
     match row {
-        Row::Message(departure, _) => cast.add(departure, words),
-        Row::Mark(Mark { on: Some(on), .. }) if job.is_none() || !row.is_of_network() => {
-            cast.add_node(*on);
+        ChartRow::Message(departure, _) => participants.add_message(departure, label),
+        ChartRow::Mark(EventMark { node: Some(node), .. })
+            if job.is_none() || !row.is_network_event() =>
+        {
+            participants.add_node(*node);
         }
-        Row::Mark(_) | Row::Change(_) | Row::Closing(_) => {}
+        ChartRow::Mark(_) | ChartRow::StateChange(_) | ChartRow::Closing(_) => {}
     }
 }
 
-/// Whether a row is to be seen where one job is shown: of the network, only what happens to those who
-/// take part, or to a LAN or bridge.
-fn is_seen(cast: &Cast<'_>, job: Option<JobId>, row: &Row) -> bool {
+/// Returns whether `row` is shown. If `job` is given, marks on nodes that are not participants are
+/// hidden. Marks on a LAN or bridge are always shown.
+fn is_visible(participants: &Participants<'_>, job: Option<JobId>, row: &ChartRow) -> bool {
     match row {
-        Row::Mark(Mark { on: Some(on), .. }) => job.is_none() || cast.has(*on),
-        Row::Change(change) => cast.has(change.on),
-        Row::Mark(_) | Row::Message(..) | Row::Closing(_) => true,
+        ChartRow::Mark(EventMark { node: Some(node), .. }) => {
+            job.is_none() || participants.contains(*node)
+        }
+        ChartRow::StateChange(change) => participants.contains(change.node),
+        ChartRow::Mark(_) | ChartRow::Message(..) | ChartRow::Closing(_) => true,
     }
 }
 
-/// Sender, receiver and way in words.
-fn ends<'s>(scenario: &'s Scenario, departure: &Departure) -> (&'s str, &'s str, &'static str) {
-    let way = match departure.way {
+/// Returns the names of a message's sender, receiver and medium.
+fn route_names<'s>(
+    scenario: &'s Scenario,
+    departure: &Departure,
+) -> (&'s str, &'s str, &'static str) {
+    let medium = match departure.way {
         Medium::Lan => "lan",
         Medium::Pstn => "pstn",
     };
-    (name(scenario, departure.from), name(scenario, departure.to), way)
+    (node_name(scenario, departure.from), node_name(scenario, departure.to), medium)
 }

@@ -1,8 +1,9 @@
-//! The parts of a trace's report: its headline, its messages, and the chart of an expected sequence.
+//! Builds the contents of a trace report: the headline, the message table, and the chart of an
+//! expected sequence.
 
-use super::cast::names_from_left;
-use super::rows::Row;
-use super::{Play as _, Run, TraceError, ends};
+use super::participants::names_in_column_order;
+use super::rows::ChartRow;
+use super::{ScenarioRun, TraceError, TraceSource as _, route_names};
 use crate::ids::JobId;
 use crate::report::csv;
 use crate::report::headline::{self, Headline};
@@ -12,60 +13,69 @@ use crate::simulation::{self, Departure, Outcome};
 use crate::units::Time;
 use crate::verify::letters::ExpectedMessage;
 
-/// What came of the run, or of the job that alone is shown.
-pub(crate) fn headline(play: &Run<'_>, job: Option<JobId>) -> Result<Headline, TraceError> {
-    let scenario = play.scenario;
+/// Returns a headline with the result of the run, or with the outcome of `job` if given.
+pub(crate) fn headline(
+    source: &ScenarioRun<'_>,
+    job: Option<JobId>,
+) -> Result<Headline, TraceError> {
+    let scenario = source.scenario;
     let Some(JobId(job)) = job else {
         let run = simulation::run(scenario, &mut (), &mut |_| true);
-        return Ok(headline::for_run(&run.expect("nobody stops it").results(scenario)));
+        return Ok(headline::for_run(&run.expect("the run is never cancelled").results(scenario)));
     };
-    let became = match play.settlement(JobId(job))?.and_then(|settlement| settlement.outcome) {
-        Some(Outcome::Delivered) => "was delivered",
-        Some(Outcome::Refused) => "was rejected",
-        Some(Outcome::Abandoned) => "could not be delivered",
-        Some(Outcome::Lost) => "was lost",
-        None => "was still in progress when the run ended",
-    };
-    Ok(Headline { result: format!("Fax {job} {became}."), cause: String::new() })
+    let outcome_text =
+        match source.settlement(JobId(job))?.and_then(|settlement| settlement.outcome) {
+            Some(Outcome::Delivered) => "was delivered",
+            Some(Outcome::Refused) => "was rejected",
+            Some(Outcome::Abandoned) => "could not be delivered",
+            Some(Outcome::Lost) => "was lost",
+            None => "was still in progress when the run ended",
+        };
+    Ok(Headline { result: format!("Fax {job} {outcome_text}."), cause: String::new() })
 }
 
-/// Where the run leaves what is described, which may have gaps.
-pub(crate) fn differs(file: &str, pieces: &[Vec<ExpectedMessage>], said: &[String]) -> Headline {
+/// Returns a headline for a run whose messages, `actual`, differ from the expected sequence in
+/// `file`. The first mismatch is named only if the sequence has no gaps, that is, only one segment.
+pub(crate) fn mismatch_headline(
+    file: &str,
+    segments: &[Vec<ExpectedMessage>],
+    actual: &[String],
+) -> Headline {
     let result = format!("The run's messages differ from {file}.");
-    let [all] = pieces else { return Headline { result, cause: String::new() } };
-    let described: Vec<_> = all.iter().map(ToString::to_string).collect();
-    let same = described.iter().zip(said).take_while(|(one, other)| one == other).count();
-    let [there, here] =
-        [&described, said].map(|all| all.get(same).map_or("no further message", String::as_str));
+    let [sequence] = segments else { return Headline { result, cause: String::new() } };
+    let expected: Vec<_> = sequence.iter().map(ToString::to_string).collect();
+    let common_len = expected.iter().zip(actual).take_while(|(left, right)| left == right).count();
+    let [expected_line, actual_line] = [&expected, actual]
+        .map(|sequence| sequence.get(common_len).map_or("no further message", String::as_str));
     let cause = format!(
-        "Message {} should be \u{201c}{there}\u{201d}, but the run has \u{201c}{here}\u{201d}.",
-        same + 1
+        "Message {} should be \u{201c}{expected_line}\u{201d}, but the run has \u{201c}{actual_line}\u{201d}.",
+        common_len + 1
     );
     Headline { result, cause }
 }
 
-/// Plays the run and collects its messages, or those of one job.
-pub(crate) fn messages(
-    play: &Run<'_>,
+/// Simulates the run and returns its messages, limited to `job` if given.
+pub(crate) fn collect_messages(
+    source: &ScenarioRun<'_>,
     job: Option<JobId>,
 ) -> Result<Vec<(Time, Departure)>, TraceError> {
     let mut messages = Vec::new();
-    let mut see = |at, row: &Row| {
-        if let Row::Message(departure, _) = row {
+    let mut on_row = |at, row: &ChartRow| {
+        if let ChartRow::Message(departure, _) = row {
             messages.push((at, *departure));
         }
     };
-    play.rows(job, &mut see, &|| true)?;
+    source.for_each_row(job, &mut on_row, &|| true)?;
     Ok(messages)
 }
 
-/// A message as a row of CSV.
-pub(crate) fn row<'s>(
+/// Converts a message to a CSV row.
+pub(crate) fn csv_row<'s>(
     scenario: &'s Scenario,
     at: Time,
     departure: &Departure,
 ) -> csv::MessageRow<'s> {
-    let (from, to, way) = ends(scenario, departure);
+    let (from, to, medium) = route_names(scenario, departure);
     let message = departure.message;
     csv::MessageRow {
         at_s: at.as_secs_f64(),
@@ -74,16 +84,18 @@ pub(crate) fn row<'s>(
         to,
         letter: message.letter(),
         message: message.to_string(),
-        way,
+        way: medium,
     }
 }
 
-/// The chart of what is described: no times, and comments as words.
-pub(crate) fn described(scenario: &Scenario, letters: &[ExpectedMessage]) -> String {
-    let ends = |letter: &'_ ExpectedMessage| [letter.from.clone(), letter.to.clone()];
-    let said: Vec<String> = letters.iter().flat_map(ends).collect();
-    let mut names: Vec<_> = names_from_left(scenario).filter(|name| said.contains(name)).collect();
-    for name in said {
+/// Renders an expected sequence as an SVG chart without times. The letters' comments label the
+/// arrows.
+pub(crate) fn expected_sequence_svg(scenario: &Scenario, letters: &[ExpectedMessage]) -> String {
+    let endpoints = |letter: &'_ ExpectedMessage| [letter.from.clone(), letter.to.clone()];
+    let mentioned: Vec<String> = letters.iter().flat_map(endpoints).collect();
+    let mut names: Vec<_> =
+        names_in_column_order(scenario).filter(|name| mentioned.contains(name)).collect();
+    for name in mentioned {
         if !names.contains(&name) {
             names.push(name);
         }

@@ -1,11 +1,11 @@
-//! The rows of a chart, from what happens in a run: messages, what else happens to those who take part, and
-//! states of servers, which are no rows of their own. Never knows how a row is drawn.
+//! Converts the events of a run into sequence chart rows: messages, marks for other events, and
+//! server state changes.
 
 use std::collections::VecDeque;
 
-use super::cast::name;
-use super::news::{Listener, News};
-use super::story::SOON;
+use super::listener::{TraceListener, TraceNotification};
+use super::participants::node_name;
+use super::story::DEBOUNCE;
 use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::report::sequence::MarkKind;
@@ -15,253 +15,264 @@ use crate::scenario::Scenario;
 use crate::simulation::{CallParties, Departure, TraceEvent};
 use crate::units::Time;
 
-/// A row of a chart.
+/// An element of a sequence chart.
 #[derive(Clone, Debug)]
-pub(crate) enum Row {
-    /// A message leaves.
-    Message(Departure, Fate),
-    /// Something else happens.
-    Mark(Mark),
-    /// A state of a server begins or ends; no row of its own.
-    Change(Change),
-    /// What there is to say in the end.
+pub(crate) enum ChartRow {
+    /// A message is sent.
+    Message(Departure, MessageFate),
+    /// An event other than a message.
+    Mark(EventMark),
+    /// A server enters or leaves a state. Drawn as the end of a bar rather than as a row.
+    StateChange(StateChange),
+    /// A closing remark below the chart.
     Closing(String),
 }
 
-/// What becomes of a message.
+/// The delivery outcome of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Fate {
-    /// It arrives in time.
-    Usual,
-    /// It arrives in this step.
-    Arrives(u32),
-    /// It gets lost in this step.
+pub(crate) enum MessageFate {
+    /// The arrival is not tracked; the arrow starts and ends in the same row.
+    Untracked,
+    /// The message arrived in the given step.
+    Arrived(u32),
+    /// The message was lost in the given step.
     Lost(u32),
-    /// It is still on its way in the end.
-    Open,
+    /// The message was still in transit at the end.
+    InTransit,
 }
 
-/// Something that happens and is no message.
+/// An event other than a message, shown as a labelled symbol on a lifeline.
 #[derive(Clone, Debug)]
-pub(crate) struct Mark {
-    /// The job that it is about; none where it is the network's.
-    about: Option<JobId>,
-    /// To whom; to none of those who have a lifeline, where it happens to a LAN or a bridge.
-    pub(super) on: Option<Node>,
+pub(crate) struct EventMark {
+    /// The job concerned, or `None` for a network-level event.
+    job_id: Option<JobId>,
+    /// The node concerned, or `None` for a LAN or bridge, which has no lifeline.
+    pub(super) node: Option<Node>,
     pub(super) sign: MarkKind,
-    pub(super) words: String,
+    pub(super) text: String,
 }
 
-/// A state of a server begins or ends.
+/// A server entering or leaving a state.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Change {
-    about: Option<JobId>,
-    pub(super) on: Node,
+pub(crate) struct StateChange {
+    job_id: Option<JobId>,
+    pub(super) node: Node,
     pub(super) state: BarState,
-    pub(super) begins: bool,
+    pub(super) is_start: bool,
 }
 
-impl Row {
-    /// What is said of somebody.
-    pub(crate) fn mark(on: Option<Node>, sentence: &Sentence<'_>) -> Self {
+impl ChartRow {
+    /// Creates a mark on `node`'s lifeline, labelled with `sentence`.
+    pub(crate) fn mark(node: Option<Node>, sentence: &Sentence<'_>) -> Self {
         let is_timer = matches!(
             sentence,
             Sentence::Job(_, JobEvent::TimerOver(..))
                 | Sentence::Network(NetworkEvent::TimerOver(..) | NetworkEvent::Silence(..))
         );
-        Self::Mark(Mark {
-            about: sentence.job().map(JobId),
-            on,
+        Self::Mark(EventMark {
+            job_id: sentence.job().map(JobId),
+            node,
             sign: if is_timer { MarkKind::Timer } else { MarkKind::News },
-            words: sentence.to_string(),
+            text: sentence.to_string(),
         })
     }
 
     /// The closing row of a run or replay that violates an invariant.
-    pub(super) fn violation(law: &str) -> Self {
-        Self::Closing(format!("Violated: {law}."))
+    pub(super) fn violation(description: &str) -> Self {
+        Self::Closing(format!("Violated: {description}."))
     }
 
-    fn about(&self) -> Option<JobId> {
+    fn job_id(&self) -> Option<JobId> {
         match self {
             Self::Message(departure, _) => departure.message.job(),
-            Self::Mark(Mark { about, .. }) | Self::Change(Change { about, .. }) => *about,
+            Self::Mark(EventMark { job_id, .. })
+            | Self::StateChange(StateChange { job_id, .. }) => *job_id,
             Self::Closing(_) => None,
         }
     }
 
-    /// Whether it is the network's, and no message.
-    pub(super) fn is_of_network(&self) -> bool {
-        self.about().is_none() && !matches!(self, Self::Message(..))
+    /// Returns whether this row is neither a message nor specific to a job.
+    pub(super) fn is_network_event(&self) -> bool {
+        self.job_id().is_none() && !matches!(self, Self::Message(..))
     }
 
-    /// Whether it is the beginning of the state that ends with this.
-    fn is_ended_by(&self, end: Change) -> bool {
-        matches!(self, Self::Change(Change { on, state, begins: true, .. })
-            if (*on, *state) == (end.on, end.state))
+    /// Returns whether this row starts the state that `end` finishes.
+    fn is_ended_by(&self, end: StateChange) -> bool {
+        matches!(self, Self::StateChange(StateChange { node, state, is_start: true, .. })
+            if (*node, *state) == (end.node, end.state))
     }
 
-    /// Whether it is wanted where only `job` is shown, if one is given.
-    pub(crate) fn is_wanted(&self, job: Option<JobId>) -> bool {
-        job.is_none() || self.about() == job || self.is_of_network()
+    /// Returns whether this row is kept when the chart is limited to `job`. Network events are
+    /// always kept.
+    pub(crate) fn matches_job_filter(&self, job: Option<JobId>) -> bool {
+        job.is_none() || self.job_id() == job || self.is_network_event()
     }
 }
 
-/// Makes rows of a run.
-pub(crate) struct Rows<'r, 's> {
+/// Converts events into rows, dropping those that are short-lived or irrelevant to the selected
+/// job.
+pub(crate) struct RowBuilder<'r, 's> {
     scenario: &'s Scenario,
     job: Option<JobId>,
-    see: &'r mut dyn FnMut(Time, &Row),
-    /// What has just been, with what is said of marks: of two the second may undo the first.
-    recent: VecDeque<(Time, Row, Option<Sentence<'s>>)>,
-    /// Whether there is something to show: a message, where nothing is shown without.
-    begun: bool,
-    /// When the job came that is shown.
-    came: Option<Time>,
-    /// What is shown only if more follows of what was asked for, with what is said of marks; of marks from before
-    /// the job came, those of what is still so.
-    held: Vec<(Time, Row, Option<Sentence<'s>>)>,
-    /// When the last row was.
-    last: Time,
+    on_row: &'r mut dyn FnMut(Time, &ChartRow),
+    /// Rows buffered for `DEBOUNCE`, each mark with its sentence, because a later mark may cancel
+    /// an earlier one.
+    recent: VecDeque<(Time, ChartRow, Option<Sentence<'s>>)>,
+    /// Whether rows may be emitted. With `needs_message`, false until the first message.
+    started: bool,
+    /// The time at which the selected job was submitted.
+    submitted_at: Option<Time>,
+    /// Rows that are emitted only if a requested row follows, each mark with its sentence. Marks
+    /// from before the job's submission are kept only while they still apply.
+    deferred: Vec<(Time, ChartRow, Option<Sentence<'s>>)>,
+    /// The time of the last row emitted.
+    last_row_time: Time,
 }
 
-impl<'r, 's> Rows<'r, 's> {
-    /// Rows of a run, or those about one job and what happens to the network meanwhile. Where it
-    /// `needs_message` there are none without a message.
+impl<'r, 's> RowBuilder<'r, 's> {
+    /// Creates a builder for all rows, or for those of `job` and concurrent network events. If
+    /// `needs_message` is set, a run without messages yields no rows.
     pub(crate) fn new(
         scenario: &'s Scenario,
         job: Option<JobId>,
         needs_message: bool,
-        see: &'r mut dyn FnMut(Time, &Row),
+        on_row: &'r mut dyn FnMut(Time, &ChartRow),
     ) -> Self {
         Self {
             scenario,
             job,
-            see,
+            on_row,
             recent: VecDeque::new(),
-            begun: !needs_message,
-            came: None,
-            held: Vec::new(),
-            last: Time::ZERO,
+            started: !needs_message,
+            submitted_at: None,
+            deferred: Vec::new(),
+            last_row_time: Time::ZERO,
         }
     }
 
-    /// Makes the last rows, after the run; when the last was.
+    /// Flushes the buffered rows after the run and returns the time of the last row.
     pub(crate) fn finish(mut self) -> Time {
-        self.settle(None);
-        self.last
+        self.flush(None);
+        self.last_row_time
     }
 
-    /// Shows what nothing can undo any more, now or ever.
-    fn settle(&mut self, now: Option<Time>) {
-        let is_over = |at: Time| now.is_none_or(|now| now.since(at) >= SOON);
-        while let Some((at, row, said)) = self.recent.pop_front_if(|(at, ..)| is_over(*at)) {
-            self.show(at, row, said);
+    /// Flushes the rows that are too old to be cancelled at `now`, or all rows if `now` is `None`.
+    fn flush(&mut self, now: Option<Time>) {
+        let is_final = |at: Time| now.is_none_or(|now| now.since(at) >= DEBOUNCE);
+        while let Some((at, row, sentence)) = self.recent.pop_front_if(|(at, ..)| is_final(*at)) {
+            self.emit(at, row, sentence);
         }
     }
 
-    fn show(&mut self, at: Time, row: Row, said: Option<Sentence<'s>>) {
-        let was_asked_for = self.job.is_none() || !row.is_of_network();
-        self.begun |= matches!(row, Row::Message(..));
-        if !was_asked_for && self.came.is_none_or(|came| at < came) {
-            if let Some(said) = &said {
+    fn emit(&mut self, at: Time, row: ChartRow, sentence: Option<Sentence<'s>>) {
+        let is_requested = self.job.is_none() || !row.is_network_event();
+        self.started |= matches!(row, ChartRow::Message(..));
+        if !is_requested && self.submitted_at.is_none_or(|submitted_at| at < submitted_at) {
+            if let Some(sentence) = &sentence {
                 let is_outdated = |earlier: &Option<Sentence<'_>>| {
-                    earlier.as_ref().is_some_and(|earlier| said.outdates(earlier))
+                    earlier.as_ref().is_some_and(|earlier| sentence.outdates(earlier))
                 };
-                self.held.retain(|(.., earlier)| !is_outdated(earlier));
-                if !said.lasts() {
+                self.deferred.retain(|(.., earlier)| !is_outdated(earlier));
+                if !sentence.lasts() {
                     return;
                 }
             }
-            if let Row::Change(end @ Change { begins: false, .. }) = row {
-                if let Some(begin) = self.held.iter().position(|(_, row, _)| row.is_ended_by(end)) {
-                    self.held.remove(begin);
+            if let ChartRow::StateChange(end @ StateChange { is_start: false, .. }) = row {
+                if let Some(index) =
+                    self.deferred.iter().position(|(_, row, _)| row.is_ended_by(end))
+                {
+                    self.deferred.remove(index);
                 }
                 return;
             }
         } else {
-            self.came.get_or_insert(at);
+            self.submitted_at.get_or_insert(at);
         }
-        self.held.push((at, row, said));
-        if self.begun && was_asked_for {
-            for (at, row, _) in self.held.drain(..) {
-                self.last = at;
-                (self.see)(at, &row);
+        self.deferred.push((at, row, sentence));
+        if self.started && is_requested {
+            for (at, row, _) in self.deferred.drain(..) {
+                self.last_row_time = at;
+                (self.on_row)(at, &row);
             }
         }
     }
 
-    fn add(&mut self, now: Time, row: Row, sentence: Option<Sentence<'s>>) {
-        if row.is_wanted(self.job) {
+    fn add(&mut self, now: Time, row: ChartRow, sentence: Option<Sentence<'s>>) {
+        if row.matches_job_filter(self.job) {
             self.recent.push_back((now, row, sentence));
         }
     }
 
-    fn add_mark(&mut self, now: Time, on: Option<Node>, sentence: Sentence<'s>) {
-        let undone = |said: &Sentence<'_>| sentence.undoes(said);
-        let is_undone = |(_, _, said): &(_, _, Option<_>)| said.as_ref().is_some_and(undone);
-        if let Some(begin) = self.recent.iter().position(is_undone) {
-            self.recent.remove(begin);
+    fn add_mark(&mut self, now: Time, node: Option<Node>, sentence: Sentence<'s>) {
+        let cancels = |earlier: &Sentence<'_>| sentence.undoes(earlier);
+        let is_cancelled =
+            |(_, _, earlier): &(_, _, Option<_>)| earlier.as_ref().is_some_and(cancels);
+        if let Some(index) = self.recent.iter().position(is_cancelled) {
+            self.recent.remove(index);
         } else {
-            self.add(now, Row::mark(on, &sentence), Some(sentence));
+            self.add(now, ChartRow::mark(node, &sentence), Some(sentence));
         }
     }
 
-    /// What is said of it.
-    fn sentence(&self, news: &News<'s>) -> Option<Sentence<'s>> {
-        match news.what {
-            TraceEvent::Elapsed { server, timer: of } => {
-                let server = name(self.scenario, Node::Server(server));
-                Some(Sentence::Job(of.job()?.0, JobEvent::TimerOver(server, timer_description(of))))
+    /// Returns the sentence that labels the mark for `notification`. Job timers get a label even
+    /// though the story omits them.
+    fn mark_sentence(&self, notification: &TraceNotification<'s>) -> Option<Sentence<'s>> {
+        match notification.event {
+            TraceEvent::Elapsed { server, timer: expired } => {
+                let server = node_name(self.scenario, Node::Server(server));
+                Some(Sentence::Job(
+                    expired.job()?.0,
+                    JobEvent::TimerOver(server, timer_description(expired)),
+                ))
             }
-            _ => news.said.clone(),
+            _ => notification.sentence.clone(),
         }
     }
 }
 
-impl<'s> Listener<'s> for Rows<'_, 's> {
-    fn hear(&mut self, news: &News<'s>) {
-        let (now, happening) = (news.at, &news.what);
-        self.settle(Some(now));
-        if matches!(happening, TraceEvent::Offered { job, .. } if Some(*job) == self.job) {
-            self.came.get_or_insert(now);
+impl<'s> TraceListener<'s> for RowBuilder<'_, 's> {
+    fn on_event(&mut self, notification: &TraceNotification<'s>) {
+        let (now, event) = (notification.at, &notification.event);
+        self.flush(Some(now));
+        if matches!(event, TraceEvent::Offered { job, .. } if Some(*job) == self.job) {
+            self.submitted_at.get_or_insert(now);
         }
-        if let TraceEvent::Departure(departure) = happening {
-            self.add(now, Row::Message(*departure, Fate::Usual), None);
-        } else if let Some(on) = place(happening)
-            && let Some(sentence) = self.sentence(news)
+        if let TraceEvent::Departure(departure) = event {
+            self.add(now, ChartRow::Message(*departure, MessageFate::Untracked), None);
+        } else if let Some(location) = mark_location(event)
+            && let Some(sentence) = self.mark_sentence(notification)
         {
-            self.add_mark(now, on.node(), sentence);
+            self.add_mark(now, location.node(), sentence);
         }
-        for change in changes(happening) {
-            self.add(now, Row::Change(change), None);
+        for change in state_changes(event) {
+            self.add(now, ChartRow::StateChange(change), None);
         }
     }
 }
 
-/// Where something happens.
+/// The location of an event in the chart.
 #[derive(Clone, Copy)]
-enum Place {
-    At(Node),
-    Elsewhere,
+enum MarkLocation {
+    Lifeline(Node),
+    Network,
 }
 
-impl Place {
+impl MarkLocation {
     const fn node(self) -> Option<Node> {
         match self {
-            Self::At(node) => Some(node),
-            Self::Elsewhere => None,
+            Self::Lifeline(node) => Some(node),
+            Self::Network => None,
         }
     }
 }
 
-/// Where it happens, if it is worth a mark.
-const fn place(happening: &TraceEvent) -> Option<Place> {
-    Some(match *happening {
+/// Returns the location of the mark for `event`, or `None` if it gets no mark.
+const fn mark_location(event: &TraceEvent) -> Option<MarkLocation> {
+    Some(match *event {
         TraceEvent::FaultBegins { part, .. } | TraceEvent::Repaired { part, .. } => {
             match part.server() {
-                Some(server) => Place::At(Node::Server(server)),
-                None => Place::Elsewhere,
+                Some(server) => MarkLocation::Lifeline(Node::Server(server)),
+                None => MarkLocation::Network,
             }
         }
         TraceEvent::GoesSlow(server)
@@ -281,34 +292,38 @@ const fn place(happening: &TraceEvent) -> Option<Place> {
         | TraceEvent::Expired { server, .. }
         | TraceEvent::InDoubt { server, .. }
         | TraceEvent::Adopted { server, .. }
-        | TraceEvent::Elapsed { server, .. } => Place::At(Node::Server(server)),
-        TraceEvent::Disturbed { to, .. } => Place::At(to),
+        | TraceEvent::Elapsed { server, .. } => MarkLocation::Lifeline(Node::Server(server)),
+        TraceEvent::Disturbed { to, .. } => MarkLocation::Lifeline(to),
         _ => return None,
     })
 }
 
-/// The states of servers that begin or end with it.
-pub(crate) fn changes(happening: &TraceEvent) -> Vec<Change> {
-    let change = |about, on, state, begins| {
-        let on = Node::Server(on);
-        Change { about, on, state, begins }
+/// Returns the server state changes caused by `event`.
+pub(crate) fn state_changes(event: &TraceEvent) -> Vec<StateChange> {
+    let change = |job_id, host, state, is_start| {
+        let host = Node::Server(host);
+        StateChange { job_id, node: host, state, is_start }
     };
-    match *happening {
-        TraceEvent::FaultBegins { part, .. } => {
-            part.server().map(|on| change(None, on, BarState::Broken, true)).into_iter().collect()
-        }
-        TraceEvent::GoesSlow(on) => vec![change(None, on, BarState::Broken, true)],
-        TraceEvent::SlowNoMore(on) => vec![change(None, on, BarState::Broken, false)],
-        TraceEvent::Repaired { part, .. } => {
-            part.server().map(|on| change(None, on, BarState::Broken, false)).into_iter().collect()
-        }
+    match *event {
+        TraceEvent::FaultBegins { part, .. } => part
+            .server()
+            .map(|host| change(None, host, BarState::Broken, true))
+            .into_iter()
+            .collect(),
+        TraceEvent::GoesSlow(host) => vec![change(None, host, BarState::Broken, true)],
+        TraceEvent::SlowNoMore(host) => vec![change(None, host, BarState::Broken, false)],
+        TraceEvent::Repaired { part, .. } => part
+            .server()
+            .map(|host| change(None, host, BarState::Broken, false))
+            .into_iter()
+            .collect(),
         TraceEvent::CallBegins(CallParties { server, peer, job }) => {
-            let both = std::iter::once(server).chain(peer);
-            both.map(|on| change(Some(job), on, BarState::Call, true)).collect()
+            let servers = std::iter::once(server).chain(peer);
+            servers.map(|host| change(Some(job), host, BarState::Call, true)).collect()
         }
         TraceEvent::CallEnds(CallParties { server, peer, job }) => {
-            let both = std::iter::once(server).chain(peer);
-            both.map(|on| change(Some(job), on, BarState::Call, false)).collect()
+            let servers = std::iter::once(server).chain(peer);
+            servers.map(|host| change(Some(job), host, BarState::Call, false)).collect()
         }
         _ => Vec::new(),
     }

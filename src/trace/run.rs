@@ -1,9 +1,10 @@
-//! A run of a scenario as the source of a trace, with progress and cancellation supplied by the caller.
+//! A run of a scenario as the source of a trace, with progress and cancellation supplied by the
+//! caller.
 
-use super::news::Watch;
-use super::rows::{Row, Rows};
-use super::story::Teller;
-use super::{Play, TraceError, WriteErrorSlot};
+use super::listener::TraceObserver;
+use super::rows::{ChartRow, RowBuilder};
+use super::story::Narrator;
+use super::{TraceError, TraceSource, WriteErrorSlot};
 use crate::ids::JobId;
 use crate::report::format::Timestamp;
 use crate::report::story::Sentence;
@@ -11,16 +12,17 @@ use crate::scenario::Scenario;
 use crate::simulation::{Observer, Progress, Settlement, Simulation, TraceEvent};
 use crate::units::{Span, Time};
 
-/// Events between two looks at the clock.
-const STEPS_BETWEEN_LOOKS: u64 = 4_096;
+/// The number of events between progress callbacks.
+const PROGRESS_INTERVAL: u64 = 4_096;
 
 /// Reports the progress of runs, and may cancel them.
-pub(crate) trait Driver {
-    /// Calls `run` once, with a progress callback that returns `false` to cancel the run of `scenario`.
+pub(crate) trait RunDriver {
+    /// Calls `run` once, with a progress callback that returns `false` to cancel the run of
+    /// `scenario`.
     fn drive(&self, scenario: &Scenario, run: &mut dyn FnMut(Progress)) -> Result<(), RunError>;
 }
 
-/// Why a [`Driver`] did not complete a run.
+/// Why a [`RunDriver`] did not complete a run.
 #[derive(Debug)]
 pub(crate) enum RunError {
     /// The user cancelled the run.
@@ -30,57 +32,58 @@ pub(crate) enum RunError {
 }
 
 /// A run of a scenario.
-pub(crate) struct Run<'s> {
+pub(crate) struct ScenarioRun<'s> {
     pub(super) scenario: &'s Scenario,
-    driver: &'s dyn Driver,
+    driver: &'s dyn RunDriver,
 }
 
-impl<'s> Run<'s> {
-    /// Nothing is simulated yet: each use runs the scenario from its start, through `driver`.
-    pub(crate) fn new(scenario: &'s Scenario, driver: &'s dyn Driver) -> Self {
+impl<'s> ScenarioRun<'s> {
+    /// Creates the source without simulating. Each use runs the scenario from the start, through
+    /// `driver`.
+    pub(crate) fn new(scenario: &'s Scenario, driver: &'s dyn RunDriver) -> Self {
         Self { scenario, driver }
     }
 
-    /// Runs the scenario before an observer, unless there is trouble.
-    pub(super) fn play(
+    /// Runs the scenario with `observer`. Stops and returns the error if `write_error` is set.
+    pub(super) fn observe(
         &self,
         observer: &mut dyn Observer,
-        trouble: &WriteErrorSlot,
+        write_error: &WriteErrorSlot,
     ) -> Result<(), TraceError> {
-        self.look(observer, &|| trouble.borrow().is_none())?;
-        trouble.take().map(TraceError::Write).map_or(Ok(()), Err)
+        self.observe_while(observer, &|| write_error.borrow().is_none())?;
+        write_error.take().map(TraceError::Write).map_or(Ok(()), Err)
     }
 
-    /// Runs the scenario for as long as the observer wants to see more.
-    pub(crate) fn look(
+    /// Runs the scenario with `observer` while `should_continue` returns true.
+    pub(crate) fn observe_while(
         &self,
         observer: &mut dyn Observer,
-        wanted: &dyn Fn() -> bool,
+        should_continue: &dyn Fn() -> bool,
     ) -> Result<(), RunError> {
         self.driver.drive(self.scenario, &mut |progress| {
             Simulation::new(self.scenario, &mut *observer)
-                .run(&mut |now| progress(now) && wanted());
+                .run(&mut |now| progress(now) && should_continue());
         })
     }
 
-    /// Runs the scenario before an observer, and has `look` see after every event how things stand, for as long as it
-    /// wants to see more.
-    pub(super) fn look_at_all(
+    /// Runs the scenario with `observer`, calling `inspect` at the start and after every event.
+    /// Stops when `inspect` returns false.
+    pub(super) fn observe_each_step(
         &self,
         observer: &mut dyn Observer,
-        look: &mut dyn FnMut(&Simulation<'_, &mut dyn Observer>) -> bool,
+        inspect: &mut dyn FnMut(&Simulation<'_, &mut dyn Observer>) -> bool,
     ) -> Result<(), RunError> {
         self.driver.drive(self.scenario, &mut |progress| {
-            let mut run = Simulation::new(self.scenario, observer as &mut dyn Observer);
+            let mut simulation = Simulation::new(self.scenario, observer as &mut dyn Observer);
             let end = Time::ZERO + self.scenario.length;
             let mut steps = 0_u64;
-            while look(&run) {
-                if !run.advance(end) {
-                    run.run(progress);
+            while inspect(&simulation) {
+                if !simulation.advance(end) {
+                    simulation.run(progress);
                     return;
                 }
                 steps += 1;
-                if steps.is_multiple_of(STEPS_BETWEEN_LOOKS) && !progress(run.now()) {
+                if steps.is_multiple_of(PROGRESS_INTERVAL) && !progress(simulation.now()) {
                     return;
                 }
             }
@@ -89,57 +92,60 @@ impl<'s> Run<'s> {
 
     /// Runs the scenario and returns the settlement of one job, if it has one.
     pub(crate) fn settlement(&self, job: JobId) -> Result<Option<Settlement>, RunError> {
-        let mut end = JobEnd { job, settlement: None };
-        self.look(&mut end, &|| true)?;
-        Ok(end.settlement)
+        let mut finder = SettlementFinder { job, settlement: None };
+        self.observe_while(&mut finder, &|| true)?;
+        Ok(finder.settlement)
     }
 }
 
-impl Play for Run<'_> {
-    const LESS: &'static str = "a shorter run with --set length=...";
+impl TraceSource for ScenarioRun<'_> {
+    const FEWER_ROWS_HINT: &'static str = "a shorter run with --set length=...";
 
     fn scenario(&self) -> &Scenario {
         self.scenario
     }
 
-    fn at(now: Time) -> Timestamp {
+    fn position(now: Time) -> Timestamp {
         Timestamp::Instant(now)
     }
 
-    fn start(&self) -> Option<Span> {
+    fn clock_start(&self) -> Option<Span> {
         self.scenario.known_start()
     }
 
-    fn rows(
+    fn for_each_row(
         &self,
         job: Option<JobId>,
-        see: &mut dyn FnMut(Time, &Row),
-        wanted: &dyn Fn() -> bool,
+        on_row: &mut dyn FnMut(Time, &ChartRow),
+        should_continue: &dyn Fn() -> bool,
     ) -> Result<(), TraceError> {
-        let mut rows = Rows::new(self.scenario, job, true, see);
-        self.look(&mut Watch::new(self.scenario, &mut rows), wanted)?;
+        let mut rows = RowBuilder::new(self.scenario, job, true, on_row);
+        self.observe_while(&mut TraceObserver::new(self.scenario, &mut rows), should_continue)?;
         rows.finish();
         Ok(())
     }
 
-    fn tell<'s>(
+    fn narrate<'s>(
         &'s self,
-        teller: &mut Teller<'s, impl FnMut(Time, &Sentence<'s>)>,
-        trouble: &WriteErrorSlot,
+        narrator: &mut Narrator<'s, impl FnMut(Time, &Sentence<'s>)>,
+        write_error: &WriteErrorSlot,
     ) -> Result<(), TraceError> {
-        self.play(&mut Watch::for_reading(self.scenario, teller), trouble)
+        self.observe(
+            &mut TraceObserver::with_early_call_reports(self.scenario, narrator),
+            write_error,
+        )
     }
 }
 
-/// Watches for the end of one job.
-struct JobEnd {
+/// Captures the settlement of one job.
+struct SettlementFinder {
     job: JobId,
     settlement: Option<Settlement>,
 }
 
-impl Observer for JobEnd {
-    fn see(&mut self, _: Time, happening: &TraceEvent) {
-        if let TraceEvent::Settled(settlement) = happening
+impl Observer for SettlementFinder {
+    fn see(&mut self, _: Time, event: &TraceEvent) {
+        if let TraceEvent::Settled(settlement) = event
             && settlement.job == self.job
         {
             self.settlement = Some(*settlement);

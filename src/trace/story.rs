@@ -1,153 +1,163 @@
-//! The run as a story: sentences are written soon after what they tell of happens, when it is known
-//! which of them become one, or none. Never knows what a sentence says.
+//! Writes a run as a story. Sentences are buffered briefly so that related ones can be merged or
+//! cancel each other. The wording is defined in `report::story`.
 
 use std::collections::VecDeque;
 use std::io::Write;
 
-use super::news::{Listener, News};
-use super::{Play, TraceError, WriteErrorSlot};
+use super::listener::{TraceListener, TraceNotification};
+use super::{TraceError, TraceSource, WriteErrorSlot};
 use crate::ids::JobId;
 use crate::record::causes::{FailureReason, LatencyBreakdown};
 use crate::report::story::{self, JobEvent, Sentence};
 use crate::simulation::TraceEvent;
 use crate::units::{Span, Time};
 
-/// For how long a sentence may still change: what lasts less is not told.
-pub(super) const SOON: Span = Span::from_secs(1);
+/// How long a sentence is buffered and may still change. Conditions that last less than this are
+/// not reported.
+pub(super) const DEBOUNCE: Span = Span::from_secs(1);
 
-/// Plays and writes the story, of one job where one is given; how many sentences it has of those
-/// asked for.
-pub(crate) fn write<P: Play>(
-    play: &P,
+/// Writes the story to `out`, limited to `job` if given. Returns the number of requested sentences,
+/// not counting network events included as context.
+pub(crate) fn write<P: TraceSource>(
+    source: &P,
     job: Option<JobId>,
     out: &mut dyn Write,
 ) -> Result<u64, TraceError> {
-    let trouble = WriteErrorSlot::default();
-    let write = |at, said: &Sentence<'_>| {
-        if let Err(error) =
-            writeln!(out, "{}", story::line_with_clock(play.start(), P::at(at), said))
-        {
-            trouble.borrow_mut().get_or_insert(error);
+    let write_error = WriteErrorSlot::default();
+    let write_line = |at, sentence: &Sentence<'_>| {
+        if let Err(error) = writeln!(
+            out,
+            "{}",
+            story::line_with_clock(source.clock_start(), P::position(at), sentence)
+        ) {
+            write_error.borrow_mut().get_or_insert(error);
         }
     };
-    let mut teller = Teller::new(job, write);
-    play.tell(&mut teller, &trouble)?;
-    let told = teller.finish();
+    let mut narrator = Narrator::new(job, write_line);
+    source.narrate(&mut narrator, &write_error)?;
+    let count = narrator.finish();
     let flushed = out.flush();
-    trouble.take().map_or(flushed, Err).map(|()| told).map_err(TraceError::Write)
+    write_error.take().map_or(flushed, Err).map(|()| count).map_err(TraceError::Write)
 }
 
-/// The story, of one job where one is given. It has weekdays and times of day with a `start`: so long after a Monday's midnight.
-pub(crate) fn lines<P: Play>(
-    play: &P,
+/// Returns the lines of the story, limited to `job` if given. If `start`, an offset from Monday
+/// 00:00, is given, the lines show weekdays and times of day.
+pub(crate) fn lines<P: TraceSource>(
+    source: &P,
     job: Option<JobId>,
     start: Option<Span>,
 ) -> Result<Vec<String>, TraceError> {
     let mut lines = Vec::new();
-    let hear = |at, said: &Sentence<'_>| lines.push(story::line_with_clock(start, P::at(at), said));
-    let mut teller = Teller::new(job, hear);
-    play.tell(&mut teller, &WriteErrorSlot::default())?;
-    teller.finish();
+    let on_sentence = |at, sentence: &Sentence<'_>| {
+        lines.push(story::line_with_clock(start, P::position(at), sentence))
+    };
+    let mut narrator = Narrator::new(job, on_sentence);
+    source.narrate(&mut narrator, &WriteErrorSlot::default())?;
+    narrator.finish();
     Ok(lines)
 }
 
-/// Tells a run: each sentence with its instant, in order.
-pub(crate) struct Teller<'r, F> {
-    /// The only job that is told of.
+/// Filters and merges the sentences of a run, and passes them to a callback in chronological order.
+pub(crate) struct Narrator<'r, F> {
+    /// The selected job, or `None` to report all jobs.
     job: Option<u32>,
-    /// Sentences that may still change, and since when.
+    /// Sentences that may still be merged or cancelled, with their times.
     recent: VecDeque<(Time, Sentence<'r>)>,
-    /// When that job came.
-    came: Option<Time>,
-    /// What happens to the network between two sentences that were asked for; of what was before the job
-    /// came, what is still so.
-    held: Vec<(Time, Sentence<'r>)>,
-    told: u64,
-    hear: F,
+    /// The time at which the selected job was submitted.
+    submitted_at: Option<Time>,
+    /// Network events that are emitted only if a requested sentence follows. Those from before the
+    /// job's submission are kept only while they still apply.
+    deferred: Vec<(Time, Sentence<'r>)>,
+    count: u64,
+    on_sentence: F,
 }
 
-impl<'r, F: FnMut(Time, &Sentence<'r>)> Listener<'r> for Teller<'r, F> {
-    fn hear(&mut self, news: &News<'r>) {
-        if matches!(news.what, TraceEvent::Offered { job, .. } if Some(job.0) == self.job) {
-            self.came.get_or_insert(news.at);
+impl<'r, F: FnMut(Time, &Sentence<'r>)> TraceListener<'r> for Narrator<'r, F> {
+    fn on_event(&mut self, notification: &TraceNotification<'r>) {
+        if matches!(notification.event, TraceEvent::Offered { job, .. } if Some(job.0) == self.job)
+        {
+            self.submitted_at.get_or_insert(notification.at);
         }
-        match &news.said {
-            Some(sentence) => self.say(news.at, sentence.clone()),
-            None => self.tell(Some(news.at)),
+        match &notification.sentence {
+            Some(sentence) => self.push(notification.at, sentence.clone()),
+            None => self.flush(Some(notification.at)),
         }
     }
 
-    fn reckoned(&mut self, at: Time, job: JobId, reckoning: &LatencyBreakdown) {
-        // The story of all would have it for each.
-        if self.job == Some(job.0) && reckoning.spent.total() > Span::ZERO {
-            let times = reckoning.spent.by_size().into_iter();
+    fn on_job_settled(&mut self, at: Time, job: JobId, breakdown: &LatencyBreakdown) {
+        // Report the breakdown only for a selected job; in a full story it would be repeated for
+        // every job.
+        if self.job == Some(job.0) && breakdown.spent.total() > Span::ZERO {
+            let times = breakdown.spent.by_size().into_iter();
             let times =
                 times.map(|(cause, span)| (cause.story_words(), span.as_secs_f64())).collect();
-            let why = reckoning.end.map(FailureReason::story_words);
-            self.say(at, Sentence::Job(job.0, JobEvent::Reckoned(times, why)));
+            let end_reason = breakdown.end.map(FailureReason::story_words);
+            self.push(at, Sentence::Job(job.0, JobEvent::Reckoned(times, end_reason)));
         }
     }
 }
 
-impl<'r, F: FnMut(Time, &Sentence<'r>)> Teller<'r, F> {
-    /// Tells this as well, if it is about what was asked for.
-    pub(crate) fn say(&mut self, now: Time, sentence: Sentence<'r>) {
-        self.tell(Some(now));
-        let about = sentence.job();
-        let concerns = about == self.job || about.is_none() && !sentence.concerns_all_jobs();
-        if self.job.is_none() || concerns {
-            self.add(now, sentence);
+impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
+    /// Adds `sentence` to the story if it is relevant to the selected job.
+    pub(crate) fn push(&mut self, now: Time, sentence: Sentence<'r>) {
+        self.flush(Some(now));
+        let sentence_job = sentence.job();
+        let is_relevant =
+            sentence_job == self.job || sentence_job.is_none() && !sentence.concerns_all_jobs();
+        if self.job.is_none() || is_relevant {
+            self.buffer(now, sentence);
         }
     }
 
-    /// Tells of one job where one is given, and of all otherwise.
-    pub(crate) fn new(job: Option<JobId>, hear: F) -> Self {
+    /// Creates a narrator for `job`, or for all jobs if `None`.
+    pub(crate) fn new(job: Option<JobId>, on_sentence: F) -> Self {
         Self {
             job: job.map(|job| job.0),
             recent: VecDeque::new(),
-            came: None,
-            held: Vec::new(),
-            told: 0,
-            hear,
+            submitted_at: None,
+            deferred: Vec::new(),
+            count: 0,
+            on_sentence,
         }
     }
 
-    /// Tells the rest, after the run; how many lines there were of those asked for.
+    /// Flushes the buffered sentences after the run and returns the number of requested sentences.
     pub(crate) fn finish(mut self) -> u64 {
-        self.tell(None);
-        self.told
+        self.flush(None);
+        self.count
     }
 
-    fn add(&mut self, now: Time, sentence: Sentence<'r>) {
+    fn buffer(&mut self, now: Time, sentence: Sentence<'r>) {
         let recent = &mut self.recent;
-        if let Some(begin) = recent.iter().position(|(_, earlier)| sentence.undoes(earlier)) {
-            recent.remove(begin);
+        if let Some(index) = recent.iter().position(|(_, earlier)| sentence.undoes(earlier)) {
+            recent.remove(index);
         } else if !recent.iter_mut().any(|(at, earlier)| earlier.try_merge(&sentence, *at == now)) {
             let follows = |(at, other): &(Time, Sentence)| *at == now && sentence.leads_to(other);
-            let place = recent.iter().position(follows).unwrap_or(recent.len());
-            recent.insert(place, (now, sentence));
+            let index = recent.iter().position(follows).unwrap_or(recent.len());
+            recent.insert(index, (now, sentence));
         }
     }
 
-    /// Tells the sentences that can't change any more, now or ever.
-    fn tell(&mut self, now: Option<Time>) {
-        let is_over = |at: Time| now.is_none_or(|now| now.since(at) >= SOON);
-        while let Some((at, sentence)) = self.recent.pop_front_if(|(at, _)| is_over(*at)) {
-            let is_asked_for = self.job.is_none() || sentence.job().is_some();
-            if !is_asked_for && self.came.is_none_or(|came| at < came) {
-                self.held.retain(|(_, earlier)| !sentence.outdates(earlier));
+    /// Flushes the sentences that are too old to change at `now`, or all sentences if `now` is
+    /// `None`.
+    fn flush(&mut self, now: Option<Time>) {
+        let is_final = |at: Time| now.is_none_or(|now| now.since(at) >= DEBOUNCE);
+        while let Some((at, sentence)) = self.recent.pop_front_if(|(at, _)| is_final(*at)) {
+            let is_requested = self.job.is_none() || sentence.job().is_some();
+            if !is_requested && self.submitted_at.is_none_or(|submitted_at| at < submitted_at) {
+                self.deferred.retain(|(_, earlier)| !sentence.outdates(earlier));
                 if sentence.lasts() {
-                    self.held.push((at, sentence));
+                    self.deferred.push((at, sentence));
                 }
                 continue;
             }
-            self.came.get_or_insert(at);
-            let is_end = self.told > 0 && sentence.is_end();
-            self.held.push((at, sentence));
-            if is_asked_for || is_end {
-                self.told += 1;
-                for (at, sentence) in self.held.drain(..) {
-                    (self.hear)(at, &sentence);
+            self.submitted_at.get_or_insert(at);
+            let is_end = self.count > 0 && sentence.is_end();
+            self.deferred.push((at, sentence));
+            if is_requested || is_end {
+                self.count += 1;
+                for (at, sentence) in self.deferred.drain(..) {
+                    (self.on_sentence)(at, &sentence);
                 }
             }
         }

@@ -1,13 +1,13 @@
-//! Writes messages as text while they are played: a sequence chart, a list, letters, or JSON lines.
+//! Streams a trace as text: a sequence chart, a list, letters, or JSON lines.
 
 use std::cell::RefCell;
 use std::io::{self, Write};
 
 use serde::Serialize;
 
-use super::cast::{Cast, longest_name, name};
-use super::rows::{Fate, Mark, Row};
-use super::{Play, TraceError, WriteErrorSlot, ends, is_seen, join};
+use super::participants::{Participants, max_name_width, node_name};
+use super::rows::{ChartRow, EventMark, MessageFate};
+use super::{TraceError, TraceSource, WriteErrorSlot, add_participants, is_visible, route_names};
 use crate::ids::JobId;
 use crate::protocol::{Medium, Message};
 use crate::report::format::Timestamp;
@@ -16,12 +16,11 @@ use crate::simulation::Departure;
 use crate::units::Time;
 use crate::verify::letters;
 
-/// Rows of a chart below one head.
-const ROWS: u64 = 40;
+/// The number of chart rows after which the header is repeated.
+const ROWS_PER_HEADER: u64 = 40;
 
-/// A message in JSON.
 #[derive(Serialize)]
-struct Line<'a> {
+struct JsonMessage<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     at_s: Option<f64>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -32,47 +31,47 @@ struct Line<'a> {
     letter: char,
     message: String,
     way: &'a str,
-    /// The step in which it arrives.
+    /// The step in which the message arrives.
     #[serde(skip_serializing_if = "Option::is_none")]
     arrives: Option<u32>,
-    /// The step in which it gets lost.
+    /// The step in which the message is lost.
     #[serde(skip_serializing_if = "Option::is_none")]
     lost: Option<u32>,
 }
 
 /// Writes one line of letters per message. Returns the number of messages.
-pub(crate) fn write_letters<P: Play>(
-    play: &P,
+pub(crate) fn write_letters<P: TraceSource>(
+    source: &P,
     job: Option<JobId>,
     out: &mut dyn Write,
 ) -> Result<u64, TraceError> {
-    let scenario = play.scenario();
-    write_messages(play, job, out, |out, _, departure, fate| {
-        let lost = if matches!(fate, Fate::Lost(_)) { " lost" } else { "" };
+    let scenario = source.scenario();
+    write_messages(source, job, out, |out, _, departure, fate| {
+        let lost = if matches!(fate, MessageFate::Lost(_)) { " lost" } else { "" };
         writeln!(out, "{}{lost}", letters::format_line(scenario, departure))
     })
 }
 
 /// Writes one JSON object per message. Returns the number of messages.
-pub(crate) fn write_json<P: Play>(
-    play: &P,
+pub(crate) fn write_json<P: TraceSource>(
+    source: &P,
     job: Option<JobId>,
     out: &mut dyn Write,
 ) -> Result<u64, TraceError> {
-    let scenario = play.scenario();
-    write_messages(play, job, out, |out, now, departure, fate| {
-        let (from, to, way) = ends(scenario, departure);
+    let scenario = source.scenario();
+    write_messages(source, job, out, |out, now, departure, fate| {
+        let (from, to, way) = route_names(scenario, departure);
         let Departure { message, .. } = departure;
-        let (at_s, step) = match P::at(now) {
+        let (at_s, step) = match P::position(now) {
             Timestamp::Instant(now) => (Some(now.as_secs_f64()), None),
             Timestamp::Step(number) => (None, Some(number)),
         };
         let (arrives, lost) = match fate {
-            Fate::Arrives(step) => (Some(step), None),
-            Fate::Lost(step) => (None, Some(step)),
-            Fate::Usual | Fate::Open => (None, None),
+            MessageFate::Arrived(step) => (Some(step), None),
+            MessageFate::Lost(step) => (None, Some(step)),
+            MessageFate::Untracked | MessageFate::InTransit => (None, None),
         };
-        let line = Line {
+        let line = JsonMessage {
             at_s,
             step,
             job: message.job().map(|job| job.0),
@@ -89,147 +88,161 @@ pub(crate) fn write_json<P: Play>(
     })
 }
 
-/// Looks at who takes part, then draws a chart of at most `width` columns, or a list if none fits.
-pub(crate) fn chart<P: Play>(
-    play: &P,
+/// Writes a sequence chart at most `width` characters wide, or a list if no chart fits. A first
+/// pass over `source` finds the participants. Returns the number of rows.
+pub(crate) fn write_chart<P: TraceSource>(
+    source: &P,
     job: Option<JobId>,
     width: usize,
     out: &mut dyn Write,
 ) -> Result<u64, TraceError> {
-    let cast = RefCell::new(Cast::new(play.scenario(), width));
-    let mut see = |now, row: &Row| {
-        let words = match row {
-            Row::Message(departure, fate) => words(P::at(now), departure, *fate),
+    let participants = RefCell::new(Participants::new(source.scenario(), width));
+    let mut on_row = |now, row: &ChartRow| {
+        let label = match row {
+            ChartRow::Message(departure, fate) => message_label(P::position(now), departure, *fate),
             _ => String::new(),
         };
-        join(&mut cast.borrow_mut(), job, row, &words);
+        add_participants(&mut participants.borrow_mut(), job, row, &label);
     };
-    play.rows(job, &mut see, &|| job.is_some() || cast.borrow().chart().is_some())?;
-    let cast = cast.into_inner();
-    let digits = cast.digits();
-    let Some(chart) = cast.chart() else { return list(play, job, &cast, out) };
-    let mut rows = 0;
-    write(play, job, &cast, out, |out, now, row| {
-        if rows % ROWS == 0 {
-            let gap = if rows == 0 { "" } else { "\n" };
+    source.for_each_row(job, &mut on_row, &|| {
+        job.is_some() || participants.borrow().chart().is_some()
+    })?;
+    let participants = participants.into_inner();
+    let digits = participants.job_id_width();
+    let Some(chart) = participants.chart() else {
+        return write_list(source, job, &participants, out);
+    };
+    let mut row_count = 0;
+    write_rows(source, job, &participants, out, |out, now, row| {
+        if row_count % ROWS_PER_HEADER == 0 {
+            let gap = if row_count == 0 { "" } else { "\n" };
             writeln!(out, "{gap}{}", chart.head())?;
         }
-        rows += 1;
-        let at = P::at(now);
+        row_count += 1;
+        let at = P::position(now);
         match row {
-            Row::Message(departure, fate) => {
-                let (from, to) = (cast.column(departure.from), cast.column(departure.to));
-                let note = note(&departure.message, &words(at, departure, *fate), digits);
-                writeln!(out, "{}", chart.row(from, to, &arrow(at, departure, *fate, &note)))
+            ChartRow::Message(departure, fate) => {
+                let (from, to) =
+                    (participants.column(departure.from), participants.column(departure.to));
+                let note =
+                    format_note(&departure.message, &message_label(at, departure, *fate), digits);
+                writeln!(out, "{}", chart.row(from, to, &to_arrow(at, departure, *fate, &note)))
             }
-            Row::Mark(Mark { on, sign, words, .. }) => {
-                let on = on.map(|on| cast.column(on));
-                writeln!(out, "{}", chart.mark(on, *sign, at, words))
+            ChartRow::Mark(EventMark { node, sign, text: label, .. }) => {
+                let node = node.map(|node| participants.column(node));
+                writeln!(out, "{}", chart.mark(node, *sign, at, label))
             }
-            Row::Closing(words) => writeln!(out, "{words}"),
-            Row::Change(_) => Ok(()),
+            ChartRow::Closing(label) => writeln!(out, "{label}"),
+            ChartRow::StateChange(_) => Ok(()),
         }
     })
 }
 
-fn list<P: Play>(
-    play: &P,
+fn write_list<P: TraceSource>(
+    source: &P,
     job: Option<JobId>,
-    cast: &Cast<'_>,
+    participants: &Participants<'_>,
     out: &mut dyn Write,
 ) -> Result<u64, TraceError> {
-    let scenario = play.scenario();
-    let width = longest_name(scenario);
-    write(play, job, cast, out, |out, now, row| {
-        let at = P::at(now);
+    let scenario = source.scenario();
+    let width = max_name_width(scenario);
+    write_rows(source, job, participants, out, |out, now, row| {
+        let at = P::position(now);
         match row {
-            Row::Message(departure, fate) => {
-                let (from, to, _) = ends(scenario, departure);
-                let note = note(&departure.message, &words(at, departure, *fate), 1);
-                let arrow = arrow(at, departure, *fate, &note);
+            ChartRow::Message(departure, fate) => {
+                let (from, to, _) = route_names(scenario, departure);
+                let note = format_note(&departure.message, &message_label(at, departure, *fate), 1);
+                let arrow = to_arrow(at, departure, *fate, &note);
                 writeln!(out, "{}", sequence::arrow_line(from, to, width, &arrow))
             }
-            Row::Mark(Mark { on, sign, words, .. }) => {
-                let on = on.map(|on| name(scenario, on));
-                writeln!(out, "{}", sequence::mark_line(on, *sign, width, at, words))
+            ChartRow::Mark(EventMark { node, sign, text: label, .. }) => {
+                let node = node.map(|node| node_name(scenario, node));
+                writeln!(out, "{}", sequence::mark_line(node, *sign, width, at, label))
             }
-            Row::Closing(words) => writeln!(out, "{words}"),
-            Row::Change(_) => Ok(()),
+            ChartRow::Closing(label) => writeln!(out, "{label}"),
+            ChartRow::StateChange(_) => Ok(()),
         }
     })
 }
 
-/// Plays and has `line` write every row that is seen, with this cast; how many there were.
-fn write<P: Play>(
-    play: &P,
+/// Calls `write_row` for every row that is visible with `participants`. Returns the number of rows,
+/// not counting a closing remark.
+fn write_rows<P: TraceSource>(
+    source: &P,
     job: Option<JobId>,
-    cast: &Cast<'_>,
+    participants: &Participants<'_>,
     out: &mut dyn Write,
-    mut line: impl FnMut(&mut dyn Write, Time, &Row) -> io::Result<()>,
+    mut write_row: impl FnMut(&mut dyn Write, Time, &ChartRow) -> io::Result<()>,
 ) -> Result<u64, TraceError> {
-    let trouble = WriteErrorSlot::default();
+    let write_error = WriteErrorSlot::default();
     let mut written = 0;
-    let mut see = |now, row: &Row| {
-        if matches!(row, Row::Change(_)) || !is_seen(cast, job, row) {
+    let mut on_row = |now, row: &ChartRow| {
+        if matches!(row, ChartRow::StateChange(_)) || !is_visible(participants, job, row) {
             return;
         }
-        match line(&mut *out, now, row) {
-            Ok(()) => written += u64::from(!matches!(row, Row::Closing(_))),
+        match write_row(&mut *out, now, row) {
+            Ok(()) => written += u64::from(!matches!(row, ChartRow::Closing(_))),
             Err(error) => {
-                trouble.borrow_mut().get_or_insert(error);
+                write_error.borrow_mut().get_or_insert(error);
             }
         }
     };
-    play.rows(job, &mut see, &|| trouble.borrow().is_none())?;
-    if let Some(error) = trouble.take() {
+    source.for_each_row(job, &mut on_row, &|| write_error.borrow().is_none())?;
+    if let Some(error) = write_error.take() {
         return Err(TraceError::Write(error));
     }
     out.flush().map_err(TraceError::Write)?;
     Ok(written)
 }
 
-/// Of all rows only the messages; how many there were.
-fn write_messages<P: Play>(
-    play: &P,
+/// Calls `write_message` for every message row. Returns the number of messages.
+fn write_messages<P: TraceSource>(
+    source: &P,
     job: Option<JobId>,
     out: &mut dyn Write,
-    mut line: impl FnMut(&mut dyn Write, Time, &Departure, Fate) -> io::Result<()>,
+    mut write_message: impl FnMut(&mut dyn Write, Time, &Departure, MessageFate) -> io::Result<()>,
 ) -> Result<u64, TraceError> {
-    let cast = Cast::new(play.scenario(), usize::MAX);
+    let participants = Participants::new(source.scenario(), usize::MAX);
     let mut messages = 0;
-    write(play, job, &cast, out, |out, now, row| match row {
-        Row::Message(departure, fate) => {
+    write_rows(source, job, &participants, out, |out, now, row| match row {
+        ChartRow::Message(departure, fate) => {
             messages += 1;
-            line(out, now, departure, *fate)
+            write_message(out, now, departure, *fate)
         }
-        Row::Mark(..) | Row::Change(_) | Row::Closing(_) => Ok(()),
+        ChartRow::Mark(..) | ChartRow::StateChange(_) | ChartRow::Closing(_) => Ok(()),
     })?;
     Ok(messages)
 }
 
-fn arrow<'n>(at: Timestamp, departure: &Departure, fate: Fate, note: &'n str) -> Arrow<'n> {
+fn to_arrow<'n>(
+    at: Timestamp,
+    departure: &Departure,
+    fate: MessageFate,
+    note: &'n str,
+) -> Arrow<'n> {
     let double = departure.way == Medium::Pstn;
-    let lost = matches!(fate, Fate::Lost(_));
+    let lost = matches!(fate, MessageFate::Lost(_));
     Arrow { at, letter: departure.message.letter(), double, lost, note }
 }
 
-/// What a message says, and when it arrives where that is not soon.
-fn words(at: Timestamp, departure: &Departure, fate: Fate) -> String {
+/// Returns a message's label, including its fate unless it arrives in the next step or is
+/// untracked.
+fn message_label(at: Timestamp, departure: &Departure, fate: MessageFate) -> String {
     let message = departure.message;
     match fate {
-        Fate::Arrives(step) if Timestamp::Step(step.saturating_sub(1)) != at => {
+        MessageFate::Arrived(step) if Timestamp::Step(step.saturating_sub(1)) != at => {
             format!("{message}, arrives in step {step}")
         }
-        Fate::Usual | Fate::Arrives(_) => message.to_string(),
-        Fate::Lost(step) => format!("{message}, lost in step {step}"),
-        Fate::Open => format!("{message}, still in transit"),
+        MessageFate::Untracked | MessageFate::Arrived(_) => message.to_string(),
+        MessageFate::Lost(step) => format!("{message}, lost in step {step}"),
+        MessageFate::InTransit => format!("{message}, still in transit"),
     }
 }
 
-/// What stands beside an arrow, with the job's number in `digits` columns.
-fn note(message: &Message, words: &str, digits: usize) -> String {
+/// Formats the note beside an arrow, with the job ID padded to `digits` characters.
+fn format_note(message: &Message, label: &str, digits: usize) -> String {
     match message.job() {
-        Some(job) => format!("job {:digits$}  {words}", job.0),
-        None => format!("    {:digits$}  {words}", ""),
+        Some(job) => format!("job {:digits$}  {label}", job.0),
+        None => format!("    {:digits$}  {label}", ""),
     }
 }

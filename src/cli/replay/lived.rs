@@ -16,8 +16,8 @@ use crate::report::format;
 use crate::report::headline::pluralise;
 use crate::scenario::{Overrides, Scenario};
 use crate::simulation::{Observer, Simulation, Step, TraceEvent};
-use crate::trace::Run;
-use crate::trace::judged::Judged;
+use crate::trace::ScenarioRun;
+use crate::trace::checked_run::CheckedRun;
 use crate::units::Time;
 use crate::verify::fuzz::trial::{self, TrialResult};
 
@@ -62,9 +62,9 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
             return Err(Failure::new(Exit::Usage, message));
         }
         Some(Format::Animation) => {
-            trace::animate(&Run::new(&scenario, &Console), replay.job.map(JobId))?;
+            trace::animate(&ScenarioRun::new(&scenario, &Console), replay.job.map(JobId))?;
         }
-        Some(Format::Chart(format)) => replay.show(&Judged::new(&scenario, &trial), format)?,
+        Some(Format::Chart(format)) => replay.show(&CheckedRun::new(&scenario, &trial), format)?,
     }
     if let Some((_, parted)) = parted {
         return Err(Failure::new(Exit::CheckFailed, parted));

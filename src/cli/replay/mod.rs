@@ -15,9 +15,9 @@ use super::{examples, screen};
 use crate::ids::JobId;
 use crate::report::invariants;
 use crate::scenario::{ActionLog, LogLine, ScenarioError};
-use crate::trace::replay::entries::Entries;
-use crate::trace::replay::played::{self, Played};
-use crate::trace::{Play, picture, story};
+use crate::trace::replay::recorder::ReplayRecorder;
+use crate::trace::replay::source::{self, RecordedReplay};
+use crate::trace::{TraceSource, chart_image, story};
 use crate::verify::invariants::Violation;
 use crate::verify::log::{self, ActionLine, LogStart};
 use crate::verify::replay::{RandomTail, ReplayResult, SkippedLine, ViolationPoint, replay};
@@ -106,8 +106,8 @@ impl Replay {
         let (start, lines) = read(&log)?;
         let tail = self.tail.map(|seed| RandomTail { seed, steps: self.steps });
         let title = self.log.file_stem().unwrap_or_default().to_string_lossy();
-        let scenario = played::scenario(&title, &start.setting);
-        let mut entries = Entries::new(&scenario);
+        let scenario = source::naming_scenario(&title, &start.setting);
+        let mut entries = ReplayRecorder::new(&scenario);
         let outcome = replay(&start, &lines, tail, &mut entries);
         for skipped in &outcome.skipped {
             say_skipped(&log, &lines, skipped);
@@ -121,7 +121,7 @@ impl Replay {
             }
             Some(Format::Chart(format)) => {
                 let broken = outcome.broken.as_ref().map(|(_, violation)| described(violation));
-                let played = Played::new(&scenario, entries.all(), broken);
+                let played = RecordedReplay::new(&scenario, entries.into_entries(), broken);
                 self.show(&played, format)?;
             }
         }
@@ -145,7 +145,7 @@ impl Replay {
     }
 
     /// Shows what was played. A reader who goes has seen enough, but not yet been told whether a law is broken.
-    fn show(&self, play: &impl Play, format: trace::Format) -> Result<(), Failure> {
+    fn show(&self, play: &impl TraceSource, format: trace::Format) -> Result<(), Failure> {
         match (trace::show(play, self.job.map(JobId), format), self.job) {
             (Err(failure), _) if !failure.is_reader_gone() => return Err(failure),
             (Ok(0), Some(job)) => {
@@ -173,12 +173,15 @@ pub(super) fn shown(name: &str, text: &str) -> Result<(Option<String>, Vec<Strin
     let log = ActionLog::parse(name, text)?;
     let (start, lines) = read(&log)?;
     let title = name.strip_suffix(".log").unwrap_or(name);
-    let scenario = played::scenario(title, &start.setting);
-    let mut entries = Entries::new(&scenario);
+    let scenario = source::naming_scenario(title, &start.setting);
+    let mut entries = ReplayRecorder::new(&scenario);
     let outcome = replay(&start, &lines, None, &mut entries);
     let broken = outcome.broken.as_ref().map(|(_, violation)| described(violation));
-    let played = Played::new(&scenario, entries.all(), broken);
-    Ok((picture::draw(&played, None)?.whole(), story::lines(&played, None, None)?))
+    let played = RecordedReplay::new(&scenario, entries.into_entries(), broken);
+    Ok((
+        chart_image::draw_svg(&played, None)?.into_complete_text(),
+        story::lines(&played, None, None)?,
+    ))
 }
 
 /// Where a log begins, and its lines.

@@ -12,8 +12,8 @@ use crate::cli::load;
 use crate::ids::JobId;
 use crate::report::format;
 use crate::scenario::{ActionLog, LogLine, NetworkHeader, Overrides};
-use crate::trace::Run;
-use crate::trace::judged::Judged;
+use crate::trace::ScenarioRun;
+use crate::trace::checked_run::CheckedRun;
 use crate::verify::fuzz::generator;
 use crate::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 use crate::verify::fuzz::trial::{self, TrialResult};
@@ -61,9 +61,9 @@ pub(super) fn replay(replay: &Replay, log: &ActionLog, head: NetworkHeader) -> R
             screen::print(&(law + &plan.log(&scenario, &set)))?;
         }
         Some(Format::Animation) => {
-            trace::animate(&Run::new(&loaded, &Console), replay.job.map(JobId))?;
+            trace::animate(&ScenarioRun::new(&loaded, &Console), replay.job.map(JobId))?;
         }
-        Some(Format::Chart(format)) => replay.show(&Judged::new(&loaded, &trial), format)?,
+        Some(Format::Chart(format)) => replay.show(&CheckedRun::new(&loaded, &trial), format)?,
     }
     match &trial.broken {
         None => super::all_was_done(skipped.is_empty()),

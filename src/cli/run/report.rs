@@ -16,7 +16,7 @@ use crate::report::origin::Command;
 use crate::report::page::run::{self, ExpectationResult, RunReport};
 use crate::report::page::{self, FILE};
 use crate::scenario::Scenario;
-use crate::trace::{self, film};
+use crate::trace::{self, animation};
 use crate::verify::expect;
 
 /// The files in every folder beside `origin.json`.
@@ -53,7 +53,7 @@ pub(super) fn write(
         folder.write(&name, &|mut out| Ok(out.write_all(svg.as_bytes())?))?;
         files.push(name);
     }
-    if let Some(film) = film::page(&trace::Run::new(scenario, &Console), None)? {
+    if let Some(film) = animation::html_page(&trace::ScenarioRun::new(scenario, &Console), None)? {
         folder.write(page::animation::FILE, &|mut out| Ok(out.write_all(film.as_bytes())?))?;
         files.push(page::animation::FILE.to_owned());
     }

@@ -11,8 +11,8 @@ use crate::report::format::Timestamp;
 use crate::report::story::{self, Sentence};
 use crate::scenario::Scenario;
 use crate::simulation::TraceEvent;
-use crate::trace::news::{Listener, News, Watch};
-use crate::trace::story::Teller;
+use crate::trace::listener::{TraceListener, TraceNotification, TraceObserver};
+use crate::trace::story::Narrator;
 use crate::units::{Span, Time};
 
 /// Lines of a story, at most.
@@ -32,9 +32,10 @@ pub(super) fn tell(
         let hear = |at, said: &Sentence<'_>| {
             lines.borrow_mut().push(story::line_with_clock(start, Timestamp::Instant(at), said));
         };
-        (JobId(job.job), Teller::new(Some(JobId(job.job)), hear))
+        (JobId(job.job), Narrator::new(Some(JobId(job.job)), hear))
     });
-    let mut watch = Watch::for_reading(scenario, Few { tellers: tellers.collect() });
+    let mut watch =
+        TraceObserver::with_early_call_reports(scenario, Few { tellers: tellers.collect() });
     running::look(scenario, &mut watch, &|| true)?;
     for (_, teller) in watch.listener.tellers {
         teller.finish();
@@ -52,12 +53,12 @@ pub(super) fn tell(
 
 /// Tellers of a few jobs, each of which hears of its own and of what is nobody's.
 struct Few<'s, F> {
-    tellers: Vec<(JobId, Teller<'s, F>)>,
+    tellers: Vec<(JobId, Narrator<'s, F>)>,
 }
 
-impl<'s, F: FnMut(Time, &Sentence<'s>)> Listener<'s> for Few<'s, F> {
-    fn hear(&mut self, news: &News<'s>) {
-        let about = match &news.what {
+impl<'s, F: FnMut(Time, &Sentence<'s>)> TraceListener<'s> for Few<'s, F> {
+    fn on_event(&mut self, news: &TraceNotification<'s>) {
+        let about = match &news.event {
             TraceEvent::Departure(departure) => departure.message.job(),
             TraceEvent::Settled(settlement) => Some(settlement.job),
             TraceEvent::CallOver(call) => Some(call.job),
@@ -66,15 +67,15 @@ impl<'s, F: FnMut(Time, &Sentence<'s>)> Listener<'s> for Few<'s, F> {
         };
         for (job, teller) in &mut self.tellers {
             if about.is_none_or(|about| about == *job) {
-                teller.hear(news);
+                teller.on_event(news);
             }
         }
     }
 
-    fn reckoned(&mut self, at: Time, job: JobId, reckoning: &LatencyBreakdown) {
+    fn on_job_settled(&mut self, at: Time, job: JobId, reckoning: &LatencyBreakdown) {
         for (of, teller) in &mut self.tellers {
             if *of == job {
-                teller.reckoned(at, job, reckoning);
+                teller.on_job_settled(at, job, reckoning);
             }
         }
     }

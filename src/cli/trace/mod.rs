@@ -15,9 +15,9 @@ use crate::ids::JobId;
 use crate::report::headline::pluralise;
 use crate::report::sequence_mermaid;
 use crate::simulation::{Outcome, Settlement};
-use crate::trace::film::{self, Animation};
-use crate::trace::picture::{self, Draw, PICTURE, Picture};
-use crate::trace::{Play, Run, TraceError, chrome, story, text};
+use crate::trace::animation::{self, AnimatedSvg};
+use crate::trace::chart_image::{self, ChartImage, MAX_IMAGE_ROWS, RenderFn};
+use crate::trace::{ScenarioRun, TraceError, TraceSource, chrome, story, text};
 
 const EXAMPLES: &str = "  faxsim trace office.toml --job 1
   faxsim trace office.toml --job 1 --format story
@@ -114,7 +114,7 @@ pub(super) enum Format {
 impl Trace {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let loaded = self.scenario.load()?;
-        let run = Run::new(&loaded.scenario, &Console);
+        let run = ScenarioRun::new(&loaded.scenario, &Console);
         let job = self.job.map(JobId);
         let shown = match (self.report.place(), self.format) {
             (Some(_), _) => self.write_report(&loaded)?,
@@ -126,7 +126,7 @@ impl Trace {
     }
 
     /// Says why there was nothing to show.
-    fn vacuous(&self, run: &Run<'_>) -> Result<Failure, Failure> {
+    fn vacuous(&self, run: &ScenarioRun<'_>) -> Result<Failure, Failure> {
         let message = match self.job {
             Some(number) => match run.settlement(JobId(number))? {
                 Some(Settlement { outcome: Some(Outcome::Refused), dials, .. }) => format!(
@@ -146,14 +146,18 @@ impl Trace {
 }
 
 /// Plays and shows it; how much of it there was of what was asked for.
-pub(super) fn show<P: Play>(play: &P, job: Option<JobId>, format: Format) -> Result<u64, Failure> {
+pub(super) fn show<P: TraceSource>(
+    play: &P,
+    job: Option<JobId>,
+    format: Format,
+) -> Result<u64, Failure> {
     Ok(match format {
         Format::Text => {
             let width = usize::from(screen::width().unwrap_or(USUAL_WIDTH));
-            text::chart(play, job, width, &mut screen::stream())?
+            text::write_chart(play, job, width, &mut screen::stream())?
         }
         Format::Story => story::write(play, job, &mut screen::stream())?,
-        Format::Svg => picture(play, job, picture::svg)?,
+        Format::Svg => picture(play, job, chart_image::render_svg)?,
         Format::Mermaid => picture(play, job, sequence_mermaid::write_truncated)?,
         Format::Letters => text::write_letters(play, job, &mut screen::stream())?,
         Format::Json => text::write_json(play, job, &mut screen::stream())?,
@@ -161,13 +165,13 @@ pub(super) fn show<P: Play>(play: &P, job: Option<JobId>, format: Format) -> Res
 }
 
 /// Prints the run as an animated SVG, unless nothing moves in it. Returns the number of moves.
-pub(super) fn animate(run: &Run<'_>, job: Option<JobId>) -> Result<u64, Failure> {
-    let Some(Animation { moves, svg }) = film::animate(run, job)? else { return Ok(0) };
+pub(super) fn animate(run: &ScenarioRun<'_>, job: Option<JobId>) -> Result<u64, Failure> {
+    let Some(AnimatedSvg { moves, svg }) = animation::animate(run, job)? else { return Ok(0) };
     screen::print(&svg).map(|()| moves)
 }
 
-fn picture<P: Play>(play: &P, job: Option<JobId>, draw: Draw) -> Result<u64, Failure> {
-    let Picture { count, text } = picture::drawn(play, job, draw)?;
+fn picture<P: TraceSource>(play: &P, job: Option<JobId>, draw: RenderFn) -> Result<u64, Failure> {
+    let ChartImage { total_rows: count, text } = chart_image::draw_with(play, job, draw)?;
     if count > 0 {
         screen::print(&text)?;
         say_what_is_left_out::<P>(count);
@@ -176,12 +180,12 @@ fn picture<P: Play>(play: &P, job: Option<JobId>, draw: Draw) -> Result<u64, Fai
 }
 
 /// Says on standard error, as far as that can be written, that a picture has not all rows.
-fn say_what_is_left_out<P: Play>(count: u64) {
-    if count > PICTURE {
+fn say_what_is_left_out<P: TraceSource>(count: u64) {
+    if count > MAX_IMAGE_ROWS {
         let _ = writeln!(
             io::stderr(),
-            "note: the chart shows the first {PICTURE} of {count} rows; choose one job with --job, or {}",
-            P::LESS
+            "note: the chart shows the first {MAX_IMAGE_ROWS} of {count} rows; choose one job with --job, or {}",
+            P::FEWER_ROWS_HINT
         );
     }
 }

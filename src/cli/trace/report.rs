@@ -15,9 +15,11 @@ use crate::report::page::sequence::{self, ExpectedChart, SequenceReport};
 use crate::scenario::LoadedScenario;
 use crate::study_store::fingerprint::fingerprint;
 use crate::test_runner::LETTERS;
-use crate::trace::picture::{Picture, draw};
-use crate::trace::report::{described, differs, headline, messages, row};
-use crate::trace::{Run, film, story};
+use crate::trace::chart_image::{ChartImage, draw_svg};
+use crate::trace::report::{
+    collect_messages, csv_row, expected_sequence_svg, headline, mismatch_headline,
+};
+use crate::trace::{ScenarioRun, animation, story};
 use crate::verify::letters::{self, ExpectedMessage, parse};
 
 /// A sequence of letters that somebody has written down.
@@ -39,13 +41,13 @@ impl Trace {
             command.blake3 = Some(fingerprint(loaded, text));
         }
         let Some(mut report) = self.report.begin(&command)? else { return Ok(0) };
-        let (play, job) = (Run::new(scenario, &Console), self.job.map(JobId));
-        let Picture { count, text: chart } = draw(&play, job)?;
+        let (play, job) = (ScenarioRun::new(scenario, &Console), self.job.map(JobId));
+        let ChartImage { total_rows: count, text: chart } = draw_svg(&play, job)?;
         if count == 0 {
             return Ok(0);
         }
-        say_what_is_left_out::<Run<'_>>(count);
-        let messages = messages(&play, job)?;
+        say_what_is_left_out::<ScenarioRun<'_>>(count);
+        let messages = collect_messages(&play, job)?;
         let story = story::lines(&play, job, None)?;
         let mut headline = headline(&play, job)?;
         let described = written.map(|written| {
@@ -55,15 +57,19 @@ impl Trace {
             let pieces = letters::parse_segments(&written.text).unwrap_or_default();
             let same = letters::find_missing_segment(&pieces, &said).is_none();
             if !same {
-                headline = differs(&written.file, &pieces, &said);
+                headline = mismatch_headline(&written.file, &pieces, &said);
             }
-            ExpectedChart { chart: described(scenario, &written.letters), same, file: written.file }
+            ExpectedChart {
+                chart: expected_sequence_svg(scenario, &written.letters),
+                same,
+                file: written.file,
+            }
         });
         report.add_text(sequence::CHART_FILE, &chart)?;
-        let rows: Vec<_> = messages.iter().map(|(at, it)| row(scenario, *at, it)).collect();
+        let rows: Vec<_> = messages.iter().map(|(at, it)| csv_row(scenario, *at, it)).collect();
         report.add(sequence::MESSAGES_FILE, &|out| csv::messages(&rows, out))?;
         report.add_text(sequence::STORY_FILE, &(story.join("\n") + "\n"))?;
-        if let Some(film) = film::page(&play, job)? {
+        if let Some(film) = animation::html_page(&play, job)? {
             report.add_text(page::animation::FILE, &film)?;
         }
         let sequence = SequenceReport {

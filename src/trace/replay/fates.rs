@@ -1,150 +1,159 @@
-//! What becomes of messages in a replay: each that leaves is on its way until it arrives or gets lost. Since
-//! rounds may be numbered anew meanwhile, a message is known by who tells whom what about which job.
+//! Tracks whether and when each message in a replay arrives or is lost. Rounds may be renumbered
+//! while a message is in transit, so messages are matched by sender, receiver, letter and job.
 
 use std::collections::BTreeMap;
 
 use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::simulation::Departure;
-use crate::trace::rows::Fate;
+use crate::trace::rows::MessageFate;
 use crate::verify::world::{ClientState, Envelope, Payload, Transfer, World};
 
-/// What a message is known by: sender, receiver, letter, job.
-type Key = (Node, Node, char, Option<JobId>);
+/// Identifies a message by sender, receiver, letter and job.
+type MessageKey = (Node, Node, char, Option<JobId>);
 
-/// A message on its way.
+/// A message in transit.
 #[derive(Clone, Copy)]
-struct Sent {
-    /// Its number.
-    number: usize,
-    /// In which step it left.
+struct SentMessage {
+    /// Index into `FateTracker::fates`.
+    fate_index: usize,
+    /// The step in which the message was sent.
     step: u32,
     departure: Departure,
 }
 
-/// What becomes of each message, by its number in order of leaving.
+/// Tracks the fate of each message, in order of sending.
 #[derive(Default)]
-pub(super) struct Fates {
-    all: Vec<Fate>,
-    /// In order of leaving.
-    on_their_way: Vec<Sent>,
+pub(super) struct FateTracker {
+    fates: Vec<MessageFate>,
+    /// In order of sending.
+    in_transit: Vec<SentMessage>,
     step: u32,
-    /// The mail before this action.
-    before: BTreeMap<Key, usize>,
-    /// The message that this action is about.
-    taken: Option<Key>,
+    /// The number of queued messages per key before the current action.
+    counts_before: BTreeMap<MessageKey, usize>,
+    /// The message that the current action delivers or loses.
+    consumed: Option<MessageKey>,
 }
 
-impl Fates {
-    /// Of each message.
-    pub(super) fn all(self) -> Vec<Fate> {
-        self.all
+impl FateTracker {
+    /// Returns the fate of each message, in order of sending.
+    pub(super) fn into_fates(self) -> Vec<MessageFate> {
+        self.fates
     }
 
-    /// An action begins.
-    pub(super) fn begins(&mut self, world: &World, step: u32) {
+    pub(super) fn on_action_start(&mut self, world: &World, step: u32) {
         self.step = step;
-        self.before = count_mail(world);
-        self.taken = None;
+        self.counts_before = count_mail(world);
+        self.consumed = None;
     }
 
-    /// A message leaves.
-    pub(super) fn leaves(&mut self, departure: Departure) {
-        self.on_their_way.push(Sent { number: self.all.len(), step: self.step, departure });
-        self.all.push(Fate::Open);
+    pub(super) fn on_send(&mut self, departure: Departure) {
+        self.in_transit.push(SentMessage {
+            fate_index: self.fates.len(),
+            step: self.step,
+            departure,
+        });
+        self.fates.push(MessageFate::InTransit);
     }
 
-    /// A message leaves of which nothing more is to be told.
-    pub(super) fn leaves_as_usual(&mut self) {
-        self.all.push(Fate::Usual);
+    /// Records a message whose arrival is not tracked.
+    pub(super) fn on_untracked_send(&mut self) {
+        self.fates.push(MessageFate::Untracked);
     }
 
-    /// A message arrives.
-    pub(super) fn arrives(&mut self, mail: &Envelope) {
-        self.take(mail, Fate::Arrives(self.step));
+    pub(super) fn on_delivery(&mut self, mail: &Envelope) {
+        self.consume(mail, MessageFate::Arrived(self.step));
     }
 
-    /// A message gets lost.
-    pub(super) fn is_lost(&mut self, mail: &Envelope) {
-        self.take(mail, Fate::Lost(self.step));
+    pub(super) fn on_loss(&mut self, mail: &Envelope) {
+        self.consume(mail, MessageFate::Lost(self.step));
     }
 
-    fn take(&mut self, mail: &Envelope, fate: Fate) {
+    fn consume(&mut self, mail: &Envelope, fate: MessageFate) {
         let Payload::Message(message) = mail.parcel else { return };
         let key = (mail.from, mail.to, message.letter(), message.job());
-        self.taken = Some(key);
-        let is_it = |it: &Departure| key_of(it) == key && it.message == message;
-        if !self.end(fate, is_it) {
-            self.end(fate, |it| key_of(it) == key);
+        self.consumed = Some(key);
+        let is_match = |it: &Departure| departure_key(it) == key && it.message == message;
+        if !self.resolve_first(fate, is_match) {
+            self.resolve_first(fate, |it| departure_key(it) == key);
         }
     }
 
-    /// A message is on its way twice from now on.
-    pub(super) fn twice(&mut self, mail: &Envelope) {
+    /// Records that a second copy of `mail` is in transit.
+    pub(super) fn on_duplicate(&mut self, mail: &Envelope) {
         let key = mail_key(mail);
-        let is_it = |it: &Sent| Some(key_of(&it.departure)) == key;
-        if let Some(at) = self.on_their_way.iter().position(is_it) {
-            self.on_their_way.insert(at, self.on_their_way[at]);
+        let is_match = |it: &SentMessage| Some(departure_key(&it.departure)) == key;
+        if let Some(index) = self.in_transit.iter().position(is_match) {
+            self.in_transit.insert(index, self.in_transit[index]);
         }
     }
 
-    /// A document is where it was sent to, or never will be.
-    pub(super) fn document_ends(&mut self, from: Node, to: Node, job: JobId, whole: bool) {
-        let fate = if whole { Fate::Arrives(self.step) } else { Fate::Lost(self.step) };
-        self.end(fate, |it| {
+    /// Records that a document transfer has completed or failed.
+    pub(super) fn on_document_end(&mut self, from: Node, to: Node, job: JobId, is_complete: bool) {
+        let fate = if is_complete {
+            MessageFate::Arrived(self.step)
+        } else {
+            MessageFate::Lost(self.step)
+        };
+        self.resolve_first(fate, |it| {
             (it.from, it.to, it.message.job()) == (from, to, Some(job)) && it.message.is_document()
         });
     }
 
-    /// The first message on its way that is such, if any, is not any more.
-    fn end(&mut self, fate: Fate, such: impl Fn(&Departure) -> bool) -> bool {
-        let at = self.on_their_way.iter().position(|it| such(&it.departure));
-        let Some(Sent { number, .. }) = at.map(|at| self.on_their_way.remove(at)) else {
+    /// Assigns `fate` to the first message in transit that satisfies `predicate`. Returns whether
+    /// there was one.
+    fn resolve_first(&mut self, fate: MessageFate, predicate: impl Fn(&Departure) -> bool) -> bool {
+        let index = self.in_transit.iter().position(|it| predicate(&it.departure));
+        let Some(SentMessage { fate_index, .. }) = index.map(|index| self.in_transit.remove(index))
+        else {
             return false;
         };
-        // What comes twice has come when it has once.
-        if !matches!(self.all[number], Fate::Arrives(_)) {
-            self.all[number] = fate;
+        // A duplicated message counts as arrived once either copy has arrived.
+        if !matches!(self.fates[fate_index], MessageFate::Arrived(_)) {
+            self.fates[fate_index] = fate;
         }
         true
     }
 
-    /// An action ends: what is not on its way any more, and has not arrived, is lost.
-    pub(super) fn ends(&mut self, world: &World) {
-        let after = count_mail(world);
-        let mut were = std::mem::take(&mut self.before);
-        for Sent { step, departure, .. } in &self.on_their_way {
-            if *step == self.step && !is_carried(departure) {
-                *were.entry(key_of(departure)).or_default() += 1;
+    /// Marks as lost every message that is no longer in transit in `world` and has not arrived.
+    pub(super) fn on_action_end(&mut self, world: &World) {
+        let counts_after = count_mail(world);
+        let mut expected = std::mem::take(&mut self.counts_before);
+        for SentMessage { step, departure, .. } in &self.in_transit {
+            if *step == self.step && !is_bulk_transfer(departure) {
+                *expected.entry(departure_key(departure)).or_default() += 1;
             }
         }
-        let (arrives, lost) = (Fate::Arrives(self.step), Fate::Lost(self.step));
-        for (key, were) in were {
-            let is_it = |it: &Departure| key_of(it) == key;
-            let (is, taken) = (after.get(&key).copied().unwrap_or(0), self.taken == Some(key));
-            for _ in 0..were.saturating_sub(is + usize::from(taken)) {
-                self.end(lost, is_it);
+        let (arrived, lost) = (MessageFate::Arrived(self.step), MessageFate::Lost(self.step));
+        for (key, expected) in expected {
+            let is_match = |it: &Departure| departure_key(it) == key;
+            let (remaining, was_consumed) =
+                (counts_after.get(&key).copied().unwrap_or(0), self.consumed == Some(key));
+            for _ in 0..expected.saturating_sub(remaining + usize::from(was_consumed)) {
+                self.resolve_first(lost, is_match);
             }
-            // What has been one message with another comes with it.
-            while taken && is == 0 && self.end(arrives, is_it) {}
+            // Messages that the model merged with the consumed one arrive with it.
+            while was_consumed && remaining == 0 && self.resolve_first(arrived, is_match) {}
         }
-        while self.end(lost, |it| is_carried(it) && !is_still_carried(world, it)) {}
+        while self.resolve_first(lost, |it| is_bulk_transfer(it) && !is_transfer_active(world, it))
+        {
+        }
     }
 }
 
-fn key_of(departure: &Departure) -> Key {
+fn departure_key(departure: &Departure) -> MessageKey {
     let Departure { from, to, message, .. } = departure;
     (*from, *to, message.letter(), message.job())
 }
 
-fn mail_key(mail: &Envelope) -> Option<Key> {
+fn mail_key(mail: &Envelope) -> Option<MessageKey> {
     match mail.parcel {
         Payload::Message(message) => Some((mail.from, mail.to, message.letter(), message.job())),
         Payload::Told(_) | Payload::Shown(_) => None,
     }
 }
 
-fn count_mail(world: &World) -> BTreeMap<Key, usize> {
+fn count_mail(world: &World) -> BTreeMap<MessageKey, usize> {
     let mut counts = BTreeMap::new();
     for key in world.in_flight().iter().filter_map(mail_key) {
         *counts.entry(key).or_default() += 1;
@@ -152,17 +161,18 @@ fn count_mail(world: &World) -> BTreeMap<Key, usize> {
     counts
 }
 
-/// A document that takes a while, and is no mail: all but those from servers to terminals.
-fn is_carried(departure: &Departure) -> bool {
+/// Returns whether `departure` is a document that the model transfers over several steps instead of
+/// queueing it as a message. This applies to all documents except those sent to terminals.
+fn is_bulk_transfer(departure: &Departure) -> bool {
     departure.message.is_document() && !matches!(departure.to, Node::Terminal(_))
 }
 
-fn is_still_carried(world: &World, departure: &Departure) -> bool {
+fn is_transfer_active(world: &World, departure: &Departure) -> bool {
     let Some(job) = departure.message.job() else { return false };
     match (departure.from, departure.to) {
         (Node::Server(from), Node::Server(to)) => {
-            let is_it = |it: &Transfer| (it.tie.from, it.tie.to, it.tie.job) == (from, to, job);
-            world.transfers().iter().any(is_it)
+            let is_match = |it: &Transfer| (it.tie.from, it.tie.to, it.tie.job) == (from, to, job);
+            world.transfers().iter().any(is_match)
         }
         (Node::Server(from), Node::Facsimile(_)) => {
             world.sites()[from.index()].calls.contains_key(&job)

@@ -1,6 +1,6 @@
-//! The replay of a model checker's log as the source of a trace: [`entries`] watches the replay, and [`played`]
-//! plays what it has collected.
+//! Turns the replay of a model checker's log into a trace source. [`entries`] collects the events
+//! during the replay, and [`source`] plays them back.
 
-pub(crate) mod entries;
 mod fates;
-pub(crate) mod played;
+pub(crate) mod recorder;
+pub(crate) mod source;

@@ -1,0 +1,432 @@
+//! Records a run for animation: the messages sent, the load of each server after every event, and
+//! the story as captions.
+
+use std::borrow::Cow;
+use std::cell::RefCell;
+
+use super::listener::{TraceListener, TraceNotification, TraceObserver};
+use super::story::Narrator;
+use super::{ScenarioRun, TraceError};
+use crate::ids::{JobId, ServerId};
+use crate::ordering::StableSort as _;
+use crate::protocol::{CallResult, HandoverPurpose, Medium, Message, Node, Part};
+use crate::report::animation::{
+    self, Caption, CaptionKind, MapServer, Recording, ServerSnapshot, Topology, Transfer,
+};
+use crate::report::page;
+use crate::report::story::{JobEnd, JobEvent, MessageKind, NetworkEvent, Sentence};
+use crate::scenario::{self, Scenario};
+use crate::simulation::{CallParties, Departure, Observer, ServerLoad, Simulation, TraceEvent};
+use crate::units::Time;
+
+/// The maximum number of message transfers recorded. Recording stops at this limit.
+const MAX_MOVES: usize = 100_000;
+
+/// The maximum number of servers. With more, the map is unreadable.
+const MAX_SERVERS: usize = 200;
+
+const DOWN: &str = "▨ down";
+const PAUSED: &str = "▨ paused";
+const DRAINING: &str = "▲ draining";
+const CONGESTED: &str = "▲ congested";
+
+/// Simulates `run` and returns its animation as an HTML page, limited to `job` if given. Returns
+/// `None` if there are too many servers.
+pub(crate) fn html_page(
+    run: &ScenarioRun<'_>,
+    job: Option<JobId>,
+) -> Result<Option<String>, TraceError> {
+    let recording = record(run, job)?;
+    Ok(recording.map(|recording| page::animation::html(&recording)))
+}
+
+/// An animated SVG.
+pub(crate) struct AnimatedSvg {
+    /// The number of message transfers shown.
+    pub(crate) moves: u64,
+    pub(crate) svg: String,
+}
+
+/// Simulates `run` and renders it as an animated SVG. Returns `None` if no message is sent.
+pub(crate) fn animate(
+    run: &ScenarioRun<'_>,
+    job: Option<JobId>,
+) -> Result<Option<AnimatedSvg>, TraceError> {
+    let recording = record(run, job)?.ok_or(TraceError::TooManyServers { max: MAX_SERVERS })?;
+    if recording.transfers.is_empty() {
+        return Ok(None);
+    }
+    let (count, max) = (recording.transfers.len(), animation::MAX_TRANSFERS);
+    let svg = animation::render_animated_svg(&recording)
+        .ok_or(TraceError::TooManyMessages { count, max })?;
+    Ok(Some(AnimatedSvg { moves: count as u64, svg }))
+}
+
+/// Simulates and records `run`. Returns `None` if there are too many servers.
+fn record<'s>(
+    run: &ScenarioRun<'s>,
+    job: Option<JobId>,
+) -> Result<Option<Recording<'s>>, TraceError> {
+    let scenario = run.scenario;
+    if scenario.sites().len() > MAX_SERVERS {
+        return Ok(None);
+    }
+    let recorder = RefCell::new(AnimationRecorder::new(scenario, job));
+    let narrator = Narrator::new(job, |at, sentence: &Sentence<'_>| {
+        recorder.borrow_mut().add_caption(at, sentence)
+    });
+    let mut observer = TraceObserver::new(scenario, (narrator, &recorder));
+    run.observe_each_step(&mut observer, &mut |run| recorder.borrow_mut().sample_network(run))?;
+    observer.listener.0.finish();
+    Ok(Some(recorder.into_inner().finish()))
+}
+
+/// Builds the animation data while a run is simulated.
+struct AnimationRecorder<'s> {
+    scenario: &'s Scenario,
+    job: Option<JobId>,
+    recording: Recording<'s>,
+    /// Documents in transit and calls in progress.
+    in_flight: Vec<InFlight>,
+    /// For each server, the labels of its active abnormal states.
+    server_states: Vec<Vec<&'static str>>,
+    /// For each server, the levels and the number of abnormal states that were last recorded.
+    last_samples: Vec<Option<(ServerLoad, usize)>>,
+    congested: Vec<bool>,
+    now_ms: u64,
+}
+
+/// A document in transit or a call in progress.
+struct InFlight {
+    /// Index into the recording's `moves`.
+    move_index: usize,
+    from: Node,
+    to: Node,
+    job: JobId,
+    via_pstn: bool,
+}
+
+/// Returns `at` in milliseconds, rounded up.
+const fn ceil_millis(at: Time) -> u64 {
+    at.as_nanos().div_ceil(1_000_000)
+}
+
+impl<'s> AnimationRecorder<'s> {
+    fn new(scenario: &'s Scenario, job: Option<JobId>) -> Self {
+        let sites = scenario.sites();
+        let server_count = sites.len();
+        let servers = sites.into_iter().map(|site| MapServer {
+            lan: site.lan.id().index(),
+            lines: site.lines,
+            storage: site.storage.get(),
+            low_water: site.low_water.get(),
+            name: site.name.into(),
+        });
+        let terminals = scenario.terminals.iter().map(|it| (&*it.name, it.lan.id().index()));
+        let bridges = scenario.bridges.iter().map(|bridge| {
+            (&*bridge.name, bridge.joins.iter().map(|lan| lan.id().index()).collect())
+        });
+        let network = Topology {
+            servers: servers.collect(),
+            terminals: terminals.collect(),
+            facsimiles: scenario.facsimiles.iter().map(|it| &*it.name).collect(),
+            lans: scenario.lans.iter().map(|it| &*it.name).collect(),
+            bridges: bridges.collect(),
+        };
+        let recording = Recording {
+            title: &scenario.title,
+            policy: scenario.rules,
+            start_secs: scenario.start.since_monday().as_nanos() / 1_000_000_000,
+            end: ceil_millis(Time::ZERO + scenario.length),
+            is_truncated: false,
+            transfers: Vec::new(),
+            captions: Vec::new(),
+            server_states: vec![Vec::new(); server_count],
+            link_states: vec![Vec::new(); network.lans.len() + network.bridges.len()],
+            network,
+        };
+        Self {
+            scenario,
+            job,
+            recording,
+            in_flight: Vec::new(),
+            server_states: vec![Vec::new(); server_count],
+            last_samples: vec![None; server_count],
+            congested: vec![false; scenario.lans.len()],
+            now_ms: 0,
+        }
+    }
+
+    fn node_index(&self, node: Node) -> usize {
+        match node {
+            Node::Server(id) => id.index(),
+            Node::Terminal(id) => self.recording.network.terminal_node(id.index()),
+            Node::Facsimile(id) => self.recording.network.facsimile_node(id.index()),
+        }
+    }
+
+    /// Adds `sentence` as a caption, without the patent's message letters.
+    fn add_caption(&mut self, at: Time, sentence: &Sentence<'_>) {
+        let text =
+            sentence.to_plain_text(self.congestion_reason(ceil_millis(at), sentence).as_deref());
+        self.recording.captions.push(Caption {
+            at: ceil_millis(at),
+            text,
+            job: sentence.job(),
+            kind: caption_kind(sentence),
+        });
+    }
+
+    /// Returns a "because" clause if `sentence` reports a handover over the PSTN while the sender's
+    /// LAN is congested.
+    fn congestion_reason(&self, at: u64, sentence: &Sentence<'_>) -> Option<String> {
+        let Sentence::Message(message, _) = sentence else { return None };
+        if !(message.public_line && matches!(message.what, MessageKind::HandOver(_))) {
+            return None;
+        }
+        let network = &self.recording.network;
+        let lan = network.servers.iter().find(|server| server.name == message.from)?.lan;
+        let state = self.recording.link_states[lan].iter().rfind(|(since, _)| *since <= at);
+        let is_congested = state.is_some_and(|(_, state)| *state == CONGESTED);
+        is_congested.then(|| format!(", because {} is congested", network.lans[lan]))
+    }
+
+    fn on_departure(&mut self, departure: &Departure) {
+        let Departure { from, to, way: medium, message, header_only } = *departure;
+        if self.job.is_some() && message.job() != self.job {
+            return;
+        }
+        let (move_index, via_pstn) = (self.recording.transfers.len(), medium == Medium::Pstn);
+        let is_document = message.is_document() && !header_only;
+        let label = (!is_document).then(|| short_label(&message));
+        self.recording.transfers.push(Transfer {
+            start: self.now_ms,
+            end: self.now_ms,
+            endpoints: [self.node_index(from), self.node_index(to)],
+            via_pstn,
+            label,
+            job: message.job().map(|job| job.0),
+        });
+        if let (Some(job), true) = (message.job(), is_document || via_pstn) {
+            self.in_flight.push(InFlight { move_index, from, to, job, via_pstn });
+        }
+    }
+
+    fn on_call_end(&mut self, call: CallParties) {
+        let (now, server) = (self.now_ms, Node::Server(call.server));
+        let moves = &mut self.recording.transfers;
+        self.in_flight.retain(|transfer| {
+            let is_over = transfer.via_pstn
+                && transfer.job == call.job
+                && [transfer.from, transfer.to].contains(&server);
+            if is_over {
+                moves[transfer.move_index].end = now;
+            }
+            !is_over
+        });
+    }
+
+    fn set_server_state(&mut self, server: ServerId, state: &'static str, active: bool) {
+        let states = &mut self.server_states[server.index()];
+        if active {
+            states.push(state);
+        } else if let Some(index) = states.iter().position(|it| *it == state) {
+            states.remove(index);
+        }
+    }
+
+    fn set_part_failed(&mut self, part: scenario::Part, failed: bool) {
+        let state = match part {
+            scenario::Part::Server(_) => DOWN,
+            scenario::Part::Unit(_) => "▨ modem failed",
+            scenario::Part::Storage(_) => "▨ disk failed",
+            scenario::Part::Imaging(_) => "▨ rendering failed",
+            scenario::Part::Line(_) => "▨ line down",
+            scenario::Part::Hook(_) => "▨ line stuck busy",
+            scenario::Part::Lan(id) => {
+                let repaired_state = if self.congested[id.index()] { CONGESTED } else { "" };
+                return self
+                    .set_link_state(id.index(), if failed { "▨ failed" } else { repaired_state });
+            }
+            scenario::Part::Bridge(id) => {
+                let link_index = self.scenario.lans.len() + id.index();
+                return self.set_link_state(link_index, if failed { "▨ failed" } else { "" });
+            }
+            scenario::Part::Trunk(id) => {
+                let servers = (0..self.scenario.servers.len()).map(ServerId::from);
+                for server in
+                    servers.filter(|&it| self.scenario.trunks_of(it).any(|trunk| trunk == id))
+                {
+                    self.set_server_state(server, "▨ trunk down", failed);
+                }
+                return;
+            }
+            // The map shows no state for facsimiles.
+            scenario::Part::Facsimile(_) => return,
+        };
+        if let Some(server) = part.server() {
+            self.set_server_state(server, state, failed);
+        }
+    }
+
+    fn set_link_state(&mut self, link_index: usize, state: &'static str) {
+        self.recording.link_states[link_index].push((self.now_ms, state));
+    }
+
+    /// Records the state of the simulation after an event. Returns `false` once `MAX_MOVES` is
+    /// reached.
+    fn sample_network<O: Observer>(&mut self, simulation: &Simulation<'_, O>) -> bool {
+        let now = ceil_millis(simulation.now());
+        self.now_ms = now;
+        let moves = &mut self.recording.transfers;
+        self.in_flight.retain(|transfer| {
+            let is_active =
+                transfer.via_pstn || simulation.is_moving(transfer.job, transfer.from, transfer.to);
+            if !is_active {
+                moves[transfer.move_index].end = now;
+            }
+            is_active
+        });
+        for lan in 0..self.congested.len() {
+            let congested = simulation.is_congested(lan.into());
+            if self.congested[lan] != congested {
+                self.congested[lan] = congested;
+                self.set_link_state(lan, if congested { CONGESTED } else { "" });
+                let verb = if congested { "is" } else { "is no longer" };
+                let text = format!("{} {verb} congested.", self.recording.network.lans[lan]);
+                let kind = if congested { CaptionKind::Fault } else { CaptionKind::Plain };
+                self.recording.captions.push(Caption { at: now, text, job: None, kind });
+            }
+        }
+        for server in 0..self.last_samples.len() {
+            self.sample_server(server, simulation.levels(server.into()));
+        }
+        let below_limit = self.recording.transfers.len() < MAX_MOVES;
+        if !below_limit {
+            self.recording.end = now;
+            self.recording.is_truncated = true;
+        }
+        below_limit
+    }
+
+    fn sample_server(&mut self, server: usize, levels: ServerLoad) {
+        let states = &self.server_states[server];
+        let sample = Some((levels, states.len()));
+        if self.last_samples[server] == sample {
+            return;
+        }
+        self.last_samples[server] = sample;
+        let MapServer { lines, storage, low_water, .. } = self.recording.network.servers[server];
+        let stored = levels.stored.get();
+        let shown_state =
+            states.iter().find(|state| [DOWN, PAUSED].contains(state)).or(states.last());
+        let status: Cow<'static, str> = match shown_state {
+            Some(state) => (*state).into(),
+            None if storage.saturating_sub(stored) <= low_water => "▲ disk space low".into(),
+            None if levels.waiting > 0 => format!("▲ {} queued", levels.waiting).into(),
+            None if lines > 0 && levels.lines_busy == lines => "▲ all lines busy".into(),
+            None => "".into(),
+        };
+        let (at, busy, waiting) = (self.now_ms, levels.lines_busy, levels.waiting);
+        let rows = &mut self.recording.server_states[server];
+        // Keep only the last sample of each millisecond.
+        rows.pop_if(|last| last.at == at);
+        rows.push(ServerSnapshot { at, busy_lines: busy, waiting, stored, status });
+    }
+
+    fn finish(mut self) -> Recording<'s> {
+        for transfer in &self.in_flight {
+            self.recording.transfers[transfer.move_index].end = self.recording.end;
+        }
+        self.recording.captions.retain(|line| line.at <= self.recording.end);
+        self.recording.captions.stable_sort_by_key(|line| line.at);
+        self.recording
+    }
+}
+
+impl<'s> TraceListener<'s> for &RefCell<AnimationRecorder<'s>> {
+    fn on_event(&mut self, notification: &TraceNotification<'s>) {
+        let mut recorder = self.borrow_mut();
+        recorder.now_ms = ceil_millis(notification.at);
+        match notification.event {
+            TraceEvent::Departure(ref departure) => recorder.on_departure(departure),
+            TraceEvent::CallEnds(call) => recorder.on_call_end(call),
+            TraceEvent::FaultBegins { part: scenario::Part::Server(server), line: Some(_) } => {
+                recorder.set_server_state(server, PAUSED, true);
+            }
+            TraceEvent::Repaired { part: scenario::Part::Server(server), line: Some(_) } => {
+                recorder.set_server_state(server, PAUSED, false);
+            }
+            TraceEvent::FaultBegins { part, .. } => recorder.set_part_failed(part, true),
+            TraceEvent::Repaired { part, .. } => recorder.set_part_failed(part, false),
+            TraceEvent::GoesSlow(server) => {
+                recorder.set_server_state(server, "▲ slow rendering", true)
+            }
+            TraceEvent::SlowNoMore(server) => {
+                recorder.set_server_state(server, "▲ slow rendering", false)
+            }
+            TraceEvent::DrainBegins(server) => recorder.set_server_state(server, DRAINING, true),
+            TraceEvent::DrainEnds(server) | TraceEvent::Drained(server) => {
+                recorder.set_server_state(server, DRAINING, false);
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Classifies `sentence` for highlighting.
+fn caption_kind(sentence: &Sentence<'_>) -> CaptionKind {
+    match sentence {
+        Sentence::Message(message, _) => match message.what {
+            MessageKind::HandOver(purpose) if purpose != HandoverPurpose::Mirror => {
+                CaptionKind::Takeover
+            }
+            _ => CaptionKind::Plain,
+        },
+        Sentence::Job(_, event) => match event {
+            JobEvent::TakenOver(_) | JobEvent::Moved(..) => CaptionKind::Takeover,
+            JobEvent::Settled(JobEnd::Refused | JobEnd::Abandoned, _) => CaptionKind::Refusal,
+            JobEvent::Settled(JobEnd::Lost, _) | JobEvent::Doubled => CaptionKind::Loss,
+            JobEvent::PageConfirmed(..) | JobEvent::SetAside(..) | JobEvent::FreeAgain(..) => {
+                CaptionKind::Detail
+            }
+            _ => CaptionKind::Plain,
+        },
+        Sentence::Network(event) => match event {
+            NetworkEvent::Fails(_) | NetworkEvent::GoesSlow(_) | NetworkEvent::DrainBegins(_) => {
+                CaptionKind::Fault
+            }
+            NetworkEvent::CanTake(..) | NetworkEvent::AsksWhat(..) | NetworkEvent::Searches(..) => {
+                CaptionKind::Detail
+            }
+            _ => CaptionKind::Plain,
+        },
+    }
+}
+
+/// Returns a label of one to three words for `message`.
+fn short_label(message: &Message) -> Cow<'static, str> {
+    let label = match message {
+        Message::Notice { trouble: Part::Storage, .. } => "disk space?",
+        Message::Notice { trouble: Part::Line, .. } => "free line?",
+        Message::Notice { trouble: Part::Unit, .. } => "fax modem?",
+        Message::Notice { trouble: Part::Imaging, .. } => "rendering?",
+        Message::Answer { usable, .. } | Message::LineUseAnswer { usable, .. } => {
+            if *usable {
+                "yes"
+            } else {
+                "no"
+            }
+        }
+        Message::LineUse { .. } => "via PSTN?",
+        Message::ReceptionComplete { .. } => "stored",
+        Message::ImageReceived(_) => "new fax",
+        Message::ImageRequest(_) | Message::ForwardedRequest { .. } => "fetch fax",
+        Message::TransferComplete { .. } => "displayed",
+        Message::Result { result: CallResult::Sent, .. } => "sent",
+        Message::Result { .. } => "not sent",
+        Message::Assigned { purpose: HandoverPurpose::Mirror, .. } => "keep a copy",
+        _ => return message.to_string().into(),
+    };
+    label.into()
+}

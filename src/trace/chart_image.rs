@@ -1,0 +1,75 @@
+//! Renders the first rows of a sequence chart as an image.
+
+use super::participants::Participants;
+use super::rows::ChartRow;
+use super::{TraceError, TraceSource, add_participants, is_visible, layout};
+use crate::ids::JobId;
+use crate::report::headline::pluralise;
+use crate::report::sequence_svg::{self, SequenceChart};
+
+/// The maximum number of message and mark rows in an image.
+pub(crate) const MAX_IMAGE_ROWS: u64 = 1_000;
+
+/// Renders a drawing, given the number of rows that were omitted.
+pub(crate) type RenderFn = fn(&SequenceChart<'_>, u64) -> String;
+
+/// A rendered sequence chart, truncated to `MAX_IMAGE_ROWS` rows.
+pub(crate) struct ChartImage {
+    /// The number of rows before truncation.
+    pub(crate) total_rows: u64,
+    pub(crate) text: String,
+}
+
+impl ChartImage {
+    /// Returns the rendered text, or `None` if the chart is empty or truncated.
+    pub(crate) fn into_complete_text(self) -> Option<String> {
+        (1..=MAX_IMAGE_ROWS).contains(&self.total_rows).then_some(self.text)
+    }
+}
+
+/// Renders the chart as SVG, limited to `job` if given.
+pub(crate) fn draw_svg<P: TraceSource>(
+    source: &P,
+    job: Option<JobId>,
+) -> Result<ChartImage, TraceError> {
+    draw_with(source, job, render_svg)
+}
+
+/// Renders `drawing` as SVG, with a final row that counts the omitted rows.
+pub(crate) fn render_svg(drawing: &SequenceChart<'_>, omitted: u64) -> String {
+    if omitted == 0 {
+        return sequence_svg::draw(drawing);
+    }
+    let closing =
+        sequence_svg::Row::Closing(pluralise(omitted, "more row", "more rows") + " not shown");
+    let rows = [drawing.rows, &[closing]].concat();
+    sequence_svg::draw(&SequenceChart { rows: &rows, ..*drawing })
+}
+
+/// Renders the chart with `render`, limited to `job` if given.
+pub(crate) fn draw_with<P: TraceSource>(
+    source: &P,
+    job: Option<JobId>,
+    render: RenderFn,
+) -> Result<ChartImage, TraceError> {
+    let mut participants = Participants::new(source.scenario(), usize::MAX);
+    let mut rows = Vec::new();
+    let mut total_rows = 0;
+    let mut on_row = |now, row: &ChartRow| {
+        total_rows += u64::from(!matches!(row, ChartRow::StateChange(_) | ChartRow::Closing(_)));
+        if total_rows <= MAX_IMAGE_ROWS {
+            add_participants(&mut participants, job, row, "");
+            rows.push((P::position(now), row.clone()));
+        }
+    };
+    source.for_each_row(job, &mut on_row, &|| true)?;
+    rows.retain(|(_, row)| is_visible(&participants, job, row));
+    let (rows, bars) = layout::lay_out(&participants, &rows);
+    let drawing = SequenceChart {
+        title: &source.scenario().title,
+        names: &participants.names(),
+        rows: &rows,
+        bars: &bars,
+    };
+    Ok(ChartImage { total_rows, text: render(&drawing, total_rows.saturating_sub(MAX_IMAGE_ROWS)) })
+}

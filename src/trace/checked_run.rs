@@ -1,0 +1,112 @@
+//! A trace source that repeats a run checked against invariants, up to the violation if there is
+//! one.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use super::listener::TraceObserver;
+use super::rows::{ChartRow, RowBuilder};
+use super::story::Narrator;
+use super::{TraceError, TraceSource, WriteErrorSlot};
+use crate::ids::JobId;
+use crate::report::format::Timestamp;
+use crate::report::invariants;
+use crate::report::story::{NetworkEvent, Sentence};
+use crate::scenario::Scenario;
+use crate::simulation::{Observer, Simulation};
+use crate::units::Time;
+use crate::verify::fuzz::trial::TrialResult;
+
+/// A run that has been checked against invariants.
+pub(crate) struct CheckedRun<'s> {
+    scenario: &'s Scenario,
+    /// The time at which the run ended.
+    end: Time,
+    /// A description of the invariant violated at `end`, if any.
+    violation: Option<String>,
+}
+
+impl<'s> CheckedRun<'s> {
+    /// Creates a source that repeats the run of `scenario` that produced `trial`.
+    pub(crate) fn new(scenario: &'s Scenario, trial: &TrialResult) -> Self {
+        let violation =
+            trial.broken.as_ref().map(|it| invariants::format_violation(it.law, &it.what));
+        Self { scenario, end: trial.end, violation }
+    }
+
+    fn run(&self, observer: &mut dyn Observer, should_continue: &dyn Fn() -> bool) {
+        let simulate = AssertUnwindSafe(|| {
+            let mut simulation = Simulation::new(self.scenario, observer);
+            while simulation.advance(self.end) && should_continue() {}
+        });
+        // A run that panicked will panic again. The panic is already reported as the violation.
+        let _ = catch_unwind(simulate);
+    }
+}
+
+impl TraceSource for CheckedRun<'_> {
+    const FEWER_ROWS_HINT: &'static str = "fewer actions";
+
+    fn scenario(&self) -> &Scenario {
+        self.scenario
+    }
+
+    fn position(now: Time) -> Timestamp {
+        Timestamp::Instant(now)
+    }
+
+    fn for_each_row(
+        &self,
+        job: Option<JobId>,
+        on_row: &mut dyn FnMut(Time, &ChartRow),
+        should_continue: &dyn Fn() -> bool,
+    ) -> Result<(), TraceError> {
+        let mut rows = RowBuilder::new(self.scenario, job, false, on_row);
+        self.run(&mut TraceObserver::new(self.scenario, &mut rows), should_continue);
+        let last_row_time = rows.finish();
+        if let Some(description) = &self.violation {
+            on_row(last_row_time, &ChartRow::violation(description));
+        }
+        Ok(())
+    }
+
+    fn narrate<'t>(
+        &'t self,
+        narrator: &mut Narrator<'t, impl FnMut(Time, &Sentence<'t>)>,
+        write_error: &WriteErrorSlot,
+    ) -> Result<(), TraceError> {
+        let mut observer = TraceObserver::new(self.scenario, &mut *narrator);
+        self.run(&mut observer, &|| write_error.borrow().is_none());
+        if let Some(description) = &self.violation {
+            narrator.push(self.end, Sentence::Network(NetworkEvent::LawBroken(description)));
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::{self, Overrides};
+    use crate::simulation::TraceEvent;
+
+    /// Panics on the third event.
+    struct PanickingObserver(u32);
+
+    impl Observer for PanickingObserver {
+        fn see(&mut self, _: Time, _: &TraceEvent) {
+            self.0 += 1;
+            assert!(self.0 < 3, "deliberate panic on the third event");
+        }
+    }
+
+    #[test]
+    fn panicking_run_is_traced_up_to_the_panic() {
+        let loaded = scenario::parse("template", scenario::template(), &Overrides::default());
+        let scenario = loaded.expect("the template is valid").scenario;
+        let end = Time::ZERO + scenario.length;
+        let checked_run = CheckedRun { scenario: &scenario, end, violation: None };
+        let mut observer = PanickingObserver(0);
+        checked_run.run(&mut observer, &|| true);
+        assert_eq!(observer.0, 3);
+    }
+}

@@ -1,0 +1,295 @@
+//! Lays out a graphical sequence chart: the rows where messages start and end, gaps for idle time,
+//! and bars for server states. Rendering is left to `sequence_svg`.
+
+use std::collections::BTreeMap;
+
+use super::participants::Participants;
+use super::rows::{ChartRow, EventMark, MessageFate, StateChange};
+use crate::ordering::StableSort as _;
+use crate::protocol::Medium;
+use crate::report::format::{self, Timestamp};
+use crate::report::sequence_svg::{self, Arrow, ArrowEnd, BarState, StateBar};
+use crate::simulation::Departure;
+use crate::units::Span;
+
+/// The minimum time between two rows for which a gap row is inserted.
+const MIN_GAP: Span = Span::from_secs(10);
+
+/// Lays out `events`, which must be in chronological order, as rows and state bars.
+pub(super) fn lay_out(
+    participants: &Participants<'_>,
+    events: &[(Timestamp, ChartRow)],
+) -> (Vec<sequence_svg::Row>, Vec<StateBar>) {
+    let mut rows = RowLayout::default();
+    let mut changes = Vec::new();
+    for (at, row) in events {
+        if let ChartRow::StateChange(change) = row {
+            changes.push((*at, rows.entries.len(), *change));
+        } else {
+            rows.add(participants, *at, row);
+        }
+    }
+    rows.finish_arrows(u32::MAX);
+    (
+        rows.entries.iter().map(|(_, row)| row.clone()).collect(),
+        state_bars(participants, &rows, &changes),
+    )
+}
+
+/// A message whose arrow ends in a later row than it starts.
+struct PendingArrow {
+    /// The step in which the message arrives or is lost.
+    step: u32,
+    /// The index of the row in which the arrow starts.
+    row: usize,
+    is_lost: bool,
+}
+
+/// The rows laid out so far, each with its time or step (`None` for gap rows).
+#[derive(Default)]
+struct RowLayout {
+    entries: Vec<(Option<Timestamp>, sequence_svg::Row)>,
+    pending: Vec<PendingArrow>,
+}
+
+impl RowLayout {
+    fn add(&mut self, participants: &Participants<'_>, at: Timestamp, row: &ChartRow) {
+        let step = match (at, row) {
+            (_, ChartRow::Closing(_)) => u32::MAX,
+            (Timestamp::Step(step), _) => step,
+            (Timestamp::Instant(_), _) => 0,
+        };
+        self.finish_arrows(step);
+        let row = match row {
+            ChartRow::Message(departure, fate) => {
+                let row = self.entries.len();
+                match *fate {
+                    MessageFate::Arrived(step) => {
+                        self.pending.push(PendingArrow { step, row, is_lost: false })
+                    }
+                    MessageFate::Lost(step) => {
+                        self.pending.push(PendingArrow { step, row, is_lost: true })
+                    }
+                    MessageFate::Untracked | MessageFate::InTransit => {}
+                }
+                sequence_svg::Row::Arrow(to_arrow(participants, at, departure, *fate))
+            }
+            ChartRow::Mark(EventMark { node, sign, text, .. }) => sequence_svg::Row::Mark {
+                at,
+                on: node.map(|node| participants.column(node)),
+                sign: *sign,
+                words: text.clone(),
+            },
+            ChartRow::Closing(text) => sequence_svg::Row::Closing(text.clone()),
+            ChartRow::StateChange(_) => return,
+        };
+        self.insert_gap(at);
+        self.entries.push((Some(at), row));
+    }
+
+    /// Inserts a gap row if at least `MIN_GAP` has passed between the last row and `at`.
+    fn insert_gap(&mut self, at: Timestamp) {
+        if let (Some((Some(Timestamp::Instant(last)), _)), Timestamp::Instant(now)) =
+            (self.entries.last(), at)
+        {
+            let elapsed = now.since(*last);
+            if elapsed >= MIN_GAP {
+                let text = format::span(elapsed.as_secs_f64());
+                self.entries.push((None, sequence_svg::Row::Gap(text)));
+            }
+        }
+    }
+
+    /// Adds an end row for each pending arrow that arrives or is lost by `last_step`.
+    fn finish_arrows(&mut self, last_step: u32) {
+        self.pending.stable_sort_by_key(|message| message.step);
+        let due = self.pending.iter().take_while(|message| message.step <= last_step).count();
+        for PendingArrow { step, row, is_lost } in self.pending.drain(..due) {
+            let end_row = self.entries.len();
+            if let (_, sequence_svg::Row::Arrow(arrow)) = &mut self.entries[row] {
+                arrow.end =
+                    if is_lost { ArrowEnd::Lost(end_row) } else { ArrowEnd::Arrives(end_row) };
+            }
+            self.entries
+                .push((Some(Timestamp::Step(step)), sequence_svg::Row::End(Timestamp::Step(step))));
+        }
+    }
+
+    /// Returns the fractional row position of an event at `at` that follows the first `rows_before`
+    /// rows, interpolating between its neighbours.
+    fn interpolate_row(&self, at: Timestamp, rows_before: usize) -> f64 {
+        let (before, following) = self.entries.split_at(rows_before);
+        let row_and_time = |(row, (at, _)): (usize, &(Option<Timestamp>, _))| {
+            Some((row as f64, axis_value((*at)?)))
+        };
+        let now = axis_value(at);
+        match (
+            before.iter().enumerate().rev().find_map(row_and_time),
+            following.iter().enumerate().find_map(row_and_time),
+        ) {
+            (Some((row, last)), _) if last >= now => row,
+            (Some((row, last)), Some((offset, next))) => {
+                let next_row = rows_before as f64 + offset;
+                row + (next_row - row) * ((now - last) / (next - last)).min(1.0)
+            }
+            (None, Some((offset, next))) if next <= now => rows_before as f64 + offset,
+            (Some((row, _)), None) => row + 0.5,
+            (None, _) => -0.5,
+        }
+    }
+}
+
+fn axis_value(at: Timestamp) -> f64 {
+    match at {
+        Timestamp::Instant(at) => at.as_secs_f64(),
+        Timestamp::Step(step) => f64::from(step),
+    }
+}
+
+/// Returns one bar for each interval that a server spends in a state. Overlapping causes of the
+/// same state are merged.
+fn state_bars(
+    participants: &Participants<'_>,
+    rows: &RowLayout,
+    changes: &[(Timestamp, usize, StateChange)],
+) -> Vec<StateBar> {
+    // For each lifeline and state: the number of active causes, and the row where the bar starts.
+    let mut active: BTreeMap<(usize, BarState), (u32, f64)> = BTreeMap::new();
+    let mut bars = Vec::new();
+    for &(at, rows_before, StateChange { node: lifeline, state, is_start: begins, .. }) in changes {
+        let position = rows.interpolate_row(at, rows_before);
+        let lifeline = participants.column(lifeline);
+        let (count, from) = active.entry((lifeline, state)).or_default();
+        match (begins, *count) {
+            (true, previous) => {
+                *from = if previous == 0 { position } else { *from };
+                *count += 1;
+            }
+            (false, 1) => {
+                *count = 0;
+                // A state that ends before the first row is not visible.
+                if position > -0.5 {
+                    bars.push(StateBar { on: lifeline, state, from: *from, to: position });
+                }
+            }
+            (false, previous) => *count = previous.saturating_sub(1),
+        }
+    }
+    let end = rows.entries.len() as f64 - 0.5;
+    let open = active.into_iter().filter(|(_, (count, _))| *count > 0);
+    bars.extend(open.map(|((lifeline, state), (_, from))| StateBar {
+        on: lifeline,
+        state,
+        from,
+        to: end,
+    }));
+    bars
+}
+
+fn to_arrow(
+    participants: &Participants<'_>,
+    at: Timestamp,
+    departure: &Departure,
+    fate: MessageFate,
+) -> Arrow {
+    let &Departure { from, to, way: medium, message, .. } = departure;
+    Arrow {
+        at: Some(at),
+        from: participants.column(from),
+        to: participants.column(to),
+        letter: message.letter(),
+        words: message.to_string(),
+        pstn: medium == Medium::Pstn,
+        end: if fate == MessageFate::Untracked { ArrowEnd::Level } else { ArrowEnd::Open },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ids::{JobId, ServerId};
+    use crate::protocol::Node;
+    use crate::report::story::{NetworkEvent, Sentence};
+    use crate::scenario::{self, Overrides, Part};
+    use crate::simulation::{CallParties, TraceEvent};
+    use crate::trace::rows::state_changes;
+    use crate::units::{NANOS_PER_SECOND, Time};
+
+    const S0: ServerId = ServerId(0);
+
+    fn at_second(second: u64) -> Timestamp {
+        Timestamp::Instant(Time::from_nanos(second * NANOS_PER_SECOND))
+    }
+
+    fn mark(at: u64) -> (Timestamp, ChartRow) {
+        let sentence = Sentence::Network(NetworkEvent::WarmUpOver);
+        (at_second(at), ChartRow::mark(Some(Node::Server(S0)), &sentence))
+    }
+
+    fn change(at: u64, event: &TraceEvent) -> (Timestamp, ChartRow) {
+        (at_second(at), ChartRow::StateChange(state_changes(event)[0]))
+    }
+
+    fn call(at: u64, begins: bool) -> (Timestamp, ChartRow) {
+        let caller = CallParties { server: S0, peer: None, job: JobId(1) };
+        let call = if begins { TraceEvent::CallBegins } else { TraceEvent::CallEnds };
+        change(at, &call(caller))
+    }
+
+    fn failure(at: u64) -> (Timestamp, ChartRow) {
+        change(at, &TraceEvent::FaultBegins { part: Part::Server(S0), line: None })
+    }
+
+    fn rows_and_bars(
+        events: &[(Timestamp, ChartRow)],
+    ) -> (Vec<sequence_svg::Row>, Vec<(BarState, f64, f64)>) {
+        let text = scenario::template();
+        let loaded =
+            scenario::parse("a.toml", text, &Overrides::default()).expect("the template is valid");
+        let mut participants = Participants::new(&loaded.scenario, usize::MAX);
+        participants.add_node(Node::Server(S0));
+        let (rows, bars) = lay_out(&participants, events);
+        (rows, bars.into_iter().map(|bar| (bar.state, bar.from, bar.to)).collect())
+    }
+
+    #[test]
+    fn ten_seconds_between_rows_insert_a_gap() {
+        let (rows, _) = rows_and_bars(&[mark(100), mark(109), mark(119), mark(211)]);
+        let gaps = rows.iter().enumerate().filter_map(|(index, row)| match row {
+            sequence_svg::Row::Gap(text) => Some((index, text.as_str())),
+            _ => None,
+        });
+        assert_eq!(gaps.collect::<Vec<_>>(), [(2, "10.0 s"), (4, "1 min 32 s")]);
+    }
+
+    #[test]
+    fn bar_ends_are_interpolated_between_rows() {
+        let (rows, bars) =
+            rows_and_bars(&[mark(100), call(102, true), mark(104), call(109, false), mark(124)]);
+        assert_eq!(rows.len(), 4, "three marks and a gap");
+        assert_eq!(bars, [(BarState::Call, 0.5, 1.5)]);
+    }
+
+    #[test]
+    fn state_change_at_row_time_aligns_with_row() {
+        let (_, bars) =
+            rows_and_bars(&[mark(100), call(100, true), mark(104), call(108, false), mark(108)]);
+        assert_eq!(bars, [(BarState::Call, 0.0, 2.0)]);
+    }
+
+    #[test]
+    fn bars_extend_to_chart_edges() {
+        let events = [failure(1), mark(100), call(101, true), mark(104), call(105, false)];
+        let (_, bars) = rows_and_bars(&events);
+        assert_eq!(bars, [(BarState::Call, 0.25, 1.5), (BarState::Broken, -0.5, 1.5)]);
+    }
+
+    #[test]
+    fn overlapping_calls_share_one_bar() {
+        let calls = [(100, true), (101, true), (102, false)].map(|(at, begins)| call(at, begins));
+        let (_, bars) = rows_and_bars(
+            &[vec![mark(100)], calls.to_vec(), vec![call(104, false), mark(104)]].concat(),
+        );
+        assert_eq!(bars, [(BarState::Call, 0.0, 1.0)]);
+    }
+}

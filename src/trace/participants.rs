@@ -1,0 +1,93 @@
+//! Collects the participants of a sequence chart and checks whether the chart fits the available
+//! width.
+
+use std::collections::BTreeMap;
+
+use crate::protocol::Node;
+use crate::report::sequence::TextChart;
+use crate::scenario::Scenario;
+use crate::simulation::Departure;
+
+pub(super) fn node_name(scenario: &Scenario, node: Node) -> &str {
+    scenario.name_of(node)
+}
+
+/// Sort key for lifelines from left to right: terminals, servers, then facsimiles, each in scenario
+/// order.
+type ColumnKey = (u8, u32);
+
+const fn column_key(node: Node) -> ColumnKey {
+    match node {
+        Node::Terminal(id) => (0, id.0),
+        Node::Server(id) => (1, id.0),
+        Node::Facsimile(id) => (2, id.0),
+    }
+}
+
+/// The nodes that have a lifeline in a sequence chart.
+pub(super) struct Participants<'s> {
+    scenario: &'s Scenario,
+    /// Maximum chart width, in characters.
+    max_width: usize,
+    names: BTreeMap<ColumnKey, String>,
+    max_label_len: usize,
+    max_job_id: u32,
+}
+
+impl<'s> Participants<'s> {
+    /// Creates an empty set for a chart at most `max_width` characters wide.
+    pub(super) fn new(scenario: &'s Scenario, max_width: usize) -> Self {
+        Self { scenario, max_width, names: BTreeMap::new(), max_label_len: 0, max_job_id: 0 }
+    }
+
+    pub(super) fn add_node(&mut self, node: Node) {
+        let make_name = || node_name(self.scenario, node).to_owned();
+        self.names.entry(column_key(node)).or_insert_with(make_name);
+    }
+
+    /// Adds a message's sender and receiver, and reserves width for its `label` and job ID.
+    pub(super) fn add_message(&mut self, departure: &Departure, label: &str) {
+        self.add_node(departure.from);
+        self.add_node(departure.to);
+        self.max_label_len = self.max_label_len.max(label.chars().count());
+        self.max_job_id = self.max_job_id.max(departure.message.job().map_or(0, |job| job.0));
+    }
+
+    /// Returns the participants' names from left to right.
+    pub(super) fn names(&self) -> Vec<String> {
+        self.names.values().cloned().collect()
+    }
+
+    /// Returns the number of digits in the largest job ID.
+    pub(super) fn job_id_width(&self) -> usize {
+        self.max_job_id.to_string().len()
+    }
+
+    /// Returns a chart layout with all participants, or `None` if it would be too wide.
+    pub(super) fn chart(&self) -> Option<TextChart> {
+        let note_width = "job ".len() + self.job_id_width() + "  ".len() + self.max_label_len;
+        TextChart::fitting(&self.names(), note_width, self.max_width)
+    }
+
+    pub(super) fn contains(&self, node: Node) -> bool {
+        self.names.contains_key(&column_key(node))
+    }
+
+    /// Returns the index of `node`'s lifeline, counted from the left.
+    pub(super) fn column(&self, node: Node) -> usize {
+        self.names.range(..column_key(node)).count()
+    }
+}
+
+/// Returns the names of all nodes in `scenario`, in lifeline order.
+pub(super) fn names_in_column_order(scenario: &Scenario) -> impl Iterator<Item = String> {
+    let terminals = scenario.terminals.iter().map(|node| node.name.clone());
+    let servers = scenario.sites().into_iter().map(|node| node.name.clone());
+    let facsimiles = scenario.facsimiles.iter().map(|node| node.name.clone());
+    terminals.chain(servers).chain(facsimiles)
+}
+
+/// Returns the length in characters of the longest node name.
+pub(super) fn max_name_width(scenario: &Scenario) -> usize {
+    names_in_column_order(scenario).map(|name| name.chars().count()).max().unwrap_or(0)
+}

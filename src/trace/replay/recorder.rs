@@ -1,0 +1,452 @@
+//! Observes a replay and records its trace entries: messages with their fates, and other events.
+//! This is the only module that translates from the model's [`World`] to trace events.
+
+use std::collections::BTreeSet;
+
+use super::fates::FateTracker;
+use super::source::{EntryKind, ReplayEntry};
+use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ordering::CollectByInsertion as _;
+use crate::protocol::{
+    CallEnd, HandoverSide, Header, Input, Medium, Message, Node, Output, Part, Parts, Request,
+    Timer,
+};
+use crate::report::story::{JobEvent, NetworkEvent, Sentence, timer_description};
+use crate::scenario::{self, Scenario};
+use crate::simulation::{Departure, TraceEvent};
+use crate::trace::participants::node_name;
+use crate::trace::rows::MessageFate;
+use crate::units::Octets;
+use crate::verify::replay::ReplayObserver;
+use crate::verify::world::{
+    Action, ClientState, Envelope, IncomingCall, JobProgress, PAUSE, Payload, World,
+};
+
+/// The model's only facsimile.
+const FACSIMILE: Node = Node::Facsimile(FacsimileId(0));
+
+/// Records the trace entries of a replay.
+pub(crate) struct ReplayRecorder<'s> {
+    scenario: &'s Scenario,
+    entries: Vec<ReplayEntry<'s>>,
+    /// The number of the current action, starting at 1.
+    step: u32,
+    fates: FateTracker,
+    /// The calls dialled during the current action.
+    dialled: Vec<(ServerId, JobId)>,
+    /// The terminal of each job.
+    terminals: Vec<TerminalId>,
+    /// A server that will crash in the middle of the next action, and the step that scheduled the
+    /// crash.
+    pending_crash: Option<(u32, ServerId)>,
+    /// The state before the current action.
+    before: WorldSnapshot,
+}
+
+/// The parts of the world whose changes can be detected only by comparing before and after an
+/// action.
+#[derive(Default)]
+struct WorldSnapshot {
+    /// For each job: the number of confirmed pages, and the number of deliveries plus reports.
+    jobs: Vec<(u32, usize)>,
+    /// Each reservation's holder, requester and job.
+    reservations: BTreeSet<(ServerId, ServerId, JobId)>,
+}
+
+impl WorldSnapshot {
+    fn from_world(world: &World) -> Self {
+        let jobs = world.jobs().iter().map(|job| match &job.journey {
+            JobProgress::Outgoing { deliveries, reports, .. } => {
+                (0, *deliveries as usize + reports.len())
+            }
+            JobProgress::Incoming { confirmed, .. } => (*confirmed, 0),
+        });
+        let sites = world.sites().iter().enumerate();
+        let reservations = sites.flat_map(|(id, site)| {
+            let held = site.station.volatile.promises.all();
+            held.map(move |(requester, job, _)| (ServerId::from(id), requester, job))
+        });
+        Self { jobs: jobs.collect(), reservations: reservations.collect_by_insertion() }
+    }
+}
+
+impl<'s> ReplayRecorder<'s> {
+    pub(crate) fn new(scenario: &'s Scenario) -> Self {
+        Self {
+            scenario,
+            entries: Vec::new(),
+            step: 0,
+            fates: FateTracker::default(),
+            dialled: Vec::new(),
+            terminals: Vec::new(),
+            pending_crash: None,
+            before: WorldSnapshot::default(),
+        }
+    }
+
+    /// Returns all entries, with each message's fate filled in.
+    pub(crate) fn into_entries(self) -> Vec<ReplayEntry<'s>> {
+        let (mut entries, mut fates) = (self.entries, self.fates.into_fates().into_iter());
+        for ReplayEntry { kind, .. } in &mut entries {
+            if let EntryKind::Message(_, fate) = kind {
+                *fate = fates.next().expect("a fate for each message");
+            }
+        }
+        entries
+    }
+
+    fn node_name(&self, node: Node) -> &'s str {
+        node_name(self.scenario, node)
+    }
+
+    fn server_name(&self, id: ServerId) -> &'s str {
+        self.node_name(Node::Server(id))
+    }
+
+    fn add(&mut self, kind: EntryKind<'s>) {
+        self.entries.push(ReplayEntry { step: self.step, kind });
+    }
+
+    fn add_event(&mut self, server: ServerId, event: TraceEvent) {
+        self.add(EntryKind::TraceEvent(Node::Server(server), event));
+    }
+
+    fn add_job_event(&mut self, node: Node, job: JobId, event: JobEvent<'s>) {
+        self.add(EntryKind::ModelEvent(node, Sentence::Job(job.0, event)));
+    }
+
+    fn add_network_event(&mut self, node: Node, event: NetworkEvent<'s>) {
+        self.add(EntryKind::ModelEvent(node, Sentence::Network(event)));
+    }
+
+    fn add_message(&mut self, from: Node, to: Node, medium: Medium, message: Message) {
+        let departure = Departure { from, to, way: medium, message, header_only: false };
+        self.fates.on_send(departure);
+        self.add(EntryKind::Message(departure, MessageFate::InTransit));
+    }
+
+    /// Records the direct effects of `action`. The servers' reactions are recorded separately.
+    fn record_action(&mut self, world: &World, action: &Action) {
+        let server = |id| Node::Server(id);
+        match *action {
+            Action::Submit(job, to) => self.add_submission(world, job, to),
+            Action::Arrive(id) => {
+                let terminal = Node::Terminal(world.job(id).terminal);
+                let to = world.job(id).sender().and_then(|client| match client {
+                    ClientState::Sends(to) => Some(to),
+                    _ => None,
+                });
+                if let Some(to) = to {
+                    self.fates.on_document_end(terminal, server(to), id, true);
+                }
+            }
+            Action::GiveUp(job) => self.add_job_event(FACSIMILE, job, JobEvent::GivenUpCalling),
+            Action::Read(job, from) => {
+                let terminal = Node::Terminal(world.job(job).terminal);
+                self.add_message(terminal, server(from), Medium::Lan, Message::ImageRequest(job));
+            }
+            Action::Deliver(mail) => self.fates.on_delivery(&mail),
+            Action::Lose(mail) => {
+                self.fates.on_loss(&mail);
+                self.add_message_fault(&mail, JobEvent::MessageLost, NetworkEvent::MessageLost);
+            }
+            Action::Double(mail) => {
+                self.fates.on_duplicate(&mail);
+                self.add_message_fault(&mail, JobEvent::MessageTwice, NetworkEvent::MessageTwice);
+            }
+            Action::Confirm(id, job) => {
+                self.fates.on_document_end(server(id), FACSIMILE, job, true);
+                let page = world.job(job).pages;
+                self.add_event(id, TraceEvent::Confirmed { server: id, job, page });
+            }
+            Action::Elapse(id, timer) => self.add_timeout(id, timer),
+            Action::Stop(id) => self.add_crash(id),
+            Action::StopWithin(id, _) => self.pending_crash = Some((self.step, id)),
+            Action::Restart(id) => {
+                let part = scenario::Part::Server(id);
+                self.add_event(id, TraceEvent::Repaired { part, line: None });
+            }
+            Action::Die(id) => {
+                self.add_network_event(
+                    server(id),
+                    NetworkEvent::StopsForGood(self.server_name(id)),
+                );
+            }
+            Action::Fail(id, PAUSE) => self.add_event(id, TraceEvent::pause_started(id)),
+            Action::Repair(id, PAUSE) => self.add_event(id, TraceEvent::pause_ended(id)),
+            Action::Fail(id, component) => {
+                self.add_event(
+                    id,
+                    TraceEvent::FaultBegins { part: to_scenario_part(id, component), line: None },
+                );
+            }
+            Action::Repair(id, component) => {
+                self.add_event(
+                    id,
+                    TraceEvent::Repaired { part: to_scenario_part(id, component), line: None },
+                );
+            }
+            Action::Congest(id, congested) => {
+                let event = NetworkEvent::Congestion(self.server_name(id), congested);
+                self.add_network_event(server(id), event);
+            }
+            Action::Drain(id, true) => self.add_event(id, TraceEvent::DrainBegins(id)),
+            Action::Drain(id, false) => self.add_event(id, TraceEvent::DrainEnds(id)),
+            // These actions either show up through the servers' reactions or are not worth
+            // reporting.
+            Action::Call(_)
+            | Action::Page(_)
+            | Action::End(_)
+            | Action::Hang(_)
+            | Action::Begin(_)
+            | Action::Pass(_)
+            | Action::Carry(_)
+            | Action::Break(_)
+            | Action::LearnBroken(_)
+            | Action::Diagnose(..)
+            | Action::KeepLines(..)
+            | Action::Code(..)
+            | Action::Dial(..)
+            | Action::CallEnds(..)
+            | Action::Probe(..) => {}
+        }
+    }
+
+    fn add_crash(&mut self, id: ServerId) {
+        let part = scenario::Part::Server(id);
+        self.add_event(id, TraceEvent::FaultBegins { part, line: None });
+    }
+
+    fn add_submission(&mut self, world: &World, id: JobId, to: ServerId) {
+        let job = world.job(id);
+        let request = match job.journey {
+            JobProgress::Outgoing { .. } => Request::Send(FacsimileId(0)),
+            JobProgress::Incoming { .. } => Request::Keep(job.terminal),
+        };
+        let message = Message::Image { job: id, request, header: Header::of_client(job.terminal) };
+        self.add_message(Node::Terminal(job.terminal), Node::Server(to), Medium::Lan, message);
+    }
+
+    fn add_message_fault(
+        &mut self,
+        mail: &Envelope,
+        job_event: fn(&'s str, &'s str, char) -> JobEvent<'s>,
+        network_event: fn(&'s str, &'s str, char) -> NetworkEvent<'s>,
+    ) {
+        let (from, to) = (self.node_name(mail.from), self.node_name(mail.to));
+        match mail.parcel {
+            Payload::Message(message) => match message.job() {
+                Some(job) => {
+                    self.add_job_event(mail.from, job, job_event(from, to, message.letter()))
+                }
+                None => {
+                    self.add_network_event(mail.from, network_event(from, to, message.letter()))
+                }
+            },
+            // The terminal sends this acknowledgement, so the server is the receiver.
+            Payload::Told(job) | Payload::Shown(job) => {
+                self.add_job_event(mail.to, job, JobEvent::TakenUnheard(to, from));
+            }
+        }
+    }
+
+    fn add_timeout(&mut self, id: ServerId, expired: Timer) {
+        let (server, node) = (self.server_name(id), Node::Server(id));
+        match (expired.job(), expired) {
+            (Some(job), _) => self.add_job_event(
+                node,
+                job,
+                JobEvent::TimerOver(server, timer_description(expired)),
+            ),
+            (None, Timer::Silence(peer)) => {
+                self.add_network_event(node, NetworkEvent::Silence(server, self.server_name(peer)));
+            }
+            (None, _) => self.add_network_event(
+                node,
+                NetworkEvent::TimerOver(server, timer_description(expired)),
+            ),
+        }
+    }
+
+    fn record_output(&mut self, server: ServerId, output: &Output) {
+        let from = Node::Server(server);
+        match *output {
+            Output::Send {
+                to: Node::Server(to),
+                message: Message::Heartbeat { .. },
+                way: medium,
+            } => {
+                self.add_event(server, TraceEvent::Heartbeat { from: server, to, way: medium });
+            }
+            Output::Send { to, message, way: medium } => {
+                self.add_message(from, to, medium, message)
+            }
+            Output::Dial { job, .. } => self.dialled.push((server, job)),
+            Output::Answer(job) => {
+                let Some(terminal) = self.terminals.get(job.index() - 1).copied() else { return };
+                let header = Header::of_client(terminal);
+                let message = Message::Image { job, request: Request::Keep(terminal), header };
+                let departure = Departure {
+                    from: FACSIMILE,
+                    to: from,
+                    way: Medium::Pstn,
+                    message,
+                    header_only: false,
+                };
+                // The pages of an incoming fax arrive one by one, so there is no single arrival to
+                // track.
+                self.fates.on_untracked_send();
+                self.add(EntryKind::Message(departure, MessageFate::Untracked));
+            }
+            Output::Accept(job) => self.add_event(server, TraceEvent::Accepted { server, job }),
+            Output::Unhelped(job) => {
+                self.add_event(server, TraceEvent::Unhelped { asker: server, job });
+            }
+            Output::InDoubt(job) => self.add_event(server, TraceEvent::InDoubt { server, job }),
+            Output::TakenOver(job) => self.add_event(server, TraceEvent::Adopted { server, job }),
+            Output::Expired(job) => self.add_event(server, TraceEvent::Expired { server, job }),
+            Output::Reach { peer, way: medium } => {
+                let answers = medium.is_some();
+                self.add_event(server, TraceEvent::Reach { server, peer, way: medium, answers });
+            }
+            Output::Free { asker: requester, job }
+                if self.before.reservations.contains(&(server, requester, job)) =>
+            {
+                self.add_event(server, TraceEvent::Released { server, asker: requester, job });
+            }
+            _ => {}
+        }
+    }
+
+    /// Records the changes that no input or output reported, by comparing `world` with the
+    /// snapshot.
+    fn record_changes(&mut self, world: &World) {
+        let before = std::mem::take(&mut self.before);
+        for (index, job) in world.jobs().iter().enumerate() {
+            let (id, (pages, count_before)) = (JobId::from(index + 1), before.jobs[index]);
+            match &job.journey {
+                JobProgress::Incoming { confirmed, call, .. } if *confirmed > pages => {
+                    let server = call.map_or_else(|| job.home(), |call: IncomingCall| call.server);
+                    self.add_event(
+                        server,
+                        TraceEvent::Confirmed { server, job: id, page: *confirmed },
+                    );
+                }
+                JobProgress::Outgoing { deliveries, reports, .. } => {
+                    let count_after = *deliveries as usize + reports.len();
+                    if count_after > count_before && (*deliveries > 1 || reports.len() > 1) {
+                        let terminal = Node::Terminal(job.terminal);
+                        self.add_job_event(terminal, id, JobEvent::Doubled);
+                    }
+                }
+                JobProgress::Incoming { .. } => {}
+            }
+        }
+        for (id, site) in world.sites().iter().enumerate() {
+            let server = ServerId::from(id);
+            for (requester, job, reservation) in site.station.volatile.promises.all() {
+                if !before.reservations.contains(&(server, requester, job)) {
+                    let resources = [
+                        (reservation.room > Octets::ZERO, Part::Storage),
+                        (reservation.lines() > 0, Part::Line),
+                    ];
+                    let reserved = resources.into_iter().filter(|(resources, _)| *resources);
+                    let parts = reserved.fold(Parts::NONE, |parts, (_, part)| parts.with(part));
+                    self.add_event(
+                        server,
+                        TraceEvent::Reserved { server, asker: requester, job, parts },
+                    );
+                }
+            }
+        }
+        self.record_calls(world);
+        self.correct_transfer_media(world);
+        self.fates.on_action_end(world);
+    }
+
+    /// Records a fax message for each call dialled in this action, unless no line was available.
+    fn record_calls(&mut self, world: &World) {
+        for (server, job) in std::mem::take(&mut self.dialled) {
+            if world.sites()[server.index()].calls.contains_key(&job) {
+                let (to, header) = (FacsimileId(0), Header::of_client(world.job(job).terminal));
+                let message = Message::CodedData { job, to, header };
+                self.add_message(Node::Server(server), FACSIMILE, Medium::Pstn, message);
+            }
+        }
+    }
+
+    /// Sets the medium of this step's server-to-server documents to the one actually used: the PSTN
+    /// is used only if both servers have a line.
+    fn correct_transfer_media(&mut self, world: &World) {
+        for transfer in world.transfers() {
+            let (from, to) = (Node::Server(transfer.tie.from), Node::Server(transfer.tie.to));
+            let step_entries =
+                self.entries.iter_mut().rev().take_while(|entry| entry.step == self.step);
+            for ReplayEntry { kind, .. } in step_entries {
+                if let EntryKind::Message(departure, _) = kind
+                    && (departure.from, departure.to, departure.message)
+                        == (from, to, transfer.message)
+                {
+                    departure.way = if transfer.in_call { Medium::Pstn } else { Medium::Lan };
+                }
+            }
+        }
+    }
+}
+
+impl ReplayObserver for ReplayRecorder<'_> {
+    fn begins(&mut self, world: &World, action: &Action) {
+        self.step += 1;
+        self.fates.on_action_start(world, self.step);
+        self.before = WorldSnapshot::from_world(world);
+        self.terminals = world.jobs().iter().map(|job| job.terminal).collect();
+        self.record_action(world, action);
+    }
+
+    fn steps(&mut self, server: ServerId, input: &Input, outputs: &[Output]) {
+        match *input {
+            Input::CallEnded { job, end } if end != CallEnd::Complete => {
+                self.fates.on_document_end(Node::Server(server), FACSIMILE, job, false);
+                self.add_event(server, TraceEvent::CallBroken { server, job, end });
+            }
+            Input::TransferEnded {
+                peer,
+                job,
+                side: HandoverSide::Giver,
+                whole: is_complete,
+                ..
+            } => {
+                let (from, to) = (Node::Server(server), Node::Server(peer));
+                self.fates.on_document_end(from, to, job, is_complete);
+                if !is_complete {
+                    self.add_event(
+                        server,
+                        TraceEvent::TransferBroken { from: server, to: peer, job },
+                    );
+                }
+            }
+            _ => {}
+        }
+        for output in outputs {
+            self.record_output(server, output);
+        }
+    }
+
+    fn ends(&mut self, world: &World) {
+        self.record_changes(world);
+        if let Some((_, id)) =
+            self.pending_crash.take_if(|(scheduled_in, _)| *scheduled_in < self.step)
+        {
+            self.add_crash(id);
+        }
+    }
+}
+
+fn to_scenario_part(server: ServerId, part: Part) -> scenario::Part {
+    match part {
+        Part::Storage => scenario::Part::Storage(server),
+        Part::Line => scenario::Part::Line(server),
+        Part::Unit => scenario::Part::Unit(server),
+        Part::Imaging => scenario::Part::Imaging(server),
+    }
+}

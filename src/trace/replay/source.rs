@@ -1,0 +1,166 @@
+//! A trace source for a recorded replay. Nodes are named as in the log, and positions are step
+//! numbers instead of times.
+
+use std::fmt::Write as _;
+
+use crate::ids::JobId;
+use crate::protocol::Node;
+use crate::report::format::Timestamp;
+use crate::report::story::{NetworkEvent, Sentence, StoryContext, sentence_for_event};
+use crate::scenario::{self, Overrides, Scenario};
+use crate::simulation::{Departure, Observer as _, TraceEvent};
+use crate::trace::listener::TraceObserver;
+use crate::trace::rows::{ChartRow, MessageFate, state_changes};
+use crate::trace::story::Narrator;
+use crate::trace::{TraceError, TraceSource, WriteErrorSlot};
+use crate::units::{NANOS_PER_SECOND, Time};
+use crate::verify::world::Setting;
+
+/// An event and the step in which it occurred.
+#[derive(Clone, Debug)]
+pub(crate) struct ReplayEntry<'s> {
+    pub(super) step: u32,
+    pub(super) kind: EntryKind<'s>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) enum EntryKind<'s> {
+    /// A message is sent.
+    Message(Departure, MessageFate),
+    /// An event at a node that also occurs in simulated runs.
+    TraceEvent(Node, TraceEvent),
+    /// An event at a node that occurs only in the model, given as its sentence.
+    ModelEvent(Node, Sentence<'s>),
+}
+
+/// The recorded events of a replay.
+pub(crate) struct RecordedReplay<'s> {
+    scenario: &'s Scenario,
+    entries: Vec<ReplayEntry<'s>>,
+    /// A description of the invariant violated at the end, if any.
+    violation: Option<String>,
+}
+
+/// Builds a scenario whose only purpose is to name the model's nodes: `servers` servers with one
+/// terminal each, a facsimile, and the shared queue if the protocol has one.
+pub(crate) fn naming_scenario(
+    title: &str,
+    &Setting { servers, ref rules, .. }: &Setting,
+) -> Scenario {
+    let mut text = "length = \"1 s\"\n[lans.lan]\n[facsimiles.f0]\n".to_owned();
+    if rules.have_queue() {
+        let _ = writeln!(text, "[queues.s{servers}]");
+    }
+    for index in 0..servers {
+        let _ = writeln!(text, "[servers.s{index}]\nlan = \"lan\"");
+        let _ = writeln!(text, "[terminals.t{index}]\nlan = \"lan\"\nserver = \"s{index}\"");
+    }
+    let loaded = scenario::parse("names", &text, &Overrides::default());
+    let scenario = loaded.expect("the generated scenario is valid").scenario;
+    Scenario { title: title.to_owned(), ..scenario }
+}
+
+impl<'s> RecordedReplay<'s> {
+    pub(crate) fn new(
+        scenario: &'s Scenario,
+        entries: Vec<ReplayEntry<'s>>,
+        violation: Option<String>,
+    ) -> Self {
+        Self { scenario, entries, violation }
+    }
+
+    /// Returns the closing sentence that reports the violation, if any.
+    fn violation_sentence(&self) -> Option<Sentence<'_>> {
+        self.violation
+            .as_deref()
+            .map(|description| Sentence::Network(NetworkEvent::LawBroken(description)))
+    }
+
+    fn last_step_time(&self) -> Time {
+        self.entries.last().map_or(Time::ZERO, |entry| Self::step_time(entry.step))
+    }
+
+    /// Maps each step to one second, so that the narrator flushes a step's sentences before the
+    /// next step.
+    fn step_time(step: u32) -> Time {
+        Time::from_nanos(u64::from(step) * NANOS_PER_SECOND)
+    }
+}
+
+impl TraceSource for RecordedReplay<'_> {
+    const FEWER_ROWS_HINT: &'static str = "fewer random --steps, or a shorter log";
+
+    fn scenario(&self) -> &Scenario {
+        self.scenario
+    }
+
+    fn position(now: Time) -> Timestamp {
+        Timestamp::Step((now.as_nanos() / NANOS_PER_SECOND) as u32)
+    }
+
+    fn for_each_row(
+        &self,
+        job: Option<JobId>,
+        on_row: &mut dyn FnMut(Time, &ChartRow),
+        should_continue: &dyn Fn() -> bool,
+    ) -> Result<(), TraceError> {
+        let mut scene = StoryContext::new(self.scenario);
+        for ReplayEntry { step, kind } in &self.entries {
+            let now = Self::step_time(*step);
+            let event = match *kind {
+                EntryKind::Message(departure, _) => Some(TraceEvent::Departure(departure)),
+                EntryKind::TraceEvent(_, event) => Some(event),
+                EntryKind::ModelEvent(
+                    Node::Server(id),
+                    Sentence::Network(NetworkEvent::StopsForGood(_)),
+                ) => Some(TraceEvent::FaultBegins { part: scenario::Part::Server(id), line: None }),
+                EntryKind::ModelEvent(..) => None,
+            };
+            if let Some(event) = &event {
+                scene.observe(event);
+            }
+            let row = match kind {
+                EntryKind::Message(departure, fate) => Some(ChartRow::Message(*departure, *fate)),
+                EntryKind::TraceEvent(node, event) => {
+                    let sentence = sentence_for_event(&scene, now, event);
+                    sentence.map(|sentence| ChartRow::mark(Some(*node), &sentence))
+                }
+                EntryKind::ModelEvent(node, sentence) => {
+                    Some(ChartRow::mark(Some(*node), sentence))
+                }
+            };
+            let changes = event.iter().flat_map(state_changes).map(ChartRow::StateChange);
+            for row in row.into_iter().chain(changes).filter(|row| row.matches_job_filter(job)) {
+                if should_continue() {
+                    on_row(now, &row);
+                }
+            }
+        }
+        if let Some(description) = &self.violation {
+            on_row(self.last_step_time(), &ChartRow::violation(description));
+        }
+        Ok(())
+    }
+
+    fn narrate<'t>(
+        &'t self,
+        narrator: &mut Narrator<'t, impl FnMut(Time, &Sentence<'t>)>,
+        _: &WriteErrorSlot,
+    ) -> Result<(), TraceError> {
+        let mut observer = TraceObserver::new(self.scenario, &mut *narrator);
+        for ReplayEntry { step, kind } in &self.entries {
+            let now = Self::step_time(*step);
+            match kind {
+                EntryKind::Message(departure, _) => {
+                    observer.see(now, &TraceEvent::Departure(*departure))
+                }
+                EntryKind::TraceEvent(_, event) => observer.see(now, event),
+                EntryKind::ModelEvent(_, sentence) => observer.listener.push(now, sentence.clone()),
+            }
+        }
+        if let Some(closing) = self.violation_sentence() {
+            narrator.push(self.last_step_time(), closing);
+        }
+        Ok(())
+    }
+}
