@@ -46,7 +46,7 @@ impl Beside {
             };
             let metrics = [&calls.busy_metric, &calls.attempts_metric].map(metric).into();
             let plan = StudyPlan { metrics, ..plan.clone() };
-            Journal::read(place.path(), &plan, &[]).ok()?.all().ok()
+            Journal::read(place.path(), &plan, &[]).ok()?.all_outcomes().ok()
         };
         let heard = self.0.iter().map(|calls| {
             let rules = plan.rules.len();

@@ -27,7 +27,7 @@ use crate::report::page::FILE;
 use crate::report::{comparison, json};
 use crate::scenario::{Axis, Combine, Constraint, LoadedScenario, Overrides, Scenario, Study};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
-use crate::study_store::origin::{self, Origin};
+use crate::study_store::manifest::{self, StudyManifest};
 use crate::study_store::shard::Shard;
 use crate::units::Span;
 
@@ -191,13 +191,13 @@ impl Compare {
         let precision = self.precision.clone();
         let (plan, command) = (&design.plan, self.command());
         let study_origin =
-            Origin::new(&self.file, &loaded, plan, stopping.most, precision, &command);
+            StudyManifest::new(&self.file, &loaded, plan, stopping.most, precision, &command);
         let place = self.keeping.place(self.report.as_deref(), study_origin.clone(), &loaded)?;
         let mut work = Work::new(&design, &place, self.shard, self.keeping.jobs)?;
         if let Some(shard) = self.shard {
             let variations = design.plan.variations.len();
             let units = units(&vec![0; variations], &vec![stopping.most; variations]);
-            let units = (0_u64..).zip(units).filter(|(at, _)| shard.has(*at));
+            let units = (0_u64..).zip(units).filter(|(at, _)| shard.contains(*at));
             let units: Vec<_> = units.map(|(_, unit)| unit).collect();
             work.work_off(&units)?;
             return screen::print(&format!(
@@ -223,7 +223,7 @@ impl Compare {
                 folder,
                 (plan, &found),
                 (&mut work.journal, &made),
-                &study_origin.source(plan, &made, revision),
+                &study_origin.report_source(plan, &made, revision),
                 drawing,
             )?;
             if self.open {
@@ -481,7 +481,7 @@ fn headline(scenario: &Scenario, plan: &StudyPlan, made: &[u32]) -> String {
         "" => String::new(),
         title => format!("{title}: "),
     };
-    let each = origin::replications(plan, made);
+    let each = manifest::format_replications(plan, made);
     let one = |count: usize, what: &str| match count {
         1 => format!("1 {what}"),
         _ => format!("{count} {what}s"),

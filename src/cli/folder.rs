@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use super::exit::{Exit, Failure};
 use super::running;
 use crate::report::origin::{self, Command, Origin};
-use crate::study_store::origin::UNFINISHED;
+use crate::study_store::manifest::TEMP_PREFIX;
 
 /// What a volume that was just mounted may hold.
 const OF_VOLUMES: &str = "lost+found";
@@ -36,7 +36,7 @@ impl<'c> Folder<'c> {
         let place = whole(place).map_err(|error| Failure::writing(place, error))?;
         // In the folder itself, or in the nearest one above it that is there: files are renamed within a file system.
         let home = place.ancestors().find(|path| path.exists()).unwrap_or(&place);
-        let workshop = tempfile::Builder::new().prefix(UNFINISHED).tempdir_in(home);
+        let workshop = tempfile::Builder::new().prefix(TEMP_PREFIX).tempdir_in(home);
         let workshop = workshop.map_err(|error| Failure::writing(home, error))?;
         let folder = Self { place, workshop, force, command };
         fs::create_dir(folder.new_folder())
@@ -126,7 +126,7 @@ fn origin_of(folder: &Path) -> Option<Origin> {
 
 /// Whether a name in a folder is nobody's: of what is not finished, or of a volume.
 pub(super) fn is_nobodys(name: &str) -> bool {
-    name.starts_with(UNFINISHED) || name == OF_VOLUMES
+    name.starts_with(TEMP_PREFIX) || name == OF_VOLUMES
 }
 
 /// Refuses to replace what is at `place` unless it is ours to replace.

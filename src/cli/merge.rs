@@ -13,7 +13,7 @@ use crate::experiment::findings::Findings;
 use crate::report::comparison;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::journal::Journal;
-use crate::study_store::origin::Origin;
+use crate::study_store::manifest::StudyManifest;
 use crate::study_store::revisions;
 
 const EXAMPLES: &str = "  faxsim merge study
@@ -48,7 +48,7 @@ impl Merge {
         let folder = &self.folder;
         let refuse =
             |why: &str| Failure::new(Exit::Usage, format_args!("{} {why}", folder.display()));
-        let origin = Origin::read(folder)?
+        let origin = StudyManifest::read(folder)?
             .ok_or_else(|| refuse("holds no study; give the folder of `faxsim compare --out`"))?;
         if origin.precision.is_some() {
             return Err(refuse(
@@ -58,13 +58,15 @@ impl Merge {
         spelling::follow_study(&origin, folder);
         let plan =
             origin.plan().ok_or_else(|| refuse("holds a study of another version of faxsim"))?;
-        let mut journal = Journal::read(folder, &plan, &origin.measured())?;
-        let design = revisions::differ(&journal).then(|| origin.design(folder, &plan)).flatten();
+        let mut journal = Journal::read(folder, &plan, &origin.default_journal_metrics())?;
+        let design = revisions::has_mixed_revisions(&journal)
+            .then(|| origin.design(folder, &plan))
+            .flatten();
         check_revisions(&mut journal, folder, false, design.as_ref(), None)?;
         let revision = journal.revision();
         let made = vec![origin.replications; plan.variations.len()];
         let units = units(&vec![0; plan.variations.len()], &made);
-        let missing: Vec<_> = units.iter().filter(|unit| !journal.has(**unit)).collect();
+        let missing: Vec<_> = units.iter().filter(|unit| !journal.contains(**unit)).collect();
         if !missing.is_empty() {
             let named: Vec<_> =
                 missing.iter().take(MOST_MISSING).map(ToString::to_string).collect();
@@ -91,7 +93,7 @@ impl Merge {
                 folder,
                 (&plan, &found),
                 (&mut journal, &made),
-                &origin.source(&plan, &made, revision),
+                &origin.report_source(&plan, &made, revision),
                 drawing,
             )?;
         }

@@ -9,7 +9,7 @@ use toml::Table;
 
 use crate::report::format::set_use_patent_name;
 use crate::scenario::equivalence::{POLICY_KEYS, for_each_policy};
-use crate::study_store::origin::Origin;
+use crate::study_store::manifest::StudyManifest;
 
 static IS_SET_BY_OPTIONS: AtomicBool = AtomicBool::new(false);
 
@@ -38,7 +38,7 @@ pub(super) fn follow_scenario(text: &str) {
 }
 
 /// Names policies as the command that began the study did, or else as its scenario does.
-pub(super) fn follow_study(origin: &Origin, folder: &Path) {
+pub(super) fn follow_study(origin: &StudyManifest, folder: &Path) {
     if let Some(policies) = origin.rules_option() {
         follow_names(policies.split(','));
     } else if let Some(copy) = origin.scenario_copy(folder) {

@@ -12,7 +12,7 @@ pub(crate) enum StoreError {
     Read { path: PathBuf, error: io::Error },
     /// A file cannot be written.
     Write { path: PathBuf, error: Box<dyn Error + Send> },
-    /// The folder is corrupt, in use, or does not fit the request. The message is for the user.
+    /// The folder is corrupt, in use, or does not match the request. The message is for the user.
     Unusable(String),
 }
 

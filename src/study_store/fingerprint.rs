@@ -1,5 +1,5 @@
-//! What a scenario is recognised by, in folders of studies and runs. Its bytes never change: these folders are
-//! found again by them.
+//! The hash that identifies a scenario in study and run folders. The hashed bytes must stay the
+//! same across releases, or existing folders would no longer be recognised.
 
 use std::fmt::{self, Write as _};
 
@@ -7,52 +7,59 @@ use crate::ids::{FacsimileId, TerminalId};
 use crate::scenario::{self, Arrivals, Direction, LoadedScenario};
 use crate::units::{Span, Time};
 
-/// BLAKE3 of a scenario file, of what else is read beside it, and of the rows of its logs.
-pub(crate) fn fingerprint(loaded: &LoadedScenario, beside: &str) -> String {
-    fingerprint_as(loaded.text(), loaded, beside)
+/// Returns the BLAKE3 hash of the scenario file, of `extra_input`, and of the rows of the
+/// scenario's call logs.
+pub(crate) fn fingerprint(loaded: &LoadedScenario, extra_input: &str) -> String {
+    fingerprint_with_text(loaded.text(), loaded, extra_input)
 }
 
-/// The fingerprint that a scenario would have if its file had this text.
-pub(super) fn fingerprint_as(text: &str, loaded: &LoadedScenario, beside: &str) -> String {
+/// Returns the fingerprint that `loaded` would have if its file contained `text`.
+pub(super) fn fingerprint_with_text(
+    text: &str,
+    loaded: &LoadedScenario,
+    extra_input: &str,
+) -> String {
     let mut hash = blake3::Hasher::new();
     hash.update(text.as_bytes());
-    hash.update(beside.as_bytes());
+    hash.update(extra_input.as_bytes());
     for traffic in &loaded.scenario.traffic {
         if let Arrivals::Log(replay) = &traffic.arrivals {
-            let _ = write!(Hashed(&mut hash), "{:?}", Rows(&replay.rows));
+            let _ = write!(HashWriter(&mut hash), "{:?}", StableRows(&replay.rows));
         }
     }
     hash.finalize().to_hex().to_string()
 }
 
-/// Text that is hashed as it is written.
-struct Hashed<'h>(&'h mut blake3::Hasher);
+/// Feeds formatted text into a hasher.
+struct HashWriter<'h>(&'h mut blake3::Hasher);
 
-impl fmt::Write for Hashed<'_> {
+impl fmt::Write for HashWriter<'_> {
     fn write_str(&mut self, text: &str) -> fmt::Result {
         self.0.update(text.as_bytes());
         Ok(())
     }
 }
 
-struct Rows<'r>(&'r [scenario::LogRow]);
+/// Formats call log rows for hashing, independently of later changes to `scenario::LogRow`.
+struct StableRows<'r>(&'r [scenario::LogRow]);
 
-impl fmt::Debug for Rows<'_> {
+impl fmt::Debug for StableRows<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let rows = self.0.iter().map(|row| {
             let &scenario::LogRow { at, direction, terminal, facsimile, document, pages, .. } = row;
             LogRow { at, direction, terminal, facsimile, document, pages }
         });
         f.debug_list().entries(rows).finish()?;
-        // Times of calls count where they are replayed.
+        // Call durations are hashed only if the log replays them.
         let times: Vec<Span> = self.0.iter().filter_map(|row| row.call_time).collect();
         if times.is_empty() { Ok(()) } else { write!(f, "{times:?}") }
     }
 }
 
-/// A row as the first release had it.
+/// A log row with the fields of the first release. Its `Debug` output is hashed, so its names must
+/// not change.
 #[derive(Debug)]
-#[expect(dead_code, reason = "its text is what counts")]
+#[expect(dead_code, reason = "the fields are read only through Debug")]
 struct LogRow {
     at: Time,
     direction: Direction,
@@ -79,6 +86,6 @@ mod tests {
         };
         let expected = "[LogRow { at: Time(0), direction: Outgoing, terminal: TerminalId(1), facsimile: \
                         FacsimileId(2), document: 3, pages: Some(4) }]";
-        assert_eq!(format!("{:?}", Rows(&[row])), expected);
+        assert_eq!(format!("{:?}", StableRows(&[row])), expected);
     }
 }

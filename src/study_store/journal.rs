@@ -1,10 +1,11 @@
-//! What has been run of a study, in files of its folder: a line for each finished unit, written as soon as
-//! it is finished. Each shard has a file of its own; all of them are read. A line that a killed process
-//! has left unfinished is no line.
+//! The journal of a study: one CSV line for each work unit, appended as soon as the unit finishes.
+//! Each shard writes its own file and reads all of them. An incomplete last line, left by a killed
+//! process, is ignored.
 //!
-//! The first line names the revision of the model, and the metrics whose values follow: all that the runs have, so that a
-//! study can be asked for others later. Files of revision 2 may name the metrics only. Those of revision 1 have no such
-//! line, and the metrics that their study asked for.
+//! The header line gives the model revision and the names of the metrics. All metrics of a run are
+//! stored, so that a study can later report on others without new runs. In files of revision 2, the
+//! header may list only the metrics. Files of revision 1 have no header and hold only the metrics
+//! that their study requested.
 
 use std::collections::{BTreeMap, BTreeSet};
 #[cfg(not(windows))]
@@ -21,96 +22,97 @@ use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyMetric, StudyPlan};
 
-/// Lines are brought from the system's memory to the disk when the last time was so long ago.
-const SYNC_EVERY: Duration = Duration::from_secs(1);
+/// Minimum time between syncs of the journal to disk.
+const SYNC_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Where a unit's line is.
+/// The location of a unit's line: file index, byte offset and line number.
 #[derive(Clone, Copy, Debug)]
 struct LinePosition {
     file: usize,
-    begin: u64,
+    offset: u64,
     line: u64,
 }
 
-/// What stands before the revision in the first line of a file, and before the metrics.
-const MODEL: &str = "revision,";
-const METRICS: &str = "metrics,";
+/// The labels of the two sections of a header line.
+const REVISION_PREFIX: &str = "revision,";
+const METRICS_PREFIX: &str = "metrics,";
 
-/// A file that is read.
-struct Kept {
+/// A journal file that is open for reading.
+struct JournalFile {
     path: PathBuf,
     reader: BufReader<File>,
-    head: Head,
-    /// Where among the metrics of its lines those of the study stand.
-    places: Vec<usize>,
+    header: JournalHeader,
+    /// For each metric of the study, its index among the file's metrics.
+    metric_columns: Vec<usize>,
 }
 
-/// What the first line of a file says, or what is known without one.
+/// The header of a journal file, or the values inferred for a file without one.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Head {
-    /// Of the model with which its runs were made.
+pub(crate) struct JournalHeader {
+    /// The model revision that produced the file's runs.
     pub(crate) revision: u32,
-    /// Whether the file says so itself.
-    pub(crate) is_said: bool,
-    /// Whose values its lines have for each of the rules in each batch.
+    /// Whether the file states its revision.
+    pub(crate) is_revision_explicit: bool,
+    /// The metrics whose values each line holds for every policy and batch.
     metrics: Vec<String>,
 }
 
-/// The files of a folder.
+/// All journal files of a study's folder, with an index of the finished units.
 pub(crate) struct Journal {
-    /// Rules in all batches.
-    rules: usize,
-    files: Vec<Kept>,
+    /// The number of rows in an outcome: policies times batches.
+    rows_per_unit: usize,
+    files: Vec<JournalFile>,
     units: BTreeMap<WorkUnit, LinePosition>,
-    own: Option<Own>,
+    writer: Option<JournalWriter>,
 }
 
-/// The file that is written.
-struct Own {
+/// The journal file that this process appends to.
+struct JournalWriter {
     path: PathBuf,
     file: File,
     length: u64,
     lines: u64,
-    synced: Instant,
+    last_sync: Instant,
 }
 
 impl Journal {
-    /// Reads what is there. Files that don't say what they have measured have measured `unnamed`.
+    /// Reads all journal files in `folder`. Files without a header are assumed to hold
+    /// `default_metrics`.
     pub(crate) fn read(
         folder: &Path,
         plan: &StudyPlan,
-        unnamed: &[String],
+        default_metrics: &[String],
     ) -> Result<Self, StoreError> {
         let mut journal = Self {
-            rules: plan.rules.len() * plan.batches as usize,
+            rows_per_unit: plan.rules.len() * plan.batches as usize,
             files: Vec::new(),
             units: BTreeMap::new(),
-            own: None,
+            writer: None,
         };
-        for path in journals(folder)? {
-            journal.read_file(&path, plan, unnamed)?;
+        for path in journal_paths(folder)? {
+            journal.read_file(&path, plan, default_metrics)?;
         }
         Ok(journal)
     }
 
-    /// The same, and from now on it can be written to: for a shard, or for all of the work. A file that is begun
-    /// has these metrics; it gets its first line with the first run.
+    /// Like [`Self::read`], but also opens the file of `shard` for appending; `None` means all of
+    /// the work. A new file stores `metrics`, and its header is written with the first run.
     pub(crate) fn open(
         folder: &Path,
         plan: &StudyPlan,
-        unnamed: &[String],
+        default_metrics: &[String],
         metrics: &[String],
         shard: Option<Shard>,
     ) -> Result<Self, StoreError> {
         if let Some(shard) = shard {
-            is_cut_like_others(folder, shard)?;
+            check_shard_count(folder, shard)?;
         }
         let shard = shard.unwrap_or(Shard::ALL);
         let path = folder.join(format!("journal-{}-of-{}.csv", shard.number, shard.count));
-        let failed = |error: io::Error| StoreError::writing(&path, error);
+        let write_error = |error: io::Error| StoreError::writing(&path, error);
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false);
-        let Some(mut file) = open_alone(&mut options, &path).map_err(failed)? else {
+        let Some(mut file) = open_exclusive(&mut options, &path).map_err(write_error)? else {
             let message = format_args!(
                 "another process is writing {}; wait for it, or choose another folder",
                 path.display()
@@ -118,30 +120,45 @@ impl Journal {
             return Err(StoreError::unusable(message));
         };
         let mut text = Vec::new();
-        file.read_to_end(&mut text).map_err(failed)?;
+        file.read_to_end(&mut text).map_err(write_error)?;
         let length = text.iter().rposition(|&octet| octet == b'\n').map_or(0, |last| last + 1);
         let lines = text[..length].split_inclusive(|&octet| octet == b'\n').count();
-        file.set_len(length as u64).map_err(failed)?;
-        file.seek(SeekFrom::End(0)).map_err(failed)?;
-        let mut journal = Self::read(folder, plan, unnamed)?;
+        file.set_len(length as u64).map_err(write_error)?;
+        file.seek(SeekFrom::End(0)).map_err(write_error)?;
+        let mut journal = Self::read(folder, plan, default_metrics)?;
         if length == 0 {
-            let head = Head { revision: REVISION, is_said: true, metrics: metrics.to_vec() };
-            journal.add_file(&path, plan, head)?;
+            let header = JournalHeader {
+                revision: REVISION,
+                is_revision_explicit: true,
+                metrics: metrics.to_vec(),
+            };
+            journal.add_file(&path, plan, header)?;
         }
-        let (length, lines, synced) = (length as u64, lines as u64, Instant::now());
-        journal.own = Some(Own { path, file, length, lines, synced });
+        let (length, lines, last_sync) = (length as u64, lines as u64, Instant::now());
+        journal.writer = Some(JournalWriter { path, file, length, lines, last_sync });
         Ok(journal)
     }
 
-    /// Adds a file whose lines are not yet known.
-    fn add_file(&mut self, path: &Path, plan: &StudyPlan, head: Head) -> Result<usize, StoreError> {
-        let place = |of: &StudyMetric| head.metrics.iter().position(|name| *name == of.name);
-        let Some(places) = plan.metrics.iter().map(place).collect() else {
+    /// Registers a file without indexing its lines, and returns its index.
+    fn add_file(
+        &mut self,
+        path: &Path,
+        plan: &StudyPlan,
+        header: JournalHeader,
+    ) -> Result<usize, StoreError> {
+        let column_of =
+            |metric: &StudyMetric| header.metrics.iter().position(|name| *name == metric.name);
+        let Some(metric_columns) = plan.metrics.iter().map(column_of).collect() else {
             let message = format_args!("{} does not have these metrics", path.display());
             return Err(StoreError::unusable(message));
         };
         let file = File::open(path).map_err(|error| StoreError::reading(path, error))?;
-        self.files.push(Kept { path: path.to_owned(), reader: BufReader::new(file), head, places });
+        self.files.push(JournalFile {
+            path: path.to_owned(),
+            reader: BufReader::new(file),
+            header,
+            metric_columns,
+        });
         Ok(self.files.len() - 1)
     }
 
@@ -149,30 +166,30 @@ impl Journal {
         &mut self,
         path: &Path,
         plan: &StudyPlan,
-        unnamed: &[String],
+        default_metrics: &[String],
     ) -> Result<(), StoreError> {
-        let Some(head) = head(path, unnamed)? else { return Ok(()) };
-        let number = self.add_file(path, plan, head)?;
+        let Some(header) = read_header(path, default_metrics)? else { return Ok(()) };
+        let file_index = self.add_file(path, plan, header)?;
         let file = File::open(path).map_err(|error| StoreError::reading(path, error))?;
         let mut reader = BufReader::new(file);
-        let (mut begin, mut line, mut text) = (0, 0, String::new());
+        let (mut offset, mut line, mut text) = (0, 0, String::new());
         loop {
             text.clear();
-            let read =
+            let bytes_read =
                 reader.read_line(&mut text).map_err(|error| StoreError::reading(path, error))?;
             if !text.ends_with('\n') {
                 return Ok(());
             }
             line += 1;
-            let place = LinePosition { file: number, begin, line };
-            begin += read as u64;
-            if line == 1 && is_head(&text) {
+            let position = LinePosition { file: file_index, offset, line };
+            offset += bytes_read as u64;
+            if line == 1 && is_header_line(&text) {
                 continue;
             }
-            let parsed = self.parse(number, &text);
-            let known =
+            let parsed = self.parse_study_metrics(file_index, &text);
+            let valid =
                 parsed.filter(|(unit, _)| (unit.variation as usize) < plan.variations.len());
-            let Some((unit, outcome)) = known else {
+            let Some((unit, outcome)) = valid else {
                 let message = format_args!(
                     "{}:{line} is not a valid journal line; delete it to repeat that run",
                     path.display()
@@ -191,173 +208,200 @@ impl Journal {
                     return Err(StoreError::unusable(message));
                 }
             } else {
-                self.units.insert(unit, place);
+                self.units.insert(unit, position);
             }
         }
     }
 
-    /// Whether a unit has been finished.
-    pub(crate) fn has(&self, unit: WorkUnit) -> bool {
+    /// Returns whether `unit` has finished.
+    pub(crate) fn contains(&self, unit: WorkUnit) -> bool {
         self.units.contains_key(&unit)
     }
 
-    /// What came of a finished unit.
+    /// Reads the outcome of a finished unit.
     pub(crate) fn outcome(&mut self, unit: WorkUnit) -> Result<ReplicationValues, StoreError> {
         self.outcome_at(self.units[&unit])
     }
 
-    /// What came of all units that have been finished.
-    pub(crate) fn all(&mut self) -> Result<Vec<(WorkUnit, ReplicationValues)>, StoreError> {
-        let units: Vec<_> = self.units.iter().map(|(unit, place)| (*unit, *place)).collect();
-        units.into_iter().map(|(unit, place)| Ok((unit, self.outcome_at(place)?))).collect()
+    /// Reads the outcomes of all finished units.
+    pub(crate) fn all_outcomes(
+        &mut self,
+    ) -> Result<Vec<(WorkUnit, ReplicationValues)>, StoreError> {
+        let units: Vec<_> = self.units.iter().map(|(unit, position)| (*unit, *position)).collect();
+        units.into_iter().map(|(unit, position)| Ok((unit, self.outcome_at(position)?))).collect()
     }
 
-    fn outcome_at(&mut self, place: LinePosition) -> Result<ReplicationValues, StoreError> {
-        let text = self.line(place)?;
-        let parsed = self.parse(place.file, &text).map(|(_, outcome)| outcome);
-        parsed.ok_or_else(|| self.has_changed(place))
+    fn outcome_at(&mut self, position: LinePosition) -> Result<ReplicationValues, StoreError> {
+        let text = self.read_line_at(position)?;
+        let parsed = self.parse_study_metrics(position.file, &text).map(|(_, outcome)| outcome);
+        parsed.ok_or_else(|| self.file_changed_error(position))
     }
 
-    fn line(&mut self, place: LinePosition) -> Result<String, StoreError> {
-        let Kept { path, reader, .. } = &mut self.files[place.file];
+    fn read_line_at(&mut self, position: LinePosition) -> Result<String, StoreError> {
+        let JournalFile { path, reader, .. } = &mut self.files[position.file];
         let mut text = String::new();
         let read =
-            reader.seek(SeekFrom::Start(place.begin)).and_then(|_| reader.read_line(&mut text));
+            reader.seek(SeekFrom::Start(position.offset)).and_then(|_| reader.read_line(&mut text));
         read.map_err(|error| StoreError::reading(path, error)).map(|_| text)
     }
 
-    fn has_changed(&self, place: LinePosition) -> StoreError {
-        let path = &self.files[place.file].path;
+    fn file_changed_error(&self, position: LinePosition) -> StoreError {
+        let path = &self.files[position.file].path;
         StoreError::unusable(format_args!("{} changed while it was being read", path.display()))
     }
 
-    /// A line of this file, with the values of the study's metrics.
-    fn parse(&self, file: usize, line: &str) -> Option<(WorkUnit, ReplicationValues)> {
-        let Kept { head, places, .. } = &self.files[file];
-        let (unit, outcome) = parse(line.trim_end(), [self.rules, head.metrics.len()])?;
-        let asked = |values: Vec<_>| places.iter().map(|&place| values[place]).collect();
-        Some((unit, outcome.into_iter().map(asked).collect()))
+    /// Parses a line of `file`, keeping only the values of the study's metrics.
+    fn parse_study_metrics(
+        &self,
+        file: usize,
+        line: &str,
+    ) -> Option<(WorkUnit, ReplicationValues)> {
+        let JournalFile { header, metric_columns, .. } = &self.files[file];
+        let (unit, outcome) =
+            parse_line(line.trim_end(), [self.rows_per_unit, header.metrics.len()])?;
+        let select = |values: Vec<_>| metric_columns.iter().map(|&column| values[column]).collect();
+        Some((unit, outcome.into_iter().map(select).collect()))
     }
 
-    /// The files that have runs: each with its number and its name.
-    pub(crate) fn files(&self) -> Vec<(usize, String, &Head)> {
-        let used: BTreeSet<_> = self.units.values().map(|place| place.file).collect_by_insertion();
-        let named = |file: usize| {
-            let Kept { path, head, .. } = &self.files[file];
-            (file, path.file_name().unwrap_or_default().to_string_lossy().into_owned(), head)
+    /// Returns the index, name and header of each file that contains runs.
+    pub(crate) fn files(&self) -> Vec<(usize, String, &JournalHeader)> {
+        let used: BTreeSet<_> =
+            self.units.values().map(|position| position.file).collect_by_insertion();
+        let describe = |file: usize| {
+            let JournalFile { path, header, .. } = &self.files[file];
+            (file, path.file_name().unwrap_or_default().to_string_lossy().into_owned(), header)
         };
-        used.into_iter().map(named).collect()
+        used.into_iter().map(describe).collect()
     }
 
-    /// The units of a file in their order.
+    /// Returns the units in `file`, sorted.
     pub(crate) fn units_of(&self, file: usize) -> Vec<WorkUnit> {
-        self.units.iter().filter(|(_, place)| place.file == file).map(|(unit, _)| *unit).collect()
+        self.units
+            .iter()
+            .filter(|(_, position)| position.file == file)
+            .map(|(unit, _)| *unit)
+            .collect()
     }
 
-    /// All that a file says of a finished unit, by the names of its metrics.
-    pub(crate) fn whole(
+    /// Reads every stored metric of a finished unit. Returns the metric names and their values.
+    pub(crate) fn full_outcome(
         &mut self,
         unit: WorkUnit,
     ) -> Result<(Vec<String>, ReplicationValues), StoreError> {
-        let place = self.units[&unit];
-        let text = self.line(place)?;
-        let metrics = self.files[place.file].head.metrics.clone();
-        let parsed = parse(text.trim_end(), [self.rules, metrics.len()]);
-        parsed.map(|(_, outcome)| (metrics, outcome)).ok_or_else(|| self.has_changed(place))
+        let position = self.units[&unit];
+        let text = self.read_line_at(position)?;
+        let metrics = self.files[position.file].header.metrics.clone();
+        let parsed = parse_line(text.trim_end(), [self.rows_per_unit, metrics.len()]);
+        parsed
+            .map(|(_, outcome)| (metrics, outcome))
+            .ok_or_else(|| self.file_changed_error(position))
     }
 
-    /// The runs of this file are as those of this program.
-    pub(crate) fn repeats(&mut self, file: usize) {
-        self.files[file].head.revision = REVISION;
+    /// Treats the runs in `file` as runs of the current revision.
+    pub(crate) fn accept_as_current(&mut self, file: usize) {
+        self.files[file].header.revision = REVISION;
     }
 
-    /// The revision of the model with which the runs were made, once it is known to be one.
+    /// Returns the model revision of the runs. Call this only after checking that all files have
+    /// the same revision.
     pub(crate) fn revision(&self) -> u32 {
-        self.files().first().map_or(REVISION, |(.., head)| head.revision)
+        self.files().first().map_or(REVISION, |(.., header)| header.revision)
     }
 
-    /// Whether it can be written to.
-    pub(crate) const fn is_open(&self) -> bool {
-        self.own.is_some()
+    pub(crate) const fn is_writable(&self) -> bool {
+        self.writer.is_some()
     }
 
-    /// The metrics of which an outcome that is written has the values.
+    /// Returns the metrics that an outcome passed to [`Self::append`] must contain.
     pub(crate) fn metrics(&self) -> &[String] {
-        let own =
-            self.own.as_ref().and_then(|own| self.files.iter().find(|it| it.path == own.path));
-        own.map_or(&[], |own| &own.head.metrics)
+        let writer = self
+            .writer
+            .as_ref()
+            .and_then(|writer| self.files.iter().find(|it| it.path == writer.path));
+        writer.map_or(&[], |writer| &writer.header.metrics)
     }
 
-    /// A unit is finished.
-    pub(crate) fn write(
+    /// Appends the outcome of a finished unit.
+    pub(crate) fn append(
         &mut self,
         unit: WorkUnit,
         outcome: &ReplicationValues,
     ) -> Result<(), StoreError> {
-        let own = self.own.as_mut().expect("a journal that was opened for writing");
-        let file = self.files.iter().position(|file| file.path == own.path);
-        let file = file.expect("it was there when all were read");
-        let line = row(unit, outcome);
-        let failed = |error| StoreError::writing(&own.path, error);
-        let head = if own.length == 0 { self.files[file].head.line() } else { String::new() };
-        own.file.write_all((head.clone() + &line).as_bytes()).map_err(failed)?;
-        own.length += head.len() as u64;
-        own.lines += u64::from(!head.is_empty());
-        if own.synced.elapsed() >= SYNC_EVERY {
-            own.file.sync_data().map_err(failed)?;
-            own.synced = Instant::now();
+        let writer = self.writer.as_mut().expect("the journal was opened for writing");
+        let file = self.files.iter().position(|file| file.path == writer.path);
+        let file = file.expect("the written file was registered when the journal was opened");
+        let line = format_line(unit, outcome);
+        let write_error = |error| StoreError::writing(&writer.path, error);
+        let header =
+            if writer.length == 0 { self.files[file].header.to_line() } else { String::new() };
+        writer.file.write_all((header.clone() + &line).as_bytes()).map_err(write_error)?;
+        writer.length += header.len() as u64;
+        writer.lines += u64::from(!header.is_empty());
+        if writer.last_sync.elapsed() >= SYNC_INTERVAL {
+            writer.file.sync_data().map_err(write_error)?;
+            writer.last_sync = Instant::now();
         }
-        own.lines += 1;
-        self.units.insert(unit, LinePosition { file, begin: own.length, line: own.lines });
-        own.length += line.len() as u64;
+        writer.lines += 1;
+        self.units.insert(unit, LinePosition { file, offset: writer.length, line: writer.lines });
+        writer.length += line.len() as u64;
         Ok(())
     }
 }
 
-impl Head {
-    /// Whether the runs have these metrics.
-    pub(crate) fn has(&self, metrics: &[String]) -> bool {
+impl JournalHeader {
+    /// Returns whether the file stores all of `metrics`.
+    pub(crate) fn has_metrics(&self, metrics: &[String]) -> bool {
         metrics.iter().all(|name| self.metrics.contains(name))
     }
 
-    fn line(&self) -> String {
-        format!("{MODEL}{},{METRICS}{}\n", self.revision, self.metrics.join(","))
+    fn to_line(&self) -> String {
+        format!("{REVISION_PREFIX}{},{METRICS_PREFIX}{}\n", self.revision, self.metrics.join(","))
     }
 }
 
-fn is_head(line: &str) -> bool {
-    line.starts_with(MODEL) || line.starts_with(METRICS)
+fn is_header_line(line: &str) -> bool {
+    line.starts_with(REVISION_PREFIX) || line.starts_with(METRICS_PREFIX)
 }
 
-/// What is known of a file's lines; nothing where it has none yet.
-fn head(path: &Path, unnamed: &[String]) -> Result<Option<Head>, StoreError> {
+/// Reads or infers the header of a journal file; `None` if the file has no complete line yet.
+fn read_header(
+    path: &Path,
+    default_metrics: &[String],
+) -> Result<Option<JournalHeader>, StoreError> {
     let mut first = String::new();
     let read = File::open(path).and_then(|file| BufReader::new(file).read_line(&mut first));
     read.map_err(|error| StoreError::reading(path, error))?;
     if !first.ends_with('\n') {
-        // Another shard has just begun it.
+        // Another shard has only just created the file.
         return Ok(None);
     }
-    let said = first.strip_prefix(MODEL).and_then(|rest| {
+    let explicit = first.strip_prefix(REVISION_PREFIX).and_then(|rest| {
         let (revision, rest) = rest.split_once(',')?;
         Some((revision.parse().ok()?, rest))
     });
-    let names = said.map_or(&*first, |(_, rest)| rest).trim_end().strip_prefix(METRICS);
-    let metrics = names
-        .map_or_else(|| unnamed.to_vec(), |names| names.split(',').map(str::to_owned).collect());
-    let unsaid = if names.is_some() { 2 } else { 1 };
-    let revision = said.map_or(unsaid, |(revision, _)| revision);
-    Ok(Some(Head { revision, is_said: said.is_some(), metrics }))
+    let names = explicit.map_or(&*first, |(_, rest)| rest).trim_end().strip_prefix(METRICS_PREFIX);
+    let metrics = names.map_or_else(
+        || default_metrics.to_vec(),
+        |names| names.split(',').map(str::to_owned).collect(),
+    );
+    let inferred_revision = if names.is_some() { 2 } else { 1 };
+    let revision = explicit.map_or(inferred_revision, |(revision, _)| revision);
+    Ok(Some(JournalHeader { revision, is_revision_explicit: explicit.is_some(), metrics }))
 }
 
-/// What the files of a folder that have lines say of them.
-pub(crate) fn heads(folder: &Path, unnamed: &[String]) -> Result<Vec<Head>, StoreError> {
-    let heads = journals(folder)?.into_iter().filter_map(|path| head(&path, unnamed).transpose());
-    heads.collect()
+/// Returns the headers of all non-empty journal files in `folder`.
+pub(crate) fn read_headers(
+    folder: &Path,
+    default_metrics: &[String],
+) -> Result<Vec<JournalHeader>, StoreError> {
+    let headers = journal_paths(folder)?
+        .into_iter()
+        .filter_map(|path| read_header(&path, default_metrics).transpose());
+    headers.collect()
 }
 
-/// The journals of a folder, in the order of their names.
-fn journals(folder: &Path) -> Result<Vec<PathBuf>, StoreError> {
+/// Returns the journal files in `folder`, sorted by name.
+fn journal_paths(folder: &Path) -> Result<Vec<PathBuf>, StoreError> {
     let mut paths: Vec<PathBuf> = fs::read_dir(folder)
         .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect::<io::Result<_>>())
         .map_err(|error| StoreError::reading(folder, error))?;
@@ -366,12 +410,13 @@ fn journals(folder: &Path) -> Result<Vec<PathBuf>, StoreError> {
     Ok(paths)
 }
 
-/// Refuses a shard of another number than those that the folder has: it would do others' work, too. Slurm
-/// counts one task when a single one of an array is run again.
-fn is_cut_like_others(folder: &Path, shard: Shard) -> Result<(), StoreError> {
-    let journals = journals(folder)?;
+/// Rejects a shard whose count differs from that of the shards already in `folder`, because it
+/// would repeat their work. This happens under Slurm, which reports a task count of 1 when a single
+/// task of an array is rerun.
+fn check_shard_count(folder: &Path, shard: Shard) -> Result<(), StoreError> {
+    let paths = journal_paths(folder)?;
     let count = |path: &PathBuf| path.file_stem()?.to_str()?.rsplit_once("-of-")?.1.parse().ok();
-    let counts: Vec<u32> = journals.iter().filter_map(count).filter(|count| *count > 1).collect();
+    let counts: Vec<u32> = paths.iter().filter_map(count).filter(|count| *count > 1).collect();
     match counts.last() {
         Some(count) if !counts.contains(&shard.count) => {
             let message = format_args!(
@@ -387,15 +432,15 @@ fn is_cut_like_others(folder: &Path, shard: Shard) -> Result<(), StoreError> {
     }
 }
 
-/// Whether a file of a folder is one of a journal.
+/// Returns whether `path` has the name of a journal file.
 pub(crate) fn is_journal(path: &Path) -> bool {
     let name = path.file_stem().and_then(|name| name.to_str()).unwrap_or_default();
     name.starts_with("journal-") && path.extension().is_some_and(|extension| extension == "csv")
 }
 
-/// A line: variation (from 1), replication, then the values by rules and metric, each as the shortest text
-/// that reads back as the same number.
-fn row(unit: WorkUnit, outcome: &ReplicationValues) -> String {
+/// Formats a journal line: the variation (from 1), the replication, then the values by policy and
+/// metric. Each value uses the shortest text that parses back to the same number.
+fn format_line(unit: WorkUnit, outcome: &ReplicationValues) -> String {
     let values = outcome.iter().flatten().map(|value| match value {
         Some(value) => format!(",{value}"),
         None => ",".to_owned(),
@@ -403,32 +448,36 @@ fn row(unit: WorkUnit, outcome: &ReplicationValues) -> String {
     format!("{},{}{}\n", unit.variation + 1, unit.replication, values.collect::<String>())
 }
 
-fn parse(line: &str, [rules, metrics]: [usize; 2]) -> Option<(WorkUnit, ReplicationValues)> {
+fn parse_line(
+    line: &str,
+    [rows_per_unit, metrics]: [usize; 2],
+) -> Option<(WorkUnit, ReplicationValues)> {
     let mut cells = line.split(',');
     let variation = cells.next()?.parse::<u32>().ok()?.checked_sub(1)?;
     let replication = cells.next()?.parse().ok().filter(|&number| number > 0)?;
     let values: Vec<Option<f64>> = cells
         .map(|cell| if cell.is_empty() { Some(None) } else { cell.parse().ok().map(Some) })
         .collect::<Option<_>>()?;
-    let is_whole = values.len() == rules * metrics;
-    is_whole.then(|| {
+    let is_complete = values.len() == rows_per_unit * metrics;
+    is_complete.then(|| {
         let outcome = values.chunks(metrics.max(1)).map(<[_]>::to_vec).collect();
         (WorkUnit { variation, replication }, outcome)
     })
 }
 
-/// Opens a file to write to, unless another process does so: then `None`.
+/// Opens a file for writing, or returns `None` if another process is writing to it.
 #[cfg(not(windows))]
-fn open_alone(options: &mut OpenOptions, path: &Path) -> io::Result<Option<File>> {
+fn open_exclusive(options: &mut OpenOptions, path: &Path) -> io::Result<Option<File>> {
     let file = options.open(path)?;
-    // Not every file system has locks.
-    let is_taken = matches!(file.try_lock(), Err(TryLockError::WouldBlock));
-    Ok((!is_taken).then_some(file))
+    // Other lock errors are ignored, because not every file system supports locks.
+    let is_locked = matches!(file.try_lock(), Err(TryLockError::WouldBlock));
+    Ok((!is_locked).then_some(file))
 }
 
-/// The same on Windows, where a lock would keep everybody from reading the file, too.
+/// Opens a file for writing, or returns `None` if another process is writing to it. Uses a share
+/// mode, because a lock on Windows would also block readers.
 #[cfg(windows)]
-fn open_alone(options: &mut OpenOptions, path: &Path) -> io::Result<Option<File>> {
+fn open_exclusive(options: &mut OpenOptions, path: &Path) -> io::Result<Option<File>> {
     use std::os::windows::fs::OpenOptionsExt as _;
     const FILE_SHARE_READ: u32 = 1;
     const FILE_SHARE_DELETE: u32 = 4;
@@ -447,15 +496,15 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_line_reads_back_exactly(
+        fn journal_line_round_trips_exactly(
             values in prop::collection::vec(prop::option::of(any::<f64>().prop_filter("a number", |x| !x.is_nan())), 6),
             variation in 0_u32..1_000, replication in 1_u32..,
         ) {
             let unit = WorkUnit { variation, replication };
             let outcome: ReplicationValues = values.chunks(3).map(<[_]>::to_vec).collect();
-            let line = row(unit, &outcome);
-            prop_assert_eq!(parse(line.trim_end(), [2, 3]), Some((unit, outcome)));
-            prop_assert_eq!(parse(line.trim_end(), [3, 3]), None);
+            let line = format_line(unit, &outcome);
+            prop_assert_eq!(parse_line(line.trim_end(), [2, 3]), Some((unit, outcome)));
+            prop_assert_eq!(parse_line(line.trim_end(), [3, 3]), None);
         }
     }
 }

@@ -1,6 +1,6 @@
-//! The files of a study's folder: its description, its finished runs and its results.
+//! The files in a study's folder: its manifest, its finished runs and its results.
 //!
-//! - `origin` identifies the study, using the `fingerprint` of its scenario.
+//! - `manifest` identifies the study, using the `fingerprint` of its scenario.
 //! - `journal` appends finished runs to one file per `shard`.
 //! - `revisions` checks that all runs come from one revision of the model.
 //! - `results` writes the tables and the report.
@@ -8,7 +8,7 @@
 mod error;
 pub(crate) mod fingerprint;
 pub(crate) mod journal;
-pub(crate) mod origin;
+pub(crate) mod manifest;
 pub(crate) mod results;
 pub(crate) mod revisions;
 pub(crate) mod shard;

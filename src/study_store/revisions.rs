@@ -1,5 +1,5 @@
-//! Sees to it that the runs of a study are of one revision of the model. Files of runs that are older than such numbers are
-//! taken for runs of this program's revision if some of them come out the same when they are made again.
+//! Ensures that all runs of a study come from one revision of the model. A journal file that does
+//! not record its revision is accepted as current if a sample of its runs can be reproduced.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -11,8 +11,9 @@ use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
 use crate::record::study::ReplicationValues;
 
-/// Values that differ by a smaller share are the same: another order of summation may do that.
-const SAME: f64 = 1e-6;
+/// Values within this relative difference count as equal, because the order of summation can change
+/// the last digits.
+const RELATIVE_TOLERANCE: f64 = 1e-6;
 
 /// A finished unit, the names of its metrics, and its outcome in the journal.
 pub(crate) type StoredRun = (WorkUnit, Vec<String>, ReplicationValues);
@@ -20,52 +21,55 @@ pub(crate) type StoredRun = (WorkUnit, Vec<String>, ReplicationValues);
 /// Runs stored units again, and returns their new outcomes in the same order.
 pub(crate) type Rerun<'a, E> = &'a dyn Fn(&[StoredRun]) -> Result<Vec<ReplicationValues>, E>;
 
-/// Whether the files of a journal say different things of their revision.
-pub(crate) fn differ(journal: &Journal) -> bool {
+/// Returns whether the files of `journal` have different revisions.
+pub(crate) fn has_mixed_revisions(journal: &Journal) -> bool {
     let files = journal.files();
-    files.iter().any(|(.., head)| head.revision != files[0].2.revision)
+    files.iter().any(|(.., header)| header.revision != files[0].2.revision)
 }
 
-/// Refuses runs of several revisions, and to add runs to those of another revision than this program's. Without `rerun`
-/// nothing can be run again.
-pub(crate) fn are_one<E: From<StoreError>>(
+/// Returns an error if the journal mixes revisions, or if `is_adding` is set and its revision is
+/// not the current one. If `rerun` is given, files that do not record their revision are first
+/// tested by reproducing some of their runs.
+pub(crate) fn ensure_single_revision<E: From<StoreError>>(
     journal: &mut Journal,
     folder: &Path,
     is_adding: bool,
     rerun: Option<Rerun<'_, E>>,
 ) -> Result<(), E> {
-    let own = is_adding.then_some(REVISION);
-    let all = |journal: &Journal| {
-        let revisions = journal.files().into_iter().map(|(.., head)| head.revision);
-        revisions.chain(own).collect_by_insertion::<BTreeSet<_>>()
+    let current = is_adding.then_some(REVISION);
+    let distinct_revisions = |journal: &Journal| {
+        let revisions = journal.files().into_iter().map(|(.., header)| header.revision);
+        revisions.chain(current).collect_by_insertion::<BTreeSet<_>>()
     };
-    if all(journal).len() <= 1 {
+    if distinct_revisions(journal).len() <= 1 {
         return Ok(());
     }
     if let Some(rerun) = rerun {
         let files = journal.files().into_iter();
-        let unsaid = files.filter(|(.., head)| !head.is_said && head.revision != REVISION);
-        for file in unsaid.map(|(file, ..)| file).collect::<Vec<_>>() {
-            if repeats(journal, file, rerun)? {
-                journal.repeats(file);
+        let unlabelled = files
+            .filter(|(.., header)| !header.is_revision_explicit && header.revision != REVISION);
+        for file in unlabelled.map(|(file, ..)| file).collect::<Vec<_>>() {
+            if is_reproducible(journal, file, rerun)? {
+                journal.accept_as_current(file);
             }
         }
     }
-    if all(journal).len() <= 1 {
+    if distinct_revisions(journal).len() <= 1 {
         return Ok(());
     }
     let folder = folder.display();
     let files = journal.files();
-    let of_first = files.first().map_or(REVISION, |(.., head)| head.revision);
-    let message = if files.iter().all(|(.., head)| head.revision == of_first) {
+    let first_revision = files.first().map_or(REVISION, |(.., header)| header.revision);
+    let message = if files.iter().all(|(.., header)| header.revision == first_revision) {
         format!(
-            "{folder} has runs of model revision {of_first}, but this faxsim has revision {REVISION}, which gives \
+            "{folder} has runs of model revision {first_revision}, but this faxsim has revision {REVISION}, which gives \
              different results; request no additional runs, continue with the original faxsim, choose another \
              folder, or start over with --force"
         )
     } else {
-        let files =
-            files.iter().map(|(_, name, head)| format!("{name} has revision {}", head.revision));
+        let files = files
+            .iter()
+            .map(|(_, name, header)| format!("{name} has revision {}", header.revision));
         format!(
             "{folder} mixes model revisions that give different results: {}; keep the files of one \
              revision, and make the missing runs with the faxsim of that revision",
@@ -75,33 +79,31 @@ pub(crate) fn are_one<E: From<StoreError>>(
     Err(StoreError::unusable(message).into())
 }
 
-/// Whether the first, the middle and the last unit of a file come out the same again.
-fn repeats<E: From<StoreError>>(
+/// Returns whether the first, middle and last unit of `file` give the same results when run again.
+fn is_reproducible<E: From<StoreError>>(
     journal: &mut Journal,
     file: usize,
     rerun: Rerun<'_, E>,
 ) -> Result<bool, E> {
     let units = journal.units_of(file);
-    let some: BTreeSet<_> =
+    let sample_indices: BTreeSet<_> =
         [0, units.len() / 2, units.len() - 1].into_iter().collect_by_insertion();
-    let mut kept = Vec::new();
-    for unit in some.into_iter().map(|at| units[at]) {
-        let (metrics, outcome) = journal.whole(unit)?;
-        kept.push((unit, metrics, outcome));
+    let mut stored = Vec::new();
+    for unit in sample_indices.into_iter().map(|index| units[index]) {
+        let (metrics, outcome) = journal.full_outcome(unit)?;
+        stored.push((unit, metrics, outcome));
     }
-    let again = rerun(&kept)?;
-    let repeats = |(outcome, (_, metrics, kept)): (_, &(_, Vec<String>, _))| {
+    let new_outcomes = rerun(&stored)?;
+    let is_match = |(outcome, (_, metrics, stored)): (_, &(_, Vec<String>, _))| {
         let values = |outcome: &Vec<Vec<Option<f64>>>| outcome.concat();
-        let pairs = values(&outcome).into_iter().zip(values(kept)).zip(metrics.iter().cycle());
-        // How many events there are is the engine's affair.
-        pairs.filter(|(_, metric)| *metric != "events").all(|((one, other), _)| {
-            match (one, other) {
-                (Some(one), Some(other)) => {
-                    (one - other).abs() <= SAME * f64::max(one.abs(), other.abs())
-                }
-                (one, other) => one == other,
+        let pairs = values(&outcome).into_iter().zip(values(stored)).zip(metrics.iter().cycle());
+        // The event count depends on the engine's implementation, not on the model.
+        pairs.filter(|(_, metric)| *metric != "events").all(|((new, old), _)| match (new, old) {
+            (Some(new), Some(old)) => {
+                (new - old).abs() <= RELATIVE_TOLERANCE * f64::max(new.abs(), old.abs())
             }
+            (new, old) => new == old,
         })
     };
-    Ok(again.into_iter().zip(&kept).all(repeats))
+    Ok(new_outcomes.into_iter().zip(&stored).all(is_match))
 }

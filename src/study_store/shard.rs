@@ -1,6 +1,6 @@
 //! The part of a study's work that one process does.
 
-/// Shard `number`, from 0, of `count`.
+/// One of `count` equal parts of the work. `number` counts from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Shard {
     pub(crate) number: u32,
@@ -11,9 +11,9 @@ impl Shard {
     /// All of the work.
     pub(crate) const ALL: Self = Self { number: 0, count: 1 };
 
-    /// Whether the piece of work of this number is in it.
-    pub(crate) const fn has(self, number: u64) -> bool {
-        number % self.count as u64 == self.number as u64
+    /// Returns whether the work unit with this `index` belongs to the shard.
+    pub(crate) const fn contains(self, index: u64) -> bool {
+        index % self.count as u64 == self.number as u64
     }
 }
 
@@ -22,9 +22,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_piece_of_work_is_in_one_shard() {
+    fn each_unit_belongs_to_exactly_one_shard() {
         let shards: Vec<_> = (0..5).map(|number| Shard { number, count: 5 }).collect();
-        assert!((0..100).all(|it| shards.iter().filter(|shard| shard.has(it)).count() == 1));
-        assert!((0..100).all(|it| Shard::ALL.has(it)));
+        assert!((0..100).all(|it| shards.iter().filter(|shard| shard.contains(it)).count() == 1));
+        assert!((0..100).all(|it| Shard::ALL.contains(it)));
     }
 }

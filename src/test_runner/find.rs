@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use super::TestError;
 use crate::ordering::StableSort as _;
 use crate::report::origin;
-use crate::study_store::origin::FILE as STUDY;
+use crate::study_store::manifest::MANIFEST_FILE as STUDY;
 
 /// The endings of golden records.
 pub(crate) const GOLDEN: &str = "golden";

@@ -22,7 +22,7 @@ use crate::report::{format, json, sizing};
 use crate::scenario::{
     Axis, Combine, LoadedScenario, MetricClaim, Overrides, Scenario, load, unquote,
 };
-use crate::study_store::origin::Origin;
+use crate::study_store::manifest::StudyManifest;
 use crate::units::{Span, Time};
 
 /// Runs behind the sentences that stand beside the answer.
@@ -58,8 +58,14 @@ impl Plan {
         let beside = Beside::new(claims.iter().map(|it| &*it.measure), scenario);
         design.request_extra_metrics(beside.metrics());
         let replications = self.replications.unwrap_or(REPLICATIONS);
-        let origin =
-            Origin::new(&self.file, loaded, &design.plan, replications, None, &self.command());
+        let origin = StudyManifest::new(
+            &self.file,
+            loaded,
+            &design.plan,
+            replications,
+            None,
+            &self.command(),
+        );
         let place = self.keeping.place(None, origin, loaded)?;
         let mut work = Work::new(&design, &place, None, self.keeping.jobs)?;
         let most = cases.iter().map(Vec::len).max().unwrap_or(0);

@@ -23,8 +23,8 @@ use crate::experiment::{StudyError, workers};
 use crate::record::revision::REVISION;
 use crate::scenario::LoadedScenario;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
-use crate::study_store::journal::{Journal, heads, is_journal};
-use crate::study_store::origin::{Origin, is_read_only};
+use crate::study_store::journal::{Journal, is_journal, read_headers};
+use crate::study_store::manifest::{StudyManifest, is_read_only};
 use crate::study_store::results;
 use crate::study_store::revisions::{self, Rerun, StoredRun};
 use crate::study_store::shard::Shard;
@@ -49,7 +49,7 @@ impl Keeping {
     pub(super) fn place(
         &self,
         report: Option<&Path>,
-        origin: Origin,
+        origin: StudyManifest,
         scenario: &LoadedScenario,
     ) -> Result<Place, Failure> {
         Place::new(report.or(self.out.as_deref()), origin, scenario, self.force)
@@ -66,7 +66,7 @@ pub(super) enum Place {
 /// The new description of a study that has runs of another model revision. The command may still be refused, and must then leave the
 /// old description in place.
 pub(super) struct PendingOrigin {
-    origin: Origin,
+    origin: StudyManifest,
     scenario: String,
 }
 
@@ -100,7 +100,7 @@ impl Place {
 
     fn new(
         folder: Option<&Path>,
-        mut origin: Origin,
+        mut origin: StudyManifest,
         scenario: &LoadedScenario,
         force: bool,
     ) -> Result<Self, Failure> {
@@ -111,10 +111,10 @@ impl Place {
                 .map_err(|error| Failure::writing(&std::env::temp_dir(), error));
         };
         fs::create_dir_all(folder).map_err(|error| Failure::writing(folder, error))?;
-        let mut there = Origin::read(folder)?;
+        let mut there = StudyManifest::read(folder)?;
         if there.is_none() && !is_free(folder)? {
             // Another shard may have begun the study meanwhile.
-            there = Some(Origin::read(folder)?.ok_or_else(|| {
+            there = Some(StudyManifest::read(folder)?.ok_or_else(|| {
                 let message = format_args!(
                     "{} is not empty and holds no study; choose another folder",
                     folder.display()
@@ -125,10 +125,10 @@ impl Place {
         let mut may_be_refused = false;
         if let Some(there) = &there {
             let is_older = || {
-                let heads = heads(folder, &there.measured())?;
+                let heads = read_headers(folder, &there.default_journal_metrics())?;
                 Ok::<_, Failure>(heads.iter().any(|head| head.revision != REVISION))
             };
-            match origin.clone().beside(there, folder, scenario)? {
+            match origin.clone().resume_from(there, folder, scenario)? {
                 Ok(_) if force && is_older()? => clear(folder)?,
                 Ok(beside) => (origin, may_be_refused) = (beside, is_older()?),
                 Err(_) if force => clear(folder)?,
@@ -143,7 +143,7 @@ impl Place {
         }
         // A finished study can be shown wherever it is.
         let stays = there.is_some() && is_read_only(folder);
-        let (measured, mut pending) = (origin.measured(), None);
+        let (measured, mut pending) = (origin.default_journal_metrics(), None);
         if there.as_ref() != Some(&origin) && !stays {
             if may_be_refused {
                 let scenario = scenario.text().to_owned();
@@ -237,12 +237,12 @@ impl<'a> Work<'a> {
     /// Runs those units that have not been run.
     pub(super) fn work_off(&mut self, units: &[WorkUnit]) -> Result<(), Failure> {
         let todo = |journal: &Journal| -> Vec<_> {
-            units.iter().copied().filter(|unit| !journal.has(*unit)).collect()
+            units.iter().copied().filter(|unit| !journal.contains(*unit)).collect()
         };
         if todo(&self.journal).is_empty() {
             return Ok(());
         }
-        if !self.journal.is_open() {
+        if !self.journal.is_writable() {
             self.begin_writing()?;
         }
         let todo = todo(&self.journal);
@@ -262,7 +262,7 @@ impl<'a> Work<'a> {
         };
         let is_done =
             workers::run_parallel(&todo, running::threads(*jobs), work, |unit, outcome| {
-                let written = journal.write(*unit, &outcome);
+                let written = journal.append(*unit, &outcome);
                 steps.one_more();
                 count += 1;
                 written.map_err(|error| trouble = Some(error)).is_ok()
@@ -305,7 +305,7 @@ pub(super) fn check_revisions(
         }
     });
     let rerun = rerun.as_ref().map(|rerun| rerun as Rerun<'_, Failure>);
-    revisions::are_one(journal, folder, is_adding, rerun)
+    revisions::ensure_single_revision(journal, folder, is_adding, rerun)
 }
 
 /// What is wrong with a study.
@@ -334,7 +334,7 @@ fn clear(folder: &Path) -> Result<(), Failure> {
     for entry in fs::read_dir(folder).map_err(failed)? {
         let path = entry.map_err(failed)?.path();
         let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
-        if is_journal(&path) || results::is_result(name) {
+        if is_journal(&path) || results::is_result_file(name) {
             fs::remove_file(&path).map_err(|error| Failure::writing(&path, error))?;
         }
     }

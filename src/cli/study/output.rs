@@ -8,7 +8,7 @@ use crate::cli::exit::Failure;
 use crate::record::study::{Finding, StudyPlan};
 use crate::report::page::study::StudyProvenance;
 use crate::study_store::journal::Journal;
-use crate::study_store::origin::replace;
+use crate::study_store::manifest::write_atomically;
 use crate::study_store::results::{self, WriteStatus};
 
 /// Writes the tables, or prints a note if the folder is read-only. `made` is the number of replications of each variation.
@@ -19,7 +19,7 @@ pub(in crate::cli) fn write_tables(
     made: &[u32],
     found: &[Finding],
 ) -> Result<(), Failure> {
-    if results::write(folder, plan, journal, made, found)? == WriteStatus::ReadOnly {
+    if results::write_tables(folder, plan, journal, made, found)? == WriteStatus::ReadOnly {
         let folder = folder.display();
         let _ = writeln!(io::stderr(), "note: {folder} is read-only; its files are unchanged");
     }
@@ -37,7 +37,9 @@ pub(in crate::cli) fn write_report(
     results::write_report(folder, findings, runs, source, size, &|path, svg| {
         if let Some(format) = format {
             let converted = format.convert(svg)?;
-            replace(&path.with_extension(format.ending()), |out| out.write_all(&converted))?;
+            write_atomically(&path.with_extension(format.ending()), |out| {
+                out.write_all(&converted)
+            })?;
         }
         Ok(())
     })

@@ -1,5 +1,6 @@
-//! Which study a folder holds, kept in it as `study.json`: everything that decides what is found, and what
-//! is needed to tell it. No dates and no paths, so that it is the same on every machine.
+//! The manifest `study.json`, which identifies the study in a folder. It holds everything that
+//! determines the results or is needed to report them. It has no dates or paths, so it is the same
+//! on every machine.
 
 use std::fs;
 use std::io::{ErrorKind, Write as _};
@@ -9,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use tempfile::NamedTempFile;
 
 use super::StoreError;
-use super::fingerprint::{fingerprint, fingerprint_as};
-use super::journal::heads;
+use super::fingerprint::{fingerprint, fingerprint_with_text};
+use super::journal::read_headers;
 use crate::experiment::Source as Text;
 use crate::experiment::design::Design;
 use crate::record::metrics;
@@ -21,65 +22,68 @@ use crate::report::page::study::StudyProvenance;
 use crate::scenario::equivalence::are_equivalent;
 use crate::scenario::{LoadedScenario, Overrides, load};
 
-/// How files begin that are not finished: they get their names when they are.
-pub(crate) const UNFINISHED: &str = ".faxsim-";
+/// The name prefix of temporary files, which are renamed once they are complete.
+pub(crate) const TEMP_PREFIX: &str = ".faxsim-";
 
-/// The name of the file.
-pub(crate) const FILE: &str = "study.json";
+pub(crate) const MANIFEST_FILE: &str = "study.json";
 
-/// What the field `program` says.
+/// The value of the field `program`.
 const PROGRAM: &str = "faxsim";
 
-/// A study.
+/// The contents of `study.json`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct Origin {
+pub(crate) struct StudyManifest {
     program: String,
     /// The version of the program.
     version: String,
-    /// Of the model with which its first runs were made; none in studies that are older than such numbers.
+    /// The model revision of the study's first runs; `None` in studies that predate revision
+    /// numbers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     revision: Option<u32>,
     /// The scenario file's name.
     scenario: String,
-    /// What the scenario calls itself.
+    /// The scenario's title.
     title: String,
-    /// BLAKE3 of the scenario file and of the rows of its logs.
+    /// The BLAKE3 hash of the scenario file and of the rows of its call logs.
     blake3: String,
     rules: Vec<String>,
     baseline: String,
-    metrics: Vec<Metric>,
-    variations: Vec<Varied>,
-    /// Of each variation, or at most so many where a precision is asked for.
+    metrics: Vec<MetricEntry>,
+    variations: Vec<VariationEntry>,
+    /// Replications of each variation, or the maximum if `precision` is set.
     pub(crate) replications: u32,
-    /// What `--precision` asks for.
+    /// The value of `--precision`.
     pub(crate) precision: Option<String>,
-    /// Into how many batches each run is cut.
+    /// The number of batches into which each run is split.
     batches: u32,
-    /// What its journals have measured that don't say that themselves, where that is not `metrics`.
+    /// Metric names to assume for journals that do not list their own, if they differ from
+    /// `metrics`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    measured: Option<Vec<String>>,
-    /// What to type in the folder to make it again; none in studies of the first release.
+    #[serde(rename = "measured")]
+    headerless_metrics: Option<Vec<String>>,
+    /// The command that repeats the study when run in its folder; `None` in studies of the first
+    /// release.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     command: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-struct Metric {
+struct MetricEntry {
     name: String,
     unit: String,
-    /// What theory knows of it: by which formula, and the value in each variation.
+    /// The analytic result, if there is one: the formula's name and its value for each variation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     exact: Option<(String, Vec<Option<f64>>)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-struct Varied {
+struct VariationEntry {
     name: String,
     set: Vec<String>,
 }
 
-impl Origin {
-    /// The study of this plan.
+impl StudyManifest {
+    /// Creates the manifest for `plan`.
     pub(crate) fn new(
         scenario: &Path,
         loaded: &LoadedScenario,
@@ -88,12 +92,13 @@ impl Origin {
         precision: Option<String>,
         command: &Command,
     ) -> Self {
-        let metric = |of: &StudyMetric| Metric {
-            name: of.name.clone(),
-            unit: of.unit.to_owned(),
-            exact: of.exact.clone().map(|ExactValues { formula, values }| (formula, values)),
+        let metric = |it: &StudyMetric| MetricEntry {
+            name: it.name.clone(),
+            unit: it.unit.to_owned(),
+            exact: it.exact.clone().map(|ExactValues { formula, values }| (formula, values)),
         };
-        let varied = |of: &Variation| Varied { name: of.name.clone(), set: of.set.clone() };
+        let variation_entry =
+            |it: &Variation| VariationEntry { name: it.name.clone(), set: it.set.clone() };
         let name = scenario.file_name().unwrap_or(scenario.as_os_str());
         Self {
             program: PROGRAM.to_owned(),
@@ -105,59 +110,61 @@ impl Origin {
             rules: plan.rules.clone(),
             baseline: plan.baseline().to_owned(),
             metrics: plan.metrics.iter().map(metric).collect(),
-            variations: plan.variations.iter().map(varied).collect(),
+            variations: plan.variations.iter().map(variation_entry).collect(),
             replications,
             precision,
             batches: plan.batches,
-            measured: None,
+            headerless_metrics: None,
             command: Some(command.line()),
         }
     }
 
-    /// The names of its metrics.
-    fn names(&self) -> Vec<String> {
+    fn metric_names(&self) -> Vec<String> {
         self.metrics.iter().map(|it| it.name.clone()).collect()
     }
 
-    /// What its journals have measured that don't say that themselves.
-    pub(crate) fn measured(&self) -> Vec<String> {
-        self.measured.clone().unwrap_or_else(|| self.names())
+    /// Metric names to assume for journals that do not list their own.
+    pub(crate) fn default_journal_metrics(&self) -> Vec<String> {
+        self.headerless_metrics.clone().unwrap_or_else(|| self.metric_names())
     }
 
-    /// This study in a folder that holds another one already; why its runs can't be used for it, where they can't.
-    pub(crate) fn beside(
+    /// Adapts this manifest to continue the `existing` study in `folder`. The inner error names the
+    /// difference that prevents reuse of the existing runs.
+    pub(crate) fn resume_from(
         mut self,
-        there: &Self,
+        existing: &Self,
         folder: &Path,
         scenario: &LoadedScenario,
     ) -> Result<Result<Self, &'static str>, StoreError> {
-        let measured = there.measured();
-        if self.blake3 != there.blake3 && !there.has_equivalent(folder, scenario) {
+        let journal_metrics = existing.default_journal_metrics();
+        if self.blake3 != existing.blake3 && !existing.has_equivalent_scenario(folder, scenario) {
             return Ok(Err("a different scenario"));
         }
-        if let Some(what) = self.difference(there) {
-            return Ok(Err(what));
+        if let Some(reason) = self.incompatibility(existing) {
+            return Ok(Err(reason));
         }
-        let heads = heads(folder, &measured)?;
-        if !heads.iter().all(|head| head.has(&self.names())) {
+        let headers = read_headers(folder, &journal_metrics)?;
+        if !headers.iter().all(|header| header.has_metrics(&self.metric_names())) {
             return Ok(Err("different metrics"));
         }
-        if !heads.is_empty() {
-            self.revision = there.revision;
+        if !headers.is_empty() {
+            self.revision = existing.revision;
         }
-        self.measured = Some(measured).filter(|measured| *measured != self.names());
+        self.headerless_metrics =
+            Some(journal_metrics).filter(|journal_metrics| *journal_metrics != self.metric_names());
         Ok(Ok(self))
     }
 
-    /// Whether the study's copy of its scenario differs from this one only in wording and layout, and replays the same rows.
-    fn has_equivalent(&self, folder: &Path, scenario: &LoadedScenario) -> bool {
+    /// Returns whether the study's copy of its scenario differs from `scenario` only in wording and
+    /// layout, and replays the same log rows.
+    fn has_equivalent_scenario(&self, folder: &Path, scenario: &LoadedScenario) -> bool {
         self.scenario_copy(folder).is_some_and(|copy| {
-            fingerprint_as(&copy, scenario, "") == self.blake3
+            fingerprint_with_text(&copy, scenario, "") == self.blake3
                 && are_equivalent(&copy, scenario.text())
         })
     }
 
-    /// The value of `--rules` in the command that began the study.
+    /// Returns the value of `--rules` in the command that started the study.
     pub(crate) fn rules_option(&self) -> Option<&str> {
         let words = self.command.iter().flat_map(|command| command.split(' '));
         words.skip_while(|word| *word != "--rules").nth(1)
@@ -168,27 +175,33 @@ impl Origin {
         fs::read_to_string(folder.join(&self.scenario)).ok()
     }
 
-    /// What a report says of it, when so many replications of each variation were made with this revision of the model.
-    pub(crate) fn source(&self, plan: &StudyPlan, made: &[u32], revision: u32) -> StudyProvenance {
+    /// Returns the provenance shown in the report, given the replications `completed` for each
+    /// variation and the model `revision`.
+    pub(crate) fn report_source(
+        &self,
+        plan: &StudyPlan,
+        completed: &[u32],
+        revision: u32,
+    ) -> StudyProvenance {
         StudyProvenance {
             title: self.title.clone(),
             scenario: self.scenario.clone(),
             version: format!("{}, revision {revision} of the model", self.version),
             blake3: self.blake3.clone(),
-            made: replications(plan, made),
+            made: format_replications(plan, completed),
         }
     }
 
-    /// The study in a folder; `None` where it holds none.
+    /// Reads the manifest in `folder`; `None` if there is none.
     pub(crate) fn read(folder: &Path) -> Result<Option<Self>, StoreError> {
-        let path = folder.join(FILE);
+        let path = folder.join(MANIFEST_FILE);
         let text = match fs::read_to_string(&path) {
             Ok(text) => text,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(StoreError::reading(&path, error)),
         };
-        let read = serde_json::from_str(&text).ok().filter(|it: &Self| it.program == PROGRAM);
-        read.map(Some).ok_or_else(|| {
+        let manifest = serde_json::from_str(&text).ok().filter(|it: &Self| it.program == PROGRAM);
+        manifest.map(Some).ok_or_else(|| {
             let message = format_args!(
                 "{} is not a valid faxsim study file; choose another folder",
                 path.display()
@@ -197,44 +210,47 @@ impl Origin {
         })
     }
 
-    /// Writes it into its folder with a copy of the scenario, each whole or not at all.
+    /// Writes the manifest and a copy of the scenario into `folder`, each atomically.
     pub(crate) fn write(&self, folder: &Path, scenario: &str) -> Result<(), StoreError> {
-        let text = serde_json::to_string_pretty(self).expect("plain values") + "\n";
-        replace(&folder.join(FILE), |out| out.write_all(text.as_bytes()))?;
-        replace(&folder.join(&self.scenario), |out| out.write_all(scenario.as_bytes()))
+        let text = serde_json::to_string_pretty(self).expect("the manifest is serializable") + "\n";
+        write_atomically(&folder.join(MANIFEST_FILE), |out| out.write_all(text.as_bytes()))?;
+        write_atomically(&folder.join(&self.scenario), |out| out.write_all(scenario.as_bytes()))
     }
 
-    /// In what else than its scenario it differs from another study whose runs can't be used for it: how many replications there are to be
-    /// makes no difference to any of them, nor what is taken from them.
-    fn difference(&self, other: &Self) -> Option<&'static str> {
-        let differs = [
+    /// Returns a difference from `other`, apart from the scenario, that prevents reuse of its runs.
+    /// The replication count and the requested metrics do not affect individual runs, so they are
+    /// not compared.
+    fn incompatibility(&self, other: &Self) -> Option<&'static str> {
+        let differences = [
             ("different policies", self.rules != other.rules),
             ("different variations", self.variations != other.variations),
             ("a different number of batches", self.batches != other.batches),
         ];
-        differs.into_iter().find(|(_, differs)| *differs).map(|(what, _)| what)
+        differences.into_iter().find(|(_, is_different)| *is_different).map(|(reason, _)| reason)
     }
 
-    /// The plan of the study; `None` where it speaks of what this program does not know.
+    /// Reconstructs the study's plan; `None` if the manifest has an unknown unit or baseline.
     pub(crate) fn plan(&self) -> Option<StudyPlan> {
-        let measured = |metric: &Metric| {
+        let to_plan_metric = |metric: &MetricEntry| {
             let unit = metrics::all().find(|known| known.unit == metric.unit)?.unit;
             let name = metric.name.clone();
             let exact =
                 metric.exact.clone().map(|(formula, values)| ExactValues { formula, values });
             Some(StudyMetric { better: metrics::better(&name), name, unit, exact })
         };
-        let variation = |it: &Varied| Variation { name: it.name.clone(), set: it.set.clone() };
+        let variation =
+            |it: &VariationEntry| Variation { name: it.name.clone(), set: it.set.clone() };
         Some(StudyPlan {
             variations: self.variations.iter().map(variation).collect(),
             rules: self.rules.clone(),
             baseline: self.rules.iter().position(|rules| *rules == self.baseline)?,
-            metrics: self.metrics.iter().map(measured).collect::<Option<_>>()?,
+            metrics: self.metrics.iter().map(to_plan_metric).collect::<Option<_>>()?,
             batches: self.batches,
         })
     }
 
-    /// What can be run of it, from the scenario in its folder; `None` where that is not all it takes.
+    /// Reconstructs a runnable design from the scenario copy in `folder`; `None` if the copy alone
+    /// does not reproduce the fingerprint and `plan`.
     pub(crate) fn design(&self, folder: &Path, plan: &StudyPlan) -> Option<Design> {
         let path = folder.join(&self.scenario);
         let loaded = load(&path, &Overrides::default()).ok()?;
@@ -250,23 +266,23 @@ impl Origin {
     }
 }
 
-/// Whether a folder is on a disk that can't be written to, or is somebody else's.
+/// Returns whether `folder` is on a read-only file system or denies write permission.
 pub(crate) fn is_read_only(folder: &Path) -> bool {
-    let file = tempfile::Builder::new().prefix(UNFINISHED).tempfile_in(folder);
+    let file = tempfile::Builder::new().prefix(TEMP_PREFIX).tempfile_in(folder);
     let kinds = [ErrorKind::ReadOnlyFilesystem, ErrorKind::PermissionDenied];
     file.is_err_and(|error| kinds.contains(&error.kind()))
 }
 
-/// Writes a file so that it is there whole or not at all; an older one is replaced.
-pub(crate) fn replace<E: std::error::Error + Send + 'static>(
+/// Writes a file atomically, replacing any existing one.
+pub(crate) fn write_atomically<E: std::error::Error + Send + 'static>(
     path: &PathBuf,
     write: impl FnOnce(&mut NamedTempFile) -> Result<(), E>,
 ) -> Result<(), StoreError> {
     let folder = path.parent().unwrap_or(path);
-    let file = tempfile::Builder::new().prefix(UNFINISHED).tempfile_in(folder);
+    let file = tempfile::Builder::new().prefix(TEMP_PREFIX).tempfile_in(folder);
     let mut file = file.map_err(|error| StoreError::writing(path, error))?;
     write(&mut file).map_err(|error| StoreError::writing(path, error))?;
-    // As any other file, not for its writer's eyes alone.
+    // Temporary files are readable only by their owner, so set the usual permissions.
     #[cfg(unix)]
     {
         use std::os::unix::fs::PermissionsExt as _;
@@ -278,13 +294,14 @@ pub(crate) fn replace<E: std::error::Error + Send + 'static>(
     file.persist(path).map_err(|error| StoreError::writing(path, error.error)).map(drop)
 }
 
-/// How many replications of each variation were made, in words.
-pub(crate) fn replications(plan: &StudyPlan, made: &[u32]) -> String {
-    let [least, most] = [made.iter().min(), made.iter().max()].map(|it| it.copied().unwrap_or(0));
-    let each = if least == most { most.to_string() } else { format!("{least} to {most}") };
-    let replications = if most == 1 { "replication" } else { "replications" };
+/// Formats the number of replications per variation, such as "10 to 22 replications".
+pub(crate) fn format_replications(plan: &StudyPlan, completed: &[u32]) -> String {
+    let [min, max] =
+        [completed.iter().min(), completed.iter().max()].map(|it| it.copied().unwrap_or(0));
+    let count = if min == max { max.to_string() } else { format!("{min} to {max}") };
+    let noun = if max == 1 { "replication" } else { "replications" };
     match plan.batches {
-        1 => format!("{each} {replications}"),
-        batches => format!("{each} {replications} in {batches} batches"),
+        1 => format!("{count} {noun}"),
+        batches => format!("{count} {noun} in {batches} batches"),
     }
 }
