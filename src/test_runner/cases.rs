@@ -1,10 +1,10 @@
-//! A scenario and its checks. Knows what is to be checked, never how it comes out.
+//! Lists the checks of a scenario file, without running them.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use super::Host;
-use super::find::{Found, GOLDEN, LETTERS, STORY};
+use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile};
 use crate::ordering::CollectByInsertion as _;
 use crate::record::verdict::{belongs_to_file, full_name};
 use crate::scenario::{
@@ -12,86 +12,86 @@ use crate::scenario::{
 };
 
 /// A scenario file with its checks.
-pub(crate) struct Subject {
-    /// Its path, as messages and names of checks have it.
+pub(crate) struct TestSuite {
+    /// The path as shown in messages and check names.
     pub(super) file: String,
-    /// Its path.
     pub(crate) path: PathBuf,
-    /// The options `--set` of the command line.
+    /// The `--set` options from the command line.
     set: Vec<String>,
-    /// What is in it; nothing when it is wrong.
+    /// The parsed scenario; `None` if the file is missing or invalid.
     pub(super) loaded: Option<LoadedScenario>,
-    /// The same with other values and perhaps longer, as expectations want it.
-    variants: Vec<Variant>,
-    /// Its checks: what it expects in its order, then its golden records.
-    pub(super) cases: Vec<Case>,
+    /// Modified copies of the scenario that expectations require.
+    variants: Vec<ScenarioVariant>,
+    /// The checks: first the expectations in file order, then the golden records.
+    pub(super) cases: Vec<TestCase>,
 }
 
-/// A scenario as some of its expectations want it.
-struct Variant {
-    /// The options `--set` that make it of the file.
+/// A scenario with the overrides that one or more expectations require.
+struct ScenarioVariant {
+    /// The `--set` options that the expectation applies to the file.
     set: Vec<String>,
-    /// Whether it is as long as `--full` has it.
+    /// Whether the run has the length that the scenario specifies for `--full`.
     full: bool,
     scenario: Scenario,
 }
 
-/// A claim of a scenario's.
+/// Identifies a claim or expected message sequence, and the runs that test it.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct About {
-    /// The number of its expectation.
+pub(super) struct ClaimSpec {
+    /// The index of the expectation.
     pub(super) expectation: usize,
-    /// Its own there; of messages, 0.
+    /// The index of the claim within the expectation; 0 for a message sequence.
     pub(super) claim: usize,
-    /// The variant that it is about.
+    /// The index of the variant to run; `None` for the unmodified scenario.
     pub(super) variant: Option<usize>,
-    /// The runs whose mean it is about; one run of the scenario's own seed when absent.
+    /// The number of replications; `None` for a single run with the scenario's own seed.
     pub(super) replications: Option<u32>,
-    /// Whether the interval may not be too wide.
+    /// Whether the width of the confidence interval is limited, as under `--full`.
     pub(super) full: bool,
 }
 
-/// A check.
-pub(super) struct Case {
-    /// Its name among the scenario's.
+/// One check of a scenario.
+pub(super) struct TestCase {
+    /// The name of the check within its scenario.
     pub(super) name: String,
-    /// The line in the scenario that asks for it.
+    /// The line of the scenario file that defines the check.
     pub(super) line: Option<usize>,
-    /// What is checked.
-    pub(super) what: What,
+    pub(super) kind: CaseKind,
 }
 
-/// What is checked.
-pub(super) enum What {
-    /// It can't be: the scenario has this problem.
-    Nothing(ScenarioError),
-    /// There is nothing, in a scenario that was named.
+/// The kind of a check.
+pub(super) enum CaseKind {
+    /// The check cannot run because the scenario has this problem.
+    Invalid(ScenarioError),
+    /// The user named a scenario that has no checks.
     NoChecks,
-    /// A claim of the scenario's.
-    Claim(About),
-    /// That there is a fax with these messages.
-    Messages(About),
-    /// Its golden record.
+    /// A claim about a metric holds.
+    Claim(ClaimSpec),
+    /// Some fax exchanges the expected messages.
+    Messages(ClaimSpec),
+    /// The run matches the `.golden` file.
     Golden,
-    /// Its story.
+    /// The run's story matches the `.story` file.
     Story,
-    /// Its messages.
+    /// The run's messages match the `.letters` file.
     Letters,
 }
 
-impl Subject {
-    /// Reads a scenario. One that is to be blessed and was named itself will have a golden record. With
-    /// `full` what agrees with exact values is run as long as the scenario says for that. With other values than in the
-    /// file there is nothing to compare with its records.
+impl TestSuite {
+    /// Loads a scenario and lists its checks.
+    ///
+    /// With `bless`, a scenario that was named explicitly gets a golden record even if it has none
+    /// yet. With `full`, comparisons with exact values use the scenario's longer `full` settings.
+    /// If `set` has overrides, the golden records do not apply and are skipped.
     pub(crate) fn new(
         host: &dyn Host,
-        found: &Found,
+        scenario_file: &ScenarioFile,
         bless: bool,
         full: bool,
         set: &[String],
     ) -> Self {
-        let path = found.path.clone();
-        let mut subject = Self {
+        let path = scenario_file.path.clone();
+        let mut suite = Self {
             file: path.display().to_string(),
             path,
             set: set.to_vec(),
@@ -99,44 +99,47 @@ impl Subject {
             variants: Vec::new(),
             cases: Vec::new(),
         };
-        match host.load(&subject.path, &Overrides { seed: None, set: set.to_vec() }) {
+        match host.load(&suite.path, &Overrides { seed: None, set: set.to_vec() }) {
             Ok(loaded) => {
                 let expectations = loaded.scenario.expect.iter().enumerate();
-                for (number, expectation) in expectations.filter(|(_, it)| full || !it.only_full) {
-                    subject.expect(host, number, expectation, &loaded, full);
+                for (index, expectation) in expectations.filter(|(_, it)| full || !it.only_full) {
+                    suite.add_expectation(host, index, expectation, &loaded, full);
                 }
-                subject.loaded = Some(loaded);
+                suite.loaded = Some(loaded);
             }
             Err(problem) => {
                 let line = problem.line();
-                subject.add("scenario", line, What::Nothing(problem));
-                return subject;
+                suite.add_case("scenario", line, CaseKind::Invalid(problem));
+                return suite;
             }
         }
-        for (ending, what) in
-            [(GOLDEN, What::Golden), (STORY, What::Story), (LETTERS, What::Letters)]
-        {
-            let is_new = bless && found.is_named && ending == GOLDEN;
-            if set.is_empty() && (is_new || subject.path.with_extension(ending).exists()) {
-                subject.add(ending, None, what);
+        for (extension, kind) in [
+            (GOLDEN_EXTENSION, CaseKind::Golden),
+            (STORY_EXTENSION, CaseKind::Story),
+            (LETTERS_EXTENSION, CaseKind::Letters),
+        ] {
+            let is_new = bless && scenario_file.is_named && extension == GOLDEN_EXTENSION;
+            if set.is_empty() && (is_new || suite.path.with_extension(extension).exists()) {
+                suite.add_case(extension, None, kind);
             }
         }
-        if subject.cases.is_empty() && found.is_named {
-            subject.add("scenario", None, What::NoChecks);
+        if suite.cases.is_empty() && scenario_file.is_named {
+            suite.add_case("scenario", None, CaseKind::NoChecks);
         }
-        subject
+        suite
     }
 
-    /// The names of its checks among those of all files.
+    /// Returns the names of the checks, qualified with the file name.
     pub(crate) fn names(&self) -> impl Iterator<Item = String> {
         self.cases.iter().map(|case| full_name(&self.file, &case.name))
     }
 
-    /// Adds the checks of an expectation: for each of its rules, one for each claim and one for its messages.
-    fn expect(
+    /// Adds the checks of an expectation: for each of its policies, one for each claim and one for
+    /// its messages.
+    fn add_expectation(
         &mut self,
         host: &dyn Host,
-        number: usize,
+        index: usize,
         expectation: &Expectation,
         loaded: &LoadedScenario,
         full: bool,
@@ -147,44 +150,59 @@ impl Subject {
         for &rules in if rules.is_empty() { &[None] } else { &rules[..] } {
             let set = expectation.set.iter().cloned();
             let set: Vec<_> = set.chain(rules.map(|rules| format!("rules={rules}"))).collect();
-            let with: String = expectation.set.iter().flat_map(|it| [", ", it]).collect();
-            let under = rules.map_or(String::new(), |rules| format!(", under {rules}"));
+            let overrides_text: String = expectation.set.iter().flat_map(|it| [", ", it]).collect();
+            let policy_text = rules.map_or(String::new(), |rules| format!(", under {rules}"));
             if !expectation.messages.is_empty() {
                 let replications = expectation.replications;
-                let about = |variant| {
-                    let (expectation, claim, full) = (number, 0, false);
-                    What::Messages(About { expectation, claim, variant, replications, full })
+                let to_kind = |variant| {
+                    let (expectation, claim, full) = (index, 0, false);
+                    CaseKind::Messages(ClaimSpec {
+                        expectation,
+                        claim,
+                        variant,
+                        replications,
+                        full,
+                    })
                 };
-                let what = self.variant(host, &set, false).map_or_else(What::Nothing, about);
-                let each =
-                    replications.map_or(String::new(), |of| format!(", in each of {of} runs"));
+                let kind =
+                    self.ensure_variant(host, &set, false).map_or_else(CaseKind::Invalid, to_kind);
+                let runs_text = replications
+                    .map_or(String::new(), |count| format!(", in each of {count} runs"));
                 let messages = expectation.messages.join(", then ");
-                let name = format!("a fax with {messages}{each}{with}{under}");
-                self.add(&name, loaded.line_of_messages(number), what);
+                let name = format!("a fax with {messages}{runs_text}{overrides_text}{policy_text}");
+                self.add_case(&name, loaded.line_of_messages(index), kind);
             }
-            for (claim, that) in expectation.that.iter().enumerate() {
-                let full = full && that.comparison == Comparison::Agrees;
-                let more = scenario.full.replications.filter(|_| full);
-                let replications = more.or(expectation.replications);
-                let mean = replications.map_or(String::new(), |of| format!(", mean of {of} runs"));
-                let what = match self.variant(host, &set, full) {
+            for (claim, assertion) in expectation.that.iter().enumerate() {
+                let full = full && assertion.comparison == Comparison::Agrees;
+                let full_replications = scenario.full.replications.filter(|_| full);
+                let replications = full_replications.or(expectation.replications);
+                let mean =
+                    replications.map_or(String::new(), |count| format!(", mean of {count} runs"));
+                let kind = match self.ensure_variant(host, &set, full) {
                     Ok(variant) => {
-                        let expectation = number;
-                        What::Claim(About { expectation, claim, variant, replications, full })
+                        let expectation = index;
+                        CaseKind::Claim(ClaimSpec {
+                            expectation,
+                            claim,
+                            variant,
+                            replications,
+                            full,
+                        })
                     }
-                    Err(problem) => What::Nothing(problem),
+                    Err(problem) => CaseKind::Invalid(problem),
                 };
-                self.add(
-                    &format!("{that}{mean}{with}{under}"),
-                    loaded.line_of_claim(number, claim),
-                    what,
+                self.add_case(
+                    &format!("{assertion}{mean}{overrides_text}{policy_text}"),
+                    loaded.line_of_claim(index, claim),
+                    kind,
                 );
             }
         }
     }
 
-    /// The number of a variant; none for the scenario as the file has it.
-    fn variant(
+    /// Returns the index of the variant for `set` and `full`, loading it if it is new; `None` for
+    /// the unmodified scenario.
+    fn ensure_variant(
         &mut self,
         host: &dyn Host,
         set: &[String],
@@ -193,63 +211,68 @@ impl Subject {
         if set.is_empty() && !full {
             return Ok(None);
         }
-        let is_it = |variant: &Variant| variant.set == set && variant.full == full;
-        if let Some(known) = self.variants.iter().position(is_it) {
-            return Ok(Some(known));
+        let is_match = |variant: &ScenarioVariant| variant.set == set && variant.full == full;
+        if let Some(index) = self.variants.iter().position(is_match) {
+            return Ok(Some(index));
         }
-        let all = [&self.set, set].concat();
-        let mut scenario = host.load(&self.path, &Overrides { seed: None, set: all })?.scenario;
+        let options = [&self.set, set].concat();
+        let mut scenario = host.load(&self.path, &Overrides { seed: None, set: options })?.scenario;
         if full {
             scenario.length = scenario.full.length.unwrap_or(scenario.length);
         }
-        self.variants.push(Variant { set: set.to_vec(), full, scenario });
+        self.variants.push(ScenarioVariant { set: set.to_vec(), full, scenario });
         Ok(Some(self.variants.len() - 1))
     }
 
-    fn add(&mut self, name: &str, line: Option<usize>, what: What) {
-        self.cases.push(Case { name: name.to_owned(), line, what });
+    fn add_case(&mut self, name: &str, line: Option<usize>, kind: CaseKind) {
+        self.cases.push(TestCase { name: name.to_owned(), line, kind });
     }
 
-    /// The scenario as the file has it, or a variant.
+    /// Returns the scenario of `variant`, or the unmodified scenario for `None`.
     pub(super) fn scenario(&self, variant: Option<usize>) -> &Scenario {
         match variant {
             Some(variant) => &self.variants[variant].scenario,
-            None => &self.loaded.as_ref().expect("only what is read is run").scenario,
+            None => &self.loaded.as_ref().expect("only loaded scenarios are run").scenario,
         }
     }
 
-    /// The options `--set` that make a variant of the file.
+    /// Returns the `--set` options that reproduce `variant` from the file.
     pub(super) fn options(&self, variant: Option<usize>) -> Vec<String> {
-        let Some(Variant { set, full, scenario }) = variant.map(|it| &self.variants[it]) else {
+        let Some(ScenarioVariant { set, full, scenario }) = variant.map(|it| &self.variants[it])
+        else {
             return self.set.clone();
         };
         let length = full.then(|| format!("length={}", scenario.length));
-        // Of several rules the last hold.
+        // The variant's policy overrides one from the command line.
         let has_rules = set.iter().any(|option| option.starts_with("rules="));
-        let given = self.set.iter().filter(|it| !(has_rules && it.starts_with("rules=")));
-        given.chain(set).cloned().chain(length).collect()
+        let from_command_line =
+            self.set.iter().filter(|it| !(has_rules && it.starts_with("rules=")));
+        from_command_line.chain(set).cloned().chain(length).collect()
     }
 }
 
-/// Keeps the checks whose names contain `filter` and are among `failed`, where those are given, and drops subjects that
-/// have none left. Returns the names of all checks before that.
-pub(crate) fn select(
-    subjects: &mut Vec<Subject>,
+/// Keeps only the checks whose names contain `filter` and are in `failed`; either condition is
+/// skipped if it is `None`. Drops suites that have no checks left. Returns the names of all checks
+/// before filtering.
+pub(crate) fn filter_checks(
+    suites: &mut Vec<TestSuite>,
     filter: Option<&str>,
     failed: Option<&BTreeSet<String>>,
 ) -> BTreeSet<String> {
-    let names: BTreeSet<_> = subjects.iter().flat_map(Subject::names).collect_by_insertion();
-    for Subject { file, loaded, cases, .. } in subjects.iter_mut() {
-        // Of a file in which one that failed says something else now, all are made.
+    let names: BTreeSet<_> = suites.iter().flat_map(TestSuite::names).collect_by_insertion();
+    for TestSuite { file, loaded, cases, .. } in suites.iter_mut() {
+        // If a check that failed no longer exists under that name, the file has changed, so run all
+        // of its checks.
         let is_changed = |name: &String| belongs_to_file(file, name) && !names.contains(name);
         let failed = failed.filter(|failed| !failed.iter().any(is_changed));
         cases.retain(|case| {
             let name = full_name(file, &case.name);
-            // Nobody knows which checks there are in a file that can't be read.
+            // The checks of a file that cannot be loaded are unknown, so the filter cannot exclude
+            // it.
             (loaded.is_none() || filter.is_none_or(|it| name.contains(it)))
                 && failed.is_none_or(|failed| failed.contains(&name))
         });
     }
-    subjects.retain(|subject| !subject.cases.is_empty());
+    suites.retain(|suite| !suite.cases.is_empty());
     names
 }

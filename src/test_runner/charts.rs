@@ -2,36 +2,38 @@
 
 use std::collections::BTreeSet;
 
-use super::cases::Subject;
-use super::fax::Wrong;
-use super::find::{GOLDEN, LETTERS, STORY};
-use super::judge::Fax;
+use super::cases::TestSuite;
+use super::culprit::FailedRun;
+use super::evaluate::CulpritFax;
+use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION};
 use super::{Host, TestError};
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::page::checks as page;
 use crate::trace::{ScenarioRun, chart_image};
 
-/// Charts in a report, at most.
-const CHARTS: usize = 20;
+/// Maximum number of charts in a report.
+const MAX_CHARTS: usize = 20;
 
-/// Sequence charts of what did not pass: of a run that is not as its first record has it, or of the fax that shows why it
-/// is not as expected; but of those that are too large to be drawn.
-pub(crate) fn charts(
+/// Renders a sequence chart for each failed check: of the fax that explains the failure, or, once
+/// per file, of the run that differs from a golden record. Charts that would be too large are
+/// omitted.
+pub(crate) fn failure_charts(
     host: &dyn Host,
     checks: &[CheckRecord],
-    faxes: &[Option<Fax>],
-    subjects: &[Subject],
+    culprits: &[Option<CulpritFax>],
+    suites: &[TestSuite],
 ) -> Result<Vec<page::FailureChart>, TestError> {
     let mut charts: Vec<page::FailureChart> = Vec::new();
-    let mut drawn = BTreeSet::new();
-    for (check, fax) in checks.iter().zip(faxes) {
-        let Some(subject) = subjects.iter().find(|it| it.file == check.file) else { continue };
-        let is_record = [GOLDEN, STORY, LETTERS].contains(&check.name.as_str());
-        let svg = match *fax {
-            _ if check.verdict != CheckVerdict::Failed || charts.len() == CHARTS => None,
-            Some((variant, seed, job)) => Wrong { host, subject, variant, seed }.chart(job)?,
-            None if is_record && drawn.insert(&check.file) => {
-                chart_image::draw_svg(&ScenarioRun::new(subject.scenario(None), host), None)?
+    let mut charted_files = BTreeSet::new();
+    for (check, culprit) in checks.iter().zip(culprits) {
+        let Some(suite) = suites.iter().find(|it| it.file == check.file) else { continue };
+        let is_record =
+            [GOLDEN_EXTENSION, STORY_EXTENSION, LETTERS_EXTENSION].contains(&check.name.as_str());
+        let svg = match *culprit {
+            _ if check.verdict != CheckVerdict::Failed || charts.len() == MAX_CHARTS => None,
+            Some((variant, seed, job)) => FailedRun { host, suite, variant, seed }.chart(job)?,
+            None if is_record && charted_files.insert(&check.file) => {
+                chart_image::draw_svg(&ScenarioRun::new(suite.scenario(None), host), None)?
                     .into_complete_text()
             }
             None => None,

@@ -1,5 +1,5 @@
-//! Which files may have something to check: those that are named, and in folders scenarios and golden
-//! records. Never reads a scenario.
+//! Discovers the scenarios to test: files named by the user, and scenarios and golden records in
+//! folders. Does not parse scenarios.
 
 use std::fs;
 use std::io;
@@ -10,94 +10,99 @@ use crate::ordering::StableSort as _;
 use crate::report::origin;
 use crate::study_store::manifest::MANIFEST_FILE as STUDY;
 
-/// The endings of golden records.
-pub(crate) const GOLDEN: &str = "golden";
-/// The same of stories.
-pub(crate) const STORY: &str = "story";
-/// The same of sequences of letters.
-pub(crate) const LETTERS: &str = "letters";
+/// The file extension of golden records.
+pub(crate) const GOLDEN_EXTENSION: &str = "golden";
+/// The file extension of recorded stories.
+pub(crate) const STORY_EXTENSION: &str = "story";
+/// The file extension of recorded message sequences.
+pub(crate) const LETTERS_EXTENSION: &str = "letters";
 
-/// A scenario file, or the place where one is missing.
+/// A scenario file to test. It may be missing, if only its golden record was found.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Found {
-    /// Its path, as messages have it.
+pub(crate) struct ScenarioFile {
+    /// The path as shown in messages.
     pub(super) path: PathBuf,
-    /// Whether it was named itself, and not found in a folder.
+    /// Whether the user named the file, as opposed to its folder.
     pub(super) is_named: bool,
 }
 
-/// The scenarios of these files and folders, each once, folders in the order of names.
-pub(crate) fn scenarios(paths: &[PathBuf]) -> Result<Vec<Found>, TestError> {
-    let here = [PathBuf::from(".")];
-    let mut found: Vec<Found> = Vec::new();
-    for path in if paths.is_empty() { &here } else { paths } {
+/// Returns the scenarios in `paths`, without duplicates. Folders are searched recursively, in name
+/// order.
+pub(crate) fn find_scenarios(paths: &[PathBuf]) -> Result<Vec<ScenarioFile>, TestError> {
+    let current_folder = [PathBuf::from(".")];
+    let mut found: Vec<ScenarioFile> = Vec::new();
+    for path in if paths.is_empty() { &current_folder } else { paths } {
         let path = path.strip_prefix(".").unwrap_or(path);
-        let place = if path.as_os_str().is_empty() { Path::new(".") } else { path };
-        let kind = fs::metadata(place).map_err(|error| unreadable(place, error))?;
-        let mut new = Vec::new();
-        if kind.is_dir() {
-            walk(place, path, &mut new).map_err(|error| unreadable(place, error))?;
+        let location = if path.as_os_str().is_empty() { Path::new(".") } else { path };
+        let metadata = fs::metadata(location).map_err(|error| read_error(location, error))?;
+        let mut discovered = Vec::new();
+        if metadata.is_dir() {
+            walk(location, path, &mut discovered).map_err(|error| read_error(location, error))?;
         } else {
-            new.push(Found { path: path.to_owned(), is_named: true });
+            discovered.push(ScenarioFile { path: path.to_owned(), is_named: true });
         }
-        for it in new {
-            if let Some(known) = found.iter_mut().find(|known| known.path == it.path) {
-                known.is_named |= it.is_named;
+        for file in discovered {
+            if let Some(existing) = found.iter_mut().find(|existing| existing.path == file.path) {
+                existing.is_named |= file.is_named;
             } else {
-                found.push(it);
+                found.push(file);
             }
         }
     }
     Ok(found)
 }
 
-fn unreadable(path: &Path, error: io::Error) -> TestError {
+fn read_error(path: &Path, error: io::Error) -> TestError {
     TestError::Read { path: path.to_owned(), error }
 }
 
-/// Adds the scenarios in `folder`, which messages call `shown`, and in those below it; hidden ones
-/// links to folders, and the outcomes of other commands are left out.
-fn walk(folder: &Path, shown: &Path, found: &mut Vec<Found>) -> io::Result<()> {
+/// Adds the scenarios in `folder` and its subfolders to `found`, with paths that start with
+/// `display_path`. Skips hidden entries, symbolic links to folders, and output folders of other
+/// commands.
+fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io::Result<()> {
     let mut entries = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
     entries.stable_sort_by_key(fs::DirEntry::file_name);
     let mut scenarios = Vec::new();
     for entry in entries {
-        let (path, shown) = (entry.path(), shown.join(entry.file_name()));
+        let (path, display_path) = (entry.path(), display_path.join(entry.file_name()));
         if entry.file_name().to_string_lossy().starts_with('.') {
             continue;
         }
         if entry.file_type()?.is_dir() {
-            if !is_outcome(&path) {
-                walk(&path, &shown, found)?;
+            if !is_output_folder(&path) {
+                walk(&path, &display_path, found)?;
             }
             continue;
         }
         let extension = path.extension().and_then(|extension| extension.to_str());
         match extension {
-            Some("toml") if is_scenario(&path) => scenarios.push(shown),
-            // A record whose scenario is missing is not passed over.
-            Some(GOLDEN | STORY | LETTERS) => scenarios.push(shown.with_extension("toml")),
+            Some("toml") if looks_like_scenario(&path) => scenarios.push(display_path),
+            // Include a record even if its scenario is missing, so that the orphan is reported.
+            Some(GOLDEN_EXTENSION | STORY_EXTENSION | LETTERS_EXTENSION) => {
+                scenarios.push(display_path.with_extension("toml"))
+            }
             _ => {}
         }
     }
     scenarios.sort_unstable();
     scenarios.dedup();
-    found.extend(scenarios.into_iter().map(|path| Found { path, is_named: false }));
+    found.extend(scenarios.into_iter().map(|path| ScenarioFile { path, is_named: false }));
     Ok(())
 }
 
-/// Whether faxsim has written this folder: a study has a copy of its scenario, and not of what that reads.
-fn is_outcome(folder: &Path) -> bool {
-    let origins = [STUDY, origin::FILE].map(|name| fs::read_to_string(folder.join(name)));
-    let mut read = origins.iter().flatten().filter_map(|text| serde_json::from_str(text).ok());
-    read.any(|origin: serde_json::Value| origin["program"] == "faxsim")
+/// Returns whether faxsim wrote `folder`. Such a folder has a copy of a scenario, but not of the
+/// files that the scenario refers to.
+fn is_output_folder(folder: &Path) -> bool {
+    let manifests = [STUDY, origin::FILE].map(|name| fs::read_to_string(folder.join(name)));
+    let mut parsed = manifests.iter().flatten().filter_map(|text| serde_json::from_str(text).ok());
+    parsed.any(|origin: serde_json::Value| origin["program"] == "faxsim")
 }
 
-/// Whether a TOML file has servers or expectations, as far as can be seen without reading it as such: it may
-/// be a scenario in which something is wrong.
-fn is_scenario(path: &Path) -> bool {
+/// Returns whether a TOML file appears to define servers or expectations. The file is scanned, not
+/// parsed, so that invalid scenarios are found too.
+fn looks_like_scenario(path: &Path) -> bool {
     let text = fs::read(path).unwrap_or_default();
-    // Without its zeros UTF-16 is text enough for this.
+    // Removing NUL bytes makes UTF-16 readable enough for this scan.
     let text = String::from_utf8_lossy(&text).replace('\0', "");
     text.split(['\n', '\r']).any(|line| {
         let key = line.trim_start().trim_start_matches('[').trim_start();

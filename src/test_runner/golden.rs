@@ -1,14 +1,14 @@
-//! Compares a run with its golden record, its story and its messages beside the scenario, or writes them,
-//! and shows the first lines that differ.
+//! Compares a run with the `.golden`, `.story` and `.letters` files next to its scenario and
+//! reports the first differences. With `--bless`, writes those files instead.
 
 use std::fs;
 use std::path::Path;
 
-use super::cases::Subject;
-use super::find::{GOLDEN, LETTERS, STORY};
-use super::judge::Found;
-use super::lines::difference;
-use super::plan::{self, Ran};
+use super::cases::TestSuite;
+use super::diff::first_diff;
+use super::evaluate::CaseResult;
+use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION};
+use super::runs::{self, RunOutput};
 use super::{Host, TestError};
 use crate::record::revision::REVISION;
 use crate::record::verdict::CheckVerdict;
@@ -18,249 +18,284 @@ use crate::units::Time;
 use crate::verify::golden::{Divergence, RecordedRun, StoredRecord, Transcript};
 use crate::verify::letters::{self, ExpectedMessage};
 
-/// Lines of a story that are shown before a difference.
-const SHOWN: usize = 3;
+/// The number of story lines shown before a difference.
+const CONTEXT_LINES: usize = 3;
 
-/// At most so many sentences are shown of the lines in which it begins, and at least the next one.
-const MOST_SHOWN: usize = 8;
+/// Maximum number of story lines shown for the interval in which a run diverges.
+const MAX_DIVERGENCE_LINES: usize = 8;
 
-/// At most so many measures that differ are shown.
-const MEASURES: usize = 10;
+/// Maximum number of differing metrics to show.
+const MAX_METRICS_SHOWN: usize = 10;
 
-/// The same of messages that are missing.
-const MISSING: usize = 10;
+/// Maximum number of missing messages to show.
+const MAX_MISSING_SHOWN: usize = 10;
 
-/// Compares a run with its golden record, or writes that.
-pub(super) fn record(
+/// Compares a run with its golden record, or writes the record if `bless` is set.
+pub(super) fn check_record(
     host: &dyn Host,
-    subject: &Subject,
-    ran: &Ran,
+    suite: &TestSuite,
+    output: &RunOutput,
     bless: bool,
-) -> Result<Found, TestError> {
-    let path = subject.path.with_extension(GOLDEN);
-    let now = ran.golden.as_ref().expect("it was asked for");
-    let before = read(&path).and_then(|text| StoredRecord::parse(&text));
+) -> Result<CaseResult, TestError> {
+    let path = suite.path.with_extension(GOLDEN_EXTENSION);
+    let actual = output.golden.as_ref().expect("the golden record was requested for this run");
+    let expected = read(&path).and_then(|text| StoredRecord::parse(&text));
     if bless {
-        let name = subject.path.file_name().unwrap_or_default().to_string_lossy();
-        return match before {
-            // Another release may pack the same lines in another way.
-            Ok(StoredRecord::Version2(before)) if before.has_same_text(&now.transcript, &name) => {
-                Ok(as_it_was())
+        let name = suite.path.file_name().unwrap_or_default().to_string_lossy();
+        return match expected {
+            // Another release may encode the same lines differently, so do not rewrite an
+            // equivalent record.
+            Ok(StoredRecord::Version2(expected))
+                if expected.has_same_text(&actual.transcript, &name) =>
+            {
+                Ok(unchanged())
             }
-            _ => write(&path, &now.transcript.to_text(&name)),
+            _ => write_if_changed(&path, &actual.transcript.to_text(&name)),
         };
     }
-    let before = match before {
-        Ok(before) => before,
+    let expected = match expected {
+        Ok(expected) => expected,
         Err(message) => {
-            let shown = path.display();
-            let command = bless_command(subject);
-            return Ok(Found::wrong(format!("{shown}: {message}; `{command}` rewrites it")));
+            let display_path = path.display();
+            let command = bless_command(suite);
+            return Ok(CaseResult::invalid_file(format!(
+                "{display_path}: {message}; `{command}` rewrites it"
+            )));
         }
     };
-    let differing = before.differing_aspects(now);
+    let differing = expected.differing_aspects(actual);
     if differing.is_empty() {
-        return Ok(Found::passed(format!("{} messages and outcomes", now.transcript.len())));
+        return Ok(CaseResult::passed(format!(
+            "{} messages and outcomes",
+            actual.transcript.len()
+        )));
     }
-    let seen = format!("differs in {}", differing.join(", "));
-    let how = match &before {
+    let summary = format!("differs in {}", differing.join(", "));
+    let details = match &expected {
         StoredRecord::Version1(_) => {
             "first     unknown: a version 1 record holds only digests\n".to_owned()
         }
-        StoredRecord::Version2(before) => {
-            lines(host, subject, before, now)? + &measures(before, &now.transcript)
+        StoredRecord::Version2(expected) => {
+            format_line_diff(host, suite, expected, actual)?
+                + &format_metric_diff(expected, &actual.transcript)
         }
     };
-    let model = match before.revision() {
+    let model = match expected.revision() {
         REVISION => String::new(),
         other => format!(
             "model     revision {other} in the record, {REVISION} in this faxsim; see the changelog for what changed\n"
         ),
     };
     let report = format!(
-        "expected  a match with {}\nseen      {seen}\n{how}{model}{}",
+        "expected  a match with {}\nseen      {summary}\n{details}{model}{}",
         path.display(),
-        commands(subject)
+        format_commands(suite)
     );
-    Ok(Found::new(CheckVerdict::Failed, seen, report))
+    Ok(CaseResult::new(CheckVerdict::Failed, summary, report))
 }
 
-/// The first messages and outcomes that differ, old beside new. Where the record does not keep them: what is told
-/// of the run when it begins to differ.
-fn lines(
+/// Formats a diff of the first messages and outcomes that differ. If the record does not store
+/// those lines, shows the story of the run from the point of divergence instead.
+fn format_line_diff(
     host: &dyn Host,
-    subject: &Subject,
-    before: &Transcript,
-    now: &RecordedRun,
+    suite: &TestSuite,
+    expected: &Transcript,
+    actual: &RecordedRun,
 ) -> Result<String, TestError> {
-    if let Some((same, shown)) = difference(before.lines(), now.transcript.lines()) {
-        return Ok(format!("first     in line {}\n{}", same + 1, text(&shown)));
+    if let Some((matching, diff)) = first_diff(expected.lines(), actual.transcript.lines()) {
+        return Ok(format!("first     in line {}\n{}", matching + 1, join_lines(&diff)));
     }
-    if before.is_complete() {
-        // Only the measures differ, unless somebody has changed the file by hand.
+    if expected.is_complete() {
+        // Only the metrics differ, unless the file was edited by hand.
         return Ok(String::new());
     }
-    let story = plan::story(host, subject.scenario(None))?;
-    Ok(where_it_begins(before.first_difference(&now.checkpoints), &story))
+    let story = runs::record_story(host, suite.scenario(None))?;
+    Ok(format_divergence(expected.first_difference(&actual.checkpoints), &story))
 }
 
-/// The first measures that differ, old beside new.
-fn measures(before: &Transcript, now: &Transcript) -> String {
-    let differing = before.differing_metrics(now);
-    let shown = differing.iter().take(MEASURES);
-    let mut lines: Vec<_> =
-        shown.map(|(name, before, now)| format!("    {name}: {before}, now {now}")).collect();
+/// Formats the first metrics that differ, with their old and new values.
+fn format_metric_diff(expected: &Transcript, actual: &Transcript) -> String {
+    let differing = expected.differing_metrics(actual);
+    let shown = differing.iter().take(MAX_METRICS_SHOWN);
+    let mut lines: Vec<_> = shown
+        .map(|(name, expected, actual)| format!("    {name}: {expected}, now {actual}"))
+        .collect();
     match differing.len() {
         0 => return String::new(),
-        all if all > MEASURES => lines.push(format!("    and {} more", all - MEASURES)),
+        count if count > MAX_METRICS_SHOWN => {
+            lines.push(format!("    and {} more", count - MAX_METRICS_SHOWN))
+        }
         _ => {}
     }
-    format!("metrics   that differ\n{}", text(&lines))
+    format!("metrics   that differ\n{}", join_lines(&lines))
 }
 
-/// Compares a run's story with the file beside its scenario, or writes that.
-pub(super) fn story(
+/// Compares a run's story with the `.story` file, or writes the file if `bless` is set.
+pub(super) fn check_story(
     host: &dyn Host,
-    subject: &Subject,
-    ran: &Ran,
+    suite: &TestSuite,
+    output: &RunOutput,
     bless: bool,
-) -> Result<Found, TestError> {
-    let path = subject.path.with_extension(STORY);
-    let mut now: Vec<_> = ran.story.iter().flatten().map(|(_, line)| line.clone()).collect();
+) -> Result<CaseResult, TestError> {
+    let path = suite.path.with_extension(STORY_EXTENSION);
+    let mut actual: Vec<_> = output.story.iter().flatten().map(|(_, line)| line.clone()).collect();
     if bless {
-        return write(&path, &text(&now));
+        return write_if_changed(&path, &join_lines(&actual));
     }
-    let before = match read(&path) {
-        Ok(before) => before,
-        Err(message) => return Ok(Found::wrong(format!("{}: {message}", path.display()))),
+    let expected = match read(&path) {
+        Ok(expected) => expected,
+        Err(message) => {
+            return Ok(CaseResult::invalid_file(format!("{}: {message}", path.display())));
+        }
     };
-    let before: Vec<_> = before.lines().map(str::to_owned).collect();
-    if before != now {
-        // The file may be as `trace` prints it: with times of day, and with timed calls told when they begin.
-        let scenario = subject.scenario(None);
+    let expected: Vec<_> = expected.lines().map(str::to_owned).collect();
+    if expected != actual {
+        // The file may be the output of `faxsim trace`, which shows times of day and lists timed
+        // calls at their start. Compare with whichever format matches for longer.
+        let scenario = suite.scenario(None);
         let printed =
             trace::story::lines(&ScenarioRun::new(scenario, host), None, scenario.known_start())?;
-        let common = |lines: &[String]| {
-            lines.iter().zip(&before).take_while(|(one, other)| one == other).count()
+        let common_prefix_len = |lines: &[String]| {
+            lines
+                .iter()
+                .zip(&expected)
+                .take_while(|(line, expected_line)| line == expected_line)
+                .count()
         };
-        if common(&printed) > common(&now) {
-            now = printed;
+        if common_prefix_len(&printed) > common_prefix_len(&actual) {
+            actual = printed;
         }
     }
-    Ok(match compared(&path, &before, &now, |same| same + 1) {
-        None => Found::passed(format!("{} sentences", now.len())),
-        Some(found) => Found { report: found.report + &commands(subject), ..found },
+    Ok(match compare_lines(&path, &expected, &actual, |matching| matching + 1) {
+        None => CaseResult::passed(format!("{} sentences", actual.len())),
+        Some(result) => CaseResult { report: result.report + &format_commands(suite), ..result },
     })
 }
 
-/// Compares a run's messages with the file beside its scenario, or writes that, unless comments or gaps would be
-/// lost with it.
-pub(super) fn letters(subject: &Subject, ran: &Ran, bless: bool) -> Result<Found, TestError> {
-    let path = subject.path.with_extension(LETTERS);
-    let now = ran.letters.as_ref().expect("they were asked for");
-    let read = read(&path);
-    let has_comments = read.as_ref().is_ok_and(|text| letters::has_comments(text));
-    let pieces = match read.and_then(|text| letters::parse_segments(&text)) {
-        _ if bless && !has_comments => return write(&path, &text(now)),
+/// Compares a run's messages with the `.letters` file, or writes the file if `bless` is set. A file
+/// with comments or gaps is never overwritten, because they would be lost.
+pub(super) fn check_letters(
+    suite: &TestSuite,
+    output: &RunOutput,
+    bless: bool,
+) -> Result<CaseResult, TestError> {
+    let path = suite.path.with_extension(LETTERS_EXTENSION);
+    let actual = output.letters.as_ref().expect("the messages were requested for this run");
+    let contents = read(&path);
+    let has_comments = contents.as_ref().is_ok_and(|text| letters::has_comments(text));
+    let pieces = match contents.and_then(|text| letters::parse_segments(&text)) {
+        _ if bless && !has_comments => return write_if_changed(&path, &join_lines(actual)),
         Ok(pieces) => pieces,
-        Err(message) => return Ok(Found::wrong(format!("{}: {message}", path.display()))),
+        Err(message) => {
+            return Ok(CaseResult::invalid_file(format!("{}: {message}", path.display())));
+        }
     };
-    let found = match &pieces[..] {
-        [all] => {
-            let line = |same: usize| match (all.get(same), all.last()) {
+    let result = match &pieces[..] {
+        [sequence] => {
+            let line = |matching: usize| match (sequence.get(matching), sequence.last()) {
                 (Some(letter), _) => letter.line,
                 (None, last) => last.map_or(1, |last| last.line + 1),
             };
-            let said: Vec<_> = all.iter().map(ToString::to_string).collect();
-            compared(&path, &said, now, line)
+            let expected: Vec<_> = sequence.iter().map(ToString::to_string).collect();
+            compare_lines(&path, &expected, actual, line)
         }
-        _ => letters::find_missing_segment(&pieces, now)
-            .map(|(piece, after)| not_there(&path, &pieces[piece], after)),
+        _ => letters::find_missing_segment(&pieces, actual)
+            .map(|(piece, after)| missing_messages_failure(&path, &pieces[piece], after)),
     };
-    let Some(found) = found else {
-        return Ok(Found::passed(format!("{} messages", pieces.concat().len())));
+    let Some(result) = result else {
+        return Ok(CaseResult::passed(format!("{} messages", pieces.concat().len())));
     };
-    let file = format::path_argument(&subject.file);
+    let file = format::path_argument(&suite.file);
     let bless = if has_comments {
         "edit the file by hand: --bless would lose its comments and gaps".to_owned()
     } else {
-        bless_command(subject)
+        bless_command(suite)
     };
     let report = format!(
         "{}replay    faxsim trace {file} --format letters\nto accept {bless}\n",
-        found.report
+        result.report
     );
-    Ok(Found { report, ..found })
+    Ok(CaseResult { report, ..result })
 }
 
-/// These messages of a file do not come behind so many of the run's.
-fn not_there(path: &Path, piece: &[ExpectedMessage], after: usize) -> Found {
+/// Returns the failure for a `piece` of the file that does not occur after the run's first `after`
+/// messages.
+fn missing_messages_failure(path: &Path, piece: &[ExpectedMessage], after: usize) -> CaseResult {
     let line = piece.first().map_or(1, |letter| letter.line);
-    let seen = format!("the messages from line {line} on do not occur after message {after}");
-    let lines: Vec<_> = piece.iter().take(MISSING).map(|letter| format!("  - {letter}")).collect();
-    let report =
-        format!("expected  a match with {}\nseen      {seen}\n{}", path.display(), text(&lines));
-    Found::new(CheckVerdict::Failed, seen, report)
+    let summary = format!("the messages from line {line} on do not occur after message {after}");
+    let lines: Vec<_> =
+        piece.iter().take(MAX_MISSING_SHOWN).map(|letter| format!("  - {letter}")).collect();
+    let report = format!(
+        "expected  a match with {}\nseen      {summary}\n{}",
+        path.display(),
+        join_lines(&lines)
+    );
+    CaseResult::new(CheckVerdict::Failed, summary, report)
 }
 
-/// Lines of a file.
-fn text(lines: &[String]) -> String {
+/// Joins `lines`, ending each with a newline.
+fn join_lines(lines: &[String]) -> String {
     lines.iter().flat_map(|line| [line, "\n"]).collect()
 }
 
-/// Where lines begin to differ from those of a file, if they do: in the line of this number, after so many
-/// that are the same.
-fn compared(
+/// Returns a failure with a diff if `actual` differs from `expected`. `line_number` maps the count
+/// of matching lines to a line number in the file.
+fn compare_lines(
     path: &Path,
-    before: &[String],
-    now: &[String],
-    number: impl Fn(usize) -> usize,
-) -> Option<Found> {
-    let (same, shown) = difference(before, now)?;
-    let seen = format!("differs from line {} on", number(same));
-    let report =
-        format!("expected  a match with {}\nseen      {seen}\n{}", path.display(), text(&shown));
-    Some(Found::new(CheckVerdict::Failed, seen, report))
+    expected: &[String],
+    actual: &[String],
+    line_number: impl Fn(usize) -> usize,
+) -> Option<CaseResult> {
+    let (matching, diff) = first_diff(expected, actual)?;
+    let summary = format!("differs from line {} on", line_number(matching));
+    let report = format!(
+        "expected  a match with {}\nseen      {summary}\n{}",
+        path.display(),
+        join_lines(&diff)
+    );
+    Some(CaseResult::new(CheckVerdict::Failed, summary, report))
 }
 
-/// In which lines the difference begins, what stood before it, and what is told from it on.
-fn where_it_begins(difference: Divergence, story: &[(Time, String)]) -> String {
-    let Divergence { same, same_at, differs } = difference;
+/// Formats the range of lines in which a run diverges, with the story just before and from that
+/// point.
+fn format_divergence(difference: Divergence, story: &[(Time, String)]) -> String {
+    let Divergence { same: matching, same_at, differs } = difference;
     let Some((differs, differs_at)) = differs else {
-        return format!("first     after line {same}, the last checkpoint\n");
+        return format!("first     after line {matching}, the last checkpoint\n");
     };
     let instant = format::instant(differs_at);
-    let mut lines = vec![match differs - same {
+    let mut lines = vec![match differs - matching {
         1 => format!("first     in line {differs}, at {instant} (> marks the current run)"),
         _ => format!(
             "first     in lines {} to {differs}, until {instant} (> marks the current run)",
-            same + 1
+            matching + 1
         ),
     }];
-    // What is told of the instant of the last event that was the same may belong to the next one.
+    // Story lines at the time of the last matching event may belong to the next event.
     let is_before = |at: Time| same_at.is_some_and(|same_at| at <= same_at && at < differs_at);
-    let before = story.iter().take_while(|(at, _)| is_before(*at)).count();
-    let (before, from) = story.split_at(before);
-    let shown = before[before.len().saturating_sub(SHOWN)..].iter();
+    let context_len = story.iter().take_while(|(at, _)| is_before(*at)).count();
+    let (context, rest) = story.split_at(context_len);
+    let shown = context[context.len().saturating_sub(CONTEXT_LINES)..].iter();
     lines.extend(shown.map(|(_, line)| format!("    {line}")));
-    let here = from.iter().take_while(|(at, _)| *at <= differs_at).count().clamp(1, MOST_SHOWN);
-    lines.extend(from.iter().take(here).map(|(_, line)| format!("  > {line}")));
-    if from.is_empty() {
+    let diverging =
+        rest.iter().take_while(|(at, _)| *at <= differs_at).count().clamp(1, MAX_DIVERGENCE_LINES);
+    lines.extend(rest.iter().take(diverging).map(|(_, line)| format!("  > {line}")));
+    if rest.is_empty() {
         lines.push("  > no more events".to_owned());
     }
     lines.join("\n") + "\n"
 }
 
-fn bless_command(subject: &Subject) -> String {
-    format!("faxsim test {} --bless", format::path_argument(&subject.file))
+fn bless_command(suite: &TestSuite) -> String {
+    format!("faxsim test {} --bless", format::path_argument(&suite.file))
 }
 
-/// How to see it again, and what to do if it is right.
-fn commands(subject: &Subject) -> String {
+/// Formats the commands that replay the run and accept its result.
+fn format_commands(suite: &TestSuite) -> String {
     format!(
         "replay    faxsim trace {} --format story\nto accept {}\n",
-        format::path_argument(&subject.file),
-        bless_command(subject)
+        format::path_argument(&suite.file),
+        bless_command(suite)
     )
 }
 
@@ -268,15 +303,14 @@ fn read(path: &Path) -> Result<String, String> {
     fs::read_to_string(path).map_err(|error| format!("cannot be read: {error}"))
 }
 
-/// Writes a file, if it is not as it should be already.
-fn write(path: &Path, text: &str) -> Result<Found, TestError> {
-    if fs::read(path).is_ok_and(|before| before == text.as_bytes()) {
-        return Ok(as_it_was());
+fn write_if_changed(path: &Path, text: &str) -> Result<CaseResult, TestError> {
+    if fs::read(path).is_ok_and(|existing| existing == text.as_bytes()) {
+        return Ok(unchanged());
     }
     fs::write(path, text).map_err(|error| TestError::Write { path: path.to_owned(), error })?;
-    Ok(Found::passed("written"))
+    Ok(CaseResult::passed("written"))
 }
 
-fn as_it_was() -> Found {
-    Found::passed("unchanged")
+fn unchanged() -> CaseResult {
+    CaseResult::passed("unchanged")
 }

@@ -1,16 +1,17 @@
 //! Checks scenarios against their expectations and golden records.
 //!
-//! [`scenarios`] finds the files, each [`Subject`] lists the checks of one, [`select`] narrows them down, and [`run`]
-//! makes them. The caller's [`Host`] loads scenarios and supplies threads, progress and cancellation.
+//! [`find_scenarios`] finds the files, each [`TestSuite`] lists the checks of one file,
+//! [`filter_checks`] filters them, and [`run`] executes them. The caller's [`Host`] loads scenarios
+//! and supplies threads, progress and cancellation.
 
 mod cases;
 mod charts;
-mod fax;
+mod culprit;
+mod diff;
+mod evaluate;
 mod find;
 mod golden;
-mod judge;
-mod lines;
-mod plan;
+mod runs;
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -18,34 +19,34 @@ use std::path::{Path, PathBuf};
 use crate::scenario::{LoadedScenario, Overrides, ScenarioError};
 use crate::simulation::Progress;
 use crate::trace::{RunDriver, RunError, TraceError};
-pub(crate) use cases::{Subject, select};
-pub(crate) use charts::charts;
-pub(crate) use find::{GOLDEN, LETTERS, STORY, scenarios};
-pub(crate) use judge::{Fax, all as run};
-pub(crate) use plan::Ran;
+pub(crate) use cases::{TestSuite, filter_checks};
+pub(crate) use charts::failure_charts;
+pub(crate) use evaluate::{CulpritFax, run_checks as run};
+pub(crate) use find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, find_scenarios};
+pub(crate) use runs::RunOutput;
 
 /// The services that the test runner needs from its caller.
 pub(crate) trait Host: RunDriver {
     /// Loads a scenario file.
     fn load(&self, path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError>;
 
-    /// Calls `run` for each index below `count`, possibly in parallel, and returns the results in order. `run` returns
-    /// `None` if its progress callback cancelled it.
+    /// Calls `run` for each index below `count`, possibly in parallel, and returns the results in
+    /// order. `run` returns `None` if its progress callback cancelled it.
     fn run_all(
         &self,
         count: usize,
-        run: &(dyn Fn(usize, Progress) -> Option<Ran> + Sync),
-    ) -> Result<Vec<Ran>, RunError>;
+        run: &(dyn Fn(usize, Progress) -> Option<RunOutput> + Sync),
+    ) -> Result<Vec<RunOutput>, RunError>;
 }
 
-/// Why the checks could not be made. A check that fails is not an error.
+/// An error that prevents the checks from running. A check that fails is not an error.
 #[derive(Debug)]
 pub(crate) enum TestError {
     /// A run was cancelled or could not start.
     Run(RunError),
-    /// A story or chart could not be made.
+    /// A story or chart could not be generated.
     Trace(TraceError),
-    /// A file or folder that was named cannot be read.
+    /// A file or folder given by the user cannot be read.
     Read { path: PathBuf, error: io::Error },
     /// A golden record cannot be written.
     Write { path: PathBuf, error: io::Error },

@@ -22,7 +22,10 @@ use crate::report::origin::Command;
 use crate::report::page::checks as page;
 use crate::scenario::{LoadedScenario, Overrides, ScenarioError};
 use crate::simulation::Progress;
-use crate::test_runner::{self, Fax, GOLDEN, Host, LETTERS, Ran, STORY, Subject, TestError};
+use crate::test_runner::{
+    self, CulpritFax, GOLDEN_EXTENSION, Host, LETTERS_EXTENSION, RunOutput, STORY_EXTENSION,
+    TestError, TestSuite,
+};
 use crate::trace::RunError;
 
 const EXAMPLES: &str = "  faxsim test office.toml
@@ -121,23 +124,24 @@ impl Test {
     }
 
     /// The scenarios with the checks that are wanted, and the names of all that there are in them.
-    fn subjects(&self) -> Result<(Vec<Subject>, BTreeSet<String>), Failure> {
+    fn subjects(&self) -> Result<(Vec<TestSuite>, BTreeSet<String>), Failure> {
         let failed = if self.rerun_failed { Some(failed::names()?) } else { None };
-        let found = test_runner::scenarios(&self.paths)?;
+        let found = test_runner::find_scenarios(&self.paths)?;
         let mut subjects: Vec<_> = found
             .iter()
-            .map(|found| Subject::new(&Console, found, self.bless, self.full, &self.set))
+            .map(|found| TestSuite::new(&Console, found, self.bless, self.full, &self.set))
             .collect();
-        let names = test_runner::select(&mut subjects, self.filter.as_deref(), failed.as_ref());
+        let names =
+            test_runner::filter_checks(&mut subjects, self.filter.as_deref(), failed.as_ref());
         Ok((subjects, names))
     }
 
     /// The command, with what it reads.
-    fn command(&self, subjects: &[Subject]) -> Command {
+    fn command(&self, subjects: &[TestSuite]) -> Command {
         let mut hash = blake3::Hasher::new();
-        for Subject { path, .. } in subjects {
+        for TestSuite { path, .. } in subjects {
             hash.update(&fs::read(path).unwrap_or_default());
-            for record in [GOLDEN, STORY, LETTERS] {
+            for record in [GOLDEN_EXTENSION, STORY_EXTENSION, LETTERS_EXTENSION] {
                 hash.update(&fs::read(path.with_extension(record)).unwrap_or_default());
             }
         }
@@ -181,8 +185,8 @@ impl Host for Console {
     fn run_all(
         &self,
         count: usize,
-        run: &(dyn Fn(usize, Progress) -> Option<Ran> + Sync),
-    ) -> Result<Vec<Ran>, RunError> {
+        run: &(dyn Fn(usize, Progress) -> Option<RunOutput> + Sync),
+    ) -> Result<Vec<RunOutput>, RunError> {
         let numbers: Vec<_> = (0..count).collect();
         running::try_all(&numbers, None, "runs", |&number, progress| run(number, progress))
     }
@@ -211,8 +215,8 @@ fn is_set(variable: &str) -> bool {
 }
 
 /// The names of all checks, a line each.
-fn list(subjects: &[Subject]) -> String {
-    subjects.iter().flat_map(Subject::names).map(|name| name + "\n").collect()
+fn list(subjects: &[TestSuite]) -> String {
+    subjects.iter().flat_map(TestSuite::names).map(|name| name + "\n").collect()
 }
 
 /// A line for each check, then all there is to say of those that did not pass, then the sum.
@@ -249,12 +253,12 @@ fn sum(checks: &[CheckRecord]) -> String {
 fn write_report(
     mut report: Report<'_>,
     checks: &[CheckRecord],
-    faxes: &[Option<Fax>],
-    subjects: &[Subject],
+    faxes: &[Option<CulpritFax>],
+    subjects: &[TestSuite],
 ) -> Result<(), Failure> {
     report.add(page::CHECKS_FILE, &|out| page::csv(checks, out))?;
     report.add(page::EXACT_VALUES_FILE, &|out| page::write_exact_values_csv(checks, out))?;
-    let charts = test_runner::charts(&Console, checks, faxes, subjects)?;
+    let charts = test_runner::failure_charts(&Console, checks, faxes, subjects)?;
     for chart in &charts {
         report.add_text(&chart.file, &chart.svg)?;
     }

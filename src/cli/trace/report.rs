@@ -14,7 +14,7 @@ use crate::report::page;
 use crate::report::page::sequence::{self, ExpectedChart, SequenceReport};
 use crate::scenario::LoadedScenario;
 use crate::study_store::fingerprint::fingerprint;
-use crate::test_runner::LETTERS;
+use crate::test_runner::LETTERS_EXTENSION;
 use crate::trace::chart_image::{ChartImage, draw_svg};
 use crate::trace::report::{
     collect_messages, csv_row, expected_sequence_svg, headline, mismatch_headline,
@@ -86,7 +86,7 @@ impl Trace {
 
     /// The sequence beside the scenario, which is one of all jobs.
     fn written(&self) -> Result<Option<Written>, Failure> {
-        let path = self.scenario.file.with_extension(LETTERS);
+        let path = self.scenario.file.with_extension(LETTERS_EXTENSION);
         let wrong = |what: &dyn std::fmt::Display| {
             Failure::new(Exit::Usage, format!("{}: {what}", path.display()))
         };

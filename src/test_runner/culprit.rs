@@ -1,0 +1,81 @@
+//! Finds the fax that best explains a failed check, and formats its story.
+
+use super::cases::TestSuite;
+use super::evaluate::run_arguments;
+use super::{Host, TestError};
+use crate::ids::JobId;
+use crate::scenario::{Comparison, MetricClaim, Scenario};
+use crate::trace::{ScenarioRun, chart_image, story};
+use crate::units::Time;
+use crate::verify::suspect::SuspectFinder;
+
+/// The number of lines shown from the start and from the end of a long story.
+const HEAD_AND_TAIL_LINES: (usize, usize) = (8, 12);
+
+/// A run that failed a check.
+pub(super) struct FailedRun<'s> {
+    pub(super) host: &'s dyn Host,
+    pub(super) suite: &'s TestSuite,
+    pub(super) variant: Option<usize>,
+    /// The run's seed; `None` for the scenario's own.
+    pub(super) seed: Option<u64>,
+}
+
+impl FailedRun<'_> {
+    fn scenario(&self) -> Scenario {
+        let scenario = self.suite.scenario(self.variant).clone();
+        Scenario { seed: self.seed.unwrap_or(scenario.seed), ..scenario }
+    }
+
+    /// Returns the fax that best explains why `value` violates `claim`, if a single fax can.
+    pub(super) fn find_culprit(
+        &self,
+        claim: &MetricClaim,
+        value: f64,
+    ) -> Result<Option<JobId>, TestError> {
+        let scenario = self.scenario();
+        let is_too_high = match claim.comparison {
+            Comparison::Less | Comparison::AtMost => true,
+            Comparison::More | Comparison::AtLeast => false,
+            Comparison::Equal | Comparison::Unequal | Comparison::Agrees => value > claim.limit,
+        };
+        let Some(mut search) = SuspectFinder::new(&scenario, &claim.measure, is_too_high) else {
+            return Ok(None);
+        };
+        ScenarioRun::new(&scenario, self.host).observe_while(&mut search, &|| true)?;
+        Ok(search.finish(Time::ZERO + scenario.length))
+    }
+
+    /// Renders the sequence chart of `job`; `None` if it would be too large.
+    pub(super) fn chart(&self, job: JobId) -> Result<Option<String>, TestError> {
+        Ok(chart_image::draw_svg(&ScenarioRun::new(&self.scenario(), self.host), Some(job))?
+            .into_complete_text())
+    }
+
+    /// Formats the story of `job` for the report, omitting the middle of a long one.
+    pub(super) fn format_story(&self, job: JobId) -> Result<String, TestError> {
+        let scenario = self.scenario();
+        let lines = story::lines(
+            &ScenarioRun::new(&scenario, self.host),
+            Some(job),
+            scenario.known_start(),
+        )?;
+        let options = self.suite.options(self.variant);
+        let arguments = run_arguments(&self.suite.file, self.seed, &options);
+        let mut output = vec![format!(
+            "fax       job {}, from faxsim trace {arguments} --job {} --format story",
+            job.0, job.0
+        )];
+        let (first, last) = HEAD_AND_TAIL_LINES;
+        let omitted = lines.len().saturating_sub(first + last);
+        for (index, line) in lines.iter().enumerate() {
+            if omitted > 0 && index == first {
+                output.push(format!("    ... {omitted} more ..."));
+            }
+            if index < first || index >= first + omitted {
+                output.push(format!("  {line}"));
+            }
+        }
+        Ok(output.join("\n") + "\n")
+    }
+}

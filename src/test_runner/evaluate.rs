@@ -1,0 +1,352 @@
+//! Executes the checks: performs the runs they need, evaluates them, and formats what was expected,
+//! what was observed, and how to reproduce it.
+
+use std::time::{Duration, Instant};
+
+use super::cases::{CaseKind, ClaimSpec, TestCase, TestSuite};
+use super::culprit::FailedRun;
+use super::golden;
+use super::runs::{RunOutput, RunOutputs, seeds};
+use super::{Host, TestError};
+use crate::ids::JobId;
+use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
+use crate::report::busy_calls::CallMetricNames;
+use crate::report::format::{self, shell_quote};
+use crate::scenario::{Comparison, MetricClaim, ScenarioError};
+use crate::statistics::interval::{Interval, MeanEstimate};
+use crate::verify::expect::{self, Agreement};
+
+/// The result of one check.
+pub(super) struct CaseResult {
+    pub(super) verdict: CheckVerdict,
+    /// The observed result, in a few words.
+    pub(super) summary: String,
+    /// The full, multi-line report.
+    pub(super) report: String,
+    /// For a comparison with an exact value: how well the mean agrees, and the numbers compared.
+    pub(super) agreement: Option<(Agreement, ExactComparison)>,
+    /// The fax that explains the failure, if a single fax does.
+    pub(super) culprit: Option<CulpritFax>,
+}
+
+/// Identifies the fax that explains a failure: the scenario variant, the seed (`None` for the
+/// scenario's own) and the job.
+pub(crate) type CulpritFax = (Option<usize>, Option<u64>, JobId);
+
+/// For each check, the fax that explains its failure, if there is one.
+pub(crate) type CulpritFaxes = Vec<Option<CulpritFax>>;
+
+impl CaseResult {
+    /// Creates a result without an exact-value comparison or a culprit.
+    pub(super) const fn new(verdict: CheckVerdict, summary: String, report: String) -> Self {
+        Self { verdict, summary, report, agreement: None, culprit: None }
+    }
+
+    pub(super) fn passed(summary: impl Into<String>) -> Self {
+        Self::new(CheckVerdict::Passed, summary.into(), String::new())
+    }
+
+    /// Creates the result for a file that is missing or invalid.
+    pub(super) fn invalid_file(report: impl Into<String>) -> Self {
+        let report = report.into();
+        let first = report.lines().next().unwrap_or_default().to_owned();
+        Self::new(CheckVerdict::Wrong, first, report)
+    }
+}
+
+/// Executes all checks in order. Returns each check's result, its duration and the fax that
+/// explains its failure. With `bless`, golden records are written instead of compared.
+pub(crate) fn run_checks(
+    host: &dyn Host,
+    suites: &[TestSuite],
+    bless: bool,
+) -> Result<(Vec<CheckRecord>, Vec<Duration>, CulpritFaxes), TestError> {
+    let mut runs = RunOutputs::execute(host, suites)?;
+    let (mut checks, mut times, mut culprits) = (Vec::new(), Vec::new(), Vec::new());
+    let mut agreements = Vec::new();
+    for (index, suite) in suites.iter().enumerate() {
+        for TestCase { name, line, kind } in &suite.cases {
+            let run_time = runs.take_wall_time(index, kind);
+            let start = Instant::now();
+            let result = match *kind {
+                CaseKind::Invalid(ref problem) => invalid_scenario_result(suite, problem),
+                CaseKind::NoChecks => no_checks_result(suite),
+                CaseKind::Claim(spec) => {
+                    check_claim(host, suite, spec, &|seed| runs.get(index, spec.variant, seed))?
+                }
+                CaseKind::Messages(spec) => {
+                    check_messages(host, suite, spec, &|seed| runs.get(index, spec.variant, seed))?
+                }
+                CaseKind::Golden => {
+                    golden::check_record(host, suite, runs.get(index, None, None), bless)?
+                }
+                CaseKind::Letters => {
+                    golden::check_letters(suite, runs.get(index, None, None), bless)?
+                }
+                CaseKind::Story => {
+                    golden::check_story(host, suite, runs.get(index, None, None), bless)?
+                }
+            };
+            let CaseResult { verdict, summary, report, agreement, culprit } = result;
+            let (agreement, exact) = agreement.unzip();
+            let (file, line, name) = (suite.file.clone(), *line, name.clone());
+            checks.push(CheckRecord { file, line, name, verdict, seen: summary, report, exact });
+            agreements.push(agreement);
+            culprits.push(culprit);
+            times.push(run_time + start.elapsed());
+        }
+    }
+    tolerate_expected_misses(&mut checks, &agreements);
+    Ok((checks, times, culprits))
+}
+
+/// Corrects for multiple comparisons. About 1 % of exact values fall outside their 99 % interval by
+/// chance, so such misses pass as long as their total stays within what sampling error explains.
+fn tolerate_expected_misses(checks: &mut [CheckRecord], agreements: &[Option<Agreement>]) {
+    let values = agreements.iter().flatten().count();
+    let missed = agreements.iter().filter(|it| **it == Some(Agreement::Missed)).count();
+    let allowed = expect::misses_allowed(values);
+    for (check, _) in
+        checks.iter_mut().zip(agreements).filter(|(_, it)| **it == Some(Agreement::Missed))
+    {
+        let note = format!(
+            "outside the interval; misses: {missed} of {values}, sampling error allows {allowed}"
+        );
+        check.seen = format!("{} ({note})", check.seen);
+        check.report.insert_str(0, &format!("sampling  {note}\n"));
+        if missed <= allowed {
+            check.verdict = CheckVerdict::Passed;
+        }
+    }
+}
+
+/// Returns the result for a scenario that cannot be loaded. If the file does not exist, it was
+/// discovered through an orphaned golden record.
+fn invalid_scenario_result(suite: &TestSuite, problem: &ScenarioError) -> CaseResult {
+    if suite.path.exists() {
+        return CaseResult::invalid_file(problem.to_string());
+    }
+    CaseResult::invalid_file(format!(
+        "a golden record exists, but {} does not; delete the record, or rename it to match its scenario",
+        suite.file
+    ))
+}
+
+/// Returns the result for a scenario that the user named but that has nothing to check.
+fn no_checks_result(suite: &TestSuite) -> CaseResult {
+    if !suite.options(None).is_empty() {
+        let report = "the scenario has no expectations, and --set skips golden records\n";
+        return CaseResult::new(
+            CheckVerdict::Vacuous,
+            "there is nothing to check".to_owned(),
+            report.to_owned(),
+        );
+    }
+    let report = format!(
+        "the scenario has no expectations and no golden record; add an [[expect]] table, or run\n\
+         faxsim test {} --bless\n",
+        format::path_argument(&suite.file)
+    );
+    CaseResult::new(CheckVerdict::Vacuous, "there is nothing to check".to_owned(), report)
+}
+
+/// Evaluates a claim. `run` returns the output of the run with a given seed.
+fn check_claim<'r>(
+    host: &dyn Host,
+    suite: &TestSuite,
+    spec: ClaimSpec,
+    run: &dyn Fn(Option<u64>) -> &'r RunOutput,
+) -> Result<CaseResult, TestError> {
+    let expectation = &suite.scenario(None).expect[spec.expectation];
+    let claim = &expectation.that[spec.claim];
+    let runs: Vec<_> = seeds(spec).into_iter().map(run).collect();
+    let values: Vec<_> = runs.iter().map(|output| (output.seed, output.value(spec))).collect();
+    let is_mean_claim = spec.replications.is_some();
+    let is_exact_comparison = claim.comparison == Comparison::Agrees;
+    let width = expect::max_half_width(claim, expectation.within);
+    let relative_allowance = expectation.allowance.unwrap_or(0.0);
+    let allowance = relative_allowance * claim.limit;
+    let judgement = if is_exact_comparison {
+        expect::evaluate_agreement(claim, relative_allowance, spec.full.then_some(width), &values)
+    } else {
+        expect::evaluate(claim, is_mean_claim, &values)
+    };
+    let summary = match judgement.mean {
+        Some(mean) if is_mean_claim => format_mean(claim, mean),
+        Some(mean) => format_value(claim, mean.value),
+        None if !runs.iter().any(|output| output.has_jobs) => "no faxes were submitted".to_owned(),
+        None => format!("{} has no value", claim.measure),
+    };
+    let busy_counts =
+        runs.iter().filter_map(|output| output.busy_calls(spec)).reduce(|sum, next| sum + next);
+    let calls = CallMetricNames::for_blocked_metric(&claim.measure, suite.scenario(spec.variant))
+        .zip(busy_counts);
+    let summary = summary
+        + &calls.map_or_else(String::new, |(calls, busy_counts)| calls.claim_suffix(&busy_counts));
+    let warning = claim.triviality_error().map(|reason| format!(" (warning: {reason})"));
+    let summary = summary + &warning.unwrap_or_default();
+    let worst = judgement.worst.filter(|_| is_mean_claim);
+    let mean_text =
+        spec.replications.map_or(String::new(), |count| format!(", the mean of {count} runs"));
+    let options = suite.options(spec.variant);
+    let policy = options.iter().find_map(|option| option.strip_prefix("rules="));
+    let policy_text =
+        policy.map_or(String::new(), |policy| format!(", under {}", format::policy_name(policy)));
+    let mut lines =
+        vec![format!("expected  {claim}{mean_text}{policy_text}"), format!("seen      {summary}")];
+    if let Some((seed, value)) = worst {
+        lines.push(format!("worst     {}, with seed {seed}", format_value(claim, value)));
+    }
+    if judgement.verdict == CheckVerdict::Undecided {
+        lines.push(if is_exact_comparison {
+            let width = format_precise(claim, width);
+            format!(
+                "fix       use more or longer runs: the confidence interval must be within {width}"
+            )
+        } else {
+            "fix       raise `replications`, or move the limit away from the mean".to_owned()
+        });
+    }
+    let worst_seed = worst.map(|(seed, _)| seed);
+    lines.push(format!("replay    {}", replay_command(&suite.file, worst_seed, &options)));
+    let mut report = lines.join("\n") + "\n";
+    let mut culprit = None;
+    if let (CheckVerdict::Failed, false, Some((_, value))) =
+        (judgement.verdict, is_exact_comparison, judgement.worst)
+    {
+        let failed_run = FailedRun { host, suite, variant: spec.variant, seed: worst_seed };
+        if let Some(job) = failed_run.find_culprit(claim, value)? {
+            report += &failed_run.format_story(job)?;
+            culprit = Some((spec.variant, worst_seed, job));
+        }
+    }
+    let exact = judgement.mean.and_then(|MeanEstimate { value: mean, interval, .. }| {
+        let Interval { low, high } = interval?;
+        Some(ExactComparison { value: claim.limit, mean, low, high, allowance })
+    });
+    Ok(CaseResult {
+        agreement: judgement.agreement.zip(exact),
+        culprit,
+        ..CaseResult::new(judgement.verdict, summary, report)
+    })
+}
+
+/// Checks that every run has a fax with the expected messages.
+fn check_messages<'r>(
+    host: &dyn Host,
+    suite: &TestSuite,
+    spec: ClaimSpec,
+    run: &dyn Fn(Option<u64>) -> &'r RunOutput,
+) -> Result<CaseResult, TestError> {
+    let expected = &suite.scenario(None).expect[spec.expectation].messages;
+    let seeds = seeds(spec);
+    let lacks_match = |seed: &&Option<u64>| {
+        run(**seed).longest_match(spec).is_none_or(|(_, count)| count < expected.len())
+    };
+    let Some(&failing_seed) = seeds.iter().find(lacks_match) else {
+        let first = run(seeds[0]).longest_match(spec);
+        return Ok(CaseResult::passed(
+            first.map_or_else(String::new, |(job, _)| format!("job {}", job.0)),
+        ));
+    };
+    let output = run(failing_seed);
+    let longest_match = output.longest_match(spec);
+    let (verdict, summary) = match longest_match {
+        _ if !output.has_jobs => (CheckVerdict::Vacuous, "no faxes were submitted".to_owned()),
+        None => (CheckVerdict::Failed, format!("no fax has {}", expected[0])),
+        Some((job, count)) => {
+            let (last_matched, next) = (&expected[count - 1], &expected[count]);
+            (
+                CheckVerdict::Failed,
+                format!("job {} has {last_matched}, and no {next} after it", job.0),
+            )
+        }
+    };
+    let options = suite.options(spec.variant);
+    let mut report = format!(
+        "expected  a fax with {}\nseen      {summary}\nreplay    {}\n",
+        expected.join(", then "),
+        replay_command(&suite.file, failing_seed, &options)
+    );
+    let job = longest_match.filter(|_| verdict == CheckVerdict::Failed).map(|(job, _)| job);
+    if let Some(job) = job {
+        report += &FailedRun { host, suite, variant: spec.variant, seed: failing_seed }
+            .format_story(job)?;
+    }
+    let culprit = job.map(|job| (spec.variant, failing_seed, job));
+    Ok(CaseResult { culprit, ..CaseResult::new(verdict, summary, report) })
+}
+
+fn format_mean(claim: &MetricClaim, MeanEstimate { value, interval, .. }: MeanEstimate) -> String {
+    let (format, level): (fn(&MetricClaim, f64) -> String, _) = match claim.comparison {
+        Comparison::Agrees => (format_precise, 99),
+        _ => (format_value, 95),
+    };
+    let mean = format(claim, value);
+    let Some(Interval { low, high }) = interval else {
+        return format!("{mean}, from a single run");
+    };
+    format!("{mean}, {level} % interval {} to {}", format(claim, low), format(claim, high))
+}
+
+/// Formats `value` with five significant digits and its unit.
+fn format_precise(claim: &MetricClaim, value: f64) -> String {
+    let magnitude = if value == 0.0 { 0.0 } else { libm::floor(libm::log10(value.abs())) };
+    let decimals = (4.0 - magnitude).clamp(0.0, 12.0) as usize;
+    let number = format!("{value:.decimals$}");
+    if claim.unit == "1" { number } else { format!("{number} {}", claim.unit) }
+}
+
+/// Formats a value of the claim's metric.
+fn format_value(claim: &MetricClaim, value: f64) -> String {
+    format::value_against_limit(value, claim.unit, claim.limit, &claim.limit_text)
+}
+
+/// Returns the command that repeats a run.
+fn replay_command(file: &str, seed: Option<u64>, options: &[String]) -> String {
+    format!("faxsim run {}", run_arguments(file, seed, options))
+}
+
+/// Formats the command-line arguments that identify a run: file, seed and `--set` options.
+pub(super) fn run_arguments(file: &str, seed: Option<u64>, options: &[String]) -> String {
+    let seed = seed.map_or(String::new(), |seed| format!(" --seed {seed}"));
+    let display_option = |option: &String| match option.strip_prefix("rules=") {
+        Some(policy) => format!("rules={}", format::policy_name(policy)),
+        None => option.clone(),
+    };
+    let options =
+        options.iter().flat_map(|it| [" --set ".to_owned(), shell_quote(&display_option(it))]);
+    format!("{}{seed}{}", format::path_argument(file), options.collect::<String>())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_have_as_many_decimals_as_they_need() {
+        let formatted = |unit, value| {
+            let measure = String::new();
+            let comparison = crate::scenario::Comparison::Less;
+            format_value(
+                &MetricClaim { measure, unit, comparison, limit: 0.0, limit_text: String::new() },
+                value,
+            )
+        };
+        assert_eq!(formatted("s", 143.217_4), "143.217 s");
+        assert_eq!(formatted("s", 120.0), "120 s");
+        assert_eq!(formatted("B", 1_000.0), "1000 B");
+        assert_eq!(formatted("1", 100.0), "100");
+        assert_eq!(formatted("1", 0.123_45), "0.1235");
+        assert_eq!(formatted("erlang", 1.5), "1.5 erlang");
+    }
+
+    #[test]
+    fn replay_command_is_quoted_for_the_shell() {
+        assert_eq!(replay_command("a/b.toml", Some(7), &[]), "faxsim run a/b.toml --seed 7");
+        assert_eq!(
+            replay_command("a b.toml", None, &["rules=seed".to_owned()]),
+            "faxsim run \"a b.toml\" --set rules=seed"
+        );
+    }
+}

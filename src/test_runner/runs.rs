@@ -1,0 +1,232 @@
+//! Executes the simulation runs that the checks need, in parallel. A run that several checks share
+//! is executed only once.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+use super::cases::{CaseKind, ClaimSpec, TestSuite};
+use super::{Host, TestError};
+use crate::ordering::CollectByInsertion as _;
+use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
+use crate::report::format::Timestamp;
+use crate::report::story::{self, Sentence};
+use crate::scenario::Scenario;
+use crate::simulation::{self, Observer, Progress, TraceEvent};
+use crate::trace::listener::TraceObserver;
+use crate::trace::story::Narrator;
+use crate::units::Time;
+use crate::verify::golden::{RecordedRun, TranscriptRecorder};
+use crate::verify::sequence::{BestMatch, SequenceMatcher};
+use crate::verify::{expect, letters};
+
+/// Identifies a run: the suite index, the variant (`None` for the unmodified scenario) and the seed
+/// (`None` for the scenario's own).
+type RunKey = (usize, Option<usize>, Option<u64>);
+
+/// Identifies a claim: the index of its expectation, and its index within that expectation.
+type ClaimKey = (usize, usize);
+
+/// The outputs that a run must record.
+#[derive(Clone, Default)]
+struct RequiredOutputs {
+    claims: BTreeSet<ClaimKey>,
+    /// The indices of the expectations that have a message sequence.
+    messages: BTreeSet<usize>,
+    golden: bool,
+    story: bool,
+    letters: bool,
+}
+
+/// The recorded outputs of a run. Only the metrics that claims refer to are kept, because there may
+/// be very many runs.
+pub(crate) struct RunOutput {
+    pub(super) seed: u64,
+    /// Whether any fax was submitted.
+    pub(super) has_jobs: bool,
+    /// The value of each claim's metric.
+    values: BTreeMap<ClaimKey, Option<f64>>,
+    /// Counts of calls that got a busy signal, for claims about blocked faxes.
+    busy_calls: BTreeMap<ClaimKey, BusyCallCounts>,
+    /// For each expected message sequence, the fax that matched the longest prefix.
+    messages: BTreeMap<usize, BestMatch>,
+    wall_time: Duration,
+    /// The data for the golden record, if requested.
+    pub(super) golden: Option<RecordedRun>,
+    /// The lines of the story with their times, if requested.
+    pub(super) story: Option<Vec<(Time, String)>>,
+    /// The messages, one per line, if requested.
+    pub(super) letters: Option<Vec<String>>,
+}
+
+impl RunOutput {
+    /// Returns the value of the claim's metric, if the run has one.
+    pub(super) fn value(&self, spec: ClaimSpec) -> Option<f64> {
+        self.values[&(spec.expectation, spec.claim)]
+    }
+
+    /// Returns the counts of calls that got a busy signal, if they are relevant to the claim.
+    pub(super) fn busy_calls(&self, spec: ClaimSpec) -> Option<BusyCallCounts> {
+        self.busy_calls.get(&(spec.expectation, spec.claim)).copied()
+    }
+
+    /// Returns the fax that matched the most expected messages, and how many it matched.
+    pub(super) fn longest_match(&self, spec: ClaimSpec) -> BestMatch {
+        self.messages[&spec.expectation]
+    }
+}
+
+/// The outputs of all runs.
+pub(super) struct RunOutputs(BTreeMap<RunKey, RunOutput>);
+
+impl RunOutputs {
+    /// Executes every run that the checks need.
+    pub(super) fn execute(host: &dyn Host, suites: &[TestSuite]) -> Result<Self, TestError> {
+        let mut required: BTreeMap<RunKey, RequiredOutputs> = BTreeMap::new();
+        for (index, suite) in suites.iter().enumerate() {
+            for case in &suite.cases {
+                match case.kind {
+                    CaseKind::Invalid(_) | CaseKind::NoChecks => {}
+                    CaseKind::Golden => {
+                        required.entry((index, None, None)).or_default().golden = true
+                    }
+                    CaseKind::Story => {
+                        required.entry((index, None, None)).or_default().story = true
+                    }
+                    CaseKind::Letters => {
+                        required.entry((index, None, None)).or_default().letters = true;
+                    }
+                    CaseKind::Messages(spec) => {
+                        for seed in seeds(spec) {
+                            let required = required.entry((index, spec.variant, seed)).or_default();
+                            required.messages.insert(spec.expectation);
+                        }
+                    }
+                    CaseKind::Claim(spec) => {
+                        for seed in seeds(spec) {
+                            let required = required.entry((index, spec.variant, seed)).or_default();
+                            required.claims.insert((spec.expectation, spec.claim));
+                        }
+                    }
+                }
+            }
+        }
+        let list: Vec<_> = required.into_iter().collect();
+        let outputs = host.run_all(list.len(), &|index, progress| {
+            let ((suite_index, variant, seed), required) = &list[index];
+            let scenario = suites[*suite_index].scenario(*variant);
+            match *seed {
+                Some(seed) => {
+                    execute_run(&Scenario { seed, ..scenario.clone() }, required, progress)
+                }
+                None => execute_run(scenario, required, progress),
+            }
+        })?;
+        Ok(Self(list.into_iter().map(|(key, _)| key).zip(outputs).collect_by_insertion()))
+    }
+
+    /// Returns the output of a run. See [`RunKey`] for the parameters.
+    pub(super) fn get(
+        &self,
+        suite_index: usize,
+        variant: Option<usize>,
+        seed: Option<u64>,
+    ) -> &RunOutput {
+        &self.0[&(suite_index, variant, seed)]
+    }
+
+    /// Returns the wall time of the runs that a check needs. Each run is charged only to the first
+    /// check that uses it.
+    pub(super) fn take_wall_time(&mut self, suite_index: usize, kind: &CaseKind) -> Duration {
+        let (variant, seeds) = match kind {
+            CaseKind::Invalid(_) | CaseKind::NoChecks => return Duration::ZERO,
+            CaseKind::Golden | CaseKind::Story | CaseKind::Letters => (None, vec![None]),
+            CaseKind::Claim(spec) | CaseKind::Messages(spec) => (spec.variant, seeds(*spec)),
+        };
+        let mut take_time = |seed| {
+            let output = self.0.get_mut(&(suite_index, variant, seed));
+            output.map_or(Duration::ZERO, |output| std::mem::take(&mut output.wall_time))
+        };
+        seeds.into_iter().map(&mut take_time).sum()
+    }
+}
+
+/// Returns the seeds of the runs that test a claim; `None` stands for the scenario's own seed.
+pub(super) fn seeds(spec: ClaimSpec) -> Vec<Option<u64>> {
+    spec.replications.map_or(vec![None], |count| (1..=u64::from(count)).map(Some).collect())
+}
+
+/// Runs `scenario` and returns the lines of its story with their times.
+pub(super) fn record_story(
+    host: &dyn Host,
+    scenario: &Scenario,
+) -> Result<Vec<(Time, String)>, TestError> {
+    let required = RequiredOutputs { story: true, ..RequiredOutputs::default() };
+    let outputs = host.run_all(1, &|_, progress| execute_run(scenario, &required, progress))?;
+    Ok(outputs.into_iter().filter_map(|output| output.story).flatten().collect())
+}
+
+fn execute_run(
+    scenario: &Scenario,
+    required: &RequiredOutputs,
+    progress: Progress,
+) -> Option<RunOutput> {
+    let start = Instant::now();
+    let mut lines = Vec::new();
+    let on_sentence = |at, sentence: &Sentence<'_>| {
+        lines.push((at, story::line(Timestamp::Instant(at), sentence)))
+    };
+    let story_observer =
+        required.story.then(|| TraceObserver::new(scenario, Narrator::new(None, on_sentence)));
+    let golden_recorder = required.golden.then(|| TranscriptRecorder::new(scenario));
+    let letters = required.letters.then(|| MessageRecorder { scenario, lines: Vec::new() });
+    let sequence_matcher = SequenceMatcher::new(scenario, required.messages.iter().copied());
+    let mut observers = ((golden_recorder, letters), (story_observer, sequence_matcher));
+    let finished = simulation::run(scenario, &mut observers, progress)?;
+    let results = finished.results(scenario);
+    let (record, values) = (&results.record, results.values());
+    let ((golden_recorder, letters), (story_observer, sequence_matcher)) = observers;
+    let has_story = story_observer.map(|observer| observer.listener.finish()).is_some();
+    let golden = golden_recorder.map(|golden_recorder| golden_recorder.finish(&results));
+    let value = |&(expectation, claim): &ClaimKey| {
+        let assertion = &scenario.expect[expectation].that[claim];
+        ((expectation, claim), expect::find_metric_value(assertion, &values))
+    };
+    let busy_calls = |&(expectation, claim): &ClaimKey| {
+        let assertion = &scenario.expect[expectation].that[claim];
+        Some((
+            (expectation, claim),
+            CallMetricNames::for_blocked_metric(&assertion.measure, scenario)?
+                .counts_in_run(&values)?,
+        ))
+    };
+    Some(RunOutput {
+        busy_calls: required.claims.iter().filter_map(busy_calls).collect_by_insertion(),
+        seed: record.seed,
+        has_jobs: record.jobs().offered > 0,
+        values: required.claims.iter().map(value).collect_by_insertion(),
+        messages: required
+            .messages
+            .iter()
+            .copied()
+            .zip(sequence_matcher.finish())
+            .collect_by_insertion(),
+        wall_time: start.elapsed(),
+        golden,
+        story: has_story.then_some(lines),
+        letters: letters.map(|letters| letters.lines),
+    })
+}
+
+/// Records one line for each message that is sent.
+struct MessageRecorder<'s> {
+    scenario: &'s Scenario,
+    lines: Vec<String>,
+}
+
+impl Observer for MessageRecorder<'_> {
+    fn see(&mut self, _: Time, event: &TraceEvent) {
+        if let TraceEvent::Departure(departure) = event {
+            self.lines.push(letters::format_line(self.scenario, departure));
+        }
+    }
+}
