@@ -1,17 +1,18 @@
-//! Tells the program which commit it is built from, where that is known. It does so again only when something changes
-//! of which the program is made: a commit alone builds nothing anew.
+//! Records the commit that the program is built from, if it is known. The script reruns only when
+//! one of the program's source files changes, so a commit alone does not trigger a rebuild.
 //!
-//! With the feature `what-if` the program has the simulator in it a second time, as a WebAssembly module for the page
-//! what-if.html. Cargo builds that here, in a target folder of its own, so that all profiles and systems share it.
+//! With the feature `what-if`, the program embeds a second copy of the simulator as a WebAssembly
+//! module for the page what-if.html. The module is built here, in a separate target folder that all
+//! profiles and platforms share.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs, io};
 
-/// What the program is made of, beside the modules in `src`.
+/// The inputs of the build, other than the modules in `src`.
 const PARTS: [&str; 4] = ["Cargo.toml", "Cargo.lock", "examples/own-protocol.rs", "scenarios"];
 
-/// As many digits of a commit as tell it from all others.
+/// Length of an abbreviated commit hash, in hexadecimal digits.
 const DIGITS: usize = 10;
 
 fn main() -> io::Result<()> {
@@ -24,13 +25,15 @@ fn main() -> io::Result<()> {
     let given = env::var("FAXSIM_COMMIT").ok().filter(|commit| !commit.is_empty());
     let given = given.map(|commit| named(&commit, false));
     if let Some(commit) = given.or_else(of_package).or_else(of_clone) {
-        // Not the name of the input: Cargo also sets this variable for tests, and a Cargo that a test starts would rebuild the crate.
+        // The name differs from `FAXSIM_COMMIT` on purpose: Cargo also sets this variable for
+        // tests, so a nested Cargo started by a test would see a changed input and rebuild the
+        // crate.
         println!("cargo::rustc-env=FAXSIM_BUILT_FROM={commit}");
     }
     Ok(())
 }
 
-/// Packs the module, as small as it gets.
+/// Compresses the WebAssembly module into `OUT_DIR`, at the highest gzip level.
 #[cfg(feature = "what-if")]
 fn pack(module: &Path) -> io::Result<()> {
     let packed = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo says where")).join("module.gz");
@@ -40,7 +43,7 @@ fn pack(module: &Path) -> io::Result<()> {
     out.finish().map(drop)
 }
 
-/// Builds the WebAssembly module, and says where it is.
+/// Builds the WebAssembly module and returns its path.
 #[cfg(feature = "what-if")]
 fn module() -> PathBuf {
     const TARGET: &str = "wasm32-unknown-unknown";
@@ -51,7 +54,7 @@ fn module() -> PathBuf {
     let mut cargo = Command::new(env::var_os("CARGO").expect("Cargo says where it is"));
     cargo.current_dir(&source).args(["build", "--locked", "--profile", "webassembly"]);
     cargo.args(["--target", TARGET, "--target-dir"]).arg(&built);
-    // What is said of the program around it is not meant for the module.
+    // The outer build's Cargo and rustc settings must not leak into the module's build.
     let others = ["CARGO_BUILD_", "CARGO_CFG_", "CARGO_FEATURE_", "CARGO_PROFILE_", "RUSTC_W"];
     for (name, _) in env::vars_os() {
         let text = name.to_string_lossy();
@@ -59,7 +62,7 @@ fn module() -> PathBuf {
             cargo.env_remove(&name);
         }
     }
-    // Except for the path remapping, or the module would name the folders of the machine that built it.
+    // Keep the path remapping, or the module would contain paths of the build machine.
     let flags = env::var("CARGO_ENCODED_RUSTFLAGS").unwrap_or_default();
     cargo.env("CARGO_ENCODED_RUSTFLAGS", path_remapping(&flags));
     let is_built = cargo.status().is_ok_and(|status| status.success());
@@ -70,7 +73,8 @@ fn module() -> PathBuf {
     built.join(TARGET).join("webassembly/faxsim_webassembly.wasm")
 }
 
-/// The `--remap-path-prefix` options among compiler flags. Both lists are in the format of `CARGO_ENCODED_RUSTFLAGS`.
+/// The `--remap-path-prefix` options among compiler flags. Both lists are in the format of
+/// `CARGO_ENCODED_RUSTFLAGS`.
 #[cfg(feature = "what-if")]
 fn path_remapping(flags: &str) -> String {
     const OPTION: &str = "--remap-path-prefix";
@@ -80,7 +84,7 @@ fn path_remapping(flags: &str) -> String {
     remapping.collect::<Vec<_>>().join(SEPARATOR)
 }
 
-/// The modules below a folder that are in the program, not in its tests.
+/// Lists the source files under `folder`, excluding tests and snapshots.
 fn modules(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     for entry in fs::read_dir(folder)? {
@@ -95,16 +99,16 @@ fn modules(folder: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(found)
 }
 
-/// The commit that a package was made from, which cargo notes in it.
+/// Returns the commit that Cargo recorded when it packaged the crate.
 fn of_package() -> Option<String> {
     let text = fs::read_to_string(".cargo_vcs_info.json").ok()?;
     let (_, commit) = text.split_once("\"sha1\": \"")?;
     Some(named(commit, text.contains("\"dirty\": true")))
 }
 
-/// The commit of the clone that this folder is, and whether the program has changed after it.
+/// Returns the commit of the Git checkout, marked if the build's inputs have uncommitted changes.
 fn of_clone() -> Option<String> {
-    // A folder within a clone of something else is no clone.
+    // Require `.git` in this folder, so that an enclosing, unrelated repository is ignored.
     fs::exists(".git").ok().filter(|&is_there| is_there)?;
     let git = |arguments: &[&str]| {
         let done = Command::new("git").args(arguments).output().ok()?;
@@ -116,6 +120,7 @@ fn of_clone() -> Option<String> {
     Some(named(&commit, !git(&status)?.is_empty()))
 }
 
+/// Abbreviates a commit hash, and appends " with changes" if `is_changed`.
 fn named(commit: &str, is_changed: bool) -> String {
     let changes = if is_changed { " with changes" } else { "" };
     commit.chars().take(DIGITS).collect::<String>() + changes

@@ -9,7 +9,7 @@ use base64::engine::general_purpose::STANDARD;
 use crate::report::page::what_if;
 use crate::scenario::{LoadedScenario, Overrides, parse};
 use crate::systems;
-use crate::what_if::{Given, Page, carried};
+use crate::what_if::{PageInput, WhatIfSession, self_contained_text};
 
 /// The simulator as a WebAssembly module, packed, where the program was built with it.
 #[cfg(feature = "what-if")]
@@ -26,7 +26,7 @@ pub(super) struct Varied {
 }
 
 /// The page for a scenario; where there is none, a note says why.
-pub(super) fn page(file: &Path, loaded: &LoadedScenario, asked: Given) -> Option<String> {
+pub(super) fn page(file: &Path, loaded: &LoadedScenario, asked: PageInput) -> Option<String> {
     let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy();
     // Scripts need not hear each time what their program lacks.
     let is_told = !MODULE.is_empty() || !asked.vary.is_empty() || io::stderr().is_terminal();
@@ -45,10 +45,10 @@ pub(super) fn playground() -> Result<String, String> {
     let name = "office-1993.toml";
     let loaded =
         parse(name, OFFICE, &Overrides::default()).map_err(|problem| problem.to_string())?;
-    made(name, &loaded, Given::default())
+    made(name, &loaded, PageInput::default())
 }
 
-fn made(name: &str, loaded: &LoadedScenario, asked: Given) -> Result<String, String> {
+fn made(name: &str, loaded: &LoadedScenario, asked: PageInput) -> Result<String, String> {
     if MODULE.is_empty() {
         let how = "this build does not include the what-if page; rebuild with `cargo install --path . --features what-if`";
         return Err(how.to_owned());
@@ -56,11 +56,12 @@ fn made(name: &str, loaded: &LoadedScenario, asked: Given) -> Result<String, Str
     if systems::added().iter().any(|entry| loaded.scenario.rules == entry.name()) {
         return Err(format!("the page cannot run your custom policy {}", loaded.scenario.rules));
     }
-    let (text, rows) = carried(loaded);
-    let given = Given { name: name.to_owned(), text, ..asked };
+    let (text, rows) = self_contained_text(loaded);
+    let given = PageInput { name: name.to_owned(), text, ..asked };
     let site = serde_json::to_string(&given).expect("texts have a form in JSON");
     // What the page would say is said here.
-    let opened = Page::default().ask(&format!("{{\"do\":\"open\",{}", &site[1..]));
+    let opened =
+        WhatIfSession::default().handle_request(&format!("{{\"do\":\"open\",{}", &site[1..]));
     let opened: serde_json::Value = serde_json::from_str(&opened).expect("an answer is JSON");
     if let Some(problem) = opened["problem"].as_str() {
         return Err(problem.to_owned());

@@ -77,6 +77,7 @@ use crate::verify::world::Budget;
 use crate::verify::world::Envelope;
 use crate::verify::world::Job;
 use crate::verify::world::World;
+use crate::what_if::WhatIfSession;
 
 #[doc(hidden)]
 impl Findings {
@@ -789,5 +790,13 @@ impl Job {
     #[deprecated = "renamed to `can_start_incoming_call`"]
     pub const fn may_be_called(&self) -> bool {
         self.can_start_incoming_call()
+    }
+}
+
+#[doc(hidden)]
+impl WhatIfSession {
+    #[deprecated = "renamed to `handle_request`"]
+    pub fn ask(&mut self, request: &str) -> String {
+        self.handle_request(request)
     }
 }

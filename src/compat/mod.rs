@@ -505,3 +505,7 @@ pub(crate) mod verify_world {
     pub use crate::verify::world::RunState as State;
     pub use crate::verify::world::TransferKey as Tie;
 }
+
+pub(crate) mod what_if {
+    pub use crate::what_if::WhatIfSession as Page;
+}

@@ -1,12 +1,10 @@
-//! The simulator behind the page `what-if.html`: what can be changed of a site, and the answer to
-//! each change. A browser calls it, so that requests and answers are texts (JSON) and nothing here
-//! needs a clock, a thread or a file.
+//! The back end of the page `what-if.html`, on which a user changes a site's settings and sees the
+//! capacity verdict update. It runs in a browser, so requests and responses are JSON strings, and
+//! it uses no clock, threads or files.
 //!
-//! - `site` is a scenario with what can be changed of it, each thing an option `--set` or a fault
-//!   more.
-//! - The answer grows with each run: `experiment::answer::incremental`.
-//! - What the page shows is made here, too, by `report::page::what_if`; its script only puts it in
-//!   place.
+//! - `site` holds the scenario and its controls. Each choice is a `--set` option or an extra fault.
+//! - `experiment::capacity::incremental` refines the answer with each run.
+//! - `report::page::what_if` renders the HTML. The page's script only inserts it.
 
 mod site;
 
@@ -21,83 +19,87 @@ use crate::report::{format, tables};
 use crate::scenario::LoadedScenario;
 use crate::simulation;
 use site::Site;
-pub(crate) use site::{Given, carried};
+pub(crate) use site::{PageInput, self_contained_text};
 
-/// What a page asks for.
+#[doc(hidden)]
+pub use crate::compat::what_if::*;
+
+/// A request from the page's script.
 #[derive(Debug, Deserialize)]
 #[serde(tag = "do", rename_all = "lowercase")]
 enum Request {
-    /// Another scenario, with all as it says.
-    Open(Given),
-    /// The same one with these choices, each the number of one.
+    /// Loads a scenario and resets the controls to its values.
+    Open(PageInput),
+    /// Changes the controls. `choices` holds the selected index of each control.
     Set { choices: Vec<usize> },
-    /// One more run.
+    /// Executes one more run.
     Run,
-    /// What is known so far.
+    /// Renders the results so far.
     Show,
-    /// What `faxsim run` prints of the scenario.
+    /// Returns the output that `faxsim run` would print for the scenario.
     Print,
 }
 
-/// What a page asks about, and all that is known of it.
+/// The state behind one what-if page: the scenario, the current choices and the cached runs.
 #[derive(Default)]
-pub struct Page {
+pub struct WhatIfSession {
     site: Option<Site>,
-    /// Which choices are made.
+    /// The selected index of each control.
     choices: Vec<usize>,
-    /// The scenario with these.
+    /// The scenario with `choices` applied.
     loaded: Option<LoadedScenario>,
-    /// The answer for it, where there is one.
-    growing: Option<IncrementalPlanner>,
-    /// What is known of others, by what is chosen beside the number of lines or channels.
-    known: BTreeMap<Vec<usize>, RunCache>,
+    /// The planner for `loaded`; `None` if the scenario has no targets.
+    planner: Option<IncrementalPlanner>,
+    /// The runs for earlier choices, keyed by all choices except the number of lines or channels.
+    caches: BTreeMap<Vec<usize>, RunCache>,
 }
 
-impl Page {
-    /// Answers a request.
-    pub fn ask(&mut self, request: &str) -> String {
-        let answer = match serde_json::from_str(request) {
-            Ok(Request::Open(given)) => self.open(&given),
-            Ok(Request::Set { choices }) => self.set(choices),
+impl WhatIfSession {
+    /// Handles a JSON `request` and returns the JSON response.
+    pub fn handle_request(&mut self, request: &str) -> String {
+        let response = match serde_json::from_str(request) {
+            Ok(Request::Open(input)) => self.open(&input),
+            Ok(Request::Set { choices }) => self.set_choices(choices),
             Ok(Request::Run) => {
-                Ok(json!({ "more": self.growing.as_mut().is_some_and(IncrementalPlanner::step) }))
+                Ok(json!({ "more": self.planner.as_mut().is_some_and(IncrementalPlanner::step) }))
             }
             Ok(Request::Show) => Ok(self.show()),
             Ok(Request::Print) => Ok(self.print()),
             Err(error) => Err(error.to_string()),
         };
-        answer.unwrap_or_else(|problem| json!({ "problem": problem })).to_string()
+        response.unwrap_or_else(|problem| json!({ "problem": problem })).to_string()
     }
 
-    fn open(&mut self, given: &Given) -> Result<Json, String> {
+    fn open(&mut self, input: &PageInput) -> Result<Json, String> {
         if cfg!(target_family = "wasm") {
-            // A browser has no command line to choose the name of the patent's policy.
-            let writes_seed =
-                ["\"seed\"", "\"seed/", "'seed'", "'seed/"].map(|it| given.text.contains(it));
-            format::set_use_patent_name(!writes_seed.contains(&true));
+            // A browser has no command line, so infer from the scenario text whether to call the
+            // patent's policy `seed` or `patent`.
+            let mentions_seed =
+                ["\"seed\"", "\"seed/", "'seed'", "'seed/"].map(|it| input.text.contains(it));
+            format::set_use_patent_name(!mentions_seed.contains(&true));
         }
-        let site = Site::new(given)?;
+        let site = Site::new(input)?;
         let choices: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
-        let former = std::mem::take(self);
+        let previous = std::mem::take(self);
         self.site = Some(site);
-        if let Err(problem) = self.set(choices) {
-            *self = former;
+        if let Err(problem) = self.set_choices(choices) {
+            *self = previous;
             return Err(problem);
         }
-        let site = self.site.as_ref().expect("it was just opened");
+        let site = self.site.as_ref().expect("the site was set above");
         Ok(json!({ "html": { "controls": render_controls(&site.controls) }, "title": site.title }))
     }
 
-    fn set(&mut self, choices: Vec<usize>) -> Result<Json, String> {
+    fn set_choices(&mut self, choices: Vec<usize>) -> Result<Json, String> {
         let Some(site) = &self.site else { return Err("no scenario is loaded".to_owned()) };
-        let loaded = site.with(&choices)?;
-        let question = site.question(&loaded, &choices)?;
-        if let Some(growing) = self.growing.take() {
-            self.known.insert(site.beside_supply(&self.choices), growing.into_cache());
+        let loaded = site.apply_choices(&choices)?;
+        let request = site.capacity_request(&loaded, &choices)?;
+        if let Some(planner) = self.planner.take() {
+            self.caches.insert(site.cache_key(&self.choices), planner.into_cache());
         }
-        let known = self.known.remove(&site.beside_supply(&choices));
-        self.growing =
-            question.map(|question| IncrementalPlanner::new(question, site.drawn(), known));
+        let cache = self.caches.remove(&site.cache_key(&choices));
+        self.planner =
+            request.map(|request| IncrementalPlanner::new(request, site.curve_capacities(), cache));
         let text = loaded.text_with_overrides();
         (self.loaded, self.choices) = (Some(loaded), choices);
         Ok(json!({ "text": text }))
@@ -105,19 +107,19 @@ impl Page {
 
     fn show(&self) -> Json {
         let Some(site) = &self.site else { return json!({}) };
-        let Some(growing) = &self.growing else {
-            let said = "Edit the scenario below to see its results.";
-            return json!({ "html": { "asked": "", "say": said, "results": "", "more": "" } });
+        let Some(planner) = &self.planner else {
+            let hint = "Edit the scenario below to see its results.";
+            return json!({ "html": { "asked": "", "say": hint, "results": "", "more": "" } });
         };
-        let (answer, is_whole) = growing.answer();
-        let own: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
-        let own = self.known.get(&site.beside_supply(&own));
-        let own = own.map(|known| growing.curves_from(known));
+        let (answer, is_final) = planner.answer();
+        let baseline: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
+        let baseline = self.caches.get(&site.cache_key(&baseline));
+        let baseline = baseline.map(|cache| planner.curves_from(cache));
         let shown = WhatIfView {
             answer: &answer,
-            is_complete: is_whole,
-            curves: &growing.curves(),
-            baseline_curves: own.as_deref(),
+            is_complete: is_final,
+            curves: &planner.curves(),
+            baseline_curves: baseline.as_deref(),
             controls: &site.controls,
             choices: &self.choices,
         };
@@ -127,13 +129,13 @@ impl Page {
     fn print(&self) -> Json {
         let Some(loaded) = &self.loaded else { return Json::Null };
         let run = simulation::run(&loaded.scenario, &mut (), &mut |_| true);
-        let results = run.expect("nobody stops it").results(&loaded.scenario);
-        json!({ "printed": plain(&tables::render_results(&results, false)) })
+        let results = run.expect("the run cannot be cancelled").results(&loaded.scenario);
+        json!({ "printed": strip_ansi_styles(&tables::render_results(&results, false)) })
     }
 }
 
-/// A text without what makes it bold at a terminal.
-fn plain(text: &str) -> String {
+/// Removes ANSI style sequences from `text`.
+fn strip_ansi_styles(text: &str) -> String {
     let mut parts = text.split('\u{1b}');
     let first = parts.next().unwrap_or_default().to_owned();
     first + &parts.map(|part| part.split_once('m').map_or("", |(_, rest)| rest)).collect::<String>()
@@ -145,52 +147,55 @@ mod tests {
 
     const OFFICE: &str = include_str!("../../scenarios/office-1993.toml");
 
-    fn open(page: &mut Page, text: &str) -> Json {
+    fn open(page: &mut WhatIfSession, text: &str) -> Json {
         let request = json!({ "do": "open", "name": "office.toml", "text": text });
-        serde_json::from_str(&page.ask(&request.to_string())).unwrap()
+        serde_json::from_str(&page.handle_request(&request.to_string())).unwrap()
     }
 
-    fn ask(page: &mut Page, request: &str) -> Json {
-        serde_json::from_str(&page.ask(request)).unwrap()
+    fn send(page: &mut WhatIfSession, request: &str) -> Json {
+        serde_json::from_str(&page.handle_request(request)).unwrap()
     }
 
     #[test]
-    fn a_choice_changes_the_text_and_the_answer() {
-        let mut page = Page::default();
+    fn choice_changes_scenario_text_and_answer() {
+        let mut page = WhatIfSession::default();
         let opened = open(&mut page, OFFICE);
         let controls = opened["html"]["controls"].as_str().unwrap();
-        for said in ["Lines", "Faxes", "Outage", "server16", "hardened"] {
-            assert!(controls.contains(said), "{said}: {controls}");
+        for expected in ["Lines", "Faxes", "Outage", "server16", "hardened"] {
+            assert!(controls.contains(expected), "{expected}: {controls}");
         }
-        assert_eq!(ask(&mut page, r#"{"do":"run"}"#), json!({ "more": true }));
-        let before = ask(&mut page, r#"{"do":"show"}"#);
+        assert_eq!(send(&mut page, r#"{"do":"run"}"#), json!({ "more": true }));
+        let before = send(&mut page, r#"{"do":"show"}"#);
         let mut choices = page.choices.clone();
         choices[0] += 2;
         let request = json!({ "do": "set", "choices": choices }).to_string();
-        let text = ask(&mut page, &request)["text"].as_str().unwrap().to_owned();
+        let text = send(&mut page, &request)["text"].as_str().unwrap().to_owned();
         assert_eq!(text, OFFICE.replace("\nlines = 2\n", "\nlines = 4\n"));
-        ask(&mut page, r#"{"do":"run"}"#);
-        let after = ask(&mut page, r#"{"do":"show"}"#);
-        let said = |shown: &Json| shown["html"]["say"].as_str().unwrap().to_owned();
-        assert!(said(&before).contains("2 lines") && said(&after).contains("4 lines"), "{after}");
+        send(&mut page, r#"{"do":"run"}"#);
+        let after = send(&mut page, r#"{"do":"show"}"#);
+        let headline = |shown: &Json| shown["html"]["say"].as_str().unwrap().to_owned();
+        assert!(
+            headline(&before).contains("2 lines") && headline(&after).contains("4 lines"),
+            "{after}"
+        );
     }
 
     #[test]
-    fn a_mistake_is_told_as_on_the_command_line_and_changes_nothing() {
-        let mut page = Page::default();
+    fn invalid_scenario_reports_location_and_keeps_previous_state() {
+        let mut page = WhatIfSession::default();
         open(&mut page, OFFICE);
         let problem =
             open(&mut page, &OFFICE.replace("storage = \"5 MiB\"", "storage = \"5 apples\""));
         let problem = problem["problem"].as_str().unwrap();
         assert!(problem.starts_with("office.toml:37:11: "), "{problem}");
-        assert_eq!(ask(&mut page, r#"{"do":"run"}"#), json!({ "more": true }));
+        assert_eq!(send(&mut page, r#"{"do":"run"}"#), json!({ "more": true }));
     }
 
     #[test]
-    fn a_scenario_without_a_question_is_printed() {
-        let mut page = Page::default();
+    fn scenario_without_targets_can_be_printed() {
+        let mut page = WhatIfSession::default();
         open(&mut page, include_str!("../../scenarios/seed/embodiment-4.toml"));
-        let printed = ask(&mut page, r#"{"do":"print"}"#);
+        let printed = send(&mut page, r#"{"do":"print"}"#);
         assert!(printed["printed"].as_str().unwrap().contains("digest "), "{printed}");
     }
 }

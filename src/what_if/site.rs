@@ -1,5 +1,5 @@
-//! A site and what can be changed of it. Each choice changes the text of the scenario, so that the text alone says what is
-//! answered.
+//! A site and the controls with which the what-if page changes it. Every choice is applied to the
+//! scenario's text, so that the text alone defines what is simulated.
 
 use serde::{Deserialize, Serialize};
 
@@ -18,37 +18,38 @@ use crate::scenario::{
 use crate::systems;
 use crate::units::Time;
 
-/// Runs with each number, at most, as with `faxsim plan`.
-const MOST: u32 = 200;
-/// How many points a curve has, about.
-const POINTS: usize = 12;
-/// So many times as many faxes as come, in hundredths.
-const LOADS: [u32; 19] =
+/// Maximum runs for each capacity, as in `faxsim plan`.
+const MAX_RUNS: u32 = 200;
+/// Approximate number of points on a curve.
+const CURVE_POINTS: usize = 12;
+/// The selectable fax volumes, in percent of the scenario's.
+const LOAD_PERCENTS: [u32; 19] =
     [25, 50, 60, 70, 80, 90, 100, 110, 120, 130, 140, 150, 160, 170, 180, 200, 220, 250, 300];
-/// Who doesn't find a part among so many would not choose from more.
-const PARTS: usize = 60;
-/// For how long a part is out of order.
-const HOURS: u64 = 4;
+/// Maximum number of servers and trunks in the outage list. A longer list would be unusable.
+const MAX_OUTAGE_CHOICES: usize = 60;
+/// The duration of an outage that is selected on the page.
+const OUTAGE_HOURS: u64 = 4;
 
-/// A scenario as a page has it, with what was asked on the command line.
+/// The scenario embedded in a what-if page, with the options given on the command line.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
-pub(crate) struct Given {
-    /// The name of its file.
+pub(crate) struct PageInput {
+    /// The name of the scenario file.
     pub(crate) name: String,
     pub(crate) text: String,
-    /// What has to hold; the usual where nobody says it.
+    /// The service targets. If empty, the default targets apply.
     #[serde(default)]
     pub(crate) targets: Vec<String>,
-    /// What is to be enough, with its numbers: `path=values`.
+    /// The resource to size and its candidate values, as `path=values`.
     #[serde(default)]
     pub(crate) choose: Option<String>,
-    /// What else can be changed: `path=values` each.
+    /// Further settings to offer as controls, each as `path=values`.
     #[serde(default)]
     pub(crate) vary: Vec<String>,
 }
 
-/// The text of a scenario that needs no other file, and how many faxes of logs are in it.
-pub(crate) fn carried(loaded: &LoadedScenario) -> (String, usize) {
+/// Returns the scenario's text with its call logs inlined, so that it needs no other file, and the
+/// number of log rows in it.
+pub(crate) fn self_contained_text(loaded: &LoadedScenario) -> (String, usize) {
     let rows = loaded.scenario.traffic.iter().map(|traffic| match &traffic.arrivals {
         Arrivals::Log(replay) => replay.rows.len(),
         _ => 0,
@@ -59,54 +60,54 @@ pub(crate) fn carried(loaded: &LoadedScenario) -> (String, usize) {
     }
 }
 
-/// What a choice changes.
+/// The effect of a choice on the scenario.
 #[derive(Clone, Debug)]
-enum Change {
-    /// These options `--set`.
+enum ScenarioChange {
+    /// Applies these `--set` options.
     Set(Vec<String>),
-    /// This part is out of order.
+    /// Adds an outage of the named server or trunk.
     Down(String),
 }
 
-/// A site.
+/// A scenario with its controls.
 pub(super) struct Site {
-    given: Given,
+    input: PageInput,
     pub(super) title: String,
     pub(super) controls: Vec<Control>,
-    /// By control, then by choice.
-    changes: Vec<Vec<Change>>,
-    /// What is to be enough; nothing where there is no such question.
-    supply: Option<SizedResource>,
+    /// Indexed by control, then by choice.
+    changes: Vec<Vec<ScenarioChange>>,
+    /// The resource to size; `None` if the scenario has no targets.
+    resource: Option<SizedResource>,
 }
 
 impl Site {
-    pub(super) fn new(given: &Given) -> Result<Self, String> {
-        let loaded = read(given, &given.text, Vec::new())?;
+    pub(super) fn new(input: &PageInput) -> Result<Self, String> {
+        let loaded = parse_scenario(input, &input.text, Vec::new())?;
         let title = match &loaded.scenario.title {
-            title if title.is_empty() => given.name.clone(),
+            title if title.is_empty() => input.name.clone(),
             title => title.clone(),
         };
-        let given = given.clone();
+        let input = input.clone();
         let mut site =
-            Self { given, title, controls: Vec::new(), changes: Vec::new(), supply: None };
+            Self { input, title, controls: Vec::new(), changes: Vec::new(), resource: None };
         if site.claims(&loaded)?.is_empty() {
             return Ok(site);
         }
-        site.add_supply(&loaded.scenario)?;
-        site.add_load(&loaded.scenario);
-        site.add_parts(&loaded.scenario);
-        site.add_rules(&loaded.scenario);
-        site.add_axes(&loaded.scenario)?;
+        site.add_capacity_control(&loaded.scenario)?;
+        site.add_load_control(&loaded.scenario);
+        site.add_outage_control(&loaded.scenario);
+        site.add_policy_control(&loaded.scenario);
+        site.add_axis_controls(&loaded.scenario)?;
         Ok(site)
     }
 
-    fn add(
+    fn add_control(
         &mut self,
         name: &str,
         label: &str,
         form: ControlKind,
-        now: usize,
-        choices: Vec<(String, Change)>,
+        initial: usize,
+        choices: Vec<(String, ScenarioChange)>,
     ) {
         if choices.len() < 2 && form != ControlKind::CapacitySlider {
             return;
@@ -116,43 +117,45 @@ impl Site {
             name: name.to_owned(),
             label: label.to_owned(),
             kind: form,
-            initial: now,
+            initial,
             values,
         });
         self.changes.push(changes);
     }
 
-    /// Lines or channels: those that were asked about, or what limits the site.
-    fn add_supply(&mut self, scenario: &Scenario) -> Result<(), String> {
-        let source = Source { name: &self.given.name, text: &self.given.text };
-        let axis = self.given.choose.as_deref().map(Axis::parse).transpose()?;
-        let (supply, mut numbers) = if let Some(axis) = &axis {
-            let supply = SizedResource::from_axis(source, &[], axis).ok_or_else(|| {
+    /// Adds the control for the number of lines or channels: those named by `--choose`, or else
+    /// those that limit the site.
+    fn add_capacity_control(&mut self, scenario: &Scenario) -> Result<(), String> {
+        let source = Source { name: &self.input.name, text: &self.input.text };
+        let axis = self.input.choose.as_deref().map(Axis::parse).transpose()?;
+        let (resource, mut capacities) = if let Some(axis) = &axis {
+            let resource = SizedResource::from_axis(source, &[], axis).ok_or_else(|| {
                 format!("{} is not a number of lines or channels; use --vary for it", axis.path)
             })?;
-            (supply, axis.values.iter().filter_map(|value| unquote(value).parse().ok()).collect())
+            (resource, axis.values.iter().filter_map(|value| unquote(value).parse().ok()).collect())
         } else {
-            // Where that is not one number, it is that of the first.
-            let supply = SizedResource::from_scenario(scenario).unwrap_or_else(|_| match &scenario
-                .trunks[..]
-            {
-                [] => SizedResource::Lines(vec![0]),
-                _ => SizedResource::Channels(0),
-            });
-            (supply, Vec::new())
+            // If no single number describes the site's capacity, size the first trunk or server.
+            let resource =
+                SizedResource::from_scenario(scenario).unwrap_or_else(|_| {
+                    match &scenario.trunks[..] {
+                        [] => SizedResource::Lines(vec![0]),
+                        _ => SizedResource::Channels(0),
+                    }
+                });
+            (resource, Vec::new())
         };
-        let have = supply.capacity(scenario);
-        if numbers.is_empty() {
-            let most = (2 * have).max(have + 6);
-            let step = most.div_ceil(100);
-            numbers = (supply.min_capacity(scenario)..=most)
+        let current = resource.capacity(scenario);
+        if capacities.is_empty() {
+            let max_capacity = (2 * current).max(current + 6);
+            let step = max_capacity.div_ceil(100);
+            capacities = (resource.min_capacity(scenario)..=max_capacity)
                 .filter(|it| it.is_multiple_of(step))
                 .collect();
         }
-        numbers.push(have);
-        numbers.sort_unstable();
-        numbers.dedup();
-        let paths: Vec<_> = match (&supply, axis) {
+        capacities.push(current);
+        capacities.sort_unstable();
+        capacities.dedup();
+        let paths: Vec<_> = match (&resource, axis) {
             (_, Some(axis)) => vec![axis.path],
             (SizedResource::Channels(trunk), None) => {
                 vec![format!("{}.channels", scenario.trunks[*trunk].name)]
@@ -162,12 +165,12 @@ impl Site {
                 .map(|server| format!("{}.lines", scenario.servers[*server].name))
                 .collect(),
         };
-        let now = numbers.iter().position(|number| *number == have).unwrap_or(0);
-        let set = |number: &u32| {
-            Change::Set(paths.iter().map(|path| format!("{path}={number}")).collect())
+        let initial = capacities.iter().position(|capacity| *capacity == current).unwrap_or(0);
+        let set = |capacity: &u32| {
+            ScenarioChange::Set(paths.iter().map(|path| format!("{path}={capacity}")).collect())
         };
-        let choices = numbers.iter().map(|number| (number.to_string(), set(number)));
-        let label = match &supply {
+        let choices = capacities.iter().map(|capacity| (capacity.to_string(), set(capacity)));
+        let label = match &resource {
             SizedResource::Channels(_) => "Channels".to_owned(),
             SizedResource::Lines(servers) if servers.len() > 1 => "Lines per server".to_owned(),
             SizedResource::Lines(_) if scenario.servers.len() == 1 => "Lines".to_owned(),
@@ -176,35 +179,42 @@ impl Site {
             }
         };
         let choices = choices.collect();
-        self.add(supply.noun(), &label, ControlKind::CapacitySlider, now, choices);
-        self.supply = Some(supply);
+        self.add_control(resource.noun(), &label, ControlKind::CapacitySlider, initial, choices);
+        self.resource = Some(resource);
         Ok(())
     }
 
-    fn add_load(&mut self, scenario: &Scenario) {
-        let is_random = |it: &Traffic| matches!(it.arrivals, Arrivals::Poisson { .. });
-        if !scenario.traffic.iter().filter(|it| it.active).all(is_random) {
+    fn add_load_control(&mut self, scenario: &Scenario) {
+        let has_rate = |it: &Traffic| matches!(it.arrivals, Arrivals::Poisson { .. });
+        if !scenario.traffic.iter().filter(|it| it.active).all(has_rate) {
             return;
         }
-        let now = LOADS.iter().position(|share| *share == 100).unwrap_or(0);
-        let choice = |share: &u32| {
-            // A number that is written as it is meant.
-            let load = (scenario.load * f64::from(*share) * 100.0).round() / 10_000.0;
-            (format!("{share}%"), Change::Set(vec![format!("load={load:?}")]))
+        let initial = LOAD_PERCENTS.iter().position(|percent| *percent == 100).unwrap_or(0);
+        let choice = |percent: &u32| {
+            // Round, so that the scenario text shows no floating-point noise.
+            let load = (scenario.load * f64::from(*percent) * 100.0).round() / 10_000.0;
+            (format!("{percent}%"), ScenarioChange::Set(vec![format!("load={load:?}")]))
         };
-        self.add("faxes", "Faxes", ControlKind::Slider, now, LOADS.iter().map(choice).collect());
+        self.add_control(
+            "faxes",
+            "Faxes",
+            ControlKind::Slider,
+            initial,
+            LOAD_PERCENTS.iter().map(choice).collect(),
+        );
     }
 
-    fn add_parts(&mut self, scenario: &Scenario) {
+    fn add_outage_control(&mut self, scenario: &Scenario) {
         let servers = scenario.servers.iter().map(|server| &server.name);
-        let parts = servers.chain(scenario.trunks.iter().map(|trunk| &trunk.name)).take(PARTS);
-        let parts = parts.map(|part| (part.clone(), Change::Down(part.clone())));
-        let nothing = ("nothing".to_owned(), Change::Set(Vec::new()));
-        let choices = std::iter::once(nothing).chain(parts).collect();
-        self.add("down", "Outage", ControlKind::DropDown, 0, choices);
+        let parts =
+            servers.chain(scenario.trunks.iter().map(|trunk| &trunk.name)).take(MAX_OUTAGE_CHOICES);
+        let parts = parts.map(|part| (part.clone(), ScenarioChange::Down(part.clone())));
+        let no_outage = ("nothing".to_owned(), ScenarioChange::Set(Vec::new()));
+        let choices = std::iter::once(no_outage).chain(parts).collect();
+        self.add_control("down", "Outage", ControlKind::DropDown, 0, choices);
     }
 
-    fn add_rules(&mut self, scenario: &Scenario) {
+    fn add_policy_control(&mut self, scenario: &Scenario) {
         if scenario.servers.len() < 2 {
             return;
         }
@@ -212,143 +222,165 @@ impl Site {
         if !names.contains(&scenario.rules) {
             names.insert(0, scenario.rules);
         }
-        let is_possible = |name: &&str| {
+        let is_valid = |name: &&str| {
             let set = vec![format!("rules={name}")];
-            *name == scenario.rules || read(&self.given, &self.given.text, set).is_ok()
+            *name == scenario.rules || parse_scenario(&self.input, &self.input.text, set).is_ok()
         };
-        names.retain(is_possible);
-        let now = names.iter().position(|name| *name == scenario.rules).unwrap_or(0);
+        names.retain(is_valid);
+        let initial = names.iter().position(|name| *name == scenario.rules).unwrap_or(0);
         let choice = |name: &&str| {
-            ((*name).to_owned(), Change::Set(vec![format!("rules={}", format::policy_name(name))]))
+            (
+                (*name).to_owned(),
+                ScenarioChange::Set(vec![format!("rules={}", format::policy_name(name))]),
+            )
         };
-        self.add("rules", "Policy", ControlKind::DropDown, now, names.iter().map(choice).collect());
+        self.add_control(
+            "rules",
+            "Policy",
+            ControlKind::DropDown,
+            initial,
+            names.iter().map(choice).collect(),
+        );
     }
 
-    /// What was asked for, or what the scenario says that its studies vary.
-    fn add_axes(&mut self, scenario: &Scenario) -> Result<(), String> {
-        let asked = self.given.vary.iter().map(|axis| Axis::parse(axis));
-        let asked = asked.collect::<Result<Vec<_>, _>>()?;
-        let own = scenario.study.vary.iter().filter(|axis| {
-            let change = |change: &Change| matches!(change, Change::Set(set) if set.iter().any(|it| it.starts_with(&format!("{}=", axis.path))));
+    /// Adds a control for each `--vary` option or, without any, for each axis of the scenario's
+    /// study that has no control yet.
+    fn add_axis_controls(&mut self, scenario: &Scenario) -> Result<(), String> {
+        let requested = self.input.vary.iter().map(|axis| Axis::parse(axis));
+        let requested = requested.collect::<Result<Vec<_>, _>>()?;
+        let study_axes = scenario.study.vary.iter().filter(|axis| {
+            let change = |change: &ScenarioChange| matches!(change, ScenarioChange::Set(set) if set.iter().any(|it| it.starts_with(&format!("{}=", axis.path))));
             !self.changes.iter().flatten().any(change)
         });
-        let own: Vec<_> = own.cloned().collect();
-        for axis in if asked.is_empty() { own } else { asked } {
+        let study_axes: Vec<_> = study_axes.cloned().collect();
+        for axis in if requested.is_empty() { study_axes } else { requested } {
             let choice = |value: &String| {
                 let set = format!("{}={value}", axis.path);
-                (unquote(value).to_owned(), Change::Set(vec![set]))
+                (unquote(value).to_owned(), ScenarioChange::Set(vec![set]))
             };
             let mut choices: Vec<_> = axis.values.iter().map(choice).collect();
-            let mut now = None;
-            for (at, (_, change)) in choices.iter().enumerate() {
-                let Change::Set(set) = change else { continue };
-                let with = read(&self.given, &self.given.text, set.clone())?;
-                if with.scenario == *scenario {
-                    now.get_or_insert(at);
+            let mut initial = None;
+            for (index, (_, change)) in choices.iter().enumerate() {
+                let ScenarioChange::Set(set) = change else { continue };
+                let changed = parse_scenario(&self.input, &self.input.text, set.clone())?;
+                if changed.scenario == *scenario {
+                    initial.get_or_insert(index);
                 }
             }
-            if now.is_none() {
-                choices.insert(0, ("as it is".to_owned(), Change::Set(Vec::new())));
+            if initial.is_none() {
+                choices.insert(0, ("as it is".to_owned(), ScenarioChange::Set(Vec::new())));
             }
-            let form = if now.is_some() && choices.len() > 2 {
+            let form = if initial.is_some() && choices.len() > 2 {
                 ControlKind::Slider
             } else {
                 ControlKind::DropDown
             };
-            self.add(&axis.path, &axis.path, form, now.unwrap_or(0), choices);
+            self.add_control(&axis.path, &axis.path, form, initial.unwrap_or(0), choices);
         }
         Ok(())
     }
 
-    /// The scenario with these choices.
-    pub(super) fn with(&self, choices: &[usize]) -> Result<LoadedScenario, String> {
-        let (mut text, mut set) = (self.given.text.clone(), Vec::new());
+    /// Returns the scenario with `choices` applied.
+    pub(super) fn apply_choices(&self, choices: &[usize]) -> Result<LoadedScenario, String> {
+        let (mut text, mut set) = (self.input.text.clone(), Vec::new());
         for ((control, changes), &choice) in self.controls.iter().zip(&self.changes).zip(choices) {
             match changes.get(choice) {
                 Some(_) if choice == control.initial => {}
-                Some(Change::Set(more)) => set.extend(more.iter().cloned()),
-                Some(Change::Down(part)) => text += &self.fault(part)?,
+                Some(ScenarioChange::Set(options)) => set.extend(options.iter().cloned()),
+                Some(ScenarioChange::Down(part)) => text += &self.fault_table(part)?,
                 None => return Err(format!("{} has no choice {choice}", control.label)),
             }
         }
-        read(&self.given, &text, set)
+        parse_scenario(&self.input, &text, set)
     }
 
-    /// A fault in the busiest hour, as a table more.
-    fn fault(&self, part: &str) -> Result<String, String> {
-        let scenario = read(&self.given, &self.given.text, Vec::new())?.scenario;
+    /// Returns a `[[faults]]` table that takes `part` down during the busy hour.
+    fn fault_table(&self, part: &str) -> Result<String, String> {
+        let scenario = parse_scenario(&self.input, &self.input.text, Vec::new())?.scenario;
         let at = default_failure_time(&scenario);
         let clock = scenario.start.after(at);
-        let is_told = scenario.start.is_explicit() && at.as_nanos().is_multiple_of(1_000_000_000);
-        let at = if is_told { clock.to_string() } else { at.since(Time::ZERO).to_string() };
-        let before = if self.given.text.ends_with('\n') { "" } else { "\n" };
+        let use_clock_time =
+            scenario.start.is_explicit() && at.as_nanos().is_multiple_of(1_000_000_000);
+        let at = if use_clock_time { clock.to_string() } else { at.since(Time::ZERO).to_string() };
+        let separator = if self.input.text.ends_with('\n') { "" } else { "\n" };
         Ok(format!(
-            "{before}\n[[faults]]\nname = \"what-if\"\npart = \"{part}\"\nat = \"{at}\"\nrepair-after = \"{HOURS} h\"\n"
+            "{separator}\n[[faults]]\nname = \"what-if\"\npart = \"{part}\"\nat = \"{at}\"\nrepair-after = \"{OUTAGE_HOURS} h\"\n"
         ))
     }
 
-    /// The situation with these choices. The fault of a part that is down is the scenario's last.
-    fn kind(&self, scenario: &Scenario, choices: &[usize]) -> Result<SituationKind, String> {
+    /// Returns the situation that `choices` describe. If an outage is selected, it is the
+    /// scenario's last fault.
+    fn situation_kind(
+        &self,
+        scenario: &Scenario,
+        choices: &[usize],
+    ) -> Result<SituationKind, String> {
         let mut chosen =
-            self.changes.iter().zip(choices).filter_map(|(of, choice)| of.get(*choice));
-        let is_down = chosen.any(|change| matches!(change, Change::Down(_)));
+            self.changes.iter().zip(choices).filter_map(|(changes, choice)| changes.get(*choice));
+        let is_down = chosen.any(|change| matches!(change, ScenarioChange::Down(_)));
         let Some(Fault { part, when: FaultSchedule::At { instants, repair_after }, .. }) =
             scenario.faults.last().filter(|_| is_down)
         else {
             return Ok(SituationKind::Baseline);
         };
-        let (at, lasts) = (instants[0], *repair_after);
+        let (at, duration) = (instants[0], *repair_after);
         let window = scenario
-            .outage_window(at, lasts)
+            .outage_window(at, duration)
             .ok_or("the outage lies outside the measured period")?;
         Ok(SituationKind::Outage(OutageSpec {
             part: OutageTarget::Scripted(scenario.component(*part)),
             at,
-            duration: lasts,
+            duration,
             window,
         }))
     }
 
-    /// What has to hold.
+    /// Returns the targets from the command line, or else the default targets.
     fn claims(&self, loaded: &LoadedScenario) -> Result<Vec<MetricClaim>, String> {
-        let usual = default_targets(&loaded.scenario);
-        let targets: Vec<_> = match &self.given.targets[..] {
-            [] => usual,
+        let defaults = default_targets(&loaded.scenario);
+        let targets: Vec<_> = match &self.input.targets[..] {
+            [] => defaults,
             targets => targets.iter().map(String::as_str).collect(),
         };
         targets.into_iter().map(|target| loaded.claim(target)).collect()
     }
 
-    /// What is asked of this scenario, if there is something to ask.
-    pub(super) fn question(
+    /// Returns the capacity request for `loaded`; `None` if there is no resource to size.
+    pub(super) fn capacity_request(
         &self,
         loaded: &LoadedScenario,
         choices: &[usize],
     ) -> Result<Option<CapacityRequest>, String> {
-        let Some(supply) = &self.supply else { return Ok(None) };
+        let Some(resource) = &self.resource else { return Ok(None) };
         let targets =
-            Targets { claims: self.claims(loaded)?, are_default: self.given.targets.is_empty() };
-        let situations = vec![(self.kind(&loaded.scenario, choices)?, targets)];
-        let source = Source { name: &self.given.name, text: loaded.text() };
-        CapacityRequest::new(source, &[], &loaded.scenario, supply.clone(), situations, MOST)
+            Targets { claims: self.claims(loaded)?, are_default: self.input.targets.is_empty() };
+        let situations = vec![(self.situation_kind(&loaded.scenario, choices)?, targets)];
+        let source = Source { name: &self.input.name, text: loaded.text() };
+        CapacityRequest::new(source, &[], &loaded.scenario, resource.clone(), situations, MAX_RUNS)
             .map(Some)
     }
 
-    /// The choices apart from that of lines or channels.
-    pub(super) fn beside_supply(&self, choices: &[usize]) -> Vec<usize> {
-        choices.iter().skip(usize::from(self.supply.is_some())).copied().collect()
+    /// Returns `choices` without the number of lines or channels.
+    pub(super) fn cache_key(&self, choices: &[usize]) -> Vec<usize> {
+        choices.iter().skip(usize::from(self.resource.is_some())).copied().collect()
     }
 
-    /// The numbers of lines or channels on curves.
-    pub(super) fn drawn(&self) -> Vec<u32> {
-        let numbers = self.controls.first().map_or(&[][..], |control| &control.values);
-        let numbers: Vec<_> = numbers.iter().filter_map(|number| number.parse().ok()).collect();
-        let (step, last) = (numbers.len().div_ceil(POINTS).max(1), numbers.len().saturating_sub(1));
-        let is_drawn = |at: &usize| (last - at).is_multiple_of(step) || *at == 0;
-        (0..numbers.len()).filter(is_drawn).map(|at| numbers[at]).collect()
+    /// Returns the capacities at which the curves have a point.
+    pub(super) fn curve_capacities(&self) -> Vec<u32> {
+        let capacities = self.controls.first().map_or(&[][..], |control| &control.values);
+        let capacities: Vec<_> =
+            capacities.iter().filter_map(|capacity| capacity.parse().ok()).collect();
+        let (step, last) =
+            (capacities.len().div_ceil(CURVE_POINTS).max(1), capacities.len().saturating_sub(1));
+        let is_plotted = |index: &usize| (last - index).is_multiple_of(step) || *index == 0;
+        (0..capacities.len()).filter(is_plotted).map(|index| capacities[index]).collect()
     }
 }
 
-fn read(given: &Given, text: &str, set: Vec<String>) -> Result<LoadedScenario, String> {
-    parse(&given.name, text, &Overrides { seed: None, set }).map_err(|problem| problem.to_string())
+fn parse_scenario(
+    input: &PageInput,
+    text: &str,
+    set: Vec<String>,
+) -> Result<LoadedScenario, String> {
+    parse(&input.name, text, &Overrides { seed: None, set }).map_err(|problem| problem.to_string())
 }

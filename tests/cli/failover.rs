@@ -366,9 +366,10 @@ fn a_significant_difference_is_not_called_chance() {
 
 /// What `what-if.html` shows of a site once all runs are made, with this part of its list out of order.
 fn what_if(place: &Place, down: usize) -> String {
-    let mut page = faxsim::what_if::Page::default();
-    let mut ask =
-        |request: Value| serde_json::from_str::<Value>(&page.ask(&request.to_string())).unwrap();
+    let mut page = faxsim::what_if::WhatIfSession::default();
+    let mut ask = |request: Value| {
+        serde_json::from_str::<Value>(&page.handle_request(&request.to_string())).unwrap()
+    };
     let text = fs::read_to_string(place.path("office.toml")).unwrap();
     let opened = ask(json!({ "do": "open", "name": "office.toml", "text": text }));
     let controls = opened["html"]["controls"].as_str().unwrap().split("data-now=\"").skip(1);

@@ -13,7 +13,7 @@ use crate::report::page::{self, capacity as page_of_answer};
 use crate::report::{capacity as words, json};
 use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::study_store::fingerprint::fingerprint;
-use crate::what_if::Given;
+use crate::what_if::PageInput;
 
 /// Runs with each number, at most, where nobody says so.
 const REPLICATIONS: u32 = 200;
@@ -47,11 +47,11 @@ impl Plan {
             let name = self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy();
             let title = &loaded.scenario.title;
             let source = page_of_answer::ScenarioSource { title, name: &name, text: loaded.text() };
-            let asked = Given {
+            let asked = PageInput {
                 targets: self.targets.clone(),
                 choose: self.choose.clone(),
                 vary: self.varied.vary.clone(),
-                ..Given::default()
+                ..PageInput::default()
             };
             if let Some(page) = what_if::page(&self.file, loaded, asked) {
                 report.add_text(page::WHAT_IF_FILE, &page)?;

@@ -24,7 +24,7 @@ use crate::report::{csv, json, tables};
 use crate::scenario::LoadedScenario;
 use crate::simulation::TimelineRecorder;
 use crate::units::Span;
-use crate::what_if::Given;
+use crate::what_if::PageInput;
 
 const EXAMPLES: &str = "  faxsim run office.toml
   faxsim run office.toml --seed 7 --set server1.lines=6
@@ -109,7 +109,7 @@ impl Run {
         folder.write("takeovers.csv", &|out| csv::takeovers(record, out))?;
         if let Some(diary) = diary {
             let day = diary.finish();
-            let asked = Given { vary: self.varied.vary.clone(), ..Given::default() };
+            let asked = PageInput { vary: self.varied.vary.clone(), ..PageInput::default() };
             let page = what_if::page(&self.scenario.file, loaded, asked);
             let beside = page.map(|page| (page::WHAT_IF_FILE, page));
             files.extend(report::write(
