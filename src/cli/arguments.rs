@@ -28,27 +28,34 @@ impl ScenarioArguments {
         load(&self.file, &Overrides { seed: self.seed, set: self.set.clone() })
     }
 
-    /// The command of this verb about it.
-    pub(super) fn command(&self, verb: &str, loaded: &LoadedScenario) -> origin::Command {
-        let words = [verb.to_owned(), file_name(&self.file)].into_iter();
-        let words = words.chain(options("--seed", self.seed)).chain(options("--set", &self.set));
+    /// Returns the command line that runs `subcommand` on this scenario, with the scenario's
+    /// fingerprint.
+    pub(super) fn command_line(
+        &self,
+        subcommand: &str,
+        loaded: &LoadedScenario,
+    ) -> origin::Command {
+        let words = [subcommand.to_owned(), file_name(&self.file)].into_iter();
+        let words =
+            words.chain(option_args("--seed", self.seed)).chain(option_args("--set", &self.set));
         origin::Command::new(words, Some(fingerprint(loaded, "")))
     }
 }
 
-/// Loads a scenario, and from then on names policies as its file does.
+/// Loads a scenario. Later output spells policy names as the scenario file does.
 pub(super) fn load(path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError> {
-    scenario::load(path, overrides).inspect(|loaded| spelling::follow_scenario(loaded.text()))
+    scenario::load(path, overrides).inspect(|loaded| spelling::adopt_from_scenario(loaded.text()))
 }
 
-/// The last part of a path, as on a command line, where no name is taken for an option.
+/// Returns the last component of `path`, prefixed with `./` if it would otherwise be parsed as an
+/// option.
 pub(super) fn file_name(path: &Path) -> String {
     let name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned();
     if name.starts_with('-') { format!("./{name}") } else { name }
 }
 
-/// An option with each of these values, as words of a command line.
-pub(super) fn options(
+/// Returns the command-line arguments that pass the option `name` once for each of `values`.
+pub(super) fn option_args(
     name: &str,
     values: impl IntoIterator<Item = impl ToString>,
 ) -> impl Iterator<Item = String> {

@@ -1,85 +1,86 @@
-//! The file of calls, written while they end, so that memory stays flat however many there are. Calls
-//! between servers are not in it: a log of HylaFAX has documents alone.
+//! Writes the calls of a run as a HylaFAX `xferfaxlog`. Each call is written when it ends, so
+//! memory use stays constant. Calls between servers are omitted, because a HylaFAX log lists only
+//! documents.
 
 use std::fs::File;
 use std::io::{BufWriter, Result, Write};
 use std::path::PathBuf;
 
 use super::exit::Failure;
-use super::folder::Folder;
-use super::running::Trouble;
+use super::folder::StagedFolder;
+use super::runner::ErrorSlot;
 use crate::protocol::CallEnd;
 use crate::report::xferfaxlog::{CallRecord, LogWriter};
 use crate::scenario::Scenario;
 use crate::simulation::{Direction, FinishedCall, Observer, TraceEvent};
 use crate::units::{Span, Time};
 
-const NAME: &str = "xferfaxlog";
+const FILE_NAME: &str = "xferfaxlog";
 
-/// Watches a run and writes its calls.
-pub(super) struct CallFile<'r, W: Write> {
+/// An observer that writes one log record for each call.
+pub(super) struct CallLogWriter<'r, W: Write> {
     rows: LogWriter<W>,
     path: PathBuf,
     scenario: &'r Scenario,
-    trouble: &'r Trouble,
+    error_slot: &'r ErrorSlot,
 }
 
-impl<'r> CallFile<'r, BufWriter<File>> {
-    /// The file in `folder`, with no call yet.
+impl<'r> CallLogWriter<'r, BufWriter<File>> {
+    /// Creates an empty log in `folder`.
     pub(super) fn new(
-        folder: &Folder<'_>,
+        folder: &StagedFolder<'_>,
         scenario: &'r Scenario,
-        trouble: &'r Trouble,
+        error_slot: &'r ErrorSlot,
     ) -> std::result::Result<Self, Failure> {
-        let file = BufWriter::with_capacity(1 << 16, folder.create(NAME)?);
-        Ok(Self::into(file, folder.final_path(NAME), scenario, trouble))
+        let file = BufWriter::with_capacity(1 << 16, folder.create(FILE_NAME)?);
+        Ok(Self::with_writer(file, folder.final_path(FILE_NAME), scenario, error_slot))
     }
 }
 
-impl<'r, W: Write> CallFile<'r, W> {
-    /// Rows that go there; problems call it `path`.
-    pub(super) fn into(
+impl<'r, W: Write> CallLogWriter<'r, W> {
+    /// Writes the log to `out`. `path` is used only in error messages.
+    pub(super) fn with_writer(
         out: W,
         path: PathBuf,
         scenario: &'r Scenario,
-        trouble: &'r Trouble,
+        error_slot: &'r ErrorSlot,
     ) -> Self {
-        Self { rows: LogWriter::new(out), path, scenario, trouble }
+        Self { rows: LogWriter::new(out), path, scenario, error_slot }
     }
 
-    /// There will be no more.
+    /// Flushes the log.
     pub(super) fn finish(self) -> std::result::Result<(), Failure> {
         self.rows.finish().map_err(|error| Failure::writing(&self.path, error))
     }
 
-    fn write(&mut self, now: Time, over: &FinishedCall) -> Result<()> {
-        let sent = over.direction == Direction::Outgoing;
-        // A server begins with a call when it answers it.
-        let begun = if sent { Some(over.dialled) } else { over.answered };
-        let Some(begun) = begun else { return Ok(()) };
-        let is_through = over.end == CallEnd::Complete;
+    fn write(&mut self, now: Time, call: &FinishedCall) -> Result<()> {
+        let is_outgoing = call.direction == Direction::Outgoing;
+        // For the server, an incoming call starts when it is answered.
+        let start = if is_outgoing { Some(call.dialled) } else { call.answered };
+        let Some(start) = start else { return Ok(()) };
+        let is_complete = call.end == CallEnd::Complete;
         self.rows.write(&CallRecord {
-            date: self.scenario.date(begun),
-            sent,
-            server: &self.scenario.servers[over.server.index()].name,
-            line: over.line + 1,
-            job: over.job.0,
-            terminal: &self.scenario.terminals[over.terminal.index()].name,
-            facsimile: &self.scenario.facsimiles[over.facsimile.index()].name,
-            params: over.answered.map_or(0, |_| over.session.params()),
-            pages: if is_through { over.pages } else { 0 },
-            job_time: now.since(begun),
-            connection_time: over.answered.map_or(Span::ZERO, |answered| now.since(answered)),
-            reason: reason(over.end, sent),
-            dcs: &over.answered.map_or(String::new(), |_| over.session.dcs()),
+            date: self.scenario.date(start),
+            sent: is_outgoing,
+            server: &self.scenario.servers[call.server.index()].name,
+            line: call.line + 1,
+            job: call.job.0,
+            terminal: &self.scenario.terminals[call.terminal.index()].name,
+            facsimile: &self.scenario.facsimiles[call.facsimile.index()].name,
+            params: call.answered.map_or(0, |_| call.session.params()),
+            pages: if is_complete { call.pages } else { 0 },
+            job_time: now.since(start),
+            connection_time: call.answered.map_or(Span::ZERO, |answered| now.since(answered)),
+            reason: failure_reason(call.end, is_outgoing),
+            dcs: &call.answered.map_or(String::new(), |_| call.session.dcs()),
         })
     }
 }
 
-/// Why a call did not get its document through, in words of HylaFAX's (`ClassModem::callStatus`, and what
-/// its Class 1 driver says of a session).
-const fn reason(end: CallEnd, sent: bool) -> &'static str {
-    match (end, sent) {
+/// Returns HylaFAX's message for a failed call (from `ClassModem::callStatus` and the session
+/// errors of its Class 1 driver), or an empty string for a successful one.
+const fn failure_reason(end: CallEnd, is_outgoing: bool) -> &'static str {
+    match (end, is_outgoing) {
         (CallEnd::Complete, _) => "",
         (CallEnd::Busy, _) => "Busy signal detected",
         (CallEnd::NoAnswer, _) => "No answer from remote",
@@ -90,12 +91,12 @@ const fn reason(end: CallEnd, sent: bool) -> &'static str {
     }
 }
 
-impl<W: Write> Observer for CallFile<'_, W> {
-    fn see(&mut self, now: Time, happening: &TraceEvent) {
-        let TraceEvent::CallOver(over) = happening else { return };
-        if let Err(error) = self.write(now, over) {
+impl<W: Write> Observer for CallLogWriter<'_, W> {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        let TraceEvent::CallOver(call) = event else { return };
+        if let Err(error) = self.write(now, call) {
             let failure = Failure::writing(&self.path, error);
-            self.trouble.borrow_mut().get_or_insert(failure);
+            self.error_slot.borrow_mut().get_or_insert(failure);
         }
     }
 }

@@ -1,4 +1,5 @@
-//! `faxsim check`: everything that can happen in a small system of the real servers, and of their queue.
+//! `faxsim check`: exhaustively model-checks a small system that runs the real protocol code of the
+//! servers and, if there is one, the shared queue.
 
 use std::fmt::Write as _;
 use std::num::NonZeroUsize;
@@ -11,9 +12,11 @@ use indicatif::ProgressBar;
 use serde_json::json;
 
 use super::exit::{Exit, Failure};
-use super::reporting::{Report, ReportArguments};
-use super::rules::{Checkable, known};
-use super::{examples, file_name, log_file, mutants, options, replay, running, screen};
+use super::policy_names::{PolicyNameParser, resolve};
+use super::reporting::{ReportArguments, ReportWriter};
+use super::{
+    counterexample_files, examples, file_name, mutants, option_args, replay, runner, screen,
+};
 use crate::protocol::{Delivery, Mutant};
 use crate::report::headline::pluralise;
 use crate::report::origin::Command;
@@ -71,7 +74,7 @@ pub(super) struct Check {
     #[arg(long, value_name = "N")]
     losses: Option<u8>,
     /// Policy of all servers
-    #[arg(long, visible_alias = "policy", value_name = "POLICY", default_value = "hardened", value_parser = Checkable)]
+    #[arg(long, visible_alias = "policy", value_name = "POLICY", default_value = "hardened", value_parser = PolicyNameParser)]
     rules: String,
     /// Scenario file that defines the selection strategy named in `--policy`
     #[arg(long, value_name = "FILE")]
@@ -85,11 +88,11 @@ pub(super) struct Check {
     copies: Option<u32>,
     /// With `hardened`: the delivery guarantee for a fax that is in doubt
     /// [default: at-least-once]
-    #[arg(long, value_parser = deliveries())]
+    #[arg(long, value_parser = delivery_parser())]
     delivery: Option<Delivery>,
     /// Inject this bug into `hardened`, and stop at the first violation. Other options default to a system that
     /// exposes the bug. `faxsim mutants` lists the names
-    #[arg(long, value_name = "NAME", value_parser = mutants::name(), hide_possible_values = true)]
+    #[arg(long, value_name = "NAME", value_parser = mutants::name_parser(), hide_possible_values = true)]
     mutant: Option<Mutant>,
     /// Stop after this many states
     #[arg(long, value_name = "N", default_value_t = 20_000_000, value_parser = value_parser!(u32).range(1..=4_000_000_000))]
@@ -104,7 +107,7 @@ pub(super) struct Check {
     jobs: Option<NonZeroUsize>,
 }
 
-fn deliveries() -> impl TypedValueParser<Value = Delivery> {
+fn delivery_parser() -> impl TypedValueParser<Value = Delivery> {
     PossibleValuesParser::new(["at-least-once", "at-most-once"]).map(|name| match name.as_str() {
         "at-most-once" => Delivery::AtMostOnce,
         _ => Delivery::AtLeastOnce,
@@ -112,118 +115,121 @@ fn deliveries() -> impl TypedValueParser<Value = Delivery> {
 }
 
 impl Check {
-    /// The rules with the settings that scenarios have by default.
-    fn rules(&self) -> Result<Rules, Failure> {
-        const DEFINE: &str =
+    /// Returns the selected policy, with the template scenario's settings and the `--set`
+    /// overrides.
+    fn policy(&self) -> Result<Rules, Failure> {
+        const DEFINE_HINT: &str =
             "name the scenario file that defines its selection strategy with --policies";
-        let standard = Overrides::default();
-        let changed = Overrides { set: self.set.clone(), ..Overrides::default() };
-        let mut scenario = scenario::parse("template", scenario::template(), &changed)?.scenario;
+        let no_overrides = Overrides::default();
+        let overrides = Overrides { set: self.set.clone(), ..Overrides::default() };
+        let mut scenario = scenario::parse("template", scenario::template(), &overrides)?.scenario;
         if let Some(file) = &self.policies {
-            scenario.policies = scenario::load(file, &standard)?.scenario.policies;
+            scenario.policies = scenario::load(file, &no_overrides)?.scenario.policies;
         }
-        let name = known("--policy", &self.rules, &scenario, DEFINE)?;
-        let rules = scenario.rules_of(name).filter(|rules| !rules.are_ideal()).map(timeless);
+        let name = resolve("--policy", &self.rules, &scenario, DEFINE_HINT)?;
+        let policy = scenario.rules_of(name).filter(|policy| !policy.are_ideal()).map(timeless);
         let message =
             format!("{name} can't be checked: it is an idealised reference, not a protocol");
-        rules.ok_or_else(|| Failure::new(Exit::Usage, message))
+        policy.ok_or_else(|| Failure::new(Exit::Usage, message))
     }
 
-    /// The system that is searched where no option says otherwise.
-    fn place(&self) -> MutantSetup {
+    /// Returns the system parameters that apply unless an option overrides them.
+    fn default_setup(&self) -> MutantSetup {
         self.mutant.map_or(MutantSetup::DEFAULT, MutantSetup::for_mutant)
     }
 
     fn faxes(&self) -> u32 {
-        self.faxes.unwrap_or(self.place().faxes)
+        self.faxes.unwrap_or(self.default_setup().faxes)
     }
 
     fn system(&self) -> Result<System, Failure> {
-        let place = self.place();
-        let rules = self.rules()?;
+        let setup = self.default_setup();
+        let policy = self.policy()?;
         let mut settings = Vec::new();
         if let Some(mutant) = self.mutant {
             settings.push(("mutant", mutant.name().into()));
         }
-        if let Some(copies) = self.copies.or(Some(place.copies).filter(|&copies| copies > 1)) {
+        if let Some(copies) = self.copies.or(Some(setup.copies).filter(|&copies| copies > 1)) {
             settings.push(("copies", copies.into()));
         }
-        let needed = Some(place.delivery).filter(|&it| it == Delivery::AtMostOnce);
-        if let Some(delivery) = self.delivery.or(needed) {
+        let setup_delivery = Some(setup.delivery).filter(|&it| it == Delivery::AtMostOnce);
+        if let Some(delivery) = self.delivery.or(setup_delivery) {
             settings.push(("delivery", json!(delivery)));
         }
-        if let Some((key, _)) = settings.iter().find(|(key, _)| !rules.has_setting(key)) {
-            let have = |entry: &&Entry| entry.default_rules().has_setting(key);
-            let these: Vec<_> = systems::entries().filter(have).map(Entry::name).collect();
-            let these = scenario::quoted_list(&these);
+        if let Some((key, _)) = settings.iter().find(|(key, _)| !policy.has_setting(key)) {
+            let has_key = |entry: &&Entry| entry.default_rules().has_setting(key);
+            let supported: Vec<_> = systems::entries().filter(has_key).map(Entry::name).collect();
+            let supported = scenario::quoted_list(&supported);
             let message = format!(
-                "--{key} applies only to {these}, not to `{}`",
+                "--{key} applies only to {supported}, not to `{}`",
                 format::policy_name(&self.rules)
             );
             return Err(Failure::new(Exit::Usage, message));
         }
-        let rules =
-            rules.with_settings(&settings).map_err(|error| Failure::new(Exit::Usage, error))?;
-        let servers = self.servers.unwrap_or(place.servers);
-        if servers == 1 && rules.assumptions().copies > 1 {
+        let policy =
+            policy.with_settings(&settings).map_err(|error| Failure::new(Exit::Usage, error))?;
+        let servers = self.servers.unwrap_or(setup.servers);
+        if servers == 1 && policy.assumptions().copies > 1 {
             let message = "a second copy needs a second server; use --servers 2 or omit --copies 2";
             return Err(Failure::new(Exit::Usage, message));
         }
         let faxes = self.faxes();
-        let room = if self.mutant.is_some() { place.disk_pages() } else { faxes + 1 };
+        let default_pages = if self.mutant.is_some() { setup.disk_pages() } else { faxes + 1 };
         Ok(System {
-            rules,
+            rules: policy,
             servers,
             faxes,
             services: self.services,
-            room: self.room.unwrap_or(room),
-            faults: self.faults.unwrap_or(place.faults),
-            losses: self.losses.unwrap_or(place.losses),
+            room: self.room.unwrap_or(default_pages),
+            faults: self.faults.unwrap_or(setup.faults),
+            losses: self.losses.unwrap_or(setup.losses),
             reductions: Reductions::ALL,
         })
     }
 
     pub(super) fn run(&self) -> Result<(), Failure> {
         let system = self.system()?;
-        running::listen_for_interrupts()?;
-        let command = self.command();
-        let page = self.report.begin(&command)?;
-        let begun = Instant::now();
+        runner::listen_for_interrupts()?;
+        let command = self.command_line();
+        let page = self.report.start(&command)?;
+        let started = Instant::now();
         let bar = ProgressBar::new_spinner();
-        let limits = Limits { states: self.max_states, threads: running::threads(self.jobs) };
-        let mut go_on = |progress: check::Progress| {
+        let limits = Limits { states: self.max_states, threads: runner::thread_count(self.jobs) };
+        let mut should_continue = |progress: check::Progress| {
             let check::Progress { states, depth, broken, .. } = progress;
-            let laws = if broken > 0 { ", violation found" } else { "" };
-            bar.set_message(format!("{states} states, depth {depth}{laws}"));
+            let violation_note = if broken > 0 { ", violation found" } else { "" };
+            bar.set_message(format!("{states} states, depth {depth}{violation_note}"));
             bar.tick();
-            !running::interrupted() && (self.mutant.is_none() || broken == 0)
+            !runner::is_interrupted() && (self.mutant.is_none() || broken == 0)
         };
         let extra = ExtraFaults { stops_within_steps: self.stop_within_steps, pauses: self.pauses };
-        let report = check::check_with(&system, extra, &limits, &mut go_on);
+        let report = check::check_with(&system, extra, &limits, &mut should_continue);
         bar.finish_and_clear();
-        let took = begun.elapsed();
-        if running::interrupted() && report.broken.is_empty() {
-            return Err(Failure::interrupted_with(how_far(&report)));
+        let elapsed = started.elapsed();
+        if runner::is_interrupted() && report.broken.is_empty() {
+            return Err(Failure::interrupted_with(describe_progress(&report)));
         }
-        let logs = self.out.as_ref().map_or(Ok(Vec::new()), |folder| self.write(&report, folder));
-        let mut text = text(&report, logs.as_deref().unwrap_or_default(), took);
-        if self.mutant.is_none() && !running::interrupted() {
-            text += &never_met(&report, &system.rules);
+        let logs =
+            self.out.as_ref().map_or(Ok(Vec::new()), |folder| self.write_logs(&report, folder));
+        let mut text = format_report(&report, logs.as_deref().unwrap_or_default(), elapsed);
+        if self.mutant.is_none() && !runner::is_interrupted() {
+            text += &format_coverage(&report, &system.rules);
         }
         screen::print(&text)?;
         logs?;
         if let Some(page) = page {
             self.write_report(page, &system, &report)?;
-            self.report.show()?;
+            self.report.open_if_requested()?;
         }
-        if running::interrupted() {
-            return Err(Failure::interrupted_with(how_far(&report)));
+        if runner::is_interrupted() {
+            return Err(Failure::interrupted_with(describe_progress(&report)));
         }
         match report.broken.len() {
             0 if report.is_exhausted => Ok(()),
             0 => {
-                let far = how_far(&report);
-                let message = format_args!("inconclusive: {far}; raise --max-states to continue");
+                let progress_note = describe_progress(&report);
+                let message =
+                    format_args!("inconclusive: {progress_note}; raise --max-states to continue");
                 Err(Failure::new(Exit::Undecided, message))
             }
             count => {
@@ -234,151 +240,165 @@ impl Check {
 }
 
 impl Check {
-    /// What makes the outcome: all that was said, as it was.
-    fn command(&self) -> Command {
+    /// Returns the command line with the options that affect the result.
+    fn command_line(&self) -> Command {
         let services = self.services.then(|| "--services".to_owned());
-        let stops = self.stop_within_steps.then(|| "--stop-within-steps".to_owned());
+        let stop_flag = self.stop_within_steps.then(|| "--stop-within-steps".to_owned());
         let delivery = self.delivery.map(|delivery| match delivery {
             Delivery::AtLeastOnce => "at-least-once",
             Delivery::AtMostOnce => "at-most-once",
         });
         let words = std::iter::once("check".to_owned())
-            .chain(options("--rules", Some(&self.rules)))
-            .chain(options("--policies", self.policies.as_deref().map(file_name)))
-            .chain(options("--set", &self.set))
-            .chain(options("--servers", self.servers))
-            .chain(options("--faxes", Some(self.faxes())))
+            .chain(option_args("--rules", Some(&self.rules)))
+            .chain(option_args("--policies", self.policies.as_deref().map(file_name)))
+            .chain(option_args("--set", &self.set))
+            .chain(option_args("--servers", self.servers))
+            .chain(option_args("--faxes", Some(self.faxes())))
             .chain(services)
-            .chain(options("--room", self.room))
-            .chain(options("--faults", self.faults))
-            .chain(stops)
+            .chain(option_args("--room", self.room))
+            .chain(option_args("--faults", self.faults))
+            .chain(stop_flag)
             .chain(self.pauses.then(|| "--pauses".to_owned()))
-            .chain(options("--losses", self.losses))
-            .chain(options("--copies", self.copies))
-            .chain(options("--delivery", delivery))
-            .chain(options("--mutant", self.mutant.map(Mutant::name)))
-            .chain(options("--max-states", Some(self.max_states)));
+            .chain(option_args("--losses", self.losses))
+            .chain(option_args("--copies", self.copies))
+            .chain(option_args("--delivery", delivery))
+            .chain(option_args("--mutant", self.mutant.map(Mutant::name)))
+            .chain(option_args("--max-states", Some(self.max_states)));
         Command::new(words, None)
     }
 
-    /// Writes the logs; where they are, in the report's order.
-    fn write(&self, report: &check::Report, folder: &Path) -> Result<Vec<PathBuf>, Failure> {
-        let logs = report.broken.iter().map(|broken| {
-            let log = (self.log_name(broken), broken.log());
-            Ok(log_file::write(folder, &[log])?.remove(0))
+    /// Writes one log for each counterexample, and returns the paths in the order of
+    /// `report.broken`.
+    fn write_logs(&self, report: &check::Report, folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+        let logs = report.broken.iter().map(|counterexample| {
+            let log = (self.log_name(counterexample), counterexample.log());
+            Ok(counterexample_files::write(folder, &[log])?.remove(0))
         });
         logs.collect()
     }
 
-    fn log_name(&self, broken: &check::CounterexampleTrace) -> String {
-        let law = broken.violation.law.replace(' ', "-");
-        format!("{}-{law}.log", self.rules.replace('/', "-"))
+    fn log_name(&self, counterexample: &check::CounterexampleTrace) -> String {
+        let invariant = counterexample.violation.law.replace(' ', "-");
+        format!("{}-{invariant}.log", self.rules.replace('/', "-"))
     }
 
     fn write_report(
         &self,
-        mut page: Report<'_>,
+        mut page: ReportWriter<'_>,
         system: &System,
         report: &check::Report,
     ) -> Result<(), Failure> {
         page.add(page::DEPTHS_FILE, &|out| page::write_depths_csv(&report.by_depth, out))?;
-        let breaches = report.broken.iter().map(|broken| {
-            let name = self.log_name(broken);
-            let log = broken.log();
-            let (chart, story) = replay::shown(&name, &log)?;
-            let picture = chart.iter().map(|chart| (name.replace(".log", ".svg"), chart.clone()));
-            let files = std::iter::once((name.clone(), log)).chain(picture).collect();
+        let sections = report.broken.iter().map(|counterexample| {
+            let name = self.log_name(counterexample);
+            let log = counterexample.log();
+            let (chart, story) = replay::chart_and_story(&name, &log)?;
+            let chart_file =
+                chart.iter().map(|chart| (name.replace(".log", ".svg"), chart.clone()));
+            let files = std::iter::once((name.clone(), log)).chain(chart_file).collect();
             Ok(ViolationReport {
-                law: broken.violation.law,
-                what: broken.violation.what.clone(),
-                told: vec![shortest(broken)],
-                actions: counterexample(broken).lines().map(str::to_owned).collect(),
+                law: counterexample.violation.law,
+                what: counterexample.violation.what.clone(),
+                told: vec![format_length(counterexample)],
+                actions: format_steps(counterexample).lines().map(str::to_owned).collect(),
                 chart,
                 story,
                 files,
             })
         });
-        let breaches = breaches.collect::<Result<Vec<_>, Failure>>()?;
-        for (name, text) in breaches.iter().flat_map(|breach| &breach.files) {
+        let sections = sections.collect::<Result<Vec<_>, Failure>>()?;
+        for (name, text) in sections.iter().flat_map(|section| &section.files) {
             page.add_text(name, text)?;
         }
-        let told = format!("{}, {}", format::policy_name(&self.rules), told(system));
+        let description =
+            format!("{}, {}", format::policy_name(&self.rules), describe_system(system));
         let &check::Report { states, transitions, depth, octets, is_exhausted, .. } = report;
-        let never = report.reached.missing(&system.rules).collect();
+        let uncovered = report.reached.missing(&system.rules).collect();
         let search = page::SearchSummary {
-            system: &told,
+            system: &description,
             states,
             transitions,
             depth,
             octets,
             is_exhausted,
-            never,
+            never: uncovered,
         };
         let figures = page::figures(&report.by_depth);
-        page.finish(&figures, |made| page::html(&search, &breaches, &figures, made))
+        page.finish(&figures, |provenance| page::html(&search, &sections, &figures, provenance))
     }
 }
 
-/// How far a search came that was stopped.
-fn how_far(&check::Report { states, depth, .. }: &check::Report) -> String {
+/// Describes how far an incomplete search got.
+fn describe_progress(&check::Report { states, depth, .. }: &check::Report) -> String {
     format!("stopped after {states} states; the search is complete only below depth {depth}")
 }
 
-/// A system in words.
-fn told(system: &System) -> String {
+fn describe_system(system: &System) -> String {
     let &System { servers, faxes, room, faults, losses, .. } = system;
-    let all = [
+    let parts = [
         (servers, "server", "servers"),
         (faxes, "fax", "faxes"),
         (room, "page of disk space per server", "pages of disk space per server"),
         (faults.into(), "fault", "faults"),
         (losses.into(), "loss", "losses"),
     ];
-    let all =
-        all.map(|(count, one, more)| format!("{count} {}", if count == 1 { one } else { more }));
-    all.join(", ")
+    let parts = parts.map(|(count, singular, plural)| {
+        format!("{count} {}", if count == 1 { singular } else { plural })
+    });
+    parts.join(", ")
 }
 
-/// The jobs and steps of a counterexample, without its verdict.
-fn counterexample(broken: &check::CounterexampleTrace) -> String {
-    let text = broken.to_string();
-    text.strip_suffix(&broken.violation.to_string()).unwrap_or(&text).to_owned()
+/// Formats the jobs and steps of a counterexample, without its verdict.
+fn format_steps(counterexample: &check::CounterexampleTrace) -> String {
+    let text = counterexample.to_string();
+    text.strip_suffix(&counterexample.violation.to_string()).unwrap_or(&text).to_owned()
 }
 
-fn shortest(broken: &check::CounterexampleTrace) -> String {
-    format!("Shortest counterexample: {}", pluralise(broken.steps.len() as u64, "step", "steps"))
+fn format_length(counterexample: &check::CounterexampleTrace) -> String {
+    format!(
+        "Shortest counterexample: {}",
+        pluralise(counterexample.steps.len() as u64, "step", "steps")
+    )
 }
 
-fn text(report: &check::Report, logs: &[PathBuf], took: Duration) -> String {
+fn format_report(report: &check::Report, logs: &[PathBuf], elapsed: Duration) -> String {
     let mut text = String::new();
-    for (number, broken) in report.broken.iter().enumerate() {
-        let verdict = invariants::format_verdict(broken.violation.law, &broken.violation.what);
-        let _ = writeln!(text, "{}{verdict}\n{}.", counterexample(broken), shortest(broken));
-        if let Some(log) = logs.get(number) {
+    for (index, counterexample) in report.broken.iter().enumerate() {
+        let verdict = invariants::format_verdict(
+            counterexample.violation.law,
+            &counterexample.violation.what,
+        );
+        let _ = writeln!(
+            text,
+            "{}{verdict}\n{}.",
+            format_steps(counterexample),
+            format_length(counterexample)
+        );
+        if let Some(log) = logs.get(index) {
             let _ = writeln!(text, "faxsim replay {}", format::path_argument(log));
         }
         text.push('\n');
     }
     if report.broken.is_empty() {
-        let so_far = if report.is_exhausted { "" } else { " so far" };
-        let _ = writeln!(text, "No invariant is violated{so_far}.");
+        let qualifier = if report.is_exhausted { "" } else { " so far" };
+        let _ = writeln!(text, "No invariant is violated{qualifier}.");
     } else {
         text += "In the steps, s0 is a server, t0 a client and f0 a remote fax machine.\n";
     }
     let check::Report { states, transitions, depth, octets, .. } = *report;
-    let all = if report.is_exhausted { "search complete" } else { "search incomplete" };
-    let seconds = took.as_secs_f64();
-    let each = octets as f64 / f64::from(states.max(1));
+    let status = if report.is_exhausted { "search complete" } else { "search incomplete" };
+    let seconds = elapsed.as_secs_f64();
+    let bytes_per_state = octets as f64 / f64::from(states.max(1));
     let _ = writeln!(
         text,
-        "{states} states ({all}), {transitions} transitions, depth {depth}\n\
-         {seconds:.1} s, {each:.0} bytes per state"
+        "{states} states ({status}), {transitions} transitions, depth {depth}\n\
+         {seconds:.1} s, {bytes_per_state:.0} bytes per state"
     );
     text
 }
 
-fn never_met(report: &check::Report, rules: &Rules) -> String {
-    let missing: Vec<_> = report.reached.missing(rules).collect();
+fn format_coverage(report: &check::Report, policy: &Rules) -> String {
+    let missing: Vec<_> = report.reached.missing(policy).collect();
     if missing.is_empty() {
         return "The search covered every kind of message, timer and fault.\n".to_owned();
     }

@@ -1,5 +1,5 @@
-//! `faxsim compare`: many runs of a scenario and its variations under several rules, and who is better at
-//! what, as far as anybody can tell.
+//! `faxsim compare`: runs a scenario and its variations many times under several policies, and
+//! reports which differences are significant.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -9,12 +9,14 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum, value_parser};
 
-use super::callers::Beside;
+use super::busy_signals::CompanionMetrics;
 use super::exit::{Exit, Failure};
-use super::rules::known;
-use super::study::paper::Paper;
-use super::study::{Keeping, Place, Work, output, shard, units, wrong};
-use super::{examples, file_name, load, options, queues, running, screen};
+use super::policy_names::resolve;
+use super::study::figure_options::FigureArguments;
+use super::study::{
+    StudyArguments, StudyDir, StudyRunner, output, shard, to_failure, units_between,
+};
+use super::{examples, file_name, load, option_args, queue_warning, runner, screen};
 use crate::experiment::Source;
 use crate::experiment::design::{Design, path_of, variations};
 use crate::experiment::stopping::{Precision, StoppingRule};
@@ -42,11 +44,9 @@ const EXAMPLES: &str = "  faxsim compare office.toml
   faxsim compare office.toml --vary load=0.5..2:0.5 --report study --figure-size 85x60
   faxsim compare office.toml --out study --shard 0/4            # then faxsim merge study";
 
-/// The rules that are compared where nobody says which.
-const RULES: [&str; 4] = ["conventional", "seed", "hardened", "ideal-pool"];
+const DEFAULT_POLICIES: [&str; 4] = ["conventional", "seed", "hardened", "ideal-pool"];
 
-/// What is measured where nobody says what.
-const METRICS: [&str; 8] = [
+const DEFAULT_METRICS: [&str; 8] = [
     "refused",
     "abandoned",
     "lost",
@@ -57,14 +57,13 @@ const METRICS: [&str; 8] = [
     "jain.carried",
 ];
 
-/// What `--warm-up` says where pilot runs are to tell.
+/// The value of `--warm-up` that estimates the warm-up from pilot runs.
 const MSER_5: &str = "mser-5";
 
-/// Replications where nobody says how many.
-const REPLICATIONS: u32 = 20;
+const DEFAULT_REPLICATIONS: u32 = 20;
 
-/// The most replications that a precision may take where nobody says how many.
-const MOST_REPLICATIONS: u32 = 10_000;
+/// The limit on replications with `--precision`, unless `--replications` is given.
+const DEFAULT_MAX_REPLICATIONS: u32 = 10_000;
 
 /// Compare policies and variations of a scenario over many runs
 ///
@@ -73,7 +72,7 @@ const MOST_REPLICATIONS: u32 = 10_000;
 /// you leave out are taken from the scenario's `[study]` table.
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
-#[expect(clippy::struct_excessive_bools, reason = "each is a flag of the command line")]
+#[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 pub(super) struct Compare {
     /// The scenario file
     #[arg(value_name = "FILE")]
@@ -113,12 +112,12 @@ pub(super) struct Compare {
     #[arg(long, value_name = "METRIC=PERCENT")]
     precision: Option<String>,
     #[command(flatten)]
-    keeping: Keeping,
+    keeping: StudyArguments,
     /// Like --out, and also write plots and a report, index.html
     #[arg(long, value_name = "DIR", group = "folder")]
     report: Option<PathBuf>,
     #[command(flatten)]
-    paper: Paper,
+    paper: FigureArguments,
     /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
@@ -131,7 +130,7 @@ pub(super) struct Compare {
     list: bool,
     /// Output format
     #[arg(long, value_name = "FORMAT", default_value = "table")]
-    format: Format,
+    format: OutputFormat,
     /// Print the findings as JSON: the worst cases and the best policy, plus everything in `--format json`
     #[arg(long, conflicts_with_all = ["format", "list", "shard"])]
     json: bool,
@@ -139,7 +138,7 @@ pub(super) struct Compare {
 
 /// How what was found is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum Format {
+pub(super) enum OutputFormat {
     /// Human-readable tables
     Table,
     /// One row per variation, policy and metric
@@ -148,20 +147,20 @@ pub(super) enum Format {
     Json,
 }
 
-impl Format {
-    /// What was found with this revision of the model.
-    pub(super) fn text(
+impl OutputFormat {
+    /// Formats the results of a study that ran with the given model `revision`.
+    pub(super) fn render(
         self,
         revision: u32,
         plan: &StudyPlan,
-        found: &[Finding],
+        summaries: &[Finding],
     ) -> Result<String, Failure> {
         Ok(match self {
-            Self::Table => comparison::tables(plan, found),
-            Self::Json => json::study::render(revision, plan, found),
+            Self::Table => comparison::tables(plan, summaries),
+            Self::Json => json::study::render(revision, plan, summaries),
             Self::Csv => {
                 let mut out = Vec::new();
-                comparison::csv(plan, found, &mut out)
+                comparison::csv(plan, summaries, &mut out)
                     .map_err(|error| Failure::new(Exit::Unwritable, error))?;
                 String::from_utf8_lossy(&out).into_owned()
             }
@@ -171,80 +170,81 @@ impl Format {
 
 impl Compare {
     pub(super) fn run(&self) -> Result<(), Failure> {
-        running::listen_for_interrupts()?;
-        let drawing = self.paper.drawing()?;
-        let overrides = Overrides { seed: None, set: self.all_set() };
+        runner::listen_for_interrupts()?;
+        let chart_options = self.paper.resolve()?;
+        let overrides = Overrides { seed: None, set: self.overrides_with_warm_up() };
         let loaded = load(&self.file, &overrides)?;
         let study = &loaded.scenario.study;
         let mut design = self.design(&loaded, study, &[])?;
         if self.warm_up.as_deref() == Some(MSER_5) && !self.list {
-            let warm_ups = warm_ups(&design, self.keeping.jobs)?;
+            let warm_ups = estimate_warm_ups(&design, self.keeping.jobs)?;
             design = self.design(&loaded, study, &warm_ups)?;
         }
         let metrics = design.plan.metrics.iter().map(|it| &*it.name);
-        let beside = Beside::new(metrics, &loaded.scenario);
-        design.request_extra_metrics(beside.metrics());
-        let stopping = self.stopping(study, &design.plan)?;
+        let busy_calls = CompanionMetrics::new(metrics, &loaded.scenario);
+        design.request_extra_metrics(busy_calls.metrics());
+        let stopping = self.stopping_rule(study, &design.plan)?;
         if self.list {
-            return screen::print(&self.listed(&design.plan, &stopping));
+            return screen::print(&self.format_plan(&design.plan, &stopping));
         }
         let precision = self.precision.clone();
-        let (plan, command) = (&design.plan, self.command());
+        let (plan, command) = (&design.plan, self.command_line());
         let study_origin =
             StudyManifest::new(&self.file, &loaded, plan, stopping.most, precision, &command);
-        let place = self.keeping.place(self.report.as_deref(), study_origin.clone(), &loaded)?;
-        let mut work = Work::new(&design, &place, self.shard, self.keeping.jobs)?;
+        let study_dir =
+            self.keeping.open_dir(self.report.as_deref(), study_origin.clone(), &loaded)?;
+        let mut runner = StudyRunner::new(&design, &study_dir, self.shard, self.keeping.jobs)?;
         if let Some(shard) = self.shard {
             let variations = design.plan.variations.len();
-            let units = units(&vec![0; variations], &vec![stopping.most; variations]);
+            let units = units_between(&vec![0; variations], &vec![stopping.most; variations]);
             let units = (0_u64..).zip(units).filter(|(at, _)| shard.contains(*at));
             let units: Vec<_> = units.map(|(_, unit)| unit).collect();
-            work.work_off(&units)?;
+            runner.run_units(&units)?;
             return screen::print(&format!(
                 "shard {} of {} is done ({} replications); combine the shards with `faxsim merge {}`\n",
                 shard.number,
                 shard.count,
                 units.len(),
-                format::path_argument(place.path()),
+                format::path_argument(study_dir.path()),
             ));
         }
-        let (findings, made) = work.all(&stopping)?;
-        let (plan, revision) = (&design.plan, work.journal.revision());
-        let found: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
-        if found.iter().all(|finding| finding.mean.is_none()) {
+        let (findings, replications) = runner.run_to_completion(&stopping)?;
+        let (plan, revision) = (&design.plan, runner.journal.revision());
+        let summaries: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
+        if summaries.iter().all(|finding| finding.mean.is_none()) {
             return Err(Failure::new(Exit::Vacuous, "these metrics have no value in any run"));
         }
-        if let Place::Users(folder, ..) = &place {
-            place.confirm()?;
-            output::write_tables(folder, plan, &mut work.journal, &made, &found)?;
+        if let StudyDir::Persistent(folder, ..) = &study_dir {
+            study_dir.write_pending_origin()?;
+            output::write_tables(folder, plan, &mut runner.journal, &replications, &summaries)?;
         }
         if let Some(folder) = &self.report {
             output::write_report(
                 folder,
-                (plan, &found),
-                (&mut work.journal, &made),
-                &study_origin.report_source(plan, &made, revision),
-                drawing,
+                (plan, &summaries),
+                (&mut runner.journal, &replications),
+                &study_origin.report_source(plan, &replications, revision),
+                chart_options,
             )?;
             if self.open {
                 screen::open(&folder.join(FILE))?;
             }
         }
-        let mut text = self.format.text(revision, plan, &found)?;
-        let remark =
-            queues::none_is_joined(&loaded.scenario, plan.rules.iter().map(String::as_str));
+        let mut text = self.format.render(revision, plan, &summaries)?;
+        let warning =
+            queue_warning::for_policies(&loaded.scenario, plan.rules.iter().map(String::as_str));
         if self.json {
-            text = json::study::render_with_conclusion(revision, plan, &found);
-        } else if self.format == Format::Table {
-            text = comparison::headline(plan, &found)
-                + &headline(&loaded.scenario, plan, &made)
+            text = json::study::render_with_conclusion(revision, plan, &summaries);
+        } else if self.format == OutputFormat::Table {
+            text = comparison::headline(plan, &summaries)
+                + &describe_study(&loaded.scenario, plan, &replications)
                 + &text;
-            let beside = beside.in_words(&place, plan);
-            if !beside.is_empty() {
-                text = format!("{}\n\n{beside}", text.trim_end());
+            let busy_calls = busy_calls.format_notes(&study_dir, plan);
+            if !busy_calls.is_empty() {
+                text = format!("{}\n\n{busy_calls}", text.trim_end());
             }
-            if let Some(remark) = remark {
-                text = format!("{}\n\n{remark}.\n", text.trim_end());
+            if let Some(warning) = warning {
+                text = format!("{}\n\n{warning}.\n", text.trim_end());
             }
             if let Some(folder) = &self.report {
                 text = format!("{}\n\n{}", text.trim_end(), output::report_location(folder));
@@ -261,29 +261,31 @@ impl Compare {
         Err(Failure::new(Exit::Undecided, message))
     }
 
-    /// What was asked for, but for where it is kept and how it is printed.
-    fn command(&self) -> Command {
-        let list = |name: &str, of: &[String]| {
-            let joined = (!of.is_empty()).then(|| of.join(","));
-            options(name, joined).collect::<Vec<_>>()
+    /// Returns the command line that defines the study, without the options for storage and output
+    /// format.
+    fn command_line(&self) -> Command {
+        let list = |name: &str, values: &[String]| {
+            let joined = (!values.is_empty()).then(|| values.join(","));
+            option_args(name, joined).collect::<Vec<_>>()
         };
         let words = ["compare".to_owned(), file_name(&self.file)].into_iter();
         let words = words
-            .chain(options("--set", &self.set))
+            .chain(option_args("--set", &self.set))
             .chain(list("--rules", &self.rules))
-            .chain(options("--baseline", &self.baseline))
-            .chain(options("--vary", &self.vary))
+            .chain(option_args("--baseline", &self.baseline))
+            .chain(option_args("--vary", &self.vary))
             .chain(self.lockstep.then(|| "--lockstep".to_owned()))
-            .chain(options("--only", &self.only))
+            .chain(option_args("--only", &self.only))
             .chain(list("--metric", &self.metrics))
-            .chain(options("--warm-up", &self.warm_up))
-            .chain(options("--replications", self.replications))
-            .chain(options("--batches", self.batches))
-            .chain(options("--precision", &self.precision));
+            .chain(option_args("--warm-up", &self.warm_up))
+            .chain(option_args("--replications", self.replications))
+            .chain(option_args("--batches", self.batches))
+            .chain(option_args("--precision", &self.precision));
         Command::new(words, None)
     }
 
-    /// The study; each variation leaves out so much at the beginning of its runs, where that is given.
+    /// Builds the study's design. `estimate_warm_ups` holds one warm-up period for each variation,
+    /// or is empty.
     fn design(
         &self,
         loaded: &LoadedScenario,
@@ -291,27 +293,32 @@ impl Compare {
         warm_ups: &[Span],
     ) -> Result<Design, Failure> {
         let usage = |message: String| Failure::new(Exit::Usage, message);
-        let known = |option: &str, name: &str| {
-            let define =
+        let resolve_policy = |option: &str, name: &str| {
+            let define_hint =
                 "define a selection strategy with --set \"policies.NAME.highest=EXPRESSION\"";
-            known(option, name, &loaded.scenario, define)
+            resolve(option, name, &loaded.scenario, define_hint)
         };
-        let rules: Vec<&str> = if self.rules.is_empty() {
-            study.rules.as_deref().unwrap_or(&RULES).to_vec()
+        let policies: Vec<&str> = if self.rules.is_empty() {
+            study.rules.as_deref().unwrap_or(&DEFAULT_POLICIES).to_vec()
         } else {
-            self.rules.iter().map(|name| known("--policy", name)).collect::<Result<_, _>>()?
+            self.rules
+                .iter()
+                .map(|name| resolve_policy("--policy", name))
+                .collect::<Result<_, _>>()?
         };
-        if let Some(twice) = (1..rules.len()).find(|&it| rules[..it].contains(&rules[it])) {
+        if let Some(duplicate) =
+            (1..policies.len()).find(|&it| policies[..it].contains(&policies[it]))
+        {
             return Err(usage(format!(
                 "the policy `{}` is listed twice",
-                format::policy_name(rules[twice])
+                format::policy_name(policies[duplicate])
             )));
         }
         let baseline = match &self.baseline {
-            Some(name) => known("--baseline", name)?,
-            None => study.baseline.filter(|_| self.rules.is_empty()).unwrap_or(rules[0]),
+            Some(name) => resolve_policy("--baseline", name)?,
+            None => study.baseline.filter(|_| self.rules.is_empty()).unwrap_or(policies[0]),
         };
-        let baseline = rules.iter().position(|it| *it == baseline).ok_or_else(|| {
+        let baseline = policies.iter().position(|it| *it == baseline).ok_or_else(|| {
             let baseline = format::policy_name(baseline);
             usage(format!(
                 "the baseline `{baseline}` is not among the policies; add it to --policy"
@@ -322,10 +329,11 @@ impl Compare {
         } else if let Some(metrics) = &study.metrics {
             metrics.iter().map(String::as_str).collect()
         } else {
-            METRICS.to_vec()
+            DEFAULT_METRICS.to_vec()
         };
-        if let Some(twice) = (1..metrics.len()).find(|&it| metrics[..it].contains(&metrics[it])) {
-            return Err(usage(format!("the metric `{}` is listed twice", metrics[twice])));
+        if let Some(duplicate) = (1..metrics.len()).find(|&it| metrics[..it].contains(&metrics[it]))
+        {
+            return Err(usage(format!("the metric `{}` is listed twice", metrics[duplicate])));
         }
         let mut variations = self.variations(study).map_err(usage)?;
         if self.set.iter().any(|option| path_of(option) == "rules") {
@@ -343,17 +351,18 @@ impl Compare {
         }
         let name = self.file.display().to_string();
         let source = Source { name: &name, text: loaded.text() };
-        let read = if self.list { with_new_values(&variations) } else { variations.clone() };
-        let mut design = Design::new(source, read, &rules, baseline, &metrics).map_err(wrong)?;
+        let to_load = if self.list { validation_sample(&variations) } else { variations.clone() };
+        let mut design =
+            Design::new(source, to_load, &policies, baseline, &metrics).map_err(to_failure)?;
         design.plan.variations = variations;
         design.plan.batches = self.batches.or(study.batches).unwrap_or(1);
         Ok(design)
     }
 
-    /// What is different from what the file says in all runs.
-    fn all_set(&self) -> Vec<String> {
-        let given = self.warm_up.as_ref().filter(|given| *given != MSER_5);
-        let warm_up = given.map(|warm_up| format!("warm-up={warm_up}"));
+    /// Returns the overrides for all runs: `--set`, plus `--warm-up` if it is a duration.
+    fn overrides_with_warm_up(&self) -> Vec<String> {
+        let duration = self.warm_up.as_ref().filter(|duration| *duration != MSER_5);
+        let warm_up = duration.map(|warm_up| format!("warm-up={warm_up}"));
         self.set.iter().cloned().chain(warm_up).collect()
     }
 
@@ -361,11 +370,11 @@ impl Compare {
         let axis = |text: &String| {
             Axis::parse(text).map_err(|message| format!("--vary {text}: {message}"))
         };
-        let only = |text: &String| {
+        let constraint = |text: &String| {
             Constraint::parse(text).map_err(|message| format!("--only {text}: {message}"))
         };
-        let own: Vec<_> = self.vary.iter().map(axis).collect::<Result<_, _>>()?;
-        for (axis, text) in own.iter().zip(&self.vary) {
+        let axes: Vec<_> = self.vary.iter().map(axis).collect::<Result<_, _>>()?;
+        for (axis, text) in axes.iter().zip(&self.vary) {
             if let Some(last) = axis.truncated_range_end(text) {
                 let _ = writeln!(
                     io::stderr(),
@@ -373,57 +382,62 @@ impl Compare {
                 );
             }
         }
-        let mut all_only: Vec<_> = self.only.iter().map(only).collect::<Result<_, _>>()?;
-        if !own.is_empty() {
+        let mut constraints: Vec<_> = self.only.iter().map(constraint).collect::<Result<_, _>>()?;
+        if !axes.is_empty() {
             let combine = if self.lockstep { Combine::Lockstep } else { Combine::Cartesian };
-            return variations(&own, combine, &all_only, &self.all_set());
+            return variations(&axes, combine, &constraints, &self.overrides_with_warm_up());
         }
-        all_only.extend(study.only.iter().cloned());
+        constraints.extend(study.only.iter().cloned());
         let combine = if self.lockstep { Combine::Lockstep } else { study.combine };
-        variations(&study.vary, combine, &all_only, &self.all_set())
+        variations(&study.vary, combine, &constraints, &self.overrides_with_warm_up())
     }
 
-    fn stopping(&self, study: &Study, plan: &StudyPlan) -> Result<StoppingRule, Failure> {
-        let said = self.replications;
+    fn stopping_rule(&self, study: &Study, plan: &StudyPlan) -> Result<StoppingRule, Failure> {
+        let requested = self.replications;
         let Some(text) = &self.precision else {
-            let usual = if plan.batches > 1 { 1 } else { REPLICATIONS };
-            let most = said.or(study.replications).unwrap_or(usual);
-            if most == 1 && plan.batches == 1 {
+            let default = if plan.batches > 1 { 1 } else { DEFAULT_REPLICATIONS };
+            let max_replications = requested.or(study.replications).unwrap_or(default);
+            if max_replications == 1 && plan.batches == 1 {
                 let message = "a single run gives no confidence interval; raise --replications, or use --batches";
                 return Err(Failure::new(Exit::Usage, message));
             }
-            return Ok(StoppingRule { most, precision: None });
+            return Ok(StoppingRule { most: max_replications, precision: None });
         };
-        let wrong =
-            |what: String| Failure::new(Exit::Usage, format_args!("--precision {text}: {what}"));
-        let Some((metric, share)) = text.split_once('=') else {
-            return Err(wrong("write METRIC=PERCENT, such as delivery_time.p95=5%".to_owned()));
+        let invalid = |reason: String| {
+            Failure::new(Exit::Usage, format_args!("--precision {text}: {reason}"))
+        };
+        let Some((metric, fraction)) = text.split_once('=') else {
+            return Err(invalid("write METRIC=PERCENT, such as delivery_time.p95=5%".to_owned()));
         };
         let metric = plan
             .metrics
             .iter()
             .position(|it| it.name == canonical_name(metric.trim()))
             .ok_or_else(|| {
-                wrong(format!("`{metric}` is not among the metrics; add it with --metric"))
+                invalid(format!("`{metric}` is not among the metrics; add it with --metric"))
             })?;
-        let percent = share.trim().strip_suffix('%').and_then(|it| it.trim().parse::<f64>().ok());
-        let share = percent.map(|percent| percent / 100.0).filter(|share| *share > 0.0);
-        let share = share
-            .ok_or_else(|| wrong("the precision must be a percentage, such as 5%".to_owned()))?;
-        let most = said.unwrap_or(MOST_REPLICATIONS);
-        Ok(StoppingRule { most, precision: Some(Precision { metric, share }) })
+        let percent =
+            fraction.trim().strip_suffix('%').and_then(|it| it.trim().parse::<f64>().ok());
+        let fraction = percent.map(|percent| percent / 100.0).filter(|fraction| *fraction > 0.0);
+        let fraction = fraction
+            .ok_or_else(|| invalid("the precision must be a percentage, such as 5%".to_owned()))?;
+        let max_replications = requested.unwrap_or(DEFAULT_MAX_REPLICATIONS);
+        Ok(StoppingRule {
+            most: max_replications,
+            precision: Some(Precision { metric, share: fraction }),
+        })
     }
 
-    fn listed(&self, plan: &StudyPlan, stopping: &StoppingRule) -> String {
+    fn format_plan(&self, plan: &StudyPlan, stopping: &StoppingRule) -> String {
         let mut text = String::new();
-        for (number, variation) in plan.variations.iter().enumerate() {
-            let _ = writeln!(text, "{:>6}  {}", number + 1, variation.name);
+        for (index, variation) in plan.variations.iter().enumerate() {
+            let _ = writeln!(text, "{:>6}  {}", index + 1, variation.name);
         }
         let metrics: Vec<_> = plan.metrics.iter().map(|metric| metric.name.as_str()).collect();
         let policies: Vec<_> = plan.rules.iter().map(|name| format::policy_name(name)).collect();
         let variations = plan.variations.len();
         let runs = variations as u64 * plan.rules.len() as u64 * u64::from(stopping.most);
-        let (at_most, of_each) = match &self.precision {
+        let (at_most, until) = match &self.precision {
             Some(precision) => ("at most ", format!(", until {precision}")),
             None => ("", String::new()),
         };
@@ -434,7 +448,7 @@ impl Compare {
         let _ = write!(
             text,
             "variations  {variations}\npolicies    {}\nbaseline    {}\nmetrics     {}\n\
-             replications of each  {at_most}{}{in_batches}{of_each}\nruns        {at_most}{runs}\n",
+             replications of each  {at_most}{}{in_batches}{until}\nruns        {at_most}{runs}\n",
             policies.join(", "),
             format::policy_name(plan.baseline()),
             metrics.join(", "),
@@ -444,24 +458,28 @@ impl Compare {
     }
 }
 
-/// The variations that are read before all are listed: those with values that none before them has, up to so many, and the
-/// last. What is wrong with a value is so in every variation.
-fn with_new_values(all: &[Variation]) -> Vec<Variation> {
-    const MOST: usize = 200;
-    let mut seen = BTreeSet::new();
-    let new = all.iter().filter(|it| it.set.iter().filter(|set| seen.insert(*set)).count() > 0);
-    let mut new: Vec<_> = new.take(MOST).cloned().collect();
-    new.extend(all.last().filter(|last| new.last() != Some(last)).cloned());
-    new
+/// Selects the variations that `--list` loads to validate the study: those that introduce a new
+/// value (up to a limit), plus the last. This suffices because an invalid value is invalid in every
+/// variation.
+fn validation_sample(variations: &[Variation]) -> Vec<Variation> {
+    const MAX_VARIATIONS: usize = 200;
+    let mut seen_values = BTreeSet::new();
+    let sample = variations
+        .iter()
+        .filter(|it| it.set.iter().filter(|set| seen_values.insert(*set)).count() > 0);
+    let mut sample: Vec<_> = sample.take(MAX_VARIATIONS).cloned().collect();
+    sample.extend(variations.last().filter(|last| sample.last() != Some(last)).cloned());
+    sample
 }
 
-/// How long the runs of each variation still show how they began.
-fn warm_ups(design: &Design, jobs: Option<NonZeroUsize>) -> Result<Vec<Span>, Failure> {
+/// Estimates the warm-up period of each variation from pilot runs.
+fn estimate_warm_ups(design: &Design, jobs: Option<NonZeroUsize>) -> Result<Vec<Span>, Failure> {
     let variations: Vec<_> = (0..design.plan.variations.len()).collect();
-    let found = running::all(&variations, jobs, "pilots", |&variation, go_on| {
-        design.warm_up(variation, &mut || go_on(()))
-    })?;
-    let span = |(found, variation): (WarmUp, &Variation)| match found {
+    let estimates =
+        runner::run_parallel(&variations, jobs, "pilots", |&variation, should_continue| {
+            design.warm_up(variation, &mut || should_continue(()))
+        })?;
+    let span = |(estimates, variation): (WarmUp, &Variation)| match estimates {
         WarmUp::Lasts(span) => Ok(span),
         WarmUp::NotOver => {
             let message = format_args!(
@@ -472,24 +490,24 @@ fn warm_ups(design: &Design, jobs: Option<NonZeroUsize>) -> Result<Vec<Span>, Fa
             Err(Failure::new(Exit::Undecided, message))
         }
     };
-    found.into_iter().zip(&design.plan.variations).map(span).collect()
+    estimates.into_iter().zip(&design.plan.variations).map(span).collect()
 }
 
-/// What is compared, in a line.
-fn headline(scenario: &Scenario, plan: &StudyPlan, made: &[u32]) -> String {
+/// Describes the study in one line: title, variations, policies and replications.
+fn describe_study(scenario: &Scenario, plan: &StudyPlan, replications: &[u32]) -> String {
     let title = match scenario.title.as_str() {
         "" => String::new(),
         title => format!("{title}: "),
     };
-    let each = manifest::format_replications(plan, made);
-    let one = |count: usize, what: &str| match count {
-        1 => format!("1 {what}"),
-        _ => format!("{count} {what}s"),
+    let replications_text = manifest::format_replications(plan, replications);
+    let pluralize = |count: usize, noun: &str| match count {
+        1 => format!("1 {noun}"),
+        _ => format!("{count} {noun}s"),
     };
-    let rules = match &plan.rules[..] {
+    let policies = match &plan.rules[..] {
         [policy] => format!("policy {}", format::policy_name(policy)),
         several => format!("{} policies", several.len()),
     };
-    let variations = one(plan.variations.len(), "variation");
-    format!("{title}{variations}, {rules}, {each} each\n\n")
+    let variations = pluralize(plan.variations.len(), "variation");
+    format!("{title}{variations}, {policies}, {replications_text} each\n\n")
 }

@@ -1,4 +1,4 @@
-//! `faxsim completions`: what a shell needs to complete the command line.
+//! `faxsim completions`: prints a shell completion script.
 
 use clap::{Args, CommandFactory};
 use clap_complete::{Shell, generate};
@@ -25,6 +25,6 @@ impl Completions {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let mut script = Vec::new();
         generate(self.shell, &mut Cli::command(), format::program_name(), &mut script);
-        screen::print(&String::from_utf8(script).expect("completions are text"))
+        screen::print(&String::from_utf8(script).expect("completion scripts are valid UTF-8"))
     }
 }

@@ -1,37 +1,37 @@
-//! How a command ends: the exit codes, and what is said when it doesn't end well. Never knows what
-//! a command does.
+//! Exit codes, and the error type that commands return.
 
 use std::fmt::Write as _;
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 
-use super::screen::in_own_name;
+use super::screen::with_program_name;
 use crate::scenario::ScenarioError;
 use crate::study_store::StoreError;
 
-/// How a command ended.
+/// A command's exit status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
-    /// It did what it was asked to do.
+    /// The command succeeded.
+    #[doc(alias = "Success")]
     Fine,
     /// A check that the user asked for failed.
     CheckFailed,
-    /// The command line or the scenario is wrong.
+    /// The command line or the scenario is invalid.
     Usage,
-    /// Two runs that had to be the same were not.
+    /// Two runs that should be identical differed.
     Nondeterminism,
-    /// Nothing ran, or what ran says nothing.
+    /// Nothing ran, or the result is vacuous.
     Vacuous,
-    /// The budget was used up before there was an answer.
+    /// Inconclusive: the budget ran out before there was an answer.
     Undecided,
     /// Output could not be written.
     Unwritable,
-    /// The user interrupted it.
+    /// The user interrupted the command.
     Interrupted,
 }
 
 impl Exit {
-    /// Every way to end, by exit code.
+    /// All exit statuses, ordered by exit code.
     pub const ALL: [Self; 8] = [
         Self::Fine,
         Self::CheckFailed,
@@ -43,7 +43,7 @@ impl Exit {
         Self::Interrupted,
     ];
 
-    /// The exit code.
+    /// Returns the process exit code.
     pub const fn code(self) -> u8 {
         match self {
             Self::Fine => 0,
@@ -57,7 +57,7 @@ impl Exit {
         }
     }
 
-    const fn meaning(self) -> &'static str {
+    const fn description(self) -> &'static str {
         match self {
             Self::Fine => "success",
             Self::CheckFailed => "a check failed",
@@ -70,52 +70,54 @@ impl Exit {
         }
     }
 
-    /// The exit codes as a paragraph of `--help`.
+    /// Formats the exit codes as a paragraph for `--help`.
     pub fn help() -> String {
         Self::ALL.into_iter().fold("Exit codes:".to_owned(), |mut text, exit| {
-            let _ = write!(text, "\n  {:>3}  {}", exit.code(), exit.meaning());
+            let _ = write!(text, "\n  {:>3}  {}", exit.code(), exit.description());
             text
         })
     }
 }
 
-/// Why a command did not do what it was asked to do.
+/// A command's error: an exit status and a message for standard error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failure {
     exit: Exit,
     message: String,
 }
 
-/// The failure for an invalid command line.
+/// Returns the failure for an invalid command line.
 pub(super) fn usage(message: impl std::fmt::Display) -> Failure {
     Failure::new(Exit::Usage, message)
 }
 
 impl Failure {
-    /// Ends with `exit` and says why, in a sentence without a full stop.
+    /// Creates a failure with the status `exit`. `message` is a sentence without a final full stop.
     pub fn new(exit: Exit, message: impl std::fmt::Display) -> Self {
         Self { exit, message: format!("error: {message}") }
     }
 
-    /// The user interrupted it.
+    /// Creates the failure for an interruption by the user.
     pub fn interrupted() -> Self {
         Self { exit: Exit::Interrupted, message: "interrupted".to_owned() }
     }
 
-    /// The user interrupted it; what comes of that is said, too.
+    /// Creates the failure for an interruption by the user, with a `message` that describes the
+    /// consequences.
     pub fn interrupted_with(message: impl std::fmt::Display) -> Self {
         Self { exit: Exit::Interrupted, message: format!("interrupted; {message}") }
     }
 
-    /// Ends with `exit`; why has been said.
-    pub fn said(exit: Exit) -> Self {
+    /// Creates a failure without a message, for an error that has already been reported.
+    pub fn silent(exit: Exit) -> Self {
         Self { exit, message: String::new() }
     }
 
-    /// `path` can't be written.
+    /// Creates the failure for an `error` in writing to `path`.
     pub fn writing(path: &Path, error: impl std::error::Error) -> Self {
         let error = error.to_string();
-        // Windows lets nobody replace a file that is open in a spreadsheet: ERROR_ACCESS_DENIED, ERROR_SHARING_VIOLATION.
+        // Windows cannot replace a file that is open in a spreadsheet: ERROR_ACCESS_DENIED,
+        // ERROR_SHARING_VIOLATION.
         let is_in_use = ["(os error 5)", "(os error 32)"].iter().any(|end| error.ends_with(end));
         let hint = if cfg!(windows) && is_in_use {
             "; close it if it is open in another program"
@@ -126,7 +128,8 @@ impl Failure {
         Self::new(Exit::Unwritable, message)
     }
 
-    /// Standard output can't be written. A reader who has gone has seen enough: that is fine.
+    /// Creates the failure for an `error` in writing to standard output. A broken pipe ends the
+    /// command silently and successfully.
     pub fn printing(error: &io::Error) -> Self {
         if error.kind() == ErrorKind::BrokenPipe {
             return Self { exit: Exit::Fine, message: String::new() };
@@ -135,22 +138,23 @@ impl Failure {
         Self::new(Exit::Unwritable, message)
     }
 
-    /// Whether all that happened is that the reader of standard output has gone.
-    pub fn is_reader_gone(&self) -> bool {
+    /// Returns whether the only problem is that the reader of standard output closed the pipe.
+    pub fn is_broken_pipe(&self) -> bool {
         self.exit == Exit::Fine
     }
 
-    /// Says why on standard error, as far as that can be written, and how to end.
-    pub fn say(self) -> Exit {
+    /// Prints the message to standard error, ignoring write errors, and returns the exit status.
+    pub fn report(self) -> Exit {
         if !self.message.is_empty() {
-            let _ = writeln!(io::stderr(), "{}", in_own_name(&self.message));
+            let _ = writeln!(io::stderr(), "{}", with_program_name(&self.message));
         }
         self.exit
     }
 }
 
 impl From<ScenarioError> for Failure {
-    /// A problem begins with the place where it is, so that editors find it.
+    /// Omits the `error:` prefix: the message starts with its source location, so that editors can
+    /// jump to it.
     fn from(problem: ScenarioError) -> Self {
         Self { exit: Exit::Usage, message: problem.to_string() }
     }
@@ -181,16 +185,16 @@ mod tests {
     }
 
     #[test]
-    fn codes_differ() {
+    fn codes_are_distinct_and_sorted() {
         let codes = Exit::ALL.map(Exit::code);
         assert!(codes.is_sorted_by(|a, b| a < b), "{codes:?}");
     }
 
     #[test]
-    fn a_reader_who_has_gone_is_no_error() {
-        let gone = Failure::printing(&io::Error::from(ErrorKind::BrokenPipe));
-        assert_eq!((gone.exit, gone.message.as_str()), (Exit::Fine, ""));
-        let full = Failure::printing(&io::Error::from(ErrorKind::StorageFull));
-        assert_eq!(full.exit, Exit::Unwritable);
+    fn broken_pipe_is_not_an_error() {
+        let broken_pipe = Failure::printing(&io::Error::from(ErrorKind::BrokenPipe));
+        assert_eq!((broken_pipe.exit, broken_pipe.message.as_str()), (Exit::Fine, ""));
+        let disk_full = Failure::printing(&io::Error::from(ErrorKind::StorageFull));
+        assert_eq!(disk_full.exit, Exit::Unwritable);
     }
 }

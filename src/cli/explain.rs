@@ -1,4 +1,5 @@
-//! `faxsim explain`: a scenario with every key spelled out, or how long pages take.
+//! `faxsim explain`: prints a scenario with every key spelled out, or the transmission time of an
+//! image file.
 
 use clap::Args;
 

@@ -1,11 +1,11 @@
-//! `faxsim facts`: what the expression of a policy can speak of.
+//! `faxsim facts`: lists the variables that the expression of a custom selection strategy can use.
 
 use std::io::{IsTerminal, stdout};
 
 use clap::Args;
 
 use super::exit::Failure;
-use super::words::Words;
+use super::search_terms::SearchTerms;
 use super::{examples, screen};
 use crate::protocol::{POLICY_VARIABLES, PolicyVariable};
 use crate::report::lists;
@@ -24,13 +24,14 @@ const EXAMPLES: &str = "  faxsim facts
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Facts {
     #[command(flatten)]
-    words: Words,
+    words: SearchTerms,
 }
 
 impl Facts {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let name = |fact: &PolicyVariable| fact.name.to_owned();
-        let facts = self.words.pick(POLICY_VARIABLES, name, |fact| fact.description.to_owned())?;
+        let facts =
+            self.words.filter(POLICY_VARIABLES, name, |fact| fact.description.to_owned())?;
         let rows = facts.iter().map(|fact| [fact.name, fact.unit, fact.description]);
         if stdout().is_terminal() {
             return screen::print(&lists::facts(rows, screen::width()));

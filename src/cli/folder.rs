@@ -1,6 +1,8 @@
-//! A folder of output that appears whole or not at all. A new one is filled beside its place and moved there. One that
-//! is there already stays, since it may be mounted, or a shell may stand in it: its files are replaced. Nothing that somebody
-//! else may want is ever replaced. Never knows what is in the files.
+//! Writes an output folder so that it appears either complete or not at all.
+//!
+//! Files are written to a temporary directory first. A new folder is then renamed into place. An
+//! existing folder is kept and only its files are replaced, because it may be a mount point or a
+//! shell's working directory. Files that faxsim did not write are never overwritten.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
@@ -9,52 +11,58 @@ use std::path::{self, Path, PathBuf};
 use tempfile::TempDir;
 
 use super::exit::{Exit, Failure};
-use super::running;
+use super::runner;
 use crate::report::origin::{self, Command, Origin};
 use crate::study_store::manifest::TEMP_PREFIX;
 
-/// What a volume that was just mounted may hold.
-const OF_VOLUMES: &str = "lost+found";
+/// A directory that even a freshly mounted volume may contain.
+const LOST_AND_FOUND: &str = "lost+found";
 
-/// A folder that is being filled.
-pub(super) struct Folder<'c> {
-    /// Where it will be.
-    place: PathBuf,
-    /// Holds the files until then; gone when this is dropped.
-    workshop: TempDir,
+/// An output folder whose files are staged until [`Self::publish`] is called.
+pub(super) struct StagedFolder<'c> {
+    destination: PathBuf,
+    /// Holds the files until they are published. Removed on drop.
+    staging: TempDir,
     force: bool,
     command: &'c Command,
 }
 
-impl<'c> Folder<'c> {
-    /// Begins a folder that will be `place`, if nothing stands in its way: what is there must be
-    /// the outcome of the same `command`, or be free to replace with `force`.
-    pub(super) fn claim(place: &Path, force: bool, command: &'c Command) -> Result<Self, Failure> {
-        // From here on there is something to clean up.
-        running::listen_for_interrupts()?;
-        may_be_replaced(place, force, command)?;
-        let place = whole(place).map_err(|error| Failure::writing(place, error))?;
-        // In the folder itself, or in the nearest one above it that is there: files are renamed within a file system.
-        let home = place.ancestors().find(|path| path.exists()).unwrap_or(&place);
-        let workshop = tempfile::Builder::new().prefix(TEMP_PREFIX).tempdir_in(home);
-        let workshop = workshop.map_err(|error| Failure::writing(home, error))?;
-        let folder = Self { place, workshop, force, command };
-        fs::create_dir(folder.new_folder())
-            .map_err(|error| Failure::writing(&folder.place, error))?;
+impl<'c> StagedFolder<'c> {
+    /// Starts staging a folder for `destination`. Existing contents must be the output of the same
+    /// `command`, or of any faxsim command if `force` is set.
+    pub(super) fn claim(
+        destination: &Path,
+        force: bool,
+        command: &'c Command,
+    ) -> Result<Self, Failure> {
+        // From here on, Ctrl-C must not skip the removal of the staging directory.
+        runner::listen_for_interrupts()?;
+        check_replaceable(destination, force, command)?;
+        let destination =
+            absolute_path(destination).map_err(|error| Failure::writing(destination, error))?;
+        // Stage in the destination or its nearest existing ancestor, because renaming works only
+        // within one file system.
+        let staging_parent =
+            destination.ancestors().find(|path| path.exists()).unwrap_or(&destination);
+        let staging = tempfile::Builder::new().prefix(TEMP_PREFIX).tempdir_in(staging_parent);
+        let staging = staging.map_err(|error| Failure::writing(staging_parent, error))?;
+        let folder = Self { destination, staging, force, command };
+        fs::create_dir(folder.staged_path())
+            .map_err(|error| Failure::writing(&folder.destination, error))?;
         Ok(folder)
     }
 
-    fn new_folder(&self) -> PathBuf {
-        self.workshop.path().join("new")
+    fn staged_path(&self) -> PathBuf {
+        self.staging.path().join("new")
     }
 
-    /// A new file in it.
+    /// Creates the file `name` in the folder.
     pub(super) fn create(&self, name: &str) -> Result<File, Failure> {
-        File::create(self.new_folder().join(name))
+        File::create(self.staged_path().join(name))
             .map_err(|error| Failure::writing(&self.final_path(name), error))
     }
 
-    /// A new file in it, written at once.
+    /// Creates the file `name` in the folder and fills it by calling `contents`.
     pub(super) fn write(
         &self,
         name: &str,
@@ -64,87 +72,95 @@ impl<'c> Folder<'c> {
             .map_err(|error| Failure::writing(&self.final_path(name), error))
     }
 
-    /// What to call the file `name` in messages.
+    /// Returns the path that the file `name` will have once published, for use in messages.
     pub(super) fn final_path(&self, name: &str) -> PathBuf {
-        self.place.join(name)
+        self.destination.join(name)
     }
 
-    /// Moves the folder to its place.
+    /// Moves the staged files to the destination.
     pub(super) fn publish(self) -> Result<(), Failure> {
-        may_be_replaced(&self.place, self.force, self.command)?;
-        if self.place.exists() {
+        check_replaceable(&self.destination, self.force, self.command)?;
+        if self.destination.exists() {
             return self.replace_files();
         }
-        self.move_there().map_err(|error| Failure::writing(&self.place, error))
+        self.rename_into_place().map_err(|error| Failure::writing(&self.destination, error))
     }
 
-    fn move_there(&self) -> io::Result<()> {
-        self.place.parent().map_or(Ok(()), fs::create_dir_all)?;
-        fs::rename(self.new_folder(), &self.place)
+    fn rename_into_place(&self) -> io::Result<()> {
+        self.destination.parent().map_or(Ok(()), fs::create_dir_all)?;
+        fs::rename(self.staged_path(), &self.destination)
     }
 
-    /// As long as files are being replaced, the folder says that it is not finished, and whose files they are.
+    /// Replaces the files of an existing folder. In the meantime, its origin file marks the folder
+    /// as unfinished and lists both the old and the new files, so that a later command may
+    /// overwrite them after a crash.
     fn replace_files(&self) -> Result<(), Failure> {
-        let (new, place) = (self.new_folder(), &self.place);
+        let (new, destination) = (self.staged_path(), &self.destination);
         let origin = new.join(origin::FILE);
-        let made = fs::read_to_string(&origin).ok().and_then(|text| Origin::from_json(&text));
-        let made = made.map_or_else(Vec::new, |origin| origin.files);
-        // Somebody may have removed some of them.
-        let there = file_names(place).map_err(|error| Failure::writing(place, error))?;
-        let mut old = origin_of(place).map_or_else(Vec::new, |origin| origin.files);
-        old.retain(|name| there.contains(name));
-        let all = made.iter().chain(&old).cloned().collect();
-        let unfinished = self.workshop.path().join(origin::FILE);
-        let text = Origin::new(Command::new([], None), None, all).to_json();
+        let new_files = fs::read_to_string(&origin).ok().and_then(|text| Origin::from_json(&text));
+        let new_files = new_files.map_or_else(Vec::new, |origin| origin.files);
+        // The user may have removed some of the old files.
+        let existing =
+            file_names(destination).map_err(|error| Failure::writing(destination, error))?;
+        let mut old = read_origin(destination).map_or_else(Vec::new, |origin| origin.files);
+        old.retain(|name| existing.contains(name));
+        let all_files = new_files.iter().chain(&old).cloned().collect();
+        let unfinished = self.staging.path().join(origin::FILE);
+        let text = Origin::new(Command::new([], None), None, all_files).to_json();
         fs::write(&unfinished, text).map_err(|error| Failure::writing(&unfinished, error))?;
         let replace = |new: &Path, name: &str| {
-            let old = place.join(name);
+            let old = destination.join(name);
             fs::rename(new, &old).map_err(|error| Failure::writing(&old, error))
         };
         replace(&unfinished, origin::FILE)?;
-        for name in &made {
+        for name in &new_files {
             replace(&new.join(name), name)?;
         }
-        for name in old.iter().filter(|name| !made.contains(name)) {
-            let old = place.join(name);
+        for name in old.iter().filter(|name| !new_files.contains(name)) {
+            let old = destination.join(name);
             fs::remove_file(&old).map_err(|error| Failure::writing(&old, error))?;
         }
         replace(&origin, origin::FILE)
     }
 }
 
-/// A path from the root of all. On Windows the canonical one is nothing to show: it begins with `\\\\?\\`.
-pub(super) fn whole(path: &Path) -> io::Result<PathBuf> {
+/// Returns the absolute form of `path`, canonicalized where possible. Windows is the exception: its
+/// canonical paths start with `\\?\`, which is unsuitable for display.
+pub(super) fn absolute_path(path: &Path) -> io::Result<PathBuf> {
     let canonical = if cfg!(windows) { path::absolute(path) } else { fs::canonicalize(path) };
     canonical.or_else(|_| path::absolute(path))
 }
 
-fn origin_of(folder: &Path) -> Option<Origin> {
+fn read_origin(folder: &Path) -> Option<Origin> {
     let text = fs::read_to_string(folder.join(origin::FILE)).ok()?;
     Origin::from_json(&text)
 }
 
-/// Whether a name in a folder is nobody's: of what is not finished, or of a volume.
-pub(super) fn is_nobodys(name: &str) -> bool {
-    name.starts_with(TEMP_PREFIX) || name == OF_VOLUMES
+/// Returns whether the directory entry `name` is a staging directory or `lost+found`, and so is not
+/// user data.
+pub(super) fn is_ignorable(name: &str) -> bool {
+    name.starts_with(TEMP_PREFIX) || name == LOST_AND_FOUND
 }
 
-/// Refuses to replace what is at `place` unless it is ours to replace.
-fn may_be_replaced(place: &Path, force: bool, command: &Command) -> Result<(), Failure> {
-    let refuse = |why: &str| Err(Failure::new(Exit::Usage, format!("{} {why}", place.display())));
-    let names = match file_names(place) {
+/// Fails if `destination` contains files that faxsim did not write or, unless `force` is set, the
+/// output of a different command.
+fn check_replaceable(destination: &Path, force: bool, command: &Command) -> Result<(), Failure> {
+    let refuse = |reason: &str| {
+        Err(Failure::new(Exit::Usage, format!("{} {reason}", destination.display())))
+    };
+    let names = match file_names(destination) {
         Ok(names) => names,
-        Err(_) if fs::symlink_metadata(place).is_err() => return Ok(()),
+        Err(_) if fs::symlink_metadata(destination).is_err() => return Ok(()),
         Err(error) if error.kind() == ErrorKind::NotADirectory => {
             return refuse("is not a folder; choose a new folder name");
         }
-        Err(error) => return Err(Failure::writing(place, error)),
+        Err(error) => return Err(Failure::writing(destination, error)),
     };
-    let origin = origin_of(place);
-    let ours = |name: &String| {
+    let origin = read_origin(destination);
+    let is_ours = |name: &String| {
         origin.as_ref().is_some_and(|origin| name == origin::FILE || origin.files.contains(name))
     };
-    if let Some(other) = names.iter().find(|name| !ours(name)) {
+    if let Some(other) = names.iter().find(|name| !is_ours(name)) {
         return refuse(&format!(
             "contains {other}, which faxsim did not write, so it will not be overwritten; choose another folder"
         ));
@@ -161,14 +177,14 @@ fn may_be_replaced(place: &Path, force: bool, command: &Command) -> Result<(), F
     }
 }
 
-/// What a folder holds that is somebody's, in order; folders in it end in "/".
+/// Returns the sorted names in `folder`, except for ignorable ones. Names of subfolders end in `/`.
 fn file_names(folder: &Path) -> io::Result<Vec<String>> {
     let mut names = Vec::new();
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
         let name = entry.file_name().to_string_lossy().into_owned();
         let slash = if entry.file_type()?.is_file() { "" } else { "/" };
-        if !is_nobodys(&name) {
+        if !is_ignorable(&name) {
             names.push(name + slash);
         }
     }

@@ -1,5 +1,5 @@
-//! `faxsim fuzz`: runs of a network in which everything goes wrong that can, and the smallest way to
-//! break each law that does not hold.
+//! `faxsim fuzz`: simulates a network with random faults, and shrinks a counterexample for each
+//! violated invariant.
 
 use std::fmt::Write as _;
 use std::num::NonZeroUsize;
@@ -10,8 +10,8 @@ use clap::{Args, value_parser};
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::exit::{Exit, Failure};
-use super::reporting::{Report, ReportArguments};
-use super::{examples, file_name, log_file, options, running, screen};
+use super::reporting::{ReportArguments, ReportWriter};
+use super::{counterexample_files, examples, file_name, option_args, runner, screen};
 use crate::cli::load;
 use crate::ids::JobId;
 use crate::protocol::Mutant;
@@ -43,8 +43,8 @@ const EXAMPLES: &str = "  faxsim fuzz office.toml
   faxsim fuzz office.toml --seed 100001 --runs 100000
   faxsim fuzz office.toml --report random --open";
 
-/// Seeds of broken runs that are printed for each law.
-const MOST_SEEDS: usize = 8;
+/// Maximum number of additional failing seeds to print for each invariant.
+const MAX_SEEDS_LISTED: usize = 8;
 
 /// Simulate a network many times with random faults, to find lost or duplicated faxes
 ///
@@ -74,7 +74,7 @@ pub(super) struct Fuzz {
     #[arg(long)]
     require_marks: bool,
     /// Inject this bug into `hardened`, and stop when it is found; `faxsim mutants` lists the names
-    #[arg(long, value_name = "NAME", value_parser = super::mutants::name(), hide_possible_values = true)]
+    #[arg(long, value_name = "NAME", value_parser = super::mutants::name_parser(), hide_possible_values = true)]
     mutant: Option<Mutant>,
     /// Override a scenario value, such as `rules=hardened`; can be repeated
     #[arg(long, value_name = "PATH=VALUE")]
@@ -88,15 +88,16 @@ pub(super) struct Fuzz {
 
 impl Fuzz {
     pub(super) fn run(&self) -> Result<(), Failure> {
-        running::listen_for_interrupts()?;
-        let overrides = Overrides { seed: None, set: self.all_set() };
+        runner::listen_for_interrupts()?;
+        let overrides = Overrides { seed: None, set: self.overrides_with_mutant() };
         let loaded = load(&self.file, &overrides)?;
-        // Logs name the file, and are read on other systems, too.
+        // Logs contain this file name and may be read on other operating systems, so always use
+        // `/`.
         let name = self.file.display().to_string().replace(path::MAIN_SEPARATOR, "/");
         let network = BaseNetwork::new(&name, &loaded);
         network.check_fuzzable().map_err(|problem| Failure::new(Exit::Usage, problem))?;
-        let rules = loaded.scenario.rules_of(loaded.scenario.rules);
-        let has_mutants = rules.is_some_and(|rules| rules.has_setting("mutant"));
+        let policy = loaded.scenario.rules_of(loaded.scenario.rules);
+        let has_mutants = policy.is_some_and(|policy| policy.has_setting("mutant"));
         if !has_mutants && (self.require_marks || self.mutant.is_some()) {
             let message = format_args!(
                 "--require-marks and --mutant apply only to `hardened`, not to `{}`",
@@ -104,184 +105,202 @@ impl Fuzz {
             );
             return Err(Failure::new(Exit::Usage, message));
         }
-        let effort = CampaignConfig {
+        let config = CampaignConfig {
             seed: self.seed,
             runs: if self.time.is_some() { u64::MAX >> 2 } else { self.runs },
-            threads: running::threads(self.jobs),
+            threads: runner::thread_count(self.jobs),
             only_first: self.mutant.is_some(),
         };
-        let command = self.command(&loaded);
-        let report = self.report.begin(&command)?;
-        let (outcome, breaches) = running::without_panics_told(|| {
-            let outcome = self.campaign(&network, effort)?;
-            let laws = outcome.by_invariant().into_iter();
-            let breaches = laws.map(|(violation, seeds)| self.breach(&network, violation, &seeds));
-            let breaches = breaches.collect::<Result<Vec<_>, _>>()?;
-            Ok::<_, Failure>((outcome, breaches))
+        let command = self.command_line(&loaded);
+        let report = self.report.start(&command)?;
+        let (outcome, counterexamples) = runner::with_silent_panics(|| {
+            let outcome = self.run_campaign(&network, config)?;
+            let violations = outcome.by_invariant().into_iter();
+            let counterexamples = violations
+                .map(|(violation, seeds)| self.shrink_failure(&network, violation, &seeds));
+            let counterexamples = counterexamples.collect::<Result<Vec<_>, _>>()?;
+            Ok::<_, Failure>((outcome, counterexamples))
         })?;
-        let written: Result<Vec<_>, _> = match (report, self.report.place()) {
-            (Some(report), Some(place)) => {
+        let written: Result<Vec<_>, _> = match (report, self.report.folder()) {
+            (Some(report), Some(folder)) => {
                 let title = &loaded.scenario.title;
-                let written = self.write_report(report, title, &outcome, &breaches);
-                let files = |breach: &ViolationReport| {
-                    breach.files.iter().map(|(name, _)| place.join(name)).collect::<Vec<_>>()
+                let written = self.write_report(report, title, &outcome, &counterexamples);
+                let files = |counterexample: &ViolationReport| {
+                    counterexample
+                        .files
+                        .iter()
+                        .map(|(name, _)| folder.join(name))
+                        .collect::<Vec<_>>()
                 };
-                written.map(|()| breaches.iter().map(files).collect())
+                written.map(|()| counterexamples.iter().map(files).collect())
             }
-            _ => breaches.iter().map(|it| log_file::write(&self.out, &it.files)).collect(),
+            _ => counterexamples
+                .iter()
+                .map(|it| counterexample_files::write(&self.out, &it.files))
+                .collect(),
         };
         let mut files = written.iter().flatten();
-        let texts = breaches.iter().map(|breach| text(breach, files.next()) + "\n");
-        screen::print(&(texts.collect::<String>() + &self.sum(&outcome)))?;
+        let texts = counterexamples
+            .iter()
+            .map(|counterexample| format_counterexample(counterexample, files.next()) + "\n");
+        screen::print(&(texts.collect::<String>() + &self.format_summary(&outcome)))?;
         written?;
-        self.report.show()?;
+        self.report.open_if_requested()?;
         self.verdict(&outcome)
     }
 
-    fn command(&self, loaded: &LoadedScenario) -> Command {
-        let required = self.require_marks.then(|| "--require-marks".to_owned());
+    fn command_line(&self, loaded: &LoadedScenario) -> Command {
+        let marks_flag = self.require_marks.then(|| "--require-marks".to_owned());
         let words = ["fuzz".to_owned(), file_name(&self.file)].into_iter();
         let words = match self.time {
-            Some(time) => words.chain(options("--for", Some(time.to_string()))),
-            None => words.chain(options("--runs", Some(self.runs.to_string()))),
+            Some(time) => words.chain(option_args("--for", Some(time.to_string()))),
+            None => words.chain(option_args("--runs", Some(self.runs.to_string()))),
         };
         let words = words
-            .chain(options("--seed", Some(self.seed)))
-            .chain(required)
-            .chain(options("--mutant", self.mutant.map(Mutant::name)))
-            .chain(options("--set", &self.set));
+            .chain(option_args("--seed", Some(self.seed)))
+            .chain(marks_flag)
+            .chain(option_args("--mutant", self.mutant.map(Mutant::name)))
+            .chain(option_args("--set", &self.set));
         Command::new(words, Some(fingerprint(loaded, "")))
     }
 
-    /// What is different from what the file says.
-    fn all_set(&self) -> Vec<String> {
-        let of_mutant = self.mutant.map(mutants::scenario_overrides);
-        of_mutant.into_iter().flatten().chain(self.set.clone()).collect()
+    /// Returns the scenario overrides: those that the mutant needs, followed by `--set`.
+    fn overrides_with_mutant(&self) -> Vec<String> {
+        let mutant_overrides = self.mutant.map(mutants::scenario_overrides);
+        mutant_overrides.into_iter().flatten().chain(self.set.clone()).collect()
     }
 
-    fn campaign(
+    fn run_campaign(
         &self,
         network: &BaseNetwork,
-        effort: CampaignConfig,
+        config: CampaignConfig,
     ) -> Result<CampaignResult, Failure> {
-        let begun = Instant::now();
-        let time = self.time.map(|span| Duration::from_nanos(span.as_nanos()));
+        let started = Instant::now();
+        let time_limit = self.time.map(|span| Duration::from_nanos(span.as_nanos()));
         let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::stderr());
-        let template = match time {
+        let template = match time_limit {
             Some(_) => "{pos} runs, {per_sec}, {msg}",
             None => "{wide_bar} {pos} of {len} runs, {per_sec}, {eta} left{msg}",
         };
-        bar.set_style(ProgressStyle::with_template(template).expect("a template that was tried"));
-        if time.is_none() {
-            bar.set_length(effort.runs);
+        bar.set_style(ProgressStyle::with_template(template).expect("the template is valid"));
+        if time_limit.is_none() {
+            bar.set_length(config.runs);
         }
-        let outcome = campaign::run(network, effort, &mut |outcome| {
-            let broken = match outcome.broken.len() {
+        let outcome = campaign::run(network, config, &mut |outcome| {
+            let failed = match outcome.broken.len() {
                 0 => String::new(),
                 count => format!(", {count} failed"),
             };
-            let left = time.map(|time| time.saturating_sub(begun.elapsed()));
-            let left = left.map_or(String::new(), |left| format!("{} left", HumanDuration(left)));
-            bar.set_message(left + &broken);
+            let remaining =
+                time_limit.map(|time_limit| time_limit.saturating_sub(started.elapsed()));
+            let remaining = remaining
+                .map_or(String::new(), |remaining| format!("{} left", HumanDuration(remaining)));
+            bar.set_message(remaining + &failed);
             bar.set_position(outcome.runs);
-            !running::interrupted() && time.is_none_or(|time| begun.elapsed() < time)
+            !runner::is_interrupted()
+                && time_limit.is_none_or(|time_limit| started.elapsed() < time_limit)
         });
         bar.finish_and_clear();
         Ok(outcome?)
     }
 
-    /// Makes the first run that broke a law small.
-    fn breach(
+    /// Shrinks the first of the runs (`seeds`) that violated an invariant, and builds its
+    /// description and files.
+    fn shrink_failure(
         &self,
         network: &BaseNetwork,
         violation: &Violation,
         seeds: &[u64],
     ) -> Result<ViolationReport, Failure> {
         let seed = seeds[0];
-        let first = campaign::run_seed(network, seed)?;
-        let actions = first.plan.actions.len();
-        let small = if violation.law == DETERMINISM {
-            first
+        let original = campaign::run_seed(network, seed)?;
+        let original_actions = original.plan.actions.len();
+        let shrunk = if violation.law == DETERMINISM {
+            original
         } else {
-            shrink(network, first, &|| !running::interrupted())
+            shrink(network, original, &|| !runner::is_interrupted())
         };
-        let what = small.trial.broken.as_ref().unwrap_or(violation);
-        let others = match seeds.len() - 1 {
+        let final_violation = shrunk.trial.broken.as_ref().unwrap_or(violation);
+        let other_seeds = match seeds.len() - 1 {
             0 => String::new(),
-            more => {
-                let shown: Vec<_> =
-                    seeds[1..].iter().take(MOST_SEEDS).map(ToString::to_string).collect();
-                let dots = if more > MOST_SEEDS { ", ..." } else { "" };
-                format!(" (and {more} more: {}{dots})", shown.join(", "))
+            extra => {
+                let listed: Vec<_> =
+                    seeds[1..].iter().take(MAX_SEEDS_LISTED).map(ToString::to_string).collect();
+                let ellipsis = if extra > MAX_SEEDS_LISTED { ", ..." } else { "" };
+                format!(" (and {extra} more: {}{ellipsis})", listed.join(", "))
             }
         };
-        let left = small.plan.actions.len();
-        let end = format::span(small.trial.end.as_secs_f64());
-        let mut told = vec![
-            format!("seed     {seed}{others}"),
+        let remaining = shrunk.plan.actions.len();
+        let end = format::span(shrunk.trial.end.as_secs_f64());
+        let mut details = vec![
+            format!("seed     {seed}{other_seeds}"),
             format!(
-                "shrunk   from {} to {left}; last event at {end}",
-                pluralise(actions as u64, "action", "actions")
+                "shrunk   from {} to {remaining}; last event at {end}",
+                pluralise(original_actions as u64, "action", "actions")
             ),
         ];
-        if running::interrupted() {
-            told.push(format!("finish   {}", self.only(seed)));
+        if runner::is_interrupted() {
+            details.push(format!("finish   {}", self.rerun_command(seed)));
         }
-        let log = small.plan.log(&network.name, &self.all_set());
-        // The whole sentence is too long for a small chart.
-        let title = format!("Violated: {}", invariants::display_name(what.law));
-        let scenario = Scenario { title, ..network.apply_plan(&small.plan)? };
-        let play = CheckedRun::new(&scenario, &small.trial);
-        let job = job(what);
-        let all = chart(&play, None)?;
-        let of_job = job.map_or(Ok(None), |job| chart(&play, Some(job)))?;
-        let story = story::lines(&play, job, None)?;
-        let file = |extension: &str| format!("{}.{extension}", small.plan.seed);
-        let toml = network.text(&small.plan, &what.to_string());
-        let toml = toml + &expectation(what.law, &scenario);
-        let mut files = vec![(file("log"), format_comment(what) + &log), (file("toml"), toml)];
-        let chart = all.as_ref().or(of_job.as_ref());
+        let log = shrunk.plan.log(&network.name, &self.overrides_with_mutant());
+        // Use the invariant's name, because the full verdict is too long for a small chart.
+        let title = format!("Violated: {}", invariants::display_name(final_violation.law));
+        let scenario = Scenario { title, ..network.apply_plan(&shrunk.plan)? };
+        let run = CheckedRun::new(&scenario, &shrunk.trial);
+        let job = mentioned_job(final_violation);
+        let full_chart = render_chart(&run, None)?;
+        let job_chart = job.map_or(Ok(None), |job| render_chart(&run, Some(job)))?;
+        let story = story::lines(&run, job, None)?;
+        let file = |extension: &str| format!("{}.{extension}", shrunk.plan.seed);
+        let toml = network.text(&shrunk.plan, &final_violation.to_string());
+        let toml = toml + &regression_expectation(final_violation.law, &scenario);
+        let mut files =
+            vec![(file("log"), format_comment(final_violation) + &log), (file("toml"), toml)];
+        let chart = full_chart.as_ref().or(job_chart.as_ref());
         files.extend(chart.map(|chart| (file("svg"), chart.clone())));
         Ok(ViolationReport {
-            law: what.law,
-            what: what.what.clone(),
-            told,
-            actions: small.plan.actions.iter().map(ToString::to_string).collect(),
-            chart: of_job.or(all),
+            law: final_violation.law,
+            what: final_violation.what.clone(),
+            told: details,
+            actions: shrunk.plan.actions.iter().map(ToString::to_string).collect(),
+            chart: job_chart.or(full_chart),
             story,
             files,
         })
     }
 
-    /// The command that has only the run of this seed.
-    fn only(&self, seed: u64) -> String {
+    /// Returns the command that repeats only the run with this `seed`.
+    fn rerun_command(&self, seed: u64) -> String {
         let file = format::path_argument(&self.file);
-        let set = self.all_set();
+        let set = self.overrides_with_mutant();
         let set = set.iter().flat_map(|option| [" --set ".to_owned(), shell_quote(option)]);
         format!("faxsim fuzz {file} --seed {seed} --runs 1{}", set.collect::<String>())
     }
 
     fn write_report(
         &self,
-        mut report: Report<'_>,
+        mut report: ReportWriter<'_>,
         title: &str,
         outcome: &CampaignResult,
-        breaches: &[ViolationReport],
+        counterexamples: &[ViolationReport],
     ) -> Result<(), Failure> {
         let &CampaignResult { runs, twice, ref marks, ref broken } = outcome;
         let marks = marks.counts().collect();
-        let stopped = self.time.is_some() || running::interrupted();
+        let stopped = self.time.is_some() || runner::is_interrupted();
         let (seed, broken) = (self.seed, broken.len());
         let campaign = page::Campaign { title, seed, runs, stopped, twice, broken, marks };
         report.add(page::COVERAGE_FILE, &|out| page::write_coverage_csv(&campaign, out))?;
-        for (name, text) in breaches.iter().flat_map(|breach| &breach.files) {
+        for (name, text) in counterexamples.iter().flat_map(|counterexample| &counterexample.files)
+        {
             report.add_text(name, text)?;
         }
         let figures = page::figures(&campaign);
-        report.finish(&figures, |made| page::html(&campaign, breaches, &figures, made))
+        report.finish(&figures, |provenance| {
+            page::html(&campaign, counterexamples, &figures, provenance)
+        })
     }
 
-    fn sum(&self, outcome: &CampaignResult) -> String {
+    fn format_summary(&self, outcome: &CampaignResult) -> String {
         let CampaignResult { runs, twice, marks, broken } = outcome;
         let last = self.seed + runs.saturating_sub(1);
         let mut text = match *runs {
@@ -298,19 +317,19 @@ impl Fuzz {
             .filter(|(_, runs)| *runs == 0)
             .map(|(name, _)| invariants::coverage_point_name(name))
             .collect();
-        let all = marks.counts().count();
-        let _ = writeln!(text, "{} of {all} coverage marks reached", all - missing.len());
+        let total = marks.counts().count();
+        let _ = writeln!(text, "{} of {total} coverage marks reached", total - missing.len());
         if !missing.is_empty() {
             let _ = writeln!(text, "not reached: {}", missing.join("; "));
         }
-        if *runs > 0 && running::interrupted() {
+        if *runs > 0 && runner::is_interrupted() {
             let _ = writeln!(text, "to continue: --seed {}", last + 1);
         }
         text
     }
 
     fn verdict(&self, outcome: &CampaignResult) -> Result<(), Failure> {
-        if running::interrupted() {
+        if runner::is_interrupted() {
             return Err(Failure::interrupted());
         }
         if outcome.broken.iter().any(|(_, violation)| violation.law == DETERMINISM) {
@@ -343,13 +362,15 @@ impl Fuzz {
     }
 }
 
-/// What there is to say of a breach; `files` are its log, its scenario and its chart, if they were written.
-fn text(breach: &ViolationReport, files: Option<&Vec<PathBuf>>) -> String {
-    let mut text = format!("FAIL  {}\n", invariants::format_verdict(breach.law, &breach.what));
-    for line in &breach.told {
+/// Formats a counterexample for the console. `files` are the paths of its log, scenario and chart,
+/// if they were written.
+fn format_counterexample(counterexample: &ViolationReport, files: Option<&Vec<PathBuf>>) -> String {
+    let mut text =
+        format!("FAIL  {}\n", invariants::format_verdict(counterexample.law, &counterexample.what));
+    for line in &counterexample.told {
         let _ = writeln!(text, "  {line}");
     }
-    for action in &breach.actions {
+    for action in &counterexample.actions {
         let _ = writeln!(text, "    {action}");
     }
     if let Some(files) = files {
@@ -361,28 +382,29 @@ fn text(breach: &ViolationReport, files: Option<&Vec<PathBuf>>) -> String {
     text
 }
 
-/// What the run should be like, for who keeps it as a test: where a measure says that the law is broken.
-fn expectation(law: &str, scenario: &Scenario) -> String {
-    let measure = match law {
+/// Returns an `[[expect]]` table that turns the scenario into a regression test, or an empty string
+/// if no metric reveals the violation.
+fn regression_expectation(invariant: &str, scenario: &Scenario) -> String {
+    let metric = match invariant {
         NO_JOB_LOST => "lost",
         DELIVERED_ONCE | REPORTED_ONCE => "doubled",
         EVERY_JOB_COMPLETES => "in_flight",
         _ => return String::new(),
     };
     let run = simulation::run(scenario, &mut (), &mut |_| true);
-    let values = run.expect("nobody stops it").results(scenario).values();
-    let says_so = values.iter().any(|it| it.name == measure && it.value > Some(0.0));
-    if says_so { format!("\n[[expect]]\nthat = \"{measure} == 0\"\n") } else { String::new() }
+    let values = run.expect("the run was not cancelled").results(scenario).values();
+    let is_revealed = values.iter().any(|it| it.name == metric && it.value > Some(0.0));
+    if is_revealed { format!("\n[[expect]]\nthat = \"{metric} == 0\"\n") } else { String::new() }
 }
 
-/// The job that is named in what is wrong.
-fn job(what: &Violation) -> Option<JobId> {
-    let number = what.what.split("job ").nth(1)?;
+/// Returns the job that the violation's message names, if any.
+fn mentioned_job(violation: &Violation) -> Option<JobId> {
+    let number = violation.what.split("job ").nth(1)?;
     let number = number.split(|c: char| !c.is_ascii_digit()).next()?;
     number.parse().ok().map(JobId)
 }
 
-/// The chart of a run, or of a job in it, if it is not too large.
-fn chart(play: &CheckedRun<'_>, job: Option<JobId>) -> Result<Option<String>, Failure> {
-    Ok(draw_svg(play, job)?.into_complete_text())
+/// Renders the sequence chart of a run, or of one `job` in it; `None` if the chart is too large.
+fn render_chart(run: &CheckedRun<'_>, job: Option<JobId>) -> Result<Option<String>, Failure> {
+    Ok(draw_svg(run, job)?.into_complete_text())
 }

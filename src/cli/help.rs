@@ -1,4 +1,5 @@
-//! The overview of `faxsim --help`, with the commands grouped by task. Clap itself lists them in one group.
+//! The overview of `faxsim --help`, with the commands grouped by task. Clap itself lists them in
+//! one group.
 
 use std::fmt::Write as _;
 
@@ -20,8 +21,8 @@ const GROUPS: [(&str, &[&str]); 6] = [
 const NAME_WIDTH: usize = 15;
 const LINE_WIDTH: usize = 100;
 
-/// The program with a grouped overview.
-pub(super) fn grouped(program: Command) -> Command {
+/// Gives `program` a help template that lists the subcommands by group.
+pub(super) fn with_grouped_help(program: Command) -> Command {
     let heading = *program.get_styles().get_header();
     let literal = *program.get_styles().get_literal();
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
@@ -53,7 +54,7 @@ pub(super) fn with_policy_tip(mut error: Error) -> Error {
     error
 }
 
-/// The end of a command's help: examples, then the exit codes.
+/// Formats the end of a command's help: examples, then the exit codes.
 pub(super) fn examples(examples: &str) -> String {
     format!("Examples:\n{examples}\n\n{}", Exit::help())
 }

@@ -1,41 +1,41 @@
-//! The file of jobs, written while they settle, so that memory stays flat however many there are.
+//! Writes `jobs.csv`. Each job is written when it settles, so memory use stays constant.
 
 use std::fs::File;
 use std::path::PathBuf;
 
 use super::exit::Failure;
-use super::folder::Folder;
-use super::running::Trouble;
+use super::folder::StagedFolder;
+use super::runner::ErrorSlot;
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::report::csv::{JobCauses, JobRow, JobWriter};
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Outcome, Settlement, TraceEvent, classify_harm};
 use crate::units::Time;
 
-const NAME: &str = "jobs.csv";
+const FILE_NAME: &str = "jobs.csv";
 
-/// Watches a run and writes its jobs.
-pub(super) struct JobFile<'r> {
+/// An observer that writes one row for each job.
+pub(super) struct JobCsvWriter<'r> {
     rows: JobWriter<File>,
     path: PathBuf,
     scenario: &'r Scenario,
-    trouble: &'r Trouble,
+    error_slot: &'r ErrorSlot,
 }
 
-impl<'r> JobFile<'r> {
-    /// The file in `folder`, with no job yet.
+impl<'r> JobCsvWriter<'r> {
+    /// Creates the file in `folder`, with only the header row.
     pub(super) fn new(
-        folder: &Folder<'_>,
+        folder: &StagedFolder<'_>,
         scenario: &'r Scenario,
-        trouble: &'r Trouble,
+        error_slot: &'r ErrorSlot,
     ) -> Result<Self, Failure> {
-        let path = folder.final_path(NAME);
-        let rows = JobWriter::with_causes(folder.create(NAME)?)
+        let path = folder.final_path(FILE_NAME);
+        let rows = JobWriter::with_causes(folder.create(FILE_NAME)?)
             .map_err(|error| Failure::writing(&path, error))?;
-        Ok(Self { rows, path, scenario, trouble })
+        Ok(Self { rows, path, scenario, error_slot })
     }
 
-    /// There will be no more.
+    /// Flushes the file.
     pub(super) fn finish(self) -> Result<(), Failure> {
         self.rows.finish().map_err(|error| Failure::writing(&self.path, error))
     }
@@ -44,17 +44,17 @@ impl<'r> JobFile<'r> {
         &mut self,
         now: Time,
         settlement: &Settlement,
-        reckoning: &LatencyBreakdown,
+        breakdown: &LatencyBreakdown,
     ) -> ::csv::Result<()> {
         let path = |part| self.scenario.component(part).path();
-        let harm = classify_harm(settlement, reckoning, self.scenario.late_after);
+        let harm = classify_harm(settlement, breakdown, self.scenario.late_after);
         let causes = JobCauses {
-            due_s: reckoning.due.as_secs_f64(),
+            due_s: breakdown.due.as_secs_f64(),
             stored_s: settlement.stored.map(Time::as_secs_f64),
             reason: harm.map(|(_, reason)| reason.name()),
-            failed_part: harm.and(reckoning.failed_part).map(path),
-            outage_delay_s: reckoning.spent.on(Cause::Down).as_secs_f64(),
-            delayed_by: reckoning.outage.map(|outage| path(outage.part)),
+            failed_part: harm.and(breakdown.failed_part).map(path),
+            outage_delay_s: breakdown.spent.on(Cause::Down).as_secs_f64(),
+            delayed_by: breakdown.outage.map(|outage| path(outage.part)),
         };
         let job = JobRow {
             job: settlement.job.0,
@@ -77,13 +77,13 @@ impl<'r> JobFile<'r> {
     }
 }
 
-impl Observer for JobFile<'_> {
+impl Observer for JobCsvWriter<'_> {
     fn see(&mut self, _: Time, _: &TraceEvent) {}
 
-    fn reckon(&mut self, now: Time, settlement: &Settlement, reckoning: &LatencyBreakdown) {
-        if let Err(error) = self.write(now, settlement, reckoning) {
+    fn reckon(&mut self, now: Time, settlement: &Settlement, breakdown: &LatencyBreakdown) {
+        if let Err(error) = self.write(now, settlement, breakdown) {
             let failure = Failure::writing(&self.path, error);
-            self.trouble.borrow_mut().get_or_insert(failure);
+            self.error_slot.borrow_mut().get_or_insert(failure);
         }
     }
 }

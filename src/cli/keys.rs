@@ -1,11 +1,11 @@
-//! `faxsim keys`: every key of scenario files.
+//! `faxsim keys`: lists the keys of scenario files.
 
 use std::io::{IsTerminal, stdout};
 
 use clap::Args;
 
 use super::exit::Failure;
-use super::words::Words;
+use super::search_terms::SearchTerms;
 use super::{examples, screen};
 use crate::report::lists;
 use crate::scenario::{self, ScenarioKey};
@@ -23,14 +23,14 @@ const EXAMPLES: &str = "  faxsim keys
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Keys {
     #[command(flatten)]
-    words: Words,
+    words: SearchTerms,
 }
 
 impl Keys {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let name =
             |key: &ScenarioKey| format!("{}.{}", key.table.trim_matches(['[', ']']), key.name);
-        let keys = self.words.pick(scenario::keys(), name, |key| key.about.clone())?;
+        let keys = self.words.filter(scenario::keys(), name, |key| key.about.clone())?;
         if stdout().is_terminal() {
             let row = |key: &ScenarioKey| {
                 let meaning = format!("{} Value: {}.", key.about, key.value);

@@ -1,4 +1,4 @@
-//! `faxsim live`: the servers of a scenario as processes, which can be killed.
+//! `faxsim live`: runs the servers of a scenario as real processes that can be killed.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -13,7 +13,7 @@ use rand::TryRng as _;
 use rand::rngs::SysRng;
 
 use super::exit::{Exit, Failure};
-use super::running::{self, Bar, Steps};
+use super::runner::{self, CountProgress, TimeProgress};
 use super::{ScenarioArguments, examples, screen};
 use crate::ids::{JobId, ServerId};
 use crate::live::{
@@ -33,14 +33,15 @@ const EXAMPLES: &str = "  faxsim live scenarios/seed/embodiment-1.toml
   faxsim live office.toml --set rules=hardened --sweep
   faxsim replay live-run --format story";
 
-/// The scenario of a live run, in its folder.
-pub(super) const SCENARIO: &str = "scenario.toml";
+/// The name of the scenario file in a live run's folder.
+pub(super) const SCENARIO_FILE: &str = "scenario.toml";
 
-/// Where a live run keeps what has arrived.
-const ARRIVED: &str = "arrived";
+/// The subfolder in which a live run keeps delivered faxes.
+const DELIVERED_DIR: &str = "arrived";
 
-/// How long a server that was stopped takes to start again. Its peers may take it for dead meanwhile, or not.
-const STARTS_AFTER: &str = "30 s";
+/// The time until a killed server restarts. Its peers may or may not declare it dead in the
+/// meantime.
+const RESTART_DELAY: &str = "30 s";
 
 /// Run the servers as real processes that exchange real pages, and crash-test them
 ///
@@ -56,13 +57,13 @@ pub(super) struct Live {
     /// Kill a server before its Nth output (`server1:25`), or before each output in a range (`server1:10-40`).
     /// Messages, calls and timers count as outputs; heartbeats do not. The server restarts after 30 s; can be
     /// repeated
-    #[arg(long, value_name = "SERVER:N", value_parser = stop)]
-    stop: Vec<Stop>,
+    #[arg(long, value_name = "SERVER:N", value_parser = parse_stop)]
+    stop: Vec<KillRange>,
     /// Run once for every output of every server, killing the server just before that output
     #[arg(long, conflicts_with_all = ["stop", "keep"])]
     sweep: bool,
     /// Run at this multiple of real time [default: as fast as possible]
-    #[arg(long, value_name = "X", value_parser = speed)]
+    #[arg(long, value_name = "X", value_parser = parse_speed)]
     speed: Option<f64>,
     /// Keep the servers' files in this new folder: journals for `faxsim replay`, and delivered faxes as TIFF
     /// files
@@ -92,27 +93,28 @@ impl ValueEnum for InjectedBug {
     }
 }
 
-/// Before which of its outputs a server stops.
+/// A value of `--stop`: kill `server` before each of its outputs numbered `first..=last`.
 #[derive(Clone, Debug)]
-struct Stop {
+struct KillRange {
     server: String,
     first: u32,
     last: u32,
 }
 
-fn stop(text: &str) -> Result<Stop, String> {
-    let wanted = "expected a server name and a number from 1, such as server1:25, or a range, such as server1:10-40";
-    let (server, numbers) = text.rsplit_once(':').ok_or(wanted)?;
+fn parse_stop(text: &str) -> Result<KillRange, String> {
+    let usage_hint = "expected a server name and a number from 1, such as server1:25, or a range, such as server1:10-40";
+    let (server, numbers) = text.rsplit_once(':').ok_or(usage_hint)?;
     let (first, last) = numbers.split_once('-').unwrap_or((numbers, numbers));
-    let number = |text: &str| text.parse().ok().filter(|&number: &u32| number > 0).ok_or(wanted);
+    let number =
+        |text: &str| text.parse().ok().filter(|&number: &u32| number > 0).ok_or(usage_hint);
     let (first, last) = (number(first)?, number(last)?);
     if last < first || last - first >= 100_000 || server.is_empty() {
-        return Err(wanted.to_owned());
+        return Err(usage_hint.to_owned());
     }
-    Ok(Stop { server: server.to_owned(), first, last })
+    Ok(KillRange { server: server.to_owned(), first, last })
 }
 
-fn speed(text: &str) -> Result<f64, String> {
+fn parse_speed(text: &str) -> Result<f64, String> {
     let number = text.parse().ok().filter(|speed| (0.001..=1e6).contains(speed));
     number.ok_or_else(|| {
         "expected a multiple of real time from 0.001 to 1000000, such as 60".to_owned()
@@ -123,28 +125,28 @@ impl Live {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let loaded = self.scenario.load()?;
         if let Some(serve) = &self.serve {
-            return serve_one(&loaded.scenario, serve);
+            return run_server(&loaded.scenario, serve);
         }
-        can_be_lived(&loaded.scenario)?;
-        running::listen_for_interrupts()?;
+        check_supported(&loaded.scenario)?;
+        runner::listen_for_interrupts()?;
         if self.sweep {
             return self.sweep(&loaded);
         }
-        for Stop { server, .. } in &self.stop {
-            is_a_server(&loaded.scenario, server)?;
+        for KillRange { server, .. } in &self.stop {
+            check_server_name(&loaded.scenario, server)?;
         }
         let text = with_stops(&loaded, &self.stop);
-        let place = Place::new(self.keep.as_deref())?;
-        let lived = self.live(&text, &loaded.page_images()?, place.path())?;
-        screen::print(&lived.to_string())?;
-        let wanted: u32 = self.stop.iter().map(|stop| stop.last - stop.first + 1).sum();
-        let made = lived.tally.mid_step_kills;
-        match lived.broken {
-            Some((exit, why)) => Err(Failure::new(exit, why)),
-            None if made < wanted as usize => {
+        let dir = RunDir::new(self.keep.as_deref())?;
+        let outcome = self.run_once(&text, &loaded.page_images()?, dir.path())?;
+        screen::print(&outcome.to_string())?;
+        let requested_kills: u32 = self.stop.iter().map(|stop| stop.last - stop.first + 1).sum();
+        let kills = outcome.tally.mid_step_kills;
+        match outcome.failure {
+            Some((exit, reason)) => Err(Failure::new(exit, reason)),
+            None if kills < requested_kills as usize => {
                 let message = format_args!(
-                    "only {made} of {} requested kills happened: the servers produced too few outputs",
-                    format_thousands(wanted.into())
+                    "only {kills} of {} requested kills happened: the servers produced too few outputs",
+                    format_thousands(requested_kills.into())
                 );
                 Err(Failure::new(Exit::Vacuous, message))
             }
@@ -152,74 +154,85 @@ impl Live {
         }
     }
 
-    /// Lives a scenario in this folder.
-    fn live(&self, text: &str, pictures: &PageImages, folder: &Path) -> Result<Lived, Failure> {
-        let path = folder.join(SCENARIO);
+    /// Runs the scenario given as `text` once with real processes, whose files go into `folder`.
+    fn run_once(
+        &self,
+        text: &str,
+        page_images: &PageImages,
+        folder: &Path,
+    ) -> Result<LiveOutcome, Failure> {
+        let path = folder.join(SCENARIO_FILE);
         fs::write(&path, text).map_err(|error| Failure::writing(&path, error))?;
-        let scenario = scenario::parse(SCENARIO, text, &Overrides::default())?.scenario;
-        let program = env::current_exe().map_err(|error| started(&error))?;
+        let scenario = scenario::parse(SCENARIO_FILE, text, &Overrides::default())?.scenario;
+        let program = env::current_exe().map_err(|error| start_failure(&error))?;
         let start = |server: ServerId, folder: &Path| {
             let mut command = Command::new(&program);
             command.arg("live").arg(&path).arg("--serve").arg(server.0.to_string()).arg(folder);
             command
         };
         let key = SysRng.try_next_u64().map_err(|error| Failure::new(Exit::Unwritable, error))?;
-        let keeps = self.keep.is_some().then_some(ARRIVED);
-        let options = SupervisorOptions { key, output_folder: keeps, bug: self.mistake };
-        let trial = running::without_panics_told(|| trial::run_full_length(&scenario));
-        let company = Supervisor::new(&scenario, folder, &start, options, pictures);
-        let mut company = company.map_err(|error| started(&error))?;
-        let behind = self.play(&scenario, end(&scenario, &trial), &mut company)?;
-        let difference = company.divergence().map(|it| {
+        let delivered_dir = self.keep.is_some().then_some(DELIVERED_DIR);
+        let options = SupervisorOptions { key, output_folder: delivered_dir, bug: self.mistake };
+        let trial = runner::with_silent_panics(|| trial::run_full_length(&scenario));
+        let supervisor = Supervisor::new(&scenario, folder, &start, options, page_images);
+        let mut supervisor = supervisor.map_err(|error| start_failure(&error))?;
+        let max_lag = self.simulate(&scenario, end_time(&scenario, &trial), &mut supervisor)?;
+        let divergence = supervisor.divergence().map(|it| {
             let (name, at) = (scenario.server_name(it.server), format::instant(it.at));
             match &it.error {
-                ServerError::Io(why) => {
-                    (Exit::Unwritable, format!("{name} cannot continue after {at}: {why}"))
+                ServerError::Io(reason) => {
+                    (Exit::Unwritable, format!("{name} cannot continue after {at}: {reason}"))
                 }
-                ServerError::Misbehaviour(what) => {
-                    let what =
-                        format!("{name} diverges from the simulated server after {at}: {what}");
-                    (Exit::CheckFailed, what)
+                ServerError::Misbehaviour(message) => {
+                    let message =
+                        format!("{name} diverges from the simulated server after {at}: {message}");
+                    (Exit::CheckFailed, message)
                 }
             }
         });
-        let tally = company.stats();
-        drop(company);
-        let law = trial.broken.map(|it| {
+        let tally = supervisor.stats();
+        drop(supervisor);
+        let violated = trial.broken.map(|it| {
             let violation = invariants::format_violation(it.law, &it.what);
             (Exit::CheckFailed, format!("an invariant is violated: {violation}"))
         });
-        Ok(Lived { servers: scenario.sites().len(), tally, broken: difference.or(law), behind })
+        Ok(LiveOutcome {
+            servers: scenario.sites().len(),
+            tally,
+            failure: divergence.or(violated),
+            max_lag,
+        })
     }
 
-    /// Lets time pass until `end`. Says how far behind the clock the servers were at most.
-    fn play(
+    /// Advances the simulation to `end`. Returns the servers' maximum lag behind the wall clock,
+    /// which is zero without `--speed`.
+    fn simulate(
         &self,
         scenario: &Scenario,
         end: Time,
-        company: &mut Supervisor<'_>,
+        supervisor: &mut Supervisor<'_>,
     ) -> Result<Duration, Failure> {
-        let begun = Instant::now();
-        let mut behind = Duration::ZERO;
-        // A sweep has a bar of its own.
-        let mut bar = (!self.sweep).then(|| Bar::new(scenario));
-        let has_diverged = company.divergence_flag();
-        let mut run = Simulation::new(scenario, &mut *company as &mut dyn Observer);
-        while !has_diverged.get() && !running::interrupted() {
+        let started_at = Instant::now();
+        let mut max_lag = Duration::ZERO;
+        // A sweep shows its own progress bar.
+        let mut bar = (!self.sweep).then(|| TimeProgress::new(scenario));
+        let has_diverged = supervisor.divergence_flag();
+        let mut run = Simulation::new(scenario, &mut *supervisor as &mut dyn Observer);
+        while !has_diverged.get() && !runner::is_interrupted() {
             let until = match self.speed {
                 None => end,
                 Some(speed) => {
-                    let passed = Span::from_secs_f64(begun.elapsed().as_secs_f64() * speed);
-                    end.min(Time::ZERO + passed)
+                    let elapsed = Span::from_secs_f64(started_at.elapsed().as_secs_f64() * speed);
+                    end.min(Time::ZERO + elapsed)
                 }
             };
             if run.advance(until) {
                 if let Some(bar) = &mut bar {
-                    bar.show(run.now());
+                    bar.update(run.now());
                 }
-                let late = until.since(run.now()).as_secs_f64();
+                let lag = until.since(run.now()).as_secs_f64();
                 if let Some(speed) = self.speed {
-                    behind = behind.max(Duration::from_secs_f64(late / speed));
+                    max_lag = max_lag.max(Duration::from_secs_f64(lag / speed));
                 }
             } else if until == end {
                 break;
@@ -227,84 +240,90 @@ impl Live {
                 thread::sleep(Duration::from_millis(1));
             }
         }
-        bar.iter().for_each(Bar::remove);
+        bar.iter().for_each(TimeProgress::clear);
         if has_diverged.get() {
-            // Ctrl-C reaches the servers, too, and perhaps earlier.
+            // Ctrl-C also reaches the servers, possibly first. Wait for the signal, so that their
+            // exit is not reported as a divergence.
             thread::sleep(Duration::from_millis(50));
         }
-        if running::interrupted() {
+        if runner::is_interrupted() {
             return Err(Failure::interrupted());
         }
         let servers = (0..scenario.sites().len()).map(ServerId::from);
         let jobs: Vec<JobId> = run.jobs().map(|job| job.id).collect();
-        let all = servers.flat_map(|server| jobs.iter().map(move |&job| (server, job)));
-        let holds: BTreeSet<_> =
-            all.filter(|&(server, job)| run.stores_any_of(server, job)).collect_by_insertion();
+        let pairs = servers.flat_map(|server| jobs.iter().map(move |&job| (server, job)));
+        let stored_jobs: BTreeSet<_> =
+            pairs.filter(|&(server, job)| run.stores_any_of(server, job)).collect_by_insertion();
         // As at the end of any run, faxes on servers that stay down are lost.
         run.settle_lost_jobs();
         drop(run);
-        company.check_stored_jobs(end, &holds);
-        Ok(behind)
+        supervisor.check_stored_jobs(end, &stored_jobs);
+        Ok(max_lag)
     }
 
-    /// Stops each server before each of its outputs, one in each run.
+    /// Runs once for each output of each server, killing that server just before that output.
     fn sweep(&self, loaded: &LoadedScenario) -> Result<(), Failure> {
         let scenario = &loaded.scenario;
-        let mut outputs = Outputs(vec![0; scenario.sites().len()]);
-        running::look(scenario, &mut outputs, &|| true)?;
+        let mut outputs = OutputCounter(vec![0; scenario.sites().len()]);
+        runner::observe(scenario, &mut outputs, &|| true)?;
         let stops: Vec<_> = (0..scenario.sites().len())
             .flat_map(|server| {
                 let name = scenario.server_name(server.into()).to_owned();
-                let one = move |number| Stop { server: name.clone(), first: number, last: number };
-                (1..=outputs.0[server]).map(one)
+                let kill_at = move |finished| KillRange {
+                    server: name.clone(),
+                    first: finished,
+                    last: finished,
+                };
+                (1..=outputs.0[server]).map(kill_at)
             })
             .collect();
-        let bar = Steps::new(stops.len(), "runs");
-        let (pictures, mut broken) = (loaded.page_images()?, Vec::new());
-        for (number, stop) in stops.iter().enumerate() {
-            let place = Place::new(None)?;
+        let bar = CountProgress::new(stops.len(), "runs");
+        let (page_images, mut failures) = (loaded.page_images()?, Vec::new());
+        for (finished, stop) in stops.iter().enumerate() {
+            let dir = RunDir::new(None)?;
             let text = with_stops(loaded, std::slice::from_ref(stop));
-            let lived = self.live(&text, &pictures, place.path());
-            bar.one_more();
-            if running::interrupted() {
-                bar.remove();
-                let message = format_args!("{number} of {} runs finished", stops.len());
+            let outcome = self.run_once(&text, &page_images, dir.path());
+            bar.increment();
+            if runner::is_interrupted() {
+                bar.clear();
+                let message = format_args!("{finished} of {} runs finished", stops.len());
                 return Err(Failure::interrupted_with(message));
             }
-            match lived?.broken {
-                Some((Exit::CheckFailed, why)) => {
-                    broken.push(format!("--stop {}:{}  {why}\n", stop.server, stop.first));
+            match outcome?.failure {
+                Some((Exit::CheckFailed, reason)) => {
+                    failures.push(format!("--stop {}:{}  {reason}\n", stop.server, stop.first));
                 }
-                Some((exit, why)) => return Err(Failure::new(exit, why)),
+                Some((exit, reason)) => return Err(Failure::new(exit, reason)),
                 None => {}
             }
         }
-        bar.remove();
+        bar.clear();
         let runs = pluralise(stops.len() as u64, "run", "runs");
         screen::print(&format!("{runs}, each killing a server before a different output.\n"))?;
-        if broken.is_empty() {
+        if failures.is_empty() {
             return screen::print(
                 "All servers matched the simulation. No invariant is violated.\n",
             );
         }
-        screen::print(&broken.concat())?;
+        screen::print(&failures.concat())?;
         let message = format_args!(
             "{} of the runs failed; to inspect one, repeat it with its --stop and with --keep",
-            format_thousands(broken.len() as u64)
+            format_thousands(failures.len() as u64)
         );
         Err(Failure::new(Exit::CheckFailed, message))
     }
 }
 
-/// When a live run ends: nothing is left to do then that will ever be done, and the scenario is over.
-pub(super) fn end(scenario: &Scenario, trial: &TrialResult) -> Time {
+/// Returns the time at which a live run ends: when the trial run has no more work that can ever
+/// complete, but not before the end of the scenario.
+pub(super) fn end_time(scenario: &Scenario, trial: &TrialResult) -> Time {
     trial.end.max(Time::ZERO + scenario.length)
 }
 
-/// How many things each server does.
-struct Outputs(Vec<u32>);
+/// Counts the outputs of each server.
+struct OutputCounter(Vec<u32>);
 
-impl Observer for Outputs {
+impl Observer for OutputCounter {
     fn see(&mut self, _: Time, _: &TraceEvent) {}
 
     fn follows_steps(&self) -> bool {
@@ -316,18 +335,18 @@ impl Observer for Outputs {
     }
 }
 
-/// What came of a live run.
-struct Lived {
+/// The result of a live run.
+struct LiveOutcome {
     servers: usize,
     tally: LiveStats,
-    /// What is wrong, if anything is.
-    broken: Option<(Exit, String)>,
-    behind: Duration,
+    /// The exit status and message of the first divergence or invariant violation.
+    failure: Option<(Exit, String)>,
+    max_lag: Duration,
 }
 
-impl std::fmt::Display for Lived {
+impl std::fmt::Display for LiveOutcome {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Self { servers, tally, behind, .. } = self;
+        let Self { servers, tally, max_lag, .. } = self;
         let mut text = format!(
             "{} took {} and exchanged {}.\n",
             pluralise(*servers as u64, "server", "servers"),
@@ -343,7 +362,7 @@ impl std::fmt::Display for Lived {
             );
         }
         let [delivered, refused, abandoned, lost] = tally.settled;
-        let under_way = tally.offered.saturating_sub(tally.settled.iter().sum());
+        let in_progress = tally.offered.saturating_sub(tally.settled.iter().sum());
         let _ = write!(
             text,
             "{} of {} delivered, with {}",
@@ -355,45 +374,45 @@ impl std::fmt::Display for Lived {
             (refused, "rejected"),
             (abandoned, "failed"),
             (lost, "lost"),
-            (under_way, "in progress"),
+            (in_progress, "in progress"),
         ];
-        for (count, what) in others.into_iter().filter(|(count, _)| *count > 0) {
-            let _ = write!(text, "; {} {what}", format_thousands(count));
+        for (count, label) in others.into_iter().filter(|(count, _)| *count > 0) {
+            let _ = write!(text, "; {} {label}", format_thousands(count));
         }
         text.push_str(".\n");
-        if *behind > Duration::from_millis(100) {
+        if *max_lag > Duration::from_millis(100) {
             let _ = writeln!(
                 text,
                 "The servers were up to {:.1} s behind the clock.",
-                behind.as_secs_f64()
+                max_lag.as_secs_f64()
             );
         }
-        if self.broken.is_none() {
+        if self.failure.is_none() {
             text.push_str("All servers matched the simulation, and every page is intact. No invariant is violated.\n");
         }
         f.write_str(&text)
     }
 }
 
-/// The process of one server.
-fn serve_one(scenario: &Scenario, serve: &[String]) -> Result<(), Failure> {
+/// Runs as one server process. `serve` holds the server's index and its folder.
+fn run_server(scenario: &Scenario, serve: &[String]) -> Result<(), Failure> {
     let server = serve[0].parse().ok().filter(|&id: &u32| (id as usize) < scenario.sites().len());
     let Some(server) = server.map(ServerId) else {
         return Err(Failure::new(Exit::Usage, "there is no such server"));
     };
-    let (mut orders, mut reports) = (io::stdin().lock(), io::stdout().lock());
-    live::serve(scenario, server, Path::new(&serve[1]), &mut orders, &mut reports)
+    let (mut commands, mut replies) = (io::stdin().lock(), io::stdout().lock());
+    live::serve(scenario, server, Path::new(&serve[1]), &mut commands, &mut replies)
         .map_err(|error| Failure::printing(&error))
 }
 
-fn started(error: &io::Error) -> Failure {
+fn start_failure(error: &io::Error) -> Failure {
     Failure::new(Exit::Unwritable, format_args!("the servers can't be started: {error}"))
 }
 
-/// Refuses what processes can't do.
-fn can_be_lived(scenario: &Scenario) -> Result<(), Failure> {
-    let rules = scenario.rules_of(scenario.rules);
-    if rules.is_some_and(|rules| rules.assumptions().one_dispatcher) {
+/// Rejects policies that real processes cannot run.
+fn check_supported(scenario: &Scenario) -> Result<(), Failure> {
+    let policy = scenario.rules_of(scenario.rules);
+    if policy.is_some_and(|policy| policy.assumptions().one_dispatcher) {
         let message = format_args!(
             "`{}` cannot run live, because its central dispatcher moves faxes instantly; choose another policy \
              with --set rules=...",
@@ -404,60 +423,60 @@ fn can_be_lived(scenario: &Scenario) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Refuses the name of something else.
-fn is_a_server(scenario: &Scenario, name: &str) -> Result<(), Failure> {
-    let all = (0..scenario.sites().len()).map(|server| scenario.server_name(server.into()));
-    let all: Vec<_> = all.collect();
-    if all.contains(&name) {
+/// Fails unless `name` is a server of the scenario.
+fn check_server_name(scenario: &Scenario, name: &str) -> Result<(), Failure> {
+    let names = (0..scenario.sites().len()).map(|server| scenario.server_name(server.into()));
+    let names: Vec<_> = names.collect();
+    if names.contains(&name) {
         return Ok(());
     }
-    let list = quoted_list(&all);
+    let list = quoted_list(&names);
     let message = format_args!("--stop: unknown server `{name}`; the scenario has {list}");
     Err(Failure::new(Exit::Usage, message))
 }
 
-/// The scenario as a text of its own, with a fault for each stop.
-fn with_stops(loaded: &LoadedScenario, stops: &[Stop]) -> String {
+/// Returns the scenario as self-contained TOML, with a fault added for each of `stops`.
+fn with_stops(loaded: &LoadedScenario, stops: &[KillRange]) -> String {
     let text = loaded.text_with_inline_logs();
-    let mut root: toml::Table = toml::from_str(&text).expect("a scenario is TOML");
+    let mut root: toml::Table = toml::from_str(&text).expect("a loaded scenario is valid TOML");
     let faults = root.entry("faults").or_insert_with(|| toml::Value::Array(Vec::new()));
-    for Stop { server, first, last } in stops {
+    for KillRange { server, first, last } in stops {
         let mut fault = toml::Table::new();
         fault.insert("part".to_owned(), server.as_str().into());
         let numbers: Vec<i64> = (*first..=*last).map(i64::from).collect();
         fault.insert("before-output".to_owned(), numbers.into());
-        fault.insert("repair-after".to_owned(), STARTS_AFTER.into());
+        fault.insert("repair-after".to_owned(), RESTART_DELAY.into());
         if let toml::Value::Array(faults) = faults {
             faults.push(fault.into());
         }
     }
-    toml::to_string(&root).expect("a table is TOML")
+    toml::to_string(&root).expect("a TOML table can be serialized")
 }
 
-/// Where a live run has its files.
-enum Place {
-    Kept(PathBuf),
-    Passing(tempfile::TempDir),
+/// The directory that holds a live run's files.
+enum RunDir {
+    Persistent(PathBuf),
+    Temporary(tempfile::TempDir),
 }
 
-impl Place {
+impl RunDir {
     fn new(keep: Option<&Path>) -> Result<Self, Failure> {
         let Some(folder) = keep else {
-            let folder = tempfile::tempdir().map_err(|error| started(&error))?;
-            return Ok(Self::Passing(folder));
+            let folder = tempfile::tempdir().map_err(|error| start_failure(&error))?;
+            return Ok(Self::Temporary(folder));
         };
         if fs::read_dir(folder).is_ok_and(|mut files| files.next().is_some()) {
             let message = format_args!("{} is not empty; choose a new folder", folder.display());
             return Err(Failure::new(Exit::Usage, message));
         }
         fs::create_dir_all(folder).map_err(|error| Failure::writing(folder, error))?;
-        Ok(Self::Kept(folder.to_owned()))
+        Ok(Self::Persistent(folder.to_owned()))
     }
 
     fn path(&self) -> &Path {
         match self {
-            Self::Kept(folder) => folder,
-            Self::Passing(folder) => folder.path(),
+            Self::Persistent(folder) => folder,
+            Self::Temporary(folder) => folder.path(),
         }
     }
 }

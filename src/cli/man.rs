@@ -1,4 +1,4 @@
-//! `faxsim man`: the manual pages, made of the help of the commands.
+//! `faxsim man`: generates man pages from the commands' help.
 
 use clap::{Args, CommandFactory as _};
 
@@ -20,20 +20,20 @@ pub(super) struct Man {
 impl Man {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let mut page = Vec::new();
-        clap_mangen::Man::new(self.described()?)
+        clap_mangen::Man::new(self.selected_command()?)
             .source(concat!("faxsim ", env!("CARGO_PKG_VERSION")))
             .render(&mut page)
-            .expect("a page that stays in memory");
-        let page = String::from_utf8(page).expect("help is text");
+            .expect("writing to a Vec cannot fail");
+        let page = String::from_utf8(page).expect("the help is valid UTF-8");
         screen::print(&page.replace("\n.SH EXTRA\n", "\n.SH EXAMPLES AND EXIT CODES\n"))
     }
 
-    /// The command that the page is about, under its whole name.
-    fn described(&self) -> Result<clap::Command, Failure> {
-        let mut all = Cli::command().disable_help_subcommand(true);
-        all.build();
-        let Some(name) = &self.command else { return Ok(all) };
-        all.find_subcommand(name).cloned().ok_or_else(|| {
+    /// Returns the command to document. Building the root first gives subcommands their full names.
+    fn selected_command(&self) -> Result<clap::Command, Failure> {
+        let mut root = Cli::command().disable_help_subcommand(true);
+        root.build();
+        let Some(name) = &self.command else { return Ok(root) };
+        root.find_subcommand(name).cloned().ok_or_else(|| {
             Failure::new(
                 Exit::Usage,
                 format_args!("unknown command `{name}`; `faxsim --help` lists the commands"),

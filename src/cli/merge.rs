@@ -1,13 +1,14 @@
-//! `faxsim merge`: what the shards of a study have run, put together as if one machine had run it all.
+//! `faxsim merge`: combines the shards of a study into the same output that a single machine would
+//! produce.
 
 use std::path::PathBuf;
 
 use clap::Args;
 
-use super::compare::Format;
+use super::compare::OutputFormat;
 use super::exit::{Exit, Failure};
-use super::study::paper::Paper;
-use super::study::{check_revisions, output, units};
+use super::study::figure_options::FigureArguments;
+use super::study::{check_revisions, output, units_between};
 use super::{examples, screen, spelling};
 use crate::experiment::findings::Findings;
 use crate::report::comparison;
@@ -19,8 +20,8 @@ use crate::study_store::revisions;
 const EXAMPLES: &str = "  faxsim merge study
   faxsim merge study --format csv";
 
-/// Missing replications that are named.
-const MOST_MISSING: usize = 10;
+/// Maximum number of missing replications to list in the error message.
+const MAX_MISSING_LISTED: usize = 10;
 
 /// Combine the shards of a study that ran on several machines
 ///
@@ -36,18 +37,18 @@ pub(super) struct Merge {
     #[arg(long)]
     report: bool,
     #[command(flatten)]
-    paper: Paper,
+    paper: FigureArguments,
     /// Output format
     #[arg(long, value_name = "FORMAT", default_value = "table")]
-    format: Format,
+    format: OutputFormat,
 }
 
 impl Merge {
     pub(super) fn run(&self) -> Result<(), Failure> {
-        let drawing = self.paper.drawing()?;
+        let chart_options = self.paper.resolve()?;
         let folder = &self.folder;
         let refuse =
-            |why: &str| Failure::new(Exit::Usage, format_args!("{} {why}", folder.display()));
+            |reason: &str| Failure::new(Exit::Usage, format_args!("{} {reason}", folder.display()));
         let origin = StudyManifest::read(folder)?
             .ok_or_else(|| refuse("holds no study; give the folder of `faxsim compare --out`"))?;
         if origin.precision.is_some() {
@@ -55,7 +56,7 @@ impl Merge {
                 "holds a study with --precision, which has no shards; continue it with `faxsim compare`",
             ));
         }
-        spelling::follow_study(&origin, folder);
+        spelling::adopt_from_study(&origin, folder);
         let plan =
             origin.plan().ok_or_else(|| refuse("holds a study of another version of faxsim"))?;
         let mut journal = Journal::read(folder, &plan, &origin.default_journal_metrics())?;
@@ -64,21 +65,21 @@ impl Merge {
             .flatten();
         check_revisions(&mut journal, folder, false, design.as_ref(), None)?;
         let revision = journal.revision();
-        let made = vec![origin.replications; plan.variations.len()];
-        let units = units(&vec![0; plan.variations.len()], &made);
+        let replications = vec![origin.replications; plan.variations.len()];
+        let units = units_between(&vec![0; plan.variations.len()], &replications);
         let missing: Vec<_> = units.iter().filter(|unit| !journal.contains(**unit)).collect();
         if !missing.is_empty() {
-            let named: Vec<_> =
-                missing.iter().take(MOST_MISSING).map(ToString::to_string).collect();
-            let more = match missing.len().saturating_sub(MOST_MISSING) {
+            let listed: Vec<_> =
+                missing.iter().take(MAX_MISSING_LISTED).map(ToString::to_string).collect();
+            let remainder = match missing.len().saturating_sub(MAX_MISSING_LISTED) {
                 0 => String::new(),
-                more => format!(", and {more} more"),
+                remainder => format!(", and {remainder} more"),
             };
             let message = format_args!(
-                "{} of {} replications are missing: {}{more}; rerun their shards",
+                "{} of {} replications are missing: {}{remainder}; rerun their shards",
                 missing.len(),
                 units.len(),
-                named.join(", "),
+                listed.join(", "),
             );
             return Err(Failure::new(Exit::Undecided, message));
         }
@@ -86,21 +87,21 @@ impl Merge {
         for unit in units {
             findings.add(unit.variation as usize, &journal.outcome(unit)?);
         }
-        let found: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
-        output::write_tables(folder, &plan, &mut journal, &made, &found)?;
+        let summaries: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
+        output::write_tables(folder, &plan, &mut journal, &replications, &summaries)?;
         if self.report {
             output::write_report(
                 folder,
-                (&plan, &found),
-                (&mut journal, &made),
-                &origin.report_source(&plan, &made, revision),
-                drawing,
+                (&plan, &summaries),
+                (&mut journal, &replications),
+                &origin.report_source(&plan, &replications, revision),
+                chart_options,
             )?;
         }
         let headline = match self.format {
-            Format::Table => comparison::headline(&plan, &found),
+            OutputFormat::Table => comparison::headline(&plan, &summaries),
             _ => String::new(),
         };
-        screen::print(&(headline + &self.format.text(revision, &plan, &found)?))
+        screen::print(&(headline + &self.format.render(revision, &plan, &summaries)?))
     }
 }

@@ -1,11 +1,11 @@
-//! `faxsim metrics`: every measure there is.
+//! `faxsim metrics`: lists the available metrics.
 
 use std::io::{IsTerminal, stdout};
 
 use clap::Args;
 
 use super::exit::Failure;
-use super::words::Words;
+use super::search_terms::SearchTerms;
 use super::{examples, screen};
 use crate::record::metrics::{Metric, all};
 use crate::report::tables;
@@ -22,13 +22,13 @@ const EXAMPLES: &str = "  faxsim metrics
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Metrics {
     #[command(flatten)]
-    words: Words,
+    words: SearchTerms,
 }
 
 impl Metrics {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let name = |metric: &Metric| metric.name.to_owned();
-        let metrics = self.words.pick(all(), name, |metric| metric.definition.to_owned())?;
+        let metrics = self.words.filter(all(), name, |metric| metric.definition.to_owned())?;
         if stdout().is_terminal() {
             return screen::print(&tables::metrics(metrics.into_iter(), screen::width()));
         }

@@ -1,12 +1,13 @@
-//! The command line: one file a verb. It joins all rooms for a user at a terminal, and knows no
-//! model and no rule of any of them.
+//! The command-line interface, with one module for each subcommand. It connects the library's
+//! modules and contains no simulation or protocol logic of its own.
 
 mod arguments;
+mod busy_signals;
 mod call_file;
-mod callers;
 mod check;
 mod compare;
 mod completions;
+mod counterexample_files;
 mod exit;
 mod explain;
 mod facts;
@@ -15,23 +16,23 @@ mod fuzz;
 mod help;
 mod job_file;
 mod keys;
-mod left_out;
 mod live;
-mod log_file;
 mod man;
 mod merge;
 mod metrics;
 mod mutants;
 mod new;
 mod plan;
-mod queues;
+mod policy_names;
+mod queue_warning;
 mod replay;
 mod reporting;
-mod rules;
 mod run;
-mod running;
+mod runner;
 mod schema;
 mod screen;
+mod search_terms;
+mod skipped_rows;
 mod spelling;
 mod study;
 mod test;
@@ -39,7 +40,6 @@ mod trace;
 mod what_if;
 #[cfg(windows)]
 mod window;
-mod words;
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -48,7 +48,7 @@ use std::sync::LazyLock;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
-use arguments::{ScenarioArguments, file_name, load, options};
+use arguments::{ScenarioArguments, file_name, load, option_args};
 pub use exit::{Exit, Failure};
 use help::examples;
 
@@ -114,19 +114,20 @@ impl Command {
     }
 }
 
-/// The version of the program, with the commit that it was built from, where that is known, and the revision of the model.
+/// The text of `--version`: the package version, the commit it was built from (if known) and the
+/// model revision.
 static VERSION: LazyLock<String> = LazyLock::new(|| {
     let commit = option_env!("FAXSIM_BUILT_FROM").map(|commit| format!("commit {commit}, "));
     let commit = commit.unwrap_or_default();
     format!("{} ({commit}revision {REVISION} of the model)", env!("CARGO_PKG_VERSION"))
 });
 
-/// The `main` of a program with protocols of its own: every command knows them, by their names as rules, and
-/// scenarios may have their settings.
+/// The entry point for a program that adds custom protocols. Every command accepts their names as
+/// policies, and scenarios may contain their settings.
 ///
 /// # Panics
 ///
-/// When protocols have been asked for before, or two have one name.
+/// If the protocol registry has already been used, or if two protocols have the same name.
 pub fn main_with(protocols: &[Entry]) -> ExitCode {
     systems::register(protocols);
     let name =
@@ -137,29 +138,29 @@ pub fn main_with(protocols: &[Entry]) -> ExitCode {
     ExitCode::from(main(wild::args_os()).code())
 }
 
-/// Does what the command line says.
+/// Parses `arguments` and runs the subcommand that they name.
 pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     let arguments: Vec<_> = arguments.into_iter().collect();
     #[cfg(windows)]
     if arguments.len() == 1 && window::is_own() {
         return window::stay();
     }
-    let done = match parse(arguments) {
+    let result = match parse(arguments) {
         Ok(cli) => cli.command.run(),
-        Err(refusal) if refusal.use_stderr() => {
-            let _ = refusal.print();
+        Err(error) if error.use_stderr() => {
+            let _ = error.print();
             return Exit::Usage;
         }
         Err(help) => screen::print(&help.render().ansi().to_string()),
     };
-    done.map_or_else(Failure::say, |()| Exit::Fine)
+    result.map_or_else(Failure::report, |()| Exit::Fine)
 }
 
 fn parse(arguments: Vec<OsString>) -> Result<Cli, clap::Error> {
-    let matches = help::grouped(Cli::command()).try_get_matches_from(arguments);
+    let matches = help::with_grouped_help(Cli::command()).try_get_matches_from(arguments);
     let matches = matches.map_err(help::with_policy_tip)?;
     if let Some((_, options)) = matches.subcommand() {
-        spelling::follow_options(options);
+        spelling::adopt_from_options(options);
     }
     Cli::from_arg_matches(&matches)
 }

@@ -1,4 +1,5 @@
-//! `faxsim mutants`: do the checks find the faults that are built into the rules for them?
+//! `faxsim mutants`: tests whether the model checker and the fuzzer detect bugs that are
+//! deliberately injected into the protocol.
 
 use std::io::{IsTerminal, stdout};
 use std::num::NonZeroUsize;
@@ -9,7 +10,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 
 use super::exit::{Exit, Failure};
 use super::reporting::ReportArguments;
-use super::{examples, options, running, screen};
+use super::{examples, option_args, runner, screen};
 use crate::protocol::Mutant;
 use crate::report::origin::Command;
 use crate::report::page::mutants::{self as page, MutantResult};
@@ -35,32 +36,36 @@ pub(super) struct Mutants {
     report: ReportArguments,
 }
 
-/// The name of a mutant.
-pub(super) fn name() -> impl TypedValueParser<Value = Mutant> {
-    let named = |name: String| Mutant::ALL.iter().copied().find(|mutant| mutant.name() == name);
+/// Returns the parser for a mutant's name on the command line.
+pub(super) fn name_parser() -> impl TypedValueParser<Value = Mutant> {
+    let by_name = |name: String| Mutant::ALL.iter().copied().find(|mutant| mutant.name() == name);
     PossibleValuesParser::new(Mutant::ALL.iter().map(|mutant| mutant.name()))
-        .map(move |name| named(name).expect("one of these names"))
+        .map(move |name| by_name(name).expect("the parser accepts only mutant names"))
 }
 
 impl Mutants {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let filter = self.filter.as_deref().unwrap_or_default();
-        let all = Mutant::ALL.iter().filter(|mutant| mutant.name().contains(filter));
-        let all: Vec<Mutant> = all.copied().collect();
-        if all.is_empty() {
+        let selected = Mutant::ALL.iter().filter(|mutant| mutant.name().contains(filter));
+        let selected: Vec<Mutant> = selected.copied().collect();
+        if selected.is_empty() {
             let message = format_args!("no mutant has `{filter}` in its name");
             return Err(Failure::new(Exit::Vacuous, message));
         }
-        let words = std::iter::once("mutants".to_owned()).chain(options("--filter", &self.filter));
+        let words =
+            std::iter::once("mutants".to_owned()).chain(option_args("--filter", &self.filter));
         let command = Command::new(words, None);
-        let report = self.report.begin(&command)?;
-        let looked = running::without_panics_told(|| {
-            // One after the other: a few take most of the time, and have all processors to themselves.
+        let report = self.report.start(&command)?;
+        let results = runner::with_silent_panics(|| {
+            // Test one mutant at a time: a few take most of the time, and each uses all processors.
             let jobs = Some(NonZeroUsize::MIN);
-            running::all(&all, jobs, "mutants", |&mutant, go_on| look(mutant, || go_on(())))
+            runner::run_parallel(&selected, jobs, "mutants", |&mutant, should_continue| {
+                test_mutant(mutant, || should_continue(()))
+            })
         })?;
         let is_terminal = stdout().is_terminal();
-        let rows = looked.iter().map(|(looked, took)| row(looked, *took, is_terminal));
+        let rows =
+            results.iter().map(|(results, elapsed)| table_row(results, *elapsed, is_terminal));
         if is_terminal {
             screen::print(&tables::mutants(rows, screen::width()))?;
         } else {
@@ -68,14 +73,14 @@ impl Mutants {
             let lines = std::iter::once(heading).chain(rows).map(|row| row.join("\t") + "\n");
             screen::print(&lines.collect::<String>())?;
         }
-        let looked: Vec<_> = looked.into_iter().map(|(looked, _)| looked).collect();
+        let results: Vec<_> = results.into_iter().map(|(results, _)| results).collect();
         if let Some(mut report) = report {
-            report.add(page::MUTANTS_FILE, &|out| page::csv(&looked, out))?;
-            let figures = page::figures(&looked);
-            report.finish(&figures, |made| page::html(&looked, &figures, made))?;
-            self.report.show()?;
+            report.add(page::MUTANTS_FILE, &|out| page::csv(&results, out))?;
+            let figures = page::figures(&results);
+            report.finish(&figures, |provenance| page::html(&results, &figures, provenance))?;
+            self.report.open_if_requested()?;
         }
-        match looked.iter().filter(|looked| !looked.is_found()).count() {
+        match results.iter().filter(|results| !results.is_found()).count() {
             0 => Ok(()),
             1 => Err(Failure::new(Exit::CheckFailed, "1 mutant was not detected")),
             missed => Err(Failure::new(
@@ -86,41 +91,47 @@ impl Mutants {
     }
 }
 
-/// Looks for a mutant, and says how long that took; nothing when it is interrupted.
-fn look(mutant: Mutant, mut go_on: impl FnMut() -> bool) -> Option<(MutantResult, Duration)> {
-    let begun = Instant::now();
-    let report = mutants::find(mutant, &mut go_on);
-    let by_chance = mutants::find_by_fuzzing(mutant, running::threads(None), go_on);
-    if running::interrupted() {
+/// Searches for a mutant with the model checker and the fuzzer. Returns the result and the elapsed
+/// time, or `None` if interrupted.
+fn test_mutant(
+    mutant: Mutant,
+    mut should_continue: impl FnMut() -> bool,
+) -> Option<(MutantResult, Duration)> {
+    let started = Instant::now();
+    let report = mutants::find(mutant, &mut should_continue);
+    let fuzz_outcome =
+        mutants::find_by_fuzzing(mutant, runner::thread_count(None), should_continue);
+    if runner::is_interrupted() {
         return None;
     }
-    let broken = report.broken.first();
-    let looked = MutantResult {
+    let counterexample = report.broken.first();
+    let result = MutantResult {
         mutant: mutant.name(),
         fault: mutant.fault(),
-        law: broken.map(|broken| broken.violation.law),
-        steps: broken.map(|broken| broken.steps.len()),
-        states: broken.map_or(report.states, |broken| broken.states),
-        runs: (!by_chance.broken.is_empty()).then_some(by_chance.runs),
+        law: counterexample.map(|counterexample| counterexample.violation.law),
+        steps: counterexample.map(|counterexample| counterexample.steps.len()),
+        states: counterexample.map_or(report.states, |counterexample| counterexample.states),
+        runs: (!fuzz_outcome.broken.is_empty()).then_some(fuzz_outcome.runs),
     };
-    Some((looked, begun.elapsed()))
+    Some((result, started.elapsed()))
 }
 
-/// Its row of the table. Tab-separated output has the invariant's identifier, a terminal its display name.
-fn row(looked: &MutantResult, took: Duration, is_terminal: bool) -> Vec<String> {
+/// Returns a mutant's table row. Tab-separated output shows the invariant's identifier; a terminal
+/// shows its display name.
+fn table_row(result: &MutantResult, elapsed: Duration, is_terminal: bool) -> Vec<String> {
     let invariant = if is_terminal {
-        looked.law.map_or("none: not detected", invariants::display_name)
+        result.law.map_or("none: not detected", invariants::display_name)
     } else {
-        looked.law.unwrap_or("none: it is not found")
+        result.law.unwrap_or("none: it is not found")
     };
     let count = |count: Option<u64>| count.map_or("-".to_owned(), |count| count.to_string());
     vec![
-        looked.mutant.to_owned(),
-        looked.fault.to_owned(),
+        result.mutant.to_owned(),
+        result.fault.to_owned(),
         invariant.to_owned(),
-        count(looked.steps.map(|steps| steps as u64)),
-        looked.states.to_string(),
-        count(looked.runs),
-        format!("{:.1} s", took.as_secs_f64()),
+        count(result.steps.map(|steps| steps as u64)),
+        result.states.to_string(),
+        count(result.runs),
+        format!("{:.1} s", elapsed.as_secs_f64()),
     ]
 }

@@ -1,11 +1,11 @@
-//! `faxsim new`: a scenario to start from, or a protocol.
+//! `faxsim new`: creates a starter scenario or a crate for a custom protocol.
 
 mod example;
 mod file;
 mod from_log;
 mod protocol;
 mod site;
-mod trial;
+mod validation;
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -13,9 +13,9 @@ use std::path::PathBuf;
 use clap::Args;
 
 use self::file::write_new;
-use self::from_log::{FromLog, Model};
-use self::protocol::Protocol;
-use self::site::Site;
+use self::from_log::{FittedScenario, FromLogArguments};
+use self::protocol::ProtocolArguments;
+use self::site::SiteParameters;
 use super::exit::{Exit, Failure};
 use super::{examples, screen, what_if};
 use crate::report::format;
@@ -30,7 +30,7 @@ const EXAMPLES: &str = "  faxsim new
   faxsim new my-protocol --protocol mine
   faxsim new playground.html --playground";
 
-/// The options that describe something other than a shipped example.
+/// The options that conflict with `--example`.
 const OTHER_SOURCES: [&str; 9] = [
     "servers",
     "lines",
@@ -61,11 +61,11 @@ pub(super) struct New {
     #[arg(long, exclusive = true)]
     list_examples: bool,
     #[command(flatten)]
-    numbers: site::Numbers,
+    numbers: site::SiteArguments,
     #[command(flatten)]
-    from_log: FromLog,
+    from_log: FromLogArguments,
     #[command(flatten)]
-    protocol: Protocol,
+    protocol: ProtocolArguments,
     /// Write the simulator as a web page, which starts with an example office and accepts other scenarios
     #[arg(long, requires = "file", conflicts_with_all = ["protocol", "logs"])]
     playground: bool,
@@ -80,37 +80,37 @@ impl New {
             return example::write(name, self.file.as_deref());
         }
         if let (true, Some(file)) = (self.playground, &self.file) {
-            let page = what_if::playground().map_err(|why| Failure::new(Exit::Usage, why))?;
+            let page = what_if::playground().map_err(|reason| Failure::new(Exit::Usage, reason))?;
             return write_new(file, &page);
         }
-        if let Some(next) = self.protocol.write(self.file.as_deref())? {
-            return screen::print(&next);
+        if let Some(next_steps) = self.protocol.write(self.file.as_deref())? {
+            return screen::print(&next_steps);
         }
-        if let Some(model) = self.from_log.model()? {
+        if let Some(model) = self.from_log.fit()? {
             return self.write_model(&model);
         }
-        let site = self.numbers.site()?;
-        let scenario = site.as_ref().map_or_else(|| template().to_owned(), Site::scenario);
+        let site = self.numbers.resolve()?;
+        let scenario = site.as_ref().map_or_else(|| template().to_owned(), SiteParameters::to_toml);
         let Some(path) = &self.file else { return screen::print(&scenario) };
         write_new(path, &scenario)?;
         match site {
-            Some(site) => screen::print(&site.next(path)),
+            Some(site) => screen::print(&site.next_steps(path)),
             None => Ok(()),
         }
     }
 
-    /// Writes a model, then shows what its log says and how good it is.
-    fn write_model(&self, model: &Model) -> Result<(), Failure> {
+    /// Writes the fitted scenario, then prints a summary of the log and the quality of the fit.
+    fn write_model(&self, model: &FittedScenario) -> Result<(), Failure> {
         let Some(path) = &self.file else {
             screen::print(&model.text)?;
-            let _ = write!(anstream::stderr(), "{}", model.account()?);
+            let _ = write!(anstream::stderr(), "{}", model.format_report()?);
             return Ok(());
         };
         write_new(path, &model.text)?;
         let file = format::path_argument(path);
-        let next = format!(
+        let next_steps = format!(
             "\nWrote {file}. To simulate twice the traffic: `faxsim run {file} --set load=2`\n"
         );
-        screen::print(&(model.account()? + &next))
+        screen::print(&(model.format_report()? + &next_steps))
     }
 }

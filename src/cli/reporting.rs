@@ -1,4 +1,4 @@
-//! `--report DIR`: what came of a command as a page, in a folder of its own with its pictures and values.
+//! `--report DIR`: writes a command's results to a folder as an HTML page with its charts and data.
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use super::exit::Failure;
-use super::folder::Folder;
+use super::folder::StagedFolder;
 use super::screen;
 use crate::report::figure::Figure;
 use crate::report::origin::{self, Command, Origin};
@@ -27,42 +27,47 @@ pub(super) struct ReportArguments {
 }
 
 impl ReportArguments {
-    /// Where the report will be, if one is wanted.
-    pub(super) fn place(&self) -> Option<&Path> {
+    /// Returns the report's folder, if a report was requested.
+    pub(super) fn folder(&self) -> Option<&Path> {
         self.report.as_deref()
     }
 
-    /// Begins the report of this command, if one is wanted and nothing stands in its way.
-    pub(super) fn begin<'c>(&self, command: &'c Command) -> Result<Option<Report<'c>>, Failure> {
-        self.place().map(|place| Report::begin(place, self.force, command)).transpose()
+    /// Starts the report of `command`, if one was requested. Fails if the folder may not be
+    /// overwritten.
+    pub(super) fn start<'c>(
+        &self,
+        command: &'c Command,
+    ) -> Result<Option<ReportWriter<'c>>, Failure> {
+        self.folder().map(|path| ReportWriter::start(path, self.force, command)).transpose()
     }
 
-    /// Shows the page, if that is wanted.
-    pub(super) fn show(&self) -> Result<(), Failure> {
-        match self.place() {
-            Some(place) if self.open => screen::open(&place.join(page::FILE)),
+    /// Opens the report in the browser if `--open` was given.
+    pub(super) fn open_if_requested(&self) -> Result<(), Failure> {
+        match self.folder() {
+            Some(path) if self.open => screen::open(&path.join(page::FILE)),
             _ => Ok(()),
         }
     }
 }
 
-/// A report that is being made.
-pub(super) struct Report<'c> {
-    folder: Folder<'c>,
+/// Collects the files of a report and publishes them together.
+pub(super) struct ReportWriter<'c> {
+    folder: StagedFolder<'c>,
     command: &'c Command,
     files: Vec<String>,
 }
 
-impl<'c> Report<'c> {
-    /// Begins the report of this command in a folder, if nothing stands in its way.
-    pub(super) fn begin(place: &Path, force: bool, command: &'c Command) -> Result<Self, Failure> {
-        let folder = Folder::claim(place, force, command)?;
+impl<'c> ReportWriter<'c> {
+    /// Starts the report of `command` in the folder `path`. Fails if the folder may not be
+    /// overwritten.
+    pub(super) fn start(path: &Path, force: bool, command: &'c Command) -> Result<Self, Failure> {
+        let folder = StagedFolder::claim(path, force, command)?;
         Ok(Self { folder, command, files: Vec::new() })
     }
 }
 
-impl Report<'_> {
-    /// Adds a file.
+impl ReportWriter<'_> {
+    /// Adds the file `name`, which `contents` writes.
     pub(super) fn add(
         &mut self,
         name: &str,
@@ -73,12 +78,13 @@ impl Report<'_> {
         Ok(())
     }
 
-    /// Adds a file with this text.
+    /// Adds the file `name`, containing `text`.
     pub(super) fn add_text(&mut self, name: &str, text: &str) -> Result<(), Failure> {
         self.add(name, &|out| Ok(out.write_all(text.as_bytes())?))
     }
 
-    /// Adds the pictures, then the page, which is told the command and the files beside it; and is done.
+    /// Adds the charts and the HTML page, then publishes the folder. `html` renders the page from
+    /// the command and the names of the other files.
     pub(super) fn finish(
         mut self,
         figures: &[Figure],
@@ -87,8 +93,8 @@ impl Report<'_> {
         for figure in figures {
             self.add_text(&format!("{}.svg", figure.name), &figure.svg)?;
         }
-        let beside: Vec<_> = self.files.iter().map(String::as_str).collect();
-        let html = html((self.command, &beside));
+        let file_names: Vec<_> = self.files.iter().map(String::as_str).collect();
+        let html = html((self.command, &file_names));
         self.add_text(page::FILE, &html)?;
         let Self { folder, command, files } = self;
         let origin = Origin::new(command.clone(), None, files).to_json();

@@ -1,4 +1,4 @@
-//! `faxsim schema`: the JSON Schema of scenario files.
+//! `faxsim schema`: prints the JSON Schema of scenario files.
 
 use clap::Args;
 

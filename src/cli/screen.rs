@@ -1,5 +1,5 @@
-//! What a user sees: standard output, how wide it is, and how text gets there; and a page in a browser.
-//! Never knows what is said.
+//! Presents output to the user: printing to standard output, the terminal width, and opening pages
+//! in a browser.
 
 use std::borrow::Cow;
 use std::io::{self, BufWriter, ErrorKind, StdoutLock, Write};
@@ -11,42 +11,43 @@ use super::Cli;
 use super::exit::{Exit, Failure};
 use crate::report::format;
 
-/// Columns: what `COLUMNS` says, else the terminal's; `None` where neither is known.
+/// Returns the output width in columns, from `COLUMNS` or else the terminal; `None` if neither
+/// gives one.
 pub(super) fn width() -> Option<u16> {
     let columns = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
     columns.or_else(|| comfy_table::Table::new().width()).filter(|&columns| columns > 0)
 }
 
-/// The same text, with the commands that it proposes by the program's own name.
-pub(super) fn in_own_name(text: &str) -> Cow<'_, str> {
+/// Replaces `faxsim` with the running program's name in the commands that `text` suggests.
+pub(super) fn with_program_name(text: &str) -> Cow<'_, str> {
     let program = format::program_name();
     if program == "faxsim" {
         return Cow::Borrowed(text);
     }
     let commands = Cli::command();
-    let verbs = commands.get_subcommands().map(clap::Command::get_name);
-    Cow::Owned(verbs.fold(text.to_owned(), |text, verb| {
-        text.replace(&format!("faxsim {verb}"), &format!("{program} {verb}"))
+    let subcommands = commands.get_subcommands().map(clap::Command::get_name);
+    Cow::Owned(subcommands.fold(text.to_owned(), |text, subcommand| {
+        text.replace(&format!("faxsim {subcommand}"), &format!("{program} {subcommand}"))
     }))
 }
 
-/// Prints a text of moderate length. Its styles stay only where they are wanted: on a terminal,
-/// and without `NO_COLOR`. A reader who has gone has seen enough: what is still to be done is done.
+/// Prints a text of moderate length. ANSI styles are kept only on a terminal and without
+/// `NO_COLOR`. A broken pipe is ignored, so that the command still finishes its remaining work.
 pub(super) fn print(text: &str) -> Result<(), Failure> {
     let mut out = anstream::stdout().lock();
-    let printed = out.write_all(in_own_name(text).as_bytes()).and_then(|()| out.flush());
+    let printed = out.write_all(with_program_name(text).as_bytes()).and_then(|()| out.flush());
     match printed {
         Err(error) if error.kind() != ErrorKind::BrokenPipe => Err(Failure::printing(&error)),
         _ => Ok(()),
     }
 }
 
-/// Standard output for much text without styles.
+/// Returns buffered standard output, for large amounts of unstyled text.
 pub(super) fn stream() -> BufWriter<StdoutLock<'static>> {
     BufWriter::with_capacity(1 << 16, io::stdout().lock())
 }
 
-/// Shows a page in the user's browser.
+/// Opens `page` in the user's browser.
 pub(super) fn open(page: &Path) -> Result<(), Failure> {
     ::open::that_detached(page).map_err(|_| {
         let message = format_args!("cannot open {}: no browser could be started", page.display());

@@ -1,4 +1,4 @@
-//! The page that answers back, beside the others of a report.
+//! Builds `what-if.html`, the interactive page of a report.
 
 use std::io::{self, IsTerminal as _, Write as _};
 use std::path::Path;
@@ -11,7 +11,7 @@ use crate::scenario::{LoadedScenario, Overrides, parse};
 use crate::systems;
 use crate::what_if::{PageInput, WhatIfSession, self_contained_text};
 
-/// The simulator as a WebAssembly module, packed, where the program was built with it.
+/// The simulator as a gzipped WebAssembly module. Empty without the feature `what-if`.
 #[cfg(feature = "what-if")]
 const MODULE: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/module.gz"));
 #[cfg(not(feature = "what-if"))]
@@ -19,53 +19,55 @@ const MODULE: &[u8] = &[];
 
 /// What else can be changed on the page.
 #[derive(Debug, clap::Args)]
-pub(super) struct Varied {
+pub(super) struct SliderArguments {
     /// Add a slider to what-if.html, such as server1.storage="2..32:2 MiB"; can be repeated
     #[arg(long, value_name = "PATH=VALUES", requires = "report")]
     pub(super) vary: Vec<String>,
 }
 
-/// The page for a scenario; where there is none, a note says why.
-pub(super) fn page(file: &Path, loaded: &LoadedScenario, asked: PageInput) -> Option<String> {
+/// Returns the page for a scenario. If it cannot be built, returns `None` and prints a note with
+/// the reason.
+pub(super) fn page(file: &Path, loaded: &LoadedScenario, options: PageInput) -> Option<String> {
     let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy();
-    // Scripts need not hear each time what their program lacks.
-    let is_told = !MODULE.is_empty() || !asked.vary.is_empty() || io::stderr().is_terminal();
-    made(&name, loaded, asked)
-        .map_err(|why| {
-            if is_told {
-                let _ = writeln!(io::stderr(), "note: what-if.html was not written: {why}");
+    // Do not remind scripts on every run that this build lacks the feature.
+    let should_warn = !MODULE.is_empty() || !options.vary.is_empty() || io::stderr().is_terminal();
+    build_page(&name, loaded, options)
+        .map_err(|reason| {
+            if should_warn {
+                let _ = writeln!(io::stderr(), "note: what-if.html was not written: {reason}");
             }
         })
         .ok()
 }
 
-/// The page with the office that `faxsim` comes with.
+/// Returns the page for the built-in office scenario.
 pub(super) fn playground() -> Result<String, String> {
     const OFFICE: &str = include_str!("../../scenarios/office-1993.toml");
     let name = "office-1993.toml";
     let loaded =
         parse(name, OFFICE, &Overrides::default()).map_err(|problem| problem.to_string())?;
-    made(name, &loaded, PageInput::default())
+    build_page(name, &loaded, PageInput::default())
 }
 
-fn made(name: &str, loaded: &LoadedScenario, asked: PageInput) -> Result<String, String> {
+fn build_page(name: &str, loaded: &LoadedScenario, options: PageInput) -> Result<String, String> {
     if MODULE.is_empty() {
-        let how = "this build does not include the what-if page; rebuild with `cargo install --path . --features what-if`";
-        return Err(how.to_owned());
+        let message = "this build does not include the what-if page; rebuild with `cargo install --path . --features what-if`";
+        return Err(message.to_owned());
     }
     if systems::added().iter().any(|entry| loaded.scenario.rules == entry.name()) {
         return Err(format!("the page cannot run your custom policy {}", loaded.scenario.rules));
     }
     let (text, rows) = self_contained_text(loaded);
-    let given = PageInput { name: name.to_owned(), text, ..asked };
-    let site = serde_json::to_string(&given).expect("texts have a form in JSON");
-    // What the page would say is said here.
-    let opened =
+    let input = PageInput { name: name.to_owned(), text, ..options };
+    let site = serde_json::to_string(&input).expect("strings serialize to JSON");
+    // Open the scenario as the page would, to report any problem now instead of in the browser.
+    let response =
         WhatIfSession::default().handle_request(&format!("{{\"do\":\"open\",{}", &site[1..]));
-    let opened: serde_json::Value = serde_json::from_str(&opened).expect("an answer is JSON");
-    if let Some(problem) = opened["problem"].as_str() {
+    let response: serde_json::Value =
+        serde_json::from_str(&response).expect("the response is valid JSON");
+    if let Some(problem) = response["problem"].as_str() {
         return Err(problem.to_owned());
     }
-    let title = opened["title"].as_str().unwrap_or(name);
+    let title = response["title"].as_str().unwrap_or(name);
     Ok(what_if::page(&site, title, rows, &STANDARD.encode(MODULE)))
 }

@@ -1,5 +1,5 @@
-//! On Windows: a window that is there for the program alone, because somebody has double-clicked it. It would close at once.
-//! So it becomes a command line that says what to type.
+//! Handles a start by double-click on Windows. The console window would close at once, so it is
+//! turned into a command prompt with instructions.
 
 use std::env;
 use std::path::Path;
@@ -10,13 +10,13 @@ use win32console::console::WinConsole;
 use super::exit::Exit;
 use crate::report::words;
 
-/// Whether nobody else is in the program's window.
+/// Returns whether this process is the only one attached to its console.
 pub(super) fn is_own() -> bool {
     let processes = WinConsole::get_process_list().unwrap_or_default();
     processes.iter().filter(|&&id| id != 0).count() == 1
 }
 
-/// Says what to type, and reads it until the user closes the window.
+/// Prints instructions, then runs a command prompt until the user closes it.
 pub(super) fn stay() -> Exit {
     let program = words::program();
     println!(
@@ -27,7 +27,7 @@ pub(super) fn stay() -> Exit {
          The first command writes a scenario file that you can edit. To list all commands:\n\n  \
          {program} --help\n"
     );
-    // Ctrl-C is for the commands that are typed.
+    // Ignore Ctrl-C here: it is meant for the commands typed at the prompt.
     let _ = ctrlc::set_handler(|| ());
     let own = env::current_exe().unwrap_or_default();
     let folder = own.parent().unwrap_or(Path::new("."));

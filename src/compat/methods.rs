@@ -79,6 +79,25 @@ use crate::verify::world::Job;
 use crate::verify::world::World;
 use crate::what_if::WhatIfSession;
 
+#[cfg(feature = "cli")]
+#[doc(hidden)]
+impl crate::cli::Failure {
+    #[deprecated = "renamed to `silent`"]
+    pub fn said(exit: crate::cli::Exit) -> Self {
+        Self::silent(exit)
+    }
+
+    #[deprecated = "renamed to `is_broken_pipe`"]
+    pub fn is_reader_gone(&self) -> bool {
+        self.is_broken_pipe()
+    }
+
+    #[deprecated = "renamed to `report`"]
+    pub fn say(self) -> crate::cli::Exit {
+        self.report()
+    }
+}
+
 #[doc(hidden)]
 impl Findings {
     #[deprecated = "renamed to `finding_at`"]

@@ -1,4 +1,5 @@
-//! `faxsim new --example`: the shipped scenarios, built in because an installed program has no `scenarios/` folder.
+//! `faxsim new --example`: the example scenarios, embedded because an installed program has no
+//! `scenarios/` folder.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -11,12 +12,12 @@ use crate::report::format;
 use crate::scenario::hint;
 
 struct Example {
-    /// Its path under `scenarios/`, without the extension.
+    /// The path under `scenarios/`, without the extension.
     name: &'static str,
     text: &'static str,
     /// The message sequence that `faxsim test` expects.
     letters: Option<&'static str>,
-    /// Names and contents of the logs that it reads.
+    /// The names and contents of the logs that the scenario reads.
     logs: &'static [(&'static str, &'static str)],
 }
 
@@ -74,7 +75,7 @@ const EXAMPLES: &[Example] = &[
     example!("systems/shared-queue-send"),
 ];
 
-/// The name and title of each example, one to a line.
+/// Formats the name and title of each example, one on each line.
 pub(super) fn list() -> String {
     let width = EXAMPLES.iter().map(|example| example.name.len()).max().unwrap_or(0);
     EXAMPLES.iter().fold(String::new(), |mut text, example| {
@@ -85,7 +86,8 @@ pub(super) fn list() -> String {
     })
 }
 
-/// Writes an example with the files that belong to it, all or none. Without a path, prints it.
+/// Writes an example and its supporting files, either all or none. Without a `path`, prints the
+/// example.
 pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
     let example = find(name)?;
     let Some(path) = path else {
@@ -122,18 +124,18 @@ pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
     screen::print(&format!("Wrote {}. Simulate it with `faxsim run {file}`.\n", names.join(", ")))
 }
 
-/// The example of this name, which may also be written as its path in the repository.
-fn find(written: &str) -> Result<&'static Example, Failure> {
-    let name = written.strip_prefix("scenarios/").unwrap_or(written);
+/// Finds an example by name, or by its path in the repository.
+fn find(requested: &str) -> Result<&'static Example, Failure> {
+    let name = requested.strip_prefix("scenarios/").unwrap_or(requested);
     let name = name.strip_suffix(".toml").unwrap_or(name);
     EXAMPLES.iter().find(|example| example.name == name).ok_or_else(|| {
         let names: Vec<_> = EXAMPLES.iter().map(|example| example.name).collect();
         let list = || "`faxsim new --list-examples` lists them".to_owned();
-        let is_meant = |it: &&&str| it.contains(name.rsplit('/').next().unwrap_or(name));
-        let hint = match names.iter().filter(is_meant).collect::<Vec<_>>()[..] {
-            [meant] => format!("did you mean `{meant}`?"),
+        let is_similar = |it: &&&str| it.contains(name.rsplit('/').next().unwrap_or(name));
+        let hint = match names.iter().filter(is_similar).collect::<Vec<_>>()[..] {
+            [candidate] => format!("did you mean `{candidate}`?"),
             _ => hint(name, &names, list),
         };
-        Failure::new(Exit::Usage, format_args!("there is no example `{written}`; {hint}"))
+        Failure::new(Exit::Usage, format_args!("there is no example `{requested}`; {hint}"))
     })
 }

@@ -7,7 +7,7 @@ use std::path::Path;
 use crate::cli::exit::{Exit, Failure};
 use crate::scenario::is_device;
 
-/// Writes a file that is not there yet, whole or not at all.
+/// Creates the file `path`, which must not exist yet. Removes it again if writing fails.
 pub(super) fn write_new(path: &Path, text: &str) -> Result<(), Failure> {
     if is_device(path) {
         let message = format_args!(

@@ -1,4 +1,5 @@
-//! `faxsim new --from-log`: a scenario that behaves like the site of a log, what the log says, and how good the model is.
+//! `faxsim new --from-log`: fits a scenario to a site's call log, summarizes the log and reports
+//! the quality of the fit.
 
 use std::io::{self, Write};
 use std::path::PathBuf;
@@ -6,13 +7,13 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::super::exit::Failure;
-use super::super::left_out;
-use super::trial;
+use super::super::skipped_rows;
+use super::validation;
 use crate::call_logs::{OTHER_CALLS, ReadOptions};
 use crate::scenario::SiteLog;
 
 #[derive(Debug, Args)]
-pub(super) struct FromLog {
+pub(super) struct FromLogArguments {
     /// Fit the scenario to call detail records (CDRs) and report how well it fits. Reads HylaFAX xferfaxlog, Asterisk
     /// or FreeSWITCH Master.csv, Cisco CDR files, and any table of call times and numbers
     #[arg(
@@ -40,51 +41,50 @@ pub(super) struct FromLog {
     time_zone: Option<String>,
 }
 
-/// A scenario made from a log.
-pub(super) struct Model {
+/// A scenario fitted to a call log.
+pub(super) struct FittedScenario {
     log: SiteLog,
     pub(super) text: String,
 }
 
-impl FromLog {
-    /// The model, if there are logs to make one of. What is left out of them is said.
-    pub(super) fn model(&self) -> Result<Option<Model>, Failure> {
+impl FromLogArguments {
+    /// Fits a scenario to the logs, if any were given. Prints a note about skipped rows.
+    pub(super) fn fit(&self) -> Result<Option<FittedScenario>, Failure> {
         if self.logs.is_empty() {
             return Ok(None);
         }
-        let log = SiteLog::open(&self.logs, &self.reading()?)?;
-        let mut left_out = log.log.skipped_rows();
-        // The model has these as other traffic.
-        left_out.retain(|(kind, _)| *kind != OTHER_CALLS);
-        if !left_out.is_empty() {
-            let rows = left_out::words(&left_out);
+        let log = SiteLog::open(&self.logs, &self.log_options()?)?;
+        let mut skipped = log.log.skipped_rows();
+        // Other calls are not skipped: the scenario models them as background traffic.
+        skipped.retain(|(kind, _)| *kind != OTHER_CALLS);
+        if !skipped.is_empty() {
+            let rows = skipped_rows::summarize(&skipped);
             let _ = writeln!(io::stderr(), "note: skipped in the log: {rows}");
         }
         let text = log.fit_scenario(self.keep_names);
-        Ok(Some(Model { log, text }))
+        Ok(Some(FittedScenario { log, text }))
     }
 
-    /// How the logs are to be read.
-    fn reading(&self) -> Result<ReadOptions, Failure> {
-        let mut reading = ReadOptions::default();
-        reading.fax_numbers.clone_from(&self.fax_numbers);
-        let usage = |why: String| Failure::new(super::Exit::Usage, why);
+    fn log_options(&self) -> Result<ReadOptions, Failure> {
+        let mut options = ReadOptions::default();
+        options.fax_numbers.clone_from(&self.fax_numbers);
+        let usage = |reason: String| Failure::new(super::Exit::Usage, reason);
         self.columns
             .iter()
-            .try_for_each(|column| reading.add_column_mapping(column))
+            .try_for_each(|column| options.add_column_mapping(column))
             .map_err(usage)?;
         self.date_order
             .iter()
-            .try_for_each(|order| reading.set_date_order(order))
+            .try_for_each(|order| options.set_date_order(order))
             .map_err(usage)?;
-        self.time_zone.iter().try_for_each(|zone| reading.set_time_zone(zone)).map_err(usage)?;
-        Ok(reading)
+        self.time_zone.iter().try_for_each(|zone| options.set_time_zone(zone)).map_err(usage)?;
+        Ok(options)
     }
 }
 
-impl Model {
-    /// What was understood of the log, and how well the model does.
-    pub(super) fn account(&self) -> Result<String, Failure> {
-        Ok(trial::understood(&self.log) + &trial::compare(&self.log)?)
+impl FittedScenario {
+    /// Formats a summary of the log and a comparison of the scenario with it.
+    pub(super) fn format_report(&self) -> Result<String, Failure> {
+        Ok(validation::summarize_log(&self.log) + &validation::compare(&self.log)?)
     }
 }

@@ -1,4 +1,4 @@
-//! `faxsim new --protocol`: a protocol of one's own as a crate that builds, to start from.
+//! `faxsim new --protocol`: creates a starter crate for a custom protocol.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -6,16 +6,18 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use super::super::exit::{Exit, Failure};
-use super::super::folder::whole;
+use super::super::folder::absolute_path;
 use crate::report::format;
 use crate::scenario::template;
 use crate::systems;
 
-/// What it begins as, and what that is called.
+/// The example program that the new crate starts from.
 const EXAMPLE: &str = include_str!("../../../examples/own-protocol.rs");
-const NAME: &str = "ring";
+/// The name of the policy in [`EXAMPLE`].
+const EXAMPLE_POLICY: &str = "ring";
 
-/// Where this program comes from, as far as its builder or its package says so, and the folder that it was built from.
+/// Default sources for the faxsim dependency, in order of preference: the repository named at build
+/// time or in the package manifest, and the folder of this build.
 const SOURCES: [&str; 2] = [
     match option_env!("FAXSIM_REPOSITORY") {
         Some(repository) => repository,
@@ -25,7 +27,7 @@ const SOURCES: [&str; 2] = [
 ];
 
 #[derive(Debug, Args)]
-pub(super) struct Protocol {
+pub(super) struct ProtocolArguments {
     /// Create a Rust crate for a custom protocol in the new folder FILE; scenarios select it as the policy NAME
     #[arg(
         id = "protocol",
@@ -40,12 +42,12 @@ pub(super) struct Protocol {
     source: Option<String>,
 }
 
-impl Protocol {
-    /// Writes the crate, if one is wanted; then says how to go on.
+impl ProtocolArguments {
+    /// Creates the crate if `--protocol` was given, and returns the next steps to print.
     pub(super) fn write(&self, folder: Option<&Path>) -> Result<Option<String>, Failure> {
         let (Some(name), Some(folder)) = (&self.name, folder) else { return Ok(None) };
         check_name(name)?;
-        let cargo = format!(
+        let manifest = format!(
             "[package]\nname = \"{name}\"\nversion = \"0.1.0\"\nedition = \"2024\"\n\n[dependencies]\n\
              faxsim = {}\nserde = {{ version = \"1\", features = [\"derive\"] }}\n\n\
              # Keep this crate out of any enclosing workspace.\n[workspace]\n",
@@ -65,8 +67,8 @@ impl Protocol {
         let source = folder.join("src");
         let written = fs::create_dir(&source)
             .map_err(|error| Failure::writing(&source, error))
-            .and_then(|()| write("Cargo.toml", &cargo))
-            .and_then(|()| write("src/main.rs", &program(name)))
+            .and_then(|()| write("Cargo.toml", &manifest))
+            .and_then(|()| write("src/main.rs", &main_source(name)))
             .and_then(|()| write("office.toml", template()));
         if written.is_err() {
             let _ = fs::remove_dir_all(folder);
@@ -80,11 +82,11 @@ impl Protocol {
         )))
     }
 
-    /// What stands behind `faxsim =`.
+    /// Returns the value of the `faxsim` dependency in `Cargo.toml`.
     fn dependency(&self) -> Result<String, Failure> {
         let given = self.source.as_deref();
-        let is_there = |source: &&str| is_url(source) || Path::new(source).is_dir();
-        let Some(source) = given.or_else(|| SOURCES.into_iter().find(is_there)) else {
+        let is_available = |source: &&str| is_url(source) || Path::new(source).is_dir();
+        let Some(source) = given.or_else(|| SOURCES.into_iter().find(is_available)) else {
             return Err(usage(
                 "cannot find the faxsim source; give its folder or Git URL with --source"
                     .to_owned(),
@@ -93,7 +95,7 @@ impl Protocol {
         if is_url(source) {
             return Ok(format!("{{ git = {} }}", toml::Value::from(source)));
         }
-        let path: PathBuf = whole(Path::new(source))
+        let path: PathBuf = absolute_path(Path::new(source))
             .ok()
             .filter(|path| path.join("src/systems/registry.rs").is_file())
             .ok_or_else(|| {
@@ -111,11 +113,11 @@ fn usage(message: String) -> Failure {
     Failure::new(Exit::Usage, message)
 }
 
-/// The name is one of a package and of rules as well.
+/// Checks that `name` is valid both as a package name and as a policy name.
 fn check_name(name: &str) -> Result<(), Failure> {
-    let is_fine = name.starts_with(|c: char| c.is_ascii_lowercase())
+    let is_valid = name.starts_with(|c: char| c.is_ascii_lowercase())
         && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-');
-    if !is_fine || ["faxsim", "serde", "test"].contains(&name) {
+    if !is_valid || ["faxsim", "serde", "test"].contains(&name) {
         return Err(usage(format!(
             "`{name}` is not a valid protocol name; use lower-case letters, digits and hyphens, such as my-ring"
         )));
@@ -128,14 +130,14 @@ fn check_name(name: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The example under another name.
-fn program(name: &str) -> String {
+/// Returns the example program with its policy renamed to `name`.
+fn main_source(name: &str) -> String {
     [
         ("cargo run --example own-protocol --", "cargo run --"),
         ("scenarios/office-1993.toml", "office.toml"),
-        (&format!("\"{NAME}\""), &format!("\"{name}\"")),
-        (&format!("--policy {NAME}"), &format!("--policy {name}")),
-        (&format!("settings.{NAME}"), &format!("settings.{name}")),
+        (&format!("\"{EXAMPLE_POLICY}\""), &format!("\"{name}\"")),
+        (&format!("--policy {EXAMPLE_POLICY}"), &format!("--policy {name}")),
+        (&format!("settings.{EXAMPLE_POLICY}"), &format!("settings.{name}")),
     ]
     .iter()
     .fold(EXAMPLE.to_owned(), |text, (from, to)| text.replace(from, to))

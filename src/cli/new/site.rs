@@ -1,4 +1,4 @@
-//! A site from a few numbers: what the numbers that nobody gave become, and the scenario that they make.
+//! Generates a site's scenario from a few parameters, with defaults for those that the user omits.
 
 use std::fmt::Write as _;
 use std::iter::once;
@@ -11,13 +11,14 @@ use crate::cli::exit::{Exit, Failure};
 use crate::report::format;
 use crate::scenario::ScenarioWriter;
 
-/// From the beginning of a call to its answer by a machine that lets it ring once: the mean delay until a trunk call rings
-/// (5 s, ITU-T E.721), and a ring with its pause (5 s, E.180). Analogue modems wait 2 s for the dial tone, and dial ten digits in
-/// another 2 s (registers S6 and S11).
+/// The time from the start of a call until a machine that rings once answers it: the mean
+/// post-selection delay of a trunk call (5 s, ITU-T E.721), plus one ring cycle (5 s, E.180).
+/// Analogue modems also wait 2 s for the dial tone, and take another 2 s to dial ten digits
+/// (registers S6 and S11).
 const SETUP_TIME: &str = "10 s";
 
-/// The share of a business day's faxes in the hour that begins then, in per cent.
-const PROFILE: [(u8, u64); 13] = [
+/// The traffic profile of a business day, as `(starting hour, percentage of the day's faxes)`.
+const HOURLY_PROFILE: [(u8, u64); 13] = [
     (7, 2),
     (8, 7),
     (9, 12),
@@ -32,27 +33,26 @@ const PROFILE: [(u8, u64); 13] = [
     (18, 2),
     (19, 1),
 ];
-/// A line for each page a minute in the busiest hour (R. Wildes, Rightsizing your fax server, Dialogic, 2018): so many
-/// pages a day of this profile.
-const PAGES_A_LINE: f64 = 60.0 / 0.13;
-/// The most lines that a server has.
-const MOST_LINES: u32 = 10_000;
-/// Pages of a fax on average where nobody says.
-const PAGES: f64 = 2.0;
-/// What most sites want of their lines.
-const TARGET: &str = "outgoing.within(5 min) >= 95 %";
-/// What callers want of them.
-const GET_THROUGH: &str = "calls.incoming.answered.busiest_hour >= 99 %";
-/// The name of the fault that can be switched on.
-const FAULT: &str = "outage";
-/// The name of the trunk.
-const TRUNK: &str = "trunk";
-/// The name of the server, or of the group of them.
-const SERVER: &str = "fax";
+/// The pages per day that one line handles under [`HOURLY_PROFILE`], by the rule of thumb of one
+/// line for each page per minute in the busy hour (R. Wildes, Rightsizing your fax server,
+/// Dialogic, 2018).
+const DAILY_PAGES_PER_LINE: f64 = 60.0 / 0.13;
+const MAX_LINES_PER_SERVER: u32 = 10_000;
+/// The default mean number of pages per fax.
+const DEFAULT_PAGES: f64 = 2.0;
+/// A typical service target for outgoing faxes.
+const OUTGOING_TARGET: &str = "outgoing.within(5 min) >= 95 %";
+/// A typical service target for incoming calls.
+const INCOMING_TARGET: &str = "calls.incoming.answered.busiest_hour >= 99 %";
+/// The name of the inactive fault that the user can enable.
+const FAULT_NAME: &str = "outage";
+const TRUNK_NAME: &str = "trunk";
+/// The name of the server, or of the server group.
+const SERVER_NAME: &str = "fax";
 
 /// Site parameters
 #[derive(Clone, Debug, Args)]
-pub(super) struct Numbers {
+pub(super) struct SiteArguments {
     /// Number of fax servers
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
     servers: Option<u32>,
@@ -63,61 +63,65 @@ pub(super) struct Numbers {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
     channels: Option<u32>,
     /// Outgoing faxes per business day, such as 3000/day
-    #[arg(long, value_name = "N/day", value_parser = faxes)]
+    #[arg(long, value_name = "N/day", value_parser = parse_daily_faxes)]
     faxes: Option<u64>,
     /// Incoming faxes per business day
-    #[arg(long, value_name = "N/day", value_parser = faxes)]
+    #[arg(long, value_name = "N/day", value_parser = parse_daily_faxes)]
     received: Option<u64>,
     /// Mean pages per fax, such as 2.5
-    #[arg(long, value_name = "N", value_parser = pages)]
+    #[arg(long, value_name = "N", value_parser = parse_pages)]
     pages: Option<f64>,
 }
 
-/// A number of faxes a day.
-fn faxes(text: &str) -> Result<u64, String> {
-    const MOST: u64 = 10_000_000;
+/// Parses a daily fax volume, such as `3000/day`.
+fn parse_daily_faxes(text: &str) -> Result<u64, String> {
+    const MAX_FAXES: u64 = 10_000_000;
     let (number, unit) = text.split_once('/').unwrap_or((text, "day"));
-    let number = number.trim().parse().ok().filter(|number| (1..=MOST).contains(number));
+    let number = number.trim().parse().ok().filter(|number| (1..=MAX_FAXES).contains(number));
     match (number, unit.trim()) {
         (Some(number), "day" | "d") => Ok(number),
         (Some(number), _) => Err(format!(
             "give the volume per day, such as {number}/day; the scenario spreads it over business hours"
         )),
-        (None, _) => Err(format!("expected a whole number from 1 to {MOST}, such as 3000/day")),
+        (None, _) => {
+            Err(format!("expected a whole number from 1 to {MAX_FAXES}, such as 3000/day"))
+        }
     }
 }
 
-/// A mean number of pages.
-fn pages(text: &str) -> Result<f64, String> {
+/// Parses a mean number of pages.
+fn parse_pages(text: &str) -> Result<f64, String> {
     let number = text.parse().ok().filter(|number| (1.0..=1_000.0).contains(number));
     number.ok_or_else(|| "expected a number from 1 to 1000, such as 2.5".to_owned())
 }
 
-/// How many lines take so many faxes a day by the rule of thumb.
-fn by_rule(faxes: u64, pages: f64) -> u32 {
-    (faxes as f64 * pages / PAGES_A_LINE).ceil() as u32
+/// Returns the number of lines that the rule of thumb gives for `faxes` per day, of `pages` pages
+/// each.
+fn rule_of_thumb_lines(faxes: u64, pages: f64) -> u32 {
+    (faxes as f64 * pages / DAILY_PAGES_PER_LINE).ceil() as u32
 }
 
-/// A site with every number that its scenario needs.
-pub(super) struct Site {
+/// A site's parameters, with all defaults filled in.
+pub(super) struct SiteParameters {
     servers: u32,
     lines: u32,
-    /// Of the trunk that they share, if they do.
+    /// The channels of the servers' shared trunk, if there is one.
     channels: Option<u32>,
-    /// Faxes a day that are sent, and that are received.
+    /// Outgoing faxes per day.
     faxes: u64,
+    /// Incoming faxes per day.
     received: u64,
     pages: f64,
-    /// What nobody gave.
+    /// The names of the parameters that the user did not specify.
     assumed: Vec<&'static str>,
 }
 
-impl Numbers {
-    /// The site that has them; `None` where there are none.
-    pub(super) fn site(&self) -> Result<Option<Site>, Failure> {
+impl SiteArguments {
+    /// Fills in the defaults and validates the result. Returns `None` if no site option was given.
+    pub(super) fn resolve(&self) -> Result<Option<SiteParameters>, Failure> {
         let Self { servers, lines, channels, faxes, received, pages } = *self;
-        let is_none = servers.or(lines).or(channels).is_none() && faxes.or(received).is_none();
-        if is_none && pages.is_none() {
+        let lacks_counts = servers.or(lines).or(channels).is_none() && faxes.or(received).is_none();
+        if lacks_counts && pages.is_none() {
             return Ok(None);
         }
         let given = [
@@ -128,68 +132,70 @@ impl Numbers {
         ];
         let assumed = given.into_iter().filter(|(_, is_given)| !is_given);
         let servers = servers.unwrap_or(1);
-        let pages = pages.unwrap_or(PAGES);
+        let pages = pages.unwrap_or(DEFAULT_PAGES);
         let given = faxes.or(received).map(|_| faxes.unwrap_or(0) + received.unwrap_or(0));
         let lines = lines.unwrap_or_else(|| match (channels, given) {
             // Each server can use all channels.
             (Some(channels), _) => channels * servers,
-            (None, Some(faxes)) => by_rule(faxes, pages).max(servers),
+            (None, Some(faxes)) => rule_of_thumb_lines(faxes, pages).max(servers),
             (None, None) => servers * 4,
         });
-        let wrong = |message: String| Err(Failure::new(Exit::Usage, message));
+        let invalid = |message: String| Err(Failure::new(Exit::Usage, message));
         if lines < servers {
-            return wrong(format!(
+            return invalid(format!(
                 "each of the {servers} servers needs a line, but --lines is {lines}; use --lines {servers} or more"
             ));
         }
-        if lines.div_ceil(servers) > MOST_LINES {
-            return wrong(format!(
-                "{lines} lines exceed the limit of {MOST_LINES} per server with --servers {servers}; raise --servers"
+        if lines.div_ceil(servers) > MAX_LINES_PER_SERVER {
+            return invalid(format!(
+                "{lines} lines exceed the limit of {MAX_LINES_PER_SERVER} per server with --servers {servers}; raise --servers"
             ));
         }
-        let at_once = channels.map_or(lines, |channels| channels.min(lines));
+        let concurrent_calls = channels.map_or(lines, |channels| channels.min(lines));
         let faxes = match given {
             Some(_) => faxes.unwrap_or(0),
-            None => (f64::from(at_once) * PAGES_A_LINE / pages) as u64,
+            None => (f64::from(concurrent_calls) * DAILY_PAGES_PER_LINE / pages) as u64,
         };
         let received = received.unwrap_or(0);
         let assumed = assumed.map(|(name, _)| name).collect();
-        Ok(Some(Site { servers, lines, channels, faxes, received, pages, assumed }))
+        Ok(Some(SiteParameters { servers, lines, channels, faxes, received, pages, assumed }))
     }
 }
 
-impl Site {
-    /// The site in a few words.
+impl SiteParameters {
+    /// Describes the site in one line.
     fn title(&self) -> String {
         let Self { servers, lines, channels, faxes, received, .. } = self;
-        let several = |number: u64, one: &str, many: &str| match number {
-            1 => format!("1 {one}"),
-            _ => format!("{number} {many}"),
+        let pluralize = |number: u64, singular: &str, plural: &str| match number {
+            1 => format!("1 {singular}"),
+            _ => format!("{number} {plural}"),
         };
-        let servers = several((*servers).into(), "fax server", "fax servers");
+        let servers = pluralize((*servers).into(), "fax server", "fax servers");
         let lines = match channels {
-            Some(channels) => format!("on {}", several((*channels).into(), "channel", "channels")),
-            None => format!("with {}", several((*lines).into(), "line", "lines")),
+            Some(channels) => {
+                format!("on {}", pluralize((*channels).into(), "channel", "channels"))
+            }
+            None => format!("with {}", pluralize((*lines).into(), "line", "lines")),
         };
         let faxes = match (faxes, received) {
-            (faxes, 0) => several(*faxes, "fax", "faxes"),
-            (0, received) => format!("{} received", several(*received, "fax", "faxes")),
+            (faxes, 0) => pluralize(*faxes, "fax", "faxes"),
+            (0, received) => format!("{} received", pluralize(*received, "fax", "faxes")),
             (faxes, received) => {
-                format!("{} sent and {received} received", several(*faxes, "fax", "faxes"))
+                format!("{} sent and {received} received", pluralize(*faxes, "fax", "faxes"))
             }
         };
         format!("{servers} {lines}, {faxes} a day")
     }
 
-    /// Its scenario.
-    pub(super) fn scenario(&self) -> String {
+    /// Generates the text of the scenario file.
+    pub(super) fn to_toml(&self) -> String {
         let mut draft = ScenarioWriter::default();
-        let mut about = format!("{}.", self.title());
+        let mut comment = format!("{}.", self.title());
         if !self.assumed.is_empty() {
-            let _ = write!(about, " Assumed because not specified: {}.", self.assumed.join(", "));
+            let _ = write!(comment, " Assumed because not specified: {}.", self.assumed.join(", "));
         }
-        about += "\n`faxsim explain` prints every key with its value and source.";
-        draft.comment(&about);
+        comment += "\n`faxsim explain` prints every key with its value and source.";
+        draft.comment(&comment);
         draft
             .key("title", self.title())
             .key_with_note(
@@ -220,7 +226,7 @@ impl Site {
         if let Some(channels) = self.channels {
             draft
                 .comment("All servers share one trunk to the PSTN.")
-                .table(&["trunks", TRUNK])
+                .table(&["trunks", TRUNK_NAME])
                 .key_with_note("channels", channels, "SIP trunk channels or ISDN B channels");
         }
         draft
@@ -240,7 +246,7 @@ impl Site {
             )
             .key("resolution", "fine");
         if self.pages > 1.0 {
-            let geometric = Table::from_iter([("geometric".to_owned(), number(self.pages))]);
+            let geometric = Table::from_iter([("geometric".to_owned(), toml_number(self.pages))]);
             draft.key_with_note(
                 "count",
                 geometric,
@@ -249,15 +255,15 @@ impl Site {
         } else {
             draft.key_with_note("count", 1, "one page, drawn from the list");
         }
-        let mut about = "The daily traffic profile is an assumption: two peaks, with 13 % of the day's faxes in the busy hour."
+        let mut comment = "The daily traffic profile is an assumption: two peaks, with 13 % of the day's faxes in the busy hour."
             .to_owned();
         if self.received == 0 {
-            about += " Incoming faxes also occupy lines. To add them, copy this table and set from = \"remote\".";
+            comment += " Incoming faxes also occupy lines. To add them, copy this table and set from = \"remote\".";
         }
         let traffic = [("sent", None, self.faxes), ("received", Some("remote"), self.received)];
         for (name, from, faxes) in traffic.into_iter().filter(|(.., faxes)| *faxes > 0) {
-            if !about.is_empty() {
-                draft.comment(&std::mem::take(&mut about));
+            if !comment.is_empty() {
+                draft.comment(&std::mem::take(&mut comment));
             }
             draft.array_table("traffic").key("name", name);
             if let Some(from) = from {
@@ -267,15 +273,16 @@ impl Site {
                     "callers retry up to 3 times after a busy signal",
                 );
             }
-            draft.key("stages", stages(faxes)).key("every", "day");
+            draft.key("stages", arrival_stages(faxes)).key("every", "day");
         }
-        let first = if self.servers > 1 { format!("{SERVER}1") } else { SERVER.to_owned() };
+        let first =
+            if self.servers > 1 { format!("{SERVER_NAME}1") } else { SERVER_NAME.to_owned() };
         draft
             .comment(&format!(
-                "To simulate a server failure in the busy hour, run with --set {FAULT}.active=true."
+                "To simulate a server failure in the busy hour, run with --set {FAULT_NAME}.active=true."
             ))
             .array_table("faults")
-            .key("name", FAULT)
+            .key("name", FAULT_NAME)
             .key("active", false)
             .key("part", first)
             .key("at", "10:30")
@@ -283,78 +290,82 @@ impl Site {
         draft.finish()
     }
 
-    /// What to type next, for its scenario in the file at `path`.
-    pub(super) fn next(&self, path: &Path) -> String {
+    /// Formats the commands to try next on the scenario file at `path`.
+    pub(super) fn next_steps(&self, path: &Path) -> String {
         let file = format::path_argument(path);
-        let day = format!("{file}: {}\n\nSimulate a day:\n  faxsim run {file}\n", self.title());
+        let intro = format!("{file}: {}\n\nSimulate a day:\n  faxsim run {file}\n", self.title());
         if self.channels.is_some() || self.lines.is_multiple_of(self.servers) {
-            let what = if self.channels.is_some() { "channels" } else { "lines" };
+            let resource = if self.channels.is_some() { "channels" } else { "lines" };
             return format!(
-                "{day}Find out how many {what} are needed:\n  faxsim plan {file} --report answer\n"
+                "{intro}Find out how many {resource} are needed:\n  faxsim plan {file} --report answer\n"
             );
         }
-        let by_rule = by_rule(self.faxes + self.received, self.pages);
-        let most = (2 * by_rule / self.servers).max(self.lines / self.servers);
-        let targets = [(self.received, GET_THROUGH), (self.faxes, TARGET)];
+        let estimate = rule_of_thumb_lines(self.faxes + self.received, self.pages);
+        let max_lines = (2 * estimate / self.servers).max(self.lines / self.servers);
+        let targets = [(self.received, INCOMING_TARGET), (self.faxes, OUTGOING_TARGET)];
         let targets = targets.iter().filter(|(faxes, _)| *faxes > 0);
-        let targets = targets.fold(String::new(), |all, (_, it)| all + "--target \"" + it + "\" ");
+        let targets =
+            targets.fold(String::new(), |args, (_, it)| args + "--target \"" + it + "\" ");
         format!(
-            "{day}Find out how many lines each server needs:\n  faxsim plan {file} {targets}--choose \
-             {SERVER}.lines=1..{}\n",
-            most.clamp(8, MOST_LINES),
+            "{intro}Find out how many lines each server needs:\n  faxsim plan {file} {targets}--choose \
+             {SERVER_NAME}.lines=1..{}\n",
+            max_lines.clamp(8, MAX_LINES_PER_SERVER),
         )
     }
 
-    /// The servers: a group of like ones, and one by one those that have a line more.
+    /// Writes the servers as one group of identical servers, with an override for each one that has
+    /// an extra line.
     fn write_servers(&self, draft: &mut ScenarioWriter) {
         let Self { servers, lines, .. } = *self;
-        let (each, more) = (lines / servers, lines % servers);
+        let (lines_per_server, remainder) = (lines / servers, lines % servers);
         if servers > 1 {
-            let mut about = format!(
-                "{servers} servers, {SERVER}1 to {SERVER}{servers}, each with its own clients."
+            let mut comment = format!(
+                "{servers} servers, {SERVER_NAME}1 to {SERVER_NAME}{servers}, each with its own clients."
             );
-            if more > 0 {
-                let first = if more == 1 {
+            if remainder > 0 {
+                let first = if remainder == 1 {
                     "the first has".to_owned()
                 } else {
-                    format!("the first {more} have")
+                    format!("the first {remainder} have")
                 };
                 let _ = write!(
-                    about,
+                    comment,
                     " {lines} lines do not divide evenly, so {first} one extra line, set separately below. \
                      Remove each override to make all servers equal."
                 );
             }
-            draft.comment(&about);
+            draft.comment(&comment);
         }
-        draft.table(&["servers", SERVER]);
+        draft.table(&["servers", SERVER_NAME]);
         if servers > 1 {
             draft.key("count", servers);
         }
-        let whose = match (self.channels, servers) {
+        let lines_note = match (self.channels, servers) {
             (Some(_), _) => "concurrent calls, up to the trunk's channels",
             (None, 1) => "PSTN lines",
             (None, _) => "PSTN lines per server",
         };
         draft
-            .key_with_note("lines", each, whose)
+            .key_with_note("lines", lines_per_server, lines_note)
             .key_with_note("storage", "20 GiB", "spool for faxes in progress (assumed)")
             .key_with_note(
                 "imaging-rate",
                 "400 Mbit/s",
                 "rendering and encoding speed, in bitmap data (assumed)",
             );
-        for server in 1..=more {
-            draft.table(&["servers", &format!("{SERVER}{server}")]).key("lines", each + 1);
+        for server in 1..=remainder {
+            draft
+                .table(&["servers", &format!("{SERVER_NAME}{server}")])
+                .key("lines", lines_per_server + 1);
         }
     }
 }
 
-/// The rates of a day with so many faxes.
-fn stages(faxes: u64) -> Vec<Value> {
-    let end = PROFILE[PROFILE.len() - 1].0 + 1;
-    let stage = |(hour, share): (u8, u64)| {
-        let (whole, hundredths) = (faxes * share / 100, faxes * share % 100);
+/// Returns the hourly arrival rates for a day with a total of `faxes`.
+fn arrival_stages(faxes: u64) -> Vec<Value> {
+    let end = HOURLY_PROFILE[HOURLY_PROFILE.len() - 1].0 + 1;
+    let stage = |(hour, percent): (u8, u64)| {
+        let (whole, hundredths) = (faxes * percent / 100, faxes * percent % 100);
         let rate = format!("{whole}.{hundredths:02}");
         let rate = rate.trim_end_matches('0').trim_end_matches('.');
         let keys = [("at", format!("{hour:02}:00")), ("rate", format!("{rate} /h"))];
@@ -362,11 +373,11 @@ fn stages(faxes: u64) -> Vec<Value> {
             keys.map(|(key, value)| (key.to_owned(), Value::from(value))).into_iter().collect(),
         )
     };
-    PROFILE.into_iter().chain(once((end, 0))).map(stage).collect()
+    HOURLY_PROFILE.into_iter().chain(once((end, 0))).map(stage).collect()
 }
 
-/// A number as people write it.
-fn number(number: f64) -> Value {
+/// Converts `number` to a TOML value, as an integer if it has no fractional part.
+fn toml_number(number: f64) -> Value {
     if number.fract() == 0.0 { Value::from(number as i64) } else { Value::from(number) }
 }
 
@@ -375,9 +386,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_day_has_all_its_faxes() {
-        assert_eq!(PROFILE.iter().map(|(_, share)| share).sum::<u64>(), 100);
-        let busiest = PROFILE.iter().map(|(_, share)| share).max().unwrap();
-        assert!((PAGES_A_LINE * *busiest as f64 / 100.0 - 60.0).abs() < 1e-9);
+    fn profile_sums_to_100_percent_and_matches_rule_of_thumb() {
+        assert_eq!(HOURLY_PROFILE.iter().map(|(_, percent)| percent).sum::<u64>(), 100);
+        let busiest = HOURLY_PROFILE.iter().map(|(_, percent)| percent).max().unwrap();
+        assert!((DAILY_PAGES_PER_LINE * *busiest as f64 / 100.0 - 60.0).abs() < 1e-9);
     }
 }

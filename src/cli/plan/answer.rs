@@ -1,8 +1,9 @@
-//! Whether what a file has is enough, as a page and in a few lines.
+//! `faxsim plan` without a plain search: reports whether the scenario's lines or channels are
+//! sufficient, as a summary and optionally as a page.
 
-use super::{Plan, claim, usage};
+use super::{Plan, parse_target, usage};
 use crate::cli::exit::{Exit, Failure};
-use crate::cli::reporting::Report;
+use crate::cli::reporting::ReportWriter;
 use crate::cli::{screen, what_if};
 use crate::experiment::Source;
 use crate::experiment::capacity::resource::SizedResource;
@@ -15,11 +16,11 @@ use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::study_store::fingerprint::fingerprint;
 use crate::what_if::PageInput;
 
-/// Runs with each number, at most, where nobody says so.
-const REPLICATIONS: u32 = 200;
+/// The default limit on the runs for each number of lines or channels.
+const DEFAULT_REPLICATIONS: u32 = 200;
 
 impl Plan {
-    pub(super) fn answer(
+    pub(super) fn assess_capacity(
         &self,
         loaded: &LoadedScenario,
         targets: &Targets,
@@ -30,13 +31,13 @@ impl Plan {
                 "--out works only with --choose, and not with --also, --report or costs; use --report to save the result",
             ));
         }
-        let mut command = self.command();
+        let mut command = self.command_line();
         command.blake3 = Some(fingerprint(loaded, ""));
-        let begin = |place| Report::begin(place, self.keeping.force, &command);
-        let report = self.report.as_deref().map(begin).transpose()?;
-        let question = self.question(loaded, targets, axis)?;
+        let start_report = |path| ReportWriter::start(path, self.keeping.force, &command);
+        let report = self.report.as_deref().map(start_report).transpose()?;
+        let request = self.build_request(loaded, targets, axis)?;
         let answer =
-            plan_capacity(&question, &mut |known, runs, work| self.make_runs(known, runs, work))?;
+            plan_capacity(&request, &mut |status, runs, work| self.run_batch(status, runs, work))?;
         if answer.situations[0].expected_faxes <= 0.0 {
             return Err(Failure::new(
                 Exit::Vacuous,
@@ -47,13 +48,13 @@ impl Plan {
             let name = self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy();
             let title = &loaded.scenario.title;
             let source = page_of_answer::ScenarioSource { title, name: &name, text: loaded.text() };
-            let asked = PageInput {
+            let page_options = PageInput {
                 targets: self.targets.clone(),
                 choose: self.choose.clone(),
                 vary: self.varied.vary.clone(),
                 ..PageInput::default()
             };
-            if let Some(page) = what_if::page(&self.file, loaded, asked) {
+            if let Some(page) = what_if::page(&self.file, loaded, page_options) {
                 report.add_text(page::WHAT_IF_FILE, &page)?;
             }
             report.finish(&[], |(command, files)| {
@@ -65,13 +66,13 @@ impl Plan {
         } else {
             words::render_text(&answer)
         })?;
-        if let (Some(place), true) = (&self.report, self.open) {
-            screen::open(&place.join(page::FILE))?;
+        if let (Some(path), true) = (&self.report, self.open) {
+            screen::open(&path.join(page::FILE))?;
         }
-        decided(&answer)
+        check_conclusive(&answer)
     }
 
-    fn question(
+    fn build_request(
         &self,
         loaded: &LoadedScenario,
         targets: &Targets,
@@ -80,7 +81,7 @@ impl Plan {
         let scenario = &loaded.scenario;
         let name = self.file.display().to_string();
         let source = Source { name: &name, text: loaded.text() };
-        let supply = match axis {
+        let resource = match axis {
             Some(axis) => SizedResource::from_axis(source, &self.set, axis).ok_or_else(|| {
                 usage(format!(
                     "--report, --also and costs can size only lines or channels, not {}",
@@ -91,41 +92,45 @@ impl Plan {
         };
         let mut situations = vec![(SituationKind::Baseline, targets.clone())];
         for text in &self.also {
-            let wrong = |message: String| usage(format_args!("--also \"{text}\": {message}"));
-            let (kind, own) = situations::parse(text, scenario).map_err(wrong)?;
-            let claims: Vec<_> =
-                own.into_iter().map(|target| claim(target, loaded)).collect::<Result<_, _>>()?;
-            let own = if claims.is_empty() {
+            let invalid = |message: String| usage(format_args!("--also \"{text}\": {message}"));
+            let (kind, situation_targets) = situations::parse(text, scenario).map_err(invalid)?;
+            let claims: Vec<_> = situation_targets
+                .into_iter()
+                .map(|target| parse_target(target, loaded))
+                .collect::<Result<_, _>>()?;
+            let situation_targets = if claims.is_empty() {
                 targets.clone()
             } else {
                 Targets { claims, are_default: false }
             };
-            situations.push((kind, own));
+            situations.push((kind, situation_targets));
         }
-        if let Some(lasts) = self.survive_server {
+        if let Some(duration) = self.survive_server {
             let outage =
-                situations::schedule_outage(OutageTarget::EachServer, None, lasts, scenario)
+                situations::schedule_outage(OutageTarget::EachServer, None, duration, scenario)
                     .map_err(usage)?;
             situations.push((SituationKind::Outage(outage), targets.clone()));
         }
-        let most = self.replications.unwrap_or(REPLICATIONS);
-        let question = CapacityRequest::new(source, &self.set, scenario, supply, situations, most);
-        let (curves, prices) = (self.report.is_some(), self.prices.of(axis)?);
-        let numbers = axis.map(numbers).transpose()?.unwrap_or_default();
+        let max_runs = self.replications.unwrap_or(DEFAULT_REPLICATIONS);
+        let request =
+            CapacityRequest::new(source, &self.set, scenario, resource, situations, max_runs);
+        let (curves, prices) = (self.report.is_some(), self.prices.parse(axis)?);
+        let numbers = axis.map(candidate_counts).transpose()?.unwrap_or_default();
         Ok(CapacityRequest {
             candidates: numbers,
             prices,
             wants_curves: curves,
-            ..question.map_err(usage)?
+            ..request.map_err(usage)?
         })
     }
 }
 
-/// The numbers of lines or channels that may be chosen.
-fn numbers(axis: &Axis) -> Result<Vec<u32>, Failure> {
+/// Returns the candidate numbers of lines or channels, sorted and without duplicates.
+fn candidate_counts(axis: &Axis) -> Result<Vec<u32>, Failure> {
     let number = |value: &String| {
-        let wrong = || usage(format_args!("--choose {}: {value} is not a whole number", axis.path));
-        unquote(value).parse::<u32>().map_err(|_| wrong())
+        let invalid =
+            || usage(format_args!("--choose {}: {value} is not a whole number", axis.path));
+        unquote(value).parse::<u32>().map_err(|_| invalid())
     };
     let mut numbers = axis.values.iter().map(number).collect::<Result<Vec<_>, _>>()?;
     numbers.sort_unstable();
@@ -133,16 +138,18 @@ fn numbers(axis: &Axis) -> Result<Vec<u32>, Failure> {
     Ok(numbers)
 }
 
-/// How the command ends: well where it is known how many are enough, as with a range.
-fn decided(answer: &CapacityPlan) -> Result<(), Failure> {
-    let judged = answer.situations.iter().filter(|found| !found.present.is_vacuous());
-    let mut unknown =
-        judged.map(|found| &found.needed).filter(|needed| needed.min_sufficient.is_none());
+/// Succeeds if the required capacity is known for every situation with traffic, like a search that
+/// finds its minimum.
+fn check_conclusive(answer: &CapacityPlan) -> Result<(), Failure> {
+    let evaluated = answer.situations.iter().filter(|situation| !situation.present.is_vacuous());
+    let mut unknown = evaluated
+        .map(|situation| &situation.needed)
+        .filter(|needed| needed.min_sufficient.is_none());
     let noun = answer.resource;
     if let Some(needed) = unknown.clone().find(|needed| needed.is_out_of_reach()) {
-        let each = if answer.servers > 1 { " per server" } else { "" };
+        let per_server = if answer.servers > 1 { " per server" } else { "" };
         let message =
-            format_args!("a target is missed even with {} {noun}{each}", needed.max_tried);
+            format_args!("a target is missed even with {} {noun}{per_server}", needed.max_tried);
         return Err(Failure::new(Exit::CheckFailed, message));
     }
     if unknown.next().is_some() {

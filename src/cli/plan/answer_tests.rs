@@ -1,4 +1,5 @@
-//! Each rule that chooses a sentence of an answer: runs after which it has to be said, and others after which it must not.
+//! Tests the rules that select the sentences of a capacity report, each with runs that must produce
+//! the sentence and runs that must not.
 
 use crate::experiment::capacity::CapacityRequest;
 use crate::experiment::capacity::tests::{answer_for, build_request, inbound_scenario, solve};
@@ -12,223 +13,245 @@ use crate::report::origin::Command;
 use crate::report::page::capacity::{ScenarioSource, html};
 use crate::units::Span;
 
-const BUSY: [&str; 1] = ["calls.busy <= 2 %"];
+const BUSY_TARGET: [&str; 1] = ["calls.busy <= 2 %"];
 
-fn said(text: &str, targets: &[&str], also: &[&str]) -> String {
+fn headline_for(text: &str, targets: &[&str], also: &[&str]) -> String {
     headline(&answer_for(text, targets, also)).join(" ")
 }
 
-/// The notes of all situations.
-fn harms(answer: &CapacityPlan) -> Vec<String> {
-    answer.situations.iter().flat_map(|found| details::notes(answer, found)).collect()
+/// Returns the notes of all situations.
+fn all_notes(answer: &CapacityPlan) -> Vec<String> {
+    answer.situations.iter().flat_map(|situation| details::notes(answer, situation)).collect()
 }
 
-/// So many lines for three callers who come at once.
+/// Returns a scenario with `lines` lines and three overlapping incoming calls.
 fn three_callers(lines: u32) -> String {
     let random = "rate = \"1 /h\"";
-    let at_once = "at = [\"60 s\", \"61 s\", \"62 s\"]";
-    inbound_scenario(lines, "1 /h", "redials = 0").replace(random, at_once)
+    let simultaneous = "at = [\"60 s\", \"61 s\", \"62 s\"]";
+    inbound_scenario(lines, "1 /h", "redials = 0").replace(random, simultaneous)
 }
 
 #[test]
-fn what_is_enough_is_said_first() {
-    let said = |lines| said(&three_callers(lines), &BUSY, &[]);
-    assert_eq!(said(4), "4 lines are enough.");
-    assert_eq!(said(3), "3 lines are just enough.");
-    assert_eq!(said(2), "2 lines are too few: 3 are needed.");
-    assert_eq!(said(1), "1 line is too few: 3 are needed.");
+fn headline_states_whether_lines_suffice() {
+    let headline_with = |lines| headline_for(&three_callers(lines), &BUSY_TARGET, &[]);
+    assert_eq!(headline_with(4), "4 lines are enough.");
+    assert_eq!(headline_with(3), "3 lines are just enough.");
+    assert_eq!(headline_with(2), "2 lines are too few: 3 are needed.");
+    assert_eq!(headline_with(1), "1 line is too few: 3 are needed.");
 }
 
 #[test]
-fn what_no_number_is_enough_for_is_said() {
-    let never = ["incoming.within(1 min) >= 95 %"];
+fn headline_reports_target_that_more_lines_cannot_meet() {
+    let unreachable_target = ["incoming.within(1 min) >= 95 %"];
     assert_eq!(
-        said(&three_callers(4), &never, &[]),
+        headline_for(&three_callers(4), &unreachable_target, &[]),
         "The target is missed, and more lines alone are not enough: the main delay comes from calls."
     );
 }
 
 #[test]
 fn a_borderline_result_is_inconclusive_with_its_margin() {
-    // Erlang B: 15 lines turn away 2.0 % of 9 erlangs, and fewer in a run that begins idle.
-    let near =
+    // Erlang B: 15 lines block 2.0 % of 9 erlangs, and less in a run that starts idle.
+    let borderline =
         answer_for(&inbound_scenario(15, "180 /h", "redials = 0"), &["calls.busy <= 1.6 %"], &[]);
-    let said = headline(&near).join(" ");
-    assert!(said.starts_with("It is inconclusive whether 15 lines are enough ("), "{said}");
-    assert!(said.contains(" % against a target of 98.4 %)"), "{said}");
-    assert!(harms(&near)[0].contains(": the sampling error is ± "), "{:?}", harms(&near));
+    let message = headline(&borderline).join(" ");
+    assert!(message.starts_with("It is inconclusive whether 15 lines are enough ("), "{message}");
+    assert!(message.contains(" % against a target of 98.4 %)"), "{message}");
+    assert!(
+        all_notes(&borderline)[0].contains(": the sampling error is ± "),
+        "{:?}",
+        all_notes(&borderline)
+    );
 }
 
 #[test]
 fn missed_situations_come_first() {
     let ample = inbound_scenario(40, "180 /h", "redials = 0");
     assert_eq!(
-        said(&ample, &BUSY, &["40 % more"]),
+        headline_for(&ample, &BUSY_TARGET, &["40 % more"]),
         "40 lines are enough, even with 40 % more faxes."
     );
-    let more = said(&inbound_scenario(20, "180 /h", "redials = 0"), &BUSY, &["300 % more"]);
+    let more =
+        headline_for(&inbound_scenario(20, "180 /h", "redials = 0"), &BUSY_TARGET, &["300 % more"]);
     assert!(more.starts_with("With 300 % more faxes, 20 lines are too few: "), "{more}");
     assert!(more.ends_with(" are needed. In the baseline, 20 lines are enough."), "{more}");
-    let fewer = said(&inbound_scenario(8, "180 /h", "redials = 0"), &BUSY, &["90 % fewer"]);
+    let fewer =
+        headline_for(&inbound_scenario(8, "180 /h", "redials = 0"), &BUSY_TARGET, &["90 % fewer"]);
     assert!(fewer.ends_with(" are needed. With 90 % fewer faxes, 8 lines are enough."), "{fewer}");
 }
 
 #[test]
 fn an_outage_without_traffic_is_not_met() {
-    let said = said(&three_callers(4), &[], &["server down at 00:30"]);
-    assert!(said.contains("there is no traffic, so the targets cannot be evaluated."), "{said}");
+    let message = headline_for(&three_callers(4), &[], &["server down at 00:30"]);
+    assert!(
+        message.contains("there is no traffic, so the targets cannot be evaluated."),
+        "{message}"
+    );
 }
 
 #[test]
 fn default_targets_hold_in_the_outages_of_the_file() {
     let fault =
         "redials = 0\n[[faults]]\npart = \"fax\"\nat = \"30 min\"\nrepair-after = \"10 min\"";
-    let said = said(&inbound_scenario(20, "60 /h", fault), &[], &[]);
+    let message = headline_for(&inbound_scenario(20, "60 /h", fault), &[], &[]);
     assert!(
-        said.starts_with(
+        message.starts_with(
             "During the scenario\u{2019}s outage, from 00:30 to 00:40, the target is missed"
         ),
-        "{said}"
+        "{message}"
     );
 }
 
 #[test]
-fn what_is_needed_stands_beside_what_there_is() {
+fn required_lines_are_compared_with_existing_lines() {
     let needed = |lines, targets: &[&str]| {
         let answer = answer_for(&three_callers(lines), targets, &[]);
         describe_needed(&answer, &answer.situations[0])
     };
-    assert_eq!(needed(4, &BUSY), ["3 needed", "1 to spare"]);
-    assert_eq!(needed(3, &BUSY), ["3 needed", "none to spare"]);
-    assert_eq!(needed(2, &BUSY), ["3 needed", "add 1"]);
-    let never = ["incoming.within(1 min) >= 95 %"];
-    assert_eq!(needed(4, &never), ["needs another change first", ""]);
+    assert_eq!(needed(4, &BUSY_TARGET), ["3 needed", "1 to spare"]);
+    assert_eq!(needed(3, &BUSY_TARGET), ["3 needed", "none to spare"]);
+    assert_eq!(needed(2, &BUSY_TARGET), ["3 needed", "add 1"]);
+    let unreachable_target = ["incoming.within(1 min) >= 95 %"];
+    assert_eq!(needed(4, &unreachable_target), ["needs another change first", ""]);
 }
 
-/// Faxes sent to numbers that are busy so often.
-fn sent(lines: u32, busy: f64, more: &str) -> String {
+/// Returns a scenario in which two servers with `lines` lines each send to numbers that are busy
+/// with probability `busy`.
+fn outgoing_scenario(lines: u32, busy: f64, traffic_keys: &str) -> String {
     format!(
         "length = \"3 h\"\n[servers.fax]\ncount = 2\nlines = {lines}\n[facsimiles.far]\nlines = 500\nbusy = {busy}\n\
          [documents.letter]\npages = [\"itu1\"]\nholding-time = \"3 min\"\n[[traffic]]\nname = \"sent\"\n\
-         to = \"far\"\n{more}"
+         to = \"far\"\n{traffic_keys}"
     )
 }
 
-const EVEN: &str = "rate = \"100 /h\"";
+const CONSTANT_RATE: &str = "rate = \"100 /h\"";
 
-/// The same with image processing that keeps nobody waiting.
-fn quick(text: &str) -> String {
+/// Makes the scenario's image processing too fast to cause delays.
+fn with_fast_imaging(text: &str) -> String {
     text.replace("count = 2", "count = 2\nimaging-rate = \"1 Gbit/s\"")
 }
 
 #[test]
 fn the_main_wait_is_named() {
-    let why = |text: &str| {
+    let main_wait_for = |text: &str| {
         let answer = answer_for(text, &[], &[]);
         describe_main_wait(&answer.situations[0])
     };
-    let stops = "[[faults]]\npart = \"fax1\"\nat = \"1 h\"\nrepair-after = \"1 h\"";
-    let slow = sent(20, 0.0, EVEN).replace("count = 2", "count = 2\nimaging-rate = \"20 kbit/s\"");
-    for (text, says) in [
-        (sent(20, 0.2, EVEN), "a busy number or a retry"),
-        (sent(3, 0.0, EVEN), "a free line"),
-        (sent(20, 0.0, EVEN), "Outgoing faxes rarely have to wait"),
-        (quick(&sent(20, 0.0, &format!("{EVEN}\n{stops}"))), "because of an outage"),
+    let outage = "[[faults]]\npart = \"fax1\"\nat = \"1 h\"\nrepair-after = \"1 h\"";
+    let slow = outgoing_scenario(20, 0.0, CONSTANT_RATE)
+        .replace("count = 2", "count = 2\nimaging-rate = \"20 kbit/s\"");
+    for (text, expected) in [
+        (outgoing_scenario(20, 0.2, CONSTANT_RATE), "a busy number or a retry"),
+        (outgoing_scenario(3, 0.0, CONSTANT_RATE), "a free line"),
+        (outgoing_scenario(20, 0.0, CONSTANT_RATE), "Outgoing faxes rarely have to wait"),
+        (
+            with_fast_imaging(&outgoing_scenario(20, 0.0, &format!("{CONSTANT_RATE}\n{outage}"))),
+            "because of an outage",
+        ),
         (slow, "rendering"),
     ] {
-        let said = why(&text).unwrap();
-        assert!(said.contains(says), "{said}");
+        let message = main_wait_for(&text).unwrap();
+        assert!(message.contains(expected), "{message}");
     }
-    assert_eq!(why(&inbound_scenario(20, "60 /h", "")), None, "none is sent");
+    assert_eq!(
+        main_wait_for(&inbound_scenario(20, "60 /h", "")),
+        None,
+        "there are no outgoing faxes"
+    );
 }
 
 #[test]
-fn the_busiest_time_is_told_where_there_is_one() {
-    let busiest =
-        |arrivals: &str| describe_peak_hours(&answer_for(&sent(20, 0.0, arrivals), &[], &[]));
+fn peak_time_is_reported_only_for_varying_traffic() {
+    let busiest = |arrivals: &str| {
+        describe_peak_hours(&answer_for(&outgoing_scenario(20, 0.0, arrivals), &[], &[]))
+    };
     let day = "stages = [{ at = \"00:00\", rate = \"10 /h\" }, { at = \"01:00\", rate = \"60 /h\" }, \
                { at = \"02:00\", rate = \"5 /h\" }]";
     assert_eq!(busiest(day).as_deref(), Some("Traffic peaks from 01:00 to 02:00"));
-    assert_eq!(busiest(EVEN), None, "they come evenly");
+    assert_eq!(busiest(CONSTANT_RATE), None, "the arrival rate is constant");
 }
 
 #[test]
-fn faxes_that_wait_for_a_server_are_told_of() {
+fn outage_notes_report_lost_and_delayed_faxes() {
     let target = ["outgoing.within(10 min) >= 20 %"];
     let busier = "40 % more: outgoing.within(10 min) >= 20 %";
-    let text = sent(20, 0.0, EVEN);
-    let stops = harms(&answer_for(&text, &target, &[busier, "server down at 01:00"]));
+    let text = outgoing_scenario(20, 0.0, CONSTANT_RATE);
+    let outage_notes = all_notes(&answer_for(&text, &target, &[busier, "server down at 01:00"]));
     assert!(
-        stops.iter().any(|it| it.contains("faxes are lost") && it.contains("faxes are delayed")),
-        "{stops:?}"
+        outage_notes
+            .iter()
+            .any(|it| it.contains("faxes are lost") && it.contains("faxes are delayed")),
+        "{outage_notes:?}"
     );
-    assert_eq!(harms(&answer_for(&text, &target, &[busier])), [""; 0]);
+    assert_eq!(all_notes(&answer_for(&text, &target, &[busier])), [""; 0]);
 }
 
 #[test]
-fn a_formula_is_told_with_what_it_leaves_out() {
-    let formula = |text: &str| describe_formula(&answer_for(text, &BUSY, &[])).unwrap();
-    let says = "180 calls of 3 min 00 s in one hour are 9.0 erlangs. For this traffic, Erlang B gives 15 lines.";
+fn formula_is_shown_only_where_it_applies() {
+    let formula = |text: &str| describe_formula(&answer_for(text, &BUSY_TARGET, &[])).unwrap();
+    let expected = "180 calls of 3 min 00 s in one hour are 9.0 erlangs. For this traffic, Erlang B gives 15 lines.";
     let [heading, text] = formula(&inbound_scenario(20, "180 /h", "redials = 0"));
-    assert!(heading.ends_with(" agrees") && text == says, "{heading}: {text}");
+    assert!(heading.ends_with(" agrees") && text == expected, "{heading}: {text}");
     let [_, text] = formula(&inbound_scenario(20, "180 /h", "redials = 9"));
-    assert!(text.starts_with(says), "{text}");
-    // No formula is about three who come at once.
-    assert_eq!(details::describe_formula(&answer_for(&three_callers(4), &BUSY, &[])), None);
+    assert!(text.starts_with(expected), "{text}");
+    // No formula applies to three simultaneous callers.
+    assert_eq!(details::describe_formula(&answer_for(&three_callers(4), &BUSY_TARGET, &[])), None);
     let mailing = answer_for(
-        &sent(4, 0.0, "at = \"1 min\"\nbatch = 60"),
+        &outgoing_scenario(4, 0.0, "at = \"1 min\"\nbatch = 60"),
         &["outgoing.within(1 h) >= 100 %"],
         &[],
     );
     let [heading, text] = details::describe_formula(&mailing).unwrap();
-    let says = "60 calls of 3 min 00 s take 3 hours in total. Finishing within 1 hour requires 2 lines per server.";
-    assert_eq!((&*heading, &*text), ("A simple calculation agrees", says));
+    let expected = "60 calls of 3 min 00 s take 3 hours in total. Finishing within 1 hour requires 2 lines per server.";
+    assert_eq!((&*heading, &*text), ("A simple calculation agrees", expected));
 }
 
 #[test]
-fn faxes_that_no_line_saves_are_told_of() {
-    let harms = |text: &str, target| harms(&answer_for(text, &[target], &[]));
+fn notes_report_failures_that_more_lines_cannot_prevent() {
+    let notes_for = |text: &str, target| all_notes(&answer_for(text, &[target], &[]));
     let in_time = "outgoing.within(10 min) >= 95 %";
-    let hurried = sent(1, 0.0, &format!("{EVEN}\nexpires-after = \"20 min\""));
-    let [expired] = &harms(&hurried, in_time)[..] else { panic!("one") };
+    let expiring =
+        outgoing_scenario(1, 0.0, &format!("{CONSTANT_RATE}\nexpires-after = \"20 min\""));
+    let [expired] = &notes_for(&expiring, in_time)[..] else { panic!("expected exactly one note") };
     assert!(
         expired.starts_with("About ")
             && expired.ends_with("the time limit expired (`expires-after`)."),
         "{expired}"
     );
-    let large = sent(9, 0.0, EVEN)
+    let large = outgoing_scenario(9, 0.0, CONSTANT_RATE)
         .replace("count = 2", "count = 2\nlow-water = \"10 KiB\"\nstorage = \"30 KiB\"");
-    let [large] = &harms(&large, in_time)[..] else { panic!("one") };
+    let [large] = &notes_for(&large, in_time)[..] else { panic!("expected exactly one note") };
     assert!(large.ends_with("too large for the disk (`storage`)."), "{large}");
-    let long = harms(&sent(20, 0.0, EVEN), "outgoing.within(2 min) >= 95 %");
-    let says =
+    let long =
+        notes_for(&outgoing_scenario(20, 0.0, CONSTANT_RATE), "outgoing.within(2 min) >= 95 %");
+    let expected =
         "A call takes 3 min 00 s on average: no number of lines delivers a fax within 2 minutes.";
-    assert_eq!(long, [says]);
-    assert_eq!(harms(&sent(20, 0.0, EVEN), in_time), [""; 0]);
+    assert_eq!(long, [expected]);
+    assert_eq!(notes_for(&outgoing_scenario(20, 0.0, CONSTANT_RATE), in_time), [""; 0]);
 }
 
 #[test]
-fn callers_who_dial_again_or_give_up_are_told_of() {
-    let harms = |redials, also: &[&str]| {
-        harms(&answer_for(&inbound_scenario(6, "120 /h", redials), &["blocked <= 90 %"], also))
+fn notes_report_callers_who_redial_or_give_up() {
+    let notes_for = |redials, also: &[&str]| {
+        all_notes(&answer_for(&inbound_scenario(6, "120 /h", redials), &["blocked <= 90 %"], also))
             .join(" ")
     };
-    let again = harms("redials = 3", &[]);
+    let redial_notes = notes_for("redials = 3", &[]);
     assert!(
-        again.starts_with("Callers redial: ") && again.ends_with(" (`calls.busy`)."),
-        "{again}"
+        redial_notes.starts_with("Callers redial: ") && redial_notes.ends_with(" (`calls.busy`)."),
+        "{redial_notes}"
     );
-    assert_eq!(harms("redials = 0", &[]), "");
-    let down = harms("redials = 0", &["server down at 00:30"]);
+    assert_eq!(notes_for("redials = 0", &[]), "");
+    let down = notes_for("redials = 0", &["server down at 00:30"]);
     assert!(down.contains(" callers give up"), "{down}");
 }
 
-/// The page's own sentences.
 #[test]
-fn a_page_says_how_sure_it_is() {
+fn page_reports_sampling_error_of_borderline_results() {
     let page = |text: &str, target| {
-        let asked = build_request(text, &[target], &[]);
-        let answer = solve(&CapacityRequest { wants_curves: true, ..asked });
+        let request = build_request(text, &[target], &[]);
+        let answer = solve(&CapacityRequest { wants_curves: true, ..request });
         let source = ScenarioSource { title: "", name: "office.toml", text };
         html(&answer, &source, &Command::new(["plan".to_owned()], None), &[])
     };
@@ -237,38 +260,41 @@ fn a_page_says_how_sure_it_is() {
         clear.contains("<h2>Calls that get a busy signal</h2>") && !clear.contains("inconclusive"),
         "{clear}"
     );
-    let near = page(&inbound_scenario(15, "180 /h", "redials = 0"), "calls.busy <= 1.6 %");
-    assert!(near.contains(": the sampling error is ± "), "{near}");
+    let borderline = page(&inbound_scenario(15, "180 /h", "redials = 0"), "calls.busy <= 1.6 %");
+    assert!(borderline.contains(": the sampling error is ± "), "{borderline}");
 }
 
 #[test]
-fn headroom_is_a_range_between_what_is_met_and_missed() {
-    let answer = answer_for(&three_callers(4), &BUSY, &[]);
-    let say = |met_at, missed_at| {
+fn headroom_spans_last_met_and_first_missed_value() {
+    let answer = answer_for(&three_callers(4), &BUSY_TARGET, &[]);
+    let describe = |met_at, missed_at| {
         describe_headroom(
             &answer,
             &Headroom { input: PlanningInput::Pages, current: 2.0, met_at, missed_at },
         )
     };
     assert_eq!(
-        say(1.5, Some(1.6)),
+        describe(1.5, Some(1.6)),
         ["fax length (2.0 pages)", "can grow by 50 to 60 % (targets met at 3.0)"]
     );
-    assert_eq!(say(1.0, Some(1.1))[1], "can grow by less than 10 % (a target is missed at 2.2)");
-    assert_eq!(say(3.0, None)[1], "can grow by 200 % or more (targets met at 6.0)");
     assert_eq!(
-        say(0.5, Some(0.6))[1],
+        describe(1.0, Some(1.1))[1],
+        "can grow by less than 10 % (a target is missed at 2.2)"
+    );
+    assert_eq!(describe(3.0, None)[1], "can grow by 200 % or more (targets met at 6.0)");
+    assert_eq!(
+        describe(0.5, Some(0.6))[1],
         "is too high; the targets are met at 1.0, which is 50 % less"
     );
 }
 
-/// Ten callers come at once every hour, and each line saves one of them.
+/// Ten callers arrive together every hour, and each line serves one of them.
 #[test]
-fn the_number_that_costs_least_is_said() {
+fn headline_names_the_cheapest_number_of_lines() {
     let text = |redials: &str| {
         let seconds = (1..=10).map(|it| format!("\"{it} s\"")).collect::<Vec<_>>().join(", ");
-        let at_once = format!("at = [{seconds}]");
-        inbound_scenario(4, "1 /h", redials).replace("rate = \"1 /h\"", &at_once)
+        let simultaneous = format!("at = [{seconds}]");
+        inbound_scenario(4, "1 /h", redials).replace("rate = \"1 /h\"", &simultaneous)
     };
     let cost = |line: f64, redials: &str| {
         let prices =
@@ -278,11 +304,12 @@ fn the_number_that_costs_least_is_said() {
             ..build_request(&text(redials), &["calls.busy <= 90 %"], &[])
         })
     };
-    // In ten hours a line saves ten faxes.
+    // In ten hours, each line saves ten faxes from being lost.
     let worth_it = cost(9.0, "redials = 0");
     assert_eq!(headline(&worth_it)[0], "10 lines cost least.");
-    let of = &worth_it.costs.as_ref().unwrap().by_capacity;
-    let [four, ten] = [8, 10].map(|number| of.iter().find(|cost| cost.capacity == number).unwrap());
+    let by_count = &worth_it.costs.as_ref().unwrap().by_capacity;
+    let [four, ten] =
+        [8, 10].map(|number| by_count.iter().find(|cost| cost.capacity == number).unwrap());
     assert_eq!((four.capacity_price, four.lost_faxes, four.loss_price), (72.0, 20.0, 20.0));
     assert_eq!((ten.capacity_price, ten.lost_faxes, ten.loss_price), (90.0, 0.0, 0.0));
     assert_eq!(headline(&cost(11.0, "redials = 0"))[0], "1 line costs least.");

@@ -1,10 +1,11 @@
-//! `faxsim plan`: the least of a thing that meets a target, next to what theory and the trade say.
+//! `faxsim plan`: finds the minimum capacity that meets the targets, and compares it with queueing
+//! theory and rules of thumb.
 
 mod answer;
+mod candidate;
 mod prices;
 mod search;
 mod theory;
-mod trial;
 
 use std::path::PathBuf;
 
@@ -12,9 +13,9 @@ use clap::{Args, value_parser};
 
 use self::prices::PriceOptions;
 use super::exit::{Failure, usage};
-use super::study::Keeping;
-use super::what_if::Varied;
-use super::{examples, file_name, options, running};
+use super::study::StudyArguments;
+use super::what_if::SliderArguments;
+use super::{examples, file_name, option_args, runner};
 use crate::cli::load;
 use crate::experiment::capacity::{RunFn, RunObservation, RunSpec, default_targets};
 use crate::experiment::criteria::Targets;
@@ -61,8 +62,11 @@ pub(super) struct Plan {
     /// and in its busy hour. The server fails 15 minutes into the busy hour, when it has work in progress. By default it
     /// stays down until the end of the run, so that the result does not depend on the repair time. With a duration,
     /// such as --survive-server="4 h", it restarts after that time.
-    #[arg(long, value_name = "TIME", num_args = 0..=1, require_equals = true, value_parser = span)]
-    #[expect(clippy::option_option, reason = "left out, without a time, or with one")]
+    #[arg(long, value_name = "TIME", num_args = 0..=1, require_equals = true, value_parser = parse_span)]
+    #[expect(
+        clippy::option_option,
+        reason = "the option is absent, given without a duration, or given with one"
+    )]
     survive_server: Option<Option<Span>>,
     #[command(flatten)]
     prices: PriceOptions,
@@ -73,12 +77,12 @@ pub(super) struct Plan {
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(2..))]
     replications: Option<u32>,
     #[command(flatten)]
-    keeping: Keeping,
+    keeping: StudyArguments,
     /// Write a one-page report to this folder: index.html, and what-if.html, where readers can change the inputs
     #[arg(long, value_name = "DIR", group = "folder")]
     report: Option<PathBuf>,
     #[command(flatten)]
-    varied: Varied,
+    varied: SliderArguments,
     /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
@@ -87,11 +91,12 @@ pub(super) struct Plan {
     json: bool,
 }
 
-/// How many runs are made of each value, at most, where nobody says so.
-const REPLICATIONS: u32 = 1_000;
+/// The default limit on the runs for each value in a plain `--choose` search.
+const DEFAULT_SEARCH_REPLICATIONS: u32 = 1_000;
 
 impl Plan {
-    /// Whether only the minimum of `--choose` is asked for, without a report, situations or costs.
+    /// Returns whether only the minimum of `--choose` is requested, without a report, situations or
+    /// costs.
     fn is_plain_search(&self) -> bool {
         self.choose.is_some()
             && self.report.is_none()
@@ -100,84 +105,87 @@ impl Plan {
     }
 
     pub(super) fn run(&self) -> Result<(), Failure> {
-        running::listen_for_interrupts()?;
+        runner::listen_for_interrupts()?;
         let overrides = Overrides { seed: None, set: self.set.clone() };
         let loaded = load(&self.file, &overrides)?;
-        let targets = self.targets(&loaded)?;
+        let targets = self.parse_targets(&loaded)?;
         let axis = |choose: &String| {
             Axis::parse(choose).map_err(|message| usage(format!("--choose {choose}: {message}")))
         };
         let axis = self.choose.as_ref().map(axis).transpose()?;
         match axis {
             Some(axis) if self.is_plain_search() => self.search(&loaded, &targets, &axis),
-            axis => self.answer(&loaded, &targets, axis.as_ref()),
+            axis => self.assess_capacity(&loaded, &targets, axis.as_ref()),
         }
     }
 
-    /// What has to hold.
-    fn targets(&self, loaded: &LoadedScenario) -> Result<Targets, Failure> {
-        let usual =
+    /// Parses `--target`, or returns the scenario's default targets.
+    fn parse_targets(&self, loaded: &LoadedScenario) -> Result<Targets, Failure> {
+        let defaults =
             if self.targets.is_empty() { default_targets(&loaded.scenario) } else { Vec::new() };
-        let usual = usual.into_iter().map(str::to_owned);
-        let targets: Vec<_> = self.targets.iter().cloned().chain(usual).collect();
+        let defaults = defaults.into_iter().map(str::to_owned);
+        let targets: Vec<_> = self.targets.iter().cloned().chain(defaults).collect();
         if targets.is_empty() {
             return Err(usage(
                 "the scenario sends and receives no faxes, so no default target applies; give one with --target",
             ));
         }
         let claims =
-            targets.iter().map(|target| claim(target, loaded)).collect::<Result<_, _>>()?;
+            targets.iter().map(|target| parse_target(target, loaded)).collect::<Result<_, _>>()?;
         Ok(Targets { claims, are_default: self.targets.is_empty() })
     }
 
-    /// Makes runs side by side, and shows what is `known` meanwhile.
-    fn make_runs(
+    /// Executes `runs` in parallel, showing `status` on the progress bar.
+    fn run_batch(
         &self,
-        known: &str,
+        status: &str,
         runs: &[RunSpec],
         work: RunFn<'_>,
     ) -> Result<Vec<RunObservation>, Failure> {
-        let work = |run: &RunSpec, go_on: &mut dyn FnMut(()) -> bool| work(run, &mut || go_on(()));
-        running::all(runs, self.keeping.jobs, &format!("runs ({known})"), work)
+        let work = |run: &RunSpec, should_continue: &mut dyn FnMut(()) -> bool| {
+            work(run, &mut || should_continue(()))
+        };
+        runner::run_parallel(runs, self.keeping.jobs, &format!("runs ({status})"), work)
     }
 
-    /// What was asked for, but for where it is kept.
-    fn command(&self) -> Command {
-        let survive = self.survive_server.map(|lasts| {
-            let lasts = lasts.map_or_else(String::new, |lasts| format!("={lasts}"));
-            format!("--survive-server{lasts}")
+    /// Returns the command line that defines the question, without the options for storage and
+    /// output.
+    fn command_line(&self) -> Command {
+        let survive = self.survive_server.map(|duration| {
+            let duration = duration.map_or_else(String::new, |duration| format!("={duration}"));
+            format!("--survive-server{duration}")
         });
         let words = ["plan".to_owned(), file_name(&self.file)].into_iter();
         let words = words
-            .chain(options("--target", &self.targets))
-            .chain(options("--choose", &self.choose))
-            .chain(options("--also", &self.also))
+            .chain(option_args("--target", &self.targets))
+            .chain(option_args("--choose", &self.choose))
+            .chain(option_args("--also", &self.also))
             .chain(survive)
-            .chain(self.prices.words())
-            .chain(options("--set", &self.set))
-            .chain(options("--vary", &self.varied.vary))
-            .chain(options(
+            .chain(self.prices.to_args())
+            .chain(option_args("--set", &self.set))
+            .chain(option_args("--vary", &self.varied.vary))
+            .chain(option_args(
                 "--replications",
-                self.replications.or(self.is_plain_search().then_some(REPLICATIONS)),
+                self.replications.or(self.is_plain_search().then_some(DEFAULT_SEARCH_REPLICATIONS)),
             ));
         Command::new(words, None)
     }
 }
 
-fn span(text: &str) -> Result<Span, String> {
+fn parse_span(text: &str) -> Result<Span, String> {
     text.parse().map_err(|error: crate::units::text::QuantityError| error.explain::<Span>())
 }
 
-/// What a target says.
-fn claim(target: &str, loaded: &LoadedScenario) -> Result<MetricClaim, Failure> {
-    let wrong = |message: String| usage(format_args!("--target {target}: {message}"));
-    let claim = loaded.claim(target).map_err(wrong)?;
-    let is_side = matches!(
+/// Parses a target, which must be an upper or lower limit.
+fn parse_target(target: &str, loaded: &LoadedScenario) -> Result<MetricClaim, Failure> {
+    let invalid = |message: String| usage(format_args!("--target {target}: {message}"));
+    let claim = loaded.claim(target).map_err(invalid)?;
+    let is_one_sided = matches!(
         claim.comparison,
         Comparison::Less | Comparison::AtMost | Comparison::More | Comparison::AtLeast
     );
-    if is_side {
+    if is_one_sided {
         return Ok(claim);
     }
-    Err(wrong("a target must be an upper or lower limit; use <, <=, > or >=".to_owned()))
+    Err(invalid("a target must be an upper or lower limit; use <, <=, > or >=".to_owned()))
 }

@@ -1,15 +1,15 @@
-//! What lines and lost faxes cost, as a user says it.
+//! The options for the costs of lines and of lost faxes.
 
 use clap::Args;
 
 use crate::cli::exit::{Failure, usage};
-use crate::cli::options;
+use crate::cli::option_args;
 use crate::record::capacity::Prices;
 use crate::scenario::Axis;
 use crate::units::Span;
 
-/// How a price for some time is written.
-const EXAMPLE: &str = "give a price and the simulated time that it pays for. With 22 working days a month, 25 a month is \
+/// Explains the syntax of `--line-cost`.
+const PRICE_HINT: &str = "give a price and the simulated time that it pays for. With 22 working days a month, 25 a month is \
                        \"25 per 22 h\" if the scenario covers the busy hour, or \"25 per 22 d\" if it covers whole days";
 
 #[derive(Debug, Args)]
@@ -29,14 +29,15 @@ impl PriceOptions {
         self.line_cost.is_some()
     }
 
-    /// The options as they were typed.
-    pub(super) fn words(&self) -> impl Iterator<Item = String> {
-        options("--line-cost", &self.line_cost)
-            .chain(options("--lost-fax-cost", self.lost_fax_cost))
+    /// Returns these options as command-line arguments.
+    pub(super) fn to_args(&self) -> impl Iterator<Item = String> {
+        option_args("--line-cost", &self.line_cost)
+            .chain(option_args("--lost-fax-cost", self.lost_fax_cost))
     }
 
-    /// What they say, where a number is chosen from `axis`, or any.
-    pub(super) fn of(&self, axis: Option<&Axis>) -> Result<Option<Prices>, Failure> {
+    /// Validates the prices, if any were given. `axis` is the range of `--choose`, which must then
+    /// have several values.
+    pub(super) fn parse(&self, axis: Option<&Axis>) -> Result<Option<Prices>, Failure> {
         let (Some(text), Some(fax)) = (&self.line_cost, self.lost_fax_cost) else {
             return Ok(None);
         };
@@ -49,14 +50,14 @@ impl PriceOptions {
         if !(fax.is_finite() && fax > 0.0) {
             return Err(usage("--lost-fax-cost: the cost must be a number greater than 0"));
         }
-        let (line, time) =
-            price(text).ok_or_else(|| usage(format_args!("--line-cost \"{text}\": {EXAMPLE}")))?;
+        let (line, time) = parse_price(text)
+            .ok_or_else(|| usage(format_args!("--line-cost \"{text}\": {PRICE_HINT}")))?;
         Ok(Some(Prices { per_line: line, period: time, per_lost_fax: fax }))
     }
 }
 
-/// Such as "25 per 22 h".
-fn price(text: &str) -> Option<(f64, Span)> {
+/// Parses a price and the period that it pays for, such as "25 per 22 h".
+fn parse_price(text: &str) -> Option<(f64, Span)> {
     let (price, time) = text.split_once(" per ").or_else(|| text.split_once('/'))?;
     let price =
         price.trim().parse::<f64>().ok().filter(|price| price.is_finite() && *price > 0.0)?;
@@ -69,13 +70,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_price_is_for_some_time() {
+    fn price_needs_positive_amount_and_period() {
         let hours = |hours: u64| Span::from_secs(hours * 3_600);
-        assert_eq!(price("25 per 22 h"), Some((25.0, hours(22))));
-        assert_eq!(price("12.50/22 d"), Some((12.5, hours(22 * 24))));
+        assert_eq!(parse_price("25 per 22 h"), Some((25.0, hours(22))));
+        assert_eq!(parse_price("12.50/22 d"), Some((12.5, hours(22 * 24))));
         for text in ["25", "25 a month", "25 per month", "0 per 22 h", "-1 per 22 h", "25 per 0 s"]
         {
-            assert_eq!(price(text), None, "{text}");
+            assert_eq!(parse_price(text), None, "{text}");
         }
     }
 }

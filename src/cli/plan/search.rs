@@ -1,13 +1,14 @@
-//! `plan --choose`: the least value in a range that meets the targets, from a study whose runs can be kept.
+//! `faxsim plan --choose`: finds the smallest value in a range that meets the targets, using a
+//! study whose runs can be saved.
 
 use std::fmt::Write as _;
 
-use super::trial::{self, Case, Trial};
-use super::{Plan, REPLICATIONS, theory, usage};
-use crate::cli::callers::Beside;
+use super::candidate::{self, CandidateRuns, FailureCase};
+use super::{DEFAULT_SEARCH_REPLICATIONS, Plan, theory, usage};
+use crate::cli::busy_signals::CompanionMetrics;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::screen;
-use crate::cli::study::{Place, Work, wrong};
+use crate::cli::study::{StudyDir, StudyRunner, to_failure};
 use crate::experiment::Source;
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{Situation, assess, situations};
@@ -25,21 +26,21 @@ use crate::scenario::{
 use crate::study_store::manifest::StudyManifest;
 use crate::units::{Span, Time};
 
-/// Runs behind the sentences that stand beside the answer.
-const EXPLAINING_RUNS: u32 = 10;
+/// The limit on runs for the explanatory notes that accompany the result.
+const EXPLANATION_RUNS: u32 = 10;
 
-/// A study of the values from which one is chosen.
-struct Study {
+/// The study of all candidate values.
+struct SearchStudy {
     design: Design,
-    /// The variations of each value: one, or one for each server that stops.
-    cases: Vec<Vec<Case>>,
+    /// The variations of each value: one, or one for each server that may fail.
+    cases: Vec<Vec<FailureCase>>,
 }
 
-/// The situations with one value, each with its findings and with what limits it other than that value.
-type Assessed = Vec<(SituationKind, Assessment, Option<Bottleneck>)>;
+/// For one value: each situation, its assessment, and any bottleneck other than the value itself.
+type Assessments = Vec<(SituationKind, Assessment, Option<Bottleneck>)>;
 
 impl Plan {
-    /// Looks for the least value in a range that meets the targets.
+    /// Searches `axis` for the smallest value that meets the targets, and prints the result.
     pub(super) fn search(
         &self,
         loaded: &LoadedScenario,
@@ -47,58 +48,66 @@ impl Plan {
         axis: &Axis,
     ) -> Result<(), Failure> {
         let (scenario, claims) = (&loaded.scenario, &targets.claims);
-        let outage = self.survive_server.map(|lasts| outage(scenario, lasts));
+        let outage = self.survive_server.map(|duration| server_outage(scenario, duration));
         let window =
             outage.as_ref().and_then(|it| scenario.outage_window(Time::ZERO + it.after, it.lasts));
         let criteria =
             Criteria::new(scenario, targets, window.map_or(Period::WholeRun, Period::RunAndOutage));
-        let Study { mut design, cases } =
-            self.study(loaded, axis, outage.as_ref(), &metrics(&criteria))?;
+        let SearchStudy { mut design, cases } =
+            self.build_study(loaded, axis, outage.as_ref(), &required_metrics(&criteria))?;
         design.measure_in_windows(&criteria.probes, window);
-        let beside = Beside::new(claims.iter().map(|it| &*it.measure), scenario);
-        design.request_extra_metrics(beside.metrics());
-        let replications = self.replications.unwrap_or(REPLICATIONS);
+        let companions = CompanionMetrics::new(claims.iter().map(|it| &*it.measure), scenario);
+        design.request_extra_metrics(companions.metrics());
+        let replications = self.replications.unwrap_or(DEFAULT_SEARCH_REPLICATIONS);
         let origin = StudyManifest::new(
             &self.file,
             loaded,
             &design.plan,
             replications,
             None,
-            &self.command(),
+            &self.command_line(),
         );
-        let place = self.keeping.place(None, origin, loaded)?;
-        let mut work = Work::new(&design, &place, None, self.keeping.jobs)?;
-        let most = cases.iter().map(Vec::len).max().unwrap_or(0);
-        let mut search =
-            Search::new(axis.values.len(), replications).with_checks(criteria.checks.len() * most);
+        let study_dir = self.keeping.open_dir(None, origin, loaded)?;
+        let mut runner = StudyRunner::new(&design, &study_dir, None, self.keeping.jobs)?;
+        let max_cases = cases.iter().map(Vec::len).max().unwrap_or(0);
+        let mut search = Search::new(axis.values.len(), replications)
+            .with_checks(criteria.checks.len() * max_cases);
         let mut tried = Vec::new();
-        // Of the first value, which is the largest.
+        // The verdict and takeover fraction of the first value tried, which is the largest.
         let mut largest = None;
         while let Some(value) = search.next() {
-            work.known = known_so_far(&search, axis);
-            let trial = Trial::make(&mut work, &search, &cases[value], &criteria)?;
-            search.record(value, trial.met());
-            tried.extend(trial.tried(unquote(&axis.values[value])));
-            largest.get_or_insert((trial.met(), trial.takeovers()));
+            runner.status = describe_progress(&search, axis);
+            let trial = CandidateRuns::evaluate(&mut runner, &search, &cases[value], &criteria)?;
+            search.record(value, trial.verdict());
+            tried.extend(trial.worst_results(unquote(&axis.values[value])));
+            largest.get_or_insert((trial.verdict(), trial.takeover_fraction()));
         }
-        let Some((largest, taken_over)) =
+        let Some((largest, takeover_fraction)) =
             largest.filter(|_| tried.iter().any(|it| it.mean.is_some()))
         else {
             let message = format_args!("no run produced a value for {}", claims[0].measure);
             return Err(Failure::new(Exit::Vacuous, message));
         };
-        let named = |value: usize| unquote(&axis.values[value]).to_owned();
+        let value_text = |value: usize| unquote(&axis.values[value]).to_owned();
         let answer = search.answer();
         let sizing = Sizing {
-            target: all_of(claims),
+            target: join_targets(claims),
             unit: if let [claim] = &claims[..] { claim.unit } else { "1" },
             tried,
-            answer: answer.map(named),
-            undecided: answer.map_or_else(Vec::new, |_| search.undecided().map(named).collect()),
-            misses: search.undecided().start.checked_sub(1).map(named),
+            answer: answer.map(value_text),
+            undecided: answer
+                .map_or_else(Vec::new, |_| search.undecided().map(value_text).collect()),
+            misses: search.undecided().start.checked_sub(1).map(value_text),
             path: axis.path.clone(),
             outage,
-            others: theory::others(&self.file, loaded, &self.set, axis, claims, taken_over)?,
+            others: theory::estimates(
+                &self.file,
+                loaded,
+                &self.set,
+                axis,
+                claims,
+                takeover_fraction,
+            )?,
         };
         screen::print(&if self.json {
             json::plan::render_search(
@@ -106,10 +115,15 @@ impl Plan {
                 &self.assess(loaded, targets, axis, None, replications)?,
             )
         } else {
-            let told = answer.unwrap_or(axis.values.len() - 1);
-            let setting = format!("{} = {}", axis.path, named(told));
-            let calls = busy_calls(&beside, (&place, &design), claims, (&setting, &cases[told]));
-            let (warnings, notes) = self.explanation(loaded, targets, axis, &search)?;
+            let reported = answer.unwrap_or(axis.values.len() - 1);
+            let setting = format!("{} = {}", axis.path, value_text(reported));
+            let calls = format_busy_calls(
+                &companions,
+                (&study_dir, &design),
+                claims,
+                (&setting, &cases[reported]),
+            );
+            let (warnings, notes) = self.explain(loaded, targets, axis, &search)?;
             sizing::text_with_notes(&sizing, &warnings, &(notes + &calls))
         })?;
         match (answer, largest) {
@@ -124,9 +138,10 @@ impl Plan {
         }
     }
 
-    /// The harm with the answer, or with the largest value if there is none; what limits that one; and the faxes that the largest
-    /// value which is too small gives up.
-    fn explanation(
+    /// Returns warnings and explanatory notes. The notes describe the effect of an outage at the
+    /// chosen value (or, if none suffices, the largest value and its bottleneck), and the faxes
+    /// that fail at the largest insufficient value.
+    fn explain(
         &self,
         loaded: &LoadedScenario,
         targets: &Targets,
@@ -138,12 +153,12 @@ impl Plan {
             end: loaded.scenario.measured_window().until,
         };
         let assess = |value: usize| {
-            self.assess(loaded, targets, axis, Some(&axis.values[value]), EXPLAINING_RUNS)
+            self.assess(loaded, targets, axis, Some(&axis.values[value]), EXPLANATION_RUNS)
         };
-        let told = search.answer().unwrap_or(axis.values.len() - 1);
+        let reported = search.answer().unwrap_or(axis.values.len() - 1);
         let (mut warnings, mut text) = (String::new(), String::new());
         let mut heading = None;
-        let mut say = |value: usize, sentences: &[String]| {
+        let mut add_notes = |value: usize, sentences: &[String]| {
             for sentence in sentences {
                 if heading.replace(value) != Some(value) {
                     let _ =
@@ -152,37 +167,40 @@ impl Plan {
                 let _ = writeln!(text, "  {sentence}");
             }
         };
-        let mut assessed = assess(told)?;
-        for (kind, assessment, _) in &assessed {
+        let mut assessments = assess(reported)?;
+        for (kind, assessment, _) in &assessments {
             for warning in verdict::blind_spot_warnings(clock, kind, assessment) {
                 let _ = writeln!(warnings, "{warning}");
             }
             if kind.outage().is_some() && !assessment.is_vacuous() {
-                say(told, &details::outage_notes(clock, kind, assessment));
+                add_notes(reported, &details::outage_notes(clock, kind, assessment));
             }
         }
-        let limit = assessed
+        let limit = assessments
             .iter()
             .find_map(|(.., limit)| limit.as_ref())
             .filter(|_| search.answer().is_none());
-        say(
-            told,
+        add_notes(
+            reported,
             &Vec::from_iter(
                 limit.map(|it| format::capitalise(&verdict::describe_bottleneck(it)) + "."),
             ),
         );
-        if let Some(missed) =
-            search.undecided().start.checked_sub(1).or(search.answer().is_none().then_some(told))
+        if let Some(missed) = search
+            .undecided()
+            .start
+            .checked_sub(1)
+            .or(search.answer().is_none().then_some(reported))
         {
-            if missed != told {
-                assessed = assess(missed)?;
+            if missed != reported {
+                assessments = assess(missed)?;
             }
-            say(missed, &details::unsent_fax_notes(&assessed[0].1));
+            add_notes(missed, &details::unsent_fax_notes(&assessments[0].1));
         }
         Ok((warnings, text))
     }
 
-    /// Judges the baseline and the outage with one value, or with that of the file.
+    /// Assesses the baseline and any outage at `value`, or at the scenario's own value.
     fn assess(
         &self,
         loaded: &LoadedScenario,
@@ -190,121 +208,128 @@ impl Plan {
         axis: &Axis,
         value: Option<&str>,
         max_runs: u32,
-    ) -> Result<Assessed, Failure> {
+    ) -> Result<Assessments, Failure> {
         let chosen = value.map(|value| format!("{}={value}", axis.path));
         let set = self.set.iter().cloned().chain(chosen).collect();
         let scenario = load(&self.file, &Overrides { seed: None, set })?.scenario;
         let name = self.file.display().to_string();
-        let supply =
+        let resource =
             SizedResource::from_axis(Source { name: &name, text: loaded.text() }, &self.set, axis);
-        let outage = self.survive_server.map(|lasts| {
-            situations::schedule_outage(OutageTarget::EachServer, None, lasts, &loaded.scenario)
+        let outage = self.survive_server.map(|duration| {
+            situations::schedule_outage(OutageTarget::EachServer, None, duration, &loaded.scenario)
         });
         let kinds = std::iter::once(SituationKind::Baseline)
             .chain(outage.into_iter().flatten().map(SituationKind::Outage));
         let assess = |kind: SituationKind| {
-            let situation = Situation::new(kind.clone(), scenario.clone(), targets, supply.clone())
-                .map_err(usage)?;
-            let (assessment, limit) = assess(&situation, max_runs, &mut |known, runs, work| {
-                self.make_runs(known, runs, work)
+            let situation =
+                Situation::new(kind.clone(), scenario.clone(), targets, resource.clone())
+                    .map_err(usage)?;
+            let (assessment, limit) = assess(&situation, max_runs, &mut |status, runs, work| {
+                self.run_batch(status, runs, work)
             })?;
             Ok((kind, assessment, limit))
         };
         kinds.map(assess).collect()
     }
 
-    fn study(
+    fn build_study(
         &self,
         loaded: &LoadedScenario,
         axis: &Axis,
         outage: Option<&ServerOutage>,
         metrics: &[String],
-    ) -> Result<Study, Failure> {
+    ) -> Result<SearchStudy, Failure> {
         let varied = std::slice::from_ref(axis);
         let values = variations(varied, Combine::Cartesian, &[], &self.set).map_err(usage)?;
         let count = values.len();
         let metrics: Vec<_> = metrics.iter().map(String::as_str).collect();
         let name = self.file.display().to_string();
         let source = Source { name: &name, text: loaded.text() };
-        let rules = [loaded.scenario.rules];
-        let design = Design::new(source, values, &rules, 0, &metrics).map_err(wrong)?;
-        let Some(ServerOutage { after, lasts, .. }) = outage else {
-            let case = |variation| vec![Case { variation: variation as u32, without: None }];
-            return Ok(Study { design, cases: (0..count).map(case).collect() });
+        let policies = [loaded.scenario.rules];
+        let design = Design::new(source, values, &policies, 0, &metrics).map_err(to_failure)?;
+        let Some(ServerOutage { after, lasts: duration, .. }) = outage else {
+            let case =
+                |variation| vec![FailureCase { variation: variation as u32, failed_server: None }];
+            return Ok(SearchStudy { design, cases: (0..count).map(case).collect() });
         };
-        let (design, outages) = design.with_outages(Time::ZERO + *after, *lasts);
+        let (design, outages) = design.with_outages(Time::ZERO + *after, *duration);
         let mut cases = vec![Vec::new(); count];
         for (variation, outage) in (0..).zip(outages) {
-            cases[outage.of].push(Case { variation, without: Some(outage.server) });
+            cases[outage.of].push(FailureCase { variation, failed_server: Some(outage.server) });
         }
         if cases.iter().any(Vec::is_empty) {
             return Err(usage(
                 "the scenario has no server that could fail; remove --survive-server",
             ));
         }
-        Ok(Study { design, cases })
+        Ok(SearchStudy { design, cases })
     }
 }
 
-/// The calls that get a busy signal with a value, beside targets that count only the callers who give up.
-fn busy_calls(
-    beside: &Beside,
-    (place, design): (&Place, &Design),
+/// Formats the busy-signal rates at `value`, for targets that count only the callers who give up.
+fn format_busy_calls(
+    companions: &CompanionMetrics,
+    (study_dir, design): (&StudyDir, &Design),
     claims: &[MetricClaim],
-    (value, cases): (&str, &[Case]),
+    (value, cases): (&str, &[FailureCase]),
 ) -> String {
-    let lines = beside.heard(place, &design.plan).into_iter().filter_map(|(calls, heard)| {
-        let is_told =
+    let lines = companions.totals(study_dir, &design.plan).into_iter().filter_map(|(calls, totals)| {
+        let is_reported =
             |variation: usize| cases.iter().any(|case| case.variation as usize == variation);
-        let heard = heard.into_iter().filter(|([variation, _], _)| is_told(*variation));
+        let totals = totals.into_iter().filter(|([variation, _], _)| is_reported(*variation));
         let (_, worst) =
-            heard.max_by(|(_, one), (_, other)| one.busy_fraction().total_cmp(&other.busy_fraction()))?;
+            totals.max_by(|(_, a), (_, b)| a.busy_fraction().total_cmp(&b.busy_fraction()))?;
         let claim = claims.iter().find(|claim| claim.measure == calls.blocked_metric)?;
         let target = MetricClaim { measure: calls.busy_metric.clone(), ..claim.clone() };
-        let said = worst.describe();
+        let description = worst.describe();
         Some(format!(
-            "Callers redial: with {value}, {said}. To limit busy signals, use --target \"{target}\".\n"
+            "Callers redial: with {value}, {description}. To limit busy signals, use --target \"{target}\".\n"
         ))
     });
     lines.collect()
 }
 
-/// The progress of a search, such as "fax.lines = 6 is enough, 4 is not".
-fn known_so_far(search: &Search, axis: &Axis) -> String {
+/// Describes the progress of a search, such as "fax.lines = 6 is enough, 4 is not".
+fn describe_progress(search: &Search, axis: &Axis) -> String {
     let value = |at: usize| unquote(&axis.values[at]);
-    let few = search.undecided().start.checked_sub(1).map(value);
-    match (search.best_so_far().map(value), few) {
+    let too_small = search.undecided().start.checked_sub(1).map(value);
+    match (search.best_so_far().map(value), too_small) {
         (None, None) => String::new(),
-        (None, Some(few)) => format!("{} = {few} is not enough", axis.path),
+        (None, Some(too_small)) => format!("{} = {too_small} is not enough", axis.path),
         (Some(enough), None) => format!("{} = {enough} is enough", axis.path),
-        (Some(enough), Some(few)) => format!("{} = {enough} is enough, {few} is not", axis.path),
+        (Some(enough), Some(too_small)) => {
+            format!("{} = {enough} is enough, {too_small} is not", axis.path)
+        }
     }
 }
 
-/// All targets in a sentence.
-fn all_of(claims: &[MetricClaim]) -> String {
+/// Joins the targets with "and".
+fn join_targets(claims: &[MetricClaim]) -> String {
     let claims: Vec<_> = claims.iter().map(ToString::to_string).collect();
     claims.join(" and ")
 }
 
-/// The outage of `--survive-server`.
-fn outage(scenario: &Scenario, lasts: Option<Span>) -> ServerOutage {
+/// Returns the outage that `--survive-server` simulates.
+fn server_outage(scenario: &Scenario, duration: Option<Span>) -> ServerOutage {
     let at = situations::default_failure_time(scenario);
-    ServerOutage::new(scenario.start.after(at).to_string(), at.since(Time::ZERO), lasts)
+    ServerOutage::new(scenario.start.after(at).to_string(), at.since(Time::ZERO), duration)
 }
 
-/// The whole-run metrics: those of the targets, the takeover counts, and the probes of the criteria.
-fn metrics(criteria: &Criteria) -> Vec<String> {
-    let mut all: Vec<String> = Vec::new();
+/// Returns the metrics to record over the whole run: those of the targets, the takeover counts, and
+/// the probes of the criteria.
+fn required_metrics(criteria: &Criteria) -> Vec<String> {
+    let mut names: Vec<String> = Vec::new();
     let targets = criteria.claims.iter().map(|claim| claim.measure.clone());
     let offered = criteria.claims.iter().map(|claim| offered_metric(&claim.measure));
     let probes = criteria.probes.iter().map(|probe| probe.metric.clone());
-    for metric in targets.chain(trial::TAKEOVERS.map(str::to_owned)).chain(offered).chain(probes) {
-        if !all.iter().any(|known| canonical_name(known) == canonical_name(&metric)) {
-            all.push(metric);
+    for metric in
+        targets.chain(candidate::TAKEOVER_METRICS.map(str::to_owned)).chain(offered).chain(probes)
+    {
+        if !names.iter().any(|name| canonical_name(name) == canonical_name(&metric)) {
+            names.push(metric);
         }
     }
-    all
+    names
 }
 
 #[cfg(test)]
@@ -312,13 +337,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_search_says_what_it_knows_so_far() {
+    fn progress_names_the_bounds_found_so_far() {
         let axis = Axis::parse("fax.lines=1..8").unwrap();
         let mut search = Search::new(8, 100);
-        assert_eq!(known_so_far(&search, &axis), "");
+        assert_eq!(describe_progress(&search, &axis), "");
         search.record(7, TargetVerdict::Yes);
-        assert_eq!(known_so_far(&search, &axis), "fax.lines = 8 is enough");
+        assert_eq!(describe_progress(&search, &axis), "fax.lines = 8 is enough");
         search.record(3, TargetVerdict::No);
-        assert_eq!(known_so_far(&search, &axis), "fax.lines = 8 is enough, 4 is not");
+        assert_eq!(describe_progress(&search, &axis), "fax.lines = 8 is enough, 4 is not");
     }
 }

@@ -1,6 +1,6 @@
-//! `faxsim replay`: what a log says happens again, and every law is looked at.
+//! `faxsim replay`: repeats the actions in a log and checks every invariant.
 
-mod lived;
+mod journals;
 mod network;
 
 use std::fmt::Write as _;
@@ -49,26 +49,26 @@ pub(super) struct Replay {
     job: Option<u32>,
     /// Show the run in this format
     #[arg(long, value_enum)]
-    format: Option<Format>,
+    format: Option<ReplayFormat>,
 }
 
-/// As those of `faxsim trace`, and one more.
+/// The values of `--format`: those shared with `faxsim trace`, plus an action log and an animation.
 #[derive(Clone, Copy, Debug)]
-enum Format {
-    Chart(trace::Format),
+enum ReplayFormat {
+    Chart(trace::TraceFormat),
     Log,
     Animation,
 }
 
-impl ValueEnum for Format {
+impl ValueEnum for ReplayFormat {
     fn value_variants<'a>() -> &'a [Self] {
         &[
-            Self::Chart(trace::Format::Text),
-            Self::Chart(trace::Format::Story),
-            Self::Chart(trace::Format::Letters),
-            Self::Chart(trace::Format::Json),
-            Self::Chart(trace::Format::Svg),
-            Self::Chart(trace::Format::Mermaid),
+            Self::Chart(trace::TraceFormat::Text),
+            Self::Chart(trace::TraceFormat::Story),
+            Self::Chart(trace::TraceFormat::Letters),
+            Self::Chart(trace::TraceFormat::Json),
+            Self::Chart(trace::TraceFormat::Svg),
+            Self::Chart(trace::TraceFormat::Mermaid),
             Self::Log,
             Self::Animation,
         ]
@@ -91,45 +91,46 @@ impl ValueEnum for Format {
 
 impl Replay {
     pub(super) fn run(&self) -> Result<(), Failure> {
-        if let (Some(Format::Log), Some(_)) = (self.format, self.job) {
+        if let (Some(ReplayFormat::Log), Some(_)) = (self.format, self.job) {
             let message =
                 "--job cannot be used with --format log, because a log always covers all jobs";
             return Err(Failure::new(Exit::Usage, message));
         }
         if self.log.is_dir() {
-            return lived::replay(self, &self.log);
+            return journals::replay(self, &self.log);
         }
         let log = ActionLog::load(&self.log)?;
-        if let Some(head) = log.network()? {
-            return network::replay(self, &log, head);
+        if let Some(header) = log.network()? {
+            return network::replay(self, &log, header);
         }
-        let (start, lines) = read(&log)?;
+        let (start, lines) = parse_log(&log)?;
         let tail = self.tail.map(|seed| RandomTail { seed, steps: self.steps });
         let title = self.log.file_stem().unwrap_or_default().to_string_lossy();
         let scenario = source::naming_scenario(&title, &start.setting);
         let mut entries = ReplayRecorder::new(&scenario);
         let outcome = replay(&start, &lines, tail, &mut entries);
         for skipped in &outcome.skipped {
-            say_skipped(&log, &lines, skipped);
+            warn_skipped(&log, &lines, skipped);
         }
         match self.format {
-            None => screen::print(&summary(&log, &outcome))?,
-            Some(Format::Log) => screen::print(&again(&log, &lines, &start, &outcome))?,
-            Some(Format::Animation) => {
+            None => screen::print(&format_summary(&log, &outcome))?,
+            Some(ReplayFormat::Log) => screen::print(&format_log(&log, &lines, &start, &outcome))?,
+            Some(ReplayFormat::Animation) => {
                 let message = "an animation needs times, and a log of `check` has only steps; choose another format";
                 return Err(Failure::new(Exit::Usage, message));
             }
-            Some(Format::Chart(format)) => {
-                let broken = outcome.broken.as_ref().map(|(_, violation)| described(violation));
-                let played = RecordedReplay::new(&scenario, entries.into_entries(), broken);
-                self.show(&played, format)?;
+            Some(ReplayFormat::Chart(format)) => {
+                let violation_text =
+                    outcome.broken.as_ref().map(|(_, violation)| describe_violation(violation));
+                let played = RecordedReplay::new(&scenario, entries.into_entries(), violation_text);
+                self.print_trace(&played, format)?;
             }
         }
         match &outcome.broken {
-            None => all_was_done(outcome.skipped.is_empty()),
-            Some((place, violation)) => {
-                let by = match place {
-                    ViolationPoint::Line(line) => format!("at {}", named(&log, *line)),
+            None => check_nothing_skipped(outcome.skipped.is_empty()),
+            Some((phase, violation)) => {
+                let location = match phase {
+                    ViolationPoint::Line(line) => format!("at {}", describe_line(&log, *line)),
                     ViolationPoint::Tail => {
                         let last = outcome.taken.last().map(ToString::to_string);
                         format!("by the random action `{}`", last.unwrap_or_default())
@@ -137,17 +138,24 @@ impl Replay {
                     ViolationPoint::WayToRest => "during recovery".to_owned(),
                     ViolationPoint::Rest => "in the final state".to_owned(),
                 };
-                let message =
-                    format_args!("an invariant is violated {by}: {}", described(violation));
+                let message = format_args!(
+                    "an invariant is violated {location}: {}",
+                    describe_violation(violation)
+                );
                 Err(Failure::new(Exit::CheckFailed, message))
             }
         }
     }
 
-    /// Shows what was played. A reader who goes has seen enough, but not yet been told whether a law is broken.
-    fn show(&self, play: &impl TraceSource, format: trace::Format) -> Result<(), Failure> {
-        match (trace::show(play, self.job.map(JobId), format), self.job) {
-            (Err(failure), _) if !failure.is_reader_gone() => return Err(failure),
+    /// Prints the trace of `source`. A broken pipe is ignored, so that the exit code still shows
+    /// whether an invariant was violated.
+    fn print_trace(
+        &self,
+        source: &impl TraceSource,
+        format: trace::TraceFormat,
+    ) -> Result<(), Failure> {
+        match (trace::print_trace(source, self.job.map(JobId), format), self.job) {
+            (Err(failure), _) if !failure.is_broken_pipe() => return Err(failure),
             (Ok(0), Some(job)) => {
                 let _ = writeln!(io::stderr(), "job {job} exchanged no message");
             }
@@ -157,85 +165,94 @@ impl Replay {
     }
 }
 
-/// The invariant's display name and what violates it.
-fn described(violation: &Violation) -> String {
+/// Formats the invariant's display name and the details of the violation.
+fn describe_violation(violation: &Violation) -> String {
     invariants::format_violation(violation.law, &violation.what)
 }
 
-/// A log in which no law is broken says little where not all of it could happen.
-fn all_was_done(it_was: bool) -> Result<(), Failure> {
+/// Fails as vacuous unless the replay `is_complete`: a log without violations proves little if some
+/// of its actions were skipped.
+fn check_nothing_skipped(is_complete: bool) -> Result<(), Failure> {
     let message = "no invariant is violated, but part of the log was skipped; correct those lines";
-    if it_was { Ok(()) } else { Err(Failure::new(Exit::Vacuous, message)) }
+    if is_complete { Ok(()) } else { Err(Failure::new(Exit::Vacuous, message)) }
 }
 
-/// The sequence chart of a log, if it is not too large, and what happens as a story.
-pub(super) fn shown(name: &str, text: &str) -> Result<(Option<String>, Vec<String>), Failure> {
+/// Replays the log `text`. Returns its sequence chart (`None` if too large) and the lines of its
+/// story.
+pub(super) fn chart_and_story(
+    name: &str,
+    text: &str,
+) -> Result<(Option<String>, Vec<String>), Failure> {
     let log = ActionLog::parse(name, text)?;
-    let (start, lines) = read(&log)?;
+    let (start, lines) = parse_log(&log)?;
     let title = name.strip_suffix(".log").unwrap_or(name);
     let scenario = source::naming_scenario(title, &start.setting);
     let mut entries = ReplayRecorder::new(&scenario);
     let outcome = replay(&start, &lines, None, &mut entries);
-    let broken = outcome.broken.as_ref().map(|(_, violation)| described(violation));
-    let played = RecordedReplay::new(&scenario, entries.into_entries(), broken);
+    let violation_text =
+        outcome.broken.as_ref().map(|(_, violation)| describe_violation(violation));
+    let played = RecordedReplay::new(&scenario, entries.into_entries(), violation_text);
     Ok((
         chart_image::draw_svg(&played, None)?.into_complete_text(),
         story::lines(&played, None, None)?,
     ))
 }
 
-/// Where a log begins, and its lines.
-fn read(log: &ActionLog) -> Result<(LogStart, Vec<ActionLine>), ScenarioError> {
+/// Parses a log into its initial state and its actions.
+fn parse_log(log: &ActionLog) -> Result<(LogStart, Vec<ActionLine>), ScenarioError> {
     let start = LogStart::read(log)?;
     let lines = log.lines().iter().map(|line| ActionLine::read(log, line, &start.setting));
     let lines = lines.collect::<Result<_, _>>()?;
     Ok((start, lines))
 }
 
-/// "line 12, `stop s0`".
-fn named(log: &ActionLog, line: usize) -> String {
+/// Formats a reference to a log line, such as "line 12, `stop s0`".
+fn describe_line(log: &ActionLog, line: usize) -> String {
     let LogLine { number, text, .. } = &log.lines()[line];
     format!("line {number}, `{text}`")
 }
 
-/// Why a line was skipped.
-fn reason(line: &ActionLine, skipped: &SkippedLine) -> String {
+fn skip_reason(line: &ActionLine, skipped: &SkippedLine) -> String {
     match &skipped.near {
-        Some(near) if *near == line.action => {
+        Some(closest) if *closest == line.action => {
             "possible here, but not with the choice in parentheses".to_owned()
         }
-        Some(near) => format!("not possible here; the closest possible action is `{near}`"),
+        Some(closest) => format!("not possible here; the closest possible action is `{closest}`"),
         None => "not possible here".to_owned(),
     }
 }
 
-fn say_skipped(log: &ActionLog, lines: &[ActionLine], skipped: &SkippedLine) {
+fn warn_skipped(log: &ActionLog, lines: &[ActionLine], skipped: &SkippedLine) {
     let LogLine { number, text, .. } = &log.lines()[skipped.line];
-    let reason = reason(&lines[skipped.line], skipped);
+    let reason = skip_reason(&lines[skipped.line], skipped);
     let _ = writeln!(io::stderr(), "{}:{number}: skipped `{text}`: {reason}", log.name());
 }
 
-fn actions(count: usize) -> String {
+fn format_action_count(count: usize) -> String {
     if count == 1 { "1 action".to_owned() } else { format!("{count} actions") }
 }
 
-fn summary(log: &ActionLog, outcome: &ReplayResult) -> String {
-    let ReplayResult { taken, of_log, skipped, calm, broken } = outcome;
-    let mut text = format!("{} replayed", actions(*of_log));
+fn format_summary(log: &ActionLog, outcome: &ReplayResult) -> String {
+    let ReplayResult { taken, of_log: from_log, skipped, calm: recovery, broken } = outcome;
+    let mut text = format!("{} replayed", format_action_count(*from_log));
     match skipped.len() {
         0 => text.push_str(", none skipped\n"),
         count => {
             let _ = writeln!(text, ", {count} skipped:");
             for SkippedLine { line, .. } in skipped {
-                let _ = writeln!(text, "  {}", named(log, *line));
+                let _ = writeln!(text, "  {}", describe_line(log, *line));
             }
         }
     }
-    if taken.len() > *of_log {
-        let _ = writeln!(text, "{} added at random", actions(taken.len() - of_log));
+    if taken.len() > *from_log {
+        let _ = writeln!(text, "{} added at random", format_action_count(taken.len() - from_log));
     }
     if matches!(broken, None | Some((ViolationPoint::WayToRest | ViolationPoint::Rest, _))) {
-        let _ = writeln!(text, "{} during recovery, with all faults repaired", actions(calm.len()));
+        let _ = writeln!(
+            text,
+            "{} during recovery, with all faults repaired",
+            format_action_count(recovery.len())
+        );
     }
     if broken.is_none() {
         text.push_str("The system is idle. No invariant is violated.\n");
@@ -243,30 +260,30 @@ fn summary(log: &ActionLog, outcome: &ReplayResult) -> String {
     text
 }
 
-/// The log of what has happened.
-fn again(
+/// Formats the replayed actions as a new log, with comments for skipped lines and for the outcome.
+fn format_log(
     log: &ActionLog,
     lines: &[ActionLine],
     start: &LogStart,
     outcome: &ReplayResult,
 ) -> String {
-    let ReplayResult { taken, of_log, skipped, calm, broken } = outcome;
+    let ReplayResult { taken, of_log: from_log, skipped, calm: recovery, broken } = outcome;
     let mut text = start.to_string();
     let mut skipped = skipped.iter().peekable();
     for number in 0..=taken.len() {
-        while let Some(out) = skipped.next_if(|skipped| skipped.after == number) {
-            let reason = reason(&lines[out.line], out);
-            let what = format_args!("Skipped: {}: {reason}", named(log, out.line));
-            text.push_str(&log::format_comment(what));
+        while let Some(entry) = skipped.next_if(|skipped| skipped.after == number) {
+            let reason = skip_reason(&lines[entry.line], entry);
+            let note = format_args!("Skipped: {}: {reason}", describe_line(log, entry.line));
+            text.push_str(&log::format_comment(note));
         }
-        if number == *of_log && taken.len() > *of_log {
+        if number == *from_log && taken.len() > *from_log {
             text.push_str(&log::format_comment("Random actions:"));
         }
         if let Some(line) = taken.get(number) {
             let _ = writeln!(text, "{line}");
         }
     }
-    text.push_str(&log::format_quiescence_comment(calm));
+    text.push_str(&log::format_quiescence_comment(recovery));
     text.push_str(&match broken {
         Some((_, violation)) => log::format_violation_comment(violation),
         None => log::format_comment("The system is idle. No invariant is violated."),

@@ -1,13 +1,13 @@
-//! Replay of a log of what is done to a network with the models, as `faxsim fuzz` writes it.
+//! Replays a log of `faxsim fuzz`, whose actions apply to a fully simulated network.
 
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use super::super::exit::{Exit, Failure};
-use super::super::running::Console;
+use super::super::runner::ConsoleDriver;
 use super::super::{screen, trace};
-use super::{Format, Replay};
+use super::{Replay, ReplayFormat};
 use crate::cli::load;
 use crate::ids::JobId;
 use crate::report::format;
@@ -19,82 +19,102 @@ use crate::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKin
 use crate::verify::fuzz::trial::{self, TrialResult};
 use crate::verify::log::format_comment;
 
-/// Replays a log whose head this is.
-pub(super) fn replay(replay: &Replay, log: &ActionLog, head: NetworkHeader) -> Result<(), Failure> {
-    let NetworkHeader { scenario, set, seed, length } = head;
+/// Replays `log`, given its parsed `header`.
+pub(super) fn replay(
+    replay: &Replay,
+    log: &ActionLog,
+    header: NetworkHeader,
+) -> Result<(), Failure> {
+    let NetworkHeader { scenario, set, seed, length } = header;
     let overrides = Overrides { seed: None, set: set.clone() };
-    let file = found(&scenario, &replay.log).ok_or_else(|| {
+    let file = find_scenario(&scenario, &replay.log).ok_or_else(|| {
         let message = "scenario not found in the current folder, the log's folder or any folder above the log; \
                        correct the path, or run the command from where the path is valid";
         log.problem_of_key("scenario", message)
     })?;
     let network = BaseNetwork::new(&scenario, &load(&file, &overrides)?);
-    let read = |line: &LogLine| {
+    let parse_action = |line: &LogLine| {
         let problem = |message| log.problem_of_line(line, 0..line.text.len(), message);
         PlanAction::parse(&line.text).map_err(problem)
     };
-    let actions = log.lines().iter().map(read).collect::<Result<Vec<_>, _>>()?;
+    let actions = log.lines().iter().map(parse_action).collect::<Result<Vec<_>, _>>()?;
     let mut plan = FuzzPlan { seed, length, actions };
     let mut skipped = Vec::new();
     if network.apply_plan(&plan).is_err() {
-        // They make no scenario together: each is taken that makes one with those before it.
+        // The actions do not form a valid scenario together. Keep each one that is valid with those
+        // before it.
         for (line, action) in log.lines().iter().zip(std::mem::take(&mut plan.actions)) {
             plan.actions.push(action);
             if let Err(problem) = network.apply_plan(&plan) {
                 plan.actions.pop();
-                let what = format!("line {}, `{}`: {}", line.number, line.text, problem.message());
-                let _ = writeln!(io::stderr(), "{}: skipped {what}", log.name());
-                skipped.push(what);
+                let description =
+                    format!("line {}, `{}`: {}", line.number, line.text, problem.message());
+                let _ = writeln!(io::stderr(), "{}: skipped {description}", log.name());
+                skipped.push(description);
             }
         }
     }
-    let of_log = plan.actions.len();
+    let from_log = plan.actions.len();
     if let Some(seed) = replay.tail {
         generator::append_random_actions(&network, &mut plan, seed, replay.steps)?;
     }
     let loaded = network.apply_plan(&plan)?;
     let trial = trial::run_scenario(&loaded);
     match replay.format {
-        None => screen::print(&summary(&plan, of_log, &skipped, &trial))?,
-        Some(Format::Log) => {
-            let law = trial.broken.as_ref().map_or(String::new(), format_comment);
-            screen::print(&(law + &plan.log(&scenario, &set)))?;
+        None => screen::print(&format_summary(&plan, from_log, &skipped, &trial))?,
+        Some(ReplayFormat::Log) => {
+            let violation = trial.broken.as_ref().map_or(String::new(), format_comment);
+            screen::print(&(violation + &plan.log(&scenario, &set)))?;
         }
-        Some(Format::Animation) => {
-            trace::animate(&ScenarioRun::new(&loaded, &Console), replay.job.map(JobId))?;
+        Some(ReplayFormat::Animation) => {
+            trace::animate(&ScenarioRun::new(&loaded, &ConsoleDriver), replay.job.map(JobId))?;
         }
-        Some(Format::Chart(format)) => replay.show(&CheckedRun::new(&loaded, &trial), format)?,
+        Some(ReplayFormat::Chart(format)) => {
+            replay.print_trace(&CheckedRun::new(&loaded, &trial), format)?
+        }
     }
     match &trial.broken {
-        None => super::all_was_done(skipped.is_empty()),
-        Some(law) => {
+        None => super::check_nothing_skipped(skipped.is_empty()),
+        Some(violation) => {
             let after = format::span(trial.end.as_secs_f64());
-            let message =
-                format_args!("an invariant is violated after {after}: {}", super::described(law));
+            let message = format_args!(
+                "an invariant is violated after {after}: {}",
+                super::describe_violation(violation)
+            );
             Err(Failure::new(Exit::CheckFailed, message))
         }
     }
 }
 
-/// The log's scenario file: seen from here, or else from the log's folder or one above that.
-fn found(scenario: &str, log: &Path) -> Option<PathBuf> {
+/// Finds a log's scenario file, relative to the current folder, or else to the log's folder or one
+/// of its ancestors.
+fn find_scenario(scenario: &str, log: &Path) -> Option<PathBuf> {
     let log = log.canonicalize().unwrap_or_default();
-    let others = log.ancestors().skip(1).map(|folder| folder.join(scenario));
-    std::iter::once(PathBuf::from(scenario)).chain(others).find(|path| path.exists())
+    let fallbacks = log.ancestors().skip(1).map(|folder| folder.join(scenario));
+    std::iter::once(PathBuf::from(scenario)).chain(fallbacks).find(|path| path.exists())
 }
 
-fn summary(plan: &FuzzPlan, of_log: usize, skipped: &[String], trial: &TrialResult) -> String {
-    let mut text = format!("{} replayed", super::actions(of_log));
+fn format_summary(
+    plan: &FuzzPlan,
+    from_log: usize,
+    skipped: &[String],
+    trial: &TrialResult,
+) -> String {
+    let mut text = format!("{} replayed", super::format_action_count(from_log));
     if skipped.is_empty() {
         text.push_str(", none skipped\n");
     } else {
         let _ = writeln!(text, ", {} skipped:", skipped.len());
-        for what in skipped {
-            let _ = writeln!(text, "  {what}");
+        for description in skipped {
+            let _ = writeln!(text, "  {description}");
         }
     }
-    if plan.actions.len() > of_log {
-        let _ = writeln!(text, "{} added at random", super::actions(plan.actions.len() - of_log));
+    if plan.actions.len() > from_log {
+        let _ = writeln!(
+            text,
+            "{} added at random",
+            super::format_action_count(plan.actions.len() - from_log)
+        );
     }
     let disturbances =
         plan.actions.iter().filter(|action| action.kind == PlanActionKind::Disturbance);

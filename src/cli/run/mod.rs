@@ -1,4 +1,5 @@
-//! `faxsim run`: one run, its tables on the screen and, where asked for, its files in a folder.
+//! `faxsim run`: simulates a scenario once, prints the result tables and optionally writes files to
+//! a folder.
 
 mod notes;
 mod report;
@@ -9,14 +10,14 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use self::report::FILES;
-use super::call_file::CallFile;
+use self::report::RESULT_FILES;
+use super::call_file::CallLogWriter;
 use super::exit::{Exit, Failure};
-use super::folder::Folder;
-use super::job_file::JobFile;
-use super::running::Trouble;
-use super::what_if::Varied;
-use super::{ScenarioArguments, examples, options, running, screen, what_if};
+use super::folder::StagedFolder;
+use super::job_file::JobCsvWriter;
+use super::runner::ErrorSlot;
+use super::what_if::SliderArguments;
+use super::{ScenarioArguments, examples, option_args, runner, screen, what_if};
 use crate::record::{Record, Results};
 use crate::report::origin::{self, Origin};
 use crate::report::page;
@@ -34,7 +35,7 @@ const EXAMPLES: &str = "  faxsim run office.toml
 /// Simulate a scenario once and show the results
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
-#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
+#[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 pub(super) struct Run {
     #[command(flatten)]
     scenario: ScenarioArguments,
@@ -54,7 +55,7 @@ pub(super) struct Run {
     #[arg(long, value_name = "DIR", group = "place")]
     report: Option<PathBuf>,
     #[command(flatten)]
-    varied: Varied,
+    varied: SliderArguments,
     /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
@@ -67,13 +68,13 @@ impl Run {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let loaded = self.scenario.load()?;
         let scenario = &loaded.scenario;
-        notes::say(scenario);
-        let results = if let Some(place) = self.report.as_ref().or(self.out.as_ref()) {
-            self.run_into(place, &loaded)?
+        notes::print(scenario);
+        let results = if let Some(path) = self.report.as_ref().or(self.out.as_ref()) {
+            self.run_into_folder(path, &loaded)?
         } else {
-            running::run(scenario)?
+            runner::run(scenario)?
         };
-        refuse_vacuous(&results.record)?;
+        check_not_vacuous(&results.record)?;
         let text = if self.json {
             json::run::render(&results)
         } else {
@@ -81,43 +82,45 @@ impl Run {
         };
         screen::print(&text)?;
         match &self.report {
-            Some(place) if self.open => screen::open(&place.join(page::FILE)),
+            Some(path) if self.open => screen::open(&path.join(page::FILE)),
             _ => Ok(()),
         }
     }
 
-    /// Runs and leaves files behind.
-    fn run_into(&self, place: &Path, loaded: &LoadedScenario) -> Result<Results, Failure> {
+    /// Runs the scenario and writes its output files to the folder `path`.
+    fn run_into_folder(&self, path: &Path, loaded: &LoadedScenario) -> Result<Results, Failure> {
         let scenario = &loaded.scenario;
-        let mut command = self.scenario.command("run", loaded);
-        command.words.extend(options("--vary", &self.varied.vary));
-        let folder = Folder::claim(place, self.force, &command)?;
-        let trouble = Trouble::default();
-        let jobs = JobFile::new(&folder, scenario, &trouble)?;
-        let diary = self.report.as_ref().map(|_| TimelineRecorder::new(scenario));
-        let mut each = (jobs, (CallFile::new(&folder, scenario, &trouble)?, diary));
-        let (results, course) = running::run_with_course(scenario, &mut each, &trouble)?;
-        let (jobs, (calls, diary)) = each;
+        let mut command = self.scenario.command_line("run", loaded);
+        command.words.extend(option_args("--vary", &self.varied.vary));
+        let folder = StagedFolder::claim(path, self.force, &command)?;
+        let error_slot = ErrorSlot::default();
+        let jobs = JobCsvWriter::new(&folder, scenario, &error_slot)?;
+        let timeline_recorder = self.report.as_ref().map(|_| TimelineRecorder::new(scenario));
+        let mut observers =
+            (jobs, (CallLogWriter::new(&folder, scenario, &error_slot)?, timeline_recorder));
+        let (results, series) =
+            runner::run_with_time_series(scenario, &mut observers, &error_slot)?;
+        let (jobs, (calls, timeline_recorder)) = observers;
         jobs.finish()?;
         calls.finish()?;
-        let mut files: Vec<String> = FILES.map(str::to_owned).into();
+        let mut files: Vec<String> = RESULT_FILES.map(str::to_owned).into();
         let record = &results.record;
-        refuse_vacuous(record)?;
+        check_not_vacuous(record)?;
         folder.write("metrics.csv", &|out| csv::write_values(results.values(), out))?;
         folder
             .write("servers.csv", &|out| csv::servers_with_values(record, results.values(), out))?;
         folder.write("takeovers.csv", &|out| csv::takeovers(record, out))?;
-        if let Some(diary) = diary {
-            let day = diary.finish();
-            let asked = PageInput { vary: self.varied.vary.clone(), ..PageInput::default() };
-            let page = what_if::page(&self.scenario.file, loaded, asked);
-            let beside = page.map(|page| (page::WHAT_IF_FILE, page));
+        if let Some(timeline_recorder) = timeline_recorder {
+            let timeline = timeline_recorder.finish();
+            let page_options = PageInput { vary: self.varied.vary.clone(), ..PageInput::default() };
+            let page = what_if::page(&self.scenario.file, loaded, page_options);
+            let extra_page = page.map(|page| (page::WHAT_IF_FILE, page));
             files.extend(report::write(
                 &folder,
                 scenario,
                 &results,
-                (course, &day),
-                (&command, beside),
+                (series, &timeline),
+                (&command, extra_page),
             )?);
         }
         let origin = Origin::new(command.clone(), Some(record), files).to_json();
@@ -127,8 +130,8 @@ impl Run {
     }
 }
 
-/// A run in which nothing was offered says nothing.
-fn refuse_vacuous(record: &Record) -> Result<(), Failure> {
+/// Fails if no fax was offered, because the results would be meaningless.
+fn check_not_vacuous(record: &Record) -> Result<(), Failure> {
     if record.jobs().offered > 0 {
         return Ok(());
     }

@@ -1,29 +1,31 @@
-//! What is said before a run, on standard error as far as that can be written: what the user may not expect.
+//! Prints notes to standard error before a run, about behaviour that the user may not expect.
 
 use std::io::{self, Write};
 
-use crate::cli::{left_out, queues};
+use crate::cli::{queue_warning, skipped_rows};
 use crate::experiment::lan_load::lan_loads;
 use crate::scenario::{Arrivals, Scenario};
 use crate::units::Time;
 
-pub(super) fn say(scenario: &Scenario) {
-    what_is_left_out(scenario);
-    if let Some(word) = queues::none_is_joined(scenario, [scenario.rules]) {
-        let _ = writeln!(io::stderr(), "note: {word}");
+pub(super) fn print(scenario: &Scenario) {
+    note_skipped_input(scenario);
+    if let Some(warning) = queue_warning::for_policies(scenario, [scenario.rules]) {
+        let _ = writeln!(io::stderr(), "note: {warning}");
     }
-    who_watches_whom(scenario);
-    what_piles_up(scenario);
+    note_monitoring_cost(scenario);
+    note_overloaded_lans(scenario);
 }
 
-/// LANs that get more documents than they carry: the longer such a run lasts, the more wait.
-fn what_piles_up(scenario: &Scenario) {
+/// Warns about LANs whose load exceeds their capacity, so that the backlog grows throughout the
+/// run.
+fn note_overloaded_lans(scenario: &Scenario) {
     let loads = lan_loads(scenario);
-    let full: Vec<_> = scenario.lans.iter().zip(loads).filter(|(_, load)| *load > 1.0).collect();
-    let Some((lan, load)) = full.iter().max_by(|one, other| one.1.total_cmp(&other.1)) else {
+    let overloaded: Vec<_> =
+        scenario.lans.iter().zip(loads).filter(|(_, load)| *load > 1.0).collect();
+    let Some((lan, load)) = overloaded.iter().max_by(|a, b| a.1.total_cmp(&b.1)) else {
         return;
     };
-    let others = match full.len() - 1 {
+    let others = match overloaded.len() - 1 {
         0 => String::new(),
         1 => " (1 other LAN is overloaded too)".to_owned(),
         others => format!(" ({others} other LANs are overloaded too)"),
@@ -35,17 +37,17 @@ fn what_piles_up(scenario: &Scenario) {
     );
 }
 
-/// Servers that watch each other without a word on what that costs.
-const FEW: usize = 500;
+/// Up to this many servers can all monitor each other without a note about the cost.
+const MAX_FULL_MESH_SERVERS: usize = 500;
 
-/// What makes a run of many servers cheaper.
-fn who_watches_whom(scenario: &Scenario) {
+/// Suggests `neighbours` if many servers all monitor each other.
+fn note_monitoring_cost(scenario: &Scenario) {
     let servers = scenario.servers.len();
-    let rules = scenario.rules_of(scenario.rules);
-    let watch_all = rules.is_some_and(|rules| rules.assumptions().watches_peers);
-    let is_said = scenario.neighbours.is_some()
+    let policy = scenario.rules_of(scenario.rules);
+    let monitors_peers = policy.is_some_and(|policy| policy.assumptions().watches_peers);
+    let has_peer_limit = scenario.neighbours.is_some()
         || scenario.servers.iter().any(|server| server.peers.is_some());
-    if servers > FEW && watch_all && !is_said {
+    if servers > MAX_FULL_MESH_SERVERS && monitors_peers && !has_peer_limit {
         let _ = writeln!(
             io::stderr(),
             "note: each of the {servers} servers monitors all the others; with `neighbours = 8` each monitors eight, and the run \
@@ -54,8 +56,8 @@ fn who_watches_whom(scenario: &Scenario) {
     }
 }
 
-/// Which rows of logs are not replayed, and what comes too late for this run.
-fn what_is_left_out(scenario: &Scenario) {
+/// Reports log rows that are not replayed, and events that are scheduled after the end of the run.
+fn note_skipped_input(scenario: &Scenario) {
     let end = Time::ZERO + scenario.length;
     let faults = scenario.faults.iter().filter(|fault| fault.active);
     let faults = faults.filter_map(|fault| Some((&fault.name, fault.when.earliest()?)));
@@ -65,8 +67,8 @@ fn what_is_left_out(scenario: &Scenario) {
     let disturbances = disturbances.map(|disturbance| (&disturbance.name, disturbance.at));
     let traffic = scenario.traffic.iter().filter(|traffic| traffic.active);
     let traffic = traffic.filter_map(|traffic| Some((&traffic.name, traffic.arrivals.first()?)));
-    let all = faults.chain(drains).chain(disturbances).chain(traffic);
-    let late = all.filter(|(_, at)| *at > end);
+    let scheduled = faults.chain(drains).chain(disturbances).chain(traffic);
+    let late = scheduled.filter(|(_, at)| *at > end);
     let late: Vec<_> = late.map(|(name, _)| name.as_str()).collect();
     if !late.is_empty() {
         let _ =
@@ -74,19 +76,19 @@ fn what_is_left_out(scenario: &Scenario) {
     }
     for traffic in &scenario.traffic {
         let Arrivals::Log(replay) = &traffic.arrivals else { continue };
-        let (all, late) =
+        let (scheduled, late) =
             (replay.rows.len(), replay.rows.iter().filter(|row| row.at > end).count());
-        if traffic.active && (1..all).contains(&late) {
+        if traffic.active && (1..scheduled).contains(&late) {
             let _ = writeln!(
                 io::stderr(),
-                "note: {}: the run ends before {late} of the {all} faxes in its log; remove `length` to replay them all",
+                "note: {}: the run ends before {late} of the {scheduled} faxes in its log; remove `length` to replay them all",
                 traffic.name
             );
         }
         if replay.left_out.is_empty() {
             continue;
         }
-        let rows = left_out::words(&replay.left_out);
+        let rows = skipped_rows::summarize(&replay.left_out);
         let _ = writeln!(io::stderr(), "note: {}: skipped in its log: {rows}", traffic.name);
     }
 }

@@ -1,9 +1,9 @@
-//! What happened to a few jobs: the run is played once more, and only they are told of.
+//! Produces the stories of a few selected jobs by repeating the run.
 
 use std::cell::RefCell;
 
 use super::super::exit::Failure;
-use super::super::running;
+use super::super::runner;
 use crate::ids::JobId;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::time_series::NotableJob;
@@ -15,11 +15,11 @@ use crate::trace::listener::{TraceListener, TraceNotification, TraceObserver};
 use crate::trace::story::Narrator;
 use crate::units::{Span, Time};
 
-/// Lines of a story, at most.
-const LINES: usize = 60;
+const MAX_STORY_LINES: usize = 60;
 
-/// Tells the story of each, by the clock where it is known what that showed at the start.
-pub(super) fn tell(
+/// Fills in the story of each of `jobs`. Times are shown as times of day if `start`, the time of
+/// day at which the run starts, is known.
+pub(super) fn fill_in(
     scenario: &Scenario,
     start: Option<Span>,
     jobs: &mut [NotableJob],
@@ -28,54 +28,60 @@ pub(super) fn tell(
         return Ok(());
     }
     let lines: Vec<_> = jobs.iter().map(|_| RefCell::new(Vec::new())).collect();
-    let tellers = jobs.iter().zip(&lines).map(|(job, lines)| {
-        let hear = |at, said: &Sentence<'_>| {
-            lines.borrow_mut().push(story::line_with_clock(start, Timestamp::Instant(at), said));
+    let narrators = jobs.iter().zip(&lines).map(|(job, lines)| {
+        let on_sentence = |at, sentence: &Sentence<'_>| {
+            lines.borrow_mut().push(story::line_with_clock(
+                start,
+                Timestamp::Instant(at),
+                sentence,
+            ));
         };
-        (JobId(job.job), Narrator::new(Some(JobId(job.job)), hear))
+        (JobId(job.job), Narrator::new(Some(JobId(job.job)), on_sentence))
     });
-    let mut watch =
-        TraceObserver::with_early_call_reports(scenario, Few { tellers: tellers.collect() });
-    running::look(scenario, &mut watch, &|| true)?;
-    for (_, teller) in watch.listener.tellers {
-        teller.finish();
+    let mut observer = TraceObserver::with_early_call_reports(
+        scenario,
+        JobDispatcher { narrators: narrators.collect() },
+    );
+    runner::observe(scenario, &mut observer, &|| true)?;
+    for (_, narrator) in observer.listener.narrators {
+        narrator.finish();
     }
     for (job, lines) in jobs.iter_mut().zip(lines) {
         let lines = lines.into_inner();
-        let more = lines.len().saturating_sub(LINES);
-        job.story = lines.into_iter().take(LINES).collect();
-        if more > 0 {
-            job.story.push(format!("... and {more} more"));
+        let omitted = lines.len().saturating_sub(MAX_STORY_LINES);
+        job.story = lines.into_iter().take(MAX_STORY_LINES).collect();
+        if omitted > 0 {
+            job.story.push(format!("... and {omitted} more"));
         }
     }
     Ok(())
 }
 
-/// Tellers of a few jobs, each of which hears of its own and of what is nobody's.
-struct Few<'s, F> {
-    tellers: Vec<(JobId, Narrator<'s, F>)>,
+/// Forwards each event to the narrator of its job, and events without a job to all narrators.
+struct JobDispatcher<'s, F> {
+    narrators: Vec<(JobId, Narrator<'s, F>)>,
 }
 
-impl<'s, F: FnMut(Time, &Sentence<'s>)> TraceListener<'s> for Few<'s, F> {
-    fn on_event(&mut self, news: &TraceNotification<'s>) {
-        let about = match &news.event {
+impl<'s, F: FnMut(Time, &Sentence<'s>)> TraceListener<'s> for JobDispatcher<'s, F> {
+    fn on_event(&mut self, event: &TraceNotification<'s>) {
+        let event_job = match &event.event {
             TraceEvent::Departure(departure) => departure.message.job(),
             TraceEvent::Settled(settlement) => Some(settlement.job),
             TraceEvent::CallOver(call) => Some(call.job),
             TraceEvent::Confirmed { job, .. } | TraceEvent::Accepted { job, .. } => Some(*job),
             _ => None,
         };
-        for (job, teller) in &mut self.tellers {
-            if about.is_none_or(|about| about == *job) {
-                teller.on_event(news);
+        for (job, narrator) in &mut self.narrators {
+            if event_job.is_none_or(|event_job| event_job == *job) {
+                narrator.on_event(event);
             }
         }
     }
 
-    fn on_job_settled(&mut self, at: Time, job: JobId, reckoning: &LatencyBreakdown) {
-        for (of, teller) in &mut self.tellers {
-            if *of == job {
-                teller.on_job_settled(at, job, reckoning);
+    fn on_job_settled(&mut self, at: Time, job: JobId, breakdown: &LatencyBreakdown) {
+        for (narrated_job, narrator) in &mut self.narrators {
+            if *narrated_job == job {
+                narrator.on_job_settled(at, job, breakdown);
             }
         }
     }

@@ -1,9 +1,9 @@
-//! A study at work: its folder, which parts of it have been run, and what runs the others. Shared by the
-//! verbs that make many runs.
+//! Executes a study: manages its folder, tracks which replications are finished, and runs the rest.
+//! Shared by the commands that make many runs.
 
+mod figure_format;
+pub(super) mod figure_options;
 pub(super) mod output;
-pub(super) mod paper;
-mod picture;
 pub(super) mod shard;
 
 use std::fs;
@@ -14,8 +14,8 @@ use clap::Args;
 use tempfile::TempDir;
 
 use super::exit::{Exit, Failure};
-use super::folder::is_nobodys;
-use super::running::{self, Steps};
+use super::folder::is_ignorable;
+use super::runner::{self, CountProgress};
 use crate::experiment::design::{Design, WorkUnit};
 use crate::experiment::findings::Findings;
 use crate::experiment::stopping::StoppingRule;
@@ -31,7 +31,7 @@ use crate::study_store::shard::Shard;
 
 /// How a study is worked off, and where its runs are kept.
 #[derive(Debug, Args)]
-pub(super) struct Keeping {
+pub(super) struct StudyArguments {
     /// Number of parallel runs; results do not depend on it
     #[arg(long, value_name = "J")]
     pub(super) jobs: Option<NonZeroUsize>,
@@ -43,55 +43,57 @@ pub(super) struct Keeping {
     pub(super) force: bool,
 }
 
-impl Keeping {
-    /// The folder for a study's runs, if it is free for that study: the one of its report, where there is to
-    /// be one; without any, a passing one.
-    pub(super) fn place(
+impl StudyArguments {
+    /// Opens the directory for a study's runs: the `report` folder, or else `--out`, or else a
+    /// temporary directory.
+    pub(super) fn open_dir(
         &self,
         report: Option<&Path>,
         origin: StudyManifest,
         scenario: &LoadedScenario,
-    ) -> Result<Place, Failure> {
-        Place::new(report.or(self.out.as_deref()), origin, scenario, self.force)
+    ) -> Result<StudyDir, Failure> {
+        StudyDir::new(report.or(self.out.as_deref()), origin, scenario, self.force)
     }
 }
 
-/// Where the runs are kept: in a folder of the user's, or for as long as it takes.
-pub(super) enum Place {
-    /// A folder, and what its journals have measured that don't say that themselves.
-    Users(PathBuf, Vec<String>, Option<Box<PendingOrigin>>),
-    Ours(TempDir),
+/// The directory that stores a study's runs.
+pub(super) enum StudyDir {
+    /// A folder that the user named, the metric names to assume for journals that do not list their
+    /// own, and any origin that is yet to be written.
+    Persistent(PathBuf, Vec<String>, Option<Box<PendingOrigin>>),
+    Temporary(TempDir),
 }
 
-/// The new description of a study that has runs of another model revision. The command may still be refused, and must then leave the
-/// old description in place.
+/// The new origin of a study that has runs from another model revision. It is written late, because
+/// the command may still be rejected and must then leave the old origin in place.
 pub(super) struct PendingOrigin {
     origin: StudyManifest,
     scenario: String,
 }
 
-impl Place {
+impl StudyDir {
     pub(super) fn path(&self) -> &Path {
         match self {
-            Self::Users(path, ..) => path,
-            Self::Ours(folder) => folder.path(),
+            Self::Persistent(path, ..) => path,
+            Self::Temporary(folder) => folder.path(),
         }
     }
 
-    /// What its journals have measured that don't say that themselves, and what those measure that are begun: only of runs
-    /// that are kept others may be asked for later.
+    /// Returns the metric names to assume for journals that do not list their own, and the metrics
+    /// to record in new journals. A persistent study records all known metrics, because a later
+    /// command may request others.
     fn metrics<'a>(&'a self, design: &'a Design) -> (&'a [String], &'a [String]) {
-        let asked = &design.metric_names[..design.requested_count];
+        let requested = &design.metric_names[..design.requested_count];
         match self {
-            Self::Users(_, unnamed, _) => (unnamed, &design.metric_names),
-            Self::Ours(_) => (asked, asked),
+            Self::Persistent(_, assumed_metrics, _) => (assumed_metrics, &design.metric_names),
+            Self::Temporary(_) => (requested, requested),
         }
     }
 
-    /// Writes the description that was held back, if any, once the command can no longer be refused.
-    pub(super) fn confirm(&self) -> Result<(), Failure> {
+    /// Writes the pending origin, if any. Call this once the command can no longer be rejected.
+    pub(super) fn write_pending_origin(&self) -> Result<(), Failure> {
         match self {
-            Self::Users(folder, _, Some(pending)) => {
+            Self::Persistent(folder, _, Some(pending)) => {
                 Ok(pending.origin.write(folder, &pending.scenario)?)
             }
             _ => Ok(()),
@@ -105,16 +107,16 @@ impl Place {
         force: bool,
     ) -> Result<Self, Failure> {
         let Some(folder) = folder else {
-            let ours = TempDir::with_prefix("faxsim-");
-            return ours
-                .map(Self::Ours)
+            let temp_dir = TempDir::with_prefix("faxsim-");
+            return temp_dir
+                .map(Self::Temporary)
                 .map_err(|error| Failure::writing(&std::env::temp_dir(), error));
         };
         fs::create_dir_all(folder).map_err(|error| Failure::writing(folder, error))?;
-        let mut there = StudyManifest::read(folder)?;
-        if there.is_none() && !is_free(folder)? {
-            // Another shard may have begun the study meanwhile.
-            there = Some(StudyManifest::read(folder)?.ok_or_else(|| {
+        let mut existing = StudyManifest::read(folder)?;
+        if existing.is_none() && !is_empty_folder(folder)? {
+            // Another shard may have started the study in the meantime.
+            existing = Some(StudyManifest::read(folder)?.ok_or_else(|| {
                 let message = format_args!(
                     "{} is not empty and holds no study; choose another folder",
                     folder.display()
@@ -122,120 +124,131 @@ impl Place {
                 Failure::new(Exit::Usage, message)
             })?);
         }
-        let mut may_be_refused = false;
-        if let Some(there) = &there {
-            let is_older = || {
-                let heads = read_headers(folder, &there.default_journal_metrics())?;
+        let mut may_be_rejected = false;
+        if let Some(existing) = &existing {
+            let has_other_revision = || {
+                let heads = read_headers(folder, &existing.default_journal_metrics())?;
                 Ok::<_, Failure>(heads.iter().any(|head| head.revision != REVISION))
             };
-            match origin.clone().resume_from(there, folder, scenario)? {
-                Ok(_) if force && is_older()? => clear(folder)?,
-                Ok(beside) => (origin, may_be_refused) = (beside, is_older()?),
-                Err(_) if force => clear(folder)?,
-                Err(what) => {
+            match origin.clone().resume_from(existing, folder, scenario)? {
+                Ok(_) if force && has_other_revision()? => remove_study_files(folder)?,
+                Ok(merged) => (origin, may_be_rejected) = (merged, has_other_revision()?),
+                Err(_) if force => remove_study_files(folder)?,
+                Err(difference) => {
                     let message = format_args!(
-                        "{} holds a study with {what}; choose another folder, or replace it with --force",
+                        "{} holds a study with {difference}; choose another folder, or replace it with --force",
                         folder.display()
                     );
                     return Err(Failure::new(Exit::Usage, message));
                 }
             }
         }
-        // A finished study can be shown wherever it is.
-        let stays = there.is_some() && is_read_only(folder);
-        let (measured, mut pending) = (origin.default_journal_metrics(), None);
-        if there.as_ref() != Some(&origin) && !stays {
-            if may_be_refused {
+        // A finished study can be displayed even from a read-only folder.
+        let is_frozen = existing.is_some() && is_read_only(folder);
+        let (assumed_metrics, mut pending) = (origin.default_journal_metrics(), None);
+        if existing.as_ref() != Some(&origin) && !is_frozen {
+            if may_be_rejected {
                 let scenario = scenario.text().to_owned();
                 pending = Some(Box::new(PendingOrigin { origin, scenario }));
             } else {
                 origin.write(folder, scenario.text())?;
             }
         }
-        Ok(Self::Users(folder.to_owned(), measured, pending))
+        Ok(Self::Persistent(folder.to_owned(), assumed_metrics, pending))
     }
 }
 
-/// The units that bring each variation from so many replications to so many, replication by replication.
-pub(super) fn units(made: &[u32], wanted: &[u32]) -> Vec<WorkUnit> {
-    let most = wanted.iter().copied().max().unwrap_or(0);
+/// Returns the units that bring each variation from `completed` to `target` replications, ordered
+/// by replication.
+pub(super) fn units_between(completed: &[u32], target: &[u32]) -> Vec<WorkUnit> {
+    let last_replication = target.iter().copied().max().unwrap_or(0);
     let mut units = Vec::new();
-    for replication in 1..=most {
-        let due = made.iter().zip(wanted).zip(0..);
-        let due = due.filter(|((made, wanted), _)| (**made + 1..=**wanted).contains(&replication));
+    for replication in 1..=last_replication {
+        let due = completed.iter().zip(target).zip(0..);
+        let due = due
+            .filter(|((completed, target), _)| (**completed + 1..=**target).contains(&replication));
         units.extend(due.map(|(_, variation)| WorkUnit { variation, replication }));
     }
     units
 }
 
-/// A study that is being run.
-pub(super) struct Work<'a> {
+/// Runs the missing replications of a study and records them in its journal.
+pub(super) struct StudyRunner<'a> {
     pub(super) design: &'a Design,
     pub(super) journal: Journal,
-    place: &'a Place,
+    dir: &'a StudyDir,
     shard: Option<Shard>,
     jobs: Option<NonZeroUsize>,
-    /// The folder in which finished runs stay when it is interrupted.
-    kept_in: Option<&'a Path>,
-    /// What is known so far, for those who wait.
-    pub(super) known: String,
+    /// The folder in which finished runs survive an interruption, if there is one.
+    resume_folder: Option<&'a Path>,
+    /// Interim results, shown on the progress bar and after an interruption.
+    pub(super) status: String,
 }
 
-impl<'a> Work<'a> {
-    /// A study of which that has been run which is kept at its place; one shard of it, or all. Without a number of `jobs` there is one
-    /// for each processor.
+impl<'a> StudyRunner<'a> {
+    /// Prepares to run a study, or one `shard` of it, resuming from the runs stored in `dir`.
+    /// `jobs` defaults to the number of processors.
     pub(super) fn new(
         design: &'a Design,
-        place: &'a Place,
+        dir: &'a StudyDir,
         shard: Option<Shard>,
         jobs: Option<NonZeroUsize>,
     ) -> Result<Self, Failure> {
-        let (unnamed, _) = place.metrics(design);
-        let mut journal = Journal::read(place.path(), &design.plan, unnamed)?;
-        check_revisions(&mut journal, place.path(), false, Some(design), jobs)?;
-        let kept_in = match place {
-            Place::Users(path, ..) => Some(&**path),
-            Place::Ours(_) => None,
+        let (assumed_metrics, _) = dir.metrics(design);
+        let mut journal = Journal::read(dir.path(), &design.plan, assumed_metrics)?;
+        check_revisions(&mut journal, dir.path(), false, Some(design), jobs)?;
+        let resume_folder = match dir {
+            StudyDir::Persistent(path, ..) => Some(&**path),
+            StudyDir::Temporary(_) => None,
         };
-        let known = String::new();
-        Ok(Self { design, journal, place, shard, jobs, kept_in, known })
+        let status = String::new();
+        Ok(Self { design, journal, dir, shard, jobs, resume_folder, status })
     }
 
-    /// From now on finished runs are kept.
-    fn begin_writing(&mut self) -> Result<(), Failure> {
-        let Self { design, place, jobs, .. } = *self;
-        let (unnamed, metrics) = place.metrics(design);
-        let folder = place.path();
-        self.journal = Journal::open(folder, &design.plan, unnamed, metrics, self.shard)?;
+    /// Opens the journal for appending.
+    fn open_journal(&mut self) -> Result<(), Failure> {
+        let Self { design, dir, jobs, .. } = *self;
+        let (assumed_metrics, metrics) = dir.metrics(design);
+        let folder = dir.path();
+        self.journal = Journal::open(folder, &design.plan, assumed_metrics, metrics, self.shard)?;
         check_revisions(&mut self.journal, folder, true, Some(design), jobs)?;
-        place.confirm()
+        dir.write_pending_origin()
     }
 
-    /// Runs as many replications as are wanted; what they say, and how many each variation has.
-    pub(super) fn all(&mut self, stopping: &StoppingRule) -> Result<(Findings, Vec<u32>), Failure> {
+    /// Runs replications until `stopping` is satisfied. Returns the findings and the number of
+    /// replications of each variation.
+    pub(super) fn run_to_completion(
+        &mut self,
+        stopping: &StoppingRule,
+    ) -> Result<(Findings, Vec<u32>), Failure> {
         let mut findings = Findings::new(self.design.plan.clone());
-        let mut made = vec![0; self.design.plan.variations.len()];
+        let mut completed = vec![0; self.design.plan.variations.len()];
         loop {
-            let wanted = made.iter().enumerate();
-            let wanted: Vec<_> = wanted
-                .map(|(variation, made)| {
-                    stopping.target_replications(&findings, variation, *made, DEFAULT_CONFIDENCE)
+            let target = completed.iter().enumerate();
+            let target: Vec<_> = target
+                .map(|(variation, completed)| {
+                    stopping.target_replications(
+                        &findings,
+                        variation,
+                        *completed,
+                        DEFAULT_CONFIDENCE,
+                    )
                 })
                 .collect();
-            if wanted == made {
-                return Ok((findings, made));
+            if target == completed {
+                return Ok((findings, completed));
             }
-            let units = units(&made, &wanted);
-            self.work_off(&units)?;
+            let units = units_between(&completed, &target);
+            self.run_units(&units)?;
             for unit in units {
                 findings.add(unit.variation as usize, &self.journal.outcome(unit)?);
             }
-            made = wanted;
+            completed = target;
         }
     }
 
-    /// Runs those units that have not been run.
-    pub(super) fn work_off(&mut self, units: &[WorkUnit]) -> Result<(), Failure> {
+    /// Runs the `units` that are not yet in the journal.
+    pub(super) fn run_units(&mut self, units: &[WorkUnit]) -> Result<(), Failure> {
         let todo = |journal: &Journal| -> Vec<_> {
             units.iter().copied().filter(|unit| !journal.contains(*unit)).collect()
         };
@@ -243,53 +256,57 @@ impl<'a> Work<'a> {
             return Ok(());
         }
         if !self.journal.is_writable() {
-            self.begin_writing()?;
+            self.open_journal()?;
         }
         let todo = todo(&self.journal);
-        let Self { design, journal, jobs, kept_in, known, .. } = self;
-        let so_far = if known.is_empty() { String::new() } else { format!(" ({known})") };
-        let steps = Steps::new(todo.len(), &format!("replications{so_far}"));
-        let mut trouble = None;
-        let mut count = units.len() - todo.len();
-        let go_on = || {
-            steps.show();
-            !running::interrupted()
+        let Self { design, journal, jobs, resume_folder, status, .. } = self;
+        let status_suffix = if status.is_empty() { String::new() } else { format!(" ({status})") };
+        let bar = CountProgress::new(todo.len(), &format!("replications{status_suffix}"));
+        let mut write_error = None;
+        let mut finished = units.len() - todo.len();
+        let should_continue = || {
+            bar.show_if_due();
+            !runner::is_interrupted()
         };
-        // A short run may never ask.
+        // Check before each run too, because a short run may never call `should_continue`.
         let metrics = journal.metrics().to_vec();
         let work = |unit: &WorkUnit| {
-            if go_on() { design.run_with_metrics(&metrics, *unit, &mut &go_on) } else { None }
+            if should_continue() {
+                design.run_with_metrics(&metrics, *unit, &mut &should_continue)
+            } else {
+                None
+            }
         };
         let is_done =
-            workers::run_parallel(&todo, running::threads(*jobs), work, |unit, outcome| {
+            workers::run_parallel(&todo, runner::thread_count(*jobs), work, |unit, outcome| {
                 let written = journal.append(*unit, &outcome);
-                steps.one_more();
-                count += 1;
-                written.map_err(|error| trouble = Some(error)).is_ok()
+                bar.increment();
+                finished += 1;
+                written.map_err(|error| write_error = Some(error)).is_ok()
             });
-        steps.remove();
-        match trouble {
+        bar.clear();
+        match write_error {
             Some(error) => Err(error.into()),
             None if is_done => Ok(()),
             None => {
-                let kept = match kept_in {
+                let resume_hint = match resume_folder {
                     Some(folder) => format!(
-                        "{count} of {} replications are saved in {}; run the same command to resume",
+                        "{finished} of {} replications are saved in {}; run the same command to resume",
                         units.len(),
                         folder.display(),
                     ),
                     None => "nothing was saved; use --out to make a study resumable".to_owned(),
                 };
-                let known = Some(&**known).filter(|known| !known.is_empty());
-                let said: Vec<_> = known.into_iter().chain([&*kept]).collect();
-                Err(Failure::interrupted_with(said.join("; ")))
+                let status = Some(&**status).filter(|status| !status.is_empty());
+                let parts: Vec<_> = status.into_iter().chain([&*resume_hint]).collect();
+                Err(Failure::interrupted_with(parts.join("; ")))
             }
         }
     }
 }
 
-/// Checks that the runs of a journal come from one model revision, with a progress bar for those that are run again. Without a
-/// `design`, none can be run again.
+/// Checks that all runs in a journal come from one model revision, showing a progress bar for any
+/// that are repeated to compare them. Without a `design`, no run can be repeated.
 pub(super) fn check_revisions(
     journal: &mut Journal,
     folder: &Path,
@@ -299,40 +316,45 @@ pub(super) fn check_revisions(
 ) -> Result<(), Failure> {
     let rerun = design.map(|design| {
         move |stored: &[StoredRun]| {
-            running::all(stored, jobs, "replications repeated", |(unit, metrics, _), go_on| {
-                design.run_with_metrics(metrics, *unit, &mut || go_on(()))
-            })
+            runner::run_parallel(
+                stored,
+                jobs,
+                "replications repeated",
+                |(unit, metrics, _), should_continue| {
+                    design.run_with_metrics(metrics, *unit, &mut || should_continue(()))
+                },
+            )
         }
     });
     let rerun = rerun.as_ref().map(|rerun| rerun as Rerun<'_, Failure>);
     revisions::ensure_single_revision(journal, folder, is_adding, rerun)
 }
 
-/// What is wrong with a study.
-pub(super) fn wrong(trouble: StudyError) -> Failure {
-    match trouble {
+/// Converts an error in a study's definition to a usage failure.
+pub(super) fn to_failure(error: StudyError) -> Failure {
+    match error {
         StudyError::Scenario(problem) => problem.into(),
-        StudyError::NoMetric(..) => Failure::new(Exit::Usage, trouble),
+        StudyError::NoMetric(..) => Failure::new(Exit::Usage, error),
     }
 }
 
-/// Whether there is nothing in a folder that somebody else may want.
-fn is_free(folder: &Path) -> Result<bool, Failure> {
-    let failed = |error| Failure::writing(folder, error);
-    for entry in fs::read_dir(folder).map_err(failed)? {
-        let name = entry.map_err(failed)?.file_name();
-        if !is_nobodys(&name.to_string_lossy()) {
+/// Returns whether `folder` is empty, apart from staging directories and `lost+found`.
+fn is_empty_folder(folder: &Path) -> Result<bool, Failure> {
+    let write_failure = |error| Failure::writing(folder, error);
+    for entry in fs::read_dir(folder).map_err(write_failure)? {
+        let name = entry.map_err(write_failure)?.file_name();
+        if !is_ignorable(&name.to_string_lossy()) {
             return Ok(false);
         }
     }
     Ok(true)
 }
 
-/// Removes what a study has left in a folder.
-fn clear(folder: &Path) -> Result<(), Failure> {
-    let failed = |error| Failure::writing(folder, error);
-    for entry in fs::read_dir(folder).map_err(failed)? {
-        let path = entry.map_err(failed)?.path();
+/// Removes a study's journals and result files from `folder`.
+fn remove_study_files(folder: &Path) -> Result<(), Failure> {
+    let write_failure = |error| Failure::writing(folder, error);
+    for entry in fs::read_dir(folder).map_err(write_failure)? {
+        let path = entry.map_err(write_failure)?.path();
         let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
         if is_journal(&path) || results::is_result_file(name) {
             fs::remove_file(&path).map_err(|error| Failure::writing(&path, error))?;
@@ -346,8 +368,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn units_go_replication_by_replication() {
-        let units: Vec<_> = units(&[1, 2, 0], &[2, 2, 3])
+    fn units_are_ordered_by_replication() {
+        let units: Vec<_> = units_between(&[1, 2, 0], &[2, 2, 3])
             .into_iter()
             .map(|WorkUnit { variation, replication }| (variation, replication))
             .collect();

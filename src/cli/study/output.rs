@@ -1,9 +1,10 @@
-//! Writes the results of a study into its folder, with the notes and figure formats of the command line.
+//! Writes the results of a study into its folder, with the notes and figure formats of the command
+//! line.
 
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use super::paper::Drawing;
+use super::figure_options::FigureOptions;
 use crate::cli::exit::Failure;
 use crate::record::study::{Finding, StudyPlan};
 use crate::report::page::study::StudyProvenance;
@@ -11,15 +12,18 @@ use crate::study_store::journal::Journal;
 use crate::study_store::manifest::write_atomically;
 use crate::study_store::results::{self, WriteStatus};
 
-/// Writes the tables, or prints a note if the folder is read-only. `made` is the number of replications of each variation.
+/// Writes the tables, or prints a note if the folder is read-only. `replications` holds the count
+/// for each variation.
 pub(in crate::cli) fn write_tables(
     folder: &Path,
     plan: &StudyPlan,
     journal: &mut Journal,
-    made: &[u32],
-    found: &[Finding],
+    replications: &[u32],
+    summaries: &[Finding],
 ) -> Result<(), Failure> {
-    if results::write_tables(folder, plan, journal, made, found)? == WriteStatus::ReadOnly {
+    if results::write_tables(folder, plan, journal, replications, summaries)?
+        == WriteStatus::ReadOnly
+    {
         let folder = folder.display();
         let _ = writeln!(io::stderr(), "note: {folder} is read-only; its files are unchanged");
     }
@@ -32,12 +36,12 @@ pub(in crate::cli) fn write_report(
     findings: (&StudyPlan, &[Finding]),
     runs: (&mut Journal, &[u32]),
     source: &StudyProvenance,
-    Drawing { size, format }: Drawing,
+    FigureOptions { size, format }: FigureOptions,
 ) -> Result<(), Failure> {
     results::write_report(folder, findings, runs, source, size, &|path, svg| {
         if let Some(format) = format {
             let converted = format.convert(svg)?;
-            write_atomically(&path.with_extension(format.ending()), |out| {
+            write_atomically(&path.with_extension(format.extension()), |out| {
                 out.write_all(&converted)
             })?;
         }
@@ -45,7 +49,7 @@ pub(in crate::cli) fn write_report(
     })
 }
 
-/// The line that tells where a report was written.
+/// Formats the line that shows where a report was written.
 pub(in crate::cli) fn report_location(folder: &Path) -> String {
     let page = folder.join(crate::report::page::FILE);
     format!("Plots and report: {}\n", page.display())

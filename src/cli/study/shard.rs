@@ -1,52 +1,53 @@
-//! Which part of a study's work a process does: shard K of N, as said or as a cluster says it.
+//! Parses `--shard`, which selects shard K of N either directly or from a cluster's environment
+//! variables.
 
 use std::env;
 
 use crate::study_store::shard::Shard;
 
-/// Reads `K/N`, `slurm` or `kubernetes/N`.
+/// Parses `K/N`, `slurm` or `kubernetes/N`.
 pub(in crate::cli) fn parse(text: &str) -> Result<Shard, String> {
-    parse_in(text, &|name| env::var(name).ok())
+    parse_with_env(text, &|name| env::var(name).ok())
 }
 
-fn parse_in(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<Shard, String> {
+fn parse_with_env(text: &str, env_var: &dyn Fn(&str) -> Option<String>) -> Result<Shard, String> {
     let number = |name: &str| -> Result<u32, String> {
-        let text = variable(name).ok_or_else(|| format!("{name} is not set; {HOW}"))?;
-        text.parse().map_err(|_| format!("{name} is `{text}`, not a number; {HOW}"))
+        let text = env_var(name).ok_or_else(|| format!("{name} is not set; {USAGE_HINT}"))?;
+        text.parse().map_err(|_| format!("{name} is `{text}`, not a number; {USAGE_HINT}"))
     };
     let (number, count) = match text.split_once('/') {
         None if text == "slurm" => {
             let count = number("SLURM_ARRAY_TASK_COUNT")?;
             let first = number("SLURM_ARRAY_TASK_MIN")?;
             let last = number("SLURM_ARRAY_TASK_MAX")?;
-            let from_first = number("SLURM_ARRAY_TASK_ID")?.saturating_sub(first);
+            let offset = number("SLURM_ARRAY_TASK_ID")?.saturating_sub(first);
             // `SLURM_ARRAY_TASK_STEP` is 1 where the tasks are given as a list.
-            let (all, gaps) = (last.saturating_sub(first), count.saturating_sub(1).max(1));
-            let step = (all / gaps).max(1);
-            if all % gaps != 0 || from_first % step != 0 {
+            let (id_range, gaps) = (last.saturating_sub(first), count.saturating_sub(1).max(1));
+            let step = (id_range / gaps).max(1);
+            if id_range % gaps != 0 || offset % step != 0 {
                 return Err(format!(
                     "the tasks of this array are not evenly spaced, so they cannot be mapped to shards; submit \
                      it with --array=0-{}",
                     count.saturating_sub(1)
                 ));
             }
-            (from_first / step, count)
+            (offset / step, count)
         }
         Some(("kubernetes", count)) => {
-            (number("JOB_COMPLETION_INDEX")?, count.parse().map_err(|_| HOW)?)
+            (number("JOB_COMPLETION_INDEX")?, count.parse().map_err(|_| USAGE_HINT)?)
         }
         Some((number, count)) => {
-            (number.parse().map_err(|_| HOW)?, count.parse().map_err(|_| HOW)?)
+            (number.parse().map_err(|_| USAGE_HINT)?, count.parse().map_err(|_| USAGE_HINT)?)
         }
-        None => return Err(HOW.to_owned()),
+        None => return Err(USAGE_HINT.to_owned()),
     };
     if number >= count {
-        return Err(format!("there is no shard {number} of {count}: the first is 0; {HOW}"));
+        return Err(format!("there is no shard {number} of {count}: the first is 0; {USAGE_HINT}"));
     }
     Ok(Shard { number, count })
 }
 
-const HOW: &str = "write K/N with K from 0, such as 0/4, or `slurm` in an array job, or `kubernetes/N` \
+const USAGE_HINT: &str = "write K/N with K from 0, such as 0/4, or `slurm` in an array job, or `kubernetes/N` \
                    in an indexed job with N completions";
 
 #[cfg(test)]
@@ -54,21 +55,22 @@ mod tests {
     use super::*;
 
     fn parse(text: &str, variables: &[(&str, &str)]) -> Result<(u32, u32), String> {
-        let variable = |name: &str| {
+        let env_var = |name: &str| {
             variables.iter().find(|(it, _)| *it == name).map(|(_, value)| (*value).to_owned())
         };
-        parse_in(text, &variable).map(|Shard { number, count }| (number, count))
+        parse_with_env(text, &env_var).map(|Shard { number, count }| (number, count))
     }
 
     #[test]
-    fn shards_are_said_or_read_off_the_cluster() {
+    fn shard_is_explicit_or_read_from_cluster_environment() {
         assert_eq!(parse("0/4", &[]), Ok((0, 4)));
         let slurm = |tasks: &[u32], task: u32| {
-            let said = [task, tasks[0], tasks[tasks.len() - 1], tasks.len() as u32];
-            let said = said.map(|number| number.to_string());
+            let values = [task, tasks[0], tasks[tasks.len() - 1], tasks.len() as u32];
+            let values = values.map(|number| number.to_string());
             let names = ["ID", "MIN", "MAX", "COUNT"].map(|it| format!("SLURM_ARRAY_TASK_{it}"));
-            let said: Vec<_> = names.iter().zip(&said).map(|(it, said)| (&**it, &**said)).collect();
-            parse("slurm", &said)
+            let values: Vec<_> =
+                names.iter().zip(&values).map(|(it, values)| (&**it, &**values)).collect();
+            parse("slurm", &values)
         };
         for tasks in [&[0, 1, 2][..], &[1, 3, 5, 7], &[4], &[10, 20]] {
             for (shard, task) in (0..).zip(tasks) {
@@ -76,17 +78,17 @@ mod tests {
             }
         }
         for (tasks, task) in [(&[0, 1, 5], 1), (&[1, 2, 7], 2)] {
-            let said = slurm(tasks, task).unwrap_err();
-            assert!(said.ends_with("submit it with --array=0-2"), "{said}");
+            let values = slurm(tasks, task).unwrap_err();
+            assert!(values.ends_with("submit it with --array=0-2"), "{values}");
         }
         assert_eq!(parse("kubernetes/8", &[("JOB_COMPLETION_INDEX", "2")]), Ok((2, 8)));
     }
 
     #[test]
-    fn what_is_no_shard_is_refused() {
+    fn invalid_shard_is_rejected() {
         for text in ["4", "4/4", "a/4", "1/b", "kubernetes/4", "slurm", "-1/4", "0/0"] {
-            let said = parse(text, &[]).unwrap_err();
-            assert!(said.ends_with(HOW), "{text}: {said}");
+            let message = parse(text, &[]).unwrap_err();
+            assert!(message.ends_with(USAGE_HINT), "{text}: {message}");
         }
     }
 }

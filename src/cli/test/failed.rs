@@ -1,5 +1,5 @@
-//! The names of the checks that did not pass when they were last made, in a file of the current
-//! folder. Knows names only.
+//! Keeps the names of the checks that did not pass last time in a file in the current folder, for
+//! `--rerun-failed`.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -12,8 +12,8 @@ use crate::record::verdict::{CheckRecord, CheckVerdict, belongs_to_file};
 
 const FILE: &str = ".faxsim-failed";
 
-/// The names in the file; none when it is not there.
-pub(super) fn names() -> Result<BTreeSet<String>, Failure> {
+/// Reads the recorded names; a missing file has none.
+pub(super) fn read_names() -> Result<BTreeSet<String>, Failure> {
     match fs::read_to_string(FILE) {
         Ok(text) => Ok(text.lines().map(str::to_owned).collect_by_insertion()),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(BTreeSet::new()),
@@ -21,26 +21,30 @@ pub(super) fn names() -> Result<BTreeSet<String>, Failure> {
     }
 }
 
-/// Notes which of these checks did not pass. What is noted of others stays, as long as they are among all that
-/// there are in these files.
-pub(super) fn remember(checks: &[CheckRecord], all: &BTreeSet<String>) -> Result<(), Failure> {
-    let before = names()?;
-    let mut now = before.clone();
-    now.retain(|name| {
-        all.contains(name) || !checks.iter().any(|check| belongs_to_file(&check.file, name))
+/// Records which of `checks` did not pass. Entries for other checks are kept, unless they belong to
+/// one of the same scenario files and are missing from `existing_names`.
+pub(super) fn update(
+    checks: &[CheckRecord],
+    existing_names: &BTreeSet<String>,
+) -> Result<(), Failure> {
+    let old_names = read_names()?;
+    let mut new_names = old_names.clone();
+    new_names.retain(|name| {
+        existing_names.contains(name)
+            || !checks.iter().any(|check| belongs_to_file(&check.file, name))
     });
     for check in checks {
         let name = check.full_name();
         if check.verdict == CheckVerdict::Passed {
-            now.remove(&name);
+            new_names.remove(&name);
         } else {
-            now.insert(name);
+            new_names.insert(name);
         }
     }
-    if now == before {
+    if new_names == old_names {
         return Ok(());
     }
-    let lines: String = now.into_iter().map(|name| name + "\n").collect();
+    let lines: String = new_names.into_iter().map(|name| name + "\n").collect();
     let written = if lines.is_empty() { fs::remove_file(FILE) } else { fs::write(FILE, lines) };
     written.map_err(|error| Failure::writing(Path::new(FILE), error))
 }

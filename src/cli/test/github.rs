@@ -1,5 +1,5 @@
-//! Shows on GitHub what came of checks, as its variables say: files by their paths in the repository, and a summary on
-//! the job's page. Never knows what was checked.
+//! Reports check results to GitHub Actions, as configured by its environment variables: annotations
+//! with repository-relative paths, and a job summary.
 
 use std::env;
 use std::fs::{self, OpenOptions};
@@ -10,39 +10,39 @@ use super::super::exit::Failure;
 use crate::record::verdict::CheckRecord;
 use crate::report::github;
 
-/// The annotations of checks.
+/// Formats the annotations for `checks`.
 pub(super) fn annotations(checks: &[CheckRecord]) -> String {
-    github::annotations(&in_repository(checks))
+    github::annotations(&with_relative_paths(checks))
 }
 
-/// Adds what came of the checks to the job's page, where there is one.
-pub(super) fn summarise(checks: &[CheckRecord], sum: &str) -> Result<(), Failure> {
+/// Appends the results to the job summary, if `GITHUB_STEP_SUMMARY` is set.
+pub(super) fn append_summary(checks: &[CheckRecord], totals: &str) -> Result<(), Failure> {
     let Some(path) = env::var_os("GITHUB_STEP_SUMMARY").filter(|path| !path.is_empty()) else {
         return Ok(());
     };
     let path = Path::new(&path);
-    let text = github::summary(&in_repository(checks), sum);
+    let text = github::summary(&with_relative_paths(checks), totals);
     let file = OpenOptions::new().append(true).create(true).open(path);
     let written = file.and_then(|mut file| file.write_all(text.as_bytes()));
     written.map_err(|error| Failure::writing(path, error))
 }
 
-/// The same checks, their files by paths from the folder of the repository, where that is known.
-fn in_repository(checks: &[CheckRecord]) -> Vec<CheckRecord> {
-    let root = env::var_os("GITHUB_WORKSPACE").map(|root| whole(Path::new(&root)));
+/// Returns `checks` with their file paths relative to `GITHUB_WORKSPACE`, where possible.
+fn with_relative_paths(checks: &[CheckRecord]) -> Vec<CheckRecord> {
+    let root = env::var_os("GITHUB_WORKSPACE").map(|root| absolute_path(Path::new(&root)));
     let from_root = |file: &str| {
-        let whole = whole(Path::new(file));
-        let below = whole.strip_prefix(root.as_ref()?).ok()?;
-        Some(below.to_str()?.replace(path::MAIN_SEPARATOR, "/"))
+        let absolute = absolute_path(Path::new(file));
+        let relative = absolute.strip_prefix(root.as_ref()?).ok()?;
+        Some(relative.to_str()?.replace(path::MAIN_SEPARATOR, "/"))
     };
-    let moved = |check: &CheckRecord| {
+    let relativize = |check: &CheckRecord| {
         let file = from_root(&check.file).unwrap_or_else(|| check.file.clone());
         CheckRecord { file, ..check.clone() }
     };
-    checks.iter().map(moved).collect()
+    checks.iter().map(relativize).collect()
 }
 
-/// A path from the root of all, also of a file that is missing.
-fn whole(path: &Path) -> PathBuf {
+/// Returns the absolute form of `path`, even if the file does not exist.
+fn absolute_path(path: &Path) -> PathBuf {
     fs::canonicalize(path).or_else(|_| path::absolute(path)).unwrap_or_else(|_| path.to_owned())
 }

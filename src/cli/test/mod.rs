@@ -1,5 +1,4 @@
-//! `faxsim test`: are the runs of scenarios as they should be? What a scenario expects of them,
-//! and golden records of how they went.
+//! `faxsim test`: checks scenarios against their expectations and golden records.
 
 mod failed;
 mod github;
@@ -13,9 +12,9 @@ use std::time::Duration;
 use clap::Args;
 
 use super::exit::{Exit, Failure};
-use super::reporting::{Report, ReportArguments};
-use super::running::{self, Console};
-use super::{examples, load, options, screen};
+use super::reporting::{ReportArguments, ReportWriter};
+use super::runner::{self, ConsoleDriver};
+use super::{examples, load, option_args, screen};
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::junit;
 use crate::report::origin::Command;
@@ -42,7 +41,7 @@ const EXAMPLES: &str = "  faxsim test office.toml
 /// office.toml these are office.golden (messages, outcomes and metrics; written by --bless), office.story (the
 /// event log) and office.letters (the message sequence). In a folder, checks every scenario that has any of
 /// these, and reports those that cannot be read.
-#[expect(clippy::struct_excessive_bools, reason = "each is an option of its own")]
+#[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 #[derive(Debug, Args)]
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Test {
@@ -80,64 +79,67 @@ pub(super) struct Test {
 
 impl Test {
     pub(super) fn run(&self) -> Result<(), Failure> {
-        if self.bless && is_set("CI") {
+        if self.bless && is_env_set("CI") {
             let message = "--bless is not allowed when the CI environment variable is set; run it locally, \
                            review the changes, and commit them";
             return Err(Failure::new(Exit::Usage, message));
         }
         if let Some(path) = &self.junit {
-            is_free_for_junit(path)?;
+            check_junit_path(path)?;
         }
-        let (subjects, names) = self.subjects()?;
+        let (subjects, names) = self.select_subjects()?;
         if subjects.is_empty() {
-            return Err(self.vacuous());
+            return Err(self.no_checks_failure());
         }
         if self.list {
-            return screen::print(&list(&subjects));
+            return screen::print(&format_names(&subjects));
         }
-        let command = self.command(&subjects);
-        let report = self.report.begin(&command)?;
-        let (mut checks, times, faxes) = test_runner::run(&Console, &subjects, self.bless)?;
+        let command = self.command_line(&subjects);
+        let report = self.report.start(&command)?;
+        let (mut checks, times, faxes) = test_runner::run(&ConsoleDriver, &subjects, self.bless)?;
         for check in &mut checks {
-            check.report = screen::in_own_name(&check.report).into_owned();
+            check.report = screen::with_program_name(&check.report).into_owned();
         }
         let annotations =
-            if is_set("GITHUB_ACTIONS") { github::annotations(&checks) } else { String::new() };
-        screen::print(&(text(&checks) + &annotations))?;
-        // What the checks say is worth more than another place where it stands.
-        let _ = github::summarise(&checks, &sum(&checks)).map_err(Failure::say);
+            if is_env_set("GITHUB_ACTIONS") { github::annotations(&checks) } else { String::new() };
+        screen::print(&(format_results(&checks) + &annotations))?;
+        // Report an error in writing the job summary, but let the checks decide the exit code.
+        let _ = github::append_summary(&checks, &format_totals(&checks)).map_err(Failure::report);
         if let Some(path) = &self.junit {
             write_junit(path, &checks, &times)?;
         }
-        if !is_set("CI") {
-            // What the checks say is worth more than a note of it.
-            let _ = failed::remember(&checks, &names).map_err(Failure::say);
+        if !is_env_set("CI") {
+            // Report an error in saving the failed names, but let the checks decide the exit code.
+            let _ = failed::update(&checks, &names).map_err(Failure::report);
         }
         if let Some(report) = report {
             write_report(report, &checks, &faxes, &subjects)?;
-            self.report.show()?;
+            self.report.open_if_requested()?;
         }
-        match exit(&checks) {
+        match exit_status(&checks) {
             Exit::Fine => Ok(()),
-            exit => Err(Failure::said(exit)),
+            exit => Err(Failure::silent(exit)),
         }
     }
 
-    /// The scenarios with the checks that are wanted, and the names of all that there are in them.
-    fn subjects(&self) -> Result<(Vec<TestSuite>, BTreeSet<String>), Failure> {
-        let failed = if self.rerun_failed { Some(failed::names()?) } else { None };
-        let found = test_runner::find_scenarios(&self.paths)?;
-        let mut subjects: Vec<_> = found
+    /// Returns the scenarios with their selected checks, and the names of all their checks,
+    /// selected or not.
+    fn select_subjects(&self) -> Result<(Vec<TestSuite>, BTreeSet<String>), Failure> {
+        let failed = if self.rerun_failed { Some(failed::read_names()?) } else { None };
+        let discovered = test_runner::find_scenarios(&self.paths)?;
+        let mut subjects: Vec<_> = discovered
             .iter()
-            .map(|found| TestSuite::new(&Console, found, self.bless, self.full, &self.set))
+            .map(|discovered| {
+                TestSuite::new(&ConsoleDriver, discovered, self.bless, self.full, &self.set)
+            })
             .collect();
         let names =
             test_runner::filter_checks(&mut subjects, self.filter.as_deref(), failed.as_ref());
         Ok((subjects, names))
     }
 
-    /// The command, with what it reads.
-    fn command(&self, subjects: &[TestSuite]) -> Command {
+    /// Returns the command line, with a hash of all its input files.
+    fn command_line(&self, subjects: &[TestSuite]) -> Command {
         let mut hash = blake3::Hasher::new();
         for TestSuite { path, .. } in subjects {
             hash.update(&fs::read(path).unwrap_or_default());
@@ -151,13 +153,13 @@ impl Test {
             flags.into_iter().filter(|(_, is_set)| *is_set).map(|(flag, _)| flag.to_owned());
         let words = std::iter::once("test".to_owned())
             .chain(self.paths.iter().map(|path| path.display().to_string()))
-            .chain(options("--filter", &self.filter))
-            .chain(options("--set", &self.set))
+            .chain(option_args("--filter", &self.filter))
+            .chain(option_args("--set", &self.set))
             .chain(flags);
         Command::new(words, Some(hash.finalize().to_hex().to_string()))
     }
 
-    fn vacuous(&self) -> Failure {
+    fn no_checks_failure(&self) -> Failure {
         let message = match self {
             Self { rerun_failed: true, filter: Some(filter), .. } => {
                 format!("no failed check has `{filter}` in its name; omit --filter")
@@ -177,7 +179,7 @@ impl Test {
     }
 }
 
-impl Host for Console {
+impl Host for ConsoleDriver {
     fn load(&self, path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError> {
         load(path, overrides)
     }
@@ -187,8 +189,8 @@ impl Host for Console {
         count: usize,
         run: &(dyn Fn(usize, Progress) -> Option<RunOutput> + Sync),
     ) -> Result<Vec<RunOutput>, RunError> {
-        let numbers: Vec<_> = (0..count).collect();
-        running::try_all(&numbers, None, "runs", |&number, progress| run(number, progress))
+        let indices: Vec<_> = (0..count).collect();
+        runner::try_run_parallel(&indices, None, "runs", |&index, progress| run(index, progress))
     }
 }
 
@@ -209,18 +211,18 @@ impl From<TestError> for Failure {
     }
 }
 
-/// Whether an environment variable says something.
-fn is_set(variable: &str) -> bool {
+/// Returns whether the environment `variable` is set and not empty.
+fn is_env_set(variable: &str) -> bool {
     std::env::var_os(variable).is_some_and(|value| !value.is_empty())
 }
 
-/// The names of all checks, a line each.
-fn list(subjects: &[TestSuite]) -> String {
+/// Formats the names of all checks, one on each line.
+fn format_names(subjects: &[TestSuite]) -> String {
     subjects.iter().flat_map(TestSuite::names).map(|name| name + "\n").collect()
 }
 
-/// A line for each check, then all there is to say of those that did not pass, then the sum.
-fn text(checks: &[CheckRecord]) -> String {
+/// Formats one line for each check, then the details of those that did not pass, then the totals.
+fn format_results(checks: &[CheckRecord]) -> String {
     let line = |check: &CheckRecord| {
         format!("{:<4}  {}: {}", check.verdict.word(), check.full_name(), check.seen)
     };
@@ -231,12 +233,12 @@ fn text(checks: &[CheckRecord]) -> String {
         lines.push(format!("\n{} {file}{line}: {name}", verdict.word()));
         lines.extend(report.lines().map(|line| format!("  {line}")));
     }
-    lines.push(format!("\n{}\n", sum(checks)));
+    lines.push(format!("\n{}\n", format_totals(checks)));
     lines.join("\n")
 }
 
-/// How many checks ended how: "7 passed, 1 failed".
-fn sum(checks: &[CheckRecord]) -> String {
+/// Formats the number of checks with each verdict, such as "7 passed, 1 failed".
+fn format_totals(checks: &[CheckRecord]) -> String {
     let verdicts = [
         (CheckVerdict::Passed, "passed"),
         (CheckVerdict::Failed, "failed"),
@@ -251,26 +253,29 @@ fn sum(checks: &[CheckRecord]) -> String {
 }
 
 fn write_report(
-    mut report: Report<'_>,
+    mut report: ReportWriter<'_>,
     checks: &[CheckRecord],
     faxes: &[Option<CulpritFax>],
     subjects: &[TestSuite],
 ) -> Result<(), Failure> {
     report.add(page::CHECKS_FILE, &|out| page::csv(checks, out))?;
     report.add(page::EXACT_VALUES_FILE, &|out| page::write_exact_values_csv(checks, out))?;
-    let charts = test_runner::failure_charts(&Console, checks, faxes, subjects)?;
+    let charts = test_runner::failure_charts(&ConsoleDriver, checks, faxes, subjects)?;
     for chart in &charts {
         report.add_text(&chart.file, &chart.svg)?;
     }
     let figures = page::figures(checks);
-    report.finish(&figures, |made| page::html(checks, &sum(checks), (&charts, &figures), made))
+    report.finish(&figures, |provenance| {
+        page::html(checks, &format_totals(checks), (&charts, &figures), provenance)
+    })
 }
 
-/// Whether nothing is lost with what is in this file, if it is there.
-fn is_free_for_junit(path: &Path) -> Result<(), Failure> {
-    // Pipes and terminals have nothing to lose, and would be waited for.
-    let before = if path.is_file() { fs::read(path).unwrap_or_default() } else { Vec::new() };
-    if before.is_empty() || before.starts_with(b"<?xml") {
+/// Fails if writing to `path` would overwrite a file that is not XML.
+fn check_junit_path(path: &Path) -> Result<(), Failure> {
+    // Read only regular files: pipes and terminals have no contents to lose, and reading them would
+    // block.
+    let existing = if path.is_file() { fs::read(path).unwrap_or_default() } else { Vec::new() };
+    if existing.is_empty() || existing.starts_with(b"<?xml") {
         return Ok(());
     }
     let message =
@@ -287,8 +292,9 @@ fn write_junit(path: &Path, checks: &[CheckRecord], times: &[Duration]) -> Resul
         .map_err(|error| Failure::writing(path, error))
 }
 
-/// How it ends: what is wrong comes before what failed, that before what could not be judged.
-fn exit(checks: &[CheckRecord]) -> Exit {
+/// Returns the exit status for the most severe verdict. Invalid checks outrank failed ones, which
+/// outrank inconclusive ones.
+fn exit_status(checks: &[CheckRecord]) -> Exit {
     match checks.iter().map(|check| check.verdict).max() {
         Some(CheckVerdict::Passed) => Exit::Fine,
         Some(CheckVerdict::Undecided) => Exit::Undecided,

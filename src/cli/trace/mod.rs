@@ -1,4 +1,5 @@
-//! `faxsim trace`: every message of a run in the order in which they leave, written while it runs.
+//! `faxsim trace`: prints every message of a run in the order sent, streaming the output while the
+//! run proceeds.
 
 mod report;
 
@@ -9,7 +10,7 @@ use clap::{Args, ValueEnum};
 
 use super::exit::{Exit, Failure};
 use super::reporting::ReportArguments;
-use super::running::Console;
+use super::runner::ConsoleDriver;
 use super::{ScenarioArguments, examples, screen};
 use crate::ids::JobId;
 use crate::report::headline::pluralise;
@@ -27,8 +28,8 @@ const EXAMPLES: &str = "  faxsim trace office.toml --job 1
   faxsim trace office.toml --job 1 --format animation > job-1.svg
   faxsim trace office.toml --job 1 --report job-1 --open";
 
-/// Columns where nobody says how many there are.
-const USUAL_WIDTH: u16 = 100;
+/// Output width in columns if the terminal's is unknown.
+const DEFAULT_WIDTH: u16 = 100;
 
 /// Show every message of one run as a sequence chart, an event log or data
 ///
@@ -45,34 +46,35 @@ pub(super) struct Trace {
     job: Option<u32>,
     /// Output format
     #[arg(long, value_enum, default_value_t, conflicts_with = "report")]
-    format: OfRun,
+    format: RunFormat,
     #[command(flatten)]
     report: ReportArguments,
 }
 
-/// As those of all that can be played, and one of runs only.
+/// The values of `--format`: those shared with `faxsim replay`, and two that need a timed
+/// simulation.
 #[derive(Clone, Copy, Debug)]
-enum OfRun {
-    Shown(Format),
+enum RunFormat {
+    Common(TraceFormat),
     Chrome,
     Animation,
 }
 
-impl Default for OfRun {
+impl Default for RunFormat {
     fn default() -> Self {
-        Self::Shown(Format::default())
+        Self::Common(TraceFormat::default())
     }
 }
 
-impl ValueEnum for OfRun {
+impl ValueEnum for RunFormat {
     fn value_variants<'a>() -> &'a [Self] {
         &[
-            Self::Shown(Format::Text),
-            Self::Shown(Format::Story),
-            Self::Shown(Format::Letters),
-            Self::Shown(Format::Json),
-            Self::Shown(Format::Svg),
-            Self::Shown(Format::Mermaid),
+            Self::Common(TraceFormat::Text),
+            Self::Common(TraceFormat::Story),
+            Self::Common(TraceFormat::Letters),
+            Self::Common(TraceFormat::Json),
+            Self::Common(TraceFormat::Svg),
+            Self::Common(TraceFormat::Mermaid),
             Self::Chrome,
             Self::Animation,
         ]
@@ -80,7 +82,7 @@ impl ValueEnum for OfRun {
 
     fn to_possible_value(&self) -> Option<PossibleValue> {
         match self {
-            Self::Shown(format) => format.to_possible_value(),
+            Self::Common(format) => format.to_possible_value(),
             Self::Chrome => {
                 Some(PossibleValue::new("chrome").help(
                     "Chrome trace events for Perfetto: calls per line, messages and failures",
@@ -95,7 +97,7 @@ impl ValueEnum for OfRun {
 }
 
 #[derive(Clone, Copy, Debug, Default, ValueEnum)]
-pub(super) enum Format {
+pub(super) enum TraceFormat {
     /// A sequence chart, or a list if the chart would be too wide
     #[default]
     Text,
@@ -114,19 +116,23 @@ pub(super) enum Format {
 impl Trace {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let loaded = self.scenario.load()?;
-        let run = ScenarioRun::new(&loaded.scenario, &Console);
+        let run = ScenarioRun::new(&loaded.scenario, &ConsoleDriver);
         let job = self.job.map(JobId);
-        let shown = match (self.report.place(), self.format) {
+        let count = match (self.report.folder(), self.format) {
             (Some(_), _) => self.write_report(&loaded)?,
-            (None, OfRun::Shown(format)) => show(&run, job, format)?,
-            (None, OfRun::Chrome) => chrome::write(&run, job, &mut screen::stream())?,
-            (None, OfRun::Animation) => animate(&run, job)?,
+            (None, RunFormat::Common(format)) => print_trace(&run, job, format)?,
+            (None, RunFormat::Chrome) => chrome::write(&run, job, &mut screen::stream())?,
+            (None, RunFormat::Animation) => animate(&run, job)?,
         };
-        if shown == 0 { Err(self.vacuous(&run)?) } else { self.report.show() }
+        if count == 0 {
+            Err(self.empty_trace_failure(&run)?)
+        } else {
+            self.report.open_if_requested()
+        }
     }
 
-    /// Says why there was nothing to show.
-    fn vacuous(&self, run: &ScenarioRun<'_>) -> Result<Failure, Failure> {
+    /// Returns a failure that explains why there was nothing to show.
+    fn empty_trace_failure(&self, run: &ScenarioRun<'_>) -> Result<Failure, Failure> {
         let message = match self.job {
             Some(number) => match run.settlement(JobId(number))? {
                 Some(Settlement { outcome: Some(Outcome::Refused), dials, .. }) => format!(
@@ -145,22 +151,22 @@ impl Trace {
     }
 }
 
-/// Plays and shows it; how much of it there was of what was asked for.
-pub(super) fn show<P: TraceSource>(
-    play: &P,
+/// Runs `source` and prints its trace in `format`. Returns the number of rows shown.
+pub(super) fn print_trace<P: TraceSource>(
+    source: &P,
     job: Option<JobId>,
-    format: Format,
+    format: TraceFormat,
 ) -> Result<u64, Failure> {
     Ok(match format {
-        Format::Text => {
-            let width = usize::from(screen::width().unwrap_or(USUAL_WIDTH));
-            text::write_chart(play, job, width, &mut screen::stream())?
+        TraceFormat::Text => {
+            let width = usize::from(screen::width().unwrap_or(DEFAULT_WIDTH));
+            text::write_chart(source, job, width, &mut screen::stream())?
         }
-        Format::Story => story::write(play, job, &mut screen::stream())?,
-        Format::Svg => picture(play, job, chart_image::render_svg)?,
-        Format::Mermaid => picture(play, job, sequence_mermaid::write_truncated)?,
-        Format::Letters => text::write_letters(play, job, &mut screen::stream())?,
-        Format::Json => text::write_json(play, job, &mut screen::stream())?,
+        TraceFormat::Story => story::write(source, job, &mut screen::stream())?,
+        TraceFormat::Svg => print_chart(source, job, chart_image::render_svg)?,
+        TraceFormat::Mermaid => print_chart(source, job, sequence_mermaid::write_truncated)?,
+        TraceFormat::Letters => text::write_letters(source, job, &mut screen::stream())?,
+        TraceFormat::Json => text::write_json(source, job, &mut screen::stream())?,
     })
 }
 
@@ -170,17 +176,21 @@ pub(super) fn animate(run: &ScenarioRun<'_>, job: Option<JobId>) -> Result<u64, 
     screen::print(&svg).map(|()| moves)
 }
 
-fn picture<P: TraceSource>(play: &P, job: Option<JobId>, draw: RenderFn) -> Result<u64, Failure> {
-    let ChartImage { total_rows: count, text } = chart_image::draw_with(play, job, draw)?;
+fn print_chart<P: TraceSource>(
+    source: &P,
+    job: Option<JobId>,
+    draw: RenderFn,
+) -> Result<u64, Failure> {
+    let ChartImage { total_rows: count, text } = chart_image::draw_with(source, job, draw)?;
     if count > 0 {
         screen::print(&text)?;
-        say_what_is_left_out::<P>(count);
+        warn_if_truncated::<P>(count);
     }
     Ok(count)
 }
 
-/// Says on standard error, as far as that can be written, that a picture has not all rows.
-fn say_what_is_left_out<P: TraceSource>(count: u64) {
+/// Prints a note to standard error if a chart cannot show all `count` rows.
+fn warn_if_truncated<P: TraceSource>(count: u64) {
     if count > MAX_IMAGE_ROWS {
         let _ = writeln!(
             io::stderr(),
@@ -192,9 +202,9 @@ fn say_what_is_left_out<P: TraceSource>(count: u64) {
 
 impl From<TraceError> for Failure {
     fn from(error: TraceError) -> Self {
-        let too_large = |what: String| {
+        let too_large = |problem: String| {
             let message = format!(
-                "{what}; choose one job with --job, shorten the run with --set length=..., or use --report"
+                "{problem}; choose one job with --job, shorten the run with --set length=..., or use --report"
             );
             Self::new(Exit::Usage, message)
         };

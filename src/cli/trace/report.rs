@@ -1,13 +1,14 @@
-//! The report of a run's messages: a page with the chart and the story, and both of them beside it with the messages
-//! as CSV; the chart of what is described in NAME.letters beside NAME.toml, too.
+//! `faxsim trace --report`: writes a page with a run's sequence chart and story, both also as
+//! separate files, and the messages as CSV. If `NAME.letters` exists next to `NAME.toml`, the page
+//! also charts that expected sequence.
 
 use std::fs;
 use std::io::ErrorKind;
 
 use super::super::exit::{Exit, Failure};
-use super::super::running::Console;
-use super::super::{file_name, options};
-use super::{Trace, say_what_is_left_out};
+use super::super::runner::ConsoleDriver;
+use super::super::{file_name, option_args};
+use super::{Trace, warn_if_truncated};
 use crate::ids::JobId;
 use crate::report::csv;
 use crate::report::page;
@@ -22,81 +23,85 @@ use crate::trace::report::{
 use crate::trace::{ScenarioRun, animation, story};
 use crate::verify::letters::{self, ExpectedMessage, parse};
 
-/// A sequence of letters that somebody has written down.
-struct Written {
-    /// The name of its file.
+/// The message sequence in a scenario's `.letters` file.
+struct LettersFile {
+    /// The file name.
     file: String,
     text: String,
     letters: Vec<ExpectedMessage>,
 }
 
 impl Trace {
-    /// Writes the folder, if there is anything to show; how many rows the chart has.
+    /// Writes the report folder, unless there is nothing to show. Returns the number of rows in the
+    /// chart.
     pub(super) fn write_report(&self, loaded: &LoadedScenario) -> Result<u64, Failure> {
         let scenario = &loaded.scenario;
-        let written = self.written()?;
-        let mut command = self.scenario.command("trace", loaded);
-        command.words.extend(options("--job", self.job));
-        if let Some(Written { text, .. }) = &written {
+        let expected = self.read_expected_sequence()?;
+        let mut command = self.scenario.command_line("trace", loaded);
+        command.words.extend(option_args("--job", self.job));
+        if let Some(LettersFile { text, .. }) = &expected {
             command.blake3 = Some(fingerprint(loaded, text));
         }
-        let Some(mut report) = self.report.begin(&command)? else { return Ok(0) };
-        let (play, job) = (ScenarioRun::new(scenario, &Console), self.job.map(JobId));
-        let ChartImage { total_rows: count, text: chart } = draw_svg(&play, job)?;
+        let Some(mut report) = self.report.start(&command)? else { return Ok(0) };
+        let (run, job) = (ScenarioRun::new(scenario, &ConsoleDriver), self.job.map(JobId));
+        let ChartImage { total_rows: count, text: chart } = draw_svg(&run, job)?;
         if count == 0 {
             return Ok(0);
         }
-        say_what_is_left_out::<ScenarioRun<'_>>(count);
-        let messages = collect_messages(&play, job)?;
-        let story = story::lines(&play, job, None)?;
-        let mut headline = headline(&play, job)?;
-        let described = written.map(|written| {
-            let said =
+        warn_if_truncated::<ScenarioRun<'_>>(count);
+        let messages = collect_messages(&run, job)?;
+        let story = story::lines(&run, job, None)?;
+        let mut headline = headline(&run, job)?;
+        let expected_chart = expected.map(|expected| {
+            let actual =
                 messages.iter().map(|(_, departure)| letters::format_line(scenario, departure));
-            let said: Vec<_> = said.collect();
-            let pieces = letters::parse_segments(&written.text).unwrap_or_default();
-            let same = letters::find_missing_segment(&pieces, &said).is_none();
-            if !same {
-                headline = mismatch_headline(&written.file, &pieces, &said);
+            let actual: Vec<_> = actual.collect();
+            let pieces = letters::parse_segments(&expected.text).unwrap_or_default();
+            let is_match = letters::find_missing_segment(&pieces, &actual).is_none();
+            if !is_match {
+                headline = mismatch_headline(&expected.file, &pieces, &actual);
             }
             ExpectedChart {
-                chart: expected_sequence_svg(scenario, &written.letters),
-                same,
-                file: written.file,
+                chart: expected_sequence_svg(scenario, &expected.letters),
+                same: is_match,
+                file: expected.file,
             }
         });
         report.add_text(sequence::CHART_FILE, &chart)?;
         let rows: Vec<_> = messages.iter().map(|(at, it)| csv_row(scenario, *at, it)).collect();
         report.add(sequence::MESSAGES_FILE, &|out| csv::messages(&rows, out))?;
         report.add_text(sequence::STORY_FILE, &(story.join("\n") + "\n"))?;
-        if let Some(film) = animation::html_page(&play, job)? {
-            report.add_text(page::animation::FILE, &film)?;
+        if let Some(animation) = animation::html_page(&run, job)? {
+            report.add_text(page::animation::FILE, &animation)?;
         }
         let sequence = SequenceReport {
             title: &scenario.title,
             rules: scenario.rules,
             job: self.job,
             chart: &chart,
-            described: described.as_ref(),
+            described: expected_chart.as_ref(),
             story: &story,
         };
-        report.finish(&[], |made| sequence::html_with_headline(&sequence, &headline, made))?;
+        report.finish(&[], |provenance| {
+            sequence::html_with_headline(&sequence, &headline, provenance)
+        })?;
         Ok(count)
     }
 
-    /// The sequence beside the scenario, which is one of all jobs.
-    fn written(&self) -> Result<Option<Written>, Failure> {
+    /// Reads the scenario's `.letters` file, if there is one. Returns `None` with `--job`, because
+    /// the file covers all jobs.
+    fn read_expected_sequence(&self) -> Result<Option<LettersFile>, Failure> {
         let path = self.scenario.file.with_extension(LETTERS_EXTENSION);
-        let wrong = |what: &dyn std::fmt::Display| {
-            Failure::new(Exit::Usage, format!("{}: {what}", path.display()))
+        let invalid = |reason: &dyn std::fmt::Display| {
+            Failure::new(Exit::Usage, format!("{}: {reason}", path.display()))
         };
         let text = match fs::read_to_string(&path) {
             _ if self.job.is_some() => return Ok(None),
             Ok(text) => text,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-            Err(error) => return Err(wrong(&error)),
+            Err(error) => return Err(invalid(&error)),
         };
-        let letters = parse(&text).map_err(|message| wrong(&message))?;
-        Ok(Some(Written { file: file_name(&path), text, letters }))
+        let letters = parse(&text).map_err(|message| invalid(&message))?;
+        Ok(Some(LettersFile { file: file_name(&path), text, letters }))
     }
 }

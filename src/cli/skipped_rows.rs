@@ -1,17 +1,17 @@
-//! Which rows of a log are not replayed, in words. Never knows how a log is read.
+//! Describes the rows of a call log that are not replayed.
 
-/// Kinds of rows with their numbers, and why they are left out.
-pub(super) fn words(rows: &[(&'static str, u32)]) -> String {
-    let words = rows.iter().map(|&(kind, count)| {
+/// Formats `(record type, count)` pairs as a list that explains each type.
+pub(super) fn summarize(rows: &[(&'static str, u32)]) -> String {
+    let descriptions = rows.iter().map(|&(kind, count)| {
         let s = if count == 1 { "" } else { "s" };
         format!("{count} {}", describe(kind, s))
     });
-    words.collect::<Vec<_>>().join(", ")
+    descriptions.collect::<Vec<_>>().join(", ")
 }
 
 /// Describes a record type. `s` is the plural suffix.
 fn describe(kind: &str, s: &str) -> String {
-    let record = |what: &str| format!("{kind} record{s} ({what})");
+    let record = |explanation: &str| format!("{kind} record{s} ({explanation})");
     match kind {
         "CALL" => record("incoming calls; received faxes have their own records"),
         "POLL" => record("polled faxes"),

@@ -1,4 +1,4 @@
-//! Words by which a list is searched.
+//! Filters the listings of `keys`, `metrics` and `facts` by search terms.
 
 use clap::Args;
 
@@ -7,42 +7,43 @@ use crate::scenario::hint;
 
 /// What is looked for.
 #[derive(Debug, Args)]
-pub(super) struct Words {
+pub(super) struct SearchTerms {
     /// List only the entries whose name or description contains all of these words
     #[arg(value_name = "WORD")]
     words: Vec<String>,
 }
 
-impl Words {
-    /// Those of `all` whose `name` or `meaning` has every word, or that there are none.
-    pub(super) fn pick<T>(
+impl SearchTerms {
+    /// Returns the `entries` whose `name` and `description` together contain every search term.
+    /// Fails with a hint if none match.
+    pub(super) fn filter<T>(
         &self,
-        all: impl IntoIterator<Item = T>,
+        entries: impl IntoIterator<Item = T>,
         name: impl Fn(&T) -> String,
-        meaning: impl Fn(&T) -> String,
+        description: impl Fn(&T) -> String,
     ) -> Result<Vec<T>, Failure> {
         let words: Vec<_> = self.words.iter().map(|word| word.to_lowercase()).collect();
         let mut names = Vec::new();
-        let mut picked = Vec::new();
-        for one in all {
-            let name = name(&one);
-            let text = format!("{name} {}", meaning(&one)).to_lowercase();
+        let mut matches = Vec::new();
+        for entry in entries {
+            let name = name(&entry);
+            let text = format!("{name} {}", description(&entry)).to_lowercase();
             if words.iter().all(|word| text.contains(word)) {
-                picked.push(one);
+                matches.push(entry);
             }
             names.extend(name.split(['.', ' ']).map(str::to_owned));
         }
-        if !picked.is_empty() {
-            return Ok(picked);
+        if !matches.is_empty() {
+            return Ok(matches);
         }
-        let unknown =
+        let is_unknown =
             |word: &&String| !names.iter().any(|name| name.to_lowercase().contains(*word));
-        let word = words.iter().find(unknown).unwrap_or(&words[0]);
-        let everything = || "leave out the search words to list everything".to_owned();
+        let word = words.iter().find(is_unknown).unwrap_or(&words[0]);
+        let fallback_hint = || "leave out the search words to list everything".to_owned();
         let message = format!(
             "nothing matches `{}`; {}",
             self.words.join(" "),
-            hint(word, &names, everything)
+            hint(word, &names, fallback_hint)
         );
         Err(Failure::new(Exit::Usage, message))
     }

@@ -1,4 +1,4 @@
-//! Figures in other formats than SVG, where faxsim was built with the feature `pictures`.
+//! Converts figures from SVG to other formats. Requires the feature `pictures`.
 
 use clap::ValueEnum;
 
@@ -14,40 +14,40 @@ pub(in crate::cli) enum Format {
 }
 
 impl Format {
-    /// The ending of its files.
-    pub(super) const fn ending(self) -> &'static str {
+    /// Returns the file name extension.
+    pub(super) const fn extension(self) -> &'static str {
         match self {
             Self::Pdf => "pdf",
             Self::Png => "png",
         }
     }
 
-    /// Says what to do where this build can't make it.
+    /// Fails with installation instructions if this build cannot write the format.
     #[cfg_attr(
         feature = "pictures",
-        expect(clippy::unused_self, reason = "the other build asks it")
+        expect(clippy::unused_self, reason = "`self` is used without this feature")
     )]
-    pub(super) fn check(self) -> Result<(), Failure> {
+    pub(super) fn check_supported(self) -> Result<(), Failure> {
         #[cfg(not(feature = "pictures"))]
         return Err(Failure::new(
             Exit::Usage,
             format_args!(
                 "--figure-format {}: this faxsim writes figures as SVG only; install it with the \
                  feature `pictures`: cargo install --features pictures ...",
-                self.ending()
+                self.extension()
             ),
         ));
         #[cfg(feature = "pictures")]
         Ok(())
     }
 
-    /// A picture in this format.
+    /// Always fails, because this build lacks the feature `pictures`.
     #[cfg(not(feature = "pictures"))]
     pub(super) fn convert(self, _: &str) -> Result<Vec<u8>, Failure> {
-        self.check().map(|()| Vec::new())
+        self.check_supported().map(|()| Vec::new())
     }
 
-    /// A picture in this format.
+    /// Converts `svg` to this format.
     #[cfg(feature = "pictures")]
     pub(super) fn convert(self, svg: &str) -> Result<Vec<u8>, Failure> {
         let converted = converted::from(svg, self);
@@ -64,7 +64,7 @@ mod converted {
 
     use super::Format;
 
-    /// What SVG takes an inch to be.
+    /// SVG user units per inch.
     const UNITS_AN_INCH: f32 = 96.0;
     const DOTS_AN_INCH: f32 = 300.0;
 
@@ -72,7 +72,7 @@ mod converted {
         let mut options = usvg::Options::default();
         let fonts = options.fontdb_mut();
         fonts.load_system_fonts();
-        // `sans-serif` may name a font that is not there: then any that is.
+        // `sans-serif` may name a font that is not installed; fall back to any installed font.
         let family = usvg::fontdb::Family::SansSerif;
         if fonts.query(&usvg::fontdb::Query { families: &[family], ..Default::default() }).is_none()
         {

@@ -1,0 +1,91 @@
+//! Reports the fraction of calls that get a busy signal alongside metrics of blocked faxes. If
+//! callers retry, few faxes are blocked even though many calls are.
+
+use super::study::StudyDir;
+use crate::record::study::{StudyMetric, StudyPlan};
+use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
+use crate::report::format;
+use crate::scenario::Scenario;
+use crate::study_store::journal::Journal;
+
+/// The busy-signal metrics that accompany the metrics the user requested.
+#[derive(Clone, Debug, Default)]
+pub(super) struct CompanionMetrics(Vec<CallMetricNames>);
+
+impl CompanionMetrics {
+    /// Finds the busy-signal metrics that accompany the `requested` metrics.
+    pub(super) fn new<'m>(
+        requested: impl IntoIterator<Item = &'m str>,
+        scenario: &Scenario,
+    ) -> Self {
+        let calls = requested
+            .into_iter()
+            .filter_map(|name| CallMetricNames::for_blocked_metric(name, scenario));
+        Self(calls.collect())
+    }
+
+    /// Returns the names of the additional metrics that the runs must record.
+    pub(super) fn metrics(&self) -> impl Iterator<Item = &String> {
+        self.0.iter().flat_map(|calls| [&calls.busy_metric, &calls.attempts_metric])
+    }
+
+    /// Sums each metric's call counts over the runs of a study, keyed by
+    /// `[variation index, policy index]`. Combinations without data are omitted, for example if an
+    /// older release wrote the journal.
+    #[expect(clippy::type_complexity, reason = "the doc comment describes the tuple")]
+    pub(super) fn totals(
+        &self,
+        study_dir: &StudyDir,
+        plan: &StudyPlan,
+    ) -> Vec<(&CallMetricNames, Vec<([usize; 2], BusyCallCounts)>)> {
+        let read_journal = |calls: &CallMetricNames| {
+            let metric = |name: &String| StudyMetric {
+                name: name.clone(),
+                unit: "1",
+                better: None,
+                exact: None,
+            };
+            let metrics = [&calls.busy_metric, &calls.attempts_metric].map(metric).into();
+            let plan = StudyPlan { metrics, ..plan.clone() };
+            Journal::read(study_dir.path(), &plan, &[]).ok()?.all_outcomes().ok()
+        };
+        let totals = self.0.iter().map(|calls| {
+            let policy_count = plan.rules.len();
+            let mut totals = vec![BusyCallCounts::default(); plan.variations.len() * policy_count];
+            for (unit, outcome) in read_journal(calls).unwrap_or_default() {
+                for (row, values) in outcome.iter().enumerate() {
+                    if let Some(run_counts) = BusyCallCounts::new([values[0], values[1]]) {
+                        let sum = &mut totals
+                            [unit.variation as usize * policy_count + row % policy_count];
+                        *sum = *sum + run_counts;
+                    }
+                }
+            }
+            let totals = totals.into_iter().enumerate().filter(|(_, totals)| totals.runs > 0);
+            (
+                calls,
+                totals
+                    .map(|(at, totals)| ([at / policy_count, at % policy_count], totals))
+                    .collect(),
+            )
+        });
+        totals.collect()
+    }
+
+    /// Formats one line for each metric, giving the range of busy-signal rates in the study.
+    pub(super) fn format_notes(&self, study_dir: &StudyDir, plan: &StudyPlan) -> String {
+        let line = |(calls, totals): (&CallMetricNames, Vec<([usize; 2], BusyCallCounts)>)| {
+            let rates = totals.iter().map(|(_, totals)| totals.busy_fraction());
+            let min = rates.clone().min_by(f64::total_cmp)?;
+            let max = rates.max_by(f64::total_cmp)?;
+            let CallMetricNames { blocked_metric: requested, busy_metric: busy, .. } = calls;
+            let [min, max] = [min, max].map(format::percentage);
+            let range = if min == max { max } else { format!("{min} to {max}") };
+            Some(format!(
+                "Callers retry, so {requested} counts only those who give up; {range} of calls get a busy \
+                 signal (see --metric {busy})\n"
+            ))
+        };
+        self.totals(study_dir, plan).into_iter().filter_map(line).collect()
+    }
+}

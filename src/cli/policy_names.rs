@@ -1,0 +1,61 @@
+//! Policy names on the command line, both the built-in ones and those that use a scenario's custom
+//! selection strategies.
+
+use std::ffi::OsStr;
+
+use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
+use clap::{Arg, Command, Error};
+
+use super::exit::{Exit, Failure};
+use crate::report::format;
+use crate::scenario::{self, Scenario, hint, quoted_list};
+
+/// Looks up the policy `name`, given for `option`, in `scenario`. `define_hint` explains how to
+/// define a selection strategy, and is shown if only that part of the name is unknown.
+pub(super) fn resolve(
+    option: &str,
+    name: &str,
+    scenario: &Scenario,
+    define_hint: &str,
+) -> Result<&'static str, Failure> {
+    let known = scenario.rule_names();
+    let canonical = scenario::canonical_policy_name(name);
+    known.iter().find(|policy| **policy == canonical).copied().ok_or_else(|| {
+        let display_names: Vec<_> =
+            known.iter().map(|name| format::policy_name(name).into_owned()).collect();
+        let fallback_hint = || match canonical.split_once('/') {
+            Some(("seed" | "hardened", _)) => define_hint.to_owned(),
+            _ => format!("choose from {}", quoted_list(&display_names)),
+        };
+        let message = format_args!(
+            "{option} {name}: there is no such policy; {}",
+            hint(name, &display_names, fallback_hint)
+        );
+        Failure::new(Exit::Usage, message)
+    })
+}
+
+/// Accepts any name. Help and shell completion list the registered policies that can be verified,
+/// which excludes `ideal-pool`.
+#[derive(Clone, Debug)]
+pub(super) struct PolicyNameParser;
+
+impl TypedValueParser for PolicyNameParser {
+    type Value = String;
+
+    fn parse_ref(
+        &self,
+        command: &Command,
+        arg: Option<&Arg>,
+        name: &OsStr,
+    ) -> Result<String, Error> {
+        StringValueParser::new().parse_ref(command, arg, name)
+    }
+
+    fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
+        let names = scenario::rule_names().into_iter().filter(|name| *name != "ideal-pool");
+        Some(Box::new(
+            names.map(|name| PossibleValue::new(scenario::display_policy_name(name).into_owned())),
+        ))
+    }
+}

@@ -1,0 +1,175 @@
+//! Replays the journals of `faxsim live`, comparing them step by step with the simulated servers.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use super::super::exit::{Exit, Failure};
+use super::super::live::{SCENARIO_FILE, end_time};
+use super::super::runner::{self, ConsoleDriver};
+use super::super::{screen, trace};
+use super::{Replay, ReplayFormat};
+use crate::cli::load;
+use crate::ids::{JobId, ServerId};
+use crate::live::{JOURNAL_FILE, JournalEntry, SERVERS_FOLDER, read_journal};
+use crate::protocol::{Input, Message};
+use crate::report::format;
+use crate::report::headline::pluralise;
+use crate::scenario::{Overrides, Scenario};
+use crate::simulation::{Observer, Simulation, Step, TraceEvent};
+use crate::trace::ScenarioRun;
+use crate::trace::checked_run::CheckedRun;
+use crate::units::Time;
+use crate::verify::fuzz::trial::{self, TrialResult};
+
+/// Replays the journals in `folder`.
+pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
+    let path = folder.join(SCENARIO_FILE);
+    if !path.exists() {
+        let message = format_args!(
+            "{} is not a folder from `faxsim live --keep`: it has no {SCENARIO_FILE}",
+            folder.display()
+        );
+        return Err(Failure::new(Exit::Usage, message));
+    }
+    if replay.tail.is_some() {
+        let message =
+            "--tail applies only to logs of `check` and `fuzz`, not to journals of `live`";
+        return Err(Failure::new(Exit::Usage, message));
+    }
+    let scenario = load(&path, &Overrides::default())?.scenario;
+    let mut journals = JournalChecker::read(&scenario, folder)?;
+    let trial = runner::with_silent_panics(|| trial::run_full_length(&scenario));
+    let end = end_time(&scenario, &trial);
+    let mut run = Simulation::new(&scenario, &mut journals as &mut dyn Observer);
+    while run.advance(end) {}
+    drop(run);
+    let steps = journals.steps;
+    let divergence = journals.into_divergence(&scenario);
+    // Nothing is known about the live run after a divergence.
+    let trial = match &divergence {
+        Some((at, _)) => TrialResult { end: *at, broken: None, ..trial },
+        None => trial,
+    };
+    match replay.format {
+        None if divergence.is_some() => {}
+        None => {
+            let step_count = pluralise(steps as u64, "step", "steps");
+            let verdict = if trial.broken.is_none() { " No invariant is violated." } else { "" };
+            screen::print(&format!(
+                "The journals have {step_count} and match the simulation.{verdict}\n"
+            ))?;
+        }
+        Some(ReplayFormat::Log) => {
+            let message = "--format log does not apply to journals; choose another format";
+            return Err(Failure::new(Exit::Usage, message));
+        }
+        Some(ReplayFormat::Animation) => {
+            trace::animate(&ScenarioRun::new(&scenario, &ConsoleDriver), replay.job.map(JobId))?;
+        }
+        Some(ReplayFormat::Chart(format)) => {
+            replay.print_trace(&CheckedRun::new(&scenario, &trial), format)?
+        }
+    }
+    if let Some((_, divergence)) = divergence {
+        return Err(Failure::new(Exit::CheckFailed, divergence));
+    }
+    match trial.broken {
+        None => Ok(()),
+        Some(verdict) => {
+            let (after, violation) =
+                (format::instant(trial.end), super::describe_violation(&verdict));
+            let message = format_args!("an invariant is violated after {after}: {violation}");
+            Err(Failure::new(Exit::CheckFailed, message))
+        }
+    }
+}
+
+/// An observer that compares each simulated step with the next entry in that server's journal.
+struct JournalChecker {
+    /// The entries of each server that have not been compared yet.
+    remaining: BTreeMap<ServerId, std::vec::IntoIter<JournalEntry>>,
+    steps: usize,
+    /// The server and time of the first mismatch, with the journal's entry, or `None` if the
+    /// journal ended early.
+    first_mismatch: Option<(ServerId, Time, Option<JournalEntry>)>,
+}
+
+impl JournalChecker {
+    fn read(scenario: &Scenario, folder: &Path) -> Result<Self, Failure> {
+        let mut remaining = BTreeMap::new();
+        for server in (0..scenario.sites().len()).map(ServerId::from) {
+            let path =
+                folder.join(SERVERS_FOLDER).join(scenario.server_name(server)).join(JOURNAL_FILE);
+            let steps = read_journal(&path).map_err(|reason| {
+                Failure::new(Exit::Usage, format_args!("{}: {reason}", path.display()))
+            })?;
+            remaining.insert(server, steps.into_iter());
+        }
+        Ok(Self { remaining, steps: 0, first_mismatch: None })
+    }
+
+    /// Returns the time and description of the first divergence between a journal and the
+    /// simulation, if any. Leftover entries count as a divergence.
+    fn into_divergence(self, scenario: &Scenario) -> Option<(Time, String)> {
+        let leftover = self.remaining.into_iter().find_map(|(server, mut steps)| {
+            steps.next().map(|entry| (server, Time::from_nanos(entry.at), Some(entry)))
+        });
+        let (server, at, entry) = self.first_mismatch.or(leftover)?;
+        let (name, after) = (scenario.server_name(server), format::instant(at));
+        let message = match entry {
+            None => {
+                format!(
+                    "the journal of {name} ends before {after}: the live run was interrupted there"
+                )
+            }
+            Some(entry) => format!(
+                "the journal of {name} diverges from the simulation after {after}, at {:?}: a step is missing, \
+                 or another version of faxsim wrote the journal",
+                entry.input
+            ),
+        };
+        Some((at, message))
+    }
+}
+
+/// Returns whether a journal's input matches the simulated one. Older journals have a round number
+/// in an owner's result and in its acknowledgement, where the simulation has 0; that difference is
+/// ignored.
+fn is_same_input(mut stored: Input, simulated: Input) -> bool {
+    if stored == simulated {
+        return true;
+    }
+    if let Input::Received {
+        message: Message::Result { round, .. } | Message::Acknowledged { round, .. },
+        ..
+    } = &mut stored
+    {
+        *round = 0;
+    }
+    stored == simulated
+}
+
+impl Observer for JournalChecker {
+    fn see(&mut self, _: Time, _: &TraceEvent) {}
+
+    fn needs_heartbeats_in_order(&self) -> bool {
+        false
+    }
+
+    fn follows_steps(&self) -> bool {
+        true
+    }
+
+    fn step(&mut self, now: Time, step: &Step<'_>) {
+        self.steps += 1;
+        let entry = self.remaining.get_mut(&step.server).and_then(Iterator::next);
+        let is_same = entry.as_ref().is_some_and(|it| {
+            it.at == now.as_nanos()
+                && is_same_input(it.input, *step.input)
+                && it.random_draws == step.drawn
+        });
+        if !is_same {
+            self.first_mismatch.get_or_insert((step.server, now, entry));
+        }
+    }
+}

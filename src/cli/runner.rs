@@ -1,0 +1,247 @@
+//! Runs simulations interactively, with a progress bar and cancellation by Ctrl-C.
+
+use std::cell::RefCell;
+use std::num::NonZeroUsize;
+use std::panic;
+use std::sync::Once;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
+
+use super::exit::{Exit, Failure};
+use crate::experiment::in_order;
+use crate::record::Results;
+use crate::record::time_series::TimeSeries;
+use crate::report::format;
+use crate::scenario::Scenario;
+use crate::simulation::{self, Observer, Progress};
+use crate::trace::{RunDriver, RunError, ScenarioRun};
+use crate::units::Time;
+
+/// Runs shorter than this show no progress bar.
+const PROGRESS_DELAY: Duration = Duration::from_secs(1);
+
+static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+
+/// Holds an observer's first write error. Filling it stops the run.
+pub(super) type ErrorSlot = RefCell<Option<Failure>>;
+
+/// Runs the scenario to its end, unless the user interrupts it.
+pub(super) fn run(scenario: &Scenario) -> Result<Results, Failure> {
+    let run = |progress: Progress| simulation::run(scenario, &mut (), progress);
+    let finished = drive(scenario, &|| true, run)?;
+    Ok(finished.expect("the run was not cancelled").results(scenario))
+}
+
+/// Like [`run`], but also records time series and passes events to `observer`. Stops and fails as
+/// soon as `error_slot` holds an error.
+pub(super) fn run_with_time_series(
+    scenario: &Scenario,
+    observer: &mut dyn Observer,
+    error_slot: &ErrorSlot,
+) -> Result<(Results, TimeSeries), Failure> {
+    let finished = drive(scenario, &|| error_slot.borrow().is_none(), |progress| {
+        simulation::results_with_time_series(scenario, observer, progress)
+    })?;
+    match error_slot.take() {
+        Some(failure) => Err(failure),
+        None => Ok(finished.expect("the run was not cancelled")),
+    }
+}
+
+/// Runs the scenario with `observer` for as long as `should_continue` returns true.
+pub(super) fn observe(
+    scenario: &Scenario,
+    observer: &mut dyn Observer,
+    should_continue: &dyn Fn() -> bool,
+) -> Result<(), Failure> {
+    Ok(ScenarioRun::new(scenario, &ConsoleDriver).observe_while(observer, should_continue)?)
+}
+
+/// Drives runs with a progress bar, and cancels them on Ctrl-C.
+pub(super) struct ConsoleDriver;
+
+impl RunDriver for ConsoleDriver {
+    fn drive(&self, scenario: &Scenario, run: &mut dyn FnMut(Progress)) -> Result<(), RunError> {
+        let run = |progress: Progress| {
+            run(progress);
+            Some(())
+        };
+        drive(scenario, &|| true, run).map(drop)
+    }
+}
+
+impl From<RunError> for Failure {
+    fn from(error: RunError) -> Self {
+        match error {
+            RunError::Interrupted => Self::interrupted(),
+            RunError::Setup(message) => Self::new(Exit::Vacuous, message),
+        }
+    }
+}
+
+fn drive<T>(
+    scenario: &Scenario,
+    should_continue: &dyn Fn() -> bool,
+    run: impl FnOnce(Progress) -> Option<T>,
+) -> Result<Option<T>, RunError> {
+    install_interrupt_handler()?;
+    let mut bar = TimeProgress::new(scenario);
+    let finished = run(&mut |now| {
+        bar.update(now);
+        !is_interrupted() && should_continue()
+    });
+    bar.clear();
+    if is_interrupted() { Err(RunError::Interrupted) } else { Ok(finished) }
+}
+
+/// Returns the number of threads to use: `jobs`, or by default the number of processors.
+pub(super) fn thread_count(jobs: Option<NonZeroUsize>) -> NonZeroUsize {
+    jobs.or_else(|| thread::available_parallelism().ok()).unwrap_or(NonZeroUsize::MIN)
+}
+
+/// Applies `work` to all `items` on `jobs` threads and returns the results in the order of `items`.
+/// `label` names the items on the progress bar. `work` receives a progress callback and should stop
+/// early if that returns false.
+pub(super) fn run_parallel<T: Sync, A, R: Send>(
+    items: &[T],
+    jobs: Option<NonZeroUsize>,
+    label: &str,
+    work: impl Fn(&T, &mut dyn FnMut(A) -> bool) -> Option<R> + Sync,
+) -> Result<Vec<R>, Failure> {
+    Ok(try_run_parallel(items, jobs, label, work)?)
+}
+
+/// Like [`run_parallel`], but returns the library's error type.
+pub(super) fn try_run_parallel<T: Sync, A, R: Send>(
+    items: &[T],
+    jobs: Option<NonZeroUsize>,
+    label: &str,
+    work: impl Fn(&T, &mut dyn FnMut(A) -> bool) -> Option<R> + Sync,
+) -> Result<Vec<R>, RunError> {
+    install_interrupt_handler()?;
+    let bar = CountProgress::new(items.len(), label);
+    let results = in_order::map(items, thread_count(jobs), |item| {
+        let mut progress = |_| {
+            bar.show_if_due();
+            !is_interrupted()
+        };
+        let results = if is_interrupted() { None } else { work(item, &mut progress) };
+        bar.increment();
+        results
+    });
+    bar.clear();
+    results.into_iter().collect::<Option<_>>().ok_or(RunError::Interrupted)
+}
+
+/// Runs `work` with panic messages suppressed, for callers that catch panics and report them as
+/// invariant violations.
+pub(super) fn with_silent_panics<T>(work: impl FnOnce() -> T) -> T {
+    let previous_hook = panic::take_hook();
+    panic::set_hook(Box::new(|_| {}));
+    let result = work();
+    panic::set_hook(previous_hook);
+    result
+}
+
+/// A progress bar that counts finished items. Shown on standard error if that is a terminal.
+pub(super) struct CountProgress {
+    started: Instant,
+    bar: ProgressBar,
+    /// Sets the draw target only once, so that the threads do not contend for the bar's lock.
+    reveal: Once,
+}
+
+impl CountProgress {
+    /// Creates a hidden bar for `count` items, which `label` names.
+    pub(super) fn new(count: usize, label: &str) -> Self {
+        let bar = ProgressBar::hidden();
+        bar.set_length(count as u64);
+        let label = label.replace('{', "{{").replace('}', "}}");
+        let style = format!("{{wide_bar}} {{pos}} of {{len}} {label}, {{eta}} left");
+        bar.set_style(ProgressStyle::with_template(&style).expect("the template is valid"));
+        Self { started: Instant::now(), bar, reveal: Once::new() }
+    }
+
+    /// Makes the bar visible once [`PROGRESS_DELAY`] has passed.
+    pub(super) fn show_if_due(&self) {
+        if self.started.elapsed() >= PROGRESS_DELAY {
+            self.reveal.call_once(|| self.bar.set_draw_target(ProgressDrawTarget::stderr()));
+        }
+    }
+
+    /// Counts one finished item.
+    pub(super) fn increment(&self) {
+        self.bar.inc(1);
+        self.show_if_due();
+    }
+
+    /// Removes the bar from the terminal.
+    pub(super) fn clear(&self) {
+        self.bar.finish_and_clear();
+    }
+}
+
+pub(super) fn is_interrupted() -> bool {
+    INTERRUPTED.load(Ordering::Relaxed)
+}
+
+/// Makes Ctrl-C cancel the current run instead of terminating the process.
+pub(super) fn listen_for_interrupts() -> Result<(), Failure> {
+    Ok(install_interrupt_handler()?)
+}
+
+fn install_interrupt_handler() -> Result<(), RunError> {
+    static INSTALLED: Once = Once::new();
+    let mut result = Ok(());
+    INSTALLED.call_once(|| {
+        result = ctrlc::set_handler(|| INTERRUPTED.store(true, Ordering::Relaxed));
+    });
+    result.map_err(|error| RunError::Setup(format!("cannot install the Ctrl-C handler: {error}")))
+}
+
+/// A progress bar for the simulated time of one run. Shown on standard error if that is a terminal.
+pub(super) struct TimeProgress {
+    started: Instant,
+    length: Time,
+    bar: ProgressBar,
+}
+
+impl TimeProgress {
+    pub(super) fn new(scenario: &Scenario) -> Self {
+        Self {
+            started: Instant::now(),
+            length: Time::ZERO + scenario.length,
+            bar: ProgressBar::hidden(),
+        }
+    }
+
+    pub(super) fn update(&mut self, now: Time) {
+        let elapsed = self.started.elapsed();
+        if elapsed < PROGRESS_DELAY {
+            return;
+        }
+        if self.bar.length().is_none() {
+            let style = ProgressStyle::with_template("{wide_bar} {msg}");
+            self.bar = ProgressBar::new(self.length.as_nanos())
+                .with_style(style.expect("the template is valid"));
+        }
+        let fraction_done = now.as_secs_f64() / self.length.as_secs_f64();
+        // With very many servers, time zero alone can outlast the delay, so `fraction_done` may
+        // still be 0.
+        let remaining = Duration::try_from_secs_f64(
+            elapsed.as_secs_f64() * (1.0 - fraction_done) / fraction_done,
+        );
+        let remaining = remaining
+            .map_or(String::new(), |remaining| format!(", {} left", HumanDuration(remaining)));
+        let [now_text, length] = [now, self.length].map(|at| format::span(at.as_secs_f64()));
+        self.bar.set_message(format!("{now_text} of {length}{remaining}"));
+        self.bar.set_position(now.as_nanos());
+    }
+
+    pub(super) fn clear(&self) {
+        self.bar.finish_and_clear();
+    }
+}
