@@ -1,4 +1,4 @@
-//! The exhaustive search: transitions a second of one thread, in CPU time.
+//! Benchmarks the model checker: transitions per second of CPU time on one thread.
 
 mod cpu_time;
 
@@ -9,7 +9,7 @@ use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use faxsim::protocol::{HardenedSettings, Rules};
 use faxsim::verify::check::{Limits, Reductions, System, check, timeless};
 
-fn searches(criterion: &mut Criterion<CpuTime>) {
+fn bench_model_checker(criterion: &mut Criterion<CpuTime>) {
     let rules = timeless(Rules::Hardened(HardenedSettings::default()).into());
     for (servers, losses) in [(2, 1), (3, 0), (3, 1)] {
         let system = System {
@@ -36,6 +36,6 @@ fn searches(criterion: &mut Criterion<CpuTime>) {
 criterion_group! {
     name = benches;
     config = Criterion::default().with_measurement(CpuTime);
-    targets = searches
+    targets = bench_model_checker
 }
 criterion_main!(benches);

@@ -1,5 +1,5 @@
-//! How fast the engine is: the event queue under the hold model and with timers that are set anew,
-//! a station of ten lines built on it, the samplers, the digest. Figures stand in README.md.
+//! Benchmarks the engine: the event queue under the hold model and with timer resets, an M/M/10
+//! queue built on it, the samplers and the digest. Results are in README.md.
 
 mod cpu_time;
 mod station;
@@ -12,47 +12,49 @@ use cpu_time::CpuTime;
 use criterion::{Criterion, Throughput};
 use faxsim::engine::{Digest, DigestLevel, Distribution, EventKey, EventQueue, RandomStreams};
 use faxsim::units::{Span, Time};
-use station::{Agenda, ByHand, Call, Station};
+use station::{CallEvent, FutureEventList, HeapQueue, Mm10Model};
 
-/// An event of 16 octets, as those of a simulation.
+/// A 16-byte event, the same size as a simulation's events.
 type Event = [u32; 4];
 
-/// Delays drawn beforehand, so that the queue is measured and not the sampler.
-struct Delays {
+/// Delays sampled in advance, so that the benchmark measures the queue and not the sampler.
+struct DelayPool {
     spans: Vec<Span>,
     next: usize,
 }
 
-impl Delays {
-    /// A power of two: taking turns costs no division.
+impl DelayPool {
+    /// A power of two, so that wrapping around needs no division.
     const COUNT: usize = 1 << 16;
 
     fn new() -> Self {
         let mut stream = RandomStreams::new(1, 0).stream("delays");
-        let law = Distribution::Exponential { mean: 1.0 };
-        let spans =
-            (0..Self::COUNT).map(|_| Span::from_secs_f64(law.sample(&mut stream))).collect();
+        let distribution = Distribution::Exponential { mean: 1.0 };
+        let spans = (0..Self::COUNT)
+            .map(|_| Span::from_secs_f64(distribution.sample(&mut stream)))
+            .collect();
         Self { spans, next: 0 }
     }
 
-    fn draw(&mut self) -> Span {
+    fn next_delay(&mut self) -> Span {
         self.next = (self.next + 1) % Self::COUNT;
         self.spans[self.next]
     }
 }
 
-/// One event out, one in, at a constant number pending (Jones 1986).
-fn hold(criterion: &mut Criterion<CpuTime>) {
+/// The hold model (Jones 1986): pops one event and pushes one, so the number of pending events
+/// stays constant.
+fn bench_hold(criterion: &mut Criterion<CpuTime>) {
     let mut group = criterion.benchmark_group("hold");
     for pending in [100, 10_000, 1_000_000] {
-        let mut delays = Delays::new();
+        let mut delays = DelayPool::new();
         let mut queue: EventQueue<Event> = EventQueue::new();
         for _ in 0..pending {
-            queue.push(Time::ZERO + delays.draw(), [0; 4]);
+            queue.push(Time::ZERO + delays.next_delay(), [0; 4]);
         }
         let mut step = || {
             let (now, event) = queue.pop_until(Time::MAX).expect("the queue is never empty");
-            queue.push(now + delays.draw(), black_box(event));
+            queue.push(now + delays.next_delay(), black_box(event));
         };
         (0..3 * pending).for_each(|_| step());
         group.bench_function(format!("{pending} pending"), |bencher| {
@@ -62,16 +64,16 @@ fn hold(criterion: &mut Criterion<CpuTime>) {
     group.finish();
 }
 
-/// As [`hold`], where each event also cancels one of as many timers and sets it anew.
-fn timer_set_anew(criterion: &mut Criterion<CpuTime>) {
+/// Like [`bench_hold`], but each event has its own timer, which it cancels and restarts.
+fn bench_timer_reset(criterion: &mut Criterion<CpuTime>) {
     let mut group = criterion.benchmark_group("hold, and a timer set anew");
     for pending in [100_u32, 10_000] {
-        let mut delays = Delays::new();
+        let mut delays = DelayPool::new();
         let mut queue: EventQueue<Event> = EventQueue::new();
         let timeout = Span::from_secs(30);
         let mut timers: Vec<EventKey> = Vec::new();
         for index in 0..pending {
-            queue.push(Time::ZERO + delays.draw(), [index; 4]);
+            queue.push(Time::ZERO + delays.next_delay(), [index; 4]);
             timers.push(queue.push_cancellable(Time::ZERO + timeout, [index; 4]));
         }
         let mut step = || {
@@ -79,7 +81,7 @@ fn timer_set_anew(criterion: &mut Criterion<CpuTime>) {
             let timer = &mut timers[event[0] as usize];
             queue.cancel(*timer);
             *timer = queue.push_cancellable(now + timeout, event);
-            queue.push(now + delays.draw(), black_box(event));
+            queue.push(now + delays.next_delay(), black_box(event));
         };
         (0..3 * pending).for_each(|_| step());
         group.bench_function(format!("{pending} and {pending} pending"), |bencher| {
@@ -89,39 +91,45 @@ fn timer_set_anew(criterion: &mut Criterion<CpuTime>) {
     group.finish();
 }
 
-/// How a station stands after so many events.
-fn on<A: Agenda>(events: u64) -> (u32, Time) {
-    black_box(Station::<A>::new().run(events))
+/// Runs the M/M/10 model for `events` events. Returns the final queue length and time.
+fn run_mm10<A: FutureEventList>(events: u64) -> (u32, Time) {
+    black_box(Mm10Model::<A>::new().run(events))
 }
 
-/// An event comes at one of a thousand places and goes on to another after a while (PHOLD), in a loop as one
-/// would write it by hand.
-fn hold_by_hand(criterion: &mut Criterion<CpuTime>) {
+/// Baseline: the PHOLD model as a hand-written loop. Each event arrives at one of 1,000 nodes and
+/// moves to a random node after a delay.
+fn bench_phold_baseline(criterion: &mut Criterion<CpuTime>) {
     let mut stream = RandomStreams::new(1, 0).stream("hold");
-    let law = Distribution::Exponential { mean: 1.0 };
-    let mut heap: BinaryHeap<_> =
-        (0..1_000_u32).map(|place| Reverse((Time::ZERO, place))).collect();
+    let distribution = Distribution::Exponential { mean: 1.0 };
+    let mut heap: BinaryHeap<_> = (0..1_000_u32).map(|node| Reverse((Time::ZERO, node))).collect();
     criterion.bench_function("PHOLD by hand", |bencher| {
         bencher.iter(|| {
-            let Reverse((now, _)) = heap.pop().expect("always as many");
-            let at = now + Span::from_secs_f64(law.sample(&mut stream));
+            let Reverse((now, _)) = heap.pop().expect("the heap is never empty");
+            let at = now + Span::from_secs_f64(distribution.sample(&mut stream));
             heap.push(Reverse((at, stream.below(1_000))));
         });
     });
 }
 
-fn station(criterion: &mut Criterion<CpuTime>) {
+fn bench_mm10(criterion: &mut Criterion<CpuTime>) {
     const EVENTS: u64 = 100_000;
     let mut group = criterion.benchmark_group("station");
     group.throughput(Throughput::Elements(EVENTS));
-    assert_eq!(on::<EventQueue<Call>>(EVENTS), on::<ByHand>(EVENTS), "the same station");
-    group
-        .bench_function("M/M/10 at 0.8", |bencher| bencher.iter(|| on::<EventQueue<Call>>(EVENTS)));
-    group.bench_function("the same by hand", |bencher| bencher.iter(|| on::<ByHand>(EVENTS)));
+    assert_eq!(
+        run_mm10::<EventQueue<CallEvent>>(EVENTS),
+        run_mm10::<HeapQueue>(EVENTS),
+        "both event queues give the same result"
+    );
+    group.bench_function("M/M/10 at 0.8", |bencher| {
+        bencher.iter(|| run_mm10::<EventQueue<CallEvent>>(EVENTS))
+    });
+    group.bench_function("the same by hand", |bencher| {
+        bencher.iter(|| run_mm10::<HeapQueue>(EVENTS))
+    });
     group.finish();
 }
 
-fn samplers(criterion: &mut Criterion<CpuTime>) {
+fn bench_samplers(criterion: &mut Criterion<CpuTime>) {
     let mut group = criterion.benchmark_group("draw");
     let streams = RandomStreams::new(1993, 0);
     let mut stream = streams.stream("draws");
@@ -137,7 +145,7 @@ fn samplers(criterion: &mut Criterion<CpuTime>) {
             keyed.at(item, 0).next_u64()
         });
     });
-    let laws = [
+    let distributions = [
         ("uniform", Distribution::Uniform { low: 1.0, high: 5.0 }),
         ("exponential", Distribution::Exponential { mean: 300.0 }),
         ("erlang of 3", Distribution::Erlang { stages: 3, mean: 300.0 }),
@@ -146,13 +154,13 @@ fn samplers(criterion: &mut Criterion<CpuTime>) {
         ("geometric", Distribution::Geometric { mean: 2.5 }),
         ("empirical of 2", Distribution::Empirical { values: vec![(1.0, 0.7), (2.0, 0.3)] }),
     ];
-    for (name, law) in laws {
-        group.bench_function(name, |bencher| bencher.iter(|| law.sample(&mut stream)));
+    for (name, distribution) in distributions {
+        group.bench_function(name, |bencher| bencher.iter(|| distribution.sample(&mut stream)));
     }
     group.finish();
 }
 
-fn digest(criterion: &mut Criterion<CpuTime>) {
+fn bench_digest(criterion: &mut Criterion<CpuTime>) {
     let mut digest = Digest::EMPTY;
     criterion.bench_function("digest/fold", |bencher| {
         bencher.iter(|| digest.fold(DigestLevel::Timing, black_box(1993)));
@@ -162,11 +170,11 @@ fn digest(criterion: &mut Criterion<CpuTime>) {
 
 fn main() {
     let mut criterion = Criterion::default().with_measurement(CpuTime).configure_from_args();
-    hold(&mut criterion);
-    timer_set_anew(&mut criterion);
-    station(&mut criterion);
-    hold_by_hand(&mut criterion);
-    samplers(&mut criterion);
-    digest(&mut criterion);
+    bench_hold(&mut criterion);
+    bench_timer_reset(&mut criterion);
+    bench_mm10(&mut criterion);
+    bench_phold_baseline(&mut criterion);
+    bench_samplers(&mut criterion);
+    bench_digest(&mut criterion);
     criterion.final_summary();
 }

@@ -1,5 +1,6 @@
-//! The exhaustive search counts the same as `stateright`, which has a search, threads and fingerprints of its
-//! own: states, transitions and the longest way.
+//! Cross-checks the exhaustive search against `stateright`, which has its own search, threads and
+//! fingerprints. Both must report the same number of states and transitions, and the same maximum
+//! depth.
 
 use std::num::NonZeroUsize;
 
@@ -10,17 +11,17 @@ use faxsim::verify::invariants;
 use stateright::{Checker, Model, Property};
 
 #[derive(Clone)]
-struct Theirs(System);
+struct StaterightModel(System);
 
-impl Theirs {
-    fn nexts(&self, state: &State) -> Vec<State> {
-        let mut nexts = Vec::new();
-        self.0.steps(state, |_, next| nexts.push(next));
-        nexts
+impl StaterightModel {
+    fn successors(&self, state: &State) -> Vec<State> {
+        let mut successors = Vec::new();
+        self.0.steps(state, |_, next| successors.push(next));
+        successors
     }
 }
 
-impl Model for Theirs {
+impl Model for StaterightModel {
     type State = State;
     type Action = usize;
 
@@ -30,34 +31,35 @@ impl Model for Theirs {
 
     fn actions(&self, state: &State, actions: &mut Vec<usize>) {
         if invariants::check_safety(&state.world).is_ok() {
-            actions.extend(0..self.nexts(state).len());
+            actions.extend(0..self.successors(state).len());
         }
     }
 
     fn next_state(&self, state: &State, action: usize) -> Option<State> {
-        Some(self.nexts(state).swap_remove(action))
+        Some(self.successors(state).swap_remove(action))
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
-        // It stops as soon as every property is decided; this one never is.
+        // `stateright` stops once every property is decided. This property never is, so the search
+        // is exhaustive.
         vec![Property::sometimes("never", |_, _| false)]
     }
 }
 
 #[test]
-fn another_checker_counts_the_same() {
+fn stateright_reports_the_same_counts() {
     let hardened = timeless(protocol::Rules::Hardened(HardenedSettings::default()).into());
-    let seed = Rules::from(protocol::Rules::Seed(PatentSettings::default()));
+    let patent = Rules::from(protocol::Rules::Seed(PatentSettings::default()));
     let shared_queue = timeless(Rules::SharedQueue(SharedQueueSettings::default()));
-    let names_count = Reductions { exchange: false, ..Reductions::ALL };
-    let idle_wait = Reductions { idle: false, ..names_count };
+    let no_symmetry = Reductions { exchange: false, ..Reductions::ALL };
+    let no_symmetry_or_idle = Reductions { idle: false, ..no_symmetry };
     for (reductions, rules, faults, losses) in [
         (Reductions::ALL, hardened, 0, 1),
         (Reductions::NONE, hardened, 0, 1),
-        (idle_wait, hardened, 1, 0),
+        (no_symmetry_or_idle, hardened, 1, 0),
         (Reductions::ALL, hardened, 1, 0),
-        (Reductions::ALL, seed, 1, 0),
-        (Reductions::NONE, seed, 1, 0),
+        (Reductions::ALL, patent, 1, 0),
+        (Reductions::NONE, patent, 1, 0),
         (Reductions::ALL, shared_queue, 0, 1),
         (Reductions::NONE, shared_queue, 0, 0),
     ] {
@@ -71,11 +73,12 @@ fn another_checker_counts_the_same() {
             losses,
             reductions,
         };
-        let threads = NonZeroUsize::new(2).expect("two");
+        let threads = NonZeroUsize::new(2).expect("2 is not zero");
         let ours = check(&system, &Limits { states: 4_000_000, threads }, |_| true);
-        let theirs = Theirs(system).checker().spawn_bfs().join();
+        let theirs = StaterightModel(system).checker().spawn_bfs().join();
         assert_eq!(theirs.unique_state_count(), ours.states as usize, "{system:?}");
-        // It counts the states that it generates, those that it begins in among them, and depths from 1.
+        // `stateright` counts generated states, including the initial ones, and numbers depths
+        // from 1.
         let generated = ours.transitions as usize + system.roots().len();
         assert_eq!(theirs.state_count(), generated, "{system:?}");
         assert_eq!(theirs.max_depth(), ours.depth as usize + 1, "{system:?}");

@@ -18,8 +18,8 @@ use faxsim::units::Span;
 use serde::{Deserialize, Serialize};
 
 fn main() -> ExitCode {
-    let about = "a fax that finds no idle line overflows to the next server in a ring";
-    faxsim::cli::main_with(&[Entry::new::<Server>("ring", about).with_keys(&[
+    let description = "a fax that finds no idle line overflows to the next server in a ring";
+    faxsim::cli::main_with(&[Entry::new::<Server>("ring", description).with_keys(&[
         ("ask-again", "Retry interval for asking the next server to take over a queued fax."),
         ("queue", "Maximum queue length at which a server still takes over a fax."),
     ])])
@@ -69,7 +69,7 @@ impl Protocol for Server {
         match input {
             Input::Received { from, message: Message::Own { letter: QUESTION, job, .. } } => {
                 if self.view().waiting_for_line <= settings.queue as usize {
-                    out.put(say(from, YES, job));
+                    out.put(lan_message(from, YES, job));
                 }
             }
             Input::Received {
@@ -88,18 +88,20 @@ impl Protocol for Server {
 }
 
 impl Server {
-    /// Asks the next server to take over a fax that is queued for a line. A fax is handed over only once.
+    /// Asks the next server to take over a fax that is queued for a line. A fax is handed over only
+    /// once.
     fn ask_next(&self, job: JobId, settings: &Settings, out: &mut impl Outbox) {
         if let Some(next) = self.next
             && self.faxes.waits_for_line(job)
             && self.faxes.delegator(job).is_none()
         {
-            out.put(say(Node::Server(next), QUESTION, job));
+            out.put(lan_message(Node::Server(next), QUESTION, job));
             out.put(Output::Arm { timer: Timer::Answers(job), span: settings.ask_again });
         }
     }
 }
 
-fn say(to: Node, letter: char, job: JobId) -> Output {
+/// Builds an output that sends one of the protocol's own messages over the LAN.
+fn lan_message(to: Node, letter: char, job: JobId) -> Output {
     Output::Send { to, message: Message::Own { letter, job, value: 0 }, way: Medium::Lan }
 }

@@ -1,5 +1,5 @@
-//! CPU time of the thread as criterion's measure: on a machine that others use as well, the time
-//! on the clock says more of them than of us. It must never know what is measured.
+//! A criterion measurement that uses the thread's CPU time. On a shared machine, wall-clock time
+//! mostly reflects the load from other processes.
 
 use std::time::Duration;
 
@@ -21,8 +21,8 @@ impl Measurement for CpuTime {
         start.elapsed()
     }
 
-    fn add(&self, one: &Duration, other: &Duration) -> Duration {
-        *one + *other
+    fn add(&self, lhs: &Duration, rhs: &Duration) -> Duration {
+        *lhs + *rhs
     }
 
     fn zero(&self) -> Duration {

@@ -1,6 +1,6 @@
-//! A station of ten lines with a waiting room, Poisson arrivals and exponential holding times, at 8 erlang:
-//! M/M/10. It runs on the engine's queue or on a heap of the standard library, as one would write such a loop
-//! by hand, with the same draws.
+//! An M/M/10 queue: ten lines, unlimited waiting, Poisson arrivals and exponential holding times,
+//! offered 8 erlangs. Runs with the same random numbers on either the engine's event queue or a
+//! hand-written one based on `BinaryHeap`.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -9,101 +9,103 @@ use faxsim::engine::{Distribution, EventQueue, RandomStream, RandomStreams};
 use faxsim::units::{Span, Time};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Call {
-    Arrives,
-    Ends,
+pub(crate) enum CallEvent {
+    Arrival,
+    Departure,
 }
 
-/// Events to come, of which the next comes out.
-pub(crate) trait Agenda: Default {
-    fn put(&mut self, at: Time, call: Call);
-    fn next(&mut self) -> (Time, Call);
+/// A queue of future events, ordered by time.
+pub(crate) trait FutureEventList: Default {
+    fn schedule(&mut self, at: Time, event: CallEvent);
+    fn pop_next(&mut self) -> (Time, CallEvent);
 }
 
-impl Agenda for EventQueue<Call> {
-    fn put(&mut self, at: Time, call: Call) {
-        self.push(at, call);
+impl FutureEventList for EventQueue<CallEvent> {
+    fn schedule(&mut self, at: Time, event: CallEvent) {
+        self.push(at, event);
     }
 
-    fn next(&mut self) -> (Time, Call) {
+    fn pop_next(&mut self) -> (Time, CallEvent) {
         self.pop_until(Time::MAX).expect("arrivals never end")
     }
 }
 
-/// The time, how many were put in before, and the event.
+/// The baseline event queue. Each heap entry holds the time, a sequence number that breaks ties,
+/// and the event.
 #[derive(Default)]
-pub(crate) struct ByHand {
-    heap: BinaryHeap<Reverse<(Time, u64, Call)>>,
-    put: u64,
+pub(crate) struct HeapQueue {
+    heap: BinaryHeap<Reverse<(Time, u64, CallEvent)>>,
+    sequence: u64,
 }
 
-impl Agenda for ByHand {
-    fn put(&mut self, at: Time, call: Call) {
-        self.put += 1;
-        self.heap.push(Reverse((at, self.put, call)));
+impl FutureEventList for HeapQueue {
+    fn schedule(&mut self, at: Time, event: CallEvent) {
+        self.sequence += 1;
+        self.heap.push(Reverse((at, self.sequence, event)));
     }
 
-    fn next(&mut self) -> (Time, Call) {
-        let Reverse((at, _, call)) = self.heap.pop().expect("arrivals never end");
-        (at, call)
+    fn pop_next(&mut self) -> (Time, CallEvent) {
+        let Reverse((at, _, event)) = self.heap.pop().expect("arrivals never end");
+        (at, event)
     }
 }
 
-pub(crate) struct Station<A> {
-    agenda: A,
-    arrivals: RandomStream,
-    holding: RandomStream,
-    between_arrivals: Distribution,
+pub(crate) struct Mm10Model<A> {
+    queue: A,
+    arrival_stream: RandomStream,
+    holding_stream: RandomStream,
+    interarrival_time: Distribution,
     holding_time: Distribution,
     free_lines: u32,
     waiting: u32,
 }
 
-impl<A: Agenda> Station<A> {
+impl<A: FutureEventList> Mm10Model<A> {
     pub(crate) fn new() -> Self {
         let streams = RandomStreams::new(1993, 0);
-        let mut agenda = A::default();
-        agenda.put(Time::ZERO, Call::Arrives);
+        let mut queue = A::default();
+        queue.schedule(Time::ZERO, CallEvent::Arrival);
         Self {
-            agenda,
-            arrivals: streams.stream("arrivals"),
-            holding: streams.stream("holding"),
-            between_arrivals: Distribution::Exponential { mean: 12.5 },
+            queue,
+            arrival_stream: streams.stream("arrivals"),
+            holding_stream: streams.stream("holding"),
+            interarrival_time: Distribution::Exponential { mean: 12.5 },
             holding_time: Distribution::Exponential { mean: 100.0 },
             free_lines: 10,
             waiting: 0,
         }
     }
 
-    /// Runs for so many events; says how many calls wait then, and when that is.
+    /// Processes `events` events. Returns the number of calls still waiting and the time of the
+    /// last event.
     pub(crate) fn run(&mut self, events: u64) -> (u32, Time) {
-        let mut last = Time::ZERO;
+        let mut last_time = Time::ZERO;
         for _ in 0..events {
-            let (now, call) = self.agenda.next();
-            last = now;
-            match call {
-                Call::Arrives => {
-                    let gap = self.between_arrivals.sample(&mut self.arrivals);
-                    self.agenda.put(now + Span::from_secs_f64(gap), Call::Arrives);
+            let (now, event) = self.queue.pop_next();
+            last_time = now;
+            match event {
+                CallEvent::Arrival => {
+                    let gap = self.interarrival_time.sample(&mut self.arrival_stream);
+                    self.queue.schedule(now + Span::from_secs_f64(gap), CallEvent::Arrival);
                     if self.free_lines > 0 {
                         self.free_lines -= 1;
-                        self.begin(now);
+                        self.start_call(now);
                     } else {
                         self.waiting += 1;
                     }
                 }
-                Call::Ends if self.waiting > 0 => {
+                CallEvent::Departure if self.waiting > 0 => {
                     self.waiting -= 1;
-                    self.begin(now);
+                    self.start_call(now);
                 }
-                Call::Ends => self.free_lines += 1,
+                CallEvent::Departure => self.free_lines += 1,
             }
         }
-        (self.waiting, last)
+        (self.waiting, last_time)
     }
 
-    fn begin(&mut self, now: Time) {
-        let holding_time = self.holding_time.sample(&mut self.holding);
-        self.agenda.put(now + Span::from_secs_f64(holding_time), Call::Ends);
+    fn start_call(&mut self, now: Time) {
+        let holding_time = self.holding_time.sample(&mut self.holding_stream);
+        self.queue.schedule(now + Span::from_secs_f64(holding_time), CallEvent::Departure);
     }
 }
