@@ -1,13 +1,13 @@
-//! Once warm, a run allocates nothing for an event: two runs of different lengths allocate as
-//! often as each other. And what the start of a run allocates grows with its servers, or with the pairs that watch each
-//! other.
+//! Heap allocation budgets. After warm-up, processing an event does not allocate, so runs of
+//! different lengths allocate about equally often. Start-up allocations grow linearly with the
+//! number of servers, or with the number of pairs of servers that monitor each other.
 
 use allocation_counter::measure;
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation;
 
-/// A conventional server with ten lines that sends and receives short letters all the time.
-const STEADY: &str = r#"
+/// A `conventional` server with ten lines and steady traffic of short faxes in both directions.
+const STEADY_TRAFFIC: &str = r#"
 rules = "conventional"
 length = "1 h"
 
@@ -43,59 +43,64 @@ documents = "letter"
 rate = "60 /h"
 "#;
 
-/// Allocations and events of a run, from its beginning on.
-fn run(hours: u32) -> (u64, u64) {
+/// Simulates `hours` of steady traffic and returns the number of allocations and of events,
+/// start-up included.
+fn count_allocations_and_events(hours: u32) -> (u64, u64) {
     let overrides = Overrides { seed: None, set: vec![format!("length={hours} h")] };
-    let loaded = scenario::parse("steady.toml", STEADY, &overrides)
-        .unwrap_or_else(|problem| panic!("{problem}"));
+    let loaded = scenario::parse("steady.toml", STEADY_TRAFFIC, &overrides)
+        .unwrap_or_else(|error| panic!("{error}"));
     let mut events = 0;
-    let counted = measure(|| {
+    let allocations = measure(|| {
         let run = simulation::run(&loaded.scenario, &mut (), &mut |_| true);
-        events = run.expect("nobody stops it").events;
+        events = run.expect("the run is not cancelled").events;
     });
-    (counted.count_total, events)
+    (allocations.count_total, events)
 }
 
 #[test]
-fn a_warm_run_allocates_nothing_for_an_event() {
-    let (short_allocations, short_events) = run(20);
-    let (long_allocations, long_events) = run(40);
+fn events_do_not_allocate_after_warm_up() {
+    let (short_allocations, short_events) = count_allocations_and_events(20);
+    let (long_allocations, long_events) = count_allocations_and_events(40);
     let events = long_events - short_events;
-    assert!(events > 10_000, "{events} events are too few to tell");
+    assert!(events > 10_000, "{events} events are too few for a reliable measurement");
     let allocations = long_allocations.saturating_sub(short_allocations);
     println!("{allocations} allocations for {events} events, after {short_allocations}");
     assert!(allocations * 100 < events, "{allocations} allocations for {events} events");
 }
 
-/// What is allocated for the first second of a run of so many servers: how often, how much in all, and how much at once.
-fn start(rules: &str, servers: u32) -> [u64; 3] {
+/// Simulates the first second of a run with `servers` servers. Returns the number of allocations,
+/// the total bytes and the peak bytes.
+fn startup_allocations(policy_toml: &str, servers: u32) -> [u64; 3] {
     let text = format!(
-        "{rules}\nlength = \"1 s\"\nservers.s.count = {servers}\nterminals.pc.count = {servers}\n[[traffic]]\nat = \"0 s\"\n"
+        "{policy_toml}\nlength = \"1 s\"\nservers.s.count = {servers}\nterminals.pc.count = {servers}\n[[traffic]]\nat = \"0 s\"\n"
     );
     let loaded = scenario::parse("start.toml", &text, &Overrides::default())
-        .unwrap_or_else(|problem| panic!("{problem}"));
-    let counted = measure(|| {
-        simulation::run(&loaded.scenario, &mut (), &mut |_| true).expect("nobody stops it");
+        .unwrap_or_else(|error| panic!("{error}"));
+    let allocations = measure(|| {
+        simulation::run(&loaded.scenario, &mut (), &mut |_| true)
+            .expect("the run is not cancelled");
     });
-    [counted.count_total, counted.bytes_total, counted.bytes_max]
+    [allocations.count_total, allocations.bytes_total, allocations.bytes_max]
 }
 
 #[test]
-fn ten_times_the_servers_start_for_at_most_fifteen_times_as_much() {
-    for rules in ["rules = \"conventional\"", "rules = \"hardened\"\nneighbours = 8"] {
-        let (few, many) = (start(rules, 100), start(rules, 1_000));
-        let grow = few.iter().zip(&many).all(|(few, many)| *many <= 15 * few);
-        assert!(grow, "{rules}: {few:?} and {many:?}");
+fn startup_allocations_grow_linearly_with_server_count() {
+    for policy_toml in ["rules = \"conventional\"", "rules = \"hardened\"\nneighbours = 8"] {
+        let (small, large) =
+            (startup_allocations(policy_toml, 100), startup_allocations(policy_toml, 1_000));
+        let is_bounded = small.iter().zip(&large).all(|(small, large)| *large <= 15 * small);
+        assert!(is_bounded, "{policy_toml}: {small:?} and {large:?}");
     }
 }
 
 #[test]
-fn where_all_watch_all_a_start_grows_with_the_pairs() {
-    for rules in ["rules = \"hardened\"", "rules = \"ranked\""] {
-        let (few, many) = (start(rules, 60), start(rules, 180));
-        let grow = few.iter().zip(&many).all(|(few, many)| *many <= 12 * few);
-        assert!(grow, "{rules}: {few:?} and {many:?}");
-        // With 1,000 servers 300 MB.
-        assert!(many[2] < 180 * 180 * 300, "{rules}: {many:?}");
+fn startup_allocations_grow_quadratically_with_full_mesh_monitoring() {
+    for policy_toml in ["rules = \"hardened\"", "rules = \"ranked\""] {
+        let (small, large) =
+            (startup_allocations(policy_toml, 60), startup_allocations(policy_toml, 180));
+        let is_bounded = small.iter().zip(&large).all(|(small, large)| *large <= 12 * small);
+        assert!(is_bounded, "{policy_toml}: {small:?} and {large:?}");
+        // At most 300 bytes per pair, which is 300 MB for 1,000 servers.
+        assert!(large[2] < 180 * 180 * 300, "{policy_toml}: {large:?}");
     }
 }

@@ -1,8 +1,11 @@
-//! Pages in a real browser, narrow and wide, light and dark: no text lies on another or is clipped, nothing is
-//! loaded from elsewhere, nothing is said in the console, and links lead somewhere. Needs Chromium (Debian's
-//! chromium); where it is missing the test is skipped, but not under CI.
+//! Checks report pages in a real browser, at several widths and in light and dark mode: no text
+//! overlaps or is clipped, no external resource is loaded, the console stays empty, and all links
+//! resolve.
+//!
+//! Needs Chromium (Debian's `chromium` package). Without it the tests are skipped, except under CI,
+//! where they fail.
 
-mod film;
+mod animation;
 #[cfg(all(feature = "what-if", unix))]
 mod what_if;
 
@@ -17,64 +20,67 @@ use tempfile::TempDir;
 
 const BROWSERS: [&str; 3] = ["chromium", "chromium-browser", "google-chrome"];
 
-/// The browser there is.
-fn browser() -> Option<&'static str> {
+/// Returns the command name of an installed Chromium, or `None` if the test should be skipped.
+fn find_browser() -> Option<&'static str> {
     let found =
         BROWSERS.into_iter().find(|name| Command::new(name).arg("--version").output().is_ok());
     if found.is_none() {
-        assert!(std::env::var_os("CI").is_none(), "under CI there must be a Chromium");
+        assert!(std::env::var_os("CI").is_none(), "Chromium must be installed under CI");
         eprintln!("skipped: no Chromium is here (Debian's chromium)");
     }
     found
 }
 
-/// Widths of windows, in pixels. (A frame stands for each window: Chromium's has at least 500. The
-/// browser takes longer to start than to show a page, so all pages are shown at once.)
+/// Viewport widths in pixels. Each is emulated by an iframe, because a Chromium window is at least
+/// 500 pixels wide. All pages load in one session, because starting the browser takes longer than
+/// rendering a page.
 const WIDTHS: [u32; 3] = [400, 1_000, 1_600];
 
-/// Keeps what the pages in its frames say.
-const FRAMES: &str = "<!doctype html><body><script>addEventListener('message', event => {\
+/// The start of a host page that appends each message posted by its iframes to the DOM.
+const HOST_PAGE: &str = "<!doctype html><body><script>addEventListener('message', event => {\
     const said = document.createElement('pre'); said.className = 'said'; said.textContent = event.data;\
     document.body.append(said); });</script>";
 
-/// What a reader would stumble over in pages, in windows of all widths.
-fn stumbles(browser: &str, pages: &[PathBuf], dark: bool) -> Vec<String> {
+/// Renders `pages` at every width in [`WIDTHS`] and returns their layout problems and console
+/// messages.
+fn layout_problems(browser: &str, pages: &[PathBuf], dark: bool) -> Vec<String> {
     let folder = TempDir::new().unwrap();
     let script = format!("<script>{}</script></head>", include_str!("browser/looks.js"));
-    let mut text = FRAMES.to_owned();
-    for (number, page) in pages.iter().enumerate() {
-        let name = format!("{number}.html");
+    let mut host_html = HOST_PAGE.to_owned();
+    for (index, page) in pages.iter().enumerate() {
+        let name = format!("{index}.html");
         let page = fs::read_to_string(page).unwrap().replacen("</head>", &script, 1);
         fs::write(folder.path().join(&name), page).unwrap();
-        text.extend(WIDTHS.map(|width| {
+        host_html.extend(WIDTHS.map(|width| {
             format!(
-                "<iframe src=\"{name}\" name=\"{number}\" style=\"border:0\" height=\"1000\" \
+                "<iframe src=\"{name}\" name=\"{index}\" style=\"border:0\" height=\"1000\" \
                  width=\"{width}\"></iframe>"
             )
         }));
     }
-    let frames = folder.path().join("frames.html");
-    fs::write(&frames, text).unwrap();
-    let (seen, errors) = shown(browser, &frames, dark, 5);
-    let said = seen.split("<pre class=\"said\">").skip(1);
-    let (mut shown, mut wrong) = (BTreeSet::new(), Vec::new());
-    for said in said.filter_map(|rest| rest.split("</pre>").next()) {
-        let mut lines = said.lines();
+    let host_page = folder.path().join("frames.html");
+    fs::write(&host_page, host_html).unwrap();
+    let (dom, errors) = render_page(browser, &host_page, dark, 5);
+    let reports = dom.split("<pre class=\"said\">").skip(1);
+    let (mut rendered, mut problems) = (BTreeSet::new(), Vec::new());
+    for report in reports.filter_map(|rest| rest.split("</pre>").next()) {
+        // A report has the page index, the width and the dark-mode flag, then one line per problem.
+        let mut lines = report.lines();
         let page: usize = lines.next().unwrap().parse().unwrap();
         let width = lines.next().unwrap().parse().unwrap();
-        shown.insert((page, width));
-        assert_eq!(lines.next(), Some(dark.to_string().as_str()), "dark or not");
+        rendered.insert((page, width));
+        assert_eq!(lines.next(), Some(dark.to_string().as_str()), "wrong colour scheme");
         let page = pages[page].display();
-        wrong.extend(lines.map(|line| format!("{page}, {width} px: {line}")));
+        problems.extend(lines.map(|line| format!("{page}, {width} px: {line}")));
     }
-    let all = (0..pages.len()).flat_map(|page| WIDTHS.map(|width| (page, width)));
-    assert_eq!(shown, all.collect(), "not all was shown of {pages:?}: {seen}");
-    wrong.extend(errors);
-    wrong
+    let expected = (0..pages.len()).flat_map(|page| WIDTHS.map(|width| (page, width)));
+    assert_eq!(rendered, expected.collect(), "not all of {pages:?} were rendered: {dom}");
+    problems.extend(errors);
+    problems
 }
 
-/// A browser without a window, with a profile of its own, that asks nobody else for anything.
-fn headless(browser: &str, profile: &TempDir) -> Command {
+/// Builds the command for a headless browser with a fresh profile and no background network access.
+fn headless_command(browser: &str, profile: &TempDir) -> Command {
     let mut command = Command::new(browser);
     command.args(["--headless", "--no-sandbox", "--disable-gpu", "--no-first-run"]);
     command.args([
@@ -86,10 +92,11 @@ fn headless(browser: &str, profile: &TempDir) -> Command {
     command
 }
 
-/// A page as it stands after so many seconds of its own time, and what the console says.
-fn shown(browser: &str, page: &Path, dark: bool, seconds: u32) -> (String, Vec<String>) {
+/// Loads `page` and returns its DOM after `seconds` of virtual time, together with the console
+/// messages.
+fn render_page(browser: &str, page: &Path, dark: bool, seconds: u32) -> (String, Vec<String>) {
     let profile = TempDir::new().unwrap();
-    let mut command = headless(browser, &profile);
+    let mut command = headless_command(browser, &profile);
     command.args(["--dump-dom", "--enable-logging=stderr", "--window-size=1700,1100"]);
     command.arg(format!("--virtual-time-budget={seconds}000"));
     if dark {
@@ -101,11 +108,11 @@ fn shown(browser: &str, page: &Path, dark: bool, seconds: u32) -> (String, Vec<S
     (String::from_utf8(output.stdout).unwrap(), errors.collect())
 }
 
-/// Sheets of paper that a page takes.
-fn sheets(browser: &str, page: &Path) -> usize {
+/// Prints `page` to PDF and returns the number of sheets.
+fn count_printed_sheets(browser: &str, page: &Path) -> usize {
     let folder = TempDir::new().unwrap();
     let pdf = folder.path().join("page.pdf");
-    let mut command = headless(browser, &folder);
+    let mut command = headless_command(browser, &folder);
     command.args(["--no-pdf-header-footer", "--virtual-time-budget=3000"]);
     command.arg(format!("--print-to-pdf={}", pdf.display()));
     command.arg(format!("file://{}", page.display())).output().unwrap();
@@ -113,73 +120,82 @@ fn sheets(browser: &str, page: &Path) -> usize {
     text.matches("/Type /Page").count() - text.matches("/Type /Pages").count()
 }
 
-/// Links of a page that lead nowhere, or elsewhere.
+/// Returns the links in `page` that are broken or external.
 fn dead_links(page: &Path) -> Vec<String> {
     let text = fs::read_to_string(page).unwrap();
     let links: BTreeSet<_> = ["href=\"", "src=\""]
         .into_iter()
-        .flat_map(|mark| text.split(mark).skip(1))
+        .flat_map(|attribute| text.split(attribute).skip(1))
         .filter_map(|rest| rest.split('"').next())
         .collect();
-    let leads = |link: &&str| match link.strip_prefix('#') {
+    let resolves = |link: &&str| match link.strip_prefix('#') {
         Some(id) => text.contains(&format!("id=\"{id}\"")),
         None => link.starts_with("data:") || page.with_file_name(link).is_file(),
     };
-    links.into_iter().filter(|link| !leads(link)).map(str::to_owned).collect()
+    links.into_iter().filter(|link| !resolves(link)).map(str::to_owned).collect()
 }
 
-fn look_at(browser: &str, pages: &[PathBuf]) {
+fn check_pages(browser: &str, pages: &[PathBuf]) {
     for page in pages {
         assert_eq!(dead_links(page), [""; 0], "{}", page.display());
     }
     for dark in [false, true] {
-        let wrong = stumbles(browser, pages, dark);
-        assert!(wrong.is_empty(), "dark: {dark}: {wrong:#?}");
+        let problems = layout_problems(browser, pages, dark);
+        assert!(problems.is_empty(), "dark: {dark}: {problems:#?}");
     }
 }
 
-/// Every page below a folder.
-fn pages(folder: &Path) -> Vec<PathBuf> {
-    let mut found = Vec::new();
+/// Returns all HTML files under `folder`, recursively and sorted.
+fn find_pages(folder: &Path) -> Vec<PathBuf> {
+    let mut pages = Vec::new();
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
-            found.extend(pages(&path));
+            pages.extend(find_pages(&path));
         } else if path.extension().is_some_and(|extension| extension == "html") {
-            found.push(path);
+            pages.push(path);
         }
     }
-    found.sort();
-    found
+    pages.sort();
+    pages
 }
 
-/// Checks every page below a folder.
+/// Asserts that no page under `folder` has layout problems or dead links.
 pub(super) fn assert_readable(folder: &Path) {
-    let pages = pages(folder);
+    let pages = find_pages(folder);
     assert!(!pages.is_empty(), "{} has no page", folder.display());
-    if let Some(browser) = browser() {
-        look_at(browser, &pages);
+    if let Some(browser) = find_browser() {
+        check_pages(browser, &pages);
     }
 }
 
-/// Checks one page.
+/// Asserts that `page` has no layout problems or dead links.
 pub(super) fn assert_page_is_readable(page: &Path) {
-    if let Some(browser) = browser() {
-        look_at(browser, &[page.to_owned()]);
+    if let Some(browser) = find_browser() {
+        check_pages(browser, &[page.to_owned()]);
     }
 }
 
-/// Checks how many sheets of paper the main page of a report takes.
-pub(super) fn assert_sheets(report: &Path, expected: usize) {
-    if let Some(browser) = browser() {
-        assert_eq!(sheets(browser, &report.join("index.html")), expected, "{}", report.display());
+/// Asserts that the main page of `report` prints on `expected` sheets of paper.
+pub(super) fn assert_printed_sheets(report: &Path, expected: usize) {
+    if let Some(browser) = find_browser() {
+        assert_eq!(
+            count_printed_sheets(browser, &report.join("index.html")),
+            expected,
+            "{}",
+            report.display()
+        );
     }
 }
 
-/// One job; twenty days; overload; next to nothing; ten servers with long names; a study of one variation; one
-/// of few and short runs; one that theory knows; checks of which some can't be judged; one random run, and many
-/// that find nothing; a search that gives up at once, and one that finds nothing.
-const EXTREMES: [(&str, &str, &[&str]); 13] = [
+/// Commands that produce extreme reports, as (subcommand, first argument, options). In order:
+///
+/// - `run`: a single job, twenty days, overload, almost no load, and ten servers with long names.
+/// - `compare`: a single variation, a few short runs, and a case with a known analytical result.
+/// - `test`: checks of which some are inconclusive.
+/// - `fuzz`: a single run, and many runs that find no violation.
+/// - `check`: a search that hits its state limit at once, and one on a single server.
+const EXTREME_COMMANDS: [(&str, &str, &[&str]); 13] = [
     ("run", "scenarios/seed/embodiment-4.toml", &[]),
     ("run", "scenarios/hospital-2026.toml", &["--set", "length=20 d", "--set", "load=0.2"]),
     ("run", "scenarios/office-1993.toml", &["--set", "load=4", "--set", "rules=shared-queue"]),
@@ -212,46 +228,47 @@ const EXTREMES: [(&str, &str, &[&str]); 13] = [
 
 #[test]
 #[ignore = "makes large runs"]
-fn extreme_runs_can_be_read_about() {
-    let Some(browser) = browser() else { return };
+fn reports_of_extreme_runs_are_readable() {
+    let Some(browser) = find_browser() else { return };
     let folder = TempDir::new().unwrap();
-    let pages = EXTREMES.into_iter().enumerate().map(|(number, (verb, scenario, options))| {
-        let report = folder.path().join(format!("report-{number}"));
-        let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
-        command.args([verb, scenario]).args(options).arg("--report").arg(&report);
-        let done = command.output().unwrap();
-        // 1: a law is broken; 5: it is not decided.
-        let code = done.status.code();
-        let said = String::from_utf8_lossy(&done.stderr);
-        assert!(matches!(code, Some(0 | 1 | 5)), "{verb} {options:?}: {said}");
-        report.join("index.html")
-    });
-    look_at(browser, &pages.collect::<Vec<_>>());
+    let pages =
+        EXTREME_COMMANDS.into_iter().enumerate().map(|(index, (subcommand, scenario, options))| {
+            let report = folder.path().join(format!("report-{index}"));
+            let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+            command.args([subcommand, scenario]).args(options).arg("--report").arg(&report);
+            let output = command.output().unwrap();
+            // Exit code 1 is a violated invariant, and 5 an inconclusive result.
+            let code = output.status.code();
+            let stderr = String::from_utf8_lossy(&output.stderr);
+            assert!(matches!(code, Some(0 | 1 | 5)), "{subcommand} {options:?}: {stderr}");
+            report.join("index.html")
+        });
+    check_pages(browser, &pages.collect::<Vec<_>>());
 }
 
 #[test]
 #[ignore = "needs Chromium"]
-fn a_run_unlike_its_record_can_be_read_about() {
-    let Some(browser) = browser() else { return };
+fn report_of_golden_mismatch_is_readable() {
+    let Some(browser) = find_browser() else { return };
     let folder = TempDir::new().unwrap();
-    let seed = Path::new("scenarios/seed");
+    let patent_scenarios = Path::new("scenarios/seed");
     let scenario = folder.path().join("office.toml");
-    fs::copy(seed.join("embodiment-5.toml"), &scenario).unwrap();
-    let another = "tests/golden/scenarios/seed/embodiment-3.golden";
-    fs::copy(another, scenario.with_extension("golden")).unwrap();
+    fs::copy(patent_scenarios.join("embodiment-5.toml"), &scenario).unwrap();
+    let other_golden = "tests/golden/scenarios/seed/embodiment-3.golden";
+    fs::copy(other_golden, scenario.with_extension("golden")).unwrap();
     let report = folder.path().join("report");
     let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
-    let done = command.arg("test").arg(&scenario).arg("--report").arg(&report).output().unwrap();
-    assert_eq!(done.status.code(), Some(1));
-    look_at(browser, &[report.join("index.html")]);
+    let output = command.arg("test").arg(&scenario).arg("--report").arg(&report).output().unwrap();
+    assert_eq!(output.status.code(), Some(1));
+    check_pages(browser, &[report.join("index.html")]);
 }
 
-/// The address of a picture that a server of the test's own has not got.
-fn server() -> String {
-    let server = TcpListener::bind(("127.0.0.1", 0)).unwrap();
-    let address = server.local_addr().unwrap();
+/// Starts a local HTTP server that answers every request with 404, and returns an image URL on it.
+fn serve_missing_image() -> String {
+    let listener = TcpListener::bind(("127.0.0.1", 0)).unwrap();
+    let address = listener.local_addr().unwrap();
     std::thread::spawn(move || {
-        for mut stream in server.incoming().flatten() {
+        for mut stream in listener.incoming().flatten() {
             let _ = stream.read(&mut [0; 4_096]);
             let _ = stream.write_all(
                 b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\nConnection: close\r\n\r\n",
@@ -263,8 +280,8 @@ fn server() -> String {
 
 #[test]
 #[ignore = "needs Chromium"]
-fn what_a_reader_would_stumble_over_is_seen() {
-    let Some(browser) = browser() else { return };
+fn layout_check_detects_each_kind_of_problem() {
+    let Some(browser) = find_browser() else { return };
     let folder = TempDir::new().unwrap();
     let page = folder.path().join("bad.html");
     let text = "<!doctype html><html><head></head><body><svg width=\"200\" height=\"60\"><title>Bad</title>\
@@ -273,9 +290,9 @@ fn what_a_reader_would_stumble_over_is_seen() {
                 <svg width=\"50\" height=\"50\"><text x=\"1\" y=\"30\">mute</text></svg>\
                 <div style=\"width:3000px\">wide</div><img src=\"ELSEWHERE\">\
                 <script>console.error('said'); throw Error('thrown');</script></body></html>";
-    let elsewhere = server();
-    fs::write(&page, text.replace("ELSEWHERE", &elsewhere)).unwrap();
-    let wrong = stumbles(browser, std::slice::from_ref(&page), false).join("\n");
+    let external_url = serve_missing_image();
+    fs::write(&page, text.replace("ELSEWHERE", &external_url)).unwrap();
+    let problems = layout_problems(browser, std::slice::from_ref(&page), false).join("\n");
     let expected = [
         "Bad: one lies on two",
         "Bad: clipped: sticks out",
@@ -285,8 +302,8 @@ fn what_a_reader_would_stumble_over_is_seen() {
         "said",
         "thrown",
     ];
-    for sign in expected {
-        assert!(wrong.contains(sign), "{sign}: {wrong}");
+    for message in expected {
+        assert!(problems.contains(message), "{message}: {problems}");
     }
-    assert_eq!(dead_links(&page), [elsewhere]);
+    assert_eq!(dead_links(&page), [external_url]);
 }

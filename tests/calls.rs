@@ -1,5 +1,5 @@
-//! Calls, lines and trunks as sites have them: calls that break and go on, trunks that are full or fail, hours for calls,
-//! urgent faxes, and what held faxes up.
+//! Telephony behaviour: resuming dropped calls, full or failed trunks, send windows, priorities,
+//! and the breakdown of delays by cause.
 
 use faxsim::record::causes::{Cause, FailureReason, LatencyBreakdown};
 use faxsim::record::{JobCounts, Results};
@@ -7,46 +7,55 @@ use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Observer, Outcome, Settlement, TraceEvent};
 use faxsim::units::{Span, Time};
 
-/// What became of each fax, by its number from 1.
+/// Records the outcome, settlement time and latency breakdown of each fax, in order of settlement.
 #[derive(Default)]
-struct Ends(Vec<(Settlement, Time, LatencyBreakdown)>);
+struct SettlementLog(Vec<(Settlement, Time, LatencyBreakdown)>);
 
-impl Observer for Ends {
+impl Observer for SettlementLog {
     fn see(&mut self, _: Time, _: &TraceEvent) {}
 
-    fn reckon(&mut self, now: Time, job: &Settlement, reckoning: &LatencyBreakdown) {
-        assert_eq!(reckoning.spent.total(), now.since(job.arrived), "every moment has one cause");
-        self.0.push((*job, now, *reckoning));
+    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
+        assert_eq!(
+            breakdown.spent.total(),
+            now.since(job.arrived),
+            "the breakdown adds up to the total latency"
+        );
+        self.0.push((*job, now, *breakdown));
     }
 }
 
-impl Ends {
-    /// When each was delivered, in seconds; nothing for those that were not.
-    fn delivered(&self) -> Vec<Option<u64>> {
-        let mut ends: Vec<_> = self.0.iter().collect();
-        ends.sort_by_key(|(job, ..)| job.job);
-        let second = |at: Time| at.as_nanos() / 1_000_000_000;
-        let is_there = |job: &Settlement| job.outcome == Some(Outcome::Delivered);
-        ends.into_iter().map(|(job, at, _)| is_there(job).then(|| second(*at))).collect()
+impl SettlementLog {
+    /// Returns the delivery time of each fax in seconds, in job order, or `None` for a fax that was
+    /// not delivered.
+    fn delivery_times(&self) -> Vec<Option<u64>> {
+        let mut settlements: Vec<_> = self.0.iter().collect();
+        settlements.sort_by_key(|(job, ..)| job.job);
+        let to_seconds = |at: Time| at.as_nanos() / 1_000_000_000;
+        let is_delivered = |job: &Settlement| job.outcome == Some(Outcome::Delivered);
+        settlements
+            .into_iter()
+            .map(|(job, at, _)| is_delivered(job).then(|| to_seconds(*at)))
+            .collect()
     }
 }
 
-fn play(text: &str, set: &[&str]) -> (Results, Ends) {
-    let set = set.iter().map(|&option| option.to_owned()).collect();
-    let loaded = scenario::parse("site.toml", text, &Overrides { seed: None, set });
-    let scenario = loaded.unwrap_or_else(|problem| panic!("{problem}")).scenario;
-    let mut ends = Ends::default();
-    let run = simulation::run(&scenario, &mut ends, &mut |_| true).expect("nobody stops it");
-    (run.results(&scenario), ends)
+fn simulate(text: &str, overrides: &[&str]) -> (Results, SettlementLog) {
+    let overrides = overrides.iter().map(|&option| option.to_owned()).collect();
+    let loaded = scenario::parse("site.toml", text, &Overrides { seed: None, set: overrides });
+    let scenario = loaded.unwrap_or_else(|error| panic!("{error}")).scenario;
+    let mut settlements = SettlementLog::default();
+    let run = simulation::run(&scenario, &mut settlements, &mut |_| true)
+        .expect("the run is not cancelled");
+    (run.results(&scenario), settlements)
 }
 
-fn outgoing(text: &str, set: &[&str]) -> JobCounts {
-    play(text, set).0.record.outgoing
+fn outgoing_jobs(text: &str, overrides: &[&str]) -> JobCounts {
+    simulate(text, overrides).0.record.outgoing
 }
 
 #[test]
-fn a_server_goes_on_with_the_pages_that_are_left() {
-    const REPORTS: &str = r#"
+fn server_resumes_with_remaining_pages_after_dropped_call() {
+    const LONG_DOCUMENTS: &str = r#"
 length = "20 d"
 rules = "conventional"
 [servers.fax]
@@ -63,22 +72,23 @@ count = 20
 [[traffic]]
 rate = "20 /h"
 "#;
-    // 20 pages get through with at most two failures among them: a negative binomial distribution.
+    // The probability that 20 pages get through with at most two failures, from the negative
+    // binomial distribution.
     let expected = 0.905;
-    for rules in ["rules=conventional", "rules=seed", "rules=hardened"] {
-        let jobs = outgoing(REPORTS, &[rules]);
-        let share = jobs.delivered as f64 / jobs.offered as f64;
-        assert!((share - expected).abs() < 0.012, "{rules}: {share}");
+    for policy in ["rules=conventional", "rules=seed", "rules=hardened"] {
+        let jobs = outgoing_jobs(LONG_DOCUMENTS, &[policy]);
+        let fraction = jobs.delivered as f64 / jobs.offered as f64;
+        assert!((fraction - expected).abs() < 0.012, "{policy}: {fraction}");
     }
-    // The same where the length of calls is given: it is shared evenly by the pages.
-    let given = ["documents.report.holding-time=\"20 min\""];
-    let jobs = outgoing(REPORTS, &given);
+    // The same holds with a fixed holding time, which is divided evenly among the pages.
+    let fixed_holding_time = ["documents.report.holding-time=\"20 min\""];
+    let jobs = outgoing_jobs(LONG_DOCUMENTS, &fixed_holding_time);
     assert!((jobs.delivered as f64 / jobs.offered as f64 - expected).abs() < 0.012);
 }
 
 #[test]
-fn a_documents_calls_share_its_holding_time() {
-    const CUT: &str = r#"
+fn resumed_call_takes_only_the_remaining_holding_time() {
+    const DROPPED_CALL: &str = r#"
 length = "2 h"
 rules = "conventional"
 setup-time = "0 s"
@@ -93,14 +103,15 @@ part = "a.line"
 at = "13 min"
 repair-after = "1 s"
 "#;
-    // Two of four pages were through after 10 of 20 min; the other two take 10 min again.
-    let (_, ends) = play(CUT, &["servers.a.imaging-rate=\"1000 Gbit/s\""]);
-    assert_eq!(ends.delivered(), [Some((13 + 1 + 10) * 60)]);
+    // When the line fails, two of four pages are through (10 of 20 min). The other two take 10 min
+    // in the next call.
+    let (_, settlements) = simulate(DROPPED_CALL, &["servers.a.imaging-rate=\"1000 Gbit/s\""]);
+    assert_eq!(settlements.delivery_times(), [Some((13 + 1 + 10) * 60)]);
 }
 
 #[test]
-fn dials_limit_all_calls_of_a_fax() {
-    const DIALS: &str = r#"
+fn dial_limit_covers_all_attempts_of_a_fax() {
+    const UNRELIABLE_RECIPIENT: &str = r#"
 length = "5 d"
 rules = "conventional"
 [servers.fax]
@@ -112,13 +123,13 @@ fails-before-page = 0.9
 [[traffic]]
 rate = "20 /h"
 "#;
-    let (_, ends) = play(DIALS, &[]);
-    assert_eq!(ends.0.iter().map(|(job, ..)| job.dials).max(), Some(12));
+    let (_, settlements) = simulate(UNRELIABLE_RECIPIENT, &[]);
+    assert_eq!(settlements.0.iter().map(|(job, ..)| job.dials).max(), Some(12));
 }
 
 #[test]
-fn a_facsimile_begins_with_the_first_page_again_unless_it_resumes() {
-    const RECEIVED: &str = r#"
+fn facsimile_restarts_from_first_page_unless_it_resumes() {
+    const DROPPED_INCOMING_CALL: &str = r#"
 length = "1 h"
 setup-time = "0 s"
 [servers.a]
@@ -135,18 +146,23 @@ part = "a.line"
 at = "6 min"
 repair-after = "1 s"
 "#;
-    for rules in ["rules=conventional", "rules=seed", "rules=hardened"] {
-        let stored = |set: &[&str]| {
-            let (_, ends) = play(RECEIVED, &[&[rules], set].concat());
-            let (job, ..) = &ends.0[0];
-            job.stored.expect("it is stored").as_nanos() / 60_000_000_000
+    for policy in ["rules=conventional", "rules=seed", "rules=hardened"] {
+        let minute_stored = |overrides: &[&str]| {
+            let (_, settlements) =
+                simulate(DROPPED_INCOMING_CALL, &[&[policy], overrides].concat());
+            let (job, ..) = &settlements.0[0];
+            job.stored.expect("the fax is stored").as_nanos() / 60_000_000_000
         };
-        assert_eq!((stored(&[]), stored(&["facsimiles.fax.resumes=true"])), (17, 12), "{rules}");
+        assert_eq!(
+            (minute_stored(&[]), minute_stored(&["facsimiles.fax.resumes=true"])),
+            (17, 12),
+            "{policy}"
+        );
     }
 }
 
-/// Letters of ten minutes for a server, more than its trunk carries at once.
-const TRUNK: &str = r#"
+/// Two servers with ten-minute faxes to send, more than their shared trunk can carry at once.
+const SHARED_TRUNK: &str = r#"
 length = "12 h"
 rules = "conventional"
 setup-time = "0 s"
@@ -178,34 +194,38 @@ at-most = 12
 "#;
 
 #[test]
-fn no_channel_is_idle_while_a_fax_waits_that_could_use_it() {
-    let stops = format!("{TRUNK}[[faults]]\npart = \"a\"\nat = \"5 min\"\n");
-    let (results, ends) = play(&stops, &[]);
-    let last = ends.delivered().into_iter().flatten().max();
-    assert_eq!(last, Some(5 * 60 + 3 * 600), "three rounds of four after the first server stops");
+fn no_channel_stays_idle_while_faxes_are_waiting() {
+    let with_crash = format!("{SHARED_TRUNK}[[faults]]\npart = \"a\"\nat = \"5 min\"\n");
+    let (results, settlements) = simulate(&with_crash, &[]);
+    let last_delivery = settlements.delivery_times().into_iter().flatten().max();
+    assert_eq!(
+        last_delivery,
+        Some(5 * 60 + 3 * 600),
+        "three rounds of four after the first server stops"
+    );
     assert!(results.run.causes[0].mean(Cause::Channel) > Some(60.0));
 }
 
 #[test]
 fn servers_share_one_queue_for_the_channels_of_a_trunk() {
-    let both =
+    let base_overrides =
         ["traffic.first.interval=\"40 s\"", "traffic.first.at-most=5", "trunks.sip.channels=1"];
-    let order = |set: &[&str]| {
-        let (_, ends) = play(TRUNK, &[&both, set].concat());
-        let mut done: Vec<_> =
-            ends.0.iter().map(|(job, at, _)| (*at, job.arrived, job.flow)).collect();
-        done.sort_unstable();
-        done.into_iter().map(|(_, arrived, flow)| (flow, arrived)).collect::<Vec<_>>()
+    let delivery_order = |overrides: &[&str]| {
+        let (_, settlements) = simulate(SHARED_TRUNK, &[&base_overrides, overrides].concat());
+        let mut finished: Vec<_> =
+            settlements.0.iter().map(|(job, at, _)| (*at, job.arrived, job.flow)).collect();
+        finished.sort_unstable();
+        finished.into_iter().map(|(_, arrived, flow)| (flow, arrived)).collect::<Vec<_>>()
     };
-    let first_come = order(&[]);
-    assert!(first_come.iter().map(|(_, arrived)| arrived).is_sorted(), "{first_come:?}");
-    let urgent = order(&["traffic.first.priority=1"]);
-    let flows: Vec<_> = urgent.iter().skip(1).map(|(flow, _)| *flow).collect();
-    assert!(flows.is_sorted(), "all of the urgent ones come first: {urgent:?}");
+    let fifo_order = delivery_order(&[]);
+    assert!(fifo_order.iter().map(|(_, arrived)| arrived).is_sorted(), "{fifo_order:?}");
+    let priority_order = delivery_order(&["traffic.first.priority=1"]);
+    let flows: Vec<_> = priority_order.iter().skip(1).map(|(flow, _)| *flow).collect();
+    assert!(flows.is_sorted(), "all urgent faxes come first: {priority_order:?}");
 }
 
 /// Three channels for twelve lines.
-const FULL: &str = r#"
+const UNDERSIZED_TRUNK: &str = r#"
 length = "100 h"
 rules = "conventional"
 [servers.fax]
@@ -217,9 +237,11 @@ rate = "120 /h"
 "#;
 
 #[test]
-fn a_provider_rejects_calls_beyond_its_channels_or_the_server_counts_them() {
-    let within = |set: &[&str]| {
-        let (results, _) = play(FULL, set);
+fn full_trunk_queues_or_rejects_calls_as_configured() {
+    // Returns the fraction delivered within 5 min, and the mean time spent in retry intervals and
+    // waiting for a channel.
+    let measure = |overrides: &[&str]| {
+        let (results, _) = simulate(UNDERSIZED_TRUNK, overrides);
         let values = results.values();
         let value = |name: &str| values.iter().find(|it| it.name == name).unwrap().value.unwrap();
         (
@@ -228,19 +250,25 @@ fn a_provider_rejects_calls_beyond_its_channels_or_the_server_counts_them() {
             value("outgoing.spent.channel"),
         )
     };
-    let (waits, pauses, channel) = within(&[]);
-    assert!(waits > 0.999 && pauses == 0.0 && channel > 5.0);
-    let (busy, pauses, channel) = within(&["trunks.sip.when-full=busy"]);
-    // A model of M/G/3 with redials after 184 s says 88.6 %.
-    // The retry intervals count for the full trunk that caused them.
-    assert!((0.87..0.90).contains(&busy) && pauses == 0.0 && channel > 20.0, "{busy}");
-    let (no_answer, ..) = within(&["trunks.sip.when-full=no-answer"]);
-    assert!(no_answer < busy, "the pause after no answer is longer: {no_answer}");
+    let (on_time_queued, retry_wait, channel_wait) = measure(&[]);
+    assert!(on_time_queued > 0.999 && retry_wait == 0.0 && channel_wait > 5.0);
+    let (on_time_busy, retry_wait, channel_wait) = measure(&["trunks.sip.when-full=busy"]);
+    // An M/G/3 model with retries after 184 s predicts 88.6 %. The retry intervals are attributed
+    // to the full trunk that caused them.
+    assert!(
+        (0.87..0.90).contains(&on_time_busy) && retry_wait == 0.0 && channel_wait > 20.0,
+        "{on_time_busy}"
+    );
+    let (on_time_no_answer, ..) = measure(&["trunks.sip.when-full=no-answer"]);
+    assert!(
+        on_time_no_answer < on_time_busy,
+        "the retry interval after no answer is longer: {on_time_no_answer}"
+    );
 }
 
 #[test]
-fn a_trunk_fails_and_another_takes_what_it_cannot() {
-    const DOWN: &str = r#"
+fn spare_trunk_carries_calls_during_trunk_outage() {
+    const TRUNK_OUTAGE: &str = r#"
 [servers.fax]
 lines = 4
 [trunks.sip]
@@ -255,24 +283,27 @@ part = "sip"
 at = "10 h"
 repair-after = "2 h"
 "#;
-    let alone = DOWN.replace("[trunks.spare]\nchannels = 1\nservers = [\"fax\"]\n", "");
-    let (results, _) = play(&alone, &[]);
+    let without_spare =
+        TRUNK_OUTAGE.replace("[trunks.spare]\nchannels = 1\nservers = [\"fax\"]\n", "");
+    let (results, _) = simulate(&without_spare, &[]);
     let causes = &results.run.causes[0];
-    // Those that came in the first 64 of 120 min: 12 dials, and pauses of 5 min.
+    // Faxes submitted in the first 64 of the 120 min use up their 12 attempts, 5 min apart, before
+    // the trunk is repaired.
     assert!(
         (85..=130).contains(&results.record.outgoing.abandoned),
         "{:?}",
         results.record.outgoing
     );
     assert_eq!(causes.ends.get(&FailureReason::Outage), Some(&results.record.outgoing.abandoned));
-    assert!(outgoing(DOWN, &[]).abandoned < 10, "one channel carries most of them");
-    assert_eq!(outgoing(DOWN, &["trunks.spare.channels=4"]).abandoned, 0);
+    assert!(outgoing_jobs(TRUNK_OUTAGE, &[]).abandoned < 10, "one channel carries most faxes");
+    assert_eq!(outgoing_jobs(TRUNK_OUTAGE, &["trunks.spare.channels=4"]).abandoned, 0);
 }
 
 #[test]
-fn channels_are_kept_for_one_direction_and_shared_with_other_calls() {
-    // 6 erlang of callers on 10 channels, beside 20 erlang of faxes that could fill them all.
-    const BOTH: &str = r#"
+fn channels_can_be_reserved_by_direction_or_shared_with_voice() {
+    // 6 erlangs of incoming calls on 10 channels. `heavy_outgoing` adds 20 erlangs of outgoing
+    // faxes, enough to fill every channel.
+    const TWO_WAY_TRUNK: &str = r#"
 length = "100 h"
 rules = "conventional"
 [servers.fax]
@@ -294,28 +325,28 @@ name = "out"
 rate = "0 /h"
 expires-after = "1 h"
 "#;
-    let blocked = |set: &[&str]| {
-        let jobs = play(BOTH, set).0.record.incoming;
+    let blocking = |overrides: &[&str]| {
+        let jobs = simulate(TWO_WAY_TRUNK, overrides).0.record.incoming;
         jobs.refused as f64 / jobs.offered as f64
     };
-    let near = |value: f64, expected: f64| {
-        assert!((value - expected).abs() < 0.01, "{value} for {expected}");
+    let assert_near = |value: f64, expected: f64| {
+        assert!((value - expected).abs() < 0.01, "got {value}, expected {expected}");
     };
-    // Erlang B for 6 erlang.
-    near(blocked(&[]), 0.0431);
-    let many = "traffic.out.rate=\"600 /h\"";
-    assert!(blocked(&[many]) > 0.5);
-    near(blocked(&[many, "trunks.sip.incoming-only=10"]), 0.0431);
-    near(blocked(&["trunks.sip.outgoing-only=4"]), 0.2649);
-    // 4 erlang of voice calls make 10 erlang in all.
-    near(blocked(&["trunks.sip.other-traffic=\"4 erlang\""]), 0.2146);
-    // A call that is forwarded takes two channels: five at once.
-    near(blocked(&["traffic.in.channels=2"]), 0.3604);
+    // Erlang B for 6 erlangs.
+    assert_near(blocking(&[]), 0.0431);
+    let heavy_outgoing = "traffic.out.rate=\"600 /h\"";
+    assert!(blocking(&[heavy_outgoing]) > 0.5);
+    assert_near(blocking(&[heavy_outgoing, "trunks.sip.incoming-only=10"]), 0.0431);
+    assert_near(blocking(&["trunks.sip.outgoing-only=4"]), 0.2649);
+    // 4 erlangs of voice calls bring the total to 10 erlangs.
+    assert_near(blocking(&["trunks.sip.other-traffic=\"4 erlang\""]), 0.2146);
+    // A forwarded call takes two channels, so only five fit at once.
+    assert_near(blocking(&["traffic.in.channels=2"]), 0.3604);
 }
 
 #[test]
-fn a_modem_that_hangs_lets_callers_ring() {
-    const HANGS: &str = r#"
+fn hung_modem_leaves_callers_unanswered() {
+    const HUNG_MODEM: &str = r#"
 length = "400 h"
 [servers.fax]
 lines = 4
@@ -331,18 +362,19 @@ part = "fax.line"
 at = "0 s"
 hangs = true
 "#;
-    let (results, _) = play(HANGS, &[]);
+    let (results, _) = simulate(HUNG_MODEM, &[]);
     let jobs = results.record.incoming;
     let unanswered =
         results.run.causes[1].ends[&FailureReason::CallerUnanswered] as f64 / jobs.offered as f64;
-    // The first line rings for 64 s; who calls meanwhile is answered on the next.
+    // The first line rings for 64 s per call. Calls that arrive in the meantime are answered on the
+    // next line.
     let expected = 1.0 - (30.0 * 64.0 / 3_600.0) / (1.0 + 30.0 * 64.0 / 3_600.0);
-    assert!((unanswered - expected).abs() < 0.02, "{unanswered} for {expected}");
+    assert!((unanswered - expected).abs() < 0.02, "got {unanswered}, expected {expected}");
 }
 
 #[test]
-fn a_machine_that_is_switched_off_answers_later_or_never() {
-    const OFF: &str = r#"
+fn switched_off_recipient_gets_only_faxes_still_being_retried() {
+    const NINE_FAXES: &str = r#"
 start = "Mon 11:00"
 length = "6 h"
 [servers.fax]
@@ -354,17 +386,25 @@ holding-time = "1 min"
 [[traffic]]
 at = ["11:10", "11:30", "11:50", "12:10", "12:30", "12:50", "13:10", "13:30", "13:50"]
 "#;
-    let fault =
-        format!("{OFF}[[faults]]\npart = \"customer\"\nat = \"12:00\"\nrepair-after = \"2 h\"\n");
-    for (text, set) in [(&*fault, &[][..]), (OFF, &["facsimiles.customer.hours=\"14:00-12:00\""])] {
-        let arrived: Vec<_> = play(text, set).1.delivered().iter().map(Option::is_some).collect();
-        assert_eq!(arrived, [true, true, true, false, false, false, true, true, true], "{set:?}");
+    let with_fault = format!(
+        "{NINE_FAXES}[[faults]]\npart = \"customer\"\nat = \"12:00\"\nrepair-after = \"2 h\"\n"
+    );
+    for (text, overrides) in
+        [(&*with_fault, &[][..]), (NINE_FAXES, &["facsimiles.customer.hours=\"14:00-12:00\""])]
+    {
+        let delivered: Vec<_> =
+            simulate(text, overrides).1.delivery_times().iter().map(Option::is_some).collect();
+        assert_eq!(
+            delivered,
+            [true, true, true, false, false, false, true, true, true],
+            "{overrides:?}"
+        );
     }
 }
 
 #[test]
-fn a_fax_whose_server_stops_in_its_call_waits_for_that_server() {
-    const STOPS: &str = r#"
+fn fax_interrupted_by_crash_waits_for_server_restart() {
+    const CRASH_DURING_CALL: &str = r#"
 rules = "hardened"
 length = "6 h"
 [servers.fax]
@@ -378,14 +418,14 @@ part = "fax"
 at = "5 min"
 repair-after = "2 h"
 "#;
-    let (results, ends) = play(STOPS, &[]);
+    let (results, settlements) = simulate(CRASH_DURING_CALL, &[]);
     assert_eq!(results.record.outgoing.delivered, 1);
-    assert_eq!(ends.0[0].2.spent.on(Cause::Down), Span::from_secs(2 * 3_600));
+    assert_eq!(settlements.0[0].2.spent.on(Cause::Down), Span::from_secs(2 * 3_600));
 }
 
 #[test]
-fn pauses_between_dials_can_be_a_list() {
-    const PAUSES: &str = r#"
+fn retry_intervals_can_be_a_list() {
+    const RETRY_SCHEDULE: &str = r#"
 length = "3 h"
 setup-time = "0 s"
 [servers.fax]
@@ -396,18 +436,18 @@ busy = 1
 [[traffic]]
 at = "0 s"
 "#;
-    let (results, ends) = play(PAUSES, &[]);
-    let (job, at, reckoning) = &ends.0[0];
-    assert_eq!((job.dials, reckoning.end), (5, Some(FailureReason::Busy)));
-    assert_eq!(reckoning.spent.on(Cause::Pause), Span::from_secs((5 + 5 + 15 + 40) * 60));
+    let (results, settlements) = simulate(RETRY_SCHEDULE, &[]);
+    let (job, at, breakdown) = &settlements.0[0];
+    assert_eq!((job.dials, breakdown.end), (5, Some(FailureReason::Busy)));
+    assert_eq!(breakdown.spent.on(Cause::Pause), Span::from_secs((5 + 5 + 15 + 40) * 60));
     assert!(
         at.since(Time::ZERO) < Span::from_secs(66 * 60) && results.record.outgoing.abandoned == 1
     );
 }
 
 #[test]
-fn toll_calls_go_out_within_their_hours() {
-    const TOLL: &str = r#"
+fn toll_calls_are_made_only_in_their_send_window() {
+    const TOLL_CALLS: &str = r#"
 rules = "conventional"
 start = "Fri 09:00"
 length = "4 d"
@@ -426,8 +466,9 @@ expires-after = "3 h"
 "#;
     let hour =
         |days: u64, hour: u64, minute: u64| Some(((days * 24 + hour - 9) * 60 + minute) * 60);
-    for rules in ["rules=conventional", "rules=seed", "rules=hardened"] {
-        // The last has waited for a line when the hours end; its three hours go on in the evening.
+    for policy in ["rules=conventional", "rules=seed", "rules=hardened"] {
+        // The last fax is still waiting for a line when the window closes. Its three-hour expiry
+        // timer pauses until the evening.
         let expected = [
             hour(0, 18, 0),
             hour(0, 19, 0),
@@ -436,12 +477,12 @@ expires-after = "3 h"
             hour(3, 8, 50),
             hour(3, 18, 0),
         ];
-        assert_eq!(play(TOLL, &[rules]).1.delivered(), expected, "{rules}");
+        assert_eq!(simulate(TOLL_CALLS, &[policy]).1.delivery_times(), expected, "{policy}");
     }
 }
 
 #[test]
-fn an_urgent_fax_passes_a_newsletter_wherever_that_waits() {
+fn urgent_fax_overtakes_newsletter_in_every_queue() {
     const NEWSLETTER: &str = r#"
 length = "12 h"
 [servers.fax]
@@ -459,14 +500,18 @@ name = "urgent"
 at = "1 min"
 priority = 1
 "#;
-    for rules in ["rules=conventional", "rules=seed", "rules=hardened"] {
-        let urgent = *play(NEWSLETTER, &[rules]).1.delivered().last().expect("all are told of");
-        assert!(urgent.is_some_and(|at| at < 5 * 60), "{rules}: {urgent:?}");
+    for policy in ["rules=conventional", "rules=seed", "rules=hardened"] {
+        let urgent = *simulate(NEWSLETTER, &[policy])
+            .1
+            .delivery_times()
+            .last()
+            .expect("the faxes were settled");
+        assert!(urgent.is_some_and(|at| at < 5 * 60), "{policy}: {urgent:?}");
     }
 }
 
 #[test]
-fn what_held_faxes_up_is_said_and_why_some_were_given_up() {
+fn main_cause_of_delay_and_failure_reasons_are_reported() {
     const FLYERS: &str = r#"
 rules = "conventional"
 length = "1 h"
@@ -479,27 +524,32 @@ holding-time = "30 s"
 at = "0 s"
 batch = 1000
 "#;
-    let held_by = |set: &[&str]| {
-        let (results, _) = play(FLYERS, set);
+    // Returns the largest cause of delay other than the call itself, and the number of failed faxes
+    // by reason.
+    let bottleneck = |overrides: &[&str]| {
+        let (results, _) = simulate(FLYERS, overrides);
         let causes = &results.run.causes[0];
         let mean = |cause| causes.mean(cause).unwrap();
-        let not_calls = Cause::ALL.iter().copied().filter(|&cause| cause != Cause::Call);
-        (not_calls.max_by(|&a, &b| mean(a).total_cmp(&mean(b))), causes.ends.clone())
+        let waiting_causes = Cause::ALL.iter().copied().filter(|&cause| cause != Cause::Call);
+        (waiting_causes.max_by(|&a, &b| mean(a).total_cmp(&mean(b))), causes.ends.clone())
     };
-    let none = std::collections::BTreeMap::new();
-    assert_eq!(held_by(&["servers.fax.storage=\"10 GiB\""]), (Some(Cause::Coding), none.clone()));
+    let no_failures = std::collections::BTreeMap::new();
+    assert_eq!(
+        bottleneck(&["servers.fax.storage=\"10 GiB\""]),
+        (Some(Cause::Coding), no_failures.clone())
+    );
     let fast = [
         "servers.fax.imaging-rate=\"1 Gbit/s\"",
         "servers.fax.storage=\"10 GiB\"",
         "lans.lan.ideal=true",
     ];
-    assert_eq!(held_by(&fast), (Some(Cause::Line), none));
-    let ends = held_by(
+    assert_eq!(bottleneck(&fast), (Some(Cause::Line), no_failures));
+    let failures = bottleneck(
         &[&fast[..], &["servers.fax.lines=1", "traffic.1.expires-after=\"10 min\""]].concat(),
     )
     .1;
-    assert_eq!(ends.keys().collect::<Vec<_>>(), [&FailureReason::Expired]);
-    let (results, _) = play(
+    assert_eq!(failures.keys().collect::<Vec<_>>(), [&FailureReason::Expired]);
+    let (results, _) = simulate(
         FLYERS,
         &[
             "servers.fax.storage=\"300 kB\"",

@@ -1,5 +1,6 @@
-//! A study on a real Slurm cluster, of two nodes on this machine, one of which is lost halfway. Needs Debian's
-//! slurm-wlm and munge, and root; where they are missing it is skipped, but not under CI.
+//! Runs a study on a real two-node Slurm cluster on this machine, and kills one node halfway
+//! through. Needs root and Debian's slurm-wlm and munge packages. Without them the test is skipped,
+//! except under CI, where it fails.
 
 #![cfg(target_os = "linux")]
 
@@ -11,34 +12,35 @@ use std::time::{Duration, Instant};
 
 use tempfile::TempDir;
 
-/// Ports of the controller and, after it, of the two nodes.
-const PORT: &str = "17340";
+/// The controller's port. The two nodes use the ports that follow it.
+const BASE_PORT: &str = "17340";
 
-/// Long enough to be interrupted: each of its four tasks takes about a second.
-const STUDY: [&str; 6] = ["--rules", "seed", "--replications", "20", "--set", "length=30 d"];
+/// Arguments for a study long enough to be interrupted: each of its four tasks takes about a
+/// second.
+const STUDY_ARGS: [&str; 6] = ["--rules", "seed", "--replications", "20", "--set", "length=30 d"];
 
-/// How long anything may take.
-const PATIENCE: Duration = Duration::from_mins(2);
+/// The longest that [`wait_until`] waits.
+const TIMEOUT: Duration = Duration::from_mins(2);
 
-/// The cluster, gone at the end.
-struct Cluster {
+/// A running Slurm cluster, which is shut down on drop.
+struct SlurmCluster {
     folder: TempDir,
     process: Child,
 }
 
-impl Cluster {
+impl SlurmCluster {
     fn start() -> Self {
         let folder = TempDir::new().unwrap();
         let mut process = Command::new("tests/cluster/slurm.sh")
             .arg(folder.path().join("slurm"))
-            .arg(PORT)
+            .arg(BASE_PORT)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
             .unwrap();
-        let mut said = String::new();
-        BufReader::new(process.stdout.as_mut().unwrap()).read_line(&mut said).unwrap();
-        assert_eq!(said, "ready\n");
+        let mut first_line = String::new();
+        BufReader::new(process.stdout.as_mut().unwrap()).read_line(&mut first_line).unwrap();
+        assert_eq!(first_line, "ready\n");
         Self { folder, process }
     }
 
@@ -46,7 +48,7 @@ impl Cluster {
         self.folder.path().join(name)
     }
 
-    /// A command of Slurm's, or of ours, in the cluster's folder.
+    /// Runs a Slurm or faxsim command in the cluster's folder.
     fn run(&self, program: &str, arguments: &[&str]) -> Output {
         Command::new(program)
             .args(arguments)
@@ -57,109 +59,115 @@ impl Cluster {
             .unwrap()
     }
 
-    /// What a command says when all is well.
-    fn said(&self, program: &str, arguments: &[&str]) -> String {
+    /// Runs a command, asserts that it succeeds, and returns its standard output.
+    fn run_ok(&self, program: &str, arguments: &[&str]) -> String {
         let output = self.run(program, arguments);
-        let complaint = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.success(), "{program} {arguments:?}: {complaint}");
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success(), "{program} {arguments:?}: {stderr}");
         String::from_utf8(output.stdout).unwrap()
     }
 
-    /// A node with all that runs on it is gone from one instant to the next.
-    fn lose(&self, node: &str) {
-        let daemon = fs::read_to_string(self.path("slurm").join(node).join("pid")).unwrap();
-        let mut lost = vec![daemon.trim().to_owned()];
-        let mark = format!("\0SLURMD_NODENAME={node}\0");
+    /// Kills a node's daemon and all its tasks at once, as a power failure would.
+    fn kill_node(&self, node: &str) {
+        let daemon_pid = fs::read_to_string(self.path("slurm").join(node).join("pid")).unwrap();
+        let mut pids = vec![daemon_pid.trim().to_owned()];
+        let node_marker = format!("\0SLURMD_NODENAME={node}\0");
         for entry in fs::read_dir("/proc").unwrap() {
             let path = entry.unwrap().path();
             let environment = fs::read(path.join("environ")).unwrap_or_default();
-            if String::from_utf8_lossy(&environment).contains(&mark) {
-                lost.push(path.file_name().unwrap().to_string_lossy().into_owned());
-                // And what has started it, which would tell the controller of its end.
+            if String::from_utf8_lossy(&environment).contains(&node_marker) {
+                pids.push(path.file_name().unwrap().to_string_lossy().into_owned());
+                // Kill the task's parent too, or it would report the task's exit to the controller.
                 let stat = fs::read_to_string(path.join("stat")).unwrap_or_default();
                 let parent = stat.rsplit(')').next().and_then(|rest| rest.split(' ').nth(2));
-                lost.extend(parent.map(str::to_owned));
+                pids.extend(parent.map(str::to_owned));
             }
         }
-        assert!(lost.len() > 2, "a task was running there");
-        Command::new("kill").arg("-9").args(&lost).status().unwrap();
+        assert!(pids.len() > 2, "a task was running on the node");
+        Command::new("kill").arg("-9").args(&pids).status().unwrap();
     }
 }
 
-impl Drop for Cluster {
+impl Drop for SlurmCluster {
     fn drop(&mut self) {
-        // The end of its standard input ends it.
+        // The script exits when its standard input is closed.
         drop(self.process.stdin.take());
         let _ = self.process.wait();
     }
 }
 
 #[track_caller]
-fn wait_until(what: &str, mut holds: impl FnMut() -> bool) {
-    let begun = Instant::now();
-    while !holds() {
-        assert!(begun.elapsed() < PATIENCE, "{what} takes too long");
+fn wait_until(description: &str, mut condition: impl FnMut() -> bool) {
+    let start = Instant::now();
+    while !condition() {
+        assert!(start.elapsed() < TIMEOUT, "{description} takes too long");
         std::thread::sleep(Duration::from_millis(100));
     }
 }
 
 fn has_slurm() -> bool {
-    let is_there = |program: &str| Command::new(program).arg("--version").output().is_ok();
-    ["sbatch", "slurmctld", "slurmd", "munged"].into_iter().all(is_there)
+    let is_installed = |program: &str| Command::new(program).arg("--version").output().is_ok();
+    ["sbatch", "slurmctld", "slurmd", "munged"].into_iter().all(is_installed)
 }
 
 #[test]
 #[ignore = "sets up a cluster, and waits for it"]
-fn a_lost_node_changes_nothing_but_the_time_it_takes() {
+fn node_failure_does_not_change_study_results() {
     if !has_slurm() {
         assert!(
             std::env::var_os("CI").is_none(),
-            "there is no Slurm here: install slurm-wlm and munge"
+            "Slurm is not installed: install slurm-wlm and munge"
         );
         eprintln!("skipped: there is no Slurm here (slurm-wlm and munge of Debian)");
         return;
     }
-    let cluster = Cluster::start();
+    let cluster = SlurmCluster::start();
     fs::copy("scenarios/office-1993.toml", cluster.path("office.toml")).unwrap();
     let script = Path::new("docs/compare.slurm").canonicalize().unwrap();
     let mut submit = vec!["--parsable", "--array=0-3", "--cpus-per-task=1"];
     submit.extend([script.to_str().unwrap(), "office.toml", "study"]);
-    submit.extend(STUDY);
-    let job = cluster.said("sbatch", &submit).trim().to_owned();
+    submit.extend(STUDY_ARGS);
+    let job = cluster.run_ok("sbatch", &submit).trim().to_owned();
 
-    // Each of the nodes has a task; the second one's has done something.
-    let on_second = || {
-        let tasks = cluster.said("squeue", &["--noheader", "--array", "--format=%K %N"]);
+    // Wait until the task on the second node has written to its journal.
+    let task_on_second_node = || {
+        let tasks = cluster.run_ok("squeue", &["--noheader", "--array", "--format=%K %N"]);
         let task = tasks.lines().find_map(|line| line.trim().strip_suffix(" n2"));
         task.map(str::to_owned)
     };
     let mut task = String::new();
     wait_until("the first task", || {
-        task = on_second().unwrap_or_default();
+        task = task_on_second_node().unwrap_or_default();
         let journal = cluster.path(&format!("study/journal-{task}-of-4.csv"));
         !task.is_empty() && fs::read_to_string(journal).is_ok_and(|text| text.contains('\n'))
     });
-    cluster.lose("n2");
-    let missing = cluster.run(env!("CARGO_BIN_EXE_faxsim"), &["merge", "study"]);
-    assert_eq!(missing.status.code(), Some(5), "{}", String::from_utf8_lossy(&missing.stderr));
+    cluster.kill_node("n2");
+    let incomplete_merge = cluster.run(env!("CARGO_BIN_EXE_faxsim"), &["merge", "study"]);
+    assert_eq!(
+        incomplete_merge.status.code(),
+        Some(5),
+        "{}",
+        String::from_utf8_lossy(&incomplete_merge.stderr)
+    );
 
-    // Slurm notices, and would begin the task again in two minutes.
+    // Slurm detects the failure and requeues the task with a two-minute delay, which the test
+    // skips.
     let task = format!("{job}_{task}");
     wait_until("the loss of the node", || {
-        let state = ["--noheader", "--array", "--format=%T", "--jobs", &task];
-        cluster.said("squeue", &state).trim() == "PENDING"
+        let query = ["--noheader", "--array", "--format=%T", "--jobs", &task];
+        cluster.run_ok("squeue", &query).trim() == "PENDING"
     });
-    cluster.said("scontrol", &["update", &format!("jobid={task}"), "starttime=now"]);
-    wait_until("the study", || cluster.said("squeue", &["--noheader"]).trim().is_empty());
+    cluster.run_ok("scontrol", &["update", &format!("jobid={task}"), "starttime=now"]);
+    wait_until("the study", || cluster.run_ok("squeue", &["--noheader"]).trim().is_empty());
 
-    let merged = cluster.said(env!("CARGO_BIN_EXE_faxsim"), &["merge", "study"]);
-    let mut alone = vec!["compare", "office.toml", "--out", "alone"];
-    alone.extend(STUDY);
-    let alone = cluster.said(env!("CARGO_BIN_EXE_faxsim"), &alone);
-    assert_eq!(merged, super::cli::without_title(&alone));
+    let merged = cluster.run_ok(env!("CARGO_BIN_EXE_faxsim"), &["merge", "study"]);
+    let mut local = vec!["compare", "office.toml", "--out", "alone"];
+    local.extend(STUDY_ARGS);
+    let local = cluster.run_ok(env!("CARGO_BIN_EXE_faxsim"), &local);
+    assert_eq!(merged, super::cli::strip_run_count(&local));
     for file in ["runs.csv", "summary.csv", "summary.json", "study.json"] {
-        let [one, many] =
+        let [local_bytes, cluster_bytes] =
             ["alone", "study"].map(|folder| fs::read(cluster.path(folder).join(file)).unwrap());
-        assert_eq!(one, many, "{file}");
+        assert_eq!(local_bytes, cluster_bytes, "{file}");
     }
 }

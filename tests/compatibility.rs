@@ -1,5 +1,6 @@
-//! Programs written against each released commit still compile and run, and the files that each wrote still open.
-//! `tests/stored/README.md` describes the files.
+//! Backward compatibility: programs written against each released commit still compile and run, and
+//! the files that each release wrote can still be read. `tests/stored/README.md` describes the
+//! files.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,29 +12,29 @@ use super::examples;
 
 const RELEASES: [&str; 3] = ["bd33768", "ce3e518", "46c1795"];
 
-/// A copy of the files of one release, so that no command can change the originals.
-struct Stored {
+/// A temporary copy of one release's files, so that no command can change the originals.
+struct ReleaseFiles {
     release: &'static str,
     folder: TempDir,
 }
 
-fn copy(from: &Path, to: &Path) {
-    fs::create_dir_all(to).expect("a folder");
-    for entry in fs::read_dir(from).expect("a folder") {
-        let entry = entry.expect("an entry");
+fn copy_recursively(from: &Path, to: &Path) {
+    fs::create_dir_all(to).expect("the folder can be created");
+    for entry in fs::read_dir(from).expect("the folder is readable") {
+        let entry = entry.expect("the directory entry is readable");
         let target = to.join(entry.file_name());
         if entry.path().is_dir() {
-            copy(&entry.path(), &target);
+            copy_recursively(&entry.path(), &target);
         } else {
-            fs::copy(entry.path(), target).expect("a copy");
+            fs::copy(entry.path(), target).expect("the file can be copied");
         }
     }
 }
 
-impl Stored {
-    fn of(release: &'static str) -> Self {
-        let folder = TempDir::new().expect("a folder");
-        copy(&Path::new("tests/stored").join(release), folder.path());
+impl ReleaseFiles {
+    fn new(release: &'static str) -> Self {
+        let folder = TempDir::new().expect("a temporary folder can be created");
+        copy_recursively(&Path::new("tests/stored").join(release), folder.path());
         Self { release, folder }
     }
 
@@ -45,24 +46,25 @@ impl Stored {
         fs::read_to_string(self.path(name)).expect(name)
     }
 
-    /// Runs a program in the folder, expects this exit code, and returns all that it prints.
+    /// Runs `program` in the folder, asserts that it exits with `exit_code`, and returns its
+    /// standard output followed by its standard error.
     #[track_caller]
-    fn run(&self, program: &Path, line: &str, code: i32) -> String {
+    fn run(&self, program: &Path, command_line: &str, exit_code: i32) -> String {
         let mut command = Command::new(program);
-        command.args(line.split(' ')).current_dir(self.folder.path());
+        command.args(command_line.split(' ')).current_dir(self.folder.path());
         command.env_remove("GITHUB_ACTIONS").env_remove("GITHUB_STEP_SUMMARY");
-        let output = command.output().expect("it runs");
-        let printed = String::from_utf8([output.stdout, output.stderr].concat()).expect("text");
-        assert_eq!(output.status.code(), Some(code), "{}: {line}\n{printed}", self.release);
+        let output = command.output().expect("the program starts");
+        let printed = String::from_utf8([output.stdout, output.stderr].concat()).expect("the output is UTF-8");
+        assert_eq!(output.status.code(), Some(exit_code), "{}: {command_line}\n{printed}", self.release);
         printed
     }
 
     #[track_caller]
-    fn faxsim(&self, line: &str, code: i32) -> String {
-        self.run(Path::new(env!("CARGO_BIN_EXE_faxsim")), line, code)
+    fn faxsim(&self, command_line: &str, exit_code: i32) -> String {
+        self.run(Path::new(env!("CARGO_BIN_EXE_faxsim")), command_line, exit_code)
     }
 
-    /// The value of a metric in the folder of `faxsim run --out`.
+    /// Returns the value of a metric from a `folder` written by `faxsim run --out`.
     fn metric(&self, folder: &str, name: &str) -> String {
         let table = self.read(&format!("{folder}/metrics.csv"));
         let row = table.lines().find_map(|row| row.strip_prefix(name)?.strip_prefix(','));
@@ -70,97 +72,99 @@ impl Stored {
     }
 }
 
-fn releases() -> impl Iterator<Item = Stored> {
-    RELEASES.into_iter().map(Stored::of)
+fn releases() -> impl Iterator<Item = ReleaseFiles> {
+    RELEASES.into_iter().map(ReleaseFiles::new)
 }
 
 #[test]
-fn scenarios_run() {
-    for stored in releases() {
-        stored.faxsim("run new.toml", 0);
-        // `explain` spelled out every default of its release, so this also shows that none has changed.
-        stored.faxsim("run site.toml --out short", 0);
-        stored.faxsim("run explained.toml --out explained", 0);
-        assert_eq!(stored.read("explained/jobs.csv"), stored.read("short/jobs.csv"));
+fn released_scenarios_still_run() {
+    for files in releases() {
+        files.faxsim("run new.toml", 0);
+        // `explain` wrote out every default of its release, so this also shows that no default has
+        // changed.
+        files.faxsim("run site.toml --out short", 0);
+        files.faxsim("run explained.toml --out explained", 0);
+        assert_eq!(files.read("explained/jobs.csv"), files.read("short/jobs.csv"));
     }
 }
 
 #[test]
-fn golden_records_stories_and_message_files_pass_and_are_compared() {
-    for stored in releases() {
-        let passed = stored.faxsim("test site.toml", 0);
-        assert!(passed.contains("3 passed"), "{}: {passed}", stored.release);
-        let no_takeover = stored.read("site.toml").replacen("lines = 1", "lines = 2", 1);
-        fs::write(stored.path("site.toml"), no_takeover).expect("a file");
-        let failed = stored.faxsim("test site.toml", 1);
+fn released_golden_files_pass_and_still_detect_changes() {
+    for files in releases() {
+        let passed = files.faxsim("test site.toml", 0);
+        assert!(passed.contains("3 passed"), "{}: {passed}", files.release);
+        let no_takeover = files.read("site.toml").replacen("lines = 1", "lines = 2", 1);
+        fs::write(files.path("site.toml"), no_takeover).expect("the file can be written");
+        let failed = files.faxsim("test site.toml", 1);
         assert_eq!(failed.lines().filter(|line| line.starts_with("FAIL  ")).count(), 3, "{failed}");
     }
 }
 
 #[test]
 fn result_tables_keep_their_columns_and_metrics() {
-    for stored in releases() {
-        stored.faxsim("run site.toml --out now", 0);
+    for files in releases() {
+        files.faxsim("run site.toml --out now", 0);
         for table in ["jobs.csv", "metrics.csv", "servers.csv", "takeovers.csv"] {
-            let [then, now] = ["run", "now"].map(|it| stored.read(&format!("{it}/{table}")));
-            let [then, now] =
-                [&then, &now].map(|it| it.lines().next().expect("a header").split(','));
-            // In order, though others may have come between them.
-            let mut now = now;
-            for column in then {
-                assert!(now.any(|it| it == column), "{}, {table}: {column}", stored.release);
+            let [old, new] = ["run", "now"].map(|it| files.read(&format!("{it}/{table}")));
+            let [old, new] =
+                [&old, &new].map(|it| it.lines().next().expect("the table has a header").split(','));
+            // The old columns keep their order, though new ones may appear between them.
+            let mut new = new;
+            for column in old {
+                assert!(new.any(|it| it == column), "{}, {table}: {column}", files.release);
             }
         }
-        for row in stored.read("run/metrics.csv").lines().skip(1) {
-            stored.metric("now", row.split(',').next().expect("a name"));
+        for row in files.read("run/metrics.csv").lines().skip(1) {
+            files.metric("now", row.split(',').next().expect("the row starts with a metric name"));
         }
     }
 }
 
 #[test]
 fn job_logs_are_replayed() {
-    for stored in releases() {
-        let site = stored.read("site.toml");
+    for files in releases() {
+        let site = files.read("site.toml");
         let (network, _) = site.split_once("[[traffic]]").expect("traffic");
         let replay =
             format!("{network}[[traffic]]\nname = \"log\"\nxferfaxlog = \"run/xferfaxlog\"\n");
-        fs::write(stored.path("replay.toml"), replay).expect("a file");
-        stored.faxsim("run replay.toml --out replayed", 0);
+        fs::write(files.path("replay.toml"), replay).expect("the file can be written");
+        files.faxsim("run replay.toml --out replayed", 0);
         for metric in ["outgoing.delivered", "incoming.delivered"] {
-            assert_eq!(stored.metric("replayed", metric), stored.metric("run", metric), "{metric}");
+            assert_eq!(files.metric("replayed", metric), files.metric("run", metric), "{metric}");
         }
     }
 }
 
 #[test]
 fn studies_are_merged_to_the_same_results() {
-    for stored in releases() {
-        let then = stored.read("study/runs.csv");
-        fs::remove_file(stored.path("study/runs.csv")).expect("it was there");
-        stored.faxsim("merge study", 0);
-        assert_eq!(stored.read("study/runs.csv"), then, "{}", stored.release);
+    for files in releases() {
+        let original = files.read("study/runs.csv");
+        fs::remove_file(files.path("study/runs.csv")).expect("the file exists");
+        files.faxsim("merge study", 0);
+        assert_eq!(files.read("study/runs.csv"), original, "{}", files.release);
     }
 }
 
-/// Runs that do not name their revision are verified and continued. Those of another revision get no more.
+/// A study that records no revision is verified and extended. A study from another revision is left
+/// unchanged.
 #[test]
-fn studies_are_extended_or_left_as_they_are() {
-    let more = "compare site.toml --rules conventional,hardened --metric delivered --replications 3 --out study";
-    for stored in releases() {
-        let is_refused = stored.read("study/study.json").contains("\"revision\"");
-        stored.faxsim(more, if is_refused { 2 } else { 0 });
-        stored.faxsim("merge study", 0);
-        let runs = stored.read("study/runs.csv").lines().skip(1).count();
-        assert_eq!(runs, if is_refused { 4 } else { 6 }, "{}", stored.release);
+fn studies_are_extended_unless_their_revision_differs() {
+    let extend_command = "compare site.toml --rules conventional,hardened --metric delivered --replications 3 --out study";
+    for files in releases() {
+        let is_refused = files.read("study/study.json").contains("\"revision\"");
+        files.faxsim(extend_command, if is_refused { 2 } else { 0 });
+        files.faxsim("merge study", 0);
+        let runs = files.read("study/runs.csv").lines().skip(1).count();
+        assert_eq!(runs, if is_refused { 4 } else { 6 }, "{}", files.release);
     }
 }
 
 #[test]
 fn action_logs_replay_completely_and_end_in_a_violation() {
-    for stored in releases() {
+    for files in releases() {
         for log in ["check.log", "fuzz.log"] {
-            let replayed = stored.faxsim(&format!("replay {log}"), 1);
-            assert!(replayed.contains("none skipped"), "{}: {replayed}", stored.release);
+            let replayed = files.faxsim(&format!("replay {log}"), 1);
+            assert!(replayed.contains("none skipped"), "{}: {replayed}", files.release);
         }
     }
 }
@@ -170,44 +174,44 @@ fn live_journals_are_replayed() {
     let commits: [(_, &[&str]); 2] =
         [("46c1795", &["front", "back"]), ("a4aa317", &["server14", "server15", "server16"])];
     for (commit, servers) in commits {
-        let stored = Stored::of(commit);
-        let journal = |server| stored.read(&format!("live/servers/{server}/journal"));
+        let files = ReleaseFiles::new(commit);
+        let journal = |server| files.read(&format!("live/servers/{server}/journal"));
         let steps: usize = servers.iter().map(|server| journal(server).lines().count()).sum();
-        let replayed = stored.faxsim("replay live", 0);
+        let replayed = files.faxsim("replay live", 0);
         assert!(replayed.contains(&format!(" {steps} steps")), "{replayed}");
     }
 }
 
 #[test]
-fn a_program_of_bd33768_uses_the_library() {
-    let printed = Stored::of("bd33768").run(&examples::path("compat-bd33768"), "site.toml", 0);
-    // As the same program prints it with the library of that commit.
-    assert_eq!(printed, fs::read_to_string("tests/compat/bd33768.txt").expect("its output"));
+fn program_written_for_bd33768_prints_the_same_output() {
+    let printed = ReleaseFiles::new("bd33768").run(&examples::path("compat-bd33768"), "site.toml", 0);
+    // The expected output comes from the same program built against that commit's library.
+    assert_eq!(printed, fs::read_to_string("tests/compat/bd33768.txt").expect("the expected output is readable"));
 }
 
 #[test]
-fn a_protocol_of_ce3e518_has_the_results_of_the_one_it_wraps() {
-    let stored = Stored::of("ce3e518");
-    fs::copy("scenarios/office-1993.toml", stored.path("office.toml")).expect("a copy");
-    for rules in ["mine", "hardened"] {
-        let line = format!("run office.toml --set rules={rules} --out {rules}");
-        stored.run(&examples::path("compat-ce3e518"), &line, 0);
+fn wrapper_written_for_ce3e518_matches_the_wrapped_protocol() {
+    let files = ReleaseFiles::new("ce3e518");
+    fs::copy("scenarios/office-1993.toml", files.path("office.toml")).expect("the file can be copied");
+    for policy in ["mine", "hardened"] {
+        let command_line = format!("run office.toml --set rules={policy} --out {policy}");
+        files.run(&examples::path("compat-ce3e518"), &command_line, 0);
     }
     for table in ["jobs.csv", "metrics.csv"] {
-        let [mine, shipped] = ["mine", "hardened"].map(|it| stored.read(&format!("{it}/{table}")));
-        assert!(mine == shipped, "{table} differs");
+        let [wrapper, built_in] = ["mine", "hardened"].map(|it| files.read(&format!("{it}/{table}")));
+        assert!(wrapper == built_in, "{table} differs");
     }
-    stored.run(&examples::path("compat-ce3e518"), "check --rules mine --losses 0", 0);
+    files.run(&examples::path("compat-ce3e518"), "check --rules mine --losses 0", 0);
 }
 
 #[test]
-fn a_protocol_of_46c1795_runs_and_is_checked() {
-    let (stored, program) = (Stored::of("46c1795"), examples::path("compat-46c1795"));
-    stored.run(&program, "run site.toml --set rules=ring --out ring", 0);
+fn protocol_written_for_46c1795_can_be_run_and_checked() {
+    let (files, program) = (ReleaseFiles::new("46c1795"), examples::path("compat-46c1795"));
+    files.run(&program, "run site.toml --set rules=ring --out ring", 0);
     assert_eq!(
-        [stored.metric("ring", "delivered"), stored.metric("ring", "takeovers")],
+        [files.metric("ring", "delivered"), files.metric("ring", "takeovers")],
         ["3", "1"]
     );
     // The example has a deliberate bug, which the search must find.
-    stored.run(&program, "check --rules ring", 1);
+    files.run(&program, "check --rules ring", 1);
 }

@@ -1,6 +1,5 @@
-//! One run is a pure function of scenario and seed: the same files to the byte, and the golden records
-//! that other builds of the program have left beside the scenarios. Knows nothing of what a run is
-//! about.
+//! A run is a pure function of its scenario and seed: repeated runs write byte-identical files, and
+//! every build reproduces the committed golden records.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -11,8 +10,8 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// The files that `faxsim run --out` leaves, by name.
-fn folder(scenario: &str, options: &[&str]) -> BTreeMap<String, Vec<u8>> {
+/// Runs `faxsim run --out` and returns the contents of the output files, by name.
+fn output_files(scenario: &str, options: &[&str]) -> BTreeMap<String, Vec<u8>> {
     let parent = tempfile::tempdir().expect("a temporary folder");
     let out = parent.path().join("out");
     let output = Command::new(env!("CARGO_BIN_EXE_faxsim"))
@@ -24,87 +23,103 @@ fn folder(scenario: &str, options: &[&str]) -> BTreeMap<String, Vec<u8>> {
         .output()
         .expect("faxsim runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let files = fs::read_dir(&out).expect("a folder of results").map(|entry| {
-        let entry = entry.expect("an entry");
-        let name = entry.file_name().into_string().expect("a name in ASCII");
-        (name, fs::read(entry.path()).expect("a file of results"))
+    let files = fs::read_dir(&out).expect("the output folder is readable").map(|entry| {
+        let entry = entry.expect("the directory entry is readable");
+        let name = entry.file_name().into_string().expect("the file name is UTF-8");
+        (name, fs::read(entry.path()).expect("the output file is readable"))
     });
     files.collect()
 }
 
-fn differing(one: &BTreeMap<String, Vec<u8>>, other: &BTreeMap<String, Vec<u8>>) -> Vec<String> {
-    assert!(one.keys().eq(other.keys()), "{:?} and {:?}", one.keys(), other.keys());
-    one.iter().filter(|(name, data)| other[*name] != **data).map(|(name, _)| name.clone()).collect()
+fn differing_files(
+    left: &BTreeMap<String, Vec<u8>>,
+    right: &BTreeMap<String, Vec<u8>>,
+) -> Vec<String> {
+    assert!(left.keys().eq(right.keys()), "{:?} and {:?}", left.keys(), right.keys());
+    left.iter()
+        .filter(|(name, data)| right[*name] != **data)
+        .map(|(name, _)| name.clone())
+        .collect()
 }
 
 fn assert_same_bytes(scenario: &str) {
     for options in [&[][..], &["--seed", "7"][..]] {
-        let (first, second) = (folder(scenario, options), folder(scenario, options));
+        let (first, second) = (output_files(scenario, options), output_files(scenario, options));
         assert!(first.len() > 1, "there are results to compare");
-        let differing = differing(&first, &second);
+        let differing = differing_files(&first, &second);
         assert!(differing.is_empty(), "{scenario} {options:?}: {differing:?} differ");
     }
 }
 
 #[test]
-fn the_office_leaves_the_same_bytes_every_time() {
+fn office_output_is_byte_identical_across_runs() {
     assert_same_bytes("office-1993.toml");
 }
 
 #[test]
-fn a_figure_of_the_seed_leaves_the_same_bytes_every_time() {
+fn patent_scenario_output_is_byte_identical_across_runs() {
     assert_same_bytes("seed/claim-4.toml");
 }
 
 #[test]
-fn another_seed_is_another_day_at_the_office() {
+fn different_seed_changes_the_output() {
     let scenario = "office-1993.toml";
-    let differing = differing(&folder(scenario, &[]), &folder(scenario, &["--seed", "7"]));
+    let differing =
+        differing_files(&output_files(scenario, &[]), &output_files(scenario, &["--seed", "7"]));
     for name in ["jobs.csv", "metrics.csv", "origin.json"] {
         assert!(differing.iter().any(|file| file == name), "only {differing:?} differ");
     }
 }
 
-/// The files below a folder with this ending, as paths from there, in order.
-fn files(folder: &Path, ending: &str) -> Vec<PathBuf> {
+/// Returns the sorted paths, relative to `folder`, of all files under it with the extension
+/// `wanted`.
+fn find_files(folder: &Path, wanted: &str) -> Vec<PathBuf> {
     fn walk(folder: &Path, files: &mut Vec<PathBuf>) {
-        for entry in fs::read_dir(folder).expect("a folder") {
-            let path = entry.expect("an entry").path();
+        for entry in fs::read_dir(folder).expect("the folder is readable") {
+            let path = entry.expect("the directory entry is readable").path();
             if path.is_dir() { walk(&path, files) } else { files.push(path) }
         }
     }
     let mut files = Vec::new();
     walk(folder, &mut files);
-    files.retain(|path| path.extension().is_some_and(|extension| extension == ending));
-    let below = files.iter().map(|path| path.strip_prefix(folder).expect("below it").to_owned());
-    let mut below: Vec<_> = below.collect();
-    below.sort();
-    below
+    files.retain(|path| path.extension().is_some_and(|extension| extension == wanted));
+    let relative = files
+        .iter()
+        .map(|path| path.strip_prefix(folder).expect("the path is inside the folder").to_owned());
+    let mut relative: Vec<_> = relative.collect();
+    relative.sort();
+    relative
 }
 
-/// Copies the files below a folder that have one of these endings.
-fn copy(from: &Path, to: &Path, endings: &[&str]) {
-    for file in endings.iter().flat_map(|ending| files(from, ending)) {
-        let copy = to.join(&file);
-        fs::create_dir_all(copy.parent().expect("a folder")).expect("a folder");
-        fs::copy(from.join(file), copy).expect("a copy");
+/// Recursively copies the files that have one of `extensions`.
+fn copy_files(from: &Path, to: &Path, extensions: &[&str]) {
+    for file in extensions.iter().flat_map(|extension| find_files(from, extension)) {
+        let target = to.join(&file);
+        fs::create_dir_all(target.parent().expect("the path has a parent")).expect("a folder");
+        fs::copy(from.join(file), target).expect("the file can be copied");
     }
 }
 
-/// Checks all of a folder but the values that theory knows, which `tests/reference.rs` looks at.
-fn check(folder: &Path, more: &[&str]) {
-    let scenarios = files(folder, "toml");
-    assert_eq!(files(folder, "golden").len(), scenarios.len(), "a golden record for each");
+/// Runs `faxsim test` on every scenario in `folder`. For the scenarios under `reference`, only the
+/// golden records are checked; `tests/reference.rs` checks their theoretical values.
+fn check_scenarios(folder: &Path, extra_args: &[&str]) {
+    let scenarios = find_files(folder, "toml");
+    assert_eq!(
+        find_files(folder, "golden").len(),
+        scenarios.len(),
+        "every scenario has a golden record"
+    );
     let has_story = |path: &&PathBuf| {
         ["hardened", "systems", "services"].iter().any(|folder| path.starts_with(folder))
     };
-    let told = scenarios.iter().filter(has_story).map(|path| path.with_extension("story"));
-    assert_eq!(files(folder, "story"), told.collect::<Vec<_>>());
-    let checked = |paths: Vec<PathBuf>, more: &[&str]| {
+    let stories = scenarios.iter().filter(has_story).map(|path| path.with_extension("story"));
+    assert_eq!(find_files(folder, "story"), stories.collect::<Vec<_>>());
+    let run_tests = |paths: Vec<PathBuf>, extra_args: &[&str]| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
-        let command = command.arg("test").args(paths).args(more).current_dir(folder);
-        if !more.contains(&"--bless") {
-            // What failed is not noted: this is no user's folder.
+        let command = command.arg("test").args(paths).args(extra_args).current_dir(folder);
+        if !extra_args.contains(&"--bless") {
+            // Under CI, `faxsim test` does not record failures in the folder, which here may be the
+            // source tree.
             command
                 .env("CI", "true")
                 .env_remove("GITHUB_ACTIONS")
@@ -115,32 +130,32 @@ fn check(folder: &Path, more: &[&str]) {
         assert!(output.status.success(), "{text}{}", String::from_utf8_lossy(&output.stderr));
         text
     };
-    let (theory, others): (Vec<_>, Vec<_>) =
+    let (reference, others): (Vec<_>, Vec<_>) =
         scenarios.iter().cloned().partition(|path| path.starts_with("reference"));
-    let mut text = checked(others, more);
-    if !theory.is_empty() {
-        text += &checked(theory, &[more, &["--filter", "golden"]].concat());
+    let mut text = run_tests(others, extra_args);
+    if !reference.is_empty() {
+        text += &run_tests(reference, &[extra_args, &["--filter", "golden"]].concat());
     }
-    let golden = text.lines().filter(|line| line.contains(": golden: ")).count();
-    assert_eq!(golden, scenarios.len(), "{text}");
+    let golden_count = text.lines().filter(|line| line.contains(": golden: ")).count();
+    assert_eq!(golden_count, scenarios.len(), "{text}");
 }
 
 #[test]
-fn runs_are_as_their_scenarios_expect_and_those_of_every_other_build() {
-    check(&root().join("tests/scenarios"), &[]);
+fn test_scenarios_match_expectations_and_golden_records() {
+    check_scenarios(&root().join("tests/scenarios"), &[]);
 }
 
-/// The golden records of the examples under `scenarios/` stand in a folder of their own, where they are in
-/// nobody's way. `FAXSIM_BLESS=1` writes them anew, except under CI.
+/// The golden records for the examples under `scenarios/` are kept in a separate folder, to keep
+/// the examples uncluttered. `FAXSIM_BLESS=1` rewrites them, except under CI.
 #[test]
-fn examples_run_as_in_every_other_build() {
-    let both = tempfile::tempdir().expect("a temporary folder");
-    let kept = root().join("tests/golden/scenarios");
-    copy(&root().join("scenarios"), both.path(), &["toml", "letters", "xferfaxlog"]);
-    copy(&kept, both.path(), &["golden", "story"]);
-    if super::pages::is_blessing() {
-        check(both.path(), &["--bless"]);
-        copy(both.path(), &kept, &["golden", "story"]);
+fn example_scenarios_match_golden_records() {
+    let combined = tempfile::tempdir().expect("a temporary folder");
+    let golden_dir = root().join("tests/golden/scenarios");
+    copy_files(&root().join("scenarios"), combined.path(), &["toml", "letters", "xferfaxlog"]);
+    copy_files(&golden_dir, combined.path(), &["golden", "story"]);
+    if super::doc_figures::is_blessing() {
+        check_scenarios(combined.path(), &["--bless"]);
+        copy_files(combined.path(), &golden_dir, &["golden", "story"]);
     }
-    check(both.path(), &[]);
+    check_scenarios(combined.path(), &[]);
 }

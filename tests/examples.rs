@@ -1,24 +1,25 @@
-//! The package's example programs, built in the profile of these tests.
+//! Locates the package's example programs, built with the same profile as the tests.
 
 use std::env;
 use std::path::PathBuf;
 use std::process::Command;
 use std::sync::LazyLock;
 
-/// `cargo test` has built them already, unless it was told to build only some targets.
-static FOLDER: LazyLock<PathBuf> = LazyLock::new(|| {
-    let tests = env::current_exe().unwrap();
-    let profile = tests.ancestors().nth(2).unwrap();
+/// The folder of example binaries. Builds them on first use, because `cargo test` skips them when
+/// limited to certain targets.
+static EXAMPLES_DIR: LazyLock<PathBuf> = LazyLock::new(|| {
+    let test_binary = env::current_exe().unwrap();
+    let profile_dir = test_binary.ancestors().nth(2).unwrap();
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["build", "--quiet", "--offline", "--examples", "--target-dir"]);
-    cargo.arg(profile.parent().unwrap()).current_dir(env!("CARGO_MANIFEST_DIR"));
-    if profile.ends_with("release") {
+    cargo.arg(profile_dir.parent().unwrap()).current_dir(env!("CARGO_MANIFEST_DIR"));
+    if profile_dir.ends_with("release") {
         cargo.arg("--release");
     }
     assert!(cargo.status().unwrap().success());
-    profile.join("examples")
+    profile_dir.join("examples")
 });
 
 pub(crate) fn path(name: &str) -> PathBuf {
-    FOLDER.join(name)
+    EXAMPLES_DIR.join(name)
 }

@@ -1,5 +1,5 @@
-//! `faxsim new --from-log` from end to end: a network writes its log, a model is made of the first part of it, and is
-//! held against the rest.
+//! End-to-end tests of `faxsim new --from-log`: a simulated site writes a log, a model is fitted to
+//! the first part of the log, and the model's output is compared with the rest.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -8,80 +8,86 @@ use std::process::Command;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::thread;
 
-/// A row of a log that a run has written, with dates in January 2001.
-struct Row<'l> {
-    /// Minutes since the month began.
+/// A row of an xferfaxlog written by a run, with dates in January 2001.
+struct CallRow<'l> {
+    /// Minutes since the start of the month.
     minute: f64,
-    is_sent: bool,
+    is_outgoing: bool,
     job: &'l str,
     pages: f64,
     seconds: f64,
-    is_through: bool,
+    is_successful: bool,
 }
 
-fn rows(text: &str) -> Vec<Row<'_>> {
+fn parse_rows(text: &str) -> Vec<CallRow<'_>> {
     let number = |text: &str| text.parse::<f64>().unwrap_or_else(|_| panic!("{text}"));
-    let row = |line| {
+    let parse_row = |line| {
         let fields: Vec<&str> = str::split(line, '\t').collect();
         let (date, time) = fields[0].split_once(' ').expect("a date and a time");
         assert!(date.starts_with("01/") && date.ends_with("/01"), "{date}");
         let day = number(&date[3..5]) - 1.0;
-        let parts = |text: &str| text.split(':').fold(0.0, |sum, part| sum * 60.0 + number(part));
-        Row {
-            minute: day * 1_440.0 + parts(time),
-            is_sent: fields[1] == "SEND",
+        let parse_base_60 =
+            |text: &str| text.split(':').fold(0.0, |sum, part| sum * 60.0 + number(part));
+        CallRow {
+            minute: day * 1_440.0 + parse_base_60(time),
+            is_outgoing: fields[1] == "SEND",
             job: fields[4],
             pages: number(fields[10]),
-            seconds: parts(fields[11]),
-            is_through: fields[13] == "\"\"",
+            seconds: parse_base_60(fields[11]),
+            is_successful: fields[13] == "\"\"",
         }
     };
-    text.lines().map(row).collect()
+    text.lines().map(parse_row).collect()
 }
 
-/// Faxes, pages, minutes that lines were busy, and the time within which 95 % of the faxes sent were delivered, in seconds.
-/// Beside the first three the share by which chance changes them (95 %, compound Poisson).
-fn measure(rows: &[Row<'_>]) -> [(f64, f64); 4] {
+/// Returns the number of faxes, the number of pages, the busy line minutes, and the 95th percentile
+/// of outgoing delivery time in seconds. Each is paired with its relative sampling error (95 %
+/// confidence, compound Poisson), which is zero for the percentile.
+fn summarize(rows: &[CallRow<'_>]) -> [(f64, f64); 4] {
     #[derive(Default)]
-    struct Fax {
-        first: f64,
-        delivered: Option<f64>,
+    struct FaxTotals {
+        first_minute: f64,
+        delivered_at: Option<f64>,
         pages: f64,
         minutes: f64,
     }
-    let mut faxes: BTreeMap<&str, Fax> = BTreeMap::new();
+    let mut faxes: BTreeMap<&str, FaxTotals> = BTreeMap::new();
     for row in rows {
-        let fax = faxes.entry(row.job).or_insert(Fax { first: f64::INFINITY, ..Fax::default() });
-        fax.first = fax.first.min(row.minute);
+        let fax = faxes
+            .entry(row.job)
+            .or_insert(FaxTotals { first_minute: f64::INFINITY, ..FaxTotals::default() });
+        fax.first_minute = fax.first_minute.min(row.minute);
         fax.pages += row.pages;
         fax.minutes += row.seconds / 60.0;
-        if row.is_sent && row.is_through {
-            fax.delivered = Some(row.minute * 60.0 + row.seconds);
+        if row.is_outgoing && row.is_successful {
+            fax.delivered_at = Some(row.minute * 60.0 + row.seconds);
         }
     }
-    let sum = |value: fn(&Fax) -> f64| {
+    let sum = |value: fn(&FaxTotals) -> f64| {
         let sum: f64 = faxes.values().map(value).sum();
         let squares: f64 = faxes.values().map(|fax| value(fax) * value(fax)).sum();
         (sum, 1.96 * squares.sqrt() / sum)
     };
-    let times = faxes.values().filter_map(|fax| Some(fax.delivered? - fax.first * 60.0));
+    let times = faxes.values().filter_map(|fax| Some(fax.delivered_at? - fax.first_minute * 60.0));
     let mut times: Vec<_> = times.collect();
     times.sort_by(f64::total_cmp);
     let p95 = times[(times.len() as f64 * 0.95).ceil() as usize - 1];
     [sum(|_| 1.0), sum(|fax| fax.pages), sum(|fax| fax.minutes), (p95, 0.0)]
 }
 
-fn faxsim(place: &Path, line: &str) -> String {
+fn faxsim(dir: &Path, command_line: &str) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
-    let ran = command.args(line.split(' ')).current_dir(place).output().expect("the program");
-    assert!(ran.status.success(), "{line}: {}", String::from_utf8_lossy(&ran.stderr));
-    String::from_utf8(ran.stdout).expect("text")
+    let output =
+        command.args(command_line.split(' ')).current_dir(dir).output().expect("faxsim runs");
+    assert!(output.status.success(), "{command_line}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).expect("the output is UTF-8")
 }
 
-/// One of the project's scenarios without faults, every day alike.
-fn undisturbed(name: &str) -> String {
+/// Returns a built-in scenario without its faults and expectations, and with the same traffic every
+/// day.
+fn fault_free_scenario(name: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios").join(name);
-    let text = fs::read_to_string(path).expect("a scenario");
+    let text = fs::read_to_string(path).expect("the scenario file is readable");
     let paragraphs =
         text.split("\n\n").filter(|it| !it.contains("[[faults]]") && !it.contains("[[expect]]"));
     let paragraphs = paragraphs.map(|it| {
@@ -94,134 +100,148 @@ fn undisturbed(name: &str) -> String {
     paragraphs.collect::<Vec<_>>().join("\n\n") + "\n"
 }
 
-/// The same calls as FreeSWITCH records them, which knows no fax and no page. Each fax has a number of its own.
-fn as_freeswitch(rows: &[&str]) -> String {
-    let date = |seconds: f64| {
-        let parts = [86_400.0, 3_600.0, 60.0, 1.0];
+/// Converts xferfaxlog rows to FreeSWITCH call detail records, which identify neither faxes nor
+/// pages. Each fax gets a unique remote number.
+fn to_freeswitch_records(rows: &[&str]) -> String {
+    let format_date = |seconds: f64| {
+        let units = [86_400.0, 3_600.0, 60.0, 1.0];
         let [day, hour, minute, second] =
-            parts.map(|unit| (seconds / unit).floor() % if unit < 3_600.0 { 60.0 } else { 24.0 });
+            units.map(|unit| (seconds / unit).floor() % if unit < 3_600.0 { 60.0 } else { 24.0 });
         let day = if seconds >= 86_400.0 * 24.0 { (seconds / 86_400.0).floor() } else { day };
         format!("2001-01-{:02} {hour:02}:{minute:02}:{second:02}", day + 1.0)
     };
-    let call = |(number, line): (usize, &&str)| {
-        let row = &self::rows(line)[0];
-        let other: String = row.job.chars().filter(char::is_ascii_digit).collect();
-        let other = format!("77{:07}", other.parse::<u32>().expect("a number"));
-        let (from, to) = if row.is_sent { ("5550100", &*other) } else { (&*other, "5550100") };
-        // Somewhere in its minute.
-        let begin = row.minute * 60.0 + (number * 17 % 60) as f64;
-        let end = begin + row.seconds;
-        let (answer, cause) = match (row.is_through, line.contains("Busy")) {
-            (true, _) => (date(begin), "NORMAL_CLEARING"),
+    let format_call = |(index, line): (usize, &&str)| {
+        let row = &self::parse_rows(line)[0];
+        let remote: String = row.job.chars().filter(char::is_ascii_digit).collect();
+        let remote = format!("77{:07}", remote.parse::<u32>().expect("a number"));
+        let (from, to) =
+            if row.is_outgoing { ("5550100", &*remote) } else { (&*remote, "5550100") };
+        // The log has only minutes, so spread the calls over the seconds of each minute.
+        let start = row.minute * 60.0 + (index * 17 % 60) as f64;
+        let end = start + row.seconds;
+        let (answer, cause) = match (row.is_successful, line.contains("Busy")) {
+            (true, _) => (format_date(start), "NORMAL_CLEARING"),
             (false, true) => (String::new(), "USER_BUSY"),
             (false, false) => (String::new(), "NO_ANSWER"),
         };
         format!(
             "\"\",\"{from}\",\"{to}\",\"public\",\"{}\",\"{answer}\",\"{}\",\"{}\",\"{}\",\"{cause}\",\"\",\"\",\"\"\n",
-            date(begin),
-            date(end),
+            format_date(start),
+            format_date(end),
             row.seconds,
-            if row.is_through { row.seconds } else { 0.0 },
+            if row.is_successful { row.seconds } else { 0.0 },
         )
     };
-    rows.iter().enumerate().map(call).collect()
+    rows.iter().enumerate().map(format_call).collect()
 }
 
-/// The mean of so many runs of a model of the first days is near to the days that follow, of which there are as many as
-/// the model has.
-fn behaves_like(name: &str, first: u32, then: u32, runs: u32) {
-    behaves_like_its_records(name, (first, then), runs, |rows| rows.join("\n") + "\n", true);
+/// Fits a model to the first `training_days` of a scenario's log. Asserts that the mean of `runs`
+/// runs of the model is close to the `test_days` that follow.
+fn assert_model_predicts_site(name: &str, training_days: u32, test_days: u32, runs: u32) {
+    assert_model_predicts_site_from(
+        name,
+        (training_days, test_days),
+        runs,
+        |rows| rows.join("\n") + "\n",
+        true,
+    );
 }
 
-fn behaves_like_its_records(
+/// Like [`assert_model_predicts_site`], but `format_log` converts the training rows to the format
+/// that the model is fitted from.
+fn assert_model_predicts_site_from(
     name: &str,
-    (first, then): (u32, u32),
+    (training_days, test_days): (u32, u32),
     runs: u32,
-    write: fn(&[&str]) -> String,
-    knows_pages: bool,
+    format_log: fn(&[&str]) -> String,
+    has_page_counts: bool,
 ) {
-    let folder = tempfile::tempdir().expect("a folder");
-    let place = folder.path();
-    fs::write(place.join("site.toml"), undisturbed(name)).expect("a file");
-    faxsim(place, &format!("run site.toml --set length={}d --out site", first + then));
-    let text = fs::read_to_string(place.join("site/xferfaxlog")).expect("a log");
-    let all = rows(&text);
-    let begin = all.iter().map(|row| row.minute).fold(f64::INFINITY, f64::min);
-    let end = (begin / 60.0).floor() * 60.0 + f64::from(first) * 1_440.0;
-    let is_early = |row: &Row<'_>| row.minute < end;
-    let early: Vec<_> =
-        text.lines().zip(&all).filter(|(_, row)| is_early(row)).map(|it| it.0).collect();
-    fs::write(place.join("early"), write(&early)).expect("a file");
-    let late: Vec<_> = all.into_iter().filter(|row| !is_early(row)).collect();
-    let expected = measure(&late);
+    let folder = tempfile::tempdir().expect("a temporary folder can be created");
+    let dir = folder.path();
+    fs::write(dir.join("site.toml"), fault_free_scenario(name)).expect("the file can be written");
+    faxsim(dir, &format!("run site.toml --set length={}d --out site", training_days + test_days));
+    let text = fs::read_to_string(dir.join("site/xferfaxlog")).expect("the run wrote a log");
+    let all_rows = parse_rows(&text);
+    let first_minute = all_rows.iter().map(|row| row.minute).fold(f64::INFINITY, f64::min);
+    let split_minute = (first_minute / 60.0).floor() * 60.0 + f64::from(training_days) * 1_440.0;
+    let is_training = |row: &CallRow<'_>| row.minute < split_minute;
+    let training_rows: Vec<_> =
+        text.lines().zip(&all_rows).filter(|(_, row)| is_training(row)).map(|it| it.0).collect();
+    fs::write(dir.join("early"), format_log(&training_rows)).expect("the file can be written");
+    let test_rows: Vec<_> = all_rows.into_iter().filter(|row| !is_training(row)).collect();
+    let expected = summarize(&test_rows);
 
-    faxsim(place, "new model.toml --from-log early");
-    let (next, threads) =
+    faxsim(dir, "new model.toml --from-log early");
+    let (next_seed, threads) =
         (AtomicU32::new(1), thread::available_parallelism().map_or(1, usize::from));
-    let work = || {
+    let run_worker = || {
         let mut measured = Vec::new();
         loop {
-            let seed = next.fetch_add(1, Ordering::Relaxed);
+            let seed = next_seed.fetch_add(1, Ordering::Relaxed);
             if seed > runs {
                 return measured;
             }
             let out = format!("run{seed}");
             faxsim(
-                place,
-                &format!("run model.toml --seed {seed} --set length={then}d --out {out}"),
+                dir,
+                &format!("run model.toml --seed {seed} --set length={test_days}d --out {out}"),
             );
-            let log = fs::read_to_string(place.join(&out).join("xferfaxlog")).expect("a log");
-            measured.push(measure(&rows(&log)).map(|(value, _)| value));
-            fs::remove_dir_all(place.join(out)).expect("a folder");
+            let log =
+                fs::read_to_string(dir.join(&out).join("xferfaxlog")).expect("the run wrote a log");
+            measured.push(summarize(&parse_rows(&log)).map(|(value, _)| value));
+            fs::remove_dir_all(dir.join(out)).expect("the folder can be removed");
         }
     };
     let measured: Vec<[f64; 4]> = thread::scope(|scope| {
-        let workers: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
-        workers.into_iter().flat_map(|worker| worker.join().expect("a worker")).collect()
+        let workers: Vec<_> = (0..threads).map(|_| scope.spawn(run_worker)).collect();
+        workers
+            .into_iter()
+            .flat_map(|worker| worker.join().expect("the worker does not panic"))
+            .collect()
     });
-    let limits = [0.03, 0.03, 0.03, 0.10];
-    let whats = ["faxes", "pages", "line minutes", "95 % delivered within"];
-    for (number, (what, limit)) in whats.into_iter().zip(limits).enumerate() {
-        let model = measured.iter().map(|run| run[number]).sum::<f64>() / f64::from(runs);
-        let (site, chance) = expected[number];
+    let tolerances = [0.03, 0.03, 0.03, 0.10];
+    let labels = ["faxes", "pages", "line minutes", "95 % delivered within"];
+    for (index, (label, tolerance)) in labels.into_iter().zip(tolerances).enumerate() {
+        let model = measured.iter().map(|run| run[index]).sum::<f64>() / f64::from(runs);
+        let (site, sampling_error) = expected[index];
         let difference = model / site - 1.0;
-        println!("{name}: {what}: site {site:.1}, model {model:.1}, {:+.2} %", difference * 100.0);
-        if what == "pages" && !knows_pages {
+        println!("{name}: {label}: site {site:.1}, model {model:.1}, {:+.2} %", difference * 100.0);
+        if label == "pages" && !has_page_counts {
             continue;
         }
         assert!(
-            difference.abs() <= f64::max(limit, chance),
-            "{name}: {what}: {site:.1} and {model:.1}"
+            difference.abs() <= f64::max(tolerance, sampling_error),
+            "{name}: {label}: {site:.1} and {model:.1}"
         );
     }
 }
 
 #[test]
-fn a_model_behaves_like_the_site_of_its_log() {
-    behaves_like("office-1993.toml", 2, 1, 5);
+fn model_from_xferfaxlog_predicts_the_site() {
+    assert_model_predicts_site("office-1993.toml", 2, 1, 5);
 }
 
 #[test]
-fn a_model_behaves_like_the_site_of_its_call_records() {
-    behaves_like_its_records("office-1993.toml", (2, 1), 5, as_freeswitch, false);
+fn model_from_call_records_predicts_the_site() {
+    assert_model_predicts_site_from("office-1993.toml", (2, 1), 5, to_freeswitch_records, false);
 }
 
 #[test]
 #[ignore = "takes a minute"]
-fn an_office_goes_on_as_its_model() {
-    behaves_like("office-1993.toml", 21, 7, 100);
+fn office_model_predicts_the_following_week() {
+    assert_model_predicts_site("office-1993.toml", 21, 7, 100);
 }
 
 #[test]
 #[ignore = "takes some minutes"]
-fn a_hospital_goes_on_as_its_model() {
-    behaves_like("hospital-2026.toml", 21, 7, 100);
+fn hospital_model_predicts_the_following_week() {
+    assert_model_predicts_site("hospital-2026.toml", 21, 7, 100);
 }
 
-/// Two servers' logs, with names and numbers that nobody else should see.
+/// Uses the logs of two servers, which contain confidential names and numbers.
 #[test]
-fn names_are_kept_only_when_that_is_wanted() {
-    let folder = tempfile::tempdir().expect("a folder");
+fn server_names_are_kept_only_with_keep_names() {
+    let folder = tempfile::tempdir().expect("a temporary folder can be created");
     let row = |minute: u32, modem: &str| {
         format!(
             "03/02/26 09:{minute}\tSEND\t1\t{modem}\t{minute}\t\"\"\tanna@clinic\t\"5550301\"\t\"5550301\"\t0\t2\t\
@@ -229,8 +249,9 @@ fn names_are_kept_only_when_that_is_wanted() {
         )
     };
     fs::write(folder.path().join("north.xferfaxlog"), row(10, "ttyS0") + &row(20, "ttyS1"))
-        .expect("a file");
-    fs::write(folder.path().join("south.xferfaxlog"), row(30, "ttyS0")).expect("a file");
+        .expect("the file can be written");
+    fs::write(folder.path().join("south.xferfaxlog"), row(30, "ttyS0"))
+        .expect("the file can be written");
     let logs = "--from-log north.xferfaxlog south.xferfaxlog";
     let model = faxsim(folder.path(), &format!("new {logs}"));
     for secret in ["north", "south", "anna", "clinic", "555"] {
@@ -240,31 +261,32 @@ fn names_are_kept_only_when_that_is_wanted() {
     let named = faxsim(folder.path(), &format!("new --keep-names {logs}"));
     assert!(named.contains("[servers.north]") && named.contains("[servers.south]"), "{named}");
     assert!(!named.contains("anna"));
-    // What was in the log can be seen beside the model.
-    let shown = faxsim(folder.path(), &format!("new site.toml {logs}"));
+    // When the model is written to a file, the command prints a summary that compares it with the
+    // log.
+    let summary = faxsim(folder.path(), &format!("new site.toml {logs}"));
     assert!(
-        shown.lines().any(|line| line.starts_with("faxes  ") && line.contains(" 3 ")),
-        "{shown}"
+        summary.lines().any(|line| line.starts_with("faxes  ") && line.contains(" 3 ")),
+        "{summary}"
     );
 }
 
-/// Records of another system: nothing of those who called and were called is in the model.
+/// A model built from FreeSWITCH records contains no names or numbers of callers or recipients.
 #[test]
-fn numbers_stay_out_of_the_model() {
-    let folder = tempfile::tempdir().expect("a folder");
+fn phone_numbers_stay_out_of_the_model() {
+    let folder = tempfile::tempdir().expect("a temporary folder can be created");
     let records = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/Master.csv");
-    let text = fs::read_to_string(&records).expect("records");
+    let text = fs::read_to_string(&records).expect("the fixture is readable");
     fs::write(folder.path().join("Anna.csv"), text.replace("\"Fax\"", "\"Fax of Anna\""))
-        .expect("a file");
+        .expect("the file can be written");
     let model = faxsim(folder.path(), "new --from-log Anna.csv");
     assert!(!model.contains("555") && !model.contains("Anna"), "{model}");
-    let shown = faxsim(folder.path(), "new site.toml --from-log Anna.csv");
-    assert!(shown.starts_with("Read FreeSWITCH Master.csv (start, answer, end, "), "{shown}");
-    assert!(shown.contains("): 78 faxes, 10 calls to a busy number\n"), "{shown}");
+    let summary = faxsim(folder.path(), "new site.toml --from-log Anna.csv");
+    assert!(summary.starts_with("Read FreeSWITCH Master.csv (start, answer, end, "), "{summary}");
+    assert!(summary.contains("): 78 faxes, 10 calls to a busy number\n"), "{summary}");
     assert!(
-        shown.contains("no significant difference")
-            && shown.contains("Not in the log: page counts"),
-        "{shown}"
+        summary.contains("no significant difference")
+            && summary.contains("Not in the log: page counts"),
+        "{summary}"
     );
     faxsim(folder.path(), "run site.toml");
 }

@@ -1,12 +1,13 @@
-//! Random runs with the models: they depend on their seeds alone, find what the seed's text loses, and
-//! nothing in `hardened`; what they find is made small and can be run again.
+//! Tests of the fuzzer, which runs the full simulation with random traffic and faults. Runs depend
+//! only on their seeds, they find the jobs that the patent's protocol loses, and they find no
+//! violation in `hardened`. Counterexamples are shrunk and can be replayed.
 
 use std::fmt::Write as _;
 use std::fs;
 use std::num::NonZeroUsize;
 use std::process::Command;
 
-use super::pages;
+use super::doc_figures;
 use faxsim::scenario::{self, FaultSchedule, Overrides};
 use faxsim::simulation::{self, Outcome as End};
 use faxsim::units::{Span, Time};
@@ -19,51 +20,56 @@ use faxsim::verify::invariants::Violation;
 
 const OFFICE: &str = include_str!("../scenarios/office-1993.toml");
 
-fn office(rules: &str) -> BaseNetwork {
-    office_with(vec![format!("rules={rules}")])
+fn office(policy: &str) -> BaseNetwork {
+    office_with(vec![format!("rules={policy}")])
 }
 
-fn office_with(set: Vec<String>) -> BaseNetwork {
-    let loaded = scenario::parse("office.toml", OFFICE, &Overrides { seed: None, set });
-    BaseNetwork::new("office.toml", &loaded.expect("the office"))
+fn office_with(overrides: Vec<String>) -> BaseNetwork {
+    let loaded = scenario::parse("office.toml", OFFICE, &Overrides { seed: None, set: overrides });
+    BaseNetwork::new("office.toml", &loaded.expect("the office scenario is valid"))
 }
 
-fn runs(network: &BaseNetwork, seed: u64, runs: u64, threads: usize) -> CampaignResult {
-    let threads = NonZeroUsize::new(threads).expect("threads");
+fn run_campaign(network: &BaseNetwork, seed: u64, runs: u64, threads: usize) -> CampaignResult {
+    let threads = NonZeroUsize::new(threads).expect("the thread count is not zero");
     let effort = CampaignConfig { seed, runs, threads, only_first: false };
-    campaign::run(network, effort, &mut |_| true).expect("plans that fit")
+    campaign::run(network, effort, &mut |_| true).expect("the plans are valid for the network")
 }
 
 #[test]
-fn nothing_depends_on_the_number_of_threads() {
+fn campaign_is_independent_of_thread_count() {
     let network = office("seed");
-    let [one, three] = [1, 3].map(|threads| runs(&network, 1, 100, threads));
-    assert_eq!(one.broken, three.broken);
-    assert_eq!((one.marks, one.twice, one.runs), (three.marks, three.twice, three.runs));
+    let [serial, parallel] = [1, 3].map(|threads| run_campaign(&network, 1, 100, threads));
+    assert_eq!(serial.broken, parallel.broken);
+    assert_eq!(
+        (serial.marks, serial.twice, serial.runs),
+        (parallel.marks, parallel.twice, parallel.runs)
+    );
 }
 
 #[test]
-fn a_campaign_goes_on_where_another_has_ended() {
+fn consecutive_campaigns_equal_one_long_campaign() {
     let network = office("seed");
-    let whole = runs(&network, 1, 60, 2);
-    let [first, second] = [(1, 25), (26, 35)].map(|(seed, count)| runs(&network, seed, count, 2));
-    assert_eq!(whole.broken, [first.broken, second.broken].concat());
-    assert_eq!(whole.twice, first.twice + second.twice);
+    let combined = run_campaign(&network, 1, 60, 2);
+    let [first, second] =
+        [(1, 25), (26, 35)].map(|(seed, count)| run_campaign(&network, seed, count, 2));
+    assert_eq!(combined.broken, [first.broken, second.broken].concat());
+    assert_eq!(combined.twice, first.twice + second.twice);
 }
 
 #[test]
 #[ignore = "makes thousands of random runs"]
-fn nothing_is_found_in_hardened_and_every_mark_is_reached() {
-    let outcome = runs(&office("hardened"), 1, 1_000, 2);
+fn hardened_has_no_violations_and_reaches_every_coverage_point() {
+    let outcome = run_campaign(&office("hardened"), 1, 1_000, 2);
     assert_eq!(outcome.broken, []);
     let missing: Vec<_> =
         outcome.marks.counts().filter(|(_, runs)| *runs == 0).map(|(name, _)| name).collect();
     assert_eq!(missing, [""; 0]);
 }
 
-/// Its terminal has turned to its own server, which never comes back, when no other took new jobs.
+/// While no other server accepts new jobs, the terminal falls back to its home server, which has
+/// failed permanently.
 #[test]
-fn a_document_goes_on_to_a_server_whose_drain_is_over() {
+fn document_moves_to_a_server_after_its_drain_ends() {
     let lines = [
         "set settings.hardened.copies = 2",
         r#"set terminals.ws54.server = ["server15", "server14"]"#,
@@ -72,35 +78,39 @@ fn a_document_goes_on_to_a_server_whose_drain_is_over() {
         r#"drain server = "server14", at = "30 s", for = "60 s""#,
         r#"traffic at = "40 s", documents = "letter", from = "ws54", to = "fax57""#,
     ];
-    assert_eq!(broken_by(1, 2, &lines), None);
+    assert_eq!(find_violation(1, 2, &lines), None);
 }
 
-fn actions_of(log: &str) -> Vec<&str> {
+fn action_lines(log: &str) -> Vec<&str> {
     log.lines().skip_while(|&line| line != "---").skip(1).collect()
 }
 
-/// What a run with these actions, for so many hours, breaks in the office.
-fn broken_by(seed: u64, hours: u64, lines: &[&str]) -> Option<Violation> {
-    trial::run(&office("hardened"), &plan(seed, hours, lines)).expect("a scenario").broken
+/// Runs the office under `hardened` for `hours` with the actions in `lines`, and returns the
+/// violation, if any.
+fn find_violation(seed: u64, hours: u64, lines: &[&str]) -> Option<Violation> {
+    trial::run(&office("hardened"), &parse_plan(seed, hours, lines))
+        .expect("the plan yields a valid scenario")
+        .broken
 }
 
-fn plan(seed: u64, hours: u64, lines: &[&str]) -> FuzzPlan {
+fn parse_plan(seed: u64, hours: u64, lines: &[&str]) -> FuzzPlan {
     let actions = lines.iter().map(|line| PlanAction::parse(line).expect(line)).collect();
     FuzzPlan { seed, length: Span::from_secs(hours * 3_600), actions }
 }
 
-/// The second receiver's only server never comes back, so that the third never gets it.
+/// The second recipient's only server fails permanently, so the document never reaches the third
+/// recipient.
 #[test]
-fn a_document_that_circulates_may_wait_for_one_before_it() {
-    let order = r#"traffic at = "5 s", documents = "order", from = "ws54", to = ["pc53", "ws55", "fax57"], service = "circulation""#;
-    let lines = [order, r#"fault part = "server16", at = "51 s""#];
-    assert_eq!(broken_by(1, 11, &lines), None);
+fn circulating_document_may_wait_for_an_earlier_recipient() {
+    let circulation = r#"traffic at = "5 s", documents = "order", from = "ws54", to = ["pc53", "ws55", "fax57"], service = "circulation""#;
+    let lines = [circulation, r#"fault part = "server16", at = "51 s""#];
+    assert_eq!(find_violation(1, 11, &lines), None);
 }
 
-/// Of four servers in a circle, one has a neighbour that is dead and one that is too small for a second copy. Another
-/// server that is large enough is no help.
+/// In a ring of four servers, one server has a dead neighbour and a neighbour too small to hold a
+/// replica. The fourth server is large enough, but is not a neighbour.
 #[test]
-fn a_document_may_wait_for_a_peer_that_can_keep_its_second_copy() {
+fn document_may_wait_for_a_peer_that_can_hold_its_replica() {
     let text = r#"
         rules = "hardened"
         length = "1 h"
@@ -118,209 +128,242 @@ fn a_document_may_wait_for_a_peer_that_can_keep_its_second_copy() {
         pages = ["itu5"]
         count = 9
     "#;
-    let loaded = scenario::parse("circle.toml", text, &Overrides::default()).expect("a circle");
+    let loaded = scenario::parse("circle.toml", text, &Overrides::default())
+        .expect("the ring scenario is valid");
     let lines = [
         "set settings.hardened.copies = 2",
         r#"set servers.fax3.storage = "256 KiB""#,
         r#"traffic at = "2 min", documents = "letter", from = "pc1", to = "pc2""#,
         r#"fault part = "fax1", at = "1 min""#,
     ];
-    let plan = plan(1, 1, &lines);
-    let broken =
-        trial::run(&BaseNetwork::new("circle.toml", &loaded), &plan).expect("a scenario").broken;
-    assert_eq!(broken, None);
+    let plan = parse_plan(1, 1, &lines);
+    let violation = trial::run(&BaseNetwork::new("circle.toml", &loaded), &plan)
+        .expect("the plan yields a valid scenario")
+        .broken;
+    assert_eq!(violation, None);
 }
 
-/// Two servers are left, one of them too small for a second copy of the drawings, which their terminals submit again
-/// and again. Meanwhile they have the room at the other that a smaller document waits for.
+/// Two servers are left, and one is too small to hold a replica of the drawings, which their
+/// terminals keep resubmitting. Meanwhile the drawings occupy the space on the other server that a
+/// smaller document is waiting for.
 #[test]
-fn documents_that_nobody_can_accept_do_not_keep_out_others() {
-    let lines = actions_of(include_str!("fixtures/kept-out.log"));
-    assert_eq!(broken_by(134_144, 3, &lines), None);
+fn oversized_documents_do_not_block_others() {
+    let lines = action_lines(include_str!("fixtures/kept-out.log"));
+    assert_eq!(find_violation(134_144, 3, &lines), None);
 }
 
-/// The same, where the smaller document is less urgent than the others.
+/// Like the previous test, but the smaller document has a lower priority than the others.
 #[test]
-fn documents_that_nobody_can_accept_do_not_starve_less_urgent_ones() {
-    let lines = actions_of(include_str!("fixtures/starved.log"));
-    assert_eq!(broken_by(97_078, 11, &lines), None);
+fn oversized_documents_do_not_starve_lower_priorities() {
+    let lines = action_lines(include_str!("fixtures/starved.log"));
+    assert_eq!(find_violation(97_078, 11, &lines), None);
 }
 
-/// A server has taken a job over from a peer that it took for dead. During its call it learns that the peer has sent the fax.
+/// A server takes over a job from a peer that it believes dead. During the call, it learns that the
+/// peer has already sent the fax.
 #[test]
-fn a_server_hangs_up_when_it_hears_that_its_fax_was_sent() {
-    let lines = actions_of(include_str!("fixtures/result-during-call.log"));
-    assert_eq!(broken_by(115_775, 11, &lines), None);
+fn server_hangs_up_on_learning_the_fax_was_already_sent() {
+    let lines = action_lines(include_str!("fixtures/result-during-call.log"));
+    assert_eq!(find_violation(115_775, 11, &lines), None);
 }
 
-/// A server has taken a job over, and calls. The terminal submits the job again, and it expires before it is accepted.
+/// A server has taken over a job and is calling. The terminal resubmits the job, which expires
+/// before it is accepted.
 #[test]
-fn a_server_hangs_up_when_it_drops_a_fax_that_it_has_not_accepted() {
-    let lines = actions_of(include_str!("fixtures/expired-during-call.log"));
-    assert_eq!(broken_by(234_265, 11, &lines), None);
+fn server_hangs_up_when_dropping_an_unaccepted_fax() {
+    let lines = action_lines(include_str!("fixtures/expired-during-call.log"));
+    assert_eq!(find_violation(234_265, 11, &lines), None);
 }
 
-/// A terminal has not heard that its fax was accepted, and has turned to another server. Both servers have the same mirror.
+/// A terminal misses the acceptance of its fax and fails over to another server. Both servers have
+/// the same mirror.
 #[test]
-fn a_server_whose_client_has_turned_away_displaces_no_second_copy() {
-    let lines = actions_of(include_str!("fixtures/copy-displaced.log"));
-    assert_eq!(broken_by(326_328, 11, &lines), None);
+fn server_abandoned_by_its_client_displaces_no_replica() {
+    let lines = action_lines(include_str!("fixtures/copy-displaced.log"));
+    assert_eq!(find_violation(326_328, 11, &lines), None);
 }
 
-/// The owner of an image has nothing of it, and the server that had the second copy never comes back. The terminal
-/// has it from another.
+/// The owner of a received fax holds no copy of it, and the server with the replica fails
+/// permanently. The terminal gets the fax from another server.
 #[test]
-fn an_owner_hears_from_the_terminal_that_it_has_its_image() {
-    let helper = actions_of(include_str!("fixtures/helper-not-heeded.log"));
-    assert_eq!(broken_by(420_726, 11, &helper), None);
-    let successor = actions_of(include_str!("fixtures/taken-over-twice.log"));
-    assert_eq!(broken_by(937_049, 11, &successor), None);
+fn owner_learns_from_terminal_that_the_fax_was_delivered() {
+    let helper_case = action_lines(include_str!("fixtures/helper-not-heeded.log"));
+    assert_eq!(find_violation(420_726, 11, &helper_case), None);
+    let successor_case = action_lines(include_str!("fixtures/taken-over-twice.log"));
+    assert_eq!(find_violation(937_049, 11, &successor_case), None);
 }
 
-/// A helper has sent the document of a dead server, and dies before the client hears of it.
+/// A helper sends a dead server's document, and dies before the client is notified.
 #[test]
-fn a_result_outlives_the_helper_that_has_it() {
-    let lines = actions_of(include_str!("fixtures/result-with-one.log"));
-    assert_eq!(broken_by(715_073, 11, &lines), None);
+fn result_survives_the_death_of_its_helper() {
+    let lines = action_lines(include_str!("fixtures/result-with-one.log"));
+    assert_eq!(find_violation(715_073, 11, &lines), None);
 }
 
-/// What is said of a later copy, of another document, is nothing about the one that is coming.
+/// A message about a later replica, of another document, must not affect the replica that is still
+/// in transit.
 #[test]
-fn a_second_copy_that_is_coming_is_taken_though_a_later_one_was_asked_about() {
-    let lines = actions_of(include_str!("fixtures/earlier-copy-refused.log"));
-    assert_eq!(broken_by(985_549, 11, &lines), None);
+fn replica_in_transit_is_accepted_after_query_about_later_one() {
+    let lines = action_lines(include_str!("fixtures/earlier-copy-refused.log"));
+    assert_eq!(find_violation(985_549, 11, &lines), None);
 }
 
-/// Nor in a dispatcher that sees all, whose servers, storages and LANs fail.
+/// The omniscient dispatcher also survives failures of servers, disks and LANs.
 #[test]
-fn nothing_is_found_in_the_ideal_pool() {
-    assert_eq!(runs(&office("ideal-pool"), 1, 300, 2).broken, []);
+fn ideal_pool_has_no_violations() {
+    assert_eq!(run_campaign(&office("ideal-pool"), 1, 300, 2).broken, []);
 }
 
 #[test]
-fn every_system_can_be_run_so() {
-    for rules in scenario::rule_names() {
-        let outcome = runs(&office(rules), 1, 10, 2);
-        let faults = ["nothing panics", DETERMINISM];
-        let broken = outcome.broken.iter().find(|(_, violation)| faults.contains(&violation.law));
-        assert_eq!(broken, None, "{rules}");
+fn every_policy_fuzzes_deterministically_without_panics() {
+    for policy in scenario::rule_names() {
+        let outcome = run_campaign(&office(policy), 1, 10, 2);
+        let harness_invariants = ["nothing panics", DETERMINISM];
+        let failure = outcome
+            .broken
+            .iter()
+            .find(|(_, violation)| harness_invariants.contains(&violation.law));
+        assert_eq!(failure, None, "{policy}");
     }
 }
 
 #[test]
-fn what_the_text_loses_is_found_made_small_and_lost_again() {
+fn job_lost_by_patent_protocol_is_found_shrunk_and_reproduced() {
     let network = office("seed");
-    let lost = "no job is lost";
-    // About one run in a thousand loses a job. Any start would do; this one is soon over.
-    let mut broken = (700..10_000).step_by(30).flat_map(|from| runs(&network, from, 30, 2).broken);
-    let first = broken.find(|(_, violation)| violation.law == lost);
-    let (seed, _) = first.expect("the text loses jobs");
-    let found = campaign::run_seed(&network, seed).expect("a plan that fits");
-    let (before, events) = (found.plan.actions.len(), found.trial.events);
-    let small = shrink(&network, found, &|| true);
-    assert_eq!(small.trial.broken.expect("still broken").law, lost);
-    assert!(small.plan.actions.len() * 5 < before, "{before}: {:?}", small.plan.actions);
-    assert!(small.trial.events < events);
+    let no_job_lost = "no job is lost";
+    // About one run in a thousand loses a job. Any starting seed would do; this one finds a loss
+    // quickly.
+    let mut violations =
+        (700..10_000).step_by(30).flat_map(|from| run_campaign(&network, from, 30, 2).broken);
+    let first = violations.find(|(_, violation)| violation.law == no_job_lost);
+    let (seed, _) = first.expect("the patent's protocol loses jobs");
+    let counterexample =
+        campaign::run_seed(&network, seed).expect("the plan is valid for the network");
+    let (actions_before, events_before) =
+        (counterexample.plan.actions.len(), counterexample.trial.events);
+    let shrunk = shrink(&network, counterexample, &|| true);
+    assert_eq!(shrunk.trial.broken.expect("the shrunk plan still fails").law, no_job_lost);
+    assert!(
+        shrunk.plan.actions.len() * 5 < actions_before,
+        "{actions_before}: {:?}",
+        shrunk.plan.actions
+    );
+    assert!(shrunk.trial.events < events_before);
 
-    let text = network.text(&small.plan, "found");
+    let text = network.text(&shrunk.plan, "found");
     let loaded = scenario::parse("found.toml", &text, &Overrides::default()).expect(&text);
-    let finished = simulation::run(&loaded.scenario, &mut (), &mut |_| true).expect("a run");
+    let finished = simulation::run(&loaded.scenario, &mut (), &mut |_| true)
+        .expect("the run is not cancelled");
     assert_eq!(finished.ledger.settled[End::Lost as usize], 1);
 }
 
 #[test]
-fn a_small_plan_needs_all_that_is_left_of_it() {
+fn shrunk_plan_has_no_redundant_action() {
     let network = office("seed");
-    let (seed, _) = runs(&network, 1, 30, 2).broken[0];
-    let found = campaign::run_seed(&network, seed).expect("a plan that fits");
-    let small = shrink(&network, found, &|| true);
-    let law = |trial: trial::TrialResult| trial.broken.map(|violation| violation.law);
-    for left_out in 0..small.plan.actions.len() {
-        let mut plan = small.plan.clone();
-        plan.actions.remove(left_out);
-        let trial = trial::run(&network, &plan).expect("a plan");
-        assert_ne!(law(trial), law(small.trial.clone()), "{}", small.plan.actions[left_out]);
+    let (seed, _) = run_campaign(&network, 1, 30, 2).broken[0];
+    let counterexample =
+        campaign::run_seed(&network, seed).expect("the plan is valid for the network");
+    let shrunk = shrink(&network, counterexample, &|| true);
+    let violated_invariant =
+        |trial: trial::TrialResult| trial.broken.map(|violation| violation.law);
+    for removed in 0..shrunk.plan.actions.len() {
+        let mut plan = shrunk.plan.clone();
+        plan.actions.remove(removed);
+        let trial = trial::run(&network, &plan).expect("the plan yields a valid scenario");
+        assert_ne!(
+            violated_invariant(trial),
+            violated_invariant(shrunk.trial.clone()),
+            "{}",
+            shrunk.plan.actions[removed]
+        );
     }
 }
 
 #[test]
-fn plans_are_written_and_read_back() {
+fn plans_round_trip_through_logs() {
     let network = office("hardened");
     for seed in 1..50 {
         let plan = generator::plan(&network, seed);
         let text = plan.log("office.toml", &[]);
-        let (_, lines) = text.split_once("---\n").expect("a head");
+        let (_, lines) = text.split_once("---\n").expect("the log has a header");
         let actions: Result<Vec<_>, _> = lines.lines().map(PlanAction::parse).collect();
         assert_eq!(actions, Ok(plan.actions), "{text}");
     }
 }
 
-/// Two groups of servers are apart in both directions, or in one; a server alone neither hears nor is heard.
+/// A partition isolates one server in both directions, or separates two groups of servers in one or
+/// both directions.
 #[test]
-fn partitions_are_drawn_of_every_kind() {
+fn every_kind_of_partition_is_generated() {
     let network = office("hardened");
-    let (mut alone, mut apart, mut one_way) = (0, 0, 0);
+    let (mut isolated, mut two_way, mut one_way) = (0, 0, 0);
     for seed in 1..=200 {
         let actions = generator::plan(&network, seed).actions;
         let is_partition = |it: &&PlanAction| {
             it.kind == PlanActionKind::Disturbance && !it.keys.contains_key("messages")
         };
         let partitions: Vec<_> = actions.iter().filter(is_partition).collect();
-        let back = |one: &PlanAction, other: &PlanAction| {
+        let is_reverse = |left: &PlanAction, other: &PlanAction| {
             let ends = [("from", "to"), ("to", "from"), ("at", "at"), ("for", "for")];
-            ends.iter().all(|&(end, opposite)| one.keys.get(end) == other.keys.get(opposite))
+            ends.iter().all(|&(end, opposite)| left.keys.get(end) == other.keys.get(opposite))
         };
         for partition in &partitions {
-            let both_ways = partitions.iter().any(|other| back(partition, other));
+            let has_reverse = partitions.iter().any(|other| is_reverse(partition, other));
             let ends = ["from", "to"].iter().filter(|end| partition.keys.contains_key(**end));
-            match (ends.count(), both_ways) {
-                (1, true) => alone += 1,
-                (2, true) => apart += 1,
+            match (ends.count(), has_reverse) {
+                (1, true) => isolated += 1,
+                (2, true) => two_way += 1,
                 (2, false) => one_way += 1,
-                _ => panic!("{partition} is no partition"),
+                _ => panic!("{partition} is not a partition"),
             }
         }
     }
-    assert!(alone > 20 && apart > 20 && one_way > 20, "{alone} {apart} {one_way}");
+    assert!(isolated > 20 && two_way > 20 && one_way > 20, "{isolated} {two_way} {one_way}");
 }
 
 #[test]
-fn what_is_added_by_chance_comes_after_all_others_and_has_its_time() {
+fn random_tail_is_scheduled_after_existing_actions() {
     let network = office("hardened");
-    let late = "traffic at = \"2 d\", documents = \"letter\", from = \"ws55\", to = \"pc52\"";
-    let actions = vec![PlanAction::parse(late).expect("an action")];
+    let late_traffic =
+        "traffic at = \"2 d\", documents = \"letter\", from = \"ws55\", to = \"pc52\"";
+    let actions = vec![PlanAction::parse(late_traffic).expect("the action is valid")];
     let mut plan = FuzzPlan { seed: 1, length: Span::from_secs(3 * 86_400), actions };
-    generator::append_random_actions(&network, &mut plan, 7, 20).expect("a plan that fits");
-    let scenario = network.apply_plan(&plan).expect("a scenario");
+    generator::append_random_actions(&network, &mut plan, 7, 20)
+        .expect("the plan is valid for the network");
+    let scenario = network.apply_plan(&plan).expect("the plan yields a valid scenario");
     assert_eq!(plan.actions.len(), 21);
     assert_eq!(trial::run_scenario(&scenario).broken, None);
-    let at = |action: &PlanAction| action.keys["at"].as_str().map(str::to_owned);
-    let added = plan.actions[1..].iter().filter(|it| it.keys.contains_key("at")).filter_map(at);
-    let seconds = added.map(|at| at.trim_end_matches(" s").parse::<f64>().expect("seconds"));
+    let time_of = |action: &PlanAction| action.keys["at"].as_str().map(str::to_owned);
+    let added =
+        plan.actions[1..].iter().filter(|it| it.keys.contains_key("at")).filter_map(time_of);
+    let seconds =
+        added.map(|time_of| time_of.trim_end_matches(" s").parse::<f64>().expect("seconds"));
     assert!(seconds.fold(f64::MAX, f64::min) >= 2.0 * 86_400.0);
 }
 
-/// The storage is less than the low-water mark that it has without the second line.
+/// The first line alone is invalid: it sets the disk size below the default low-water mark, which
+/// the second line lowers.
 #[test]
-fn lines_that_need_one_another_are_replayed_together() {
-    let place = tempfile::tempdir().expect("a folder");
-    fs::write(place.path().join("office.toml"), OFFICE).expect("the office");
-    let set = "set servers.server14.storage = \"900 KiB\"\n";
-    let log = |lines: &str| {
-        let head = "scenario = \"office.toml\"\nset = []\nseed = 1\nlength = \"1 h\"\n---\n";
-        fs::write(place.path().join("a.log"), format!("{head}{set}{lines}")).expect("a log");
+fn interdependent_settings_are_replayed_together() {
+    let dir = tempfile::tempdir().expect("a temporary folder can be created");
+    fs::write(dir.path().join("office.toml"), OFFICE).expect("the scenario can be written");
+    let set_storage = "set servers.server14.storage = \"900 KiB\"\n";
+    let replay_with = |lines: &str| {
+        let header = "scenario = \"office.toml\"\nset = []\nseed = 1\nlength = \"1 h\"\n---\n";
+        fs::write(dir.path().join("a.log"), format!("{header}{set_storage}{lines}"))
+            .expect("the log can be written");
         let mut faxsim = Command::new(env!("CARGO_BIN_EXE_faxsim"));
-        let output = faxsim.args(["replay", "a.log"]).current_dir(place.path()).output();
-        String::from_utf8(output.expect("the program").stdout).expect("text")
+        let output = faxsim.args(["replay", "a.log"]).current_dir(dir.path()).output();
+        String::from_utf8(output.expect("faxsim runs").stdout).expect("the output is UTF-8")
     };
-    let both = log("set servers.server14.low-water = \"100 KiB\"\n");
-    assert!(both.starts_with("2 actions replayed, none skipped\n"), "{both}");
-    let one = log("");
-    assert!(one.starts_with("0 actions replayed, 1 skipped:\n"), "{one}");
+    let with_both_lines = replay_with("set servers.server14.low-water = \"100 KiB\"\n");
+    assert!(with_both_lines.starts_with("2 actions replayed, none skipped\n"), "{with_both_lines}");
+    let with_first_line = replay_with("");
+    assert!(with_first_line.starts_with("0 actions replayed, 1 skipped:\n"), "{with_first_line}");
 }
 
-/// The law that a page says is broken, each time it is.
-const LAWS: [&str; 7] = [
+/// The invariants that form the columns of the published table. No policy may violate any other.
+const TABLE_INVARIANTS: [&str; 7] = [
     "no job is lost",
     "every client is told in the end",
     "nobody is told twice",
@@ -334,29 +377,32 @@ const LAWS: [&str; 7] = [
 #[ignore = "makes thousands of random runs"]
 fn published_violations_of_each_policy() {
     let mut table = String::from("| policy |");
-    for law in LAWS {
-        write!(table, " {} |", super::searches::invariants::display_name(law)).expect("a table");
+    for invariant in TABLE_INVARIANTS {
+        write!(table, " {} |", super::searches::invariants::display_name(invariant))
+            .expect("writing to a string cannot fail");
     }
     table.push_str("\n|---|---:|---:|---:|---:|---:|---:|---:|\n");
     for system in faxsim::systems::BUILT_IN_POLICIES {
-        let outcome = runs(&office(system.name), 1, 500, 2);
+        let outcome = run_campaign(&office(system.name), 1, 500, 2);
         let policy = if system.name == "seed" { "patent" } else { system.name };
-        write!(table, "| `{policy}` |").expect("a table");
-        for law in LAWS {
-            let count = outcome.broken.iter().filter(|(_, broken)| broken.law == law).count();
-            write!(table, " {count} |").expect("a table");
+        write!(table, "| `{policy}` |").expect("writing to a string cannot fail");
+        for invariant in TABLE_INVARIANTS {
+            let count =
+                outcome.broken.iter().filter(|(_, violation)| violation.law == invariant).count();
+            write!(table, " {count} |").expect("writing to a string cannot fail");
         }
         table.push('\n');
-        let others = outcome.broken.iter().find(|(_, broken)| !LAWS.contains(&broken.law));
-        assert_eq!(others, None, "{}", system.name);
+        let unlisted =
+            outcome.broken.iter().find(|(_, violation)| !TABLE_INVARIANTS.contains(&violation.law));
+        assert_eq!(unlisted, None, "{}", system.name);
     }
-    pages::check("reports/policies.md", "laws", &table);
+    doc_figures::check_section("reports/policies.md", "laws", &table);
 }
 
 #[test]
-fn a_server_that_never_comes_back_is_one_of_two_that_may_fail() {
+fn permanent_failures_stay_within_the_fault_model() {
     let network = office("hardened");
-    let (mut with_death, runs) = (0, 500);
+    let (mut plans_with_death, runs) = (0, 500);
     for seed in 1..=runs {
         let plan = generator::plan(&network, seed);
         let faults: Vec<_> =
@@ -365,50 +411,60 @@ fn a_server_that_never_comes_back_is_one_of_two_that_may_fail() {
         if deaths == 0 {
             continue;
         }
-        with_death += 1;
-        let scenario = network.apply_plan(&plan).expect("a scenario");
-        let storages = |fault: &&&PlanAction| fault.keys["part"].to_string().contains("storage");
-        assert_eq!(faults.iter().filter(storages).count(), 0, "{seed}");
+        plans_with_death += 1;
+        let scenario = network.apply_plan(&plan).expect("the plan yields a valid scenario");
+        let is_disk_fault =
+            |fault: &&&PlanAction| fault.keys["part"].to_string().contains("storage");
+        assert_eq!(faults.iter().filter(is_disk_fault).count(), 0, "{seed}");
         let is_death = |fault: &&scenario::Fault| {
             matches!(fault.when, FaultSchedule::At { repair_after: None, .. })
         };
         let times: Vec<_> =
             scenario.faults.iter().filter(is_death).filter_map(|it| it.when.earliest()).collect();
         // A second server dies only when there has been time to restore all copies.
-        let has_time = |first, second: Time| second.since(first) >= Span::from_secs(2 * 3_600);
-        assert!(deaths == 1 || deaths == 2 && has_time(times[0], times[1]), "{seed}");
-        let rules = scenario.rules_of(scenario.rules).expect("rules");
-        assert_eq!(rules.hardened().expect("the rules are hardened").copies, 2);
+        let are_far_apart = |first, second: Time| second.since(first) >= Span::from_secs(2 * 3_600);
+        assert!(deaths == 1 || deaths == 2 && are_far_apart(times[0], times[1]), "{seed}");
+        let rules = scenario.rules_of(scenario.rules).expect("the policy exists");
+        assert_eq!(rules.hardened().expect("the policy is `hardened`").copies, 2);
         assert!(scenario.terminals.iter().all(|it| it.servers.len() == scenario.servers.len()));
     }
-    assert!(with_death > runs / 10, "{with_death}");
-    // Other rules are not made for it.
-    let text = office("seed");
-    let all = (1..=runs).flat_map(|seed| generator::plan(&text, seed).actions);
+    assert!(plans_with_death > runs / 10, "{plans_with_death}");
+    // Other protocols are not designed for permanent failures, so their plans contain none.
+    let patent = office("seed");
+    let actions = (1..=runs).flat_map(|seed| generator::plan(&patent, seed).actions);
     assert!(
-        all.filter(|it| it.kind == PlanActionKind::Fault)
+        actions
+            .filter(|it| it.kind == PlanActionKind::Fault)
             .all(|it| it.keys.contains_key("repair-after"))
     );
 }
 
-/// What stands on the page is what the command there prints, and its picture what it draws.
+/// The output and the chart in the docs match what the documented command produces.
 #[test]
 #[ignore = "compares figures in the docs"]
 fn published_example_of_a_random_run() {
-    let place = tempfile::tempdir().expect("a folder");
-    fs::create_dir(place.path().join("scenarios")).expect("a folder");
-    fs::write(place.path().join("scenarios/office-1993.toml"), OFFICE).expect("the office");
-    let page = fs::read_to_string("docs/protocol-testing.md").expect("the page");
+    let dir = tempfile::tempdir().expect("a temporary folder can be created");
+    fs::create_dir(dir.path().join("scenarios")).expect("the folder can be created");
+    fs::write(dir.path().join("scenarios/office-1993.toml"), OFFICE)
+        .expect("the scenario can be written");
+    let page = fs::read_to_string("docs/protocol-testing.md").expect("the page is readable");
     let is_command = |line: &&str| line.starts_with("    faxsim ") && line.contains("--seed");
-    let command = page.lines().find(is_command).expect("a command").trim_start();
+    let command = page.lines().find(is_command).expect("the page shows the command").trim_start();
     let mut faxsim = Command::new(env!("CARGO_BIN_EXE_faxsim"));
     let arguments = command.split_whitespace().skip(1);
-    let output = faxsim.args(arguments).current_dir(place.path()).output().expect("the program");
+    let output = faxsim.args(arguments).current_dir(dir.path()).output().expect("faxsim runs");
     assert_eq!(output.status.code(), Some(1), "{output:?}");
-    let text = String::from_utf8(output.stdout).expect("text");
-    let (found, _) = text.split_once("\n1 run with ").expect("a summary");
-    pages::check("docs/protocol-testing.md", "found", &format!("```text\n{found}```\n"));
+    let text = String::from_utf8(output.stdout).expect("the output is UTF-8");
+    let (finding, _) = text.split_once("\n1 run with ").expect("the output ends with a summary");
+    doc_figures::check_section(
+        "docs/protocol-testing.md",
+        "found",
+        &format!("```text\n{finding}```\n"),
+    );
     let seed = command.split_whitespace().skip_while(|&word| word != "--seed").nth(1);
-    let picture = place.path().join(format!("found/{}.svg", seed.expect("a seed")));
-    pages::check_picture("docs/fuzzing.svg", &fs::read(picture).expect("a picture"));
+    let chart = dir.path().join(format!("found/{}.svg", seed.expect("the command has a seed")));
+    doc_figures::check_image(
+        "docs/fuzzing.svg",
+        &fs::read(chart).expect("the command wrote a chart"),
+    );
 }

@@ -1,5 +1,5 @@
-//! Heartbeats that find everything as it was are not simulated one by one: nothing tells but the number of
-//! events.
+//! Heartbeats that change nothing are batched or skipped instead of being simulated individually.
+//! These tests check that the optimization affects only the number of events.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -12,24 +12,25 @@ use faxsim::units::{Span, Time};
 use faxsim::verify::fuzz::generator;
 use faxsim::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 
-const HOLES: &str = include_str!("../scenarios/study/holes.toml");
+const FAULT_SCENARIO: &str = include_str!("../scenarios/study/holes.toml");
 
-fn record(scenario: &Scenario) -> Record {
-    let run = simulation::run(scenario, &mut (), &mut |_| true).expect("nobody stops it");
+fn simulate(scenario: &Scenario) -> Record {
+    let run = simulation::run(scenario, &mut (), &mut |_| true).expect("the run is not cancelled");
     run.record(scenario)
 }
 
-/// The run of a plan, and the same in which each heartbeat goes by itself, as all messages do where one could be
-/// disturbed.
-fn both(network: &BaseNetwork, mut plan: FuzzPlan) -> [Record; 2] {
-    let together = record(&network.apply_plan(&plan).expect("a scenario"));
-    let late = "disturbance at = \"100 d\", for = \"1 s\"";
-    plan.actions.push(PlanAction::parse(late).expect("an action"));
-    [together, record(&network.apply_plan(&plan).expect("a scenario"))]
+/// Runs `plan` with batched heartbeats, and again with individual ones. Adding a disturbance, even
+/// one after the end of the run, turns batching off.
+fn run_batched_and_unbatched(network: &BaseNetwork, mut plan: FuzzPlan) -> [Record; 2] {
+    let batched = simulate(&network.apply_plan(&plan).expect("the plan yields a valid scenario"));
+    let late_disturbance = "disturbance at = \"100 d\", for = \"1 s\"";
+    plan.actions.push(PlanAction::parse(late_disturbance).expect("the action is valid"));
+    [batched, simulate(&network.apply_plan(&plan).expect("the plan yields a valid scenario"))]
 }
 
-/// Two servers stop between two of their heartbeats, so that a third misses both at one time.
-const TWO_STOP: &str = r#"
+/// Two servers crash within one heartbeat interval, so that the third server detects both failures
+/// at the same time.
+const TWO_CRASHES: &str = r#"
 rules = "hardened"
 length = "2 min"
 [servers.s]
@@ -46,58 +47,60 @@ at = "62 s"
 "#;
 
 #[test]
-fn of_two_silent_servers_the_same_is_missed_first() {
-    let alone = "[[disturbances]]\nat = \"100 d\"\nfor = \"1 s\"\neffect = \"lost\"\n";
-    let [together, alone] = ["", alone].map(|more| {
-        let folder = tempfile::tempdir().expect("a folder");
+fn batching_preserves_the_order_of_simultaneous_failure_detections() {
+    let unbatched = "[[disturbances]]\nat = \"100 d\"\nfor = \"1 s\"\neffect = \"lost\"\n";
+    let [batched, unbatched] = ["", unbatched].map(|extra_toml| {
+        let folder = tempfile::tempdir().expect("a temporary folder can be created");
         let file = folder.path().join("two.toml");
-        fs::write(&file, format!("{TWO_STOP}{more}")).expect("a file");
+        fs::write(&file, format!("{TWO_CRASHES}{extra_toml}")).expect("the file can be written");
         let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
         let output = command.arg("trace").arg(&file).args(["--format", "story"]).output();
         String::from_utf8(output.expect("faxsim runs").stdout).expect("a story is UTF-8")
     });
-    assert!(together.contains("s3 takes s1 for dead"), "{together}");
-    assert_eq!(together, alone);
+    assert!(batched.contains("s3 takes s1 for dead"), "{batched}");
+    assert_eq!(batched, unbatched);
 }
 
 #[test]
-fn all_measures_are_as_if_each_went_by_itself() {
+fn batching_heartbeats_changes_no_metric() {
     let set = vec!["rules=hardened".to_owned()];
-    let loaded = scenario::parse("holes.toml", HOLES, &Overrides { seed: None, set });
-    let network = BaseNetwork::new("holes.toml", &loaded.expect("a scenario"));
+    let loaded = scenario::parse("holes.toml", FAULT_SCENARIO, &Overrides { seed: None, set });
+    let network = BaseNetwork::new("holes.toml", &loaded.expect("the scenario is valid"));
     let mut events = [0; 2];
-    // In the first diagnoses last longer than heartbeats are apart; in the second servers start while a bridge
-    // is down, in the third a clock is fast while one is; then all have copies, and a server dies.
+    // Seed 26 has diagnoses that outlast the heartbeat interval. In 33, servers start while a
+    // bridge is down, and in 41 a clock runs fast while a bridge is down. In 1 and 2, jobs are
+    // replicated and a server dies.
     for seed in [26, 33, 41, 1, 2] {
         let mut plan = generator::plan(&network, seed);
         plan.length = Span::from_secs(2 * 3_600);
         plan.actions.retain(|action| action.kind != PlanActionKind::Disturbance);
-        let [mut together, alone] = both(&network, plan);
-        events = [events[0] + together.events, events[1] + alone.events];
-        // Of the digest's grains only that of the events' times may differ.
-        (together.events, together.digest[2]) = (alone.events, alone.digest[2]);
-        assert_eq!(together, alone, "{seed}");
+        let [mut batched, unbatched] = run_batched_and_unbatched(&network, plan);
+        events = [events[0] + batched.events, events[1] + unbatched.events];
+        // Only the digest component that covers event times may differ.
+        (batched.events, batched.digest[2]) = (unbatched.events, unbatched.digest[2]);
+        assert_eq!(batched, unbatched, "{seed}");
     }
     assert!(events[0] * 10 < events[1] * 9, "{events:?}");
 }
 
-/// Somebody who is told of heartbeats: of each at its time, so that none can be passed over, or not.
-struct Listener {
+/// An observer that counts heartbeats. With `in_order`, it needs each one at its exact time, so
+/// that none can be skipped.
+struct HeartbeatCounter {
     in_order: bool,
     heartbeats: u64,
-    /// The times at which it was told of some.
+    /// The distinct times at which heartbeats were reported.
     times: BTreeSet<Time>,
 }
 
-impl Listener {
+impl HeartbeatCounter {
     const fn new(in_order: bool) -> Self {
         Self { in_order, heartbeats: 0, times: BTreeSet::new() }
     }
 }
 
-impl Observer for Listener {
-    fn see(&mut self, now: Time, happening: &TraceEvent) {
-        if matches!(happening, TraceEvent::Heartbeat { .. }) {
+impl Observer for HeartbeatCounter {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        if matches!(event, TraceEvent::Heartbeat { .. }) {
             self.heartbeats += 1;
             self.times.insert(now);
         }
@@ -109,54 +112,55 @@ impl Observer for Listener {
 }
 
 #[test]
-fn quiet_times_are_passed_over_without_a_trace() {
+fn skipping_idle_periods_does_not_change_the_record() {
     let file = "scenarios/office-1993.toml";
-    let text = fs::read_to_string(file).expect("the office");
-    let fails = "\n[[faults]]\npart = \"server15\"\nbetween = [\"3 h\", \"5 h\"]\nrepair-after = \"31 min\"\n";
+    let text = fs::read_to_string(file).expect("the scenario file is readable");
+    let fault = "\n[[faults]]\npart = \"server15\"\nbetween = [\"3 h\", \"5 h\"]\nrepair-after = \"31 min\"\n";
     for seed in 1..=3 {
         let set = ["rules=hardened", "length=3 d", "warm-up=7 h"].map(str::to_owned).to_vec();
         let overrides = Overrides { seed: Some(seed), set };
-        let loaded = scenario::parse(file, &format!("{text}{fails}"), &overrides)
-            .expect("a scenario")
+        let loaded = scenario::parse(file, &format!("{text}{fault}"), &overrides)
+            .expect("the scenario is valid")
             .scenario;
-        let [(short, hasty), (whole, patient)] = [false, true].map(|in_order| {
-            let mut listener = Listener::new(in_order);
-            let run = simulation::run(&loaded, &mut listener, &mut |_| true);
-            (run.expect("nobody stops it").record(&loaded), listener)
+        let [(skipped_record, skipping), (full_record, ordered)] = [false, true].map(|in_order| {
+            let mut counter = HeartbeatCounter::new(in_order);
+            let run = simulation::run(&loaded, &mut counter, &mut |_| true);
+            (run.expect("the run is not cancelled").record(&loaded), counter)
         });
-        // Who watches changes nothing, not even the number of events and the digest.
-        assert_eq!(short, whole, "{seed}");
-        assert_eq!(hasty.heartbeats, patient.heartbeats);
-        assert!(patient.heartbeats > 100_000);
-        let times = [hasty, patient].map(|listener| listener.times.len());
+        // The observer has no effect on the record, not even on the event count or the digest.
+        assert_eq!(skipped_record, full_record, "{seed}");
+        assert_eq!(skipping.heartbeats, ordered.heartbeats);
+        assert!(ordered.heartbeats > 100_000);
+        let times = [skipping, ordered].map(|counter| counter.times.len());
         assert!(times[0] * 2 < times[1], "{times:?}");
     }
 }
 
-/// Each of a hundred servers watches 99 others.
+/// Each of 100 servers monitors the other 99.
 #[test]
-fn a_run_of_many_servers_begins_without_an_event_for_each_pair() {
-    let many = "length = \"1 s\"\nrules = \"hardened\"\nservers.s.count = 100\n[[traffic]]\nat = \"0 s\"\n";
-    let loaded = scenario::parse("many.toml", many, &Overrides::default()).expect("a scenario");
-    let Record { heartbeats, events, .. } = record(&loaded.scenario);
+fn startup_needs_no_event_per_pair_of_servers() {
+    let text = "length = \"1 s\"\nrules = \"hardened\"\nservers.s.count = 100\n[[traffic]]\nat = \"0 s\"\n";
+    let loaded =
+        scenario::parse("many.toml", text, &Overrides::default()).expect("the scenario is valid");
+    let Record { heartbeats, events, .. } = simulate(&loaded.scenario);
     assert_eq!(heartbeats, 100 * 99);
     assert!(events < 1_000, "{events}");
 }
 
 #[test]
-fn states_that_are_told_together_are_as_if_each_went_by_itself() {
+fn batching_status_broadcasts_changes_no_metric() {
     let set = vec!["rules=ranked".to_owned()];
-    let loaded = scenario::parse("holes.toml", HOLES, &Overrides { seed: None, set });
-    let network = BaseNetwork::new("holes.toml", &loaded.expect("a scenario"));
+    let loaded = scenario::parse("holes.toml", FAULT_SCENARIO, &Overrides { seed: None, set });
+    let network = BaseNetwork::new("holes.toml", &loaded.expect("the scenario is valid"));
     let mut events = [0; 2];
     for seed in 1..=5 {
         let mut plan = generator::plan(&network, seed);
         plan.length = Span::from_secs(600);
         plan.actions.retain(|action| action.kind != PlanActionKind::Disturbance);
-        let [mut together, alone] = both(&network, plan);
-        events = [events[0] + together.events, events[1] + alone.events];
-        (together.events, together.digest[2]) = (alone.events, alone.digest[2]);
-        assert_eq!(together, alone, "{seed}");
+        let [mut batched, unbatched] = run_batched_and_unbatched(&network, plan);
+        events = [events[0] + batched.events, events[1] + unbatched.events];
+        (batched.events, batched.digest[2]) = (unbatched.events, unbatched.digest[2]);
+        assert_eq!(batched, unbatched, "{seed}");
     }
     assert!(events[0] < events[1], "{events:?}");
 }

@@ -1,10 +1,11 @@
-//! The ledger's places, each reached by a story of its own.
+//! The job ledger: one small scenario for each way in which a job can end.
 
 use faxsim::record::{JobCounts, Record};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation;
 
-/// Two servers on a LAN, one facsimile, and what the story adds.
+/// Two servers on a LAN, one terminal and one facsimile. Each test appends its own traffic and
+/// faults.
 const NETWORK: &str = r#"
 length = "1 h"
 
@@ -28,7 +29,7 @@ lines = 2
 pages = ["itu1", "itu1", "itu1"]
 "#;
 
-const SENT: &str = r#"
+const OUTGOING_FAX: &str = r#"
 [[traffic]]
 name = "sent"
 from = "pc52"
@@ -37,7 +38,7 @@ documents = "letter"
 at = "10 s"
 "#;
 
-const RECEIVED: &str = r#"
+const INCOMING_FAX: &str = r#"
 [[traffic]]
 name = "received"
 from = "fax57"
@@ -46,83 +47,83 @@ documents = "letter"
 at = "10 s"
 "#;
 
-fn run(parts: &[&str], set: &[&str]) -> Record {
-    let text = format!("{NETWORK}{}", parts.concat());
-    let set = set.iter().map(|&path| path.to_owned()).collect();
-    let loaded = scenario::parse("story.toml", &text, &Overrides { seed: None, set })
-        .unwrap_or_else(|problem| panic!("{problem}"));
+fn run(sections: &[&str], overrides: &[&str]) -> Record {
+    let text = format!("{NETWORK}{}", sections.concat());
+    let overrides = overrides.iter().map(|&option| option.to_owned()).collect();
+    let loaded = scenario::parse("story.toml", &text, &Overrides { seed: None, set: overrides })
+        .unwrap_or_else(|error| panic!("{error}"));
     let scenario = &loaded.scenario;
     let finished = simulation::run(scenario, &mut (), &mut |_| true);
-    finished.expect("nobody stops it").record(scenario)
+    finished.expect("the run is not cancelled").record(scenario)
 }
 
 #[test]
-fn a_document_that_the_facsimile_has_is_delivered() {
-    let record = run(&[SENT], &[]);
+fn outgoing_fax_is_delivered_once_the_recipient_has_it() {
+    let record = run(&[OUTGOING_FAX], &[]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
     assert_eq!(record.result_time.all.count, 1);
 }
 
 #[test]
-fn a_document_that_was_shown_is_delivered() {
-    let record = run(&[RECEIVED], &[]);
+fn incoming_fax_is_delivered_once_displayed() {
+    let record = run(&[INCOMING_FAX], &[]);
     assert_eq!(record.incoming, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
     assert_eq!(record.reading_time.count, 1);
 }
 
 #[test]
-fn a_document_that_nobody_has_asked_for_yet_is_in_flight() {
-    let record = run(&[RECEIVED], &["pc52.read-after=2 h"]);
+fn unread_incoming_fax_is_in_flight() {
+    let record = run(&[INCOMING_FAX], &["pc52.read-after=2 h"]);
     assert_eq!(record.incoming, JobCounts { offered: 1, in_flight: 1, ..JobCounts::default() });
-    assert_eq!(record.late, 0, "its client was told in time");
+    assert_eq!(record.late, 0, "the client was notified in time");
 }
 
 #[test]
-fn a_bitmap_larger_than_the_storage_is_refused() {
-    let record = run(&[SENT], &["server14.storage=512 KiB"]);
+fn bitmap_larger_than_the_disk_is_refused() {
+    let record = run(&[OUTGOING_FAX], &["server14.storage=512 KiB"]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, refused: 1, ..JobCounts::default() });
 }
 
 #[test]
-fn a_call_that_is_never_answered_is_refused_after_the_last_redial() {
-    let dead = "[[faults]]\nname = \"unit\"\npart = \"server14.unit\"\nat = \"0 s\"\n";
-    let record = run(&[RECEIVED, dead], &["traffic.received.redials=2"]);
+fn unanswered_incoming_fax_is_refused_after_the_last_retry() {
+    let unit_fault = "[[faults]]\nname = \"unit\"\npart = \"server14.unit\"\nat = \"0 s\"\n";
+    let record = run(&[INCOMING_FAX, unit_fault], &["traffic.received.redials=2"]);
     assert_eq!(record.incoming, JobCounts { offered: 1, refused: 1, ..JobCounts::default() });
     assert_eq!(record.servers[0].not_answered, 3, "the first call and two redials");
 }
 
 #[test]
-fn a_document_for_a_facsimile_that_is_always_busy_is_abandoned() {
-    let record = run(&[SENT], &["fax57.busy=1"]);
+fn fax_to_an_always_busy_number_is_abandoned() {
+    let record = run(&[OUTGOING_FAX], &["fax57.busy=1"]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, abandoned: 1, ..JobCounts::default() });
-    assert_eq!(record.result_time.all.count, 1, "its client was told");
+    assert_eq!(record.result_time.all.count, 1, "the client was notified");
 }
 
 #[test]
-fn a_received_document_whose_storage_fails_is_lost() {
-    let fails = "[[faults]]\npart = \"server14.storage\"\nat = \"5 min\"\n";
-    let record = run(&[RECEIVED, fails], &[]);
+fn received_fax_is_lost_when_the_disk_fails() {
+    let disk_fault = "[[faults]]\npart = \"server14.storage\"\nat = \"5 min\"\n";
+    let record = run(&[INCOMING_FAX, disk_fault], &[]);
     assert_eq!(record.incoming, JobCounts { offered: 1, lost: 1, ..JobCounts::default() });
 }
 
 #[test]
-fn a_document_in_a_server_that_never_comes_back_is_lost() {
-    let stops = "[[faults]]\npart = \"server14\"\nat = \"5 min\"\n";
-    let record = run(&[RECEIVED, stops], &[]);
+fn fax_is_lost_when_its_server_never_restarts() {
+    let crash = "[[faults]]\npart = \"server14\"\nat = \"5 min\"\n";
+    let record = run(&[INCOMING_FAX, crash], &[]);
     assert_eq!(record.incoming, JobCounts { offered: 1, lost: 1, ..JobCounts::default() });
 }
 
 #[test]
-fn a_document_in_a_server_that_comes_back_is_not_lost() {
-    let stops = "[[faults]]\npart = \"server14\"\nat = \"5 min\"\nrepair-after = \"2 min\"\n";
-    let record = run(&[RECEIVED, stops], &[]);
+fn fax_survives_when_its_server_restarts() {
+    let crash = "[[faults]]\npart = \"server14\"\nat = \"5 min\"\nrepair-after = \"2 min\"\n";
+    let record = run(&[INCOMING_FAX, crash], &[]);
     assert_eq!(record.incoming, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
 }
 
-/// Server 14's line is taken at first, so server 15 sends for it; server 14 is started anew
-/// meanwhile, forgets that, finds its line free and sends as well.
+/// Server 14's line is busy at first, so server 15 sends on its behalf. Meanwhile server 14
+/// restarts, forgets the handover, finds its line free, and sends the fax too.
 #[test]
-fn the_seeds_text_sends_twice_after_a_restart() {
+fn patent_protocol_sends_twice_after_a_restart() {
     let faults = r#"
 [[faults]]
 name = "telephone"
@@ -136,37 +137,37 @@ part = "server14"
 at = "40 s"
 repair-after = "2 s"
 "#;
-    let record = run(&[SENT, faults], &[]);
+    let record = run(&[OUTGOING_FAX, faults], &[]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
     assert_eq!(record.doubled, 1);
 }
 
-/// Server 14 is started anew between the last page and its confirmation.
+/// Server 14 restarts between sending the last page and receiving its confirmation.
 #[test]
 fn a_conventional_server_sends_twice_after_a_restart() {
     let restart = "[[faults]]\npart = \"server14\"\nat = \"82 s\"\nrepair-after = \"2 s\"\n";
-    let record = run(&[SENT, restart], &["rules=conventional"]);
+    let record = run(&[OUTGOING_FAX, restart], &["rules=conventional"]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
     assert_eq!(record.doubled, 1);
 }
 
 #[test]
 fn jobs_that_arrive_during_the_warm_up_do_not_count() {
-    let record = run(&[SENT, RECEIVED], &["warm-up=20 s", "traffic.received.at=30 s"]);
+    let record = run(&[OUTGOING_FAX, INCOMING_FAX], &["warm-up=20 s", "traffic.received.at=30 s"]);
     assert_eq!(record.outgoing, JobCounts::default());
     assert_eq!(record.incoming, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
 }
 
 #[test]
-fn a_result_that_takes_too_long_is_late() {
-    let record = run(&[SENT], &["late-after=30 s"]);
+fn slow_result_counts_as_late() {
+    let record = run(&[OUTGOING_FAX], &["late-after=30 s"]);
     assert_eq!(record.late, 1);
-    assert_eq!(run(&[SENT], &[]).late, 0);
+    assert_eq!(run(&[OUTGOING_FAX], &[]).late, 0);
 }
 
-/// Server 15 never answers, and by the time that this is known the unit of server 14 works again.
+/// Server 15 never answers. By the time the request times out, server 14's fax unit works again.
 #[test]
-fn a_job_does_not_wait_for_a_line_that_became_idle_while_the_peers_were_asked() {
+fn job_uses_line_freed_while_peers_were_asked() {
     let faults = r#"
 [[faults]]
 name = "stopped"
@@ -179,13 +180,13 @@ part = "server14.unit"
 at = "60 s"
 repair-after = "10 s"
 "#;
-    let record = run(&[SENT, faults], &[]);
+    let record = run(&[OUTGOING_FAX, faults], &[]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
     assert_eq!((record.servers[0].asked, record.servers[0].unhelped), (1, 1));
 }
 
 #[test]
-fn a_job_does_not_wait_for_image_processing_that_was_repaired_while_the_peers_were_asked() {
+fn job_uses_imaging_repaired_while_peers_were_asked() {
     let faults = r#"
 [[faults]]
 name = "stopped"
@@ -198,17 +199,16 @@ part = "server14.imaging"
 at = "5 s"
 repair-after = "20 s"
 "#;
-    let record = run(&[SENT, faults], &[]);
+    let record = run(&[OUTGOING_FAX, faults], &[]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
 }
 
-/// Neither server has room for the whole document: the sender must not be told that it got
-/// through.
+/// Neither server has space for the whole document, so the caller must not get a confirmation.
 #[test]
-fn full_storage_holds_the_sender_even_while_a_document_is_handed_over() {
-    let long = "[documents.long]\npages = [\"itu1\", \"itu1\", \"itu1\", \"itu1\", \"itu1\", \
+fn full_disks_stall_the_caller_even_during_a_handover() {
+    let long_document = "[documents.long]\npages = [\"itu1\", \"itu1\", \"itu1\", \"itu1\", \"itu1\", \
                 \"itu1\", \"itu1\", \"itu1\"]\n";
-    let set = [
+    let overrides = [
         "traffic.received.documents=long",
         "traffic.received.redials=0",
         "server14.storage=48 KiB",
@@ -216,24 +216,24 @@ fn full_storage_holds_the_sender_even_while_a_document_is_handed_over() {
         "server15.storage=48 KiB",
         "server15.low-water=16 KiB",
     ];
-    let record = run(&[RECEIVED, long], &set);
+    let record = run(&[INCOMING_FAX, long_document], &overrides);
     assert_eq!(record.incoming, JobCounts { offered: 1, refused: 1, ..JobCounts::default() });
     assert_eq!(record.servers[0].received, 0);
 }
 
-/// Every page is confirmed, and the sender is about to hang up.
+/// The server crashes when every page is confirmed and the caller is about to hang up.
 #[test]
-fn a_document_whose_last_page_was_confirmed_survives_a_restart() {
-    let stops = "[[faults]]\npart = \"server14\"\nat = \"79 s\"\nrepair-after = \"5 s\"\n";
-    let record = run(&[RECEIVED, stops], &[]);
+fn fully_confirmed_fax_survives_a_restart() {
+    let crash = "[[faults]]\npart = \"server14\"\nat = \"79 s\"\nrepair-after = \"5 s\"\n";
+    let record = run(&[INCOMING_FAX, crash], &[]);
     assert_eq!(record.incoming, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
     assert_eq!(record.servers[0].received, 1);
 }
 
 #[test]
-fn a_result_that_never_comes_is_late() {
-    let cut = "[[faults]]\npart = \"lan11\"\nat = \"40 s\"\n";
-    let record = run(&[SENT, cut], &[]);
+fn missing_result_counts_as_late() {
+    let lan_fault = "[[faults]]\npart = \"lan11\"\nat = \"40 s\"\n";
+    let record = run(&[OUTGOING_FAX, lan_fault], &[]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
     assert_eq!((record.result_time.all.count, record.late), (0, 1));
 }

@@ -1,51 +1,52 @@
-//! All tests from outside, in one program: it is linked once, and the tests share the processors. Tests that are slow, or that
-//! compare figures in the docs, are ignored unless asked for: `.ci/full` runs them.
+//! The integration tests, built as one binary so that they are linked once and run in parallel.
+//! Tests that are slow or that check figures quoted in the docs are ignored by default; `.ci/full`
+//! runs them.
 
+mod action_logs;
 mod allocations;
 mod browser;
-mod callers;
+mod call_blocking;
 mod calls;
-mod checking;
-mod choices;
 mod cli;
 mod cluster;
 mod compatibility;
-mod cut_short;
 mod determinism;
+mod doc_figures;
 mod examples;
+mod failure_cases;
+mod faults_and_routing;
 mod findings;
-mod floors;
-mod folders;
 mod from_log;
 mod fuzz;
-mod hardened_laws;
+mod hardened_invariants;
 mod heartbeats;
-mod holes;
 mod keys;
+mod layers;
 mod ledger;
+mod mid_step_crashes;
+mod model_checking;
 mod mutants;
-mod outside;
-mod pages;
+mod patent_sequences;
 #[path = "compat/public_paths.rs"]
 mod public_paths;
 #[cfg(unix)]
 mod readme;
 mod reference;
-mod replaying;
 mod reports;
 mod revisions;
 mod searches;
-mod seed_sequences;
+mod selection_strategies;
 mod services_reading;
 mod services_sending;
-mod simulation_laws;
+mod showcase;
+mod significance;
+mod simulation_invariants;
 mod sites;
 mod statistics;
 mod stored;
 mod stories;
 mod studies;
 mod systems;
-mod taken_over;
+mod takeover;
 mod takeover_cost;
-mod told_apart;
 mod xferfaxlog;

@@ -1,5 +1,6 @@
-//! Mutants of the rules `hardened`: an exhaustive search finds each, in a small system in which it finds
-//! nothing without the mutant. A stored action log exposes each. Golden records notice most.
+//! Mutation tests of `hardened`. The model checker finds each mutant in a small system that has no
+//! violation without it. A stored action log exposes each mutant, and golden records detect most of
+//! them.
 
 use std::fmt::Write;
 use std::fs;
@@ -9,7 +10,7 @@ use std::process::Command;
 use std::sync::LazyLock;
 use std::thread::available_parallelism;
 
-use super::pages;
+use super::doc_figures;
 use super::searches::invariants;
 use faxsim::experiment::in_order;
 use faxsim::protocol::Mutant;
@@ -17,20 +18,20 @@ use faxsim::verify::check::{Limits, Report, check};
 use faxsim::verify::mutants::{MutantSetup, find};
 use regex_lite::Regex;
 
-/// The search for each mutant, in order.
-static SEARCHES: LazyLock<Vec<Report>> = LazyLock::new(|| {
+/// The search report for each mutant, in the order of [`Mutant::ALL`].
+static SEARCH_REPORTS: LazyLock<Vec<Report>> = LazyLock::new(|| {
     let threads = available_parallelism().unwrap_or(NonZeroUsize::MIN);
     in_order::map(Mutant::ALL, threads, |&mutant| find(mutant, || true))
 });
 
 #[test]
-fn a_search_finds_every_mutant_and_nothing_without_one() {
-    for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCHES) {
+fn search_finds_every_mutant_and_passes_without_it() {
+    for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCH_REPORTS) {
         assert!(!report.broken.is_empty(), "{mutant} is not found: {report:?}");
-        let place = MutantSetup::for_mutant(mutant);
+        let setup = MutantSetup::for_mutant(mutant);
         let limits = Limits { states: report.states, threads: NonZeroUsize::MIN };
-        let without = check(&place.system(None), &limits, |_| true);
-        assert!(without.broken.is_empty(), "{place}, without {mutant}: {:?}", without.broken);
+        let unmutated = check(&setup.system(None), &limits, |_| true);
+        assert!(unmutated.broken.is_empty(), "{setup}, without {mutant}: {:?}", unmutated.broken);
     }
 }
 
@@ -41,28 +42,31 @@ fn published_counterexamples_of_mutants() {
         "| mutant | bug | detected with | violated invariant | steps |\n\
          |---|---|---|---|---:|\n",
     );
-    for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCHES) {
-        let broken = report.broken.first().expect("every mutant is found");
-        let (fault, place) = (mutant.fault(), MutantSetup::for_mutant(mutant));
-        let (law, steps) = (invariants::display_name(broken.violation.law), broken.steps.len());
-        writeln!(table, "| `{mutant}` | {fault} | {place} | {law} | {steps} |").unwrap();
+    for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCH_REPORTS) {
+        let counterexample = report.broken.first().expect("every mutant is found");
+        let (description, setup) = (mutant.fault(), MutantSetup::for_mutant(mutant));
+        let (invariant, steps) =
+            (invariants::display_name(counterexample.violation.law), counterexample.steps.len());
+        writeln!(table, "| `{mutant}` | {description} | {setup} | {invariant} | {steps} |")
+            .unwrap();
     }
-    pages::check("reports/mutants.md", "mutants", &table);
+    doc_figures::check_section("reports/mutants.md", "mutants", &table);
 }
 
-/// The exit code and the errors of `faxsim replay`.
+/// Runs `faxsim replay` and returns its exit code and standard error.
 fn replay(log: &Path) -> (Option<i32>, String) {
     let mut faxsim = Command::new(env!("CARGO_BIN_EXE_faxsim"));
-    let output = faxsim.arg("replay").arg(log).output().expect("it runs");
+    let output = faxsim.arg("replay").arg(log).output().expect("faxsim runs");
     (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
 }
 
-/// The logs name their actions, so they outlive changes to the fuzzer's generator. `tests/fixtures/README.md` says how to make one.
+/// The logs spell out their actions, so they survive changes to the fuzzer's generator.
+/// `tests/fixtures/README.md` explains how to create one.
 #[test]
-fn a_stored_log_exposes_every_mutant_and_passes_without_it() {
-    let folder = tempfile::tempdir().expect("a folder");
+fn stored_log_exposes_every_mutant_and_passes_without_it() {
+    let folder = tempfile::tempdir().expect("a temporary folder can be created");
     let copy = folder.path().join("without.log");
-    let setting =
+    let mutant_setting =
         Regex::new(r#", "settings.hardened.mutant=[^"]*"|settings.hardened.mutant = .*\n"#)
             .unwrap();
     for mutant in Mutant::ALL {
@@ -70,39 +74,44 @@ fn a_stored_log_exposes_every_mutant_and_passes_without_it() {
         let (code, errors) = replay(Path::new(&path));
         assert!(code == Some(1) && errors.contains("an invariant is violated"), "{path}: {errors}");
 
-        let log = fs::read_to_string(&path).expect("a log");
-        let without = setting.replace(&log, "");
-        assert_ne!(without, log, "{path} sets its mutant");
-        fs::write(&copy, &*without).expect("a log");
-        // 4: a step that only the mutant makes possible is skipped.
+        let log = fs::read_to_string(&path).expect("the log is readable");
+        let unmutated = mutant_setting.replace(&log, "");
+        assert_ne!(unmutated, log, "{path} sets its mutant");
+        fs::write(&copy, &*unmutated).expect("the log can be written");
+        // Exit code 4 means that a step was skipped, here because only the mutant makes it
+        // possible.
         let (code, errors) = replay(&copy);
         assert!(matches!(code, Some(0 | 4)), "{path} without its mutant: {errors}");
     }
 }
 
-/// The scenario with this mutant in its servers.
+/// Returns the text of `scenario` with `mutant` enabled.
 fn with_mutant(scenario: &str, mutant: Mutant) -> String {
     let table = "[settings.hardened]\n";
-    let set = format!("{table}mutant = \"{mutant}\"\n");
+    let table_with_mutant = format!("{table}mutant = \"{mutant}\"\n");
     if scenario.contains(table) {
-        scenario.replacen(table, &set, 1)
+        scenario.replacen(table, &table_with_mutant, 1)
     } else {
-        format!("{scenario}\n{set}")
+        format!("{scenario}\n{table_with_mutant}")
     }
 }
 
 #[test]
 #[ignore = "takes a minute"]
-fn published_mutants_that_golden_records_notice() {
-    let folder = tempfile::tempdir().expect("a folder");
+fn published_mutants_detected_by_golden_records() {
+    let folder = tempfile::tempdir().expect("a temporary folder can be created");
     let mut scenarios = Vec::new();
     for kind in ["hardened", "services"] {
-        for entry in fs::read_dir(format!("tests/scenarios/{kind}")).expect("a folder") {
-            let path = entry.expect("an entry").path();
-            let copy = folder.path().join(path.file_name().expect("a name"));
+        for entry in
+            fs::read_dir(format!("tests/scenarios/{kind}")).expect("the folder is readable")
+        {
+            let path = entry.expect("the directory entry is readable").path();
+            let copy = folder.path().join(path.file_name().expect("the path has a file name"));
             match path.extension().and_then(|extension| extension.to_str()) {
-                Some("toml") => scenarios.push((copy, fs::read_to_string(&path).expect("text"))),
-                Some("golden") => drop(fs::copy(&path, copy).expect("a copy")),
+                Some("toml") => {
+                    scenarios.push((copy, fs::read_to_string(&path).expect("the file is readable")))
+                }
+                Some("golden") => drop(fs::copy(&path, copy).expect("the file can be copied")),
                 _ => {}
             }
         }
@@ -110,31 +119,35 @@ fn published_mutants_that_golden_records_notice() {
     let mut table = "| mutant | scenarios |\n|---|---:|\n".to_owned();
     for &mutant in Mutant::ALL {
         for (path, scenario) in &scenarios {
-            fs::write(path, with_mutant(scenario, mutant)).expect("a copy");
+            fs::write(path, with_mutant(scenario, mutant)).expect("the scenario can be written");
         }
         let mut test = Command::new(env!("CARGO_BIN_EXE_faxsim"));
         let test = test.args(["test", "--filter", "golden"]).current_dir(folder.path());
         let test =
             test.env("CI", "true").env_remove("GITHUB_ACTIONS").env_remove("GITHUB_STEP_SUMMARY");
-        let output = test.output().expect("it runs");
-        let said = String::from_utf8(output.stdout).expect("text");
-        match said.lines().filter(|line| line.starts_with("FAIL  ")).count() {
-            // The run has panicked, since its own books are wrong: that needs no record.
+        let output = test.output().expect("faxsim runs");
+        let stdout = String::from_utf8(output.stdout).expect("the output is UTF-8");
+        match stdout.lines().filter(|line| line.starts_with("FAIL  ")).count() {
+            // The run panicked on an internal consistency check, so the mutant is detected without
+            // a golden record.
             0 if output.status.code() == Some(101) => {}
-            0 => assert!(said.ends_with(&format!("\n{} passed\n", scenarios.len())), "{said}"),
+            0 => assert!(stdout.ends_with(&format!("\n{} passed\n", scenarios.len())), "{stdout}"),
             count => writeln!(table, "| `{mutant}` | {count} |").unwrap(),
         }
     }
-    pages::check("reports/mutants.md", "golden", &table);
+    doc_figures::check_section("reports/mutants.md", "golden", &table);
 }
 
 #[test]
-fn names_are_different_and_faults_are_sentences() {
+fn names_are_unique_and_descriptions_are_sentences() {
     let names: std::collections::BTreeSet<_> = Mutant::ALL.iter().map(|it| it.name()).collect();
     assert_eq!(names.len(), Mutant::ALL.len());
     for mutant in Mutant::ALL {
-        let fault = mutant.fault();
-        assert!(fault.starts_with(char::is_uppercase) && fault.ends_with('.'), "{fault}");
-        assert!(!fault.contains('\n') && !fault.contains("  "), "{fault}");
+        let description = mutant.fault();
+        assert!(
+            description.starts_with(char::is_uppercase) && description.ends_with('.'),
+            "{description}"
+        );
+        assert!(!description.contains('\n') && !description.contains("  "), "{description}");
     }
 }

@@ -1,69 +1,80 @@
-//! What the README and the docs show is what the program prints, and each of their commands works. A transcript is a block ```` ```console ```` with
-//! lines `$ faxsim …`, each followed by what is printed. A line `...` stands for any number of lines.
+//! Checks that every command in the README and the docs works, and prints what they show.
+//!
+//! A transcript is a `console` code block in which each line `$ faxsim …` is followed by its
+//! output. A line `...` matches any number of lines.
 
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-/// The commands of a page's transcripts, each with its line and what it is said to print.
-fn transcripts(text: &str) -> Vec<(usize, String, String)> {
-    let mut found: Vec<(usize, String, String)> = Vec::new();
-    let mut shown = false;
-    for (at, line) in text.lines().enumerate() {
-        match (shown, line) {
-            (false, "```console") => shown = true,
-            (true, "```") => shown = false,
-            (true, _) => match (line.strip_prefix("$ faxsim "), found.last_mut()) {
-                (Some(command), _) => found.push((at + 1, command.to_owned(), String::new())),
+/// Returns the line number, arguments and expected output of each command in the transcripts of
+/// `text`.
+fn parse_transcripts(text: &str) -> Vec<(usize, String, String)> {
+    let mut commands: Vec<(usize, String, String)> = Vec::new();
+    let mut in_transcript = false;
+    for (index, line) in text.lines().enumerate() {
+        match (in_transcript, line) {
+            (false, "```console") => in_transcript = true,
+            (true, "```") => in_transcript = false,
+            (true, _) => match (line.strip_prefix("$ faxsim "), commands.last_mut()) {
+                (Some(command), _) => commands.push((index + 1, command.to_owned(), String::new())),
                 (None, Some((_, _, output))) => output.extend([line, "\n"]),
-                (None, None) => panic!("line {}: a transcript begins with `$ faxsim`", at + 1),
+                (None, None) => panic!("line {}: a transcript begins with `$ faxsim`", index + 1),
             },
             (false, _) => {}
         }
     }
-    found
+    commands
 }
 
-/// Whether these lines are what is shown.
-fn agree(shown: &[&str], printed: &[&str]) -> bool {
-    match shown.split_first() {
+/// Returns whether `printed` matches the `expected` lines, in which `...` is a wildcard.
+fn matches_transcript(expected: &[&str], printed: &[&str]) -> bool {
+    match expected.split_first() {
         None => printed.is_empty(),
-        Some((&"...", rest)) => (0..=printed.len()).any(|skipped| agree(rest, &printed[skipped..])),
+        Some((&"...", rest)) => {
+            (0..=printed.len()).any(|skipped| matches_transcript(rest, &printed[skipped..]))
+        }
         Some((line, rest)) => printed
             .split_first()
-            .is_some_and(|(first, others)| first == line && agree(rest, others)),
+            .is_some_and(|(first, others)| first == line && matches_transcript(rest, others)),
     }
 }
 
-/// Runs the command of a transcript, as a shell reads it, and returns what it prints.
+/// Runs faxsim through a shell with the arguments in `command`, and returns its standard output.
 fn output_of(command: &str) -> String {
     let script = format!("\"$0\" {command}");
     let mut shell = Command::new("sh");
-    let done = shell.args(["-c", &script, env!("CARGO_BIN_EXE_faxsim")]).output().expect("a shell");
-    assert!(matches!(done.status.code(), Some(0 | 1)), "faxsim {command}: {done:?}");
-    String::from_utf8(done.stdout).expect("text")
+    let output = shell
+        .args(["-c", &script, env!("CARGO_BIN_EXE_faxsim")])
+        .output()
+        .expect("the shell starts");
+    assert!(matches!(output.status.code(), Some(0 | 1)), "faxsim {command}: {output:?}");
+    String::from_utf8(output.stdout).expect("the output is UTF-8")
 }
 
 #[test]
-fn the_examples_of_the_readme_run() {
-    let examples = transcripts(&fs::read_to_string("README.md").expect("the README"));
+fn readme_examples_run() {
+    let examples =
+        parse_transcripts(&fs::read_to_string("README.md").expect("the README is readable"));
     assert!(!examples.is_empty(), "the README has a transcript");
     for (line, command, _) in examples {
         assert!(!output_of(&command).is_empty(), "README.md:{line} prints nothing");
     }
 }
 
-/// Runs the README's first command with its report in `folder`, and returns what it prints.
+/// Runs the README's first command, writing the report to `folder`, and returns its standard
+/// output.
 fn run_first_command(folder: &Path) -> String {
-    let readme = fs::read_to_string("README.md").expect("the README");
+    let readme = fs::read_to_string("README.md").expect("the README is readable");
     let first = readme.lines().find_map(|line| line.strip_prefix("    cargo run --release -- "));
-    let (command, _) = first.and_then(|it| it.split_once("--report ")).expect("it writes a report");
+    let (command, _) =
+        first.and_then(|it| it.split_once("--report ")).expect("the first command writes a report");
     output_of(&format!("{command} --report '{}'", folder.display()))
 }
 
 #[test]
-fn the_first_command_fits_on_a_screen_and_says_where_its_plots_are() {
-    let folder = tempfile::TempDir::new().expect("a folder");
+fn first_command_fits_one_screen_and_prints_report_path() {
+    let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
     let printed = run_first_command(folder.path());
     assert!(printed.lines().count() <= 30, "{printed}");
     let page = folder.path().join("index.html");
@@ -75,41 +86,48 @@ const FIRST_PLOT: &str = "01-refused-means.svg";
 
 #[test]
 #[ignore = "compares a picture in the docs"]
-fn published_picture_of_the_first_command() {
-    let folder = tempfile::TempDir::new().expect("a folder");
+fn published_chart_of_the_first_command() {
+    let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
     run_first_command(folder.path());
-    let drawn = fs::read(folder.path().join(FIRST_PLOT)).expect("a plot");
-    super::pages::check_picture("docs/comparison.svg", &drawn);
+    let chart = fs::read(folder.path().join(FIRST_PLOT)).expect("the report contains the chart");
+    super::doc_figures::check_image("docs/comparison.svg", &chart);
 }
 
 /// Transcripts are excerpts, so blessing does not rewrite them: edit a stale one by hand.
 #[test]
 #[ignore = "compares figures in the docs"]
-fn published_transcripts_are_what_is_printed() {
-    let docs = fs::read_dir("docs").expect("docs").map(|entry| entry.expect("a page").path());
+fn published_transcripts_match_actual_output() {
+    let docs = fs::read_dir("docs")
+        .expect("docs")
+        .map(|entry| entry.expect("the directory entry is readable").path());
     let mut pages: Vec<_> =
         docs.filter(|path| path.extension().is_some_and(|it| it == "md")).collect();
     pages.push("README.md".into());
     for page in pages {
-        let text = fs::read_to_string(&page).expect("a page");
-        for (line, command, output) in transcripts(&text) {
+        let text = fs::read_to_string(&page).expect("the page is readable");
+        for (line, command, output) in parse_transcripts(&text) {
             let printed = output_of(&command);
-            let [shown, said] =
+            let [expected, actual] =
                 [&output, &printed].map(|text| text.trim_end().lines().collect::<Vec<_>>());
-            assert!(agree(&shown, &said), "{}:{line}: it prints\n{printed}", page.display());
+            assert!(
+                matches_transcript(&expected, &actual),
+                "{}:{line}: the actual output is\n{printed}",
+                page.display()
+            );
         }
     }
 }
 
-/// Commands that are left out here, since other tests run them, or the same for a shorter time.
-const ELSEWHERE: [&str; 3] = [
+/// Commands skipped here because other tests run them, in full or in a shortened form.
+const TESTED_ELSEWHERE: [&str; 3] = [
     "faxsim mutants",
     "faxsim test tests/scenarios/reference",
     "faxsim test tests/scenarios/reference --full",
 ];
 
-/// What stands in for something in a command that takes too long here, or that is not on this machine.
-const STAND_INS: [(&str, &str); 5] = [
+/// Replacements for arguments that would take too long, open a browser, or name files that do not
+/// exist here.
+const SUBSTITUTIONS: [(&str, &str); 5] = [
     (" --open", ""),
     ("--runs 1000000", "--runs 1000"),
     ("/var/spool/hylafax/etc/xferfaxlog*", "tests/fixtures/xferfaxlog"),
@@ -117,25 +135,25 @@ const STAND_INS: [(&str, &str); 5] = [
     ("replay changed.log", "replay found/patent-every-job-comes-to-an-end.log"),
 ];
 
-/// The commands of a page that stand by themselves, indented, with lines that go on.
-fn indented(text: &str) -> Vec<String> {
+/// Returns the indented `faxsim` commands in `text`, with continuation lines joined.
+fn indented_commands(text: &str) -> Vec<String> {
     let mut commands: Vec<String> = Vec::new();
-    let mut goes_on = false;
+    let mut is_continued = false;
     for line in text.lines() {
-        if goes_on || line.starts_with("    faxsim ") {
+        if is_continued || line.starts_with("    faxsim ") {
             let part = line.trim();
             match commands.last_mut() {
-                Some(command) if goes_on => command.push_str(part.trim_end_matches('\\')),
+                Some(command) if is_continued => command.push_str(part.trim_end_matches('\\')),
                 _ => commands.push(part.trim_end_matches('\\').to_owned()),
             }
-            goes_on = part.ends_with('\\');
+            is_continued = part.ends_with('\\');
         }
     }
     commands
 }
 
-/// The scenarios of a page that begin with the name of their file.
-fn named_files(text: &str) -> impl Iterator<Item = (&str, &str)> {
+/// Returns the name and text of each TOML block whose first line is a comment with a file name.
+fn named_scenarios(text: &str) -> impl Iterator<Item = (&str, &str)> {
     let scenarios = text.split("```toml\n").skip(1).filter_map(|block| block.split("```").next());
     scenarios.filter_map(|scenario| {
         let name = scenario.lines().next()?.strip_prefix("# ")?;
@@ -143,45 +161,53 @@ fn named_files(text: &str) -> impl Iterator<Item = (&str, &str)> {
     })
 }
 
-/// Does what a page says, command by command, in a folder that has what it speaks of.
-fn follow(page: &Path) {
-    let folder = tempfile::TempDir::new().expect("a folder");
-    let here = std::env::current_dir().expect("the repository");
+/// Runs the commands of `page` in order, in a temporary folder that contains the files they refer
+/// to.
+fn run_page_commands(page: &Path) {
+    let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
+    let repository = std::env::current_dir().expect("the current directory exists");
     for name in ["scenarios", "tests", "benches"] {
-        std::os::unix::fs::symlink(here.join(name), folder.path().join(name)).expect("a link");
+        std::os::unix::fs::symlink(repository.join(name), folder.path().join(name))
+            .expect("the link can be created");
     }
-    // As `faxsim new office.toml` writes it.
-    fs::write(folder.path().join("office.toml"), faxsim::scenario::template()).expect("an office");
-    let text = fs::read_to_string(page).expect("a page");
-    for (name, scenario) in named_files(&text) {
-        fs::write(folder.path().join(name), scenario).expect("a scenario");
+    // The same file that `faxsim new office.toml` writes.
+    fs::write(folder.path().join("office.toml"), faxsim::scenario::template())
+        .expect("the scenario can be written");
+    let text = fs::read_to_string(page).expect("the page is readable");
+    for (name, scenario) in named_scenarios(&text) {
+        fs::write(folder.path().join(name), scenario).expect("the scenario can be written");
     }
-    let commands = indented(&text);
-    for command in commands.into_iter().filter(|it| !ELSEWHERE.contains(&it.as_str())) {
-        let command = STAND_INS.iter().fold(command, |text, (it, other)| text.replace(it, other));
+    let commands = indented_commands(&text);
+    for command in commands.into_iter().filter(|it| !TESTED_ELSEWHERE.contains(&it.as_str())) {
+        let command = SUBSTITUTIONS
+            .iter()
+            .fold(command, |text, (it, replacement)| text.replace(it, replacement));
         let script = format!("faxsim() {{ \"$0\" \"$@\"; }}\n{command}");
         let mut shell = Command::new("sh");
         shell.args(["-c", &script, env!("CARGO_BIN_EXE_faxsim")]).current_dir(folder.path());
-        // At a desk: `--bless` refuses to write where this is set.
+        // Run as on a developer's machine: `--bless` refuses to write when `CI` is set.
         shell.env_remove("CI");
-        let done = shell.output().expect("a shell");
-        // Some show a check that fails, or one part of what several machines do.
-        let is_fine = matches!(done.status.code(), Some(0 | 1 | 5));
-        let said = String::from_utf8_lossy(&done.stderr);
-        assert!(is_fine, "{}: {command}: {:?} {said}", page.display(), done.status);
+        let output = shell.output().expect("the shell starts");
+        // Some examples show a failing check (exit code 1), or only one shard of a distributed
+        // study (5).
+        let is_expected_status = matches!(output.status.code(), Some(0 | 1 | 5));
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(is_expected_status, "{}: {command}: {:?} {stderr}", page.display(), output.status);
     }
 }
 
 #[test]
 #[ignore = "takes minutes"]
-fn every_command_of_the_docs_works() {
-    let pages = fs::read_dir("docs").expect("docs").map(|entry| entry.expect("a page").path());
+fn every_documented_command_works() {
+    let pages = fs::read_dir("docs")
+        .expect("docs")
+        .map(|entry| entry.expect("the directory entry is readable").path());
     let pages: Vec<_> =
         pages.filter(|path| path.extension().is_some_and(|it| it == "md")).collect();
     let half = pages.len() / 2;
     std::thread::scope(|scope| {
         for pages in [&pages[..half], &pages[half..]] {
-            scope.spawn(move || pages.iter().for_each(|page| follow(page)));
+            scope.spawn(move || pages.iter().for_each(|page| run_page_commands(page)));
         }
     });
 }

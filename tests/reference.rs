@@ -1,40 +1,46 @@
-//! What queueing theory knows exactly: the scenarios in `tests/scenarios/reference` agree with it in their
-//! shortened form. The page in `reports/reference` and the values beside it come from this test.
+//! Validation against exact results from queueing theory: shortened runs of the scenarios in
+//! `tests/scenarios/reference` agree with the theoretical values. This test also generates
+//! `reports/reference`.
 //!
-//! The names O01 to O43 are those of a collection of values that were each computed in two ways. Of these are left out:
+//! The labels O01 to O43 refer to a collection of reference values, each of which was computed in
+//! two ways. The following are omitted:
 //!
-//! - O05, lines for a given blocking: a planner computes that, not a run.
-//! - O28 to O32, about a LAN by frames: there is none.
-//! - Of O24 the share of the time in which both servers have equally many documents: nothing measures that.
-//! - The variance constants in O43: they say how long runs must be.
-//! - Values that follow from others by arithmetic: traffic congestion and attempts of O10, all offered traffic and the
-//!   share of blocked attempts of O12 and O13 (that is the share of the time in which all lines are busy, which is
-//!   compared), peakedness, availability, and jobs hit in O35.
-//! - The blocking of O20 and O21 is below 1e-44: none is blocked.
+//! - O05, the number of lines for a given blocking probability: that is a result of planning, not
+//!   of a run.
+//! - O28 to O32, which need a frame-level LAN model: the simulator has none.
+//! - In O24, the fraction of time in which both servers hold equally many documents: no metric
+//!   measures it.
+//! - The variance constants in O43: they only determine how long runs must be.
+//! - Values that follow arithmetically from others: traffic congestion and attempts in O10; total
+//!   offered traffic and the fraction of blocked attempts in O12 and O13 (equal to the fraction of
+//!   time in which all lines are busy, which is compared); peakedness; availability; and affected
+//!   jobs in O35.
+//! - The blocking probability in O20 and O21, which is below 1e-44: no call is blocked.
 //!
-//! With very many servers (O25, O26) the mean time in the system is seen by Little's law, as the mean number of
-//! documents in it: short runs don't see the end of the longest times. The chance that a server has T documents or
-//! more is the share of those about which one asks: what comes at random finds a server as it is at any time.
+//! With very many servers (O25, O26), the mean time in the system is checked through Little's law,
+//! as the mean number of documents in the system, because short runs truncate the longest times.
+//! The probability that a server holds at least T documents is measured as the fraction of
+//! documents for which it asks its peers, since Poisson arrivals see time averages.
 
 use std::process::Command;
 
-use super::folders;
+use super::showcase;
 
 #[test]
 #[ignore = "makes minutes of runs; the golden records of these scenarios are compared in any case"]
 fn published_agreement_with_queueing_theory() {
-    let folder = tempfile::TempDir::new().expect("a folder");
+    let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
     let report = folder.path().join("report");
-    let done = Command::new(env!("CARGO_BIN_EXE_faxsim"))
+    let output = Command::new(env!("CARGO_BIN_EXE_faxsim"))
         .args(["test", "tests/scenarios/reference", "--report"])
         .arg(&report)
         .env("CI", "true")
         .env_remove("GITHUB_ACTIONS")
         .output()
-        .expect("it runs");
-    let text = String::from_utf8(done.stdout).expect("it is text");
-    assert!(done.status.success(), "{text}");
-    let values = text.lines().filter(|line| line.contains(" ~ ")).count();
-    assert!(values > 200, "{values} exact values are compared");
-    folders::publish(&report, "reports/reference");
+        .expect("faxsim runs");
+    let text = String::from_utf8(output.stdout).expect("the output is UTF-8");
+    assert!(output.status.success(), "{text}");
+    let compared = text.lines().filter(|line| line.contains(" ~ ")).count();
+    assert!(compared > 200, "{compared} exact values are compared");
+    showcase::publish(&report, "reports/reference");
 }

@@ -1,4 +1,5 @@
-//! The commands behind the showcase in `reports/` work, and their pages are readable.
+//! Runs the commands that generate the showcase in `reports/`, and checks the resulting pages in a
+//! browser.
 
 use std::fs;
 use std::path::PathBuf;
@@ -6,25 +7,29 @@ use std::path::PathBuf;
 use assert_cmd::Command;
 use tempfile::TempDir;
 
-use super::{browser, folders, pages};
+use super::{browser, doc_figures, showcase};
 
 fn faxsim() -> Command {
-    Command::cargo_bin("faxsim").expect("the program")
+    Command::cargo_bin("faxsim").expect("the faxsim binary is built")
 }
 
-/// Generates a report with this command, which must exit with `code`, and publishes it as `kept`.
+/// Generates a report with `command`, which must exit with `code`, and publishes it to `committed`.
 #[track_caller]
-fn publish(command: &[&str], code: i32, kept: &str) -> TempDir {
-    let folder = TempDir::new().expect("a folder");
+fn publish(command: &[&str], code: i32, committed: &str) -> TempDir {
+    let folder = TempDir::new().expect("a temporary folder can be created");
     faxsim().args(command).arg("--report").arg(folder.path()).assert().code(code);
-    folders::publish(folder.path(), kept);
+    showcase::publish(folder.path(), committed);
     folder
 }
 
-/// The sorted stems of the entries of a folder that `is_wanted` selects.
-fn stems(folder: &str, is_wanted: fn(&PathBuf) -> bool) -> Vec<String> {
-    let paths = fs::read_dir(folder).expect(folder).map(|entry| entry.expect("an entry").path());
-    let stem = |path: PathBuf| path.file_stem().expect("a name").to_string_lossy().into_owned();
+/// Returns the sorted file stems of the entries in `folder` that `is_wanted` selects.
+fn file_stems(folder: &str, is_wanted: fn(&PathBuf) -> bool) -> Vec<String> {
+    let paths = fs::read_dir(folder)
+        .expect(folder)
+        .map(|entry| entry.expect("the directory entry is readable").path());
+    let stem = |path: PathBuf| {
+        path.file_stem().expect("the path has a file name").to_string_lossy().into_owned()
+    };
     let mut stems: Vec<_> = paths.filter(is_wanted).map(stem).collect();
     stems.sort_unstable();
     stems
@@ -33,47 +38,57 @@ fn stems(folder: &str, is_wanted: fn(&PathBuf) -> bool) -> Vec<String> {
 #[test]
 #[ignore = "showcase"]
 fn published_sequences_of_the_patent() {
-    let names = stems("scenarios/seed", |path| path.extension().is_some_and(|it| it == "toml"));
-    assert!(names.len() >= 8, "the patent's figures and claims");
+    let names =
+        file_stems("scenarios/seed", |path| path.extension().is_some_and(|it| it == "toml"));
+    assert!(names.len() >= 8, "the patent's figures and claims have scenarios");
     for name in &names {
         let scenario = format!("scenarios/seed/{name}.toml");
         publish(&["trace", &scenario], 0, &format!("reports/seed/{name}"));
     }
-    assert_eq!(stems("reports/seed", |_| true), names, "a folder for each, and nothing else");
+    assert_eq!(
+        file_stems("reports/seed", |_| true),
+        names,
+        "there is exactly one report per scenario"
+    );
 }
 
-/// The README embeds it.
+/// The README embeds this animation.
 #[test]
 #[ignore = "showcase"]
 fn published_animation_of_a_takeover() {
     let takeover = ["trace", "scenarios/seed/embodiment-4.toml", "--format", "animation"];
-    let drawn = faxsim().args(takeover).assert().success();
-    pages::check_picture("reports/takeover/embodiment-4.svg", &drawn.get_output().stdout);
+    let result = faxsim().args(takeover).assert().success();
+    doc_figures::check_image("reports/takeover/embodiment-4.svg", &result.get_output().stdout);
 }
 
 #[test]
 #[ignore = "showcase"]
 fn published_day_at_the_office() {
     let report = publish(&["run", "scenarios/office-1993.toml"], 0, "reports/office-1993");
-    browser::assert_sheets(report.path(), 1);
+    browser::assert_printed_sheets(report.path(), 1);
 }
 
-/// Whether the channels of an office are enough: two commands from nothing to the page.
+/// Capacity planning for an office in two commands: `new`, then `plan`.
 #[test]
 #[ignore = "showcase"]
-fn published_answer_for_an_office() {
-    let folder = TempDir::new().expect("a folder");
-    let run = |command: &str, more: &[&str]| {
-        faxsim().current_dir(folder.path()).args(command.split(' ')).args(more).assert().success();
+fn published_capacity_plan_for_an_office() {
+    let folder = TempDir::new().expect("a temporary folder can be created");
+    let run = |command: &str, extra_args: &[&str]| {
+        faxsim()
+            .current_dir(folder.path())
+            .args(command.split(' '))
+            .args(extra_args)
+            .assert()
+            .success();
     };
-    let site =
+    let new_command =
         "new office.toml --servers 2 --channels 12 --faxes 500/day --received 1000/day --pages 2";
-    run(site, &[]);
-    let also = ["--also", "40 % more", "--also", "server down at 10:00 for 4 h"];
-    run("plan office.toml --replications 60 --report answer", &also);
+    run(new_command, &[]);
+    let what_if_args = ["--also", "40 % more", "--also", "server down at 10:00 for 4 h"];
+    run("plan office.toml --replications 60 --report answer", &what_if_args);
     let report = folder.path().join("answer");
-    folders::publish(&report, "reports/answer");
-    browser::assert_sheets(&report, 1);
+    showcase::publish(&report, "reports/answer");
+    browser::assert_printed_sheets(&report, 1);
 }
 
 #[test]
@@ -85,8 +100,8 @@ fn published_study_of_neighbours() {
 #[test]
 #[ignore = "showcase"]
 fn published_random_runs_of_the_patent() {
-    let network = ["fuzz", "scenarios/office-1993.toml", "--set", "rules=seed"];
-    publish(&network, 1, "reports/seed-random-runs");
+    let command = ["fuzz", "scenarios/office-1993.toml", "--set", "rules=seed"];
+    publish(&command, 1, "reports/seed-random-runs");
 }
 
 #[test]
@@ -100,9 +115,10 @@ fn published_search_of_the_patent() {
 #[ignore = "makes up to 20,000 random runs for each mutant"]
 fn published_mutant_campaign() {
     let report = publish(&["mutants"], 0, "reports/mutants");
-    let table = fs::read_to_string(report.path().join("mutants.csv")).expect("a table");
+    let table = fs::read_to_string(report.path().join("mutants.csv"))
+        .expect("the report contains the table");
     for row in table.lines().skip(1) {
-        let (_, runs) = row.rsplit_once(',').expect("a number of runs");
+        let (_, runs) = row.rsplit_once(',').expect("the row ends with a run count");
         assert!(runs.parse::<u64>().is_ok(), "no random run finds {row}");
     }
 }

@@ -1,5 +1,6 @@
-//! When results change, so does the revision of the model: golden records tell. `tests/stored/results.gz` has what those of
-//! the last release said. After a release, remove that file and run this test with `FAXSIM_BLESS=1`.
+//! Checks that the model revision is raised whenever results change. The current golden records are
+//! compared with those of the last release, which are summarized in `tests/stored/results.gz`.
+//! After a release, remove that file and run this test with `FAXSIM_BLESS=1`.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -13,106 +14,121 @@ use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
 use toml::Table;
 
-const RELEASED: &str = "tests/stored/results.gz";
+const RELEASED_RESULTS: &str = "tests/stored/results.gz";
 
-/// Where scenarios are, and their golden records.
+/// Pairs of a scenario folder and the folder of its golden records.
 const FOLDERS: [[&str; 2]; 2] =
     [["tests/scenarios", "tests/scenarios"], ["scenarios", "tests/golden/scenarios"]];
 
-/// What golden records say of their runs, by the paths of their scenarios.
-type Results = BTreeMap<String, Result>;
+/// Golden results, keyed by scenario path.
+type ResultsByScenario = BTreeMap<String, GoldenResult>;
 
 #[derive(Clone, Debug, PartialEq)]
-struct Result {
-    /// BLAKE3 of the scenario file: another scenario may have other results.
-    scenario: String,
-    /// By name: digests and measures.
+struct GoldenResult {
+    /// The BLAKE3 hash of the scenario file. Results are comparable only if it is unchanged.
+    scenario_hash: String,
+    /// Digests and metrics, by name.
     values: BTreeMap<String, String>,
 }
 
-impl Result {
+impl GoldenResult {
     fn new(scenario: &Path, golden: &str) -> Self {
-        let golden: Table = golden.parse().expect("a golden record");
-        let text = |name: &str| golden[name].as_str().expect("text").to_owned();
+        let golden: Table = golden.parse().expect("the golden record is valid TOML");
+        let text = |name: &str| golden[name].as_str().expect("the value is a string").to_owned();
         let digests = ["outcome", "messages"].map(|name| (name.to_owned(), text(name)));
-        let measures = text("measures");
-        let measures = measures.lines().map(|line| line.split_once(" = ").expect("a measure"));
-        let measures = measures.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let metrics = text("measures");
+        let metrics =
+            metrics.lines().map(|line| line.split_once(" = ").expect("the line is `name = value`"));
+        let metrics = metrics.map(|(name, value)| (name.to_owned(), value.to_owned()));
         Self {
-            scenario: blake3::hash(&fs::read(scenario).expect("a scenario")).to_hex().to_string(),
-            values: digests.into_iter().chain(measures).collect(),
+            scenario_hash: blake3::hash(&fs::read(scenario).expect("the scenario is readable"))
+                .to_hex()
+                .to_string(),
+            values: digests.into_iter().chain(metrics).collect(),
         }
     }
 
-    /// A value that both have, and that is not the same.
-    fn difference(&self, other: &Self) -> Option<&str> {
-        let is_other = |(name, value): &(&String, &String)| {
+    /// Returns the name of the first value that is present in both results and differs. Returns
+    /// `None` if the scenarios differ.
+    fn first_difference(&self, other: &Self) -> Option<&str> {
+        let is_different = |(name, value): &(&String, &String)| {
             other.values.get(*name).is_some_and(|other| other != *value)
         };
-        let mut values = self.values.iter().filter(|_| self.scenario == other.scenario);
-        values.find(is_other).map(|(name, _)| name.as_str())
+        let mut values = self.values.iter().filter(|_| self.scenario_hash == other.scenario_hash);
+        values.find(is_different).map(|(name, _)| name.as_str())
     }
 }
 
 fn golden_records(folder: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("it").path());
-    let found = entries.flat_map(|path| match path.extension() {
+    let entries = fs::read_dir(folder)
+        .expect("the folder is readable")
+        .map(|entry| entry.expect("the directory entry is readable").path());
+    let records = entries.flat_map(|path| match path.extension() {
         _ if path.is_dir() => golden_records(&path),
-        Some(ending) if ending == "golden" => vec![path],
+        Some(extension) if extension == "golden" => vec![path],
         _ => Vec::new(),
     });
-    found.collect()
+    records.collect()
 }
 
-fn today() -> Results {
+fn current_results() -> ResultsByScenario {
     let results = FOLDERS.into_iter().flat_map(|[scenarios, records]| {
         golden_records(Path::new(records)).into_iter().map(move |path| {
-            let inner = path.strip_prefix(records).expect("it is below").with_extension("toml");
-            let scenario = Path::new(scenarios).join(inner);
-            let golden = fs::read_to_string(path).expect("a golden record");
-            (scenario.display().to_string(), Result::new(&scenario, &golden))
+            let relative = path
+                .strip_prefix(records)
+                .expect("the path is inside the folder")
+                .with_extension("toml");
+            let scenario = Path::new(scenarios).join(relative);
+            let golden = fs::read_to_string(path).expect("the golden record is readable");
+            (scenario.display().to_string(), GoldenResult::new(&scenario, &golden))
         })
     });
     results.collect()
 }
 
-/// The revision, then a line for each scenario and for each of its values.
-fn write(results: &Results) {
+/// Writes the revision, followed by one line for each scenario and one for each of its values.
+fn write_released_results(results: &ResultsByScenario) {
     let mut text = format!("{REVISION}\n");
-    for (path, Result { scenario, values }) in results {
-        text.extend([path, "\t", scenario, "\n"]);
+    for (path, GoldenResult { scenario_hash, values }) in results {
+        text.extend([path, "\t", scenario_hash, "\n"]);
         text.extend(values.iter().map(|(name, value)| format!("{name} = {value}\n")));
     }
-    let mut file = GzEncoder::new(File::create(RELEASED).expect("a file"), Compression::best());
-    file.write_all(text.as_bytes()).and_then(|()| file.finish()).expect("it can be written");
+    let mut file = GzEncoder::new(
+        File::create(RELEASED_RESULTS).expect("the file can be created"),
+        Compression::best(),
+    );
+    file.write_all(text.as_bytes()).and_then(|()| file.finish()).expect("the file can be written");
 }
 
-fn read() -> (u32, Results) {
+fn read_released_results() -> (u32, ResultsByScenario) {
     let mut text = String::new();
-    let file = File::open(RELEASED).expect("the results of the last release");
-    GzDecoder::new(file).read_to_string(&mut text).expect("it is whole");
-    let (revision, text) = text.split_once('\n').expect("several lines");
-    let (mut results, mut lines) = (Results::new(), text.lines().peekable());
-    while let Some((path, scenario)) = lines.next().and_then(|line| line.split_once('\t')) {
+    let file = File::open(RELEASED_RESULTS).expect("the results of the last release are stored");
+    GzDecoder::new(file).read_to_string(&mut text).expect("the archive is intact");
+    let (revision, text) = text.split_once('\n').expect("the revision is followed by results");
+    let (mut results, mut lines) = (ResultsByScenario::new(), text.lines().peekable());
+    while let Some((path, scenario_hash)) = lines.next().and_then(|line| line.split_once('\t')) {
         let values = iter::from_fn(|| lines.next_if(|line| !line.contains('\t')));
-        let values = values.map(|line| line.split_once(" = ").expect("a value"));
+        let values = values.map(|line| line.split_once(" = ").expect("the line is `name = value`"));
         let values = values.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
-        results.insert(path.to_owned(), Result { scenario: scenario.to_owned(), values });
+        results.insert(
+            path.to_owned(),
+            GoldenResult { scenario_hash: scenario_hash.to_owned(), values },
+        );
     }
-    (revision.parse().expect("a number"), results)
+    (revision.parse().expect("the revision is a number"), results)
 }
 
 #[test]
-fn the_revision_rises_when_results_change() {
-    let today = today();
-    let is_missing = !Path::new(RELEASED).exists();
-    if is_missing && super::pages::is_blessing() {
-        write(&today);
+fn revision_is_raised_when_results_change() {
+    let current = current_results();
+    let is_missing = !Path::new(RELEASED_RESULTS).exists();
+    if is_missing && super::doc_figures::is_blessing() {
+        write_released_results(&current);
     }
-    let (revision, released) = read();
-    let both = released.iter().filter_map(|(path, then)| Some((path, then, today.get(path)?)));
-    let changed = both.filter_map(|(path, then, now)| Some((path, then.difference(now)?)));
-    let changed: Vec<_> = changed.map(|(path, what)| format!("{path}: {what}")).collect();
+    let (revision, released) = read_released_results();
+    let in_both = released.iter().filter_map(|(path, old)| Some((path, old, current.get(path)?)));
+    let changed = in_both.filter_map(|(path, old, new)| Some((path, old.first_difference(new)?)));
+    let changed: Vec<_> = changed.map(|(path, name)| format!("{path}: {name}")).collect();
     assert!(released.len() > 100, "the last release had its golden records");
     assert!(
         changed.is_empty() || REVISION > revision,
@@ -123,15 +139,20 @@ fn the_revision_rises_when_results_change() {
 }
 
 #[test]
-fn a_changed_value_is_found_unless_the_scenario_changed_too() {
+fn changed_value_is_detected_unless_the_scenario_changed_too() {
     let scenario = Path::new("scenarios/office-1993.toml");
     let golden = fs::read_to_string("tests/golden/scenarios/office-1993.golden").unwrap();
-    let now = Result::new(scenario, &golden);
-    let more =
-        Result::new(scenario, &golden.replace("measures = \"\"\"\n", "measures = \"\"\"\nx = 1\n"));
-    assert_eq!((now.difference(&more), more.difference(&now)), (None, None));
-    let other = Result::new(scenario, &golden.replace("\nlost = ", "\nlost = 1"));
-    assert_eq!(now.difference(&other), Some("lost"));
-    let other = Result { scenario: String::new(), ..other };
-    assert_eq!(now.difference(&other), None);
+    let original = GoldenResult::new(scenario, &golden);
+    let extended = GoldenResult::new(
+        scenario,
+        &golden.replace("measures = \"\"\"\n", "measures = \"\"\"\nx = 1\n"),
+    );
+    assert_eq!(
+        (original.first_difference(&extended), extended.first_difference(&original)),
+        (None, None)
+    );
+    let changed = GoldenResult::new(scenario, &golden.replace("\nlost = ", "\nlost = 1"));
+    assert_eq!(original.first_difference(&changed), Some("lost"));
+    let changed = GoldenResult { scenario_hash: String::new(), ..changed };
+    assert_eq!(original.first_difference(&changed), None);
 }

@@ -1,4 +1,5 @@
-//! The searches of `reports/searches.md`: each has its expected verdict, and the tables there are generated from them.
+//! The large model-checking runs listed in `reports/searches.md`. Each must give its expected
+//! verdict, and the tables on that page are generated from the results.
 
 use std::num::NonZeroUsize;
 
@@ -6,8 +7,11 @@ use faxsim::systems::entries;
 use faxsim::verify::check::{Limits, Reductions, Report, System, check, check_within_steps};
 use serde_json::{Value, json};
 
-use super::checking::{DUPLICATE, IMPOSSIBLE, NO_END, NO_TIMER, laws, never_reached};
-use super::pages;
+use super::doc_figures;
+use super::model_checking::{
+    EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER, NO_UNDETECTED_DUPLICATES, ONLY_VALID_REQUESTS,
+    unreached_kinds, violated_invariants,
+};
 
 /// The crate's private table of display names, so that the reports use the same ones.
 #[expect(dead_code, reason = "only the names are needed")]
@@ -15,7 +19,7 @@ use super::pages;
 pub(super) mod invariants;
 
 const PAGE: &str = "reports/searches.md";
-const TOLD_TWICE: &str = "nobody is told twice";
+const NO_DUPLICATE_NOTIFICATIONS: &str = "nobody is told twice";
 
 fn system(policy: &str, settings: &Value, servers: u32, faults: u8, losses: u8) -> System {
     let entry = entries().find(|entry| entry.name() == policy).expect(policy);
@@ -24,11 +28,15 @@ fn system(policy: &str, settings: &Value, servers: u32, faults: u8, losses: u8) 
     System { rules, servers, faxes: 1, services: false, room: 2, faults, losses, reductions }
 }
 
-fn limits(states: u32) -> Limits {
-    Limits { states, threads: NonZeroUsize::new(2).expect("not zero") }
+fn limits(max_states: u32) -> Limits {
+    Limits {
+        states: max_states,
+        threads: NonZeroUsize::new(2).expect("the thread count is not zero"),
+    }
 }
 
-/// Searches to the end, and expects exactly these laws to be broken, in alphabetical order.
+/// Searches `system` exhaustively and asserts that it violates exactly the `expected` invariants,
+/// given in alphabetical order.
 fn search(system: &System, within_steps: bool, expected: &[&str]) -> Report {
     let limits = limits(20_000_000);
     let report = if within_steps {
@@ -37,29 +45,29 @@ fn search(system: &System, within_steps: bool, expected: &[&str]) -> Report {
         check(system, &limits, |_| true)
     };
     assert!(report.is_exhausted, "{system:?}");
-    assert_eq!(laws(&report), expected, "{system:?}");
+    assert_eq!(violated_invariants(&report), expected, "{system:?}");
     report
 }
 
-/// A number with thousands separators.
-fn grouped(number: impl Into<u64>) -> String {
+/// Formats a number with thousands separators.
+fn format_thousands(number: impl Into<u64>) -> String {
     match number.into() {
         small @ ..1_000 => small.to_string(),
-        large => format!("{},{:03}", grouped(large / 1_000), large % 1_000),
+        large => format!("{},{:03}", format_thousands(large / 1_000), large % 1_000),
     }
 }
 
-/// The broken laws, each with the length of its shortest counterexample.
-fn violations(reports: &[&Report]) -> String {
-    let broken = reports.iter().flat_map(|report| &report.broken);
-    let all: Vec<_> = broken
+/// Formats the violated invariants, each with the length of its shortest counterexample.
+fn format_violations(reports: &[&Report]) -> String {
+    let counterexamples = reports.iter().flat_map(|report| &report.broken);
+    let entries: Vec<_> = counterexamples
         .map(|it| format!("{}, {}", invariants::display_name(it.violation.law), it.steps.len()))
         .collect();
-    if all.is_empty() { "none".to_owned() } else { all.join("; ") }
+    if entries.is_empty() { "none".to_owned() } else { entries.join("; ") }
 }
 
-/// The cells that describe a system with the options of `faxsim check`.
-fn described(system: &System) -> String {
+/// Formats the table cells that describe `system` in terms of the options of `faxsim check`.
+fn format_system(system: &System) -> String {
     let copies = system.rules.assumptions().copies;
     let options = [
         (copies != 1).then(|| format!("`--copies {copies}`")),
@@ -71,11 +79,16 @@ fn described(system: &System) -> String {
     format!("{} | {} | {} | {}", system.servers, system.faults, system.losses, options.join(" "))
 }
 
-fn size(report: &Report) -> String {
-    format!("{} | {} | {}", grouped(report.states), grouped(report.transitions), report.depth)
+fn format_size(report: &Report) -> String {
+    format!(
+        "{} | {} | {}",
+        format_thousands(report.states),
+        format_thousands(report.transitions),
+        report.depth
+    )
 }
 
-fn table(last_column: &str, rows: &[String]) -> String {
+fn format_table(last_column: &str, rows: &[String]) -> String {
     format!(
         "| servers | faults | losses | options | states | transitions | depth | {last_column} |\n\
          |---:|---:|---:|---|---:|---:|---:|---|\n{}",
@@ -83,81 +96,97 @@ fn table(last_column: &str, rows: &[String]) -> String {
     )
 }
 
-/// Systems under `hardened`, none of which may break a law.
+/// Searches a range of `hardened` systems, none of which may violate an invariant, and returns the
+/// table of results.
 fn hardened_table(within_steps: bool) -> String {
-    let plain = |servers, faults, losses| system("hardened", &json!({}), servers, faults, losses);
+    let basic = |servers, faults, losses| system("hardened", &json!({}), servers, faults, losses);
     let mirrored = |faults, losses| system("hardened", &json!({ "copies": 2 }), 2, faults, losses);
-    let two_faxes = |faults, losses| System { faxes: 2, room: 3, ..plain(2, faults, losses) };
+    let two_faxes = |faults, losses| System { faxes: 2, room: 3, ..basic(2, faults, losses) };
     let systems = [
-        Some(plain(2, 1, 0)),
-        Some(plain(2, 1, 1)),
-        Some(plain(2, 1, 2)),
-        Some(plain(2, 2, 0)),
-        Some(plain(2, 2, 1)),
-        Some(plain(3, 1, 0)),
-        Some(plain(3, 1, 1)),
-        Some(plain(3, 1, 2)),
-        Some(plain(3, 2, 0)),
-        (!within_steps).then(|| plain(3, 2, 1)),
-        Some(plain(4, 1, 1)),
+        Some(basic(2, 1, 0)),
+        Some(basic(2, 1, 1)),
+        Some(basic(2, 1, 2)),
+        Some(basic(2, 2, 0)),
+        Some(basic(2, 2, 1)),
+        Some(basic(3, 1, 0)),
+        Some(basic(3, 1, 1)),
+        Some(basic(3, 1, 2)),
+        Some(basic(3, 2, 0)),
+        (!within_steps).then(|| basic(3, 2, 1)),
+        Some(basic(4, 1, 1)),
         Some(mirrored(1, 1)),
         Some(mirrored(2, 0)),
         Some(System { servers: 3, ..mirrored(1, 0) }),
         (!within_steps).then(|| two_faxes(0, 1)),
         Some(two_faxes(1, 0)),
-        Some(System { room: 1, ..plain(2, 1, 0) }),
-        Some(System { services: true, ..plain(2, 1, 0) }),
+        Some(System { room: 1, ..basic(2, 1, 0) }),
+        Some(System { services: true, ..basic(2, 1, 0) }),
     ];
     let systems: Vec<_> = systems.into_iter().flatten().collect();
     let reports: Vec<_> = systems.iter().map(|system| search(system, within_steps, &[])).collect();
-    assert_eq!(never_reached(&reports, &systems[0].rules), [""; 0]);
+    assert_eq!(unreached_kinds(&reports, &systems[0].rules), [""; 0]);
     let rows = systems.iter().zip(&reports).map(|(system, report)| {
         let bytes = (report.octets as f64 / f64::from(report.states)).round();
         assert!(bytes <= 130.0, "{system:?}: {bytes} bytes per state");
-        format!("| {} | {} | {bytes} |\n", described(system), size(report))
+        format!("| {} | {} | {bytes} |\n", format_system(system), format_size(report))
     });
-    table("bytes per state", &rows.collect::<Vec<_>>())
+    format_table("bytes per state", &rows.collect::<Vec<_>>())
 }
 
 #[test]
 #[ignore = "searches millions of states"]
 fn published_searches_of_hardened() {
-    pages::check(PAGE, "hardened", &hardened_table(false));
+    doc_figures::check_section(PAGE, "hardened", &hardened_table(false));
 }
 
 #[test]
 #[ignore = "searches millions of states"]
-fn published_searches_with_stops_within_steps() {
-    pages::check(PAGE, "within-steps", &hardened_table(true));
+fn published_searches_with_mid_step_crashes() {
+    doc_figures::check_section(PAGE, "within-steps", &hardened_table(true));
 }
 
 #[test]
 #[ignore = "searches millions of states"]
 fn published_searches_of_the_shared_queue() {
-    let plain =
+    let basic =
         |servers, faults, losses| system("shared-queue", &json!({}), servers, faults, losses);
     let cases: [(System, &[&str]); 8] = [
-        (plain(2, 1, 0), &[]),
-        (plain(3, 1, 0), &[]),
-        (System { room: 1, ..plain(2, 1, 0) }, &[]),
-        (plain(1, 1, 0), &[DUPLICATE]),
-        (System { services: true, ..plain(2, 1, 0) }, &[DUPLICATE, TOLD_TWICE]),
-        (plain(2, 2, 0), &[DUPLICATE]),
-        (plain(2, 0, 1), &[NO_END, NO_TIMER]),
-        (plain(2, 1, 1), &[NO_END, NO_TIMER, DUPLICATE, TOLD_TWICE]),
+        (basic(2, 1, 0), &[]),
+        (basic(3, 1, 0), &[]),
+        (System { room: 1, ..basic(2, 1, 0) }, &[]),
+        (basic(1, 1, 0), &[NO_UNDETECTED_DUPLICATES]),
+        (
+            System { services: true, ..basic(2, 1, 0) },
+            &[NO_UNDETECTED_DUPLICATES, NO_DUPLICATE_NOTIFICATIONS],
+        ),
+        (basic(2, 2, 0), &[NO_UNDETECTED_DUPLICATES]),
+        (basic(2, 0, 1), &[EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER]),
+        (
+            basic(2, 1, 1),
+            &[
+                EVERY_JOB_COMPLETES,
+                EVERY_WAIT_HAS_TIMER,
+                NO_UNDETECTED_DUPLICATES,
+                NO_DUPLICATE_NOTIFICATIONS,
+            ],
+        ),
     ];
     let mut rows = Vec::new();
     for (system, expected) in cases {
         let report = search(&system, false, expected);
-        let (system, violations) = (described(&system), violations(&[&report]));
-        rows.push(format!("| {system} | {} | {violations} |\n", size(&report)));
+        let (system, violations) = (format_system(&system), format_violations(&[&report]));
+        rows.push(format!("| {system} | {} | {violations} |\n", format_size(&report)));
     }
-    pages::check(PAGE, "shared-queue", &table("violated invariants, steps", &rows));
+    doc_figures::check_section(
+        PAGE,
+        "shared-queue",
+        &format_table("violated invariants, steps", &rows),
+    );
 }
 
 #[test]
 #[ignore = "searches millions of states"]
-fn published_searches_with_little_room() {
+fn published_searches_with_little_disk_space() {
     let mut rows = vec![
         "| policy | one server, three faxes | two servers, two faxes | violated invariants, steps |\n"
             .to_owned(),
@@ -166,14 +195,19 @@ fn published_searches_with_little_room() {
     for policy in
         entries().filter(|it| !it.default_rules().are_ideal()).map(faxsim::systems::Entry::name)
     {
-        let with =
+        let system_with =
             |servers, faxes| System { faxes, room: 1, ..system(policy, &json!({}), servers, 0, 0) };
-        let one = search(&with(1, 3), false, &[]);
-        let two = search(&with(2, 2), false, if policy == "seed" { &[IMPOSSIBLE] } else { &[] });
-        let violations = violations(&[&one, &two]);
-        let [one, two] = [one, two].map(|report| grouped(report.states));
+        let one_server = search(&system_with(1, 3), false, &[]);
+        let two_servers = search(
+            &system_with(2, 2),
+            false,
+            if policy == "seed" { &[ONLY_VALID_REQUESTS] } else { &[] },
+        );
+        let violations = format_violations(&[&one_server, &two_servers]);
+        let [one_server, two_servers] =
+            [one_server, two_servers].map(|report| format_thousands(report.states));
         let policy = if policy == "seed" { "patent" } else { policy };
-        rows.push(format!("| `{policy}` | {one} | {two} | {violations} |\n"));
+        rows.push(format!("| `{policy}` | {one_server} | {two_servers} | {violations} |\n"));
     }
-    pages::check(PAGE, "little-room", &rows.concat());
+    doc_figures::check_section(PAGE, "little-room", &rows.concat());
 }

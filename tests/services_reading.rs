@@ -1,5 +1,5 @@
-//! The services of the seed's \[0007\] for whoever reads: an image is scaled to the display or
-//! printer that it is for, and a client searches for what has come, under every set of rules.
+//! The services for recipients in patent paragraph \[0007\], under every policy: an image is scaled
+//! for the display or printer that requests it, and a client can poll for incoming faxes.
 
 use faxsim::ids::ServerId;
 use faxsim::protocol::Node;
@@ -8,38 +8,38 @@ use faxsim::simulation::{self, Departure, Observer, TraceEvent};
 use faxsim::systems;
 use faxsim::units::{Span, Time};
 
-const AT_HELPER: &str = include_str!("scenarios/services/display-at-helper.toml");
+const IMAGE_AT_HELPER: &str = include_str!("scenarios/services/display-at-helper.toml");
 
-fn scenario(text: &str, set: &[&str]) -> Scenario {
+fn load_scenario(text: &str, set: &[&str]) -> Scenario {
     let set = set.iter().map(|&option| option.to_owned()).collect();
     let loaded = scenario::parse("services.toml", text, &Overrides { seed: None, set });
-    loaded.unwrap_or_else(|problem| panic!("{problem}")).scenario
+    loaded.unwrap_or_else(|error| panic!("{error}")).scenario
 }
 
-/// What a terminal lives to see of its only document.
+/// Records what a terminal observes about its only document.
 #[derive(Default)]
-struct Reader {
-    /// When it knows that it has come.
-    knows: Option<Time>,
-    /// From its request to the image.
-    shown: Option<Span>,
-    doubled: u64,
-    accepted: Option<Time>,
+struct ReaderLog {
+    /// When the terminal learned that the document had arrived.
+    notified_at: Option<Time>,
+    /// The time from the terminal's request until the image was displayed.
+    display_time: Option<Span>,
+    duplicates: u64,
+    accepted_at: Option<Time>,
     searches: Vec<Time>,
-    /// Who has told it that it has come (**e**), and when.
-    told: Vec<(Time, Node)>,
+    /// The time and sender of each arrival notification (**e**).
+    notifications: Vec<(Time, Node)>,
 }
 
-impl Observer for Reader {
-    fn see(&mut self, now: Time, happening: &TraceEvent) {
-        match happening {
-            TraceEvent::Result(..) => self.knows = Some(now),
-            TraceEvent::Shown(span) => self.shown = Some(*span),
-            TraceEvent::Doubled(_) => self.doubled += 1,
-            TraceEvent::Accepted { .. } => self.accepted = Some(now),
+impl Observer for ReaderLog {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        match event {
+            TraceEvent::Result(..) => self.notified_at = Some(now),
+            TraceEvent::Shown(span) => self.display_time = Some(*span),
+            TraceEvent::Doubled(_) => self.duplicates += 1,
+            TraceEvent::Accepted { .. } => self.accepted_at = Some(now),
             TraceEvent::Departure(Departure { from, message, .. }) => match message.letter() {
                 'S' => self.searches.push(now),
-                'e' => self.told.push((now, *from)),
+                'e' => self.notifications.push((now, *from)),
                 _ => {}
             },
             _ => {}
@@ -47,103 +47,112 @@ impl Observer for Reader {
     }
 }
 
-fn read(rules: &str, set: &[&str]) -> Reader {
-    read_in(AT_HELPER, rules, set)
+fn simulate(policy: &str, set: &[&str]) -> ReaderLog {
+    simulate_text(IMAGE_AT_HELPER, policy, set)
 }
 
-fn read_in(text: &str, rules: &str, set: &[&str]) -> Reader {
-    let rules = format!("rules={rules}");
-    let set: Vec<_> = [&rules[..]].iter().chain(set).copied().collect();
-    let scenario = scenario(text, &set);
-    let mut reader = Reader::default();
-    simulation::run(&scenario, &mut reader, &mut |_| true).expect("nobody stops it");
-    assert_eq!(reader.doubled, 0, "{set:?}");
+fn simulate_text(text: &str, policy: &str, set: &[&str]) -> ReaderLog {
+    let policy = format!("rules={policy}");
+    let set: Vec<_> = [&policy[..]].iter().chain(set).copied().collect();
+    let scenario = load_scenario(text, &set);
+    let mut reader = ReaderLog::default();
+    simulation::run(&scenario, &mut reader, &mut |_| true).expect("the run is not cancelled");
+    assert_eq!(reader.duplicates, 0, "{set:?}");
     reader
 }
 
-/// Room for the whole letter, so that the conventional server has it, too.
-const ROOM: &str = "server14.storage=256 KiB";
+/// Enough disk space for the whole document, so that a conventional server can receive it too.
+const ENOUGH_SPACE: &str = "server14.storage=256 KiB";
 
 #[test]
-fn under_all_rules_wherever_the_image_is_a_display_is_served_sooner_than_a_printer() {
+fn display_is_served_faster_than_printer_under_every_policy() {
     for system in systems::BUILT_IN_POLICIES {
-        for room in ["server14.storage=64 KiB", ROOM] {
-            // Of the others none finds room elsewhere for what a server receives.
-            if room != ROOM && !["seed", "hardened", "ideal-pool"].contains(&system.name) {
+        for storage in ["server14.storage=64 KiB", ENOUGH_SPACE] {
+            // The other policies cannot move an incoming document to another server's disk.
+            if storage != ENOUGH_SPACE && !["seed", "hardened", "ideal-pool"].contains(&system.name)
+            {
                 continue;
             }
-            let shown = |resolution: &str| {
-                let set = [room, &format!("pc52.resolution={resolution}")];
-                read(system.name, &set).shown.unwrap_or_else(|| panic!("{} {set:?}", system.name))
+            let display_time = |resolution: &str| {
+                let set = [storage, &format!("pc52.resolution={resolution}")];
+                simulate(system.name, &set)
+                    .display_time
+                    .unwrap_or_else(|| panic!("{} {set:?}", system.name))
             };
-            let [display, received, printer] = ["72 dpi", "203x98 dpi", "300 dpi"].map(shown);
-            // Five pages of 256,608 octets: image processing at 2 Mbit/s takes 5.1 s for them, and as
-            // long for the smaller bitmap of the display. That of the printer is 4.5 times as large.
+            let [display, unscaled, printer] =
+                ["72 dpi", "203x98 dpi", "300 dpi"].map(display_time);
+            // Image processing at 2 Mbit/s takes 5.1 s for five pages of 256,608 octets, and just
+            // as long for the display's smaller bitmap. The printer's bitmap is 4.5 times as large.
             let name = system.name;
-            assert!(display < received, "{name}: {display} and {received}");
+            assert!(display < unscaled, "{name}: {display} and {unscaled}");
             assert!(
                 display >= Span::from_millis(5_132) || name == "shared-queue",
                 "{name}: {display}"
             );
             assert!(
-                printer > received * 4 && printer < received * 5,
-                "{name}: {printer}, {received}"
+                printer > unscaled * 4 && printer < unscaled * 5,
+                "{name}: {printer}, {unscaled}"
             );
         }
     }
 }
 
 #[test]
-fn a_page_kind_of_the_scenarios_own_is_scaled_by_its_documents_resolution() {
-    // Chart 1 at standard resolution, by another name.
+fn custom_page_kind_is_scaled_by_document_resolution() {
+    // ITU chart 1 at standard resolution, under another name.
     let form = "[pages.form]\nraw = \"256608 B\"\nmh = \"18739 B\"\nmr = \"16345 B\"\n\
                 mmr = \"12016 B\"\n";
-    let own = format!("{}\n{form}", AT_HELPER.replace("itu1", "form"));
-    let shown = |more: &[&str]| {
-        let set: Vec<_> = ["pc52.resolution=300 dpi"].iter().chain(more).copied().collect();
-        read_in(&own, "seed", &set).shown.expect("it is shown")
+    let custom = format!("{}\n{form}", IMAGE_AT_HELPER.replace("itu1", "form"));
+    let display_time = |extra_options: &[&str]| {
+        let set: Vec<_> =
+            ["pc52.resolution=300 dpi"].iter().chain(extra_options).copied().collect();
+        simulate_text(&custom, "seed", &set).display_time.expect("the document is displayed")
     };
-    let chart = read("seed", &["pc52.resolution=300 dpi"]).shown.expect("it is shown");
-    assert_eq!(shown(&[]), chart);
-    // Were it scanned twice as closely, each of its pels would be half as large.
-    let fine = shown(&["letter.resolution=fine"]);
+    let chart = simulate("seed", &["pc52.resolution=300 dpi"])
+        .display_time
+        .expect("the document is displayed");
+    assert_eq!(display_time(&[]), chart);
+    // At twice the scan resolution, each pixel is scaled up half as much.
+    let fine = display_time(&["letter.resolution=fine"]);
     let twice = fine * 2;
     assert!(twice > chart && twice < chart + Span::from_millis(20), "{fine} and {chart}");
 }
 
 #[test]
-fn under_all_rules_a_client_that_searches_gets_its_document_once() {
+fn polling_client_gets_its_document_once_under_every_policy() {
     for system in systems::BUILT_IN_POLICIES {
         let name = system.name;
-        let set = [ROOM, "pc52.search-every=50 s", "length=19 min"];
-        let reader = read(name, &set);
-        assert!(reader.shown.is_some(), "{name}");
+        let set = [ENOUGH_SPACE, "pc52.search-every=50 s", "length=19 min"];
+        let reader = simulate(name, &set);
+        assert!(reader.display_time.is_some(), "{name}");
         let servers = if name == "shared-queue" { 2 } else { 1 };
-        assert_eq!(reader.searches.len(), 22 * servers, "{name}: and once more at the queue");
-        // Where servers tell their clients, they do so without being asked.
-        let told = read(name, &set[..1]).knows.unwrap_or_else(|| panic!("{name}"));
-        let knows = reader.knows.unwrap_or_else(|| panic!("{name}"));
+        assert_eq!(reader.searches.len(), 22 * servers, "{name}: a shared queue is polled too");
+        // Servers that notify their clients do so without waiting to be polled.
+        let without_polling =
+            simulate(name, &set[..1]).notified_at.unwrap_or_else(|| panic!("{name}"));
+        let notified_at = reader.notified_at.unwrap_or_else(|| panic!("{name}"));
         if name == "conventional" {
-            let next = reader.searches.iter().find(|&&at| at > told);
-            let after = knows.since(*next.expect("a search after it has come"));
-            assert!(after < Span::from_millis(100), "{name}: known {after} after the search");
+            let next = reader.searches.iter().find(|&&at| at > without_polling);
+            let delay = notified_at.since(*next.expect("the terminal polls after the arrival"));
+            assert!(delay < Span::from_millis(100), "{name}: notified {delay} after the poll");
         } else {
-            assert_eq!(knows, told, "{name}");
+            assert_eq!(notified_at, without_polling, "{name}");
         }
     }
 }
 
 #[test]
-fn a_terminal_with_another_number_searches_there_as_well() {
-    let set = [ROOM, "pc52.number=server15", "pc52.search-every=1 min", "length=20 min"];
-    let reader = read("conventional", &set);
-    assert!(reader.shown.is_some());
+fn terminal_also_polls_the_server_that_has_its_number() {
+    let set = [ENOUGH_SPACE, "pc52.number=server15", "pc52.search-every=1 min", "length=20 min"];
+    let reader = simulate("conventional", &set);
+    assert!(reader.display_time.is_some());
     assert_eq!(reader.searches.len(), 2 * 20);
 }
 
 #[test]
-fn a_search_finds_no_second_copy_no_helper_and_nothing_that_is_still_coming() {
-    // Documents are called in at server 14; server 15, the terminal's own, helps or has second copies.
+fn polling_ignores_replicas_helper_copies_and_incomplete_documents() {
+    // Calls arrive at server 14. The terminal's own server, 15, acts as helper or holds the
+    // replicas.
     let set = [
         "pc52.server=server15",
         "pc52.number=server14",
@@ -151,19 +160,20 @@ fn a_search_finds_no_second_copy_no_helper_and_nothing_that_is_still_coming() {
         "pc52.read-after=2 min",
     ];
     let copies = "settings.hardened.copies=2";
-    let cases = [("seed", None), ("hardened", None), ("hardened", Some((ROOM, copies)))];
-    for (rules, mirrored) in cases {
-        let more = mirrored.into_iter().flat_map(|(room, copies)| [room, copies]);
-        let reader = read(rules, &set.iter().copied().chain(more).collect::<Vec<_>>());
-        let accepted = reader.accepted.expect("it is accepted");
+    let cases = [("seed", None), ("hardened", None), ("hardened", Some((ENOUGH_SPACE, copies)))];
+    for (policy, mirrored) in cases {
+        let extra_options = mirrored.into_iter().flat_map(|(storage, copies)| [storage, copies]);
+        let reader =
+            simulate(policy, &set.iter().copied().chain(extra_options).collect::<Vec<_>>());
+        let accepted_at = reader.accepted_at.expect("the document is accepted");
         assert!(
-            reader.told.len() > 4,
-            "{rules}: told at once, and by each search until it is shown"
+            reader.notifications.len() > 4,
+            "{policy}: notified immediately, and after each poll until displayed"
         );
-        for (at, by) in reader.told {
+        for (at, sender) in reader.notifications {
             assert!(
-                at > accepted && by == Node::Server(ServerId(0)),
-                "{rules}: at {at:?} by {by:?}"
+                at > accepted_at && sender == Node::Server(ServerId(0)),
+                "{policy}: at {at:?} by {sender:?}"
             );
         }
     }

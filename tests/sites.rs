@@ -1,12 +1,12 @@
-//! Surroundings that real sites have: servers that stop while others run, numbers that are called one call
-//! at a time, calls that follow each other without a pause, calls that fail by chance, trunks.
+//! Conditions found at real sites: failover when a server is down, numbers that take one call at a
+//! time, back-to-back calls, random call failures, and shared trunks.
 
 use faxsim::record::{JobCounts, Record};
 use faxsim::scenario::{self, Overrides};
 use faxsim::{simulation, systems};
 
-/// Two servers, one of which is down from 2 h to 4 h; all clients and callers have to do with that one.
-const DOWN: &str = r#"
+/// Two servers. All clients and callers use server `a`, which is down from 2 h to 4 h.
+const SERVER_DOWN: &str = r#"
 length = "8 h"
 
 [lans.lan]
@@ -48,49 +48,55 @@ repair-after = "2 h"
 fn run(text: &str, set: &[&str]) -> Record {
     let set = set.iter().map(|&option| option.to_owned()).collect();
     let loaded = scenario::parse("site.toml", text, &Overrides { seed: None, set });
-    let scenario = loaded.unwrap_or_else(|problem| panic!("{problem}")).scenario;
-    simulation::run(&scenario, &mut (), &mut |_| true).expect("nobody stops it").record(&scenario)
+    let scenario = loaded.unwrap_or_else(|error| panic!("{error}")).scenario;
+    simulation::run(&scenario, &mut (), &mut |_| true)
+        .expect("the run is not cancelled")
+        .record(&scenario)
 }
 
 #[test]
-fn clients_and_callers_of_a_server_that_is_down_turn_to_another() {
+fn clients_and_callers_fail_over_when_a_server_is_down() {
     for system in systems::BUILT_IN_POLICIES {
-        let rules = format!("rules={}", system.name);
-        let record = run(DOWN, &[&rules, "failover=true"]);
-        assert_eq!((record.jobs().delivered, record.stranded), (7, 0), "{rules}");
+        let policy = format!("rules={}", system.name);
+        let record = run(SERVER_DOWN, &[&policy, "failover=true"]);
+        assert_eq!((record.jobs().delivered, record.stranded), (7, 0), "{policy}");
         assert!(
             record.outgoing.delivered == 4 && record.delivery_time.outgoing.max < 60.0,
-            "{rules}"
+            "{policy}"
         );
-        assert_eq!(record.servers[0].not_answered, 0, "{rules}");
+        assert_eq!(record.servers[0].not_answered, 0, "{policy}");
     }
 }
 
 #[test]
-fn without_the_key_they_wait_or_give_up_and_are_counted() {
-    let record = run(DOWN, &["rules=conventional"]);
+fn without_failover_faxes_are_counted_as_stranded() {
+    let record = run(SERVER_DOWN, &["rules=conventional"]);
     assert_eq!((record.stranded, record.incoming.refused, record.outgoing.delivered), (3, 1, 4));
-    assert!(record.delivery_time.outgoing.max > 3_600.0, "until the server runs again");
-    let both = DOWN.replace("[[faults]]", "[[faults]]\npart = \"b\"\nat = \"2 h\"\n\n[[faults]]");
-    assert_eq!(run(&both, &["rules=conventional"]).stranded, 0, "no other runs");
+    assert!(
+        record.delivery_time.outgoing.max > 3_600.0,
+        "outgoing faxes wait until the server restarts"
+    );
+    let both_down =
+        SERVER_DOWN.replace("[[faults]]", "[[faults]]\npart = \"b\"\nat = \"2 h\"\n\n[[faults]]");
+    assert_eq!(run(&both_down, &["rules=conventional"]).stranded, 0, "no other server is up");
 }
 
 #[test]
-fn all_peers_stand_in_for_a_server_and_nobody_else() {
-    let third = format!("{DOWN}\n[servers.c]\nlan = \"lan\"\n");
-    let record = run(&third, &["rules=conventional", "failover=true", "out.batch=20"]);
+fn failover_uses_all_peers_and_only_peers() {
+    let three_servers = format!("{SERVER_DOWN}\n[servers.c]\nlan = \"lan\"\n");
+    let record = run(&three_servers, &["rules=conventional", "failover=true", "out.batch=20"]);
     let sent: Vec<_> = record.servers.iter().map(|server| server.sent).collect();
     assert!(sent[0] == 40 && sent[1] + sent[2] == 40 && sent[1].min(sent[2]) > 10, "{sent:?}");
-    let alone = format!("{third}peers = []\n");
-    let alone = alone.replace("[servers.a]", "[servers.a]\npeers = [\"b\"]");
-    let alone = alone.replace("[servers.b]", "[servers.b]\npeers = [\"a\"]");
-    let record = run(&alone, &["rules=conventional", "failover=true"]);
+    let c_isolated = format!("{three_servers}peers = []\n");
+    let c_isolated = c_isolated.replace("[servers.a]", "[servers.a]\npeers = [\"b\"]");
+    let c_isolated = c_isolated.replace("[servers.b]", "[servers.b]\npeers = [\"a\"]");
+    let record = run(&c_isolated, &["rules=conventional", "failover=true"]);
     let sent: Vec<_> = record.servers.iter().map(|server| server.sent).collect();
-    assert_eq!(sent, [2, 2, 0], "`c` is no peer");
+    assert_eq!(sent, [2, 2, 0], "`c` is not a peer");
 }
 
-/// A call every hour that takes an hour.
-const END_TO_END: &str = r#"
+/// One hour-long call every hour.
+const BACK_TO_BACK: &str = r#"
 rules = "conventional"
 length = "1 d"
 setup-time = "0 s"
@@ -125,9 +131,10 @@ interval = "1 h"
 "#;
 
 #[test]
-fn a_call_that_begins_when_another_ends_does_not_overlap_it() {
-    let incoming = END_TO_END.replace("from = \"pc\"\nto = \"fax\"", "from = \"fax\"\nto = \"pc\"");
-    for text in [END_TO_END, &incoming] {
+fn back_to_back_calls_do_not_overlap() {
+    let incoming =
+        BACK_TO_BACK.replace("from = \"pc\"\nto = \"fax\"", "from = \"fax\"\nto = \"pc\"");
+    for text in [BACK_TO_BACK, &incoming] {
         let record = run(text, &["s.lines=2"]);
         assert_eq!(record.servers[0].lines_busy_max, 1);
         let record = run(text, &["s.waiting-room=0"]);
@@ -136,7 +143,8 @@ fn a_call_that_begins_when_another_ends_does_not_overlap_it() {
     }
 }
 
-/// More documents at once than lines, all to one machine that takes one call at a time.
+/// A batch of more documents than there are lines, all for one machine that takes one call at a
+/// time.
 const TO_ONE_NUMBER: &str = r#"
 length = "6 h"
 
@@ -170,97 +178,109 @@ at = "10 s"
 "#;
 
 #[test]
-fn a_server_does_not_dial_a_number_that_it_is_calling() {
+fn server_does_not_dial_a_number_it_is_already_calling() {
     for system in systems::BUILT_IN_POLICIES {
-        let rules = format!("rules={}", system.name);
-        let record = run(TO_ONE_NUMBER, &[&rules]);
-        assert_eq!(record.outgoing.delivered, 21, "{rules}");
-        // One after the other, beside the call to somebody else: no busy signal, after which it would wait 3 min.
-        assert_eq!(record.servers[0].lines_busy_max, 2, "{rules}");
-        assert!(record.delivery_time.outgoing.max < 21.0 * 80.0, "{rules}");
+        let policy = format!("rules={}", system.name);
+        let record = run(TO_ONE_NUMBER, &[&policy]);
+        assert_eq!(record.outgoing.delivered, 21, "{policy}");
+        // The batch is sent sequentially, in parallel with the call to the other number. No call
+        // gets a busy signal, which would cost a 3 min retry interval.
+        assert_eq!(record.servers[0].lines_busy_max, 2, "{policy}");
+        assert!(record.delivery_time.outgoing.max < 21.0 * 80.0, "{policy}");
         // A number with several lines takes several calls.
-        let record = run(TO_ONE_NUMBER, &[&rules, "shop.lines=3"]);
+        let record = run(TO_ONE_NUMBER, &[&policy, "shop.lines=3"]);
         assert_eq!(
             (record.outgoing.delivered, record.servers[0].lines_busy_max),
             (21, 4),
-            "{rules}"
+            "{policy}"
         );
     }
 }
 
 #[test]
-fn who_waits_for_a_number_is_neither_forgotten_nor_called_too_late() {
+fn faxes_queued_for_a_number_expire_and_survive_faults() {
     for system in systems::BUILT_IN_POLICIES {
-        let rules = format!("rules={}", system.name);
-        let record = run(TO_ONE_NUMBER, &[&rules, "offers.expires-after=5 min"]);
-        assert!(record.outgoing.delivered < 10, "{rules}: {:?}", record.outgoing);
-        assert_eq!(record.outgoing.delivered + record.outgoing.abandoned, 21, "{rules}");
-        let most = record.result_time.outgoing.max;
-        assert!(most < 400.0, "{rules}: told after {most} s");
+        let policy = format!("rules={}", system.name);
+        let record = run(TO_ONE_NUMBER, &[&policy, "offers.expires-after=5 min"]);
+        assert!(record.outgoing.delivered < 10, "{policy}: {:?}", record.outgoing);
+        assert_eq!(record.outgoing.delivered + record.outgoing.abandoned, 21, "{policy}");
+        let max_result_time = record.result_time.outgoing.max;
+        assert!(max_result_time < 400.0, "{policy}: notified after {max_result_time} s");
         for part in ["s", "s.unit"] {
             let fault = format!(
                 "[[faults]]\npart = \"{part}\"\nat = \"3 min\"\nrepair-after = \"1 min\"\n"
             );
-            let record = run(&format!("{TO_ONE_NUMBER}{fault}"), &[&rules]);
-            assert_eq!(record.outgoing.delivered, 21, "{rules}, {part}");
+            let record = run(&format!("{TO_ONE_NUMBER}{fault}"), &[&policy]);
+            assert_eq!(record.outgoing.delivered, 21, "{policy}, {part}");
         }
     }
 }
 
-/// All lines are wanted by others, too: a document that waits for its number has its turn for a line.
+/// Other faxes compete for the only line. A document that is queued for its number must still get
+/// its turn on the line.
 #[test]
-fn who_waits_for_a_number_waits_for_a_line_as_all_others_do() {
+fn faxes_queued_for_a_number_are_not_starved_of_lines() {
     for system in systems::BUILT_IN_POLICIES {
-        let rules = format!("rules={}", system.name);
-        let set =
-            [&rules, "s.lines=1", "offers.batch=5", "others.batch=100", "others.expires-after=1 d"];
+        let policy = format!("rules={}", system.name);
+        let set = [
+            &policy,
+            "s.lines=1",
+            "offers.batch=5",
+            "others.batch=100",
+            "others.expires-after=1 d",
+        ];
         let record = run(TO_ONE_NUMBER, &set);
-        assert_eq!(record.traffic[0].delivered, 5, "{rules}");
-        assert_eq!(record.outgoing.delivered, 105, "{rules}");
+        assert_eq!(record.traffic[0].delivered, 5, "{policy}");
+        assert_eq!(record.outgoing.delivered, 105, "{policy}");
     }
 }
 
 #[test]
-fn a_call_that_nobody_answers_holds_its_line_for_a_minute() {
+fn unanswered_call_holds_its_line_for_a_minute() {
     let unanswered = ["shop.no-answer=1", "offers.batch=1", "s.dials=1", "others.active=false"];
     let record = run(TO_ONE_NUMBER, &unanswered);
     assert_eq!(record.outgoing.abandoned, 1);
-    // T0 of T.30, after 4 s of dialling.
+    // 4 s of dialling plus T.30's timer T0 (60 s).
     assert!((record.servers[0].lines_busy_mean * 6.0 * 3_600.0 - 64.0).abs() < 0.001);
 }
 
 #[test]
-fn calls_break_off_by_chance_before_a_page_or_in_one() {
+fn calls_drop_randomly_before_or_during_a_page() {
     let set = ["offers.batch=400", "shop.lines=400", "s.lines=400", "s.storage=1 GiB", "s.tries=1"];
-    let delivered =
-        |more: &[&str]| run(TO_ONE_NUMBER, &[&set[..], more].concat()).traffic[0].delivered;
+    let delivered = |extra_options: &[&str]| {
+        run(TO_ONE_NUMBER, &[&set[..], extra_options].concat()).traffic[0].delivered
+    };
     assert_eq!(delivered(&[]), 400);
-    // Of two pages each gets through with 0.8: 256 documents, give or take 4 standard deviations.
-    let (both, before) =
+    // Each of the two pages succeeds with probability 0.8, so expect 256 documents, within 4
+    // standard deviations.
+    let (in_page, before_page) =
         (delivered(&["shop.fails-in-page=0.2"]), delivered(&["shop.fails-before-page=0.5"]));
-    assert!((218..=294).contains(&both), "{both}");
-    assert!((160..=240).contains(&before), "{before}");
+    assert!((218..=294).contains(&in_page), "{in_page}");
+    assert!((160..=240).contains(&before_page), "{before_page}");
     assert_eq!(delivered(&["shop.fails-in-page=1"]) + delivered(&["shop.fails-before-page=1"]), 0);
 }
 
-/// The same calls fail whichever server makes them: what is drawn belongs to the document and its dial.
+/// The same calls fail whichever server makes them, because the random draws are keyed by document
+/// and attempt.
 #[test]
 fn policies_see_the_same_calls_fail() {
-    let two = format!("{TO_ONE_NUMBER}[servers.t]\nlan = \"lan\"\nlines = 200\n");
+    let two_servers = format!("{TO_ONE_NUMBER}[servers.t]\nlan = \"lan\"\nlines = 200\n");
     let set =
         ["offers.batch=100", "shop.lines=400", "shop.fails-in-page=0.3", "s.tries=1", "t.tries=1"];
-    let under = |rules: &str, lines: &str| {
-        let record = run(&two, &[&set[..], &[rules, lines, "s.storage=1 GiB"]].concat());
+    // Returns the number of faxes delivered, and whether the second server sent any.
+    let run_under = |policy: &str, lines: &str| {
+        let record = run(&two_servers, &[&set[..], &[policy, lines, "s.storage=1 GiB"]].concat());
         (record.traffic[0].delivered, record.servers[1].sent > 0)
     };
-    let (alone, helped) =
-        (under("rules=conventional", "s.lines=200"), under("rules=seed", "s.lines=20"));
-    assert_eq!((alone.1, helped.1), (false, true));
-    assert_eq!(alone.0, helped.0);
+    let (standalone, helped) =
+        (run_under("rules=conventional", "s.lines=200"), run_under("rules=seed", "s.lines=20"));
+    assert_eq!((standalone.1, helped.1), (false, true));
+    assert_eq!(standalone.0, helped.0);
 }
 
-/// Two servers with lines enough share a trunk: M/M/3/3 with 3 erlang loses 34.6 % of all calls.
-const TRUNK: &str = r#"
+/// Two servers with ample lines share a trunk. An M/M/3/3 system offered 3 erlangs blocks 34.6 % of
+/// calls.
+const SHARED_TRUNK: &str = r#"
 rules = "conventional"
 length = "40 h"
 setup-time = "0 s"
@@ -310,33 +330,39 @@ redials = 0
 "#;
 
 #[test]
-fn calls_of_servers_that_share_a_trunk_share_its_channels() {
-    let record = run(TRUNK, &[]);
+fn shared_trunk_blocks_calls_as_erlang_b_predicts() {
+    let record = run(SHARED_TRUNK, &[]);
     let trunk = &record.trunks[0];
     let blocked = record.blocked as f64 / record.jobs().offered as f64;
     assert!((blocked - 0.346).abs() < 0.015, "{blocked}");
     assert!((trunk.busy_mean - 3.0 * (1.0 - 0.346)).abs() < 0.06, "{trunk:?}");
     assert!((trunk.all_busy - 0.346).abs() < 0.015 && trunk.busy_max == 3, "{trunk:?}");
-    assert_eq!(trunk.blocked, record.blocked, "their own lines never run out first");
-    assert!(record.servers.iter().any(|server| server.not_answered > 0), "callers hear busy");
+    assert_eq!(trunk.blocked, record.blocked, "the servers never run out of lines first");
+    assert!(
+        record.servers.iter().any(|server| server.not_answered > 0),
+        "callers get a busy signal"
+    );
 }
 
 #[test]
-fn a_document_waits_for_a_channel_as_for_a_line() {
-    for rules in ["conventional", "seed", "hardened", "shared-queue", "ideal-pool"] {
-        let rules = format!("rules={rules}");
-        let set = [&rules, "s.waiting-room=100000", "length=4 h", "out.expires-after=1 d"];
-        let record = run(TRUNK, &set);
+fn documents_queue_for_a_channel_as_for_a_line() {
+    for policy in ["conventional", "seed", "hardened", "shared-queue", "ideal-pool"] {
+        let policy = format!("rules={policy}");
+        let set = [&policy, "s.waiting-room=100000", "length=4 h", "out.expires-after=1 d"];
+        let record = run(SHARED_TRUNK, &set);
         let JobCounts { offered, delivered, in_flight, .. } = record.outgoing;
         assert!(
             delivered + in_flight == offered && in_flight < 40,
-            "{rules}: {:?}",
+            "{policy}: {:?}",
             record.outgoing
         );
-        assert_eq!(record.trunks[0].busy_max, 3, "{rules}");
-        if !rules.contains("queue") && !rules.contains("pool") {
-            let [one, other] = [0, 1].map(|server: usize| record.servers[server].sent as f64);
-            assert!((0.7..1.4).contains(&(one / other)), "{rules}: {one}, {other}: each in turn");
+        assert_eq!(record.trunks[0].busy_max, 3, "{policy}");
+        if !policy.contains("queue") && !policy.contains("pool") {
+            let [first, second] = [0, 1].map(|server: usize| record.servers[server].sent as f64);
+            assert!(
+                (0.7..1.4).contains(&(first / second)),
+                "{policy}: {first}, {second}: the servers take turns"
+            );
         }
     }
 }

@@ -1,5 +1,5 @@
-//! The statistics layer against what is known of it: how often t intervals hold the true mean, and by how
-//! much means of runs scatter. The queues are plain loops here, not the simulator.
+//! Validates the statistics module against known results: the coverage of t intervals, the variance
+//! of run means, and the autocorrelation test. The queues here are plain loops, not the simulator.
 
 use faxsim::engine::{RandomStream, RandomStreams};
 use faxsim::statistics::autocorrelation::SuccessiveDifferences;
@@ -10,9 +10,9 @@ fn exponential(stream: &mut RandomStream, mean: f64) -> f64 {
     -mean * libm::log(stream.unit_open())
 }
 
-/// The average delay of the first 25 customers of an M/M/1 queue that begins empty, with 1 customer and
-/// 10/9 services a unit of time (Lindley's recursion).
-fn delay_of_25(stream: &mut RandomStream) -> f64 {
+/// Returns the mean delay of the first 25 customers of an initially empty M/M/1 queue with arrival
+/// rate 1 and service rate 10/9 (Lindley's recursion).
+fn mean_delay_of_first_25(stream: &mut RandomStream) -> f64 {
     let (mut delay, mut sum) = (0.0_f64, 0.0);
     for _ in 1..25 {
         let service = exponential(stream, 0.9);
@@ -22,33 +22,35 @@ fn delay_of_25(stream: &mut RandomStream) -> f64 {
     sum / 25.0
 }
 
-/// The share of `studies` of so many replications each whose interval at this level holds the true mean.
+/// Returns the fraction of `studies`, each of `replications` values, whose confidence interval at
+/// `level` contains `true_mean`.
 fn coverage(
     stream: &mut RandomStream,
     studies: u32,
     replications: usize,
     level: f64,
-    truth: f64,
-    value: impl Fn(&mut RandomStream) -> f64,
+    true_mean: f64,
+    sample_value: impl Fn(&mut RandomStream) -> f64,
 ) -> f64 {
     let mut hits = 0;
     for _ in 0..studies {
-        let sample: Vec<_> = (0..replications).map(|_| value(stream)).collect();
-        let found = interval::mean(&sample, level).and_then(|mean| mean.interval).unwrap();
-        hits += u32::from(found.low <= truth && truth <= found.high);
+        let sample: Vec<_> = (0..replications).map(|_| sample_value(stream)).collect();
+        let bounds = interval::mean(&sample, level).and_then(|mean| mean.interval).unwrap();
+        hits += u32::from(bounds.low <= true_mean && true_mean <= bounds.high);
     }
     f64::from(hits) / f64::from(studies)
 }
 
-/// Four standard errors of a share that is seen so often.
-fn four_errors(share: f64, of: u32) -> f64 {
-    4.0 * (share * (1.0 - share) / f64::from(of)).sqrt()
+/// Returns four standard errors of a `proportion` estimated from `trials` trials.
+fn four_standard_errors(proportion: f64, trials: u32) -> f64 {
+    4.0 * (proportion * (1.0 - proportion) / f64::from(trials)).sqrt()
 }
 
 #[test]
-fn intervals_of_a_skewed_delay_hold_it_as_often_as_is_known() {
+fn interval_coverage_for_skewed_delay_matches_reference() {
     const STUDIES: u32 = 4_000;
-    // From 400,000 studies each, computed elsewhere; the exact mean is 2.12448934653.
+    // Confidence level, replications and reference coverage, each computed independently from
+    // 400,000 studies. The exact mean is 2.12448934653.
     let table = [
         (0.90, 5, 0.8360),
         (0.95, 5, 0.8876),
@@ -59,39 +61,43 @@ fn intervals_of_a_skewed_delay_hold_it_as_often_as_is_known() {
         (0.90, 40, 0.8862),
         (0.95, 40, 0.9355),
     ];
-    for (level, replications, known) in table {
+    for (level, replications, expected) in table {
         let mut stream =
             RandomStreams::new(1, replications).stream(&format!("coverage at {level}"));
         let count = replications as usize;
-        let seen = coverage(&mut stream, STUDIES, count, level, 2.124_489_346_53, delay_of_25);
-        let near = four_errors(known, STUDIES);
-        assert!((seen - known).abs() < near, "{replications} at {level}: {seen}, not {known}");
+        let observed =
+            coverage(&mut stream, STUDIES, count, level, 2.124_489_346_53, mean_delay_of_first_25);
+        let tolerance = four_standard_errors(expected, STUDIES);
+        assert!(
+            (observed - expected).abs() < tolerance,
+            "{replications} at {level}: {observed}, not {expected}"
+        );
     }
 }
 
-/// Jobs in the system, mean over time from `from` to `until`, and the share of arrivals that find `lines`
-/// busy and go away: a birth-death process that begins empty, each job served in a unit of time on average,
-/// by so many lines; without loss where `places` are more than ever come.
+/// Simulates an initially empty M/M/c/K queue with service rate 1, where c is `lines` and K is
+/// `capacity`. Returns the time-average number of jobs and the fraction of blocked arrivals, both
+/// measured from `from` to `until`.
 fn birth_death(
     stream: &mut RandomStream,
-    arrivals: f64,
+    arrival_rate: f64,
     lines: u32,
-    places: u32,
+    capacity: u32,
     [from, until]: [f64; 2],
 ) -> (f64, f64) {
     let (mut now, mut jobs, mut integral) = (0.0, 0_u32, 0.0);
     let (mut offered, mut blocked) = (0_u32, 0_u32);
     while now < until {
-        let rate = arrivals + f64::from(jobs.min(lines));
+        let rate = arrival_rate + f64::from(jobs.min(lines));
         let next = now + exponential(stream, 1.0 / rate);
         integral += f64::from(jobs) * (next.min(until) - now.max(from)).max(0.0);
         now = next;
-        let is_arrival = stream.unit_open() * rate < arrivals;
+        let is_arrival = stream.unit_open() * rate < arrival_rate;
         if is_arrival {
-            let counts = now > from && now < until;
-            offered += u32::from(counts);
-            blocked += u32::from(counts && jobs == places);
-            jobs += u32::from(jobs < places);
+            let in_window = now > from && now < until;
+            offered += u32::from(in_window);
+            blocked += u32::from(in_window && jobs == capacity);
+            jobs += u32::from(jobs < capacity);
         } else {
             jobs -= 1;
         }
@@ -100,68 +106,69 @@ fn birth_death(
 }
 
 #[test]
-fn intervals_of_a_loss_system_hold_what_they_say() {
+fn intervals_for_a_loss_system_have_nominal_coverage() {
     const STUDIES: u32 = 200;
     let window = [20.0, 1_020.0];
-    let share = |stream: &mut RandomStream| birth_death(stream, 3.0, 5, 5, window).1;
-    let busy = |stream: &mut RandomStream| birth_death(stream, 3.0, 5, 5, window).0;
-    // Of 4,000 studies computed elsewhere 94.8 % and 95.5 % did.
+    let blocking = |stream: &mut RandomStream| birth_death(stream, 3.0, 5, 5, window).1;
+    let busy_lines = |stream: &mut RandomStream| birth_death(stream, 3.0, 5, 5, window).0;
+    // In 4,000 independently computed studies, the coverage was 94.8 % and 95.5 %.
     let mut stream = RandomStreams::new(2, 0).stream("blocked");
-    let seen = coverage(&mut stream, STUDIES, 20, 0.95, 0.110_054_347_826, share);
-    assert!((seen - 0.948).abs() < four_errors(0.948, STUDIES), "{seen}");
+    let observed = coverage(&mut stream, STUDIES, 20, 0.95, 0.110_054_347_826, blocking);
+    assert!((observed - 0.948).abs() < four_standard_errors(0.948, STUDIES), "{observed}");
     let mut stream = RandomStreams::new(2, 0).stream("busy");
-    let seen = coverage(&mut stream, STUDIES, 20, 0.95, 2.669_836_956_52, busy);
-    assert!((seen - 0.955).abs() < four_errors(0.955, STUDIES), "{seen}");
+    let observed = coverage(&mut stream, STUDIES, 20, 0.95, 2.669_836_956_52, busy_lines);
+    assert!((observed - 0.955).abs() < four_standard_errors(0.955, STUDIES), "{observed}");
 }
 
 #[test]
-fn means_over_time_scatter_as_they_are_known_to() {
+fn variance_of_time_averages_matches_theory() {
     const RUNS: u32 = 300;
-    // The asymptotic variance of an M/M/1 queue's mean over time, by its load: exact.
-    for (load, length, known) in [(0.5, 4_000.0, 24.0), (0.8, 20_000.0, 1_800.0)] {
+    // Load, run length, and the exact asymptotic variance of an M/M/1 queue's time-average length.
+    for (load, length, expected) in [(0.5, 4_000.0, 24.0), (0.8, 20_000.0, 1_800.0)] {
         let mut stream = RandomStreams::new(3, 0).stream(&format!("load {load}"));
         let window = [200.0, 200.0 + length];
         let runs = (0..RUNS).map(|_| birth_death(&mut stream, load, 1, u32::MAX, window).0);
         let means: Moments = runs.collect();
-        let seen = means.variance().expect("there are runs") * length;
-        // A variance of so many is known to within the square root of 2 over their number.
-        let near = 4.0 * known * (2.0 / f64::from(RUNS)).sqrt();
-        assert!((seen - known).abs() < near, "{load}: {seen}, not {known}");
+        let observed = means.variance().expect("there are runs") * length;
+        // The relative standard error of a sample variance is `sqrt(2 / n)`.
+        let tolerance = 4.0 * expected * (2.0 / f64::from(RUNS)).sqrt();
+        assert!((observed - expected).abs() < tolerance, "{load}: {observed}, not {expected}");
     }
 }
 
-/// The share of rows of 60 values that are told to hang together, and their mean correlation, where each
-/// value is so much of the last one, and new for the rest.
-fn hanging_together(share: f64) -> (f64, f64) {
-    const ROWS: u32 = 1_000;
-    let mut stream = RandomStreams::new(4, 0).stream(&format!("rows at {share}"));
-    let (mut told, mut sum) = (0, 0.0);
-    for _ in 0..ROWS {
-        let (mut succession, mut moments) = (SuccessiveDifferences::default(), Moments::default());
+/// Generates AR(1) series of 60 values with the given `coefficient`. Returns the fraction of series
+/// that test as autocorrelated, and the mean estimated correlation.
+fn detect_autocorrelation(coefficient: f64) -> (f64, f64) {
+    const SERIES_COUNT: u32 = 1_000;
+    let mut stream = RandomStreams::new(4, 0).stream(&format!("rows at {coefficient}"));
+    let (mut detected, mut sum) = (0, 0.0);
+    for _ in 0..SERIES_COUNT {
+        let (mut autocorrelation, mut moments) =
+            (SuccessiveDifferences::default(), Moments::default());
         let mut value = 0.0;
         for _ in 0..60 {
-            value = share * value + stream.unit_open() - 0.5;
-            succession.add(Some(value));
+            value = coefficient * value + stream.unit_open() - 0.5;
+            autocorrelation.add(Some(value));
             moments.add(value);
         }
-        let found = succession.correlation(&moments, 0.95, 1).unwrap();
-        told += u32::from(found.is_told);
-        sum += found.value;
+        let estimate = autocorrelation.correlation(&moments, 0.95, 1).unwrap();
+        detected += u32::from(estimate.is_told);
+        sum += estimate.value;
     }
-    (f64::from(told) / f64::from(ROWS), sum / f64::from(ROWS))
+    (f64::from(detected) / f64::from(SERIES_COUNT), sum / f64::from(SERIES_COUNT))
 }
 
 #[test]
-fn independent_values_are_told_to_hang_together_as_seldom_as_was_asked() {
-    let (told, correlation) = hanging_together(0.0);
-    assert!((told - 0.05).abs() < four_errors(0.05, 1_000), "{told}");
+fn autocorrelation_test_has_nominal_false_positive_rate() {
+    let (detected, correlation) = detect_autocorrelation(0.0);
+    assert!((detected - 0.05).abs() < four_standard_errors(0.05, 1_000), "{detected}");
     assert!(correlation.abs() < 0.02, "{correlation}");
 }
 
 #[test]
-fn values_that_hang_together_are_told_to() {
-    let (told, correlation) = hanging_together(0.6);
-    assert!(told > 0.98, "{told}");
-    // Estimates from so few values are too low.
+fn autocorrelated_series_are_detected() {
+    let (detected, correlation) = detect_autocorrelation(0.6);
+    assert!(detected > 0.98, "{detected}");
+    // The estimator is biased low for such short series.
     assert!((0.5..0.6).contains(&correlation), "{correlation}");
 }

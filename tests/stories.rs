@@ -1,36 +1,36 @@
-//! Golden stories of scenarios that go otherwise than their files say: one under `scenarios/choices/` by
-//! each way of picking a helper, and the services where a document is on another server, that one
-//! dies, or storage is full, as `faxsim trace --format story` tells them, compared with the file that
-//! holds the story. `FAXSIM_BLESS=1` writes the files anew, except under CI. Knows no scenario and no story.
+//! Golden stories (`faxsim trace --format story`) for variants of the example scenarios. One
+//! scenario under `scenarios/choices/` runs with each selection strategy. The service scenarios run
+//! with a document on another server, with a dead server, or with a full disk. `FAXSIM_BLESS=1`
+//! rewrites the golden files, except under CI.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
 
-/// What servers 14, 15 and 16 have no room to spare by.
+/// Options that leave servers 14, 15 and 16 without spare disk space.
 const FULL_14: &str = "server14.low-water=\"20 MiB\"";
 const FULL_15: &str = "server15.low-water=\"20 MiB\"";
 const FULL_16: &str = "server16.low-water=\"20 MiB\"";
 const TWO_COPIES: &str = "settings.hardened.copies=2";
-/// Terminals that turn to server 15 when server 14 is down.
-const OTHER_52: &str = "pc52.server=[\"server14\", \"server15\"]";
-const OTHER_53: &str = "pc53.server=[\"server14\", \"server15\"]";
+/// Options that make terminals 52 and 53 fail over from server 14 to server 15.
+const FAILOVER_52: &str = "pc52.server=[\"server14\", \"server15\"]";
+const FAILOVER_53: &str = "pc53.server=[\"server14\", \"server15\"]";
 
-/// Walks of the services under `scenarios/services/`: the scenario, how it goes otherwise, and by which
-/// options.
-const WALKS: &[(&str, &str, &[&str])] = &[
+/// Variants of the scenarios under `scenarios/services/`: the scenario, the variant's name, and its
+/// `--set` options.
+const SERVICE_VARIANTS: &[(&str, &str, &[&str])] = &[
     ("board", "at-helper", &[FULL_14, FULL_16]),
     ("board", "at-helper-seed", &[FULL_14, FULL_16, "rules=seed"]),
     ("board", "helper-dead", &[FULL_14, FULL_16, "dead15.active=true"]),
     ("board", "helper-dead-seed", &[FULL_14, FULL_16, "dead15.active=true", "rules=seed"]),
-    ("board", "home-dead", &[TWO_COPIES, "dead14.active=true", OTHER_53, OTHER_52]),
+    ("board", "home-dead", &[TWO_COPIES, "dead14.active=true", FAILOVER_53, FAILOVER_52]),
     ("board", "full", &[FULL_14, FULL_15, FULL_16]),
     ("board", "shared-queue", &["rules=shared-queue"]),
     ("board", "ideal-pool", &["rules=ideal-pool", "dead14.active=true"]),
     ("broadcast", "seed", &["rules=seed"]),
     ("broadcast", "helper-dead", &["dead16.active=true"]),
     ("broadcast", "helper-dead-seed", &["dead16.active=true", "rules=seed"]),
-    ("broadcast", "home-dead", &[TWO_COPIES, "dead14.active=true", OTHER_53, OTHER_52]),
+    ("broadcast", "home-dead", &[TWO_COPIES, "dead14.active=true", FAILOVER_53, FAILOVER_52]),
     ("broadcast", "full", &["server14.storage=\"600 KiB\"", "server14.low-water=\"300 KiB\""]),
     ("broadcast", "shared-queue", &["rules=shared-queue"]),
     ("broadcast", "ideal-pool", &["rules=ideal-pool", "dead14.active=true"]),
@@ -59,7 +59,7 @@ const WALKS: &[(&str, &str, &[&str])] = &[
     (
         "deferred",
         "home-dead",
-        &[TWO_COPIES, "dead14.active=true", "restart14.active=false", OTHER_52],
+        &[TWO_COPIES, "dead14.active=true", "restart14.active=false", FAILOVER_52],
     ),
     ("deferred", "drained", &["restart14.active=false", "drains.emptied.active=true"]),
     ("deferred", "shared-queue", &["rules=shared-queue", "restart14.part=\"queue\""]),
@@ -85,26 +85,27 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// The names of the files in a folder that end in `ending`, without it, in order; all others are
-/// wrong there.
-fn names(folder: &Path, ending: &str) -> Vec<String> {
+/// Returns the sorted file stems in `folder`, and asserts that every file has the given
+/// `extension`.
+fn file_stems(folder: &Path, extension: &str) -> Vec<String> {
     let entries = fs::read_dir(folder).into_iter().flatten();
-    let files = entries.map(|entry| PathBuf::from(entry.expect("an entry").file_name()));
+    let files = entries
+        .map(|entry| PathBuf::from(entry.expect("the directory entry is readable").file_name()));
     let name = |file: PathBuf| {
         assert_eq!(
-            file.extension().and_then(|ending| ending.to_str()),
-            Some(ending),
+            file.extension().and_then(|extension| extension.to_str()),
+            Some(extension),
             "{}",
             file.display()
         );
-        file.with_extension("").into_os_string().into_string().expect("a name in ASCII")
+        file.with_extension("").into_os_string().into_string().expect("the file name is UTF-8")
     };
     let mut names: Vec<_> = files.map(name).collect();
     names.sort();
     names
 }
 
-fn story(scenario: &Path, options: &[&str]) -> String {
+fn trace_story(scenario: &Path, options: &[&str]) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
     command.arg("trace").arg(scenario).args(["--format", "story"]).args(options);
     let output = command.output().expect("faxsim runs");
@@ -113,64 +114,69 @@ fn story(scenario: &Path, options: &[&str]) -> String {
     String::from_utf8(output.stdout).expect("a story is UTF-8")
 }
 
-/// Both stories line by line, from the first difference on.
-fn difference(golden: &str, now: &str) -> String {
-    let same = golden.lines().zip(now.lines()).take_while(|(golden, now)| golden == now).count();
-    let rest = |text: &str, mark: &str| {
-        let lines = text.lines().skip(same).map(|line| format!("{mark} {line}\n"));
+/// Formats the remainder of both stories, starting at the first line that differs.
+fn format_diff(golden: &str, actual: &str) -> String {
+    let common_lines =
+        golden.lines().zip(actual.lines()).take_while(|(golden, actual)| golden == actual).count();
+    let rest = |text: &str, marker: &str| {
+        let lines = text.lines().skip(common_lines).map(|line| format!("{marker} {line}\n"));
         lines.collect::<String>()
     };
-    format!("line {}\n{}{}", same + 1, rest(golden, "-"), rest(now, "+"))
+    format!("line {}\n{}{}", common_lines + 1, rest(golden, "-"), rest(actual, "+"))
 }
 
-/// Compares stories by their names with the files that hold them in a folder of golden files.
-fn are_golden(folder: &str, stories: &[(String, String)]) {
+/// Compares each named story with its golden file in `tests/golden/<folder>`.
+fn assert_golden(folder: &str, stories: &[(String, String)]) {
     let golden = root().join("tests/golden").join(folder);
     let bless = env::var_os("FAXSIM_BLESS").is_some();
-    assert!(!bless || env::var_os("CI").is_none(), "CI compares with golden files, it writes none");
-    let mut wrong = Vec::new();
-    for (name, now) in stories {
+    assert!(!bless || env::var_os("CI").is_none(), "golden files must not be rewritten under CI");
+    let mut mismatches = Vec::new();
+    for (name, actual) in stories {
         let path = golden.join(format!("{name}.story"));
         if bless {
-            fs::create_dir_all(&golden).expect("a folder of stories");
-            fs::write(&path, now).expect("a story is written");
+            fs::create_dir_all(&golden).expect("the golden folder can be created");
+            fs::write(&path, actual).expect("a story is written");
         }
         match fs::read_to_string(&path) {
-            Ok(golden) if golden == *now => {}
-            Ok(golden) => wrong.push(format!("{name}, {}", difference(&golden, now))),
-            Err(error) => wrong.push(format!("{name}: {error}; FAXSIM_BLESS=1 writes it")),
+            Ok(golden) if golden == *actual => {}
+            Ok(golden) => mismatches.push(format!("{name}, {}", format_diff(&golden, actual))),
+            Err(error) => mismatches.push(format!("{name}: {error}; FAXSIM_BLESS=1 writes it")),
         }
     }
-    assert!(wrong.is_empty(), "golden -, now +\n{}", wrong.join("\n"));
-    let mut told: Vec<_> = stories.iter().map(|(name, _)| name.clone()).collect();
-    told.sort();
-    assert_eq!(names(&golden, "story"), told, "a file for each story, and no other");
+    assert!(mismatches.is_empty(), "expected -, actual +\n{}", mismatches.join("\n"));
+    let mut story_names: Vec<_> = stories.iter().map(|(name, _)| name.clone()).collect();
+    story_names.sort();
+    assert_eq!(
+        file_stems(&golden, "story"),
+        story_names,
+        "there is exactly one golden file per story"
+    );
 }
 
 #[test]
-fn each_way_of_picking_a_helper_has_its_story() {
+fn each_selection_strategy_matches_its_golden_story() {
     let scenario = root().join("scenarios/choices/who-helps.toml");
-    let choices = faxsim::scenario::rule_names();
-    let choices = choices.iter().filter_map(|rules| rules.strip_prefix("hardened/"));
-    let tell = |choice: &str| {
-        let rules = format!("rules=hardened/{choice}");
-        (choice.to_owned(), story(&scenario, &["--set", &rules]))
+    let strategies = faxsim::scenario::rule_names();
+    let strategies = strategies.iter().filter_map(|policy| policy.strip_prefix("hardened/"));
+    let named_story = |strategy: &str| {
+        let policy = format!("rules=hardened/{strategy}");
+        (strategy.to_owned(), trace_story(&scenario, &["--set", &policy]))
     };
-    are_golden("choices", &choices.map(tell).collect::<Vec<_>>());
+    assert_golden("choices", &strategies.map(named_story).collect::<Vec<_>>());
 }
 
 #[test]
-fn services_walk_over_other_servers_dead_ones_and_full_storage() {
-    let tell = |&(scenario, walk, options): &(&str, &str, &[&str])| {
+fn service_variants_match_their_golden_stories() {
+    let named_story = |&(scenario, variant, options): &(&str, &str, &[&str])| {
         let file = root().join(format!("scenarios/services/{scenario}.toml"));
         let set: Vec<_> = options.iter().flat_map(|option| ["--set", option]).collect();
-        (format!("{scenario}-{walk}"), story(&file, &set))
+        (format!("{scenario}-{variant}"), trace_story(&file, &set))
     };
-    are_golden("walks", &WALKS.iter().map(tell).collect::<Vec<_>>());
+    assert_golden("walks", &SERVICE_VARIANTS.iter().map(named_story).collect::<Vec<_>>());
 }
 
 #[test]
-fn a_difference_is_shown_from_where_it_begins() {
-    let shown = difference("one\ntwo\nthree\n", "one\n2\n");
-    assert_eq!(shown, "line 2\n- two\n- three\n+ 2\n");
+fn diff_starts_at_the_first_differing_line() {
+    let diff = format_diff("one\ntwo\nthree\n", "one\n2\n");
+    assert_eq!(diff, "line 2\n- two\n- three\n+ 2\n");
 }

@@ -1,18 +1,16 @@
-//! What the rules make of a scenario and its variations, as means with confidence intervals: the
-//! table in `reports/policies.md` is what is found. `reports/regenerate` writes it.
-//! Knows no rule and no metric but by name.
+//! Compares the policies on the office scenario and its variations, as means with confidence
+//! intervals. `reports/regenerate` writes the table into `reports/policies.md`.
 
 use std::fmt::Write as _;
 use std::num::{NonZeroU32, NonZeroUsize};
 use std::{fs, thread};
 
-use super::pages;
+use super::doc_figures;
 use faxsim::experiment::{Effort, Row, Source, Variation, study};
 use faxsim::report::format;
 use faxsim::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 
-/// The sets of rules that are compared.
-const RULES: [&str; 8] = [
+const POLICIES: [&str; 8] = [
     "conventional",
     "seed",
     "hardened",
@@ -23,11 +21,11 @@ const RULES: [&str; 8] = [
     "ideal-pool",
 ];
 
-/// How a metric is shown.
-type Words = fn(f64) -> String;
+/// Formats a metric's value.
+type FormatFn = fn(f64) -> String;
 
-/// The columns of a table: metric, heading, words.
-const COLUMNS: [(&str, &str, Words); 7] = [
+/// The metric, heading and formatter of each column.
+const COLUMNS: [(&str, &str, FormatFn); 7] = [
     ("refused", "rejected", format::mean),
     ("lost", "lost", format::mean),
     ("doubled", "duplicates", format::mean),
@@ -37,14 +35,15 @@ const COLUMNS: [(&str, &str, Words); 7] = [
     ("jain.carried", "fairness", format::index),
 ];
 
-/// A table: a scenario, how often it is replicated, and its variations by name and `--set`.
-struct Table {
+/// The definition of a table: a scenario, its number of replications, and its variations, each a
+/// name with `--set` options.
+struct StudyTable {
     scenario: &'static str,
     replications: u32,
     variations: &'static [(&'static str, &'static [&'static str])],
 }
 
-const OFFICE: Table = Table {
+const OFFICE: StudyTable = StudyTable {
     scenario: "office-1993",
     replications: 20,
     variations: &[
@@ -61,34 +60,37 @@ const OFFICE: Table = Table {
     ],
 };
 
-impl Table {
-    fn rows(&self, text: &str) -> Vec<Row> {
+impl StudyTable {
+    fn run_study(&self, text: &str) -> Vec<Row> {
         let variation = |&(name, set): &(&str, &[&str])| Variation {
             name: name.to_owned(),
             set: set.iter().map(|&option| option.to_owned()).collect(),
         };
         let variations: Vec<_> = self.variations.iter().map(variation).collect();
         let effort = Effort {
-            replications: NonZeroU32::new(self.replications).expect("some replications"),
+            replications: NonZeroU32::new(self.replications)
+                .expect("the replication count is not zero"),
             threads: thread::available_parallelism().unwrap_or(NonZeroUsize::MIN),
         };
         let source = Source { name: self.scenario, text };
         let metrics = COLUMNS.map(|(metric, ..)| metric);
-        let rows = study(source, &variations, &RULES, &metrics, effort);
-        rows.unwrap_or_else(|trouble| panic!("{trouble}"))
+        let rows = study(source, &variations, &POLICIES, &metrics, effort);
+        rows.unwrap_or_else(|error| panic!("{error}"))
     }
 
-    fn markdown(&self) -> String {
+    fn to_markdown(&self) -> String {
         let path = format!("scenarios/{}.toml", self.scenario);
         let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
         let mut out = String::new();
         let headings = COLUMNS.map(|(_, heading, _)| heading).join(" | ");
         let _ = writeln!(out, "| variation | policy | {headings} |");
         let _ = writeln!(out, "|---|---|{}", "---:|".repeat(COLUMNS.len()));
-        for Row { variation, rules, samples } in self.rows(&text) {
+        for Row { variation, rules, samples } in self.run_study(&text) {
             let cells = samples.iter().zip(COLUMNS);
             let cells: Vec<_> = cells
-                .map(|(sample, (.., words))| cell(sample.mean(DEFAULT_CONFIDENCE), words))
+                .map(|(sample, (.., format_value))| {
+                    format_cell(sample.mean(DEFAULT_CONFIDENCE), format_value)
+                })
                 .collect();
             let policy = if rules == "seed" { "patent" } else { &*rules };
             let _ = writeln!(out, "| {variation} | `{policy}` | {} |", cells.join(" | "));
@@ -97,14 +99,15 @@ impl Table {
     }
 }
 
-fn cell(mean: Option<MeanEstimate>, words: Words) -> String {
+fn format_cell(mean: Option<MeanEstimate>, format_value: FormatFn) -> String {
     let Some(mean) = mean else { return "none".to_owned() };
-    let reach = mean.interval.map(|interval| format!(" ± {}", words(interval.high - mean.value)));
-    words(mean.value) + &reach.unwrap_or_default()
+    let half_width =
+        mean.interval.map(|interval| format!(" ± {}", format_value(interval.high - mean.value)));
+    format_value(mean.value) + &half_width.unwrap_or_default()
 }
 
 #[test]
 #[ignore = "makes a study of hundreds of runs"]
 fn published_policies_for_the_office() {
-    pages::check("reports/policies.md", "office", &OFFICE.markdown());
+    doc_figures::check_section("reports/policies.md", "office", &OFFICE.to_markdown());
 }

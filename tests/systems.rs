@@ -1,6 +1,6 @@
-//! Whole systems against each other and against what is known without a run: the ideal pool bounds
-//! all others, blocks as Erlang's formula says, and loses nothing; a shared queue that fails is felt
-//! only where there is one.
+//! Compares whole policies with each other and with theory. The ideal pool is a bound for all
+//! others, blocks calls as Erlang B predicts, and loses nothing. A fault in the shared queue
+//! affects only the policy that uses it.
 
 use std::ops::RangeInclusive;
 
@@ -12,8 +12,8 @@ use faxsim::systems;
 
 const OFFICE: &str = include_str!("../scenarios/office-1993.toml");
 
-/// What goes wrong in the office besides.
-const TROUBLE: [&[&str]; 4] = [
+/// Variations of the office: the baseline, one line, a small disk, and a two-hour outage.
+const VARIATIONS: [&[&str]; 4] = [
     &[],
     &["server14.lines=1"],
     &["server14.storage=\"512 KiB\"", "server14.low-water=\"128 KiB\""],
@@ -23,64 +23,65 @@ const TROUBLE: [&[&str]; 4] = [
 fn run(text: &str, seed: u64, set: &[&str]) -> Record {
     let set = set.iter().map(|&option| option.to_owned()).collect();
     let loaded = scenario::parse("office.toml", text, &Overrides { seed: Some(seed), set })
-        .unwrap_or_else(|problem| panic!("{problem}"));
+        .unwrap_or_else(|error| panic!("{error}"));
     let scenario = &loaded.scenario;
     let run = simulation::run(scenario, &mut (), &mut |_| true);
-    run.expect("nobody stops it").record(scenario)
+    run.expect("the run is not cancelled").record(scenario)
 }
 
-fn under(rules: &str, seed: u64, set: &[&str]) -> Record {
-    let rules = format!("rules={rules}");
-    let set: Vec<_> = set.iter().copied().chain([&rules[..]]).collect();
+fn run_office(policy: &str, seed: u64, set: &[&str]) -> Record {
+    let policy = format!("rules={policy}");
+    let set: Vec<_> = set.iter().copied().chain([&policy[..]]).collect();
     run(OFFICE, seed, &set)
 }
 
 #[test]
-fn the_ideal_pool_bounds_every_other_system_in_the_office() {
-    bounds_every_other(1..=1);
+fn ideal_pool_bounds_every_other_policy() {
+    assert_ideal_pool_is_a_bound(1..=1);
 }
 
 #[test]
 #[ignore = "makes hundreds of runs"]
-fn the_ideal_pool_bounds_every_other_system_on_other_days() {
-    bounds_every_other(2..=8);
+fn ideal_pool_bounds_every_other_policy_with_more_seeds() {
+    assert_ideal_pool_is_a_bound(2..=8);
 }
 
-fn bounds_every_other(seeds: RangeInclusive<u64>) {
-    for set in TROUBLE {
+fn assert_ideal_pool_is_a_bound(seeds: RangeInclusive<u64>) {
+    for set in VARIATIONS {
         for seed in seeds.clone() {
-            let ideal = under("ideal-pool", seed, set);
-            let of = |record: &Record| (record.jobs(), record.late);
-            let (bound, least_late) = of(&ideal);
+            let ideal = run_office("ideal-pool", seed, set);
+            let counts = |record: &Record| (record.jobs(), record.late);
+            let (bound, ideal_late) = counts(&ideal);
             assert_eq!((bound.lost, ideal.doubled), (0, 0), "{set:?}, seed {seed}");
             for system in
                 systems::BUILT_IN_POLICIES.iter().filter(|system| system.name != "ideal-pool")
             {
-                let (jobs, late) = of(&under(system.name, seed, set));
-                let which = format!("{} {set:?}, seed {seed}: {jobs:?}", system.name);
-                assert!(bound.refused <= jobs.refused, "{which}, {bound:?}");
-                assert!(least_late <= late, "{which}, {least_late} and {late} late");
+                let (jobs, late) = counts(&run_office(system.name, seed, set));
+                let context = format!("{} {set:?}, seed {seed}: {jobs:?}", system.name);
+                assert!(bound.refused <= jobs.refused, "{context}, {bound:?}");
+                assert!(ideal_late <= late, "{context}, {ideal_late} and {late} late");
             }
         }
     }
 }
 
 #[test]
-fn a_shared_queue_that_stops_for_an_hour_loses_nothing_but_time() {
-    let stop = format!(
+fn shared_queue_outage_delays_faxes_but_loses_none() {
+    let with_outage = format!(
         "{OFFICE}\n[[faults]]\nname = \"stop\"\npart = \"queue\"\nat = \"10:00\"\n\
          repair-after = \"1 h\"\n"
     );
     let run = |text: &str| run(text, 1, &["rules=shared-queue"]);
-    let (sound, stopped) = (run(OFFICE), run(&stop));
-    for record in [&sound, &stopped] {
+    let (baseline, outage) = (run(OFFICE), run(&with_outage));
+    for record in [&baseline, &outage] {
         assert_eq!(record.outgoing.lost + record.incoming.lost, 0);
     }
-    assert!(stopped.late >= sound.late + 10, "{} and {} late", stopped.late, sound.late);
+    assert!(outage.late >= baseline.late + 10, "{} and {} late", outage.late, baseline.late);
 }
 
-/// Two servers that send and receive more than they have room for, and their storages.
-const LITTLE_ROOM: &str = r#"
+/// Two servers with more traffic in both directions than their disks can hold. The test sets the
+/// disk sizes.
+const SMALL_DISKS: &str = r#"
 length = "1 d"
 [lans.lan]
 [servers.s]
@@ -118,22 +119,23 @@ documents = "letter"
 stages = [{ at = "0 s", rate = "20 /h" }, { at = "2 h", rate = "0 /h" }]
 "#;
 
-/// Servers full of documents for the store, and a store full of documents for them, would wait for each other.
+/// Guards against a deadlock in which the servers are full of documents for the queue's store, and
+/// the store is full of documents for the servers.
 #[test]
-fn every_system_sends_all_however_little_room_there_is() {
+fn every_policy_sends_everything_despite_small_disks() {
     for (servers, store) in [("700 KiB", "700 KiB"), ("2 MiB", "700 KiB"), ("700 KiB", "2 MiB")] {
-        let rooms = [("servers.s", servers), ("queues.queue", store)]
-            .map(|(of, room)| format!("{of}.storage={room}"));
+        let disk_sizes = [("servers.s", servers), ("queues.queue", store)]
+            .map(|(table, size)| format!("{table}.storage={size}"));
         for system in systems::BUILT_IN_POLICIES {
-            let rules = format!("rules={}", system.name);
-            let record = run(LITTLE_ROOM, 1, &[&rules, &rooms[0], &rooms[1]]);
-            let all = record.jobs();
+            let policy = format!("rules={}", system.name);
+            let record = run(SMALL_DISKS, 1, &[&policy, &disk_sizes[0], &disk_sizes[1]]);
+            let jobs = record.jobs();
             let sent = record.outgoing.delivered;
-            assert!(sent > 150, "there is enough to do: {sent}");
+            assert!(sent > 150, "the traffic is heavy enough: {sent}");
             assert_eq!(
-                (sent, all.in_flight),
+                (sent, jobs.in_flight),
                 (record.outgoing.offered, 0),
-                "{} {rooms:?}",
+                "{} {disk_sizes:?}",
                 system.name
             );
         }
@@ -141,25 +143,31 @@ fn every_system_sends_all_however_little_room_there_is() {
 }
 
 #[test]
-fn a_fault_of_the_queue_is_none_under_rules_without_one() {
+fn queue_faults_do_not_affect_policies_without_a_queue() {
     let faults = "\n[[faults]]\npart = \"queue\"\nat = \"10:00\"\n\
                   [[faults]]\npart = \"queue.storage\"\nat = \"11:00\"\n";
     for system in systems::BUILT_IN_POLICIES.iter().filter(|system| system.name != "shared-queue") {
-        let rules = format!("rules={}", system.name);
-        // Every fault has its stream of draws, whatever comes of it.
-        let but_draws = |record: Record| {
+        let policy = format!("rules={}", system.name);
+        // Every fault has its own random stream even if it has no effect, so ignore the digest of
+        // random draws.
+        let without_draw_digest = |record: Record| {
             let [outcome, messages, timing, _] = record.digest;
             Record { digest: [outcome, messages, timing, 0], ..record }
         };
-        let with = run(&format!("{OFFICE}{faults}"), 1, &[&rules]);
-        let without = run(OFFICE, 1, &[&rules]);
-        assert_eq!(but_draws(with), but_draws(without), "{}", system.name);
+        let with_faults = run(&format!("{OFFICE}{faults}"), 1, &[&policy]);
+        let baseline = run(OFFICE, 1, &[&policy]);
+        assert_eq!(
+            without_draw_digest(with_faults),
+            without_draw_digest(baseline),
+            "{}",
+            system.name
+        );
     }
 }
 
-/// Calls of equal length come at random to any of three servers with two lines each, and are not
-/// repeated. Erlang's loss formula holds for every law of the holding time.
-const CALLS: &str = r#"
+/// Poisson arrivals of equally long calls at a pool of three servers with two lines each, without
+/// retries. The Erlang B formula holds for any holding time distribution.
+const LOSS_SYSTEM: &str = r#"
 rules = "ideal-pool"
 length = "400 h"
 warm-up = "1 h"
@@ -201,17 +209,17 @@ redials = 0
 "#;
 
 #[test]
-fn the_ideal_pool_blocks_calls_as_erlangs_formula_says() {
-    let record = run(CALLS, 1, &[]);
+fn ideal_pool_blocking_matches_erlang_b() {
+    let record = run(LOSS_SYSTEM, 1, &[]);
     let calls = record.incoming;
     let carried: f64 = record.servers.iter().map(|server| server.lines_busy_mean).sum();
     let blocked = calls.refused as f64 / calls.offered as f64;
     let expected = erlang::loss(6, carried / (1.0 - blocked));
-    assert!(expected > 0.05, "there is something to compare: {expected}");
+    assert!(expected > 0.05, "blocking is high enough to compare: {expected}");
     assert!((blocked - expected).abs() < 0.005, "{blocked} blocked, {expected} by the formula");
 }
 
-/// Three faxes of ten minutes for one line, and one to be sent later.
+/// Three ten-minute faxes compete for one line. A fourth is deferred.
 const ONE_LINE: &str = r#"
 length = "3 h"
 [servers.s]
@@ -229,15 +237,15 @@ send-at = "2 h"
 "#;
 
 #[test]
-fn a_fax_waits_as_long_in_a_shared_queue_as_at_a_server() {
+fn waiting_time_is_equal_in_shared_and_local_queues() {
     let [server, queue] = ["conventional", "shared-queue"]
-        .map(|rules| run(ONE_LINE, 1, &[&format!("rules={rules}"), "acceptable-wait=10 min"]));
+        .map(|policy| run(ONE_LINE, 1, &[&format!("rules={policy}"), "acceptable-wait=10 min"]));
     for record in [&server, &queue] {
         assert_eq!((record.wait.count, record.waited, record.waited_too_long), (4, 2, 1));
         assert!((record.wait.mean - (9.0 + 18.0) * 60.0 / 4.0).abs() < 5.0, "{:?}", record.wait);
         assert!((record.waiting_mean - 27.0 / 180.0).abs() < 0.001, "{}", record.waiting_mean);
     }
-    // Who was never called has waited all the same.
+    // A fax that is still queued when the run ends counts as having waited.
     let short = run(ONE_LINE, 1, &["rules=shared-queue", "length=15 min", "acceptable-wait=5 min"]);
     assert_eq!((short.wait.count, short.waited, short.waited_too_long), (2, 2, 2));
 }

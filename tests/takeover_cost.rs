@@ -1,37 +1,37 @@
-//! What a takeover costs in messages between servers, under `seed` and under `hardened`: at most one
-//! request and one reply more; and under every other rule. The tables in
-//! `reports/policies.md` are what is measured here; `reports/regenerate` writes them.
+//! Counts the messages between servers that one takeover costs under each policy. `hardened` may
+//! need at most one request and one reply more than the patent's protocol. `reports/regenerate`
+//! writes the results into the tables of `reports/policies.md`.
 
 use std::fmt::Write;
 
-use super::pages;
+use super::doc_figures;
 use faxsim::protocol::Node;
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Departure, Observer, TraceEvent};
 use faxsim::systems;
 use faxsim::units::Time;
 
-/// A short message on the wire, in octets.
-const CONTROL: u64 = 128;
+/// The size of a control message on the wire.
+const CONTROL_OCTETS: u64 = 128;
 
-/// Counts messages between servers, of documents and others.
+/// Counts the document messages and control messages that servers exchange about a job.
 #[derive(Default)]
-struct Count {
+struct MessageCounter {
     documents: u64,
     control: u64,
 }
 
-impl Observer for Count {
-    fn see(&mut self, _: Time, happening: &TraceEvent) {
+impl Observer for MessageCounter {
+    fn see(&mut self, _: Time, event: &TraceEvent) {
         if let TraceEvent::Departure(Departure {
             from: Node::Server(_),
             to: Node::Server(_),
             message,
             ..
-        }) = happening
+        }) = event
         {
             if message.job().is_none() {
-                // Of states and queues, not of this document.
+                // A status or queue message, unrelated to this document.
             } else if message.is_document() {
                 self.documents += 1;
             } else {
@@ -41,34 +41,35 @@ impl Observer for Count {
     }
 }
 
-/// A document that server 0 can't send, or can't keep, with so many peers.
-fn scenario(rules: &str, peers: usize, trouble: &str) -> String {
-    let mut text = format!("rules = \"{rules}\"\nlength = \"30 min\"\n[lans.lan]\n");
+/// Returns a scenario with one document that server 0 cannot handle for lack of `shortage`
+/// (`"line"` or `"storage"`).
+fn scenario_text(policy: &str, peers: usize, shortage: &str) -> String {
+    let mut text = format!("rules = \"{policy}\"\nlength = \"30 min\"\n[lans.lan]\n");
     for server in 0..=peers {
         write!(text, "[servers.s{server}]\nlan = \"lan\"\n").unwrap();
-        if server == 0 && trouble == "storage" {
+        if server == 0 && shortage == "storage" {
             text += "storage = \"128 KiB\"\nlow-water = \"96 KiB\"\n";
         }
     }
     text += "[terminals.pc]\nlan = \"lan\"\nserver = \"s0\"\nread-after = \"3 min\"\n[facsimiles.fax]\n\
              [documents.letter]\npages = [\"itu1\", \"itu1\", \"itu1\"]\n[[traffic]]\n\
              documents = \"letter\"\nat = \"10 s\"\n";
-    text += match trouble {
+    text += match shortage {
         "storage" => "from = \"fax\"\nto = \"pc\"\n",
         _ => "from = \"pc\"\nto = \"fax\"\n[[faults]]\npart = \"s0.line\"\nat = \"0 s\"\n",
     };
     text
 }
 
-fn count(rules: &str, peers: usize, trouble: &str) -> Count {
-    let text = scenario(rules, peers, trouble);
+fn count_messages(policy: &str, peers: usize, shortage: &str) -> MessageCounter {
+    let text = scenario_text(policy, peers, shortage);
     let loaded = scenario::parse("cost.toml", &text, &Overrides::default())
-        .unwrap_or_else(|problem| panic!("{problem}"));
-    let mut count = Count::default();
-    let finished = simulation::run(&loaded.scenario, &mut count, &mut |_| true);
-    let ledger = finished.expect("nobody stops it").ledger;
-    assert_eq!(ledger.settled[0], 1, "{rules}, {peers} peers, {trouble}: it is delivered");
-    count
+        .unwrap_or_else(|error| panic!("{error}"));
+    let mut counter = MessageCounter::default();
+    let finished = simulation::run(&loaded.scenario, &mut counter, &mut |_| true);
+    let ledger = finished.expect("the run is not cancelled").ledger;
+    assert_eq!(ledger.settled[0], 1, "{policy}, {peers} peers, {shortage}: the fax is delivered");
+    counter
 }
 
 #[test]
@@ -78,32 +79,36 @@ fn published_takeover_costs_two_messages_more_than_in_the_patent() {
         "| resource lacking | peers | `patent`: messages | bytes | `hardened`: messages | bytes |\n\
          |---|---|---|---|---|---|\n",
     );
-    for (trouble, name) in [("line", "line"), ("storage", "disk space")] {
+    for (shortage, name) in [("line", "line"), ("storage", "disk space")] {
         for peers in [3, 10, 100] {
-            let [seed, hardened] = ["seed", "hardened"].map(|rules| count(rules, peers, trouble));
-            for count in [&seed, &hardened] {
-                assert_eq!(count.documents, 1, "{peers} peers, {trouble}: by a takeover");
+            let [patent, hardened] =
+                ["seed", "hardened"].map(|policy| count_messages(policy, peers, shortage));
+            for counter in [&patent, &hardened] {
+                assert_eq!(
+                    counter.documents, 1,
+                    "{peers} peers, {shortage}: the document is handed over once"
+                );
             }
-            let messages = |count: &Count| count.control + count.documents;
-            let more = messages(&hardened) - messages(&seed);
-            assert!(more <= 2, "{trouble}, {peers} peers: {more} messages more");
+            let messages = |counter: &MessageCounter| counter.control + counter.documents;
+            let extra = messages(&hardened) - messages(&patent);
+            assert!(extra <= 2, "{shortage}, {peers} peers: {extra} messages more");
             writeln!(
                 table,
                 "| {name} | {peers} | {} | {} | {} | {} |",
-                messages(&seed),
-                seed.control * CONTROL,
+                messages(&patent),
+                patent.control * CONTROL_OCTETS,
                 messages(&hardened),
-                hardened.control * CONTROL,
+                hardened.control * CONTROL_OCTETS,
             )
             .unwrap();
         }
     }
-    pages::check("reports/policies.md", "takeover", &table);
+    doc_figures::check_section("reports/policies.md", "takeover", &table);
 }
 
-/// Rules, what a server remembers for them between takeovers, and what happens when the part fails
-/// that others count on.
-const RULES: [(&str, &str, &str); 15] = [
+/// For each policy or selection strategy: its name, the state that a server keeps between
+/// takeovers, and what happens if the peer, queue or proxy fails.
+const POLICIES: [(&str, &str, &str); 15] = [
     (
         "first-offer",
         "nothing",
@@ -153,15 +158,15 @@ fn published_cost_of_a_takeover_under_each_policy() {
          state kept by a server | if the peer, queue or proxy fails |\n\
          |---|---:|---:|---:|---:|---:|---:|---|---|\n",
     );
-    for (name, state, fails) in RULES {
-        let asks = !systems::BUILT_IN_POLICIES.iter().any(|system| system.name == name);
-        let rules = if asks { format!("seed/{name}") } else { name.to_owned() };
-        write!(table, "| `{}` |", rules.replace("seed/", "patent/")).unwrap();
+    for (name, state, on_failure) in POLICIES {
+        let is_strategy = !systems::BUILT_IN_POLICIES.iter().any(|system| system.name == name);
+        let policy = if is_strategy { format!("seed/{name}") } else { name.to_owned() };
+        write!(table, "| `{}` |", policy.replace("seed/", "patent/")).unwrap();
         for peers in [3, 10, 100] {
-            let Count { documents, control } = count(&rules, peers, "line");
-            write!(table, " {} | {} |", documents + control, control * CONTROL).unwrap();
+            let MessageCounter { documents, control } = count_messages(&policy, peers, "line");
+            write!(table, " {} | {} |", documents + control, control * CONTROL_OCTETS).unwrap();
         }
-        writeln!(table, " {state} | {fails} |").unwrap();
+        writeln!(table, " {state} | {on_failure} |").unwrap();
     }
-    pages::check("reports/policies.md", "cost", &table);
+    doc_figures::check_section("reports/policies.md", "cost", &table);
 }

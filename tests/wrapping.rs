@@ -1,5 +1,6 @@
-//! A protocol that wraps a shipped one gives the same outcomes, whichever optional methods it forwards. This is a test program of
-//! its own, because it adds protocols to the process-wide registry.
+//! A protocol that wraps a built-in one gives the same outcomes, whichever optional methods it
+//! forwards. These tests are a separate binary because they add protocols to the process-wide
+//! registry.
 
 use std::num::NonZeroUsize;
 use std::sync::{Once, RwLock};
@@ -20,7 +21,8 @@ use faxsim::verify::fuzz::plan::{BaseNetwork, PlanActionKind};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-/// The rules that wrappers follow. Their settings, which must be serializable, only hold an index.
+/// The wrapped policies. A wrapper's settings must be serializable, so they hold only an index into
+/// this list.
 static WRAPPED: RwLock<Vec<Rules>> = RwLock::new(Vec::new());
 
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -30,7 +32,7 @@ struct Settings {
 }
 
 impl Settings {
-    fn of(rules: Rules) -> Self {
+    fn register(rules: Rules) -> Self {
         let mut wrapped = WRAPPED.write().unwrap();
         wrapped.push(rules);
         Self { index: wrapped.len() - 1 }
@@ -41,7 +43,8 @@ impl Settings {
     }
 }
 
-/// Defines a wrapper with the required methods, the assumptions, and these optional methods.
+/// Defines a wrapper that forwards the required methods and `assumptions`, and has the given
+/// optional methods.
 macro_rules! wrapper {
     ($name:ident { $($optional:tt)* }) => {
         #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -91,12 +94,12 @@ wrapper!(Complete {
     fn foresee(&mut self, id: ServerId, part: Option<Part>, out: &mut impl Outbox) {
         self.0.foresee(id, part, out);
     }
-    fn timeless(settings: Settings) -> Settings { Settings::of(Server::timeless(settings.rules())) }
+    fn timeless(settings: Settings) -> Settings { Settings::register(Server::timeless(settings.rules())) }
     fn heartbeat(&self) -> Option<Message> { self.0.heartbeat() }
     fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool { self.0.heeds(peer, heartbeat) }
     fn owns(&self, job: JobId) -> bool { self.0.owns(job) }
-    fn stays_idle(&self, settings: &Settings, from: ServerId, it: &Message, is_named: bool) -> bool {
-        self.0.stays_idle(&settings.rules(), from, it, is_named)
+    fn stays_idle(&self, settings: &Settings, from: ServerId, message: &Message, is_named: bool) -> bool {
+        self.0.stays_idle(&settings.rules(), from, message, is_named)
     }
     fn begin_anew(&mut self) { self.0.begin_anew(); }
     fn forget(&mut self) { self.0.forget(); }
@@ -104,18 +107,18 @@ wrapper!(Complete {
     fn forget_heard(&mut self, peer: ServerId) { self.0.forget_heard(peer); }
     fn ignores_call_to(&self, peer: ServerId) -> bool { self.0.ignores_call_to(peer) }
     fn renumbers(&self) -> bool { self.0.renumbers() }
-    fn rounds_mut(&mut self, own: ServerId, each: &mut impl FnMut(ServerId, &mut HandoverId)) {
-        self.0.rounds_mut(own, each);
+    fn rounds_mut(&mut self, own_id: ServerId, visit: &mut impl FnMut(ServerId, &mut HandoverId)) {
+        self.0.rounds_mut(own_id, visit);
     }
-    fn rounds(&self, own: ServerId, each: &mut impl FnMut(ServerId, &HandoverId)) {
-        self.0.rounds(own, each);
+    fn rounds(&self, own_id: ServerId, visit: &mut impl FnMut(ServerId, &HandoverId)) {
+        self.0.rounds(own_id, visit);
     }
     fn last_round(&self) -> Option<HandoverId> { self.0.last_round() }
     fn last_round_mut(&mut self) -> Option<&mut HandoverId> { self.0.last_round_mut() }
-    fn take_place_of(&mut self, other: &Self, name: &impl Fn(ServerId) -> ServerId) {
-        self.0.take_place_of(&other.0, name);
+    fn take_place_of(&mut self, other: &Self, rename: &impl Fn(ServerId) -> ServerId) {
+        self.0.take_place_of(&other.0, rename);
     }
-    fn terms(&self, each: &mut impl FnMut(Term)) { self.0.terms(each); }
+    fn terms(&self, visit: &mut impl FnMut(Term)) { self.0.terms(visit); }
 });
 
 const MINIMAL: Entry = Entry::new::<Minimal>("minimal", "forwards the required methods");
@@ -123,46 +126,49 @@ const COMPLETE: Entry = Entry::new::<Complete>("complete", "forwards every metho
 const WRAPPERS: [Entry; 3] =
     [MINIMAL, COMPLETE, Entry::new::<Intermittent>("intermittent", "forwards some heartbeats")];
 
-/// Registers the wrappers, and returns every shipped protocol that [`Server`] implements. The others have no public nodes.
-fn wrappable() -> Vec<(&'static str, Rules)> {
+/// Registers the wrappers, and returns every built-in protocol that [`Server`] implements. The
+/// others have no public node type.
+fn wrappable_policies() -> Vec<(&'static str, Rules)> {
     static REGISTER: Once = Once::new();
     REGISTER.call_once(|| systems::register(&WRAPPERS));
-    let shipped = systems::entries().filter_map(|entry| match entry.default_rules() {
+    let built_in = systems::entries().filter_map(|entry| match entry.default_rules() {
         systems::Rules::Servers(rules) => Some((entry.name(), rules)),
         _ => None,
     });
-    let shipped: Vec<_> = shipped.collect();
+    let built_in: Vec<_> = built_in.collect();
     assert_eq!(
-        shipped.len(),
+        built_in.len(),
         systems::BUILT_IN_POLICIES.len() - 2,
         "all but the shared queue and the ideal pool"
     );
-    shipped
+    built_in
 }
 
 fn load(text: &str, seed: Option<u64>, set: Vec<String>) -> LoadedScenario {
     scenario::parse("site.toml", text, &Overrides { seed, set }).expect(text)
 }
 
-fn record(loaded: &LoadedScenario) -> Record {
+fn simulate(loaded: &LoadedScenario) -> Record {
     let run = simulation::run(&loaded.scenario, &mut (), &mut |_| true);
-    run.expect("nobody stops it").record(&loaded.scenario)
+    run.expect("the run is not cancelled").record(&loaded.scenario)
 }
 
-/// Runs a scenario under a shipped policy and under each wrapper of it. Returns the shipped policy's record.
+/// Runs a scenario under a built-in policy and under each wrapper of it, and asserts that the
+/// outcomes are equal. Returns the built-in policy's record.
 fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
-    let shipped = load(text, seed, vec![format!("rules={policy}")]);
-    let Some(systems::Rules::Servers(rules)) = shipped.scenario.rules_of(policy) else {
+    let built_in = load(text, seed, vec![format!("rules={policy}")]);
+    let Some(systems::Rules::Servers(rules)) = built_in.scenario.rules_of(policy) else {
         panic!("{policy} can be wrapped");
     };
-    let (expected, index) = (record(&shipped), Settings::of(rules).index);
+    let (expected, index) = (simulate(&built_in), Settings::register(rules).index);
     for wrapper in WRAPPERS.map(|entry| entry.name()) {
         let set = vec![format!("rules={wrapper}"), format!("settings.{wrapper}.index={index}")];
-        let mut wrapped = record(&load(text, seed, set));
+        let mut wrapped = simulate(&load(text, seed, set));
         wrapped.rules.clone_from(&expected.rules);
         if wrapper != COMPLETE.name() {
-            // Heartbeats that are not batched are events of their own, which can also reorder messages of the same instant. So
-            // the digests of messages and timing may differ; those of outcomes and random draws, and all metrics, may not.
+            // Unbatched heartbeats are separate events, which can reorder simultaneous messages.
+            // The message and timing digests may therefore differ, but the outcome digest, the
+            // random draws and all metrics must not.
             wrapped.events = expected.events;
             wrapped.digest[1..3].copy_from_slice(&expected.digest[1..3]);
         }
@@ -173,14 +179,14 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
 
 fn assert_same_outcomes_under_random_faults(seeds: std::ops::Range<u64>) {
     let office = include_str!("../scenarios/office-1993.toml");
-    for (policy, _) in wrappable() {
+    for (policy, _) in wrappable_policies() {
         let network =
             BaseNetwork::new("office", &load(office, None, vec![format!("rules={policy}")]));
         for seed in seeds.clone() {
             let mut plan = generator::plan(&network, seed);
             plan.length = plan.length.min(Span::from_secs(2 * 3_600));
             if seed % 4 != 0 {
-                // Any disturbance switches the batching of messages off.
+                // Any disturbance disables message batching.
                 plan.actions.retain(|action| action.kind != PlanActionKind::Disturbance);
             }
             assert_same_outcomes(&network.text(&plan, "random faults"), None, policy);
@@ -219,7 +225,7 @@ priority = 1
 
 #[test]
 fn servers_on_a_shared_trunk_dial_in_the_same_order() {
-    for (policy, _) in wrappable() {
+    for (policy, _) in wrappable_policies() {
         for seed in 1..=3 {
             let record = assert_same_outcomes(SHARED_TRUNK, Some(seed), policy);
             let queues = record.servers.iter().filter(|it| it.waiting_mean > Some(0.1));
@@ -228,7 +234,7 @@ fn servers_on_a_shared_trunk_dial_in_the_same_order() {
     }
 }
 
-fn search(rules: systems::Rules, servers: u32, faults: u8, states: u32) -> Report {
+fn search(rules: systems::Rules, servers: u32, faults: u8, max_states: u32) -> Report {
     let (rules, reductions) = (rules.timeless(), Reductions::ALL);
     let system = System {
         rules,
@@ -240,51 +246,58 @@ fn search(rules: systems::Rules, servers: u32, faults: u8, states: u32) -> Repor
         losses: 0,
         reductions,
     };
-    check(&system, &Limits { states, threads: NonZeroUsize::MIN }, |_| true)
+    check(&system, &Limits { states: max_states, threads: NonZeroUsize::MIN }, |_| true)
 }
 
 fn wrap(wrapper: Entry, rules: Rules) -> systems::Rules {
-    wrapper.rules(&json!(Settings::of(rules))).expect("valid settings")
+    wrapper.rules(&json!(Settings::register(rules))).expect("valid settings")
 }
 
 fn violations(report: &Report) -> Vec<(&'static str, usize)> {
-    report.broken.iter().map(|broken| (broken.violation.law, broken.steps.len())).collect()
+    report
+        .broken
+        .iter()
+        .map(|counterexample| (counterexample.violation.law, counterexample.steps.len()))
+        .collect()
 }
 
 #[test]
-fn a_search_of_a_complete_wrapper_has_the_same_states_and_verdict() {
-    for (policy, rules) in wrappable() {
-        let [shipped, wrapped] = [rules.into(), wrap(COMPLETE, rules)].map(|rules| {
+fn complete_wrapper_has_the_same_state_space_and_verdict() {
+    for (policy, rules) in wrappable_policies() {
+        let [built_in, wrapped] = [rules.into(), wrap(COMPLETE, rules)].map(|rules| {
             let report = search(rules, 3, 1, 200_000);
             assert!(report.is_exhausted, "{policy}");
             (report.states, report.transitions, violations(&report))
         });
-        assert_eq!(wrapped, shipped, "{policy}");
+        assert_eq!(wrapped, built_in, "{policy}");
     }
 }
 
-/// Without the optional methods a search is larger and may not finish, but what it reports is true.
+/// Without the optional methods, the search is larger and may not finish, but it reports no false
+/// violations.
 #[test]
-fn a_search_of_a_minimal_wrapper_finds_no_other_violations() {
-    for (policy, rules) in wrappable() {
-        let shipped = violations(&search(rules.into(), 3, 1, 200_000));
+fn minimal_wrapper_has_no_additional_violations() {
+    for (policy, rules) in wrappable_policies() {
+        let built_in = violations(&search(rules.into(), 3, 1, 200_000));
         let wrapped = search(wrap(MINIMAL, rules), 3, 1, 20_000);
         let found = violations(&wrapped);
-        assert!(found.iter().all(|it| shipped.contains(it)), "{policy}: {:?}", wrapped.broken);
-        assert!(!wrapped.is_exhausted || found == shipped, "{policy}: {found:?}");
+        assert!(found.iter().all(|it| built_in.contains(it)), "{policy}: {:?}", wrapped.broken);
+        assert!(!wrapped.is_exhausted || found == built_in, "{policy}: {found:?}");
     }
 }
 
 #[test]
-fn only_servers_that_can_be_renamed_are_exchanged() {
-    let (_, hardened) = wrappable().into_iter().find(|it| it.0 == "hardened").expect("hardened");
+fn symmetry_reduction_applies_only_to_renamable_servers() {
+    let (_, hardened) =
+        wrappable_policies().into_iter().find(|it| it.0 == "hardened").expect("hardened");
     assert!(!Server::assumptions(&hardened).names_matter, "wrappers inherit this");
-    let has_twins = |rules| {
+    let has_symmetry = |rules| {
         let reductions = Reductions::ALL;
-        let (servers, faxes, services, room, faults, losses) = (3, 1, false, 2, 0, 0);
-        let system = System { rules, servers, faxes, services, room, faults, losses, reductions };
+        let (servers, faxes, services, space, faults, losses) = (3, 1, false, 2, 0, 0);
+        let system =
+            System { rules, servers, faxes, services, room: space, faults, losses, reductions };
         system.roots().iter().any(|root| root.world.with_servers_swapped().is_some())
     };
-    assert!(has_twins(wrap(COMPLETE, hardened)));
-    assert!(!has_twins(wrap(MINIMAL, hardened)));
+    assert!(has_symmetry(wrap(COMPLETE, hardened)));
+    assert!(!has_symmetry(wrap(MINIMAL, hardened)));
 }

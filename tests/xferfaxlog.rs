@@ -1,4 +1,5 @@
-//! What a run writes as an activity log of HylaFAX can be replayed, and offers the same documents.
+//! The HylaFAX activity log (xferfaxlog) that a run writes has the expected format, and replaying
+//! it offers the same documents.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -7,8 +8,8 @@ use std::process::Command;
 
 use faxsim::scenario::{self, Arrivals, Direction, LogRow, Overrides};
 
-/// Three servers, of whom some are short of lines; documents both ways, numbers that are busy or not
-/// answered, and a server that stops.
+/// Two servers with few lines, and remote numbers that are sometimes busy or do not answer.
+/// [`TRAFFIC`] adds faxes in both directions and a server crash.
 const NETWORK: &str = r#"
 rules = "hardened"
 length = "3 h"
@@ -61,34 +62,37 @@ repair-after = "5 min"
 
 const REPLAY: &str = "[[traffic]]\nxferfaxlog = \"out/xferfaxlog\"\ndocuments = \"letter\"\n";
 
-/// Direction, job or place in the log, ends and pages of a document.
+/// Whether a document is outgoing, its terminal, its facsimile, and its page count.
 type Document = (bool, String, String, u32);
 
-fn run(place: &Path, scenario: &str, out: &str) {
+fn run(dir: &Path, scenario: &str, out: &str) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
-    let ran = command.args(["run", scenario, "--out", out]).current_dir(place).output();
-    let ran = ran.expect("the program");
-    assert!(ran.status.success(), "{}", String::from_utf8_lossy(&ran.stderr));
+    let output = command.args(["run", scenario, "--out", out]).current_dir(dir).output();
+    let output = output.expect("faxsim runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }
 
-/// The fields of the rows, without quotes.
-fn rows(text: &str) -> Vec<Vec<&str>> {
+/// Splits a log into rows of unquoted fields.
+fn parse_rows(text: &str) -> Vec<Vec<&str>> {
     text.lines().map(|line| line.split('\t').map(|it| it.trim_matches('"')).collect()).collect()
 }
 
 #[test]
-fn a_log_that_was_written_offers_the_same_documents() {
-    let place = tempfile::tempdir().expect("a folder");
-    let write =
-        |name: &str, text: String| fs::write(place.path().join(name), text).expect("a file");
+fn replaying_a_written_log_offers_the_same_documents() {
+    let dir = tempfile::tempdir().expect("a temporary folder can be created");
+    let write = |to_document: &str, text: String| {
+        fs::write(dir.path().join(to_document), text).expect("the file can be written")
+    };
     write("office.toml", format!("{NETWORK}{TRAFFIC}"));
     write("replay.toml", format!("{NETWORK}{REPLAY}"));
-    run(place.path(), "office.toml", "out");
-    let text = fs::read_to_string(place.path().join("out/xferfaxlog")).expect("the log");
-    let written = rows(&text);
+    run(dir.path(), "office.toml", "out");
+    let text = fs::read_to_string(dir.path().join("out/xferfaxlog")).expect("the run wrote a log");
+    let written = parse_rows(&text);
 
-    // What was offered, of what was called about: jobs.csv knows all that settled.
-    let jobs = fs::read_to_string(place.path().join("out/jobs.csv")).expect("the jobs");
+    // Reconstruct each document that appears in the log. The page counts come from `jobs.csv`,
+    // which lists all settled jobs.
+    let jobs =
+        fs::read_to_string(dir.path().join("out/jobs.csv")).expect("the run wrote `jobs.csv`");
     let pages: BTreeMap<_, _> = jobs
         .lines()
         .skip(1)
@@ -98,54 +102,59 @@ fn a_log_that_was_written_offers_the_same_documents() {
         })
         .collect();
     let mut offered: BTreeMap<u32, Document> = BTreeMap::new();
-    let mut through = BTreeMap::new();
+    let mut succeeded = BTreeMap::new();
     for row in &written {
-        let sent = row[1] == "SEND";
+        let is_outgoing = row[1] == "SEND";
         let digits: String = row[4].chars().filter(char::is_ascii_digit).collect();
         let job: u32 = digits.parse().unwrap();
-        let (terminal, facsimile) = if sent { (row[6], row[7]) } else { (row[7], row[8]) };
-        let document = (sent, terminal.to_owned(), facsimile.to_owned(), pages[&job]);
+        let (terminal, facsimile) = if is_outgoing { (row[6], row[7]) } else { (row[7], row[8]) };
+        let document = (is_outgoing, terminal.to_owned(), facsimile.to_owned(), pages[&job]);
         offered.insert(job, document);
-        *through.entry(job).or_insert(false) |= row[13].is_empty();
+        *succeeded.entry(job).or_insert(false) |= row[13].is_empty();
     }
     assert!(written.len() > offered.len(), "some jobs took several calls");
-    assert!(through.values().any(|through| !through) && offered.values().any(|it| !it.0));
+    assert!(succeeded.values().any(|succeeded| !succeeded) && offered.values().any(|it| !it.0));
 
-    let path = place.path().join("replay.toml");
+    let path = dir.path().join("replay.toml");
     let loaded = scenario::load(&path, &Overrides::default()).unwrap_or_else(|it| panic!("{it}"));
-    let Arrivals::Log(replay) = &loaded.scenario.traffic[0].arrivals else { panic!("a log") };
-    let name = |row: &LogRow| {
+    let Arrivals::Log(replay) = &loaded.scenario.traffic[0].arrivals else {
+        panic!("the traffic comes from a log")
+    };
+    let to_document = |row: &LogRow| {
         let terminal = loaded.scenario.terminals[row.terminal.index()].name.clone();
         let facsimile = loaded.scenario.facsimiles[row.facsimile.index()].name.clone();
         (row.direction == Direction::Outgoing, terminal, facsimile, row.pages.unwrap_or(0))
     };
-    let mut replayed: Vec<_> = replay.rows.iter().map(name).collect();
-    // Of a job that never got through, its log doesn't know how many pages it had.
-    let known = |(job, document): (&u32, &Document)| {
-        let (sent, terminal, facsimile, pages) = document.clone();
-        (sent, terminal, facsimile, if through[job] { pages } else { 0 })
+    let mut replayed: Vec<_> = replay.rows.iter().map(to_document).collect();
+    // The log does not record the page count of a job that never succeeded.
+    let as_logged = |(job, document): (&u32, &Document)| {
+        let (is_outgoing, terminal, facsimile, pages) = document.clone();
+        (is_outgoing, terminal, facsimile, if succeeded[job] { pages } else { 0 })
     };
-    let mut expected: Vec<_> = offered.iter().map(known).collect();
+    let mut expected: Vec<_> = offered.iter().map(as_logged).collect();
     replayed.sort();
     expected.sort();
     assert_eq!(replayed, expected);
     assert!(replay.rows.is_sorted_by_key(|row| row.at));
 
-    // And the dates are those of the log when it is replayed and written again.
-    run(place.path(), "replay.toml", "again");
-    let again = fs::read_to_string(place.path().join("again/xferfaxlog")).expect("the log");
-    let first = |text: &str| rows(text).iter().map(|row| row[0].to_owned()).min();
-    assert_eq!(first(&again), first(&text));
+    // The replayed run's log starts at the same date and time.
+    run(dir.path(), "replay.toml", "again");
+    let rewritten =
+        fs::read_to_string(dir.path().join("again/xferfaxlog")).expect("the run wrote a log");
+    let earliest_date = |text: &str| parse_rows(text).iter().map(|row| row[0].to_owned()).min();
+    assert_eq!(earliest_date(&rewritten), earliest_date(&text));
 }
 
-/// As `xferfaxstats` and other scripts expect it: 19 fields, durations, numbers that they take apart.
+/// Checks the format that `xferfaxstats` and other scripts parse: 19 fields, durations, and packed
+/// session parameters.
 #[test]
-fn a_written_log_is_as_hylafax_writes_it() {
-    let place = tempfile::tempdir().expect("a folder");
-    fs::write(place.path().join("office.toml"), format!("{NETWORK}{TRAFFIC}")).expect("a file");
-    run(place.path(), "office.toml", "out");
-    let text = fs::read_to_string(place.path().join("out/xferfaxlog")).expect("the log");
-    let rows = rows(&text);
+fn written_log_has_hylafax_format() {
+    let dir = tempfile::tempdir().expect("a temporary folder can be created");
+    fs::write(dir.path().join("office.toml"), format!("{NETWORK}{TRAFFIC}"))
+        .expect("the file can be written");
+    run(dir.path(), "office.toml", "out");
+    let text = fs::read_to_string(dir.path().join("out/xferfaxlog")).expect("the run wrote a log");
+    let rows = parse_rows(&text);
     assert!(rows.iter().all(|row| row.len() == 19), "{text}");
     for (number, row) in (1..).zip(&rows) {
         assert!(row[0].starts_with("01/01/01 0"), "{row:?}");
@@ -156,14 +165,18 @@ fn a_written_log_is_as_hylafax_writes_it() {
     for reason in ["", "Busy signal detected", "No answer from remote"] {
         assert!(reasons.contains(&reason), "{reasons:?}");
     }
-    // By fax57 at 9,600 bit/s by V.29, MH, fine; by fax58 as fast as can be.
+    // Calls with `fax57` use V.29 at 9,600 bit/s, MH and fine resolution. Calls with `fax58` use
+    // the fastest available mode.
     for row in rows.iter().filter(|row| row[12] != "0:00:00") {
         match row[if row[1] == "SEND" { 7 } else { 8 }] {
             "fax57" => assert_eq!((row[9], row[18]), ("2097177", "00 62 0E"), "{row:?}"),
             _ => assert_eq!((row[9], row[18]), ("2211881", "00 46 0F 22"), "{row:?}"),
         }
     }
-    let busy = rows.iter().find(|row| row[13] == "Busy signal detected").expect("one is");
+    let busy = rows
+        .iter()
+        .find(|row| row[13] == "Busy signal detected")
+        .expect("some call gets a busy signal");
     assert_eq!((busy[8], busy[9], busy[10], busy[12], busy[18]), ("", "0", "0", "0:00:00", ""));
     assert_eq!(busy[11], "0:00:04", "from off-hook to the tone");
     assert!(rows.iter().filter(|row| row[1] == "RECV").all(|row| row[6] == "fax"));

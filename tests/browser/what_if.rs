@@ -1,5 +1,6 @@
-//! The page that answers back, opened from disk in a real browser: sliders change the answer and the text, all scenarios have
-//! the results that the program has, and nothing leaves the page.
+//! Tests the interactive what-if page, opened from disk in a real browser: sliders update the
+//! answer and the scenario text, every scenario gives the same results as the command line, and the
+//! page makes no network requests.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -12,77 +13,79 @@ use std::process::{Command, Stdio};
 use serde_json::{Value as Json, json};
 use tempfile::TempDir;
 
-use super::{browser, headless};
+use super::{find_browser, headless_command};
 
-/// Does things in the page and says in the console what it has seen, as JSON.
+/// A script that operates the page and logs its observations to the console as JSON.
 const DRIVER: &str = include_str!("what-if.js");
 
-/// The page of a scenario.
-fn page(folder: &TempDir, options: &[&str]) -> PathBuf {
+/// Runs `faxsim` with `options` and `--report`, and returns the path of the what-if page.
+fn build_page(folder: &TempDir, options: &[&str]) -> PathBuf {
     let report = folder.path().join("report");
     let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
-    let done = command.args(options).arg("--report").arg(&report).output().unwrap();
-    let said = String::from_utf8_lossy(&done.stderr);
-    assert!(matches!(done.status.code(), Some(0 | 1 | 5)), "{said}");
+    let output = command.args(options).arg("--report").arg(&report).output().unwrap();
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(matches!(output.status.code(), Some(0 | 1 | 5)), "{stderr}");
     report.join("what-if.html")
 }
 
-/// What is seen in a page by the driver's function of this name, in time as it passes.
-fn seen(browser: &str, page: &Path, function: &str, given: &Json) -> Json {
-    let script = format!("<script>{DRIVER}\ndrive({function}, {given})</script></body>");
-    let driven = page.with_file_name("driven.html");
-    fs::write(&driven, fs::read_to_string(page).unwrap().replace("</body>", &script)).unwrap();
+/// Opens `page`, calls the driver's `function` with `argument` in real time, and returns its
+/// observations.
+fn drive_page(browser: &str, page: &Path, function: &str, argument: &Json) -> Json {
+    let script = format!("<script>{DRIVER}\ndrive({function}, {argument})</script></body>");
+    let instrumented = page.with_file_name("driven.html");
+    fs::write(&instrumented, fs::read_to_string(page).unwrap().replace("</body>", &script))
+        .unwrap();
     let profile = TempDir::new().unwrap();
-    let mut command = headless(browser, &profile);
+    let mut command = headless_command(browser, &profile);
     command.args(["--remote-debugging-port=0", "--enable-logging=stderr"]);
-    command.arg(format!("file://{}", driven.display()));
-    let mut running = command.stderr(Stdio::piped()).process_group(0).spawn().unwrap();
-    let said = BufReader::new(running.stderr.take().unwrap()).split(b'\n');
-    let said = said.map(|line| String::from_utf8_lossy(&line.unwrap()).into_owned());
-    let seen = said.filter(|line| line.contains(":CONSOLE")).find_map(|line| {
+    command.arg(format!("file://{}", instrumented.display()));
+    let mut child = command.stderr(Stdio::piped()).process_group(0).spawn().unwrap();
+    let lines = BufReader::new(child.stderr.take().unwrap()).split(b'\n');
+    let lines = lines.map(|line| String::from_utf8_lossy(&line.unwrap()).into_owned());
+    let observed = lines.filter(|line| line.contains(":CONSOLE")).find_map(|line| {
         eprintln!("{}", line.chars().take(500).collect::<String>());
-        let (seen, _) = line.split_once("\"SEEN ")?.1.rsplit_once(" SEEN\"")?;
-        Some(serde_json::from_str(seen).unwrap())
+        let (json, _) = line.split_once("\"SEEN ")?.1.rsplit_once(" SEEN\"")?;
+        Some(serde_json::from_str(json).unwrap())
     });
-    // The browser has processes of its own.
-    let group = format!("-{}", running.id());
+    // Kill the whole process group, because the browser spawns child processes.
+    let group = format!("-{}", child.id());
     Command::new("kill").args(["--", &group]).status().unwrap();
-    running.wait().unwrap();
-    seen.expect("the browser says what is seen")
+    child.wait().unwrap();
+    observed.expect("the driver logged its observations")
 }
 
 #[test]
-fn a_slider_changes_the_answer_and_the_text() {
-    let Some(browser) = browser() else { return };
+fn slider_updates_the_answer_and_scenario_text() {
+    let Some(browser) = find_browser() else { return };
     let folder = TempDir::new().unwrap();
     let scenario = "scenarios/office-1993.toml";
-    let page = page(&folder, &["run", scenario]);
+    let page = build_page(&folder, &["run", scenario]);
     let octets = fs::metadata(&page).unwrap().len();
-    assert!(octets < 1_500_000, "{octets} octets are much for a mail");
-    let elsewhere = TcpListener::bind(("127.0.0.1", 0)).unwrap();
-    let address = format!("http://{}/", elsewhere.local_addr().unwrap());
-    let seen = seen(browser, &page, "useIt", &json!(address));
-    let said = |what: &str| seen[what].as_str().unwrap_or_else(|| panic!("{what}: {seen}"));
-    assert!(said("first").contains("2 lines per server"), "{seen}");
-    assert!(said("slid").contains("8 lines per server"), "{seen}");
+    assert!(octets < 1_500_000, "{octets} octets is too large to email");
+    let listener = TcpListener::bind(("127.0.0.1", 0)).unwrap();
+    let address = format!("http://{}/", listener.local_addr().unwrap());
+    let observed = drive_page(browser, &page, "useIt", &json!(address));
+    let field = |key: &str| observed[key].as_str().unwrap_or_else(|| panic!("{key}: {observed}"));
+    assert!(field("first").contains("2 lines per server"), "{observed}");
+    assert!(field("slid").contains("8 lines per server"), "{observed}");
     let text = fs::read_to_string(scenario).unwrap();
-    assert_eq!(said("text"), text.replace("\nlines = 2\n", "\nlines = 8\n"));
-    assert_eq!(said("address"), "#lines=8");
-    assert!(said("down").starts_with("With server server14 down from "), "{seen}");
-    assert!(said("problem").starts_with("office-1993.toml:18:10: "), "{seen}");
-    assert!(said("back").contains("2 lines per server"), "{seen}");
-    // Whoever asks has gone by now.
-    elsewhere.set_nonblocking(true).unwrap();
-    assert!(elsewhere.accept().is_err(), "something left the page");
-    assert_eq!(seen["refused"], json!(true), "{seen}");
+    assert_eq!(field("text"), text.replace("\nlines = 2\n", "\nlines = 8\n"));
+    assert_eq!(field("address"), "#lines=8");
+    assert!(field("down").starts_with("With server server14 down from "), "{observed}");
+    assert!(field("problem").starts_with("office-1993.toml:18:10: "), "{observed}");
+    assert!(field("back").contains("2 lines per server"), "{observed}");
+    // Any request from the page would have arrived by now.
+    listener.set_nonblocking(true).unwrap();
+    assert!(listener.accept().is_err(), "the page made a network request");
+    assert_eq!(observed["refused"], json!(true), "{observed}");
 }
 
-/// Every scenario below a folder.
-fn scenarios(folder: &Path, found: &mut Vec<PathBuf>) {
+/// Appends all scenario files under `folder` to `found`, recursively, and sorts the result.
+fn find_scenarios(folder: &Path, found: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
-            scenarios(&path, found);
+            find_scenarios(&path, found);
         } else if path.extension().is_some_and(|extension| extension == "toml") {
             found.push(path);
         }
@@ -91,34 +94,35 @@ fn scenarios(folder: &Path, found: &mut Vec<PathBuf>) {
 }
 
 #[test]
-fn a_browser_has_the_results_that_the_program_has() {
-    let Some(browser) = browser() else { return };
+fn browser_results_match_the_command_line() {
+    let Some(browser) = find_browser() else { return };
     let folder = TempDir::new().unwrap();
-    let mut all = Vec::new();
-    scenarios(Path::new("scenarios"), &mut all);
-    assert!(all.len() > 20);
+    let mut paths = Vec::new();
+    find_scenarios(Path::new("scenarios"), &mut paths);
+    assert!(paths.len() > 20);
     let mut printed = BTreeMap::new();
-    let mut given = Vec::new();
-    for path in &all {
+    let mut requests = Vec::new();
+    for path in &paths {
         let name = path.to_str().unwrap();
-        let done = Command::new(env!("CARGO_BIN_EXE_faxsim")).args(["run", name]).output().unwrap();
-        printed.insert(name.to_owned(), String::from_utf8(done.stdout).unwrap());
+        let output =
+            Command::new(env!("CARGO_BIN_EXE_faxsim")).args(["run", name]).output().unwrap();
+        printed.insert(name.to_owned(), String::from_utf8(output.stdout).unwrap());
         let text = fs::read_to_string(path).unwrap();
-        given.push(json!({ "do": "open", "name": name, "text": text }));
+        requests.push(json!({ "do": "open", "name": name, "text": text }));
     }
-    // Logs are carried into the page.
+    // The page embeds the logs that its scenario reads.
     let replay = "scenarios/replay/hylafax.toml";
-    let page = page(&folder, &["run", replay]);
+    let page = build_page(&folder, &["run", replay]);
     let html = fs::read_to_string(&page).unwrap();
     let site = html.split("<script id=\"site\" type=\"application/json\">").nth(1).unwrap();
     let site: Json = serde_json::from_str(site.split("</script>").next().unwrap()).unwrap();
     assert!(html.contains("This page contains 9 faxes from a log") && !html.contains("5550304"));
-    for request in given.iter_mut().filter(|request| request["name"] == replay) {
+    for request in requests.iter_mut().filter(|request| request["name"] == replay) {
         request["text"] = site["text"].clone();
     }
-    let seen = seen(browser, &page, "printAll", &json!(given));
+    let observed = drive_page(browser, &page, "printAll", &json!(requests));
     for (name, expected) in printed {
         assert!(expected.contains("digest "), "{name}: {expected}");
-        assert_eq!(seen[&name].as_str(), Some(&*expected), "{name}");
+        assert_eq!(observed[&name].as_str(), Some(&*expected), "{name}");
     }
 }

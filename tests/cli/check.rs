@@ -1,47 +1,48 @@
-//! Searches that do not come to their end. What others find is told in `tests/checking.rs`.
+//! Tests of `faxsim check`, mainly of searches that stop early. `tests/model_checking.rs` covers the
+//! results of complete searches.
 
 use std::process::Stdio;
 use std::time::Duration;
 
-use super::{OFFICE, Place, interrupt};
+use super::{OFFICE, TestDir, interrupt};
 
 #[test]
-fn a_search_that_gives_up_says_how_far_it_came() {
-    let ran = Place::new(OFFICE).faxsim("check --max-states 500 --jobs 1");
-    assert_eq!(ran.code, 5);
-    let end = "; raise --max-states to continue\n";
+fn search_at_state_limit_reports_its_progress() {
+    let output = TestDir::new(OFFICE).faxsim("check --max-states 500 --jobs 1");
+    assert_eq!(output.code, 5);
+    let hint = "; raise --max-states to continue\n";
     assert!(
-        ran.stderr.starts_with("error: inconclusive: stopped after 500 states; ")
-            && ran.stderr.ends_with(end),
-        "{ran:?}"
+        output.stderr.starts_with("error: inconclusive: stopped after 500 states; ")
+            && output.stderr.ends_with(hint),
+        "{output:?}"
     );
 }
 
 #[test]
-fn a_second_copy_takes_a_second_server() {
-    let complaint = Place::new(OFFICE).faxsim("check --servers 1 --copies 2").fails(2);
-    assert!(complaint.contains("use --servers 2 or omit --copies 2"), "{complaint}");
+fn two_copies_require_two_servers() {
+    let stderr = TestDir::new(OFFICE).faxsim("check --servers 1 --copies 2").expect_error(2);
+    assert!(stderr.contains("use --servers 2 or omit --copies 2"), "{stderr}");
 }
 
 #[test]
 #[cfg(unix)]
-fn so_does_one_that_is_interrupted() {
-    let place = Place::new(OFFICE);
-    let mut search = place.command(["check", "--servers", "8", "--faults", "9"]);
+fn interrupted_search_reports_its_progress() {
+    let dir = TestDir::new(OFFICE);
+    let mut search = dir.command(["check", "--servers", "8", "--faults", "9"]);
     let search = search.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    // Until it listens, the signal would end it.
+    // Wait for the SIGINT handler to be installed; before that, the signal would kill the process.
     std::thread::sleep(Duration::from_secs(1));
-    let ran = interrupt(search);
-    assert_eq!((ran.code, ran.stdout.as_str()), (130, ""));
-    let is_told = ran.stderr.starts_with("interrupted; ")
-        && ran.stderr.contains(" complete only below depth ");
-    assert!(is_told, "{}", ran.stderr);
+    let output = interrupt(search);
+    assert_eq!((output.code, output.stdout.as_str()), (130, ""));
+    let reports_progress = output.stderr.starts_with("interrupted; ")
+        && output.stderr.contains(" complete only below depth ");
+    assert!(reports_progress, "{}", output.stderr);
 }
 
 #[test]
 #[cfg(unix)]
-fn what_was_found_before_is_told() {
-    let place = Place::new(OFFICE);
+fn interrupted_search_reports_counterexamples_found_so_far() {
+    let dir = TestDir::new(OFFICE);
     let options = [
         "--rules",
         "seed",
@@ -56,18 +57,18 @@ fn what_was_found_before_is_told() {
         "--out",
         "found",
     ];
-    let mut search = place.command(["check"].iter().chain(&options));
+    let mut search = dir.command(["check"].iter().chain(&options));
     let search = search.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     std::thread::sleep(Duration::from_secs(4));
-    let ran = interrupt(search);
-    assert_eq!(ran.code, 130);
-    assert!(ran.stdout.contains("\nfaxsim replay found/"), "{ran:?}");
-    assert!(!super::names(&place.path("found")).is_empty());
+    let output = interrupt(search);
+    assert_eq!(output.code, 130);
+    assert!(output.stdout.contains("\nfaxsim replay found/"), "{output:?}");
+    assert!(!super::file_names(&dir.path("found")).is_empty());
 }
 
 #[test]
-fn a_search_that_finds_nothing_says_so() {
-    let small = "check --rules hardened --servers 1 --faxes 1 --faults 0 --losses 0";
-    let said = Place::new(OFFICE).faxsim(small).fine();
-    assert!(said.starts_with("No invariant is violated.\n"), "{said}");
+fn search_without_violations_reports_success() {
+    let small_search = "check --rules hardened --servers 1 --faxes 1 --faults 0 --losses 0";
+    let stdout = TestDir::new(OFFICE).faxsim(small_search).expect_success();
+    assert!(stdout.starts_with("No invariant is violated.\n"), "{stdout}");
 }

@@ -1,33 +1,32 @@
-//! Figures for papers: their size, and their formats in a faxsim that has the feature `pictures` and in one
-//! that has not.
+//! Tests the size and file formats of publication figures, with and without the `pictures` feature.
 
 use std::fs;
 
-use super::{Place, endless_office};
+use super::{TestDir, endless_office};
 
 const STUDY: &str = "compare office.toml --rules seed,conventional --replications 2 --vary load=1,2 --metric jain.carried --report study";
 
 #[test]
-fn figures_are_as_wide_and_high_as_was_asked() {
-    let place = Place::new(&endless_office().replace("\"36500 d\"", "\"1 h\""));
-    place.faxsim(&format!("{STUDY} --figure-size 85x60")).fine();
-    let figure = fs::read_to_string(place.path("study/01-jain.carried-means.svg")).unwrap();
+fn figures_have_the_requested_size() {
+    let dir = TestDir::new(&endless_office().replace("\"36500 d\"", "\"1 h\""));
+    dir.faxsim(&format!("{STUDY} --figure-size 85x60")).expect_success();
+    let figure = fs::read_to_string(dir.path("study/01-jain.carried-means.svg")).unwrap();
     assert!(figure.contains("width=\"84.9mm\" height=\"60.0mm\""), "{figure}");
 }
 
 #[test]
-fn figures_are_pdf_and_png_where_the_feature_is_there_and_else_it_is_named() {
-    for (format, begins) in [("pdf", "%PDF-".as_bytes()), ("png", b"\x89PNG")] {
-        let place = Place::new(&endless_office().replace("\"36500 d\"", "\"1 h\""));
-        let ran = place.faxsim(&format!("{STUDY} --figure-size 85x60 --figure-format {format}"));
-        let figure = place.path(&format!("study/01-jain.carried-means.{format}"));
+fn pdf_and_png_figures_require_the_pictures_feature() {
+    for (format, magic_bytes) in [("pdf", "%PDF-".as_bytes()), ("png", b"\x89PNG")] {
+        let dir = TestDir::new(&endless_office().replace("\"36500 d\"", "\"1 h\""));
+        let output = dir.faxsim(&format!("{STUDY} --figure-size 85x60 --figure-format {format}"));
+        let figure = dir.path(&format!("study/01-jain.carried-means.{format}"));
         if cfg!(feature = "pictures") {
-            ran.fine();
-            assert!(fs::read(figure).unwrap().starts_with(begins));
+            output.expect_success();
+            assert!(fs::read(figure).unwrap().starts_with(magic_bytes));
         } else {
-            let said = ran.fails(2);
-            assert!(said.contains("cargo install --features pictures"), "{said}");
-            assert!(!place.path("study").exists());
+            let stderr = output.expect_error(2);
+            assert!(stderr.contains("cargo install --features pictures"), "{stderr}");
+            assert!(!dir.path("study").exists());
         }
     }
 }

@@ -1,12 +1,13 @@
-//! Headings of a run's page, which are chosen by what was measured: of each there is a run that has it, and others that
-//! have another one in its place.
+//! Tests the headings of a run's report page, which depend on the results. Each heading has a
+//! scenario that produces it.
 
 use std::fs;
 use std::path::Path;
 
-use super::{OFFICE, Place};
+use super::{OFFICE, TestDir};
 
-/// What faxes waited for, and how soon they arrived.
+/// Scenarios with their first two expected headings: the main cause of delay, and the delivery
+/// time.
 const HEADINGS: [(&str, [&str; 2]); 9] = [
     (
         "tests/scenarios/hardened/dead-unit.toml",
@@ -47,17 +48,17 @@ const HEADINGS: [(&str, [&str; 2]); 9] = [
 ];
 
 #[test]
-fn headings_say_what_was_measured() {
-    let place = Place::new(OFFICE);
+fn headings_reflect_the_results() {
+    let dir = TestDir::new(OFFICE);
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     for (scenario, headings) in HEADINGS {
-        // Its own office stands beside it.
+        // `office.toml` is in the test directory; the other paths are relative to the repository.
         let folder = if scenario.starts_with("office.toml") { Path::new("") } else { root };
         let scenario = folder.join(scenario);
-        place.faxsim(&format!("run {} --report page --force", scenario.display())).fine();
-        let page = fs::read_to_string(place.path("page/index.html")).unwrap();
-        let found =
+        dir.faxsim(&format!("run {} --report page --force", scenario.display())).expect_success();
+        let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
+        let actual =
             page.split("<h2>").skip(1).take(2).filter_map(|rest| rest.split("</h2>").next());
-        assert_eq!(found.collect::<Vec<_>>(), headings, "{}", scenario.display());
+        assert_eq!(actual.collect::<Vec<_>>(), headings, "{}", scenario.display());
     }
 }

@@ -1,38 +1,46 @@
-//! `faxsim live`: servers as processes, killed wherever one likes, and what they leave.
+//! End-to-end tests of `faxsim live`, which runs servers as processes and kills them at chosen
+//! steps, and of the files that it keeps.
 
 use std::fs;
 
-use super::{OFFICE, Place, Ran, names};
+use super::{CommandOutput, OFFICE, TestDir, file_names};
 
-/// What a live run says in which nothing is wrong.
-const FINE: &str =
+/// The last line printed by a successful live run.
+const SUCCESS_LINE: &str =
     "All servers matched the simulation, and every page is intact. No invariant is violated.\n";
 
-fn hardened() -> Place {
-    Place::new(&format!("rules = \"hardened\"\n{OFFICE}"))
+fn hardened_dir() -> TestDir {
+    TestDir::new(&format!("rules = \"hardened\"\n{OFFICE}"))
 }
 
 #[test]
-fn the_patents_embodiments_happen_between_processes() {
+fn patent_embodiments_run_as_processes() {
     for number in 1..=5 {
-        let place = Place::new("");
+        let dir = TestDir::new("");
         let file =
             format!("{}/scenarios/seed/embodiment-{number}.toml", env!("CARGO_MANIFEST_DIR"));
-        let said = place.run(["live", &file]).fine();
-        assert!(said.ends_with(FINE), "{number}: {said}");
+        let stdout = dir.run(["live", &file]).expect_success();
+        assert!(stdout.ends_with(SUCCESS_LINE), "{number}: {stdout}");
     }
 }
 
 #[test]
 fn servers_are_killed_fifty_times_and_lose_nothing() {
-    // The caller calls when both servers run again.
+    // Move the incoming call to a time when both servers are up again.
     let office = OFFICE
         .replace("10 min", "1 h")
         .replace("[\"0 s\", \"1 s\"]", "[\"0 s\", \"1 s\", \"1 h\", \"2 h\", \"3 h\"]");
-    let place = Place::new(&format!("rules = \"hardened\"\n{office}"));
-    let said = place.faxsim("live office.toml --stop server14:1-48 --stop server15:1-2").fine();
-    assert!(said.contains("Servers went down 50 times (50 in the middle of a step).\n"), "{said}");
-    assert!(said.contains("6 of 6 faxes delivered") && said.ends_with(FINE), "{said}");
+    let dir = TestDir::new(&format!("rules = \"hardened\"\n{office}"));
+    let stdout =
+        dir.faxsim("live office.toml --stop server14:1-48 --stop server15:1-2").expect_success();
+    assert!(
+        stdout.contains("Servers went down 50 times (50 in the middle of a step).\n"),
+        "{stdout}"
+    );
+    assert!(
+        stdout.contains("6 of 6 faxes delivered") && stdout.ends_with(SUCCESS_LINE),
+        "{stdout}"
+    );
 }
 
 #[test]
@@ -41,105 +49,108 @@ fn servers_are_killed_a_thousand_times_and_lose_nothing() {
     let office = OFFICE
         .replace("\"20 min\"", "\"10 d\"")
         .replace("at = [\"0 s\", \"1 s\"]", "rate = \"2 /h\"");
-    let place = Place::new(&format!("rules = \"hardened\"\n{office}"));
-    let said = place.faxsim("live office.toml --stop server14:1-1000").fine();
-    assert!(said.contains("Servers went down 1,000 times (1,000 in the middle"), "{said}");
-    assert!(said.ends_with(FINE), "{said}");
+    let dir = TestDir::new(&format!("rules = \"hardened\"\n{office}"));
+    let stdout = dir.faxsim("live office.toml --stop server14:1-1000").expect_success();
+    assert!(stdout.contains("Servers went down 1,000 times (1,000 in the middle"), "{stdout}");
+    assert!(stdout.ends_with(SUCCESS_LINE), "{stdout}");
 }
 
 #[test]
-fn a_server_is_killed_before_each_thing_that_it_does() {
+fn sweep_kills_a_server_before_each_of_its_steps() {
     let office =
         OFFICE.replace("at = [\"0 s\", \"1 s\"]", "at = \"0 s\"").replace("\"10 min\"", "\"1 d\"");
-    let said = Place::new(&office).faxsim("live office.toml --set rules=hardened --sweep").fine();
+    let stdout = TestDir::new(&office)
+        .faxsim("live office.toml --set rules=hardened --sweep")
+        .expect_success();
     assert!(
-        said.ends_with("All servers matched the simulation. No invariant is violated.\n"),
-        "{said}"
+        stdout.ends_with("All servers matched the simulation. No invariant is violated.\n"),
+        "{stdout}"
     );
 }
 
 #[test]
 #[ignore = "makes a hundred runs or more"]
-fn hardened_outlives_every_stop_in_the_patents_last_embodiment() {
+fn hardened_survives_every_crash_in_the_last_embodiment() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/seed/embodiment-5.toml");
-    let said = Place::new("").run(["live", file, "--set", "rules=hardened", "--sweep"]).fine();
+    let stdout =
+        TestDir::new("").run(["live", file, "--set", "rules=hardened", "--sweep"]).expect_success();
     assert!(
-        said.ends_with("All servers matched the simulation. No invariant is violated.\n"),
-        "{said}"
+        stdout.ends_with("All servers matched the simulation. No invariant is violated.\n"),
+        "{stdout}"
     );
 }
 
 #[test]
-fn mistakes_of_servers_are_found() {
-    for (mistake, found) in
+fn injected_server_bugs_are_detected() {
+    for (bug, expected) in
         [("send-first", "steps, but it has acted on"), ("keep-torn", "is damaged")]
     {
-        let Ran { code, stderr, .. } = hardened()
-            .faxsim(&format!("live office.toml --stop server14:9-12 --mistake {mistake}"));
+        let CommandOutput { code, stderr, .. } = hardened_dir()
+            .faxsim(&format!("live office.toml --stop server14:9-12 --mistake {bug}"));
         assert!(
             code == 1 && stderr.contains("server14 diverges from the simulated server"),
             "{stderr}"
         );
-        assert!(stderr.contains(found), "{mistake}: {stderr}");
+        assert!(stderr.contains(expected), "{bug}: {stderr}");
     }
 }
 
 #[test]
-fn what_the_servers_leave_is_kept_and_can_be_replayed() {
-    let place = hardened();
-    place.faxsim("live office.toml --stop server14:9 --keep lived").fine();
-    assert_eq!(names(&place.path("lived")), ["arrived", "scenario.toml", "servers"]);
-    assert_eq!(names(&place.path("lived/arrived")), ["job-1.tif", "job-2.tif", "job-3.tif"]);
-    let said = place.faxsim("replay lived").fine();
-    assert!(said.ends_with("and match the simulation. No invariant is violated.\n"), "{said}");
-    let story = place.faxsim("replay lived --format story").fine();
+fn kept_server_files_can_be_replayed() {
+    let dir = hardened_dir();
+    dir.faxsim("live office.toml --stop server14:9 --keep lived").expect_success();
+    assert_eq!(file_names(&dir.path("lived")), ["arrived", "scenario.toml", "servers"]);
+    assert_eq!(file_names(&dir.path("lived/arrived")), ["job-1.tif", "job-2.tif", "job-3.tif"]);
+    let stdout = dir.faxsim("replay lived").expect_success();
+    assert!(stdout.ends_with("and match the simulation. No invariant is violated.\n"), "{stdout}");
+    let story = dir.faxsim("replay lived --format story").expect_success();
     assert!(story.contains("server14 stops.") && story.contains("server14 runs again."), "{story}");
-    let film = place.faxsim("replay lived --format animation").fine();
-    assert!(film.starts_with("<svg"), "{film}");
-    let again = place.faxsim("live office.toml --keep lived").fails(2);
-    assert!(again.contains("choose a new folder"), "{again}");
-    // A journal that somebody has shortened.
-    let path = place.path("lived/servers/server15/journal");
+    let animation = dir.faxsim("replay lived --format animation").expect_success();
+    assert!(animation.starts_with("<svg"), "{animation}");
+    let overwrite_error = dir.faxsim("live office.toml --keep lived").expect_error(2);
+    assert!(overwrite_error.contains("choose a new folder"), "{overwrite_error}");
+    // Truncate one journal.
+    let path = dir.path("lived/servers/server15/journal");
     let text = fs::read_to_string(&path).unwrap();
-    let shorter: String = text.split_inclusive('\n').take(2).collect();
-    fs::write(&path, shorter).unwrap();
-    let parted = place.faxsim("replay lived").fails(1);
-    assert!(parted.contains("the journal of server15 ends before"), "{parted}");
+    let truncated: String = text.split_inclusive('\n').take(2).collect();
+    fs::write(&path, truncated).unwrap();
+    let mismatch = dir.faxsim("replay lived").expect_error(1);
+    assert!(mismatch.contains("the journal of server15 ends before"), "{mismatch}");
 }
 
 #[test]
-fn what_cannot_be_lived_is_said() {
-    let place = hardened();
-    for (options, why) in [
+fn invalid_live_options_are_rejected() {
+    let dir = hardened_dir();
+    for (options, expected) in [
         ("--stop server9:3", "unknown server `server9`; the scenario has `server14`, `server15`"),
         ("--stop server14", "such as server1:25"),
         ("--stop server14:0", "such as server1:25"),
         ("--set rules=ideal-pool", "central dispatcher"),
         ("--speed 0", "such as 60"),
     ] {
-        let said = place.faxsim(&format!("live office.toml {options}")).fails(2);
-        assert!(said.contains(why), "{options}: {said}");
+        let stderr = dir.faxsim(&format!("live office.toml {options}")).expect_error(2);
+        assert!(stderr.contains(expected), "{options}: {stderr}");
     }
-    let said = place.faxsim("replay .").fails(2);
-    assert!(said.contains("not a folder from `faxsim live --keep`"), "{said}");
+    let stderr = dir.faxsim("replay .").expect_error(2);
+    assert!(stderr.contains("not a folder from `faxsim live --keep`"), "{stderr}");
 }
 
 #[test]
-fn pages_of_files_arrive_as_they_are() {
-    let place = Place::new(
+fn pages_from_image_files_arrive_unchanged() {
+    let dir = TestDir::new(
         "[servers.a]\n[pages.bill]\nfile = \"bill.pbm\"\n[documents.bills]\npages = [\"bill\"]\nresolution = \"fine\"\n\
          [[traffic]]\nat = \"0 s\"\n",
     );
-    // A black square on white.
+    // Black rectangles on white.
     let row =
         |black: bool| if black { "1".repeat(864) + &"0".repeat(864) } else { "0".repeat(1728) };
     let rows: Vec<_> = (0..2_200).map(|line| row(line % 200 < 100)).collect();
-    fs::write(place.path("bill.pbm"), format!("P1 1728 2200\n{}\n", rows.join("\n"))).unwrap();
-    let said = place.faxsim("live office.toml --keep lived").fine();
-    assert!(said.ends_with(FINE), "{said}");
+    fs::write(dir.path("bill.pbm"), format!("P1 1728 2200\n{}\n", rows.join("\n"))).unwrap();
+    let stdout = dir.faxsim("live office.toml --keep lived").expect_success();
+    assert!(stdout.ends_with(SUCCESS_LINE), "{stdout}");
     let [sent, arrived] = ["bill.pbm", "lived/arrived/job-1.tif"].map(|name| {
-        let said = place.faxsim(&format!("explain {name}")).fine();
-        said.lines().filter(|line| line.contains("fine")).map(str::to_owned).collect::<Vec<_>>()
+        let stdout = dir.faxsim(&format!("explain {name}")).expect_success();
+        stdout.lines().filter(|line| line.contains("fine")).map(str::to_owned).collect::<Vec<_>>()
     });
     assert!(!sent.is_empty() && sent == arrived, "{sent:?} {arrived:?}");
 }

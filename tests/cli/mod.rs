@@ -1,9 +1,10 @@
-//! The command line as a user calls it. Here is what the tests share: the program in a folder of
-//! its own, and a small office to call it with.
+//! End-to-end tests of the command line. This module holds the shared harness: a temporary folder
+//! to run `faxsim` in, assertions on its output, and a small office scenario.
 
-mod callers;
+mod call_records;
 mod check;
 mod compare;
+mod custom_protocol;
 mod examples;
 mod failover;
 mod figures;
@@ -11,26 +12,25 @@ mod fuzz;
 mod golden;
 mod hardened;
 mod headings;
+mod info_commands;
 mod live;
-mod logs;
-mod measures;
+mod log_replay;
+mod metrics;
 mod mutants;
 mod new;
-mod outlines;
-mod own_protocol;
-mod pages;
-mod places;
+mod output_folders;
+mod page_images;
 mod plan;
 mod policies;
 mod questions;
-mod records;
 mod recount;
+mod redials;
 mod replay;
-mod reporting;
+mod report_outlines;
 mod run;
 mod test;
-mod texts;
 mod trace;
+mod verification_reports;
 
 use std::ffi::OsStr;
 use std::fs;
@@ -39,14 +39,15 @@ use std::process::{Child, Command, Output};
 
 use tempfile::TempDir;
 
-/// What of a picture's file stands in a page: all but its looks.
-fn in_pages(svg: &str) -> &str {
-    let drawn = svg.split_once("</pattern>").expect("a picture").1;
-    drawn.trim_end().strip_suffix("</svg>").expect("a picture")
+/// Returns the part of a standalone SVG file that HTML pages inline: the content without the style
+/// definitions.
+fn svg_body(svg: &str) -> &str {
+    let body = svg.split_once("</pattern>").expect("the SVG defines a pattern").1;
+    body.trim_end().strip_suffix("</svg>").expect("the SVG has a closing tag")
 }
 
-/// Two servers with a line each; the first one's line is busy when its second document comes, so
-/// the other one sends that.
+/// Two servers with one line each. The first server's line is busy when its second document
+/// arrives, so the other server sends that document.
 const OFFICE: &str = r#"
 title = "An office"
 length = "20 min"
@@ -80,44 +81,44 @@ documents = "letter"
 at = ["10 min"]
 "#;
 
-/// The same network with more traffic than a test could wait for.
+/// Returns [`OFFICE`] with 100 years of traffic, which no test runs to completion.
 fn endless_office() -> String {
     OFFICE
         .replace("\"20 min\"", "\"36500 d\"")
         .replace("at = [\"0 s\", \"1 s\"]", "rate = \"20 /h\"")
 }
 
-/// A folder with `office.toml` in it, gone at the end.
-struct Place(TempDir);
+/// A temporary working directory that contains `office.toml` and is deleted on drop.
+struct TestDir(TempDir);
 
-impl Place {
-    /// With this scenario.
+impl TestDir {
+    /// Creates the directory and writes `scenario` to `office.toml`.
     fn new(scenario: &str) -> Self {
-        let place = Self(TempDir::new().unwrap());
-        fs::write(place.path("office.toml"), scenario).unwrap();
-        place
+        let dir = Self(TempDir::new().unwrap());
+        fs::write(dir.path("office.toml"), scenario).unwrap();
+        dir
     }
 
-    /// A path in it.
     fn path(&self, name: &str) -> PathBuf {
         self.0.path().join(name)
     }
 
-    /// The program, called in it, with nothing of the tester's own screen or build server.
+    /// Builds a `faxsim` command that runs in this directory, without the terminal and CI variables
+    /// of the test's own environment.
     fn command<I: AsRef<OsStr>>(&self, arguments: impl IntoIterator<Item = I>) -> Command {
-        self.command_of(env!("CARGO_BIN_EXE_faxsim"), arguments)
+        self.command_for(env!("CARGO_BIN_EXE_faxsim"), arguments)
     }
 
-    /// As [`Place::command`], for another program.
-    fn command_of<I: AsRef<OsStr>>(
+    /// Like [`TestDir::command`], but for another program.
+    fn command_for<I: AsRef<OsStr>>(
         &self,
         program: impl AsRef<OsStr>,
         arguments: impl IntoIterator<Item = I>,
     ) -> Command {
         let mut command = Command::new(program);
         command.args(arguments).current_dir(self.0.path());
-        let screen = ["COLUMNS", "NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE"];
-        for variable in screen.into_iter().chain([
+        let terminal_variables = ["COLUMNS", "NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE"];
+        for variable in terminal_variables.into_iter().chain([
             "CI",
             "GITHUB_ACTIONS",
             "GITHUB_STEP_SUMMARY",
@@ -128,30 +129,31 @@ impl Place {
         command
     }
 
-    /// Calls the program with the words of `line` and waits for it.
-    fn faxsim(&self, line: &str) -> Ran {
+    /// Runs `faxsim` to completion, splitting `line` into arguments at whitespace.
+    fn faxsim(&self, line: &str) -> CommandOutput {
         self.run(line.split_whitespace())
     }
 
-    /// Calls the program with these arguments, which may have blanks in them, and waits for it.
-    fn run<I: AsRef<OsStr>>(&self, arguments: impl IntoIterator<Item = I>) -> Ran {
-        Ran::from(self.command(arguments).output().unwrap())
+    /// Runs `faxsim` to completion with `arguments`, which may contain spaces.
+    fn run<I: AsRef<OsStr>>(&self, arguments: impl IntoIterator<Item = I>) -> CommandOutput {
+        CommandOutput::from(self.command(arguments).output().unwrap())
     }
 
-    /// The names of all that is in it, in order.
-    fn names(&self) -> Vec<String> {
-        names(self.0.path())
+    /// Returns the sorted names of the entries in this directory.
+    fn file_names(&self) -> Vec<String> {
+        file_names(self.0.path())
     }
 }
 
-/// What `compare` prints of a study without the line that counts its runs, as `merge` does.
-pub(crate) fn without_title(compared: &str) -> String {
-    let parts = compared.split("\n\n").filter(|part| !part.ends_with(" each"));
-    parts.collect::<Vec<_>>().join("\n\n")
+/// Removes the run-count paragraph from the output of `compare`, which leaves the text that `merge`
+/// prints.
+pub(crate) fn strip_run_count(compare_output: &str) -> String {
+    let paragraphs = compare_output.split("\n\n").filter(|paragraph| !paragraph.ends_with(" each"));
+    paragraphs.collect::<Vec<_>>().join("\n\n")
 }
 
-/// The names of all that is in a folder, in order.
-fn names(folder: &Path) -> Vec<String> {
+/// Returns the sorted names of the entries in `folder`.
+fn file_names(folder: &Path) -> Vec<String> {
     let entries = fs::read_dir(folder).unwrap();
     let mut names: Vec<_> =
         entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
@@ -159,51 +161,48 @@ fn names(folder: &Path) -> Vec<String> {
     names
 }
 
-/// Presses Ctrl-C, and waits for what is left of a call that goes on.
-fn interrupt(call: Child) -> Ran {
-    let kill = Command::new("kill").args(["-INT", &call.id().to_string()]).status();
+/// Sends SIGINT to `child`, as Ctrl-C does, and waits for it to exit.
+fn interrupt(child: Child) -> CommandOutput {
+    let kill = Command::new("kill").args(["-INT", &child.id().to_string()]).status();
     assert!(kill.unwrap().success());
-    Ran::from(call.wait_with_output().unwrap())
+    CommandOutput::from(child.wait_with_output().unwrap())
 }
 
-/// What a call of the program left.
+/// The exit code and output of a finished command.
 #[derive(Debug)]
-struct Ran {
-    /// Its exit code.
+struct CommandOutput {
     code: i32,
-    /// What it wrote.
     stdout: String,
-    /// What it complained about.
     stderr: String,
 }
 
-impl From<Output> for Ran {
+impl From<Output> for CommandOutput {
     fn from(output: Output) -> Self {
         Self {
-            code: output.status.code().expect("it was not killed"),
+            code: output.status.code().expect("the process was not killed by a signal"),
             stdout: String::from_utf8(output.stdout).unwrap(),
             stderr: String::from_utf8(output.stderr).unwrap(),
         }
     }
 }
 
-impl Ran {
-    /// It did what it was asked to do; what it wrote.
+impl CommandOutput {
+    /// Asserts exit code 0 and an empty stderr, and returns stdout.
     #[track_caller]
-    fn fine(self) -> String {
+    fn expect_success(self) -> String {
         assert_eq!((self.code, self.stderr.as_str()), (0, ""));
         self.stdout
     }
 
-    /// What it wrote, as JSON.
+    /// Parses stdout as JSON.
     #[track_caller]
     fn json(&self) -> serde_json::Value {
         serde_json::from_str(&self.stdout).unwrap_or_else(|error| panic!("{error}: {self:?}"))
     }
 
-    /// It ended with `code`, wrote nothing and complained; what about.
+    /// Asserts exit code `code`, an empty stdout and a non-empty stderr, and returns stderr.
     #[track_caller]
-    fn fails(self, code: i32) -> String {
+    fn expect_error(self, code: i32) -> String {
         assert_eq!((self.code, self.stdout.as_str()), (code, ""), "{}", self.stderr);
         assert_ne!(self.stderr, "");
         self.stderr

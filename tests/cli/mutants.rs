@@ -1,9 +1,10 @@
-//! Faults that are built into the rules: by `check`, by `mutants` and in scenarios.
+//! Tests protocol mutants (deliberately injected bugs) in `faxsim check`, `faxsim mutants` and
+//! scenarios.
 
-use super::{OFFICE, Place};
+use super::{OFFICE, TestDir};
 
-/// Before the last line stands how long it took.
-const STORY: &str = "\
+/// The start of the expected output. The rest includes the elapsed time, which varies.
+const COUNTEREXAMPLE: &str = "\
 job 1: 1 page from t0
   submit job 1 to s0
   arrive job 1
@@ -14,71 +15,76 @@ Shortest counterexample: 3 steps.
 ";
 
 #[test]
-fn check_tells_the_shortest_story_of_a_mutant() {
-    let ran = Place::new(OFFICE).faxsim("check --mutant accepted-before-mirrored");
-    assert_eq!((ran.code, ran.stderr.as_str()), (1, "error: an invariant is violated\n"));
-    let rest = ran.stdout.strip_prefix(STORY).unwrap_or_else(|| panic!("{}", ran.stdout));
+fn check_prints_the_shortest_counterexample_for_a_mutant() {
+    let output = TestDir::new(OFFICE).faxsim("check --mutant accepted-before-mirrored");
+    assert_eq!((output.code, output.stderr.as_str()), (1, "error: an invariant is violated\n"));
+    let rest =
+        output.stdout.strip_prefix(COUNTEREXAMPLE).unwrap_or_else(|| panic!("{}", output.stdout));
     assert!(rest.contains(" states (search incomplete), ") && rest.lines().count() == 3, "{rest}");
 }
 
 #[test]
-fn options_say_where_else_a_mutant_is_looked_for() {
-    let place = Place::new(OFFICE);
-    assert_eq!(place.faxsim("check --mutant sent-again").code, 1);
-    let text = place.faxsim("check --mutant sent-again --delivery at-least-once").fine();
+fn options_override_the_search_setup_of_a_mutant() {
+    let dir = TestDir::new(OFFICE);
+    assert_eq!(dir.faxsim("check --mutant sent-again").code, 1);
+    let text = dir.faxsim("check --mutant sent-again --delivery at-least-once").expect_success();
     assert!(text.contains(" states (search complete), "), "{text}");
-    place.faxsim("check --mutant sent-again --faults 0").fine();
-    place
-        .faxsim("check --mutant accepted-before-mirrored --copies 1 --losses 0 --servers 1")
-        .fine();
+    dir.faxsim("check --mutant sent-again --faults 0").expect_success();
+    dir.faxsim("check --mutant accepted-before-mirrored --copies 1 --losses 0 --servers 1")
+        .expect_success();
 }
 
 #[test]
-fn only_the_rules_hardened_have_mutants() {
-    let place = Place::new(OFFICE);
+fn only_the_hardened_policy_has_mutants() {
+    let dir = TestDir::new(OFFICE);
     for option in ["--mutant sent-again", "--copies 2", "--delivery at-most-once"] {
-        let complaint = place.faxsim(&format!("check --rules seed {option}")).fails(2);
-        assert!(complaint.ends_with("only to `hardened`, not to `seed`\n"), "{complaint}");
+        let stderr = dir.faxsim(&format!("check --rules seed {option}")).expect_error(2);
+        assert!(stderr.ends_with("only to `hardened`, not to `seed`\n"), "{stderr}");
     }
-    let complaint = place.faxsim("check --mutant send-again").fails(2);
-    assert!(complaint.contains("a similar value exists: 'sent-again'"), "{complaint}");
+    let stderr = dir.faxsim("check --mutant send-again").expect_error(2);
+    assert!(stderr.contains("a similar value exists: 'sent-again'"), "{stderr}");
 }
 
 #[test]
-fn mutants_are_looked_for_by_name() {
-    let place = Place::new(OFFICE);
-    let text = place.faxsim("mutants --filter page-confirmed-unstored").fine();
+fn mutants_are_filtered_by_name() {
+    let dir = TestDir::new(OFFICE);
+    let text = dir.faxsim("mutants --filter page-confirmed-unstored").expect_success();
     let rows: Vec<Vec<&str>> = text.lines().map(|line| line.split('\t').collect()).collect();
-    let column = |at: usize| rows.iter().map(|row| row[at]).collect::<Vec<_>>();
+    let column = |index: usize| rows.iter().map(|row| row[index]).collect::<Vec<_>>();
     assert_eq!(column(0), ["Mutant", "page-confirmed-unstored"]);
     assert_eq!(column(2), ["the law it breaks", "servers ask only for what can be"]);
     assert_eq!(column(3), ["steps", "4"]);
-    let complaint = place.faxsim("mutants --filter nowhere").fails(4);
-    assert_eq!(complaint, "error: no mutant has `nowhere` in its name\n");
+    let stderr = dir.faxsim("mutants --filter nowhere").expect_error(4);
+    assert_eq!(stderr, "error: no mutant has `nowhere` in its name\n");
 }
 
-/// With its mutant, a server that is started anew does nothing about what it had.
+/// With the `journal-not-read` mutant, a restarted server ignores the jobs that it held before.
 #[test]
 fn a_scenario_can_have_a_mutant() {
     let fault = "\n[[faults]]\npart = \"server14\"\nat = \"30 s\"\nrepair-after = \"1 min\"\n";
     let hardened = format!("rules = \"hardened\"\n{OFFICE}{fault}");
     let mutant = format!("{hardened}[settings.hardened]\nmutant = \"journal-not-read\"\n");
-    let lost = |scenario: &str| {
-        let place = Place::new(scenario);
-        let text = place.faxsim("run office.toml --out out").fine();
+    let in_flight_row = |scenario: &str| {
+        let dir = TestDir::new(scenario);
+        let text = dir.faxsim("run office.toml --out out").expect_success();
         assert!(text.contains("policy hardened"), "{text}");
-        let metrics = std::fs::read_to_string(place.path("out/metrics.csv")).unwrap();
-        let of = |name: &str| {
+        let metrics = std::fs::read_to_string(dir.path("out/metrics.csv")).unwrap();
+        let metric_row = |name: &str| {
             let line = metrics.lines().find(|line| line.starts_with(&format!("{name},")));
             line.unwrap_or_else(|| panic!("{name}: {metrics}")).to_owned()
         };
-        of("in_flight")
+        metric_row("in_flight")
     };
-    assert_ne!(lost(&hardened), lost(&mutant));
-    let whole = Place::new(&mutant).faxsim("explain office.toml").fine();
-    assert!(whole.contains("mutant = \"journal-not-read\""), "{whole}");
-    assert!(!Place::new(&hardened).faxsim("explain office.toml").fine().contains("mutant ="));
-    let complaint =
-        Place::new(&mutant.replace("not-read", "read")).faxsim("run office.toml").fails(2);
-    assert!(complaint.contains("did you mean `journal-not-read`?"), "{complaint}");
+    assert_ne!(in_flight_row(&hardened), in_flight_row(&mutant));
+    let explained = TestDir::new(&mutant).faxsim("explain office.toml").expect_success();
+    assert!(explained.contains("mutant = \"journal-not-read\""), "{explained}");
+    assert!(
+        !TestDir::new(&hardened)
+            .faxsim("explain office.toml")
+            .expect_success()
+            .contains("mutant =")
+    );
+    let stderr =
+        TestDir::new(&mutant.replace("not-read", "read")).faxsim("run office.toml").expect_error(2);
+    assert!(stderr.contains("did you mean `journal-not-read`?"), "{stderr}");
 }

@@ -1,31 +1,33 @@
-//! `faxsim new` with the numbers of a site.
+//! Tests of `faxsim new` with site parameters such as `--servers` and `--lines`, and of minimal
+//! scenarios.
 
 use std::fs;
 use std::process::Command;
 
-use super::{OFFICE, Place, Ran};
+use super::{CommandOutput, OFFICE, TestDir};
 
-/// The values of a scenario, as the program reads them.
-fn explained(place: &Place, file: &str) -> toml::Table {
-    place.faxsim(&format!("explain {file}")).fine().parse().unwrap()
+/// Returns the fully resolved scenario, as printed by `faxsim explain`.
+fn explain(dir: &TestDir, file: &str) -> toml::Table {
+    dir.faxsim(&format!("explain {file}")).expect_success().parse().unwrap()
 }
 
 #[test]
-fn a_site_is_made_of_its_numbers() {
-    let place = Place::new(OFFICE);
-    let said =
-        place.faxsim("new my.toml --servers 2 --lines 8 --faxes 3000/day --pages 2.5").fine();
-    assert!(said.contains("\n  faxsim run my.toml\n"), "{said}");
-    let site = explained(&place, "my.toml");
+fn scenario_is_generated_from_site_parameters() {
+    let dir = TestDir::new(OFFICE);
+    let stdout = dir
+        .faxsim("new my.toml --servers 2 --lines 8 --faxes 3000/day --pages 2.5")
+        .expect_success();
+    assert!(stdout.contains("\n  faxsim run my.toml\n"), "{stdout}");
+    let site = explain(&dir, "my.toml");
     let fax = &site["servers"]["fax"];
     assert_eq!((fax["count"].as_integer(), fax["lines"].as_integer()), (Some(2), Some(4)));
     assert_eq!(site["documents"]["letter"]["count"]["geometric"].as_float(), Some(2.5));
     let stages = site["traffic"][0]["stages"].as_array().unwrap();
     let rate =
         |stage: &toml::Value| stage["rate"].as_str()?.strip_suffix(" /h")?.parse::<f64>().ok();
-    let day: f64 = stages.iter().map(|stage| rate(stage).unwrap()).sum();
-    assert!((day - 3000.0).abs() < 1e-6, "each stage holds an hour: {day}");
-    let run = place.faxsim("run my.toml").fine();
+    let daily_total: f64 = stages.iter().map(|stage| rate(stage).unwrap()).sum();
+    assert!((daily_total - 3000.0).abs() < 1e-6, "each stage lasts an hour: {daily_total}");
+    let run = dir.faxsim("run my.toml").expect_success();
     assert!(
         run.contains("\nfax1 ") && run.contains("\nfax2 ") && !run.contains("\nfax3 "),
         "{run}"
@@ -33,40 +35,40 @@ fn a_site_is_made_of_its_numbers() {
 }
 
 #[test]
-fn lines_that_can_not_be_split_evenly_are_all_there() {
-    let place = Place::new(OFFICE);
-    place.faxsim("new my.toml --servers 3 --lines 11").fine();
-    let text = fs::read_to_string(place.path("my.toml")).unwrap().replace("\n# ", " ");
+fn uneven_line_count_is_fully_distributed() {
+    let dir = TestDir::new(OFFICE);
+    dir.faxsim("new my.toml --servers 3 --lines 11").expect_success();
+    let text = fs::read_to_string(dir.path("my.toml")).unwrap().replace("\n# ", " ");
     assert!(
         text.contains("11 lines do not divide evenly, so the first 2 have one extra line"),
         "{text}"
     );
-    let servers = &explained(&place, "my.toml")["servers"];
+    let servers = &explain(&dir, "my.toml")["servers"];
     let lines =
         ["fax1", "fax2", "fax"].map(|server| servers[server]["lines"].as_integer().unwrap());
     assert_eq!(lines, [4, 4, 3]);
 }
 
 #[test]
-fn any_numbers_will_do_and_the_file_says_which_are_assumed() {
-    let place = Place::new(OFFICE);
+fn omitted_parameters_are_listed_as_assumed() {
+    let dir = TestDir::new(OFFICE);
     for (options, assumed) in [
         ("--servers 2", "lines, faxes, pages"),
         ("--lines 3", "servers, faxes, pages"),
         ("--faxes 70", "servers, lines, pages"),
         ("--pages 1", "servers, lines, faxes"),
     ] {
-        let text = place.faxsim(&format!("new {options}")).fine();
+        let text = dir.faxsim(&format!("new {options}")).expect_success();
         assert!(text.contains(&format!("Assumed because not specified: {assumed}.")), "{text}");
-        fs::write(place.path("any.toml"), text).unwrap();
-        place.faxsim("explain any.toml").fine();
+        fs::write(dir.path("any.toml"), text).unwrap();
+        dir.faxsim("explain any.toml").expect_success();
     }
 }
 
 #[test]
-fn numbers_that_can_not_be_are_refused() {
-    let place = Place::new(OFFICE);
-    for (options, said) in [
+fn impossible_parameters_are_rejected() {
+    let dir = TestDir::new(OFFICE);
+    for (options, expected) in [
         ("--servers 4 --lines 3", "each of the 4 servers needs a line, but --lines is 3"),
         (
             "--lines 20001 --servers 2",
@@ -76,18 +78,18 @@ fn numbers_that_can_not_be_are_refused() {
         ("--faxes 0/day", "expected a whole number from 1"),
         ("--pages 0.5", "expected a number from 1 to 1000"),
     ] {
-        let complaint = place.faxsim(&format!("new my.toml {options}")).fails(2);
-        assert!(complaint.contains(said), "{complaint}");
+        let stderr = dir.faxsim(&format!("new my.toml {options}")).expect_error(2);
+        assert!(stderr.contains(expected), "{stderr}");
     }
-    assert_eq!(place.names(), ["office.toml"]);
+    assert_eq!(dir.file_names(), ["office.toml"]);
 }
 
 #[test]
 fn a_scenario_of_five_lines_runs_compares_plans_and_traces() {
-    let place =
-        Place::new("length = \"1 h\"\n[servers.fax]\nlines = 4\n[[traffic]]\nrate = \"20 /h\"\n");
-    place.faxsim("run office.toml").fine();
-    place.faxsim("compare office.toml --replications 2").fine();
+    let dir =
+        TestDir::new("length = \"1 h\"\n[servers.fax]\nlines = 4\n[[traffic]]\nrate = \"20 /h\"\n");
+    dir.faxsim("run office.toml").expect_success();
+    dir.faxsim("compare office.toml --replications 2").expect_success();
     let plan = [
         "plan",
         "office.toml",
@@ -96,15 +98,15 @@ fn a_scenario_of_five_lines_runs_compares_plans_and_traces() {
         "--choose",
         "fax.lines=1..2",
     ];
-    let ran = place.run(plan);
-    assert!(ran.stdout.contains("fax.lines"), "{ran:?}");
-    let chart = place.faxsim("trace office.toml").fine();
+    let output = dir.run(plan);
+    assert!(output.stdout.contains("fax.lines"), "{output:?}");
+    let chart = dir.faxsim("trace office.toml").expect_success();
     assert!(chart.contains("clients") && chart.contains("remote"), "{chart}");
 }
 
 #[test]
-fn a_short_scenario_may_name_what_it_leaves_out() {
-    for parts in [
+fn short_scenario_may_refer_to_implicit_defaults() {
+    for scenario in [
         "[servers.n]\ncount = 2\n[terminals.a]\nserver = \"n1\"\n[[traffic]]\nrate = \"9 /h\"\n",
         "[servers.n]\n[terminals.a]\n[[traffic]]\nfrom = \"remote\"\nto = \"a\"\nrate = \"9 /h\"\n",
         "[servers.n]\nlan = \"lan\"\n[[traffic]]\nfrom = \"clients\"\nto = \"remote\"\ndocuments = \"letter\"\n\
@@ -112,49 +114,50 @@ fn a_short_scenario_may_name_what_it_leaves_out() {
         "[lans.l]\ncount = 2\n[bridges.b]\njoins = [\"l\"]\n[servers.n]\ncount = 2\nlan = \"l\"\n[terminals.a]\nserver = \"n2\"\n[[traffic]]\n\
          rate = \"9 /h\"\n",
     ] {
-        Place::new(parts).faxsim("run office.toml").fine();
+        TestDir::new(scenario).faxsim("run office.toml").expect_success();
     }
 }
 
 #[test]
-fn servers_on_a_trunk_with_faxes_both_ways_are_described_in_one_line() {
-    let place = Place::new(OFFICE);
-    let numbers = "--servers 3 --channels 30 --faxes 1600/day --received 2400/day --pages 2.2";
-    let said = place.faxsim(&format!("new my.toml {numbers}")).fine();
+fn one_command_generates_a_trunk_site_with_two_way_traffic() {
+    let dir = TestDir::new(OFFICE);
+    let options = "--servers 3 --channels 30 --faxes 1600/day --received 2400/day --pages 2.2";
+    let stdout = dir.faxsim(&format!("new my.toml {options}")).expect_success();
     let title = "3 fax servers on 30 channels, 1600 faxes sent and 2400 received a day";
-    assert!(said.starts_with(&format!("my.toml: {title}\n")), "{said}");
-    let site = explained(&place, "my.toml");
+    assert!(stdout.starts_with(&format!("my.toml: {title}\n")), "{stdout}");
+    let site = explain(&dir, "my.toml");
     assert_eq!(site["trunks"]["trunk"]["channels"].as_integer(), Some(30));
     assert_eq!(site["servers"]["fax"]["lines"].as_integer(), Some(30));
     assert_ne!(site["rules"].as_str(), Some("seed"));
-    let run = place.faxsim("run my.toml").fine();
+    let run = dir.faxsim("run my.toml").expect_success();
     assert!(run.contains("\nTrunks ") && run.contains("\nreceived "), "{run}");
-    let text = place.faxsim("new --received 100/day").fine();
+    let text = dir.faxsim("new --received 100/day").expect_success();
     assert!(!text.contains("\"sent\"") && text.contains("\"received\""), "{text}");
 }
 
 #[test]
 #[ignore = "takes a minute or two"]
-fn the_page_on_sizing_can_be_followed() {
+fn sizing_guide_commands_print_the_documented_output() {
     let page = fs::read_to_string("docs/sizing.md").unwrap();
-    let place = Place::new(OFFICE);
-    // Scenarios that begin with their file's name.
+    let dir = TestDir::new(OFFICE);
+    // Write out each TOML block whose first line is a comment with a file name.
     for block in page.split("```toml\n# ").skip(1) {
         let (name, scenario) = block.split_once('\n').expect("a scenario");
-        fs::write(place.path(name), scenario.split("```").next().unwrap()).unwrap();
+        fs::write(dir.path(name), scenario.split("```").next().unwrap()).unwrap();
     }
     let mut printed = String::new();
     let commands = page.replace("\\\n", "");
     for command in commands.lines().filter_map(|line| line.strip_prefix("    faxsim ")) {
-        // As a shell reads it, with its quotes.
+        // Run through a shell so that quotes work as they do for a user.
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("\"$0\" {command}"), env!("CARGO_BIN_EXE_faxsim")]);
-        printed += &Ran::from(shell.current_dir(place.path("")).output().unwrap()).fine();
+        printed += &CommandOutput::from(shell.current_dir(dir.path("")).output().unwrap())
+            .expect_success();
     }
-    let shown = page.split("```text\n").skip(1).filter_map(|block| block.split("```").next());
-    let mut lines = shown.flat_map(str::lines).peekable();
+    let documented = page.split("```text\n").skip(1).filter_map(|block| block.split("```").next());
+    let mut lines = documented.flat_map(str::lines).peekable();
     assert!(lines.peek().is_some());
-    // Three dots stand for lines that are left out.
+    // An ellipsis marks omitted lines.
     for line in lines.filter(|&line| line != "...") {
         assert!(printed.lines().any(|it| it == line), "{line}\n{printed}");
     }

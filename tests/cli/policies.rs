@@ -1,37 +1,38 @@
-//! Policies of a scenario's own, as a user calls for them.
+//! End-to-end tests of selection strategies that a scenario defines under `[policies]`.
 
 use std::fs;
 
-use super::{OFFICE, Place, endless_office, names};
+use super::{OFFICE, TestDir, endless_office, file_names};
 
 const POLICY: &str = "\n[policies.by-idle-share]\nhighest = \"idle_lines * 1000 / lines\"\n";
 
 #[test]
-fn a_policy_is_compared_in_one_command() {
-    let place = Place::new(&endless_office().replace("36500 d", "3 h"));
+fn policy_can_be_defined_and_compared_in_one_command() {
+    let dir = TestDir::new(&endless_office().replace("36500 d", "3 h"));
     let policy = "policies.by-idle-share.highest=idle_lines * 1000 / lines";
     let command = "compare office.toml --replications 2 --metric takeovers --report found --rules \
                    hardened/by-idle-share,hardened/most-free --set";
-    let text = place.run(command.split_whitespace().chain([policy])).fine();
+    let text = dir.run(command.split_whitespace().chain([policy])).expect_success();
     assert!(text.contains("\nCompared with hardened/by-idle-share, "), "{text}");
-    let plots = fs::read_to_string(place.path("found/01-takeovers-means.svg")).unwrap();
+    let plots = fs::read_to_string(dir.path("found/01-takeovers-means.svg")).unwrap();
     assert!(plots.contains("hardened/by-idle-share"), "{plots}");
-    let unknown = place.faxsim("compare office.toml --rules hardened/by-idle-share").fails(2);
+    let stderr = dir.faxsim("compare office.toml --rules hardened/by-idle-share").expect_error(2);
     assert!(
-        unknown.contains("there is no such policy; define a selection strategy with --set"),
-        "{unknown}"
+        stderr.contains("there is no such policy; define a selection strategy with --set"),
+        "{stderr}"
     );
 }
 
 #[test]
-fn a_mistake_in_an_expression_is_shown_where_it_stands() {
-    let said = |policy: &str| {
-        let place = Place::new(&format!("{OFFICE}\n[policies.mine]\n{policy}\n"));
-        place.faxsim("run office.toml").fails(2)
+fn expression_errors_are_reported_with_their_location() {
+    let error_for = |policy: &str| {
+        let dir = TestDir::new(&format!("{OFFICE}\n[policies.mine]\n{policy}\n"));
+        dir.faxsim("run office.toml").expect_error(2)
     };
     let line = OFFICE.lines().count() + 3;
-    let at = |column: usize, what: &str| format!("office.toml:{line}:{column}: {what}\n");
-    for (policy, column, what) in [
+    let located =
+        |column: usize, message: &str| format!("office.toml:{line}:{column}: {message}\n");
+    for (policy, column, message) in [
         (
             "highest = \"10 * idle_line\"",
             17,
@@ -48,60 +49,67 @@ fn a_mistake_in_an_expression_is_shown_where_it_stands() {
         ("highest = '1'\nlowest = '1'", 0, "`highest` and `lowest` are both set; keep only one"),
         ("ties = \"first\"", 0, "`highest` or `lowest` is missing; "),
     ] {
-        let said = said(policy);
-        let expected = if column > 0 { at(column, what) } else { what.to_owned() };
-        assert!(said.contains(&expected), "{said}");
+        let stderr = error_for(policy);
+        let expected = if column > 0 { located(column, message) } else { message.to_owned() };
+        assert!(stderr.contains(&expected), "{stderr}");
     }
-    let place = Place::new(&format!("{OFFICE}{POLICY}"));
-    let set = |option: &str| place.run(["run", "office.toml", "--set", option]).fails(2);
-    assert!(set("rules=hardened/by-idle").contains("unknown policy `hardened/by-idle`; "));
-    let said = set("rules=seed/by-idle-shares");
-    assert!(said.contains("did you mean `seed/by-idle-share`?"), "{said}");
-    let said = set("policies.by-idle-shre.highest=1");
-    assert!(said.contains("did you mean `by-idle-share`?"), "{said}");
-    let said = set("policies.random.highest=1");
-    assert!(said.contains("`random` is a built-in selection strategy"), "{said}");
+    let dir = TestDir::new(&format!("{OFFICE}{POLICY}"));
+    let error_with_set =
+        |option: &str| dir.run(["run", "office.toml", "--set", option]).expect_error(2);
+    assert!(
+        error_with_set("rules=hardened/by-idle").contains("unknown policy `hardened/by-idle`; ")
+    );
+    let stderr = error_with_set("rules=seed/by-idle-shares");
+    assert!(stderr.contains("did you mean `seed/by-idle-share`?"), "{stderr}");
+    let stderr = error_with_set("policies.by-idle-shre.highest=1");
+    assert!(stderr.contains("did you mean `by-idle-share`?"), "{stderr}");
+    let stderr = error_with_set("policies.random.highest=1");
+    assert!(stderr.contains("`random` is a built-in selection strategy"), "{stderr}");
 }
 
 #[test]
-fn logs_of_searches_and_of_runs_by_chance_know_the_policy() {
-    let place = Place::new(&format!("{OFFICE}{POLICY}"));
+fn check_and_fuzz_logs_include_the_policy_definition() {
+    let dir = TestDir::new(&format!("{OFFICE}{POLICY}"));
     let check = "check --rules seed/by-idle-share --faults 0 --out found";
-    let unknown = place.faxsim(check).fails(2);
+    let stderr = dir.faxsim(check).expect_error(2);
     assert!(
-        unknown.contains("name the scenario file that defines its selection strategy"),
-        "{unknown}"
+        stderr.contains("name the scenario file that defines its selection strategy"),
+        "{stderr}"
     );
-    assert_eq!(place.faxsim(&format!("{check} --policies office.toml")).code, 1);
+    assert_eq!(dir.faxsim(&format!("{check} --policies office.toml")).code, 1);
     let log = "found/seed-by-idle-share-every-job-comes-to-an-end.log";
-    let text = fs::read_to_string(place.path(log)).unwrap();
-    let begin = "rules = \"seed/by-idle-share\"\n\
+    let text = fs::read_to_string(dir.path(log)).unwrap();
+    let header = "rules = \"seed/by-idle-share\"\n\
                  policies.by-idle-share.highest = \"idle_lines * 1000 / lines\"\n";
-    assert!(text.starts_with(begin), "{text}");
-    fs::remove_file(place.path("office.toml")).unwrap();
-    let replayed = place.faxsim(&format!("replay {log}"));
+    assert!(text.starts_with(header), "{text}");
+    fs::remove_file(dir.path("office.toml")).unwrap();
+    let replayed = dir.faxsim(&format!("replay {log}"));
     assert!(replayed.stderr.contains("every job completes"), "{replayed:?}");
-    fs::write(place.path("office.toml"), OFFICE).unwrap();
+    fs::write(dir.path("office.toml"), OFFICE).unwrap();
     let rules = ["--set", "rules=seed/mine", "--set", "policies.mine.lowest=load"];
     let fuzz = ["fuzz", "office.toml", "--runs", "10", "--out", "by-chance"];
-    assert_eq!(place.run(fuzz.into_iter().chain(rules)).code, 1);
-    let written = names(&place.path("by-chance"));
-    let log = written.iter().find(|name| name.contains(".log")).expect("a law is broken");
-    assert_eq!(place.faxsim(&format!("replay by-chance/{log}")).code, 1);
+    assert_eq!(dir.run(fuzz.into_iter().chain(rules)).code, 1);
+    let written = file_names(&dir.path("by-chance"));
+    let log = written
+        .iter()
+        .find(|name| name.contains(".log"))
+        .expect("the fuzzer wrote a counterexample log");
+    assert_eq!(dir.faxsim(&format!("replay by-chance/{log}")).code, 1);
 }
 
-/// Only servers with an idle line are compared, and there nobody waits.
+/// By default only servers with an idle line are candidates. Their queues are empty, so ranking by
+/// `waiting` has no effect.
 #[test]
-fn rules_that_are_alike_are_called_the_same_and_the_key_that_tells_them_apart_is_named() {
-    let place = Place::new(
+fn identical_policies_get_a_hint_on_the_distinguishing_setting() {
+    let dir = TestDir::new(
         "length = \"2 h\"\n[servers.s]\ncount = 3\nlines = 1\n[[traffic]]\nrate = \"150 /h\"\n\
          [policies.shortest]\nlowest = \"waiting\"\n[policies.longest]\nhighest = \"waiting\"\n",
     );
     let command = "compare office.toml --rules hardened/shortest,hardened/longest --replications 2 --metric wait.mean";
-    let text = place.faxsim(command).fine();
+    let text = dir.faxsim(command).expect_success();
     assert!(text.contains("identical in every run"), "{text}");
     let key = "settings.hardened.waits-at=\"shortest-queue\"";
     assert!(text.contains(key), "{text}");
-    let text = place.run(command.split_whitespace().chain(["--set", key])).fine();
+    let text = dir.run(command.split_whitespace().chain(["--set", key])).expect_success();
     assert!(!text.contains("identical in every run") && !text.contains("waits-at"), "{text}");
 }

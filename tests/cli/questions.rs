@@ -1,4 +1,4 @@
-//! What people ask, in their words: each row of `tests/questions.toml` gets its answer.
+//! Checks that faxsim gives the known answer to each user question in `tests/questions.toml`.
 
 use std::fs;
 use std::process::Command;
@@ -6,59 +6,67 @@ use std::process::Command;
 use regex_lite::Regex;
 use serde::Deserialize;
 
-use super::{Place, Ran};
+use super::{CommandOutput, TestDir};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-struct Table {
+struct QuestionFile {
     question: Vec<Question>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 struct Question {
-    /// The question.
-    asks: String,
-    /// The right answer.
+    /// The question, in a user's words.
+    #[serde(rename = "asks")]
+    wording: String,
+    /// The correct answer.
     answer: String,
-    /// How that is known without faxsim.
-    #[allow(dead_code, reason = "for those who read the table")]
+    /// The source of the answer, independent of faxsim.
+    #[allow(dead_code, reason = "only documents the TOML file")]
     known_by: String,
-    /// What is typed, in a folder with the scenario as `site.toml`.
+    /// The shell command, run in a folder that has the scenario as `site.toml`.
     command: String,
-    /// Regular expressions, all of which have to match in what is printed.
-    says: Vec<String>,
-    /// What stands in the file `log`, where the scenario reads one.
+    /// Regular expressions that must all match the output.
+    #[serde(rename = "says")]
+    patterns: Vec<String>,
+    /// The content of the file `log`, for scenarios that read one.
     #[serde(default)]
     log: String,
     scenario: String,
 }
 
-/// What is missing in what comes back.
-fn missing(question: &Question) -> Option<String> {
-    let Question { asks, answer, command, says, log, scenario, .. } = question;
-    let place = Place::new("");
-    fs::write(place.path("site.toml"), scenario).unwrap();
-    fs::write(place.path("log"), log).unwrap();
-    // As a shell reads it, with its quotes.
+/// Runs the question's command and returns a failure message if a pattern does not match.
+fn check_question(question: &Question) -> Option<String> {
+    let Question { wording, answer, command, patterns, log, scenario, .. } = question;
+    let dir = TestDir::new("");
+    fs::write(dir.path("site.toml"), scenario).unwrap();
+    fs::write(dir.path("log"), log).unwrap();
+    // Run through a shell so that quotes work as they do for a user.
     let mut shell = Command::new("sh");
     let program = env!("CARGO_BIN_EXE_faxsim");
     shell.args(["-c", &format!("faxsim() {{ '{program}' \"$@\"; }}; {command}")]);
-    shell.current_dir(place.path("")).env("NO_COLOR", "1").env_remove("COLUMNS");
-    let Ran { stdout, stderr, .. } = Ran::from(shell.output().unwrap());
-    let said = stdout + &stderr;
-    let is_missing = |wanted: &&String| {
-        !Regex::new(&format!("(?m){wanted}")).expect("a regular expression").is_match(&said)
+    shell.current_dir(dir.path("")).env("NO_COLOR", "1").env_remove("COLUMNS");
+    let CommandOutput { stdout, stderr, .. } = CommandOutput::from(shell.output().unwrap());
+    let printed = stdout + &stderr;
+    let is_missing = |pattern: &&String| {
+        !Regex::new(&format!("(?m){pattern}")).expect("a regular expression").is_match(&printed)
     };
-    let wanted = says.iter().find(is_missing)?;
-    Some(format!("{asks}\nright: {answer}\n$ {command}\n{said}\n`{wanted}` is not there\n"))
+    let pattern = patterns.iter().find(is_missing)?;
+    Some(format!("{wording}\nright: {answer}\n$ {command}\n{printed}\n`{pattern}` is not there\n"))
 }
 
 #[test]
 #[ignore = "takes a minute or two"]
-fn questions_get_their_answers() {
-    let table: Table =
+fn every_question_gets_the_known_answer() {
+    let table: QuestionFile =
         toml::from_str(&fs::read_to_string("tests/questions.toml").unwrap()).unwrap();
-    let wrong: Vec<_> = table.question.iter().filter_map(missing).collect();
-    assert!(wrong.is_empty(), "{} of {}:\n{}", wrong.len(), table.question.len(), wrong.join("\n"));
+    let failures: Vec<_> = table.question.iter().filter_map(check_question).collect();
+    assert!(
+        failures.is_empty(),
+        "{} of {}:\n{}",
+        failures.len(),
+        table.question.len(),
+        failures.join("\n")
+    );
 }

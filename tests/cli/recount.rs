@@ -1,5 +1,7 @@
-//! Findings on generated sites: every count equals a recount from `jobs.csv`, and a single fault is the cause that is named.
-//! Nothing here uses the library.
+//! Checks the findings for randomly generated sites: every count must equal a recount from
+//! `jobs.csv`, and a single fault must be named as the cause.
+//!
+//! Does not depend on the faxsim library, so the recount is independent.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -11,7 +13,7 @@ use rand_chacha::ChaCha8Rng;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::Place;
+use super::TestDir;
 
 const POLICIES: [&str; 7] =
     ["conventional", "seed", "static-proxy", "hardened", "hardened", "shared-queue", "ideal-pool"];
@@ -30,66 +32,69 @@ const PARTS: [&str; 13] = [
     "bridge",
     "far",
 ];
-/// The length of a run, and `late-after`, in seconds.
-const LENGTH: f64 = 10_800.0;
-const LATE_AFTER: f64 = 900.0;
-/// A shorter delay is not counted.
-const NOTICED: f64 = 10.0;
+/// The run length and the `late-after` setting, in seconds.
+const LENGTH_S: f64 = 10_800.0;
+const LATE_AFTER_S: f64 = 900.0;
+/// Outage delays shorter than this are not counted.
+const MIN_DELAY_S: f64 = 10.0;
 
-/// Three servers on two LANs and two trunks. A healthy site has far more of everything than it needs.
-fn site(random: &mut ChaCha8Rng, is_healthy: bool) -> String {
-    let mut text = format!(
-        "start = \"Mon 08:00\"\nrules = \"{}\"\nfailover = {}\nlength = \"{LENGTH} s\"\nlate-after = \"{LATE_AFTER} s\"\n\
+/// Generates a scenario with three servers, two LANs and two trunks. If `is_healthy`, every
+/// resource has ample capacity.
+fn random_site(rng: &mut ChaCha8Rng, is_healthy: bool) -> String {
+    let mut scenario = format!(
+        "start = \"Mon 08:00\"\nrules = \"{}\"\nfailover = {}\nlength = \"{LENGTH_S} s\"\nlate-after = \"{LATE_AFTER_S} s\"\n\
          [settings.hardened]\ncopies = {}\n[lans.one]\n[lans.two]\n[bridges.bridge]\njoins = [\"one\", \"two\"]\n\
          [documents.letter]\npages = [\"itu1\"]\ncount = {{ geometric = 2 }}\n[facsimiles.far]\nlines = 500\nbusy = {}\n\
          [hunt-groups.main]\nservers = [\"s1\", \"s2\", \"s3\"]\n",
-        POLICIES.choose(random).unwrap(),
-        random.random_bool(0.5),
-        random.random_range(1..=2),
+        POLICIES.choose(rng).unwrap(),
+        rng.random_bool(0.5),
+        rng.random_range(1..=2),
         if is_healthy { 0.0 } else { 0.3 },
     );
-    let lines = if is_healthy { 10 } else { random.random_range(1..=3) };
-    let storage = if is_healthy { "500 MiB" } else { ["1 MiB", "500 MiB"].choose(random).unwrap() };
+    let lines = if is_healthy { 10 } else { rng.random_range(1..=3) };
+    let storage = if is_healthy { "500 MiB" } else { ["1 MiB", "500 MiB"].choose(rng).unwrap() };
     for (number, lan) in [(1, "one"), (2, "one"), (3, "two")] {
-        let hunts = if random.random_bool(0.5) { "number = \"main\"\n" } else { "" };
+        let hunt_group = if rng.random_bool(0.5) { "number = \"main\"\n" } else { "" };
         write!(
-            text,
+            scenario,
             "[servers.s{number}]\nlan = \"{lan}\"\nlines = {lines}\nstorage = \"{storage}\"\nlow-water = \"100 KiB\"\n\
-             [terminals.pc{number}]\nlan = \"{lan}\"\nserver = \"s{number}\"\n{hunts}"
+             [terminals.pc{number}]\nlan = \"{lan}\"\nserver = \"s{number}\"\n{hunt_group}"
         )
         .unwrap();
     }
-    let channels = if is_healthy { 30 } else { random.random_range(2..=5) };
+    let channels = if is_healthy { 30 } else { rng.random_range(2..=5) };
     for (trunk, servers) in [("east", "\"s1\", \"s2\""), ("west", "\"s3\"")] {
-        writeln!(text, "[trunks.{trunk}]\nchannels = {channels}\nservers = [{servers}]").unwrap();
+        writeln!(scenario, "[trunks.{trunk}]\nchannels = {channels}\nservers = [{servers}]")
+            .unwrap();
     }
     let [sent, received] =
-        [(); 2].map(|()| random.random_range(10..if is_healthy { 40 } else { 120 }));
+        [(); 2].map(|()| rng.random_range(10..if is_healthy { 40 } else { 120 }));
     let clients = "[\"pc1\", \"pc2\", \"pc3\"]";
     write!(
-        text,
+        scenario,
         "[[traffic]]\nfrom = {clients}\nto = \"far\"\nrate = \"{sent} /h\"\nexpires-after = \"{} min\"\n\
          [[traffic]]\nfrom = \"far\"\nto = {clients}\nrate = \"{received} /h\"\nredials = {}\n",
-        random.random_range(20..200),
-        random.random_range(0..=3),
+        rng.random_range(20..200),
+        rng.random_range(0..=3),
     )
     .unwrap();
-    text
+    scenario
 }
 
-/// A part, and a table that fails it.
-fn fault(random: &mut ChaCha8Rng) -> (&'static str, String) {
-    let part = *PARTS.choose(random).unwrap();
+/// Picks a random part, and returns it with a `[[faults]]` table that makes it fail.
+fn random_fault(rng: &mut ChaCha8Rng) -> (&'static str, String) {
+    let part = *PARTS.choose(rng).unwrap();
     let mut table =
-        format!("[[faults]]\npart = \"{part}\"\nat = \"{} min\"\n", random.random_range(10..100));
-    if random.random_bool(0.7) {
-        writeln!(table, "repair-after = \"{} min\"", random.random_range(1..70)).unwrap();
+        format!("[[faults]]\npart = \"{part}\"\nat = \"{} min\"\n", rng.random_range(10..100));
+    if rng.random_bool(0.7) {
+        writeln!(table, "repair-after = \"{} min\"", rng.random_range(1..70)).unwrap();
     }
     (part, table)
 }
 
+/// One row of `jobs.csv`.
 #[derive(Debug, Deserialize)]
-struct Job {
+struct JobRow {
     direction: String,
     arrived_s: f64,
     ended_s: Option<f64>,
@@ -102,12 +107,13 @@ struct Job {
     delayed_by: Option<String>,
 }
 
-impl Job {
+impl JobRow {
     fn has_failed(&self) -> bool {
         ["refused", "abandoned"].contains(&&*self.outcome)
     }
 
-    /// When it reached the remote machine, or the disk of its server.
+    /// Returns the time at which the fax reached the remote machine (outgoing) or its server's disk
+    /// (incoming).
     fn arrival(&self) -> Option<f64> {
         if self.direction == "outgoing" {
             self.ended_s.filter(|_| self.outcome == "delivered")
@@ -116,29 +122,31 @@ impl Job {
         }
     }
 
+    /// Returns how the fax was harmed, if at all: lost, failed or late.
     fn harm(&self) -> Option<&'static str> {
         match &*self.outcome {
             "lost" => Some("lost"),
             _ if self.has_failed() => Some("failed"),
-            _ => (self.arrival().unwrap_or(LENGTH) - self.due_s > LATE_AFTER).then_some("late"),
+            _ => (self.arrival().unwrap_or(LENGTH_S) - self.due_s > LATE_AFTER_S).then_some("late"),
         }
     }
 }
 
-/// The findings and the jobs of a run.
-fn run(text: &str, seed: u64) -> (Value, Vec<Job>) {
-    let place = Place::new(text);
-    let findings = place.faxsim(&format!("run office.toml --json --out out --seed {seed}")).json();
-    let mut rows = csv::Reader::from_reader(fs::File::open(place.path("out/jobs.csv")).unwrap());
+/// Simulates `scenario` and returns the JSON findings and the rows of `jobs.csv`.
+fn simulate(scenario: &str, seed: u64) -> (Value, Vec<JobRow>) {
+    let dir = TestDir::new(scenario);
+    let findings = dir.faxsim(&format!("run office.toml --json --out out --seed {seed}")).json();
+    let mut rows = csv::Reader::from_reader(fs::File::open(dir.path("out/jobs.csv")).unwrap());
     (findings, rows.deserialize().collect::<Result<_, _>>().unwrap())
 }
 
-fn list(value: &Value) -> &[Value] {
+fn as_array(value: &Value) -> &[Value] {
     value.as_array().unwrap()
 }
 
-/// Calls a check with each seed, on two threads; for how many it found something to check.
-fn for_seeds(seeds: std::ops::Range<u64>, check: fn(u64) -> bool) -> usize {
+/// Calls `check` with each seed, on two threads, and returns the number of seeds for which it was
+/// not vacuous (returned `true`).
+fn check_seeds(seeds: std::ops::Range<u64>, check: fn(u64) -> bool) -> usize {
     std::thread::scope(|scope| {
         let half = |first| seeds.clone().skip(first).step_by(2);
         let halves = [half(0), half(1)]
@@ -147,17 +155,17 @@ fn for_seeds(seeds: std::ops::Range<u64>, check: fn(u64) -> bool) -> usize {
     })
 }
 
-/// Whether the run had any harm.
-fn run_equals_recount(seed: u64) -> bool {
-    let mut random = ChaCha8Rng::seed_from_u64(seed);
-    let mut text = site(&mut random, false);
-    for _ in 0..random.random_range(0..=3) {
-        text += &fault(&mut random).1;
+/// Compares the counts of a random run with a recount. Returns whether any fax was harmed.
+fn check_run_counts(seed: u64) -> bool {
+    let mut rng = ChaCha8Rng::seed_from_u64(seed);
+    let mut scenario = random_site(&mut rng, false);
+    for _ in 0..rng.random_range(0..=3) {
+        scenario += &random_fault(&mut rng).1;
     }
-    let (findings, jobs) = run(&text, seed);
-    let context = format!("seed {seed}\n{text}");
+    let (findings, jobs) = simulate(&scenario, seed);
+    let context = format!("seed {seed}\n{scenario}");
     let count =
-        |is_counted: &dyn Fn(&Job) -> bool| jobs.iter().filter(|job| is_counted(job)).count();
+        |is_counted: &dyn Fn(&JobRow) -> bool| jobs.iter().filter(|job| is_counted(job)).count();
     let in_flight = |has_arrived| {
         count(&|job| job.outcome == "in_flight" && job.arrival().is_some() == has_arrived)
     };
@@ -167,7 +175,8 @@ fn run_equals_recount(seed: u64) -> bool {
     let recounted = json!({
         "offered": jobs.len(), "delivered": count(&|job| job.outcome == "delivered"), "unread": in_flight(true),
         "under_way": in_flight(false), "lost": lost, "failed": failed, "late": late,
-        // The file has one row for a fax, however often it is delivered.
+        // `jobs.csv` has one row per fax however often it is delivered, so duplicates cannot be
+        // recounted.
         "duplicates": faxes["duplicates"], "duplicate_results": faxes["duplicate_results"],
     });
     assert_eq!(*faxes, recounted, "{context}");
@@ -179,17 +188,21 @@ fn run_equals_recount(seed: u64) -> bool {
             .entry(json!([job.harm(), job.direction, job.reason, job.failed_part]).to_string())
             .or_insert(0) += 1;
     }
-    let found =
-        list(&findings["harms"]).iter().filter(|harm| harm["kind"] != "duplicated").map(|it| {
+    let reported = as_array(&findings["harms"])
+        .iter()
+        .filter(|harm| harm["kind"] != "duplicated")
+        .map(|harm| {
             (
-                json!([it["kind"], it["direction"], it["reason"], it["failed_part"]]).to_string(),
-                it["count"].as_u64().unwrap(),
+                json!([harm["kind"], harm["direction"], harm["reason"], harm["failed_part"]])
+                    .to_string(),
+                harm["count"].as_u64().unwrap(),
             )
         });
-    assert_eq!(found.collect::<BTreeMap<_, _>>(), harms, "{context}");
-    for outage in list(&findings["outages"]) {
+    assert_eq!(reported.collect::<BTreeMap<_, _>>(), harms, "{context}");
+    for outage in as_array(&findings["outages"]) {
         for direction in ["outgoing", "incoming"] {
-            let is_delayed = |job: &Job| job.outage_delay_s >= NOTICED && job.outcome != "lost";
+            let is_delayed =
+                |job: &JobRow| job.outage_delay_s >= MIN_DELAY_S && job.outcome != "lost";
             let delayed = count(&|job| {
                 job.direction == direction
                     && json!(job.delayed_by) == outage["part"]
@@ -203,144 +216,157 @@ fn run_equals_recount(seed: u64) -> bool {
 
 #[test]
 fn the_counts_of_a_run_equal_a_recount() {
-    assert!(for_seeds(0..100, run_equals_recount) > 50);
+    assert!(check_seeds(0..100, check_run_counts) > 50);
 }
 
-/// Whether the outage did any harm.
-fn plan_equals_recount(seed: u64) -> bool {
-    let mut random = ChaCha8Rng::seed_from_u64(seed);
-    let text = site(&mut random, false);
-    let what = *["server", "provider"].choose(&mut random).unwrap();
-    let (at, lasts): (u32, u32) = (random.random_range(10..60), random.random_range(10..200));
-    let also = format!("{what} down at 08:{at} for {lasts} min");
-    let options = ["--json", "--replications", "2", "--choose", "s1.lines=1..2", "--also", &also];
-    let plan = Place::new(&text).run(["plan", "office.toml"].into_iter().chain(options)).json();
+/// Compares the outage counts of a random plan with a recount. Returns whether the outage harmed
+/// any fax.
+fn check_plan_counts(seed: u64) -> bool {
+    let mut rng = ChaCha8Rng::seed_from_u64(seed);
+    let scenario = random_site(&mut rng, false);
+    let component = *["server", "provider"].choose(&mut rng).unwrap();
+    let (at, minutes): (u32, u32) = (rng.random_range(10..60), rng.random_range(10..200));
+    let situation = format!("{component} down at 08:{at} for {minutes} min");
+    let options =
+        ["--json", "--replications", "2", "--choose", "s1.lines=1..2", "--also", &situation];
+    let plan =
+        TestDir::new(&scenario).run(["plan", "office.toml"].into_iter().chain(options)).json();
     let outage = &plan["situations"][1];
     let part = outage["failed_part"].as_str().unwrap();
-    let text = format!(
-        "{text}[[faults]]\npart = \"{part}\"\nat = \"{at} min\"\nrepair-after = \"{lasts} min\"\n"
+    let scenario = format!(
+        "{scenario}[[faults]]\npart = \"{part}\"\nat = \"{at} min\"\nrepair-after = \"{minutes} min\"\n"
     );
-    let jobs: Vec<_> = [1, 2].into_iter().flat_map(|seed| run(&text, seed).1).collect();
-    let window = f64::from(at * 60)..f64::from((at + lasts) * 60);
-    let is_harmed = |job: &Job| {
+    let jobs: Vec<_> = [1, 2].into_iter().flat_map(|seed| simulate(&scenario, seed).1).collect();
+    let window = f64::from(at * 60)..f64::from((at + minutes) * 60);
+    let is_harmed = |job: &JobRow| {
         [&job.failed_part, &job.delayed_by].iter().any(|it| it.as_deref() == Some(part))
     };
     let counted: Vec<_> =
         jobs.iter().filter(|job| window.contains(&job.arrived_s) || is_harmed(job)).collect();
-    let mean = |is_counted: &dyn Fn(&Job) -> bool| {
+    let mean = |is_counted: &dyn Fn(&JobRow) -> bool| {
         counted.iter().filter(|job| is_counted(job)).count() as f64 / 2.0
     };
-    let is_in = |job: &Job| job.direction == "incoming";
-    let is_unread = |job: &Job| is_in(job) && job.reason.as_deref() == Some("server_down");
+    let is_incoming = |job: &JobRow| job.direction == "incoming";
+    let is_unread = |job: &JobRow| is_incoming(job) && job.reason.as_deref() == Some("server_down");
     let recounted = json!({
         "lost": mean(&|job| job.outcome == "lost" && !is_unread(job)),
         "unread": mean(&is_unread),
         "duplicates": outage["counts"]["duplicates"],
-        "callers_gave_up": mean(&|job| job.has_failed() && is_in(job)),
+        "callers_gave_up": mean(&|job| job.has_failed() && is_incoming(job)),
         "callers_cut_off": mean(&|job| job.reason.as_deref() == Some("caller_dropped") && job.failed_part.is_some()),
-        "never_sent": mean(&|job| job.has_failed() && !is_in(job)),
-        "delayed": mean(&|job| !job.has_failed() && job.outcome != "lost" && job.outage_delay_s >= NOTICED),
-        "outgoing": mean(&|job| !is_in(job) && window.contains(&job.arrived_s)),
+        "never_sent": mean(&|job| job.has_failed() && !is_incoming(job)),
+        "delayed": mean(&|job| !job.has_failed() && job.outcome != "lost" && job.outage_delay_s >= MIN_DELAY_S),
+        "outgoing": mean(&|job| !is_incoming(job) && window.contains(&job.arrived_s)),
     });
-    assert_eq!(outage["counts"], recounted, "seed {seed}\n{text}");
+    assert_eq!(outage["counts"], recounted, "seed {seed}\n{scenario}");
     counted.iter().any(|job| is_harmed(job))
 }
 
 #[test]
 fn the_counts_of_an_outage_in_a_plan_equal_a_recount() {
-    assert!(for_seeds(0..12, plan_equals_recount) > 6);
+    assert!(check_seeds(0..12, check_plan_counts) > 6);
 }
 
-/// Whether the fault did any harm.
-fn single_fault_is_the_cause(seed: u64) -> bool {
-    let mut random = ChaCha8Rng::seed_from_u64(seed);
-    let healthy = site(&mut random, true);
-    let (part, table) = fault(&mut random);
-    let text = format!("{healthy}{table}");
-    let [before, findings] = [&healthy, &text].map(|text| run(text, seed).0);
-    if !list(&before["harms"]).is_empty() {
-        // A very long fax is late by itself.
+/// Adds one fault to a healthy site and checks that all harm is attributed to it. Returns whether
+/// there was any harm.
+fn check_single_fault_attribution(seed: u64) -> bool {
+    let mut rng = ChaCha8Rng::seed_from_u64(seed);
+    let healthy = random_site(&mut rng, true);
+    let (part, table) = random_fault(&mut rng);
+    let scenario = format!("{healthy}{table}");
+    let [before, findings] = [&healthy, &scenario].map(|scenario| simulate(scenario, seed).0);
+    if !as_array(&before["harms"]).is_empty() {
+        // A very long fax can be late even without a fault.
         return false;
     }
-    let context = format!("seed {seed}\n{text}\n{:#}\n{:#}", findings["harms"], findings["times"]);
-    for harm in list(&findings["harms"]) {
+    let context =
+        format!("seed {seed}\n{scenario}\n{:#}\n{:#}", findings["harms"], findings["times"]);
+    for harm in as_array(&findings["harms"]) {
         assert_eq!(harm["failed_part"], part, "{context}");
     }
-    assert!(list(&findings["outages"]).iter().all(|outage| outage["part"] == part), "{context}");
+    assert!(
+        as_array(&findings["outages"]).iter().all(|outage| outage["part"] == part),
+        "{context}"
+    );
     assert!(
         [&before["main_delay"], &json!("down"), &Value::Null].contains(&&findings["main_delay"]),
         "{context}"
     );
-    // No healthy part is charged more time than without the fault, but for the burst of work after a repair.
-    for times in list(&findings["times"]) {
-        let earlier =
-            list(&before["times"]).iter().find(|it| it["direction"] == times["direction"]).unwrap();
+    // No healthy part is charged more time than without the fault, apart from the burst of work
+    // after a repair.
+    for times in as_array(&findings["times"]) {
+        let earlier = as_array(&before["times"])
+            .iter()
+            .find(|it| it["direction"] == times["direction"])
+            .unwrap();
         for cause in ["lan", "coding", "storage", "line", "channel"] {
             let [earlier, now] =
                 [earlier, times].map(|it| it["causes_s"][cause].as_f64().unwrap_or(0.0));
             assert!(now < earlier + 30.0, "{cause}: {context}");
         }
     }
-    !list(&findings["harms"]).is_empty()
+    !as_array(&findings["harms"]).is_empty()
 }
 
 #[test]
-fn a_single_fault_is_the_cause_that_is_named() {
-    assert!(for_seeds(0..100, single_fault_is_the_cause) > 30);
+fn single_fault_is_reported_as_the_cause() {
+    assert!(check_seeds(0..100, check_single_fault_attribution) > 30);
 }
 
-/// A server that sends more than it can, in order, and a fault; whether any fax was charged to it.
-fn no_more_is_charged_than_the_outage_adds(seed: u64) -> bool {
-    let mut random = ChaCha8Rng::seed_from_u64(seed);
-    let lines: u32 = random.random_range(1..=4);
-    let send_at = if random.random_bool(0.3) { "send-at = \"10:00\"\n" } else { "" };
+/// Adds a fault to an overloaded first-in, first-out server, and checks that the delay charged to
+/// the fault is not much more than the delay that it adds. Returns whether any delay was charged.
+fn check_charged_delay(seed: u64) -> bool {
+    let mut rng = ChaCha8Rng::seed_from_u64(seed);
+    let lines: u32 = rng.random_range(1..=4);
+    let send_at = if rng.random_bool(0.3) { "send-at = \"10:00\"\n" } else { "" };
     let healthy = format!(
         "start = \"Mon 08:00\"\nrules = \"conventional\"\nlength = \"8 h\"\n[servers.fax]\nlines = {lines}\nstorage = \"1 GiB\"\n\
          [trunks.sip]\nchannels = 30\n[facsimiles.far]\nlines = 500\n[documents.letter]\npages = [\"itu1\"]\nholding-time = \"2 min\"\n\
          [[traffic]]\nto = \"far\"\nrate = \"{} /h\"\nexpires-after = \"1 d\"\n{send_at}",
-        lines * random.random_range(35..50),
+        lines * rng.random_range(35..50),
     );
-    let minutes: u32 = random.random_range(1..20);
-    let fault = match ["fax", "sip", "slow"].choose(&mut random).unwrap() {
+    let minutes: u32 = rng.random_range(1..20);
+    let fault = match ["fax", "sip", "slow"].choose(&mut rng).unwrap() {
         &"slow" => "part = \"fax.imaging\"\nslows-to = 0.9".to_owned(),
         part => format!("part = \"{part}\""),
     };
-    let text =
+    let scenario =
         format!("{healthy}[[faults]]\n{fault}\nat = \"09:30\"\nrepair-after = \"{minutes} min\"\n");
-    let [before, after] = [&healthy, &text].map(|text| {
-        let mut jobs = run(text, seed).1;
-        jobs.sort_by(|one, other| one.arrived_s.total_cmp(&other.arrived_s));
+    let [before, after] = [&healthy, &scenario].map(|scenario| {
+        let mut jobs = simulate(scenario, seed).1;
+        jobs.sort_by(|a, b| a.arrived_s.total_cmp(&b.arrived_s));
         jobs
     });
     let pairs = before.iter().zip(&after).filter_map(|(before, after)| {
         Some((after.ended_s? - before.ended_s?, after.outage_delay_s))
     });
     let pairs: Vec<_> = pairs.collect();
-    let mean = |of: fn(&(f64, f64)) -> f64| pairs.iter().map(of).sum::<f64>() / pairs.len() as f64;
+    let mean =
+        |field: fn(&(f64, f64)) -> f64| pairs.iter().map(field).sum::<f64>() / pairs.len() as f64;
     let [added, charged] = [mean(|it| it.0), mean(|it| it.1)];
-    // Retries and cut-off calls make a few minutes of difference.
+    // Retries and dropped calls account for a few minutes of difference.
     assert!(
         charged <= 1.5 * added.max(0.0) + 300.0,
-        "{charged} s charged, {added} s added; seed {seed}\n{text}"
+        "{charged} s charged, {added} s added; seed {seed}\n{scenario}"
     );
     let is_harmless = !send_at.is_empty() || fault.contains("slows-to");
     assert!(
         !is_harmless || after.iter().all(|job| job.failed_part.is_none()),
-        "seed {seed}\n{text}"
+        "seed {seed}\n{scenario}"
     );
     charged > 0.0
 }
 
 #[test]
 fn overload_is_not_blamed_on_an_outage() {
-    assert!(for_seeds(0..60, no_more_is_charged_than_the_outage_adds) > 15);
+    assert!(check_seeds(0..60, check_charged_delay) > 15);
 }
 
 #[test]
 #[ignore = "makes thousands of runs"]
 fn counts_and_causes_are_right_on_many_sites() {
-    assert!(for_seeds(1_000..4_000, run_equals_recount) > 1_500);
-    assert!(for_seeds(1_000..1_300, plan_equals_recount) > 150);
-    assert!(for_seeds(1_000..2_000, no_more_is_charged_than_the_outage_adds) > 250);
-    assert!(for_seeds(1_000..4_000, single_fault_is_the_cause) > 900);
+    assert!(check_seeds(1_000..4_000, check_run_counts) > 1_500);
+    assert!(check_seeds(1_000..1_300, check_plan_counts) > 150);
+    assert!(check_seeds(1_000..2_000, check_charged_delay) > 250);
+    assert!(check_seeds(1_000..4_000, check_single_fault_attribution) > 900);
 }

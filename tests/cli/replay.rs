@@ -1,148 +1,159 @@
-//! `faxsim replay` as a user calls it, with logs of `faxsim check`.
+//! End-to-end tests of `faxsim replay` with counterexample logs from `faxsim check`.
 
 use std::fs;
 use std::io::pipe;
 
-use super::{OFFICE, Place, Ran};
+use super::{CommandOutput, OFFICE, TestDir};
 use crate::searches::invariants;
 
-/// Where the first of them is that servers under the rules `seed` break.
+/// The log of the first violation that `faxsim check` finds in the `seed` policy.
 const LOG: &str = "found/seed-every-job-comes-to-an-end.log";
 
-/// A folder with the logs of what this finds in it.
-fn found_by(options: &str, laws: usize) -> Place {
-    let place = Place::new(OFFICE);
-    let ran = place.faxsim(&format!("check --rules seed --out found {options}"));
-    let complaint = match laws {
+/// Runs `faxsim check` on the `seed` policy with `options`, asserts that it finds `violations`
+/// violations, and returns the directory with their logs.
+fn dir_with_logs(options: &str, violations: usize) -> TestDir {
+    let dir = TestDir::new(OFFICE);
+    let output = dir.faxsim(&format!("check --rules seed --out found {options}"));
+    let expected = match violations {
         1 => "error: an invariant is violated\n".to_owned(),
-        _ => format!("error: {laws} invariants are violated\n"),
+        _ => format!("error: {violations} invariants are violated\n"),
     };
-    assert_eq!((ran.code, ran.stderr), (1, complaint));
-    let logs = super::names(&place.path("found"));
-    assert_eq!(logs.len(), laws);
+    assert_eq!((output.code, output.stderr), (1, expected));
+    let logs = super::file_names(&dir.path("found"));
+    assert_eq!(logs.len(), violations);
     for log in logs {
-        assert!(ran.stdout.contains(&format!("\nfaxsim replay found/{log}\n")), "{}", ran.stdout);
+        assert!(
+            output.stdout.contains(&format!("\nfaxsim replay found/{log}\n")),
+            "{}",
+            output.stdout
+        );
     }
-    place
+    dir
 }
 
-fn found() -> Place {
-    found_by("--faults 0 --room 1", 1)
+/// Returns a test directory that contains [`LOG`].
+fn dir_with_log() -> TestDir {
+    dir_with_logs("--faults 0 --room 1", 1)
 }
 
-impl Ran {
-    /// It has ended with `code`: what it wrote, and what it complained about.
+impl CommandOutput {
+    /// Asserts exit code `code` and returns stdout and stderr.
     #[track_caller]
-    fn ended(self, code: i32) -> (String, String) {
+    fn expect_exit(self, code: i32) -> (String, String) {
         assert_eq!(self.code, code, "{}{}", self.stdout, self.stderr);
         (self.stdout, self.stderr)
     }
 }
 
-fn edit(place: &Place, change: impl Fn(&str) -> String) {
-    let text = fs::read_to_string(place.path(LOG)).unwrap();
-    fs::write(place.path("edited.log"), change(&text)).unwrap();
+fn write_edited_log(dir: &TestDir, change: impl Fn(&str) -> String) {
+    let text = fs::read_to_string(dir.path(LOG)).unwrap();
+    fs::write(dir.path("edited.log"), change(&text)).unwrap();
 }
 
 #[test]
-fn each_law_that_a_search_finds_broken_is_broken_again() {
-    let place = found_by("--losses 0 --room 1", 2);
-    for log in super::names(&place.path("found")) {
-        let (_, complaint) = place.faxsim(&format!("replay found/{log}")).ended(1);
-        let law = log.strip_prefix("seed-").and_then(|log| log.strip_suffix(".log")).unwrap();
-        assert!(complaint.starts_with("error: an invariant is violated "), "{complaint}");
-        let name = format!(": {}. ", invariants::display_name(&law.replace('-', " ")));
-        assert!(complaint.contains(&name), "{complaint}");
+fn replay_reproduces_each_violation_found_by_check() {
+    let dir = dir_with_logs("--losses 0 --room 1", 2);
+    for log in super::file_names(&dir.path("found")) {
+        let (_, stderr) = dir.faxsim(&format!("replay found/{log}")).expect_exit(1);
+        let invariant = log.strip_prefix("seed-").and_then(|log| log.strip_suffix(".log")).unwrap();
+        assert!(stderr.starts_with("error: an invariant is violated "), "{stderr}");
+        let name = format!(": {}. ", invariants::display_name(&invariant.replace('-', " ")));
+        assert!(stderr.contains(&name), "{stderr}");
     }
 }
 
-/// A server that works from a queue takes its sessions for granted: no message is told again.
+/// A `shared-queue` server assumes reliable sessions and never retransmits, so a lost message is a
+/// violation.
 #[test]
-fn what_a_search_finds_with_a_queue_is_drawn_with_it() {
-    let place = Place::new(OFFICE);
+fn shared_queue_counterexample_chart_includes_the_queue() {
+    let dir = TestDir::new(OFFICE);
     let line = "check --rules shared-queue --faults 0 --servers 1 --out found";
-    place.faxsim(line).ended(1);
-    place.faxsim("check --rules shared-queue --losses 0 --servers 1 --faults 0").fine();
+    dir.faxsim(line).expect_exit(1);
+    dir.faxsim("check --rules shared-queue --losses 0 --servers 1 --faults 0").expect_success();
     let log = "found/shared-queue-every-wait-has-a-timer.log";
-    let (_, complaint) = place.faxsim(&format!("replay {log}")).ended(1);
-    assert!(complaint.contains("every wait has a timer. "), "{complaint}");
-    let (chart, _) = place.faxsim(&format!("replay {log} --format mermaid")).ended(1);
+    let (_, stderr) = dir.faxsim(&format!("replay {log}")).expect_exit(1);
+    assert!(stderr.contains("every wait has a timer. "), "{stderr}");
+    let (chart, _) = dir.faxsim(&format!("replay {log} --format mermaid")).expect_exit(1);
     assert!(chart.contains("participant p2 as s1\n"), "{chart}");
     assert!(chart.contains("p1->>p2: step 1 l work wanted\n"), "{chart}");
 }
 
 #[test]
-fn a_log_that_was_changed_is_not_written_over() {
-    let place = found();
-    let again = || place.faxsim("check --rules seed --faults 0 --room 1 --out found").ended(1).0;
-    assert!(again().contains(&format!("\nfaxsim replay {LOG}\n")));
-    fs::write(place.path(LOG), "# mine\n").unwrap();
-    let other = LOG.replace(".log", "-2.log");
-    // The second time it is there, and the same.
+fn edited_log_is_not_overwritten() {
+    let dir = dir_with_log();
+    let rerun_check =
+        || dir.faxsim("check --rules seed --faults 0 --room 1 --out found").expect_exit(1).0;
+    assert!(rerun_check().contains(&format!("\nfaxsim replay {LOG}\n")));
+    fs::write(dir.path(LOG), "# mine\n").unwrap();
+    let second_log = LOG.replace(".log", "-2.log");
+    // The second iteration finds an identical `-2.log` and reuses it.
     for _ in 0..2 {
-        assert!(again().contains(&format!("\nfaxsim replay {other}\n")));
+        assert!(rerun_check().contains(&format!("\nfaxsim replay {second_log}\n")));
     }
-    assert_eq!(fs::read_to_string(place.path(LOG)).unwrap(), "# mine\n");
-    assert_eq!(super::names(&place.path("found")).len(), 2);
+    assert_eq!(fs::read_to_string(dir.path(LOG)).unwrap(), "# mine\n");
+    assert_eq!(super::file_names(&dir.path("found")).len(), 2);
 }
 
 #[test]
-fn a_summary_says_what_happened_and_what_is_broken() {
-    let (text, complaint) = found().faxsim(&format!("replay {LOG}")).ended(1);
+fn summary_reports_actions_and_the_violation() {
+    let (text, stderr) = dir_with_log().faxsim(&format!("replay {LOG}")).expect_exit(1);
     assert_eq!(
         text,
         "7 actions replayed, none skipped\n0 actions during recovery, with all faults repaired\n"
     );
-    let law = "every job completes. Job 1 has no result at its client";
-    assert_eq!(complaint, format!("error: an invariant is violated in the final state: {law}\n"));
-    let place = found_by("--losses 0 --room 1", 2);
+    let invariant = "every job completes. Job 1 has no result at its client";
+    assert_eq!(
+        stderr,
+        format!("error: an invariant is violated in the final state: {invariant}\n")
+    );
+    let dir = dir_with_logs("--losses 0 --room 1", 2);
     let log = "found/seed-no-document-is-doubled-without-a-doubt.log";
-    let (text, complaint) = place.faxsim(&format!("replay {log}")).ended(1);
+    let (text, stderr) = dir.faxsim(&format!("replay {log}")).expect_exit(1);
     assert_eq!(text, "9 actions replayed, none skipped\n");
-    let law = "no undetected duplicates. Job 1 was delivered twice";
-    let place = "at line 18, `confirm s0 job 1`";
-    assert_eq!(complaint, format!("error: an invariant is violated {place}: {law}\n"));
+    let invariant = "no undetected duplicates. Job 1 was delivered twice";
+    let location = "at line 18, `confirm s0 job 1`";
+    assert_eq!(stderr, format!("error: an invariant is violated {location}: {invariant}\n"));
 }
 
 #[test]
-fn lines_that_cannot_happen_are_skipped_and_named() {
-    let place = found();
-    edit(&place, |log| {
+fn impossible_actions_are_skipped_and_reported() {
+    let dir = dir_with_log();
+    write_edited_log(&dir, |log| {
         log.replace("code s0", "call job 1 # too early\n\ncode s0")
             .replace("lose", "stop s0\nlose")
             .replace("m (result: sent)", "m (result: busy)")
     });
-    let (text, complaint) = place.faxsim("replay edited.log").ended(4);
+    let (text, stderr) = dir.faxsim("replay edited.log").expect_exit(4);
     let expected = "\
 edited.log:13: skipped `call job 1`: not possible here
 edited.log:19: skipped `lose s0 > t0 m (result: busy) of job 1 round 0`: not possible here; the closest possible action is \
          `lose s0 > t0 m (result: sent) of job 1 round 0`
 error: no invariant is violated, but part of the log was skipped; correct those lines
 ";
-    assert_eq!(complaint, expected);
+    assert_eq!(stderr, expected);
     let expected = "7 actions replayed, 2 skipped:
   line 13, `call job 1`
   line 19, `lose s0 > t0 m (result: busy) of job 1 round 0`
 ";
     assert!(text.starts_with(expected), "{text}");
-    let (log, _) = place.faxsim("replay edited.log --format log").ended(4);
+    let (log, _) = dir.faxsim("replay edited.log --format log").expect_exit(4);
     assert!(log.contains("\n# Skipped: line 13, `call job 1`: not possible here\ncode s0 job 1\n"));
 }
 
 #[test]
-fn a_log_that_leads_to_rest_breaks_no_law() {
-    let place = found();
-    edit(&place, |log| log.replace("lose", "deliver"));
-    let text = place.faxsim("replay edited.log").fine();
+fn log_that_ends_idle_violates_no_invariant() {
+    let dir = dir_with_log();
+    write_edited_log(&dir, |log| log.replace("lose", "deliver"));
+    let text = dir.faxsim("replay edited.log").expect_success();
     assert!(text.ends_with("\nThe system is idle. No invariant is violated.\n"), "{text}");
 }
 
 #[test]
-fn what_is_wrong_with_a_log_is_said() {
-    let place = found();
-    let wrong = |from: &str, to: &str| {
-        edit(&place, |log| log.replace(from, to));
-        place.faxsim("replay edited.log").fails(2)
+fn malformed_log_is_rejected_with_its_location() {
+    let dir = dir_with_log();
+    let error_after_edit = |from: &str, to: &str| {
+        write_edited_log(&dir, |log| log.replace(from, to));
+        dir.faxsim("replay edited.log").expect_error(2)
     };
     let cases = [
         (
@@ -185,21 +196,21 @@ fn what_is_wrong_with_a_log_is_said() {
         ("---", "--", "18:1: the `---` line between the header and the actions is missing\n"),
     ];
     for (from, to, message) in cases {
-        let said = wrong(from, to);
-        assert!(said.starts_with(&format!("edited.log:{message}")), "{said}");
+        let stderr = error_after_edit(from, to);
+        assert!(stderr.starts_with(&format!("edited.log:{message}")), "{stderr}");
     }
-    let missing = place.faxsim("replay no.log").fails(2);
+    let missing = dir.faxsim("replay no.log").expect_error(2);
     let expected =
         "no.log: file not found; `faxsim check --out DIR` writes a log for each counterexample\n";
     assert_eq!(missing, expected);
 }
 
 #[test]
-fn formats_are_those_of_trace() {
-    let place = found();
-    let shown = |format: &str| {
-        let (text, complaint) = place.faxsim(&format!("replay {LOG} --format {format}")).ended(1);
-        assert!(complaint.starts_with("error: an invariant is violated "), "{complaint}");
+fn replay_supports_the_trace_formats() {
+    let dir = dir_with_log();
+    let replay_as = |format: &str| {
+        let (text, stderr) = dir.faxsim(&format!("replay {LOG} --format {format}")).expect_exit(1);
+        assert!(stderr.starts_with("error: an invariant is violated "), "{stderr}");
         text
     };
     let chart = "              t0      s0      f0
@@ -210,7 +221,7 @@ fn formats_are_those_of_trace() {
       step 7   |       *       |  The message of s0 to t0 about job 1 is lost (m).
 Violated: every job completes. Job 1 has no result at its client.
 ";
-    assert_eq!(shown("text"), chart);
+    assert_eq!(replay_as("text"), chart);
     let story = "      step 1  t0 gives s0 job 1, a document for f0 (a).
       step 4  s0 begins to send f0 job 1 (k).
       step 5  Page 1 of job 1 is confirmed in the call of s0.
@@ -218,64 +229,63 @@ Violated: every job completes. Job 1 has no result at its client.
       step 7  The message of s0 to t0 about job 1 is lost (m).
       step 7  Violated: every job completes. Job 1 has no result at its client.
 ";
-    assert_eq!(shown("story"), story);
-    assert_eq!(shown("letters"), "t0 s0 a lan\ns0 f0 k pstn\ns0 t0 m lan lost\n");
+    assert_eq!(replay_as("story"), story);
+    assert_eq!(replay_as("letters"), "t0 s0 a lan\ns0 f0 k pstn\ns0 t0 m lan lost\n");
     let last = r#"{"step":6,"job":1,"from":"s0","to":"t0","letter":"m","message":"result: sent","way":"lan","lost":7}"#;
-    assert_eq!(shown("json").lines().last(), Some(last));
-    let svg = shown("svg");
+    assert_eq!(replay_as("json").lines().last(), Some(last));
+    let svg = replay_as("svg");
     assert_eq!(svg.matches("class=\"cross\"").count(), 1, "{svg}");
-    let (text, complaint) =
-        place.faxsim(&format!("replay {LOG} --format letters --job 2")).ended(1);
+    let (text, stderr) =
+        dir.faxsim(&format!("replay {LOG} --format letters --job 2")).expect_exit(1);
     assert_eq!(text, "");
-    assert!(
-        complaint.starts_with("job 2 exchanged no message\nerror: an invariant is"),
-        "{complaint}"
-    );
-    let complaint = place.faxsim(&format!("replay {LOG} --format log --job 1")).fails(2);
-    assert!(complaint.starts_with("error: --job "), "{complaint}");
-    // Its own log breaks the same law.
-    fs::write(place.path("again.log"), shown("log")).unwrap();
-    place.faxsim("replay again.log").ended(1);
+    assert!(stderr.starts_with("job 2 exchanged no message\nerror: an invariant is"), "{stderr}");
+    let stderr = dir.faxsim(&format!("replay {LOG} --format log --job 1")).expect_error(2);
+    assert!(stderr.starts_with("error: --job "), "{stderr}");
+    // The log that `replay` prints reproduces the violation.
+    fs::write(dir.path("again.log"), replay_as("log")).unwrap();
+    dir.faxsim("replay again.log").expect_exit(1);
 }
 
 #[test]
-fn a_reader_who_goes_does_not_mend_the_law() {
-    let place = found();
+fn broken_pipe_does_not_hide_the_violation() {
+    let dir = dir_with_log();
     for format in ["text", "story", "letters", "json", "svg", "mermaid", "log"] {
         let (reader, writer) = pipe().unwrap();
         drop(reader);
         let line = format!("replay {LOG} --format {format}");
-        let output = place.command(line.split(' ')).stdout(writer).output().unwrap();
-        let (_, complaint) = Ran::from(output).ended(1);
-        assert!(complaint.starts_with("error: an invariant is violated "), "{complaint}");
+        let output = dir.command(line.split(' ')).stdout(writer).output().unwrap();
+        let (_, stderr) = CommandOutput::from(output).expect_exit(1);
+        assert!(stderr.starts_with("error: an invariant is violated "), "{stderr}");
     }
 }
 
 #[test]
-fn a_tail_is_the_same_each_time_and_can_be_kept() {
-    let place = found();
-    edit(&place, |log| log.replace("lose", "# lose"));
+fn random_tail_is_deterministic_and_can_be_saved() {
+    let dir = dir_with_log();
+    write_edited_log(&dir, |log| log.replace("lose", "# lose"));
     let tail = |seed: u32| {
         let line = format!("replay edited.log --tail {seed} --steps 30 --format log");
-        let ran = place.faxsim(&line);
-        (ran.code, ran.stdout)
+        let output = dir.faxsim(&line);
+        (output.code, output.stdout)
     };
     let tails: Vec<_> = (0..20).map(tail).collect();
     assert_eq!(tail(7), tails[7]);
     assert!(tails.iter().any(|tail| tail != &tails[7]));
-    // Some break a law, and some do not; so do their logs, without a tail.
+    // Some tails violate an invariant and some do not. Their saved logs give the same result
+    // without `--tail`.
     for code in [0, 1] {
-        let (_, log) = tails.iter().find(|tail| tail.0 == code).expect("a tail that ends so");
-        fs::write(place.path("tail.log"), log).unwrap();
+        let (_, log) =
+            tails.iter().find(|tail| tail.0 == code).expect("some tail has this exit code");
+        fs::write(dir.path("tail.log"), log).unwrap();
         assert!(log.contains("\n# Random actions:\n"), "{log}");
-        let (text, _) = place.faxsim("replay tail.log").ended(code);
+        let (text, _) = dir.faxsim("replay tail.log").expect_exit(code);
         assert!(text.contains(" actions replayed, none skipped\n"), "{text}");
     }
-    place.faxsim("replay edited.log --steps 3").fails(2);
+    dir.faxsim("replay edited.log --steps 3").expect_error(2);
 }
 
-/// Three servers, each document with a second copy, and much that goes wrong.
-const THREE: &str = "\
+/// A log header with three servers, two copies of each document and a large fault budget.
+const THREE_SERVER_LOG: &str = "\
 rules = \"hardened/d-peers\"
 settings.choose.d = 1
 settings.hardened.copies = 2
@@ -287,46 +297,49 @@ budget = { losses = 6, stops = 2, deaths = 1, failures = 3, storages = 1 }
 ---
 ";
 
-/// What arrives or gets lost in a step does so by that line of the log.
+/// Each message is delivered or lost in the step whose log line says so.
 #[test]
-fn messages_end_where_the_log_says() {
-    let place = Place::new(OFFICE);
-    fs::write(place.path("three.log"), THREE).unwrap();
+fn message_delivery_and_loss_steps_match_the_log() {
+    let dir = TestDir::new(OFFICE);
+    fs::write(dir.path("three.log"), THREE_SERVER_LOG).unwrap();
     let (mut arrived, mut lost) = (0, 0);
     for seed in 0..10 {
-        let shown = |format: &str| {
+        let replay_as = |format: &str| {
             let line = format!("replay three.log --tail {seed} --steps 150 --format {format}");
-            place.faxsim(&line).stdout
+            dir.faxsim(&line).stdout
         };
-        let log = shown("log");
+        let log = replay_as("log");
         let lines: Vec<_> = log.lines().filter(|line| !line.starts_with('#')).collect();
         let actions = &lines[lines.iter().position(|line| *line == "---").unwrap() + 1..];
         let messages: Vec<serde_json::Value> =
-            shown("json").lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+            replay_as("json").lines().map(|line| serde_json::from_str(line).unwrap()).collect();
         for (step, action) in (1..).zip(actions) {
             let words: Vec<_> = action.split(' ').collect();
-            let end = match words[0] {
+            let outcome = match words[0] {
                 "deliver" => "arrives",
                 "lose" => "lost",
                 _ => continue,
             };
             let [from, to, letter] = [words[1], words[3], words[4]];
-            // Heartbeats, and what sessions say by themselves, are not shown.
+            // Heartbeats and session-level acknowledgements are not in the trace.
             if ["t", "told", "shown"].contains(&letter) {
                 continue;
             }
-            let is_it = |message: &&serde_json::Value| {
+            let is_match = |message: &&serde_json::Value| {
                 message["from"] == from && message["to"] == to && message["letter"] == letter
             };
-            let ended = messages.iter().filter(is_it).filter(|message| message[end] == step);
-            assert_eq!(ended.count(), 1, "seed {seed}, step {step}: {action}");
-            arrived += u32::from(end == "arrives");
-            lost += u32::from(end == "lost");
+            let matching =
+                messages.iter().filter(is_match).filter(|message| message[outcome] == step);
+            assert_eq!(matching.count(), 1, "seed {seed}, step {step}: {action}");
+            arrived += u32::from(outcome == "arrives");
+            lost += u32::from(outcome == "lost");
         }
         for message in messages {
-            let left = message["step"].as_u64().unwrap();
-            for end in ["arrives", "lost"].iter().filter_map(|end| message[end].as_u64()) {
-                assert!(left <= end && end <= actions.len() as u64, "{message}");
+            let sent_step = message["step"].as_u64().unwrap();
+            for end_step in
+                ["arrives", "lost"].iter().filter_map(|outcome| message[outcome].as_u64())
+            {
+                assert!(sent_step <= end_step && end_step <= actions.len() as u64, "{message}");
             }
         }
     }

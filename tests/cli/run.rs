@@ -1,15 +1,15 @@
-//! `faxsim run` as a user calls it: tables, folders, exit codes, interrupts.
+//! End-to-end tests of `faxsim run`: tables, output folders, exit codes and interrupts.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::pipe;
 use std::process::Stdio;
 
-use super::{OFFICE, Place, Ran, endless_office, in_pages, interrupt, names};
+use super::{CommandOutput, OFFICE, TestDir, endless_office, file_names, interrupt, svg_body};
 
-fn contents(place: &Place, folder: &str) -> BTreeMap<String, Vec<u8>> {
-    let path = place.path(folder);
-    names(&path)
+fn read_files(dir: &TestDir, folder: &str) -> BTreeMap<String, Vec<u8>> {
+    let path = dir.path(folder);
+    file_names(&path)
         .into_iter()
         .map(|name| (name.clone(), fs::read(path.join(name)).unwrap()))
         .collect()
@@ -17,25 +17,25 @@ fn contents(place: &Place, folder: &str) -> BTreeMap<String, Vec<u8>> {
 
 #[test]
 fn tables_show_the_run() {
-    let place = Place::new(OFFICE);
-    insta::assert_snapshot!(place.faxsim("run office.toml").fine());
+    let dir = TestDir::new(OFFICE);
+    insta::assert_snapshot!(dir.faxsim("run office.toml").expect_success());
 }
 
 #[test]
 fn seed_and_set_change_the_run() {
-    let place = Place::new(OFFICE);
-    let text = place.faxsim("run office.toml --seed 7 --set server15.lines=6").fine();
+    let dir = TestDir::new(OFFICE);
+    let text = dir.faxsim("run office.toml --seed 7 --set server15.lines=6").expect_success();
     assert!(text.contains("seed 7,"), "{text}");
     assert!(text.contains("\nserver15      6 "), "{text}");
 }
 
 #[test]
-fn a_server_that_is_down_while_another_runs_says_what_it_cost_and_which_key_changes_that() {
-    let place = Place::new(&format!("{OFFICE}\n[[faults]]\npart = \"server14\"\nat = \"9 min\"\n"));
-    let text = place.faxsim("run office.toml").fine();
-    let said = "\n1 fax waited or failed at a server that was down while another was up; `failover = true` ";
-    assert!(text.contains(said), "{text}");
-    let text = place.faxsim("run office.toml --set failover=true").fine();
+fn outage_without_failover_suggests_the_failover_key() {
+    let dir = TestDir::new(&format!("{OFFICE}\n[[faults]]\npart = \"server14\"\nat = \"9 min\"\n"));
+    let text = dir.faxsim("run office.toml").expect_success();
+    let expected = "\n1 fax waited or failed at a server that was down while another was up; `failover = true` ";
+    assert!(text.contains(expected), "{text}");
+    let text = dir.faxsim("run office.toml --set failover=true").expect_success();
     assert!(
         !text.contains("failover") && text.contains("\nincoming        1          1 "),
         "{text}"
@@ -43,65 +43,65 @@ fn a_server_that_is_down_while_another_runs_says_what_it_cost_and_which_key_chan
 }
 
 #[test]
-fn a_wrong_scenario_is_said_to_be_wrong_where_it_is() {
-    let place = Place::new("length = \"1 h\"\nlenght = 3\n");
-    let complaint = place.faxsim("run office.toml").fails(2);
-    assert!(complaint.starts_with("office.toml:2:1: "), "{complaint}");
-    let complaint = place.faxsim("run nowhere.toml").fails(2);
-    assert!(complaint.starts_with("nowhere.toml: "), "{complaint}");
+fn invalid_scenario_is_reported_with_its_location() {
+    let dir = TestDir::new("length = \"1 h\"\nlenght = 3\n");
+    let stderr = dir.faxsim("run office.toml").expect_error(2);
+    assert!(stderr.starts_with("office.toml:2:1: "), "{stderr}");
+    let stderr = dir.faxsim("run nowhere.toml").expect_error(2);
+    assert!(stderr.starts_with("nowhere.toml: "), "{stderr}");
 }
 
 #[test]
-fn a_wrong_command_line_is_a_usage_error() {
-    let place = Place::new(OFFICE);
+fn invalid_command_line_is_a_usage_error() {
+    let dir = TestDir::new(OFFICE);
     for line in ["", "walk", "run", "run office.toml --seed x", "run office.toml --force"] {
-        place.faxsim(line).fails(2);
+        dir.faxsim(line).expect_error(2);
     }
 }
 
 #[test]
-fn a_run_in_which_nothing_was_offered_says_so() {
-    let place = Place::new(OFFICE);
-    let complaint = place.faxsim("run office.toml --set warm-up=15min --out out").fails(4);
+fn run_without_offered_faxes_is_vacuous() {
+    let dir = TestDir::new(OFFICE);
+    let stderr = dir.faxsim("run office.toml --set warm-up=15min --out out").expect_error(4);
     assert_eq!(
-        complaint,
+        stderr,
         "error: no faxes were offered in this run of 20 min after the warm-up of 15 min\n"
     );
-    assert_eq!(place.names(), ["office.toml"]);
+    assert_eq!(dir.file_names(), ["office.toml"]);
 }
 
 #[test]
-fn a_full_storage_names_what_its_faxes_wait_for() {
-    let place = Place::new(
+fn full_disk_is_attributed_to_the_bottleneck() {
+    let dir = TestDir::new(
         "rules = \"conventional\"\nlength = \"2 h\"\n[servers.fax]\nlines = 60\n\
          [documents.flyer]\npages = [\"itu1\"]\nholding-time = \"30 s\"\n\
          [[traffic]]\nat = \"0 s\"\nbatch = 3000\n",
     );
-    let is_coding_named = |set: &[&str]| {
-        let text = place.run(["run", "office.toml"].iter().chain(set)).fine();
+    let blames_rendering = |options: &[&str]| {
+        let text = dir.run(["run", "office.toml"].iter().chain(options)).expect_success();
         text.contains("The disks were full of faxes waiting for rendering.")
     };
-    assert!(is_coding_named(&[]));
-    assert!(!is_coding_named(&["--set", "fax.imaging-rate=1 Gbit/s"]), "the lines are the limit");
-    assert!(!is_coding_named(&["--set", "fax.storage=10 GiB"]), "it is not full");
+    assert!(blames_rendering(&[]));
+    assert!(!blames_rendering(&["--set", "fax.imaging-rate=1 Gbit/s"]), "the lines are the limit");
+    assert!(!blames_rendering(&["--set", "fax.storage=10 GiB"]), "the disk is not full");
 }
 
 #[test]
-fn documents_between_terminals_are_offered_too() {
-    let place = Place::new(include_str!("../../scenarios/services/mail.toml"));
-    let tables = place.faxsim("run office.toml").fine();
+fn internal_documents_count_as_offered() {
+    let dir = TestDir::new(include_str!("../../scenarios/services/mail.toml"));
+    let tables = dir.faxsim("run office.toml").expect_success();
     assert!(tables.contains("internal"), "{tables}");
 }
 
 #[test]
-fn a_folder_holds_the_run_as_files() {
-    let place = Place::new(OFFICE);
-    place.faxsim("run office.toml --out out").fine();
-    assert_eq!(place.names(), ["office.toml", "out"]);
-    let files = contents(&place, "out");
-    let all =
+fn output_folder_contains_the_result_files() {
+    let dir = TestDir::new(OFFICE);
+    dir.faxsim("run office.toml --out out").expect_success();
+    assert_eq!(dir.file_names(), ["office.toml", "out"]);
+    let files = read_files(&dir, "out");
+    let expected_files =
         ["jobs.csv", "metrics.csv", "origin.json", "servers.csv", "takeovers.csv", "xferfaxlog"];
-    assert!(files.keys().eq(&all), "{:?}", files.keys());
+    assert!(files.keys().eq(&expected_files), "{:?}", files.keys());
     let lines = |name: &str| {
         let text = String::from_utf8(files[name].clone()).unwrap();
         text.lines().map(str::to_owned).collect::<Vec<_>>()
@@ -136,222 +136,226 @@ fn a_folder_holds_the_run_as_files() {
 }
 
 #[test]
-fn a_report_stands_alone_and_its_values_beside_it() {
-    let place = Place::new(OFFICE);
-    let said = place.faxsim("run office.toml --report page").fine();
-    assert_eq!(said, place.faxsim("run office.toml").fine());
-    let files = contents(&place, "page");
-    let pictures = ["load", "network", "storage"];
-    let drawn = pictures.iter().chain(&["day", "soon", "spent"]);
-    let mut all: Vec<_> = drawn.map(|name| format!("{name}.svg")).collect();
+fn report_is_self_contained_and_comes_with_its_data() {
+    let dir = TestDir::new(OFFICE);
+    let stdout = dir.faxsim("run office.toml --report page").expect_success();
+    assert_eq!(stdout, dir.faxsim("run office.toml").expect_success());
+    let files = read_files(&dir, "page");
+    let inlined_charts = ["load", "network", "storage"];
+    let charts = inlined_charts.iter().chain(&["day", "soon", "spent"]);
+    let mut expected_files: Vec<_> = charts.map(|name| format!("{name}.svg")).collect();
     let values = ["arrivals.csv", "delivery-times.csv", "over-time.csv", "outages.csv"];
-    all.extend(values.into_iter().chain(["film.html", "index.html"]).map(str::to_owned));
-    place.faxsim("run office.toml --out out").fine();
-    all.extend(contents(&place, "out").into_keys());
-    all.sort();
-    assert!(files.keys().eq(&all), "{:?}", files.keys());
+    expected_files.extend(values.into_iter().chain(["film.html", "index.html"]).map(str::to_owned));
+    dir.faxsim("run office.toml --out out").expect_success();
+    expected_files.extend(read_files(&dir, "out").into_keys());
+    expected_files.sort();
+    assert!(files.keys().eq(&expected_files), "{:?}", files.keys());
     let text = |name: &str| String::from_utf8(files[name].clone()).unwrap();
     let page = text("index.html");
-    for elsewhere in ["<script ", "src=", "@import", "url("] {
-        assert!(!page.replace("url(#out)", "").contains(elsewhere), "{elsewhere}");
+    for external in ["<script ", "src=", "@import", "url("] {
+        assert!(!page.replace("url(#out)", "").contains(external), "{external}");
     }
-    let first = said.lines().next().unwrap();
+    let headline = stdout.lines().next().unwrap();
     assert!(
         page.contains("<h1>All 3\u{a0}faxes were delivered.</h1>")
-            && first == "All 3 faxes were delivered."
+            && headline == "All 3 faxes were delivered."
     );
-    for name in pictures {
-        assert!(page.contains(in_pages(&text(&format!("{name}.svg")))), "{name}");
+    for name in inlined_charts {
+        assert!(page.contains(svg_body(&text(&format!("{name}.svg")))), "{name}");
     }
-    assert!(page.contains("job 1, <b>delivered</b>"), "a slow job is told of");
-    assert!(page.contains("and asks server15 (i, round 1)"), "its story is told");
-    // Means over time are those of the run.
-    let mean = |level: &str| {
+    assert!(page.contains("job 1, <b>delivered</b>"), "a slow job is listed");
+    assert!(page.contains("and asks server15 (i, round 1)"), "the slow job's story is shown");
+    // The mean of each time series equals the corresponding metric.
+    let series_mean = |series: &str| {
         let rows = text("over-time.csv");
-        let values = rows.lines().filter(|row| row.starts_with(&format!("{level},")));
+        let values = rows.lines().filter(|row| row.starts_with(&format!("{series},")));
         let values = values.map(|row| row.rsplit(',').next().unwrap().parse::<f64>().unwrap());
         let values: Vec<_> = values.collect();
         assert_eq!(values.len(), 360);
         values.iter().sum::<f64>() / 360.0
     };
-    let measured = |metric: &str| {
+    let metric_value = |metric: &str| {
         let rows = text("metrics.csv");
         let row =
             rows.lines().find(|row| row.starts_with(&format!("{metric},"))).unwrap().to_owned();
         row.split(',').nth(1).unwrap().parse::<f64>().unwrap()
     };
-    for (level, metric) in [
+    for (series, metric) in [
         ("in_system", "in_system.mean"),
         ("server14.lines_busy", "server14.lines_busy.mean"),
         ("server15.storage", "server15.storage.mean"),
     ] {
-        assert!((mean(level) - measured(metric)).abs() < 1e-9 * measured(metric), "{level}");
+        assert!(
+            (series_mean(series) - metric_value(metric)).abs() < 1e-9 * metric_value(metric),
+            "{series}"
+        );
     }
-    place.faxsim("run office.toml --report page").fine();
-    assert_eq!(contents(&place, "page"), files);
-    place.faxsim("run office.toml --report page --out out").fails(2);
+    dir.faxsim("run office.toml --report page").expect_success();
+    assert_eq!(read_files(&dir, "page"), files);
+    dir.faxsim("run office.toml --report page --out out").expect_error(2);
 }
 
 #[test]
-fn what_is_left_out_of_a_log_is_said() {
+fn skipped_log_records_are_noted() {
     let traffic = "[[traffic]]\nxferfaxlog = \"log\"\nterminals = \"pc52\"\nfacsimiles = \"fax57\"\n\
                    documents = \"letter\"\n";
-    let place = Place::new(&format!("{}{traffic}", &OFFICE[..OFFICE.find("[[traffic]]").unwrap()]));
+    let dir = TestDir::new(&format!("{}{traffic}", &OFFICE[..OFFICE.find("[[traffic]]").unwrap()]));
     let log = include_str!("../fixtures/xferfaxlog");
-    fs::write(place.path("log"), log.replacen("SEND", "CALL", 1)).unwrap();
-    let ran = place.faxsim("run office.toml");
-    let said = "note: traffic1: the run ends before 2 of the 3 faxes in its log; remove `length` to replay them all\n\
+    fs::write(dir.path("log"), log.replacen("SEND", "CALL", 1)).unwrap();
+    let output = dir.faxsim("run office.toml");
+    let expected = "note: traffic1: the run ends before 2 of the 3 faxes in its log; remove `length` to replay them all\n\
                 note: traffic1: skipped in its log: 1 CALL record (incoming calls; received faxes have their own records)\n";
-    assert_eq!((ran.code, &*ran.stderr), (0, said));
+    assert_eq!((output.code, &*output.stderr), (0, expected));
 }
 
 #[test]
-fn what_comes_too_late_for_a_run_is_said() {
-    let late = "[[faults]]\npart = \"server15\"\nat = \"07:00\"\n\
+fn faults_and_drains_after_the_end_are_noted() {
+    let events = "[[faults]]\npart = \"server15\"\nat = \"07:00\"\n\
                 [[faults]]\npart = \"server15\"\nat = \"08:01\"\nrepair-after = \"1 min\"\n\
                 [[drains]]\nserver = \"server14\"\nat = \"21 min\"\nfor = \"1 h\"\n\
                 [[drains]]\nserver = \"server14\"\nat = \"20 min\"\nfor = \"1 h\"\n";
-    let place = Place::new(&format!("start = \"Tue 08:00\"\n{OFFICE}{late}"));
-    let ran = place.faxsim("run office.toml");
+    let dir = TestDir::new(&format!("start = \"Tue 08:00\"\n{OFFICE}{events}"));
+    let output = dir.faxsim("run office.toml");
     assert_eq!(
-        (ran.code, &*ran.stderr),
+        (output.code, &*output.stderr),
         (0, "note: the run ends before the start of fault1, drain1\n")
     );
 }
 
 #[test]
-fn the_same_command_makes_the_same_folder_anywhere_and_again() {
-    let here = Place::new(OFFICE);
-    let there = Place::new(OFFICE);
-    here.faxsim("run office.toml --out a").fine();
-    there.faxsim("run office.toml --out b/").fine();
-    assert_eq!(contents(&here, "a"), contents(&there, "b"));
-    fs::remove_file(here.path("a/jobs.csv")).unwrap();
-    here.faxsim("run office.toml --out a").fine();
-    assert_eq!(contents(&here, "a"), contents(&there, "b"));
-    assert_eq!(here.names(), ["a", "office.toml"]);
+fn output_folder_is_reproducible() {
+    let first = TestDir::new(OFFICE);
+    let second = TestDir::new(OFFICE);
+    first.faxsim("run office.toml --out a").expect_success();
+    second.faxsim("run office.toml --out b/").expect_success();
+    assert_eq!(read_files(&first, "a"), read_files(&second, "b"));
+    fs::remove_file(first.path("a/jobs.csv")).unwrap();
+    first.faxsim("run office.toml --out a").expect_success();
+    assert_eq!(read_files(&first, "a"), read_files(&second, "b"));
+    assert_eq!(first.file_names(), ["a", "office.toml"]);
 }
 
 #[test]
 fn another_command_needs_force_to_replace_a_folder() {
-    let place = Place::new(OFFICE);
-    place.faxsim("run office.toml --out out").fine();
-    let before = contents(&place, "out");
-    for other in ["--seed 2", "--set server14.lines=2"] {
-        let complaint = place.faxsim(&format!("run office.toml {other} --out out")).fails(2);
-        assert!(complaint.contains("a different command"), "{complaint}");
-        assert_eq!(contents(&place, "out"), before);
+    let dir = TestDir::new(OFFICE);
+    dir.faxsim("run office.toml --out out").expect_success();
+    let before = read_files(&dir, "out");
+    for options in ["--seed 2", "--set server14.lines=2"] {
+        let stderr = dir.faxsim(&format!("run office.toml {options} --out out")).expect_error(2);
+        assert!(stderr.contains("a different command"), "{stderr}");
+        assert_eq!(read_files(&dir, "out"), before);
     }
-    fs::write(place.path("office.toml"), OFFICE.replace("20 min", "30 min")).unwrap();
-    place.faxsim("run office.toml --out out").fails(2);
-    place.faxsim("run office.toml --out out --force").fine();
-    assert_ne!(contents(&place, "out"), before);
-    assert_eq!(place.names(), ["office.toml", "out"]);
+    fs::write(dir.path("office.toml"), OFFICE.replace("20 min", "30 min")).unwrap();
+    dir.faxsim("run office.toml --out out").expect_error(2);
+    dir.faxsim("run office.toml --out out --force").expect_success();
+    assert_ne!(read_files(&dir, "out"), before);
+    assert_eq!(dir.file_names(), ["office.toml", "out"]);
 }
 
 #[test]
-fn what_somebody_else_may_want_is_never_replaced() {
-    let place = Place::new(OFFICE);
-    place.faxsim("run office.toml --out out").fine();
-    fs::write(place.path("out/notes.txt"), "mine").unwrap();
+fn foreign_files_are_never_replaced() {
+    let dir = TestDir::new(OFFICE);
+    dir.faxsim("run office.toml --out out").expect_success();
+    fs::write(dir.path("out/notes.txt"), "mine").unwrap();
     for force in ["", "--force"] {
-        let complaint = place.faxsim(&format!("run office.toml --out out {force}")).fails(2);
-        assert!(complaint.contains("notes.txt, which faxsim did not write"), "{complaint}");
-        assert_eq!(fs::read(place.path("out/notes.txt")).unwrap(), b"mine");
+        let stderr = dir.faxsim(&format!("run office.toml --out out {force}")).expect_error(2);
+        assert!(stderr.contains("notes.txt, which faxsim did not write"), "{stderr}");
+        assert_eq!(fs::read(dir.path("out/notes.txt")).unwrap(), b"mine");
     }
-    let complaint = place.faxsim("run office.toml --out office.toml --force").fails(2);
-    assert!(complaint.contains("not a folder"), "{complaint}");
-    assert_eq!(fs::read_to_string(place.path("office.toml")).unwrap(), OFFICE);
+    let stderr = dir.faxsim("run office.toml --out office.toml --force").expect_error(2);
+    assert!(stderr.contains("not a folder"), "{stderr}");
+    assert_eq!(fs::read_to_string(dir.path("office.toml")).unwrap(), OFFICE);
 }
 
 #[test]
-fn many_servers_that_watch_each_other_say_what_costs_less() {
-    let place = Place::new("length = \"1 s\"\nservers.s.count = 501\n[[traffic]]\nat = \"0 s\"\n");
+fn large_full_mesh_suggests_the_neighbours_key() {
+    let dir = TestDir::new("length = \"1 s\"\nservers.s.count = 501\n[[traffic]]\nat = \"0 s\"\n");
     let note = "note: each of the 501 servers monitors all the others; with `neighbours = 8` ";
-    let run = |more: &str| place.faxsim(&format!("run office.toml --set rules=hardened {more}"));
+    let run =
+        |options: &str| dir.faxsim(&format!("run office.toml --set rules=hardened {options}"));
     assert!(run("").stderr.starts_with(note));
-    run("--set neighbours=8").fine();
+    run("--set neighbours=8").expect_success();
 }
 
 #[test]
-fn a_lan_that_gets_more_than_it_carries_is_named_before_the_run() {
-    let place = Place::new(
+fn overloaded_lan_is_noted_before_the_run() {
+    let dir = TestDir::new(
         "length = \"1 min\"\nlans.lan.rate = \"1 Mbit/s\"\n[servers.s]\n[[traffic]]\nrate = \"1 /s\"\n",
     );
-    let output = place.faxsim("run office.toml");
+    let output = dir.faxsim("run office.toml");
     assert!(output.stderr.starts_with("note: faxes need "), "{}", output.stderr);
     assert!(output.stderr.contains(" times the capacity of lan, so "), "{}", output.stderr);
-    place.faxsim("run office.toml --set lans.lan.rate=1Gbit/s").fine();
+    dir.faxsim("run office.toml --set lans.lan.rate=1Gbit/s").expect_success();
 }
 
 #[test]
 #[cfg(unix)]
-fn a_link_to_nowhere_stays() {
-    let place = Place::new(OFFICE);
-    std::os::unix::fs::symlink("nowhere", place.path("out")).unwrap();
-    place.faxsim("run office.toml --out out --force").fails(6);
-    assert_eq!(fs::read_link(place.path("out")).unwrap().to_str(), Some("nowhere"));
+fn dangling_symlink_is_not_replaced() {
+    let dir = TestDir::new(OFFICE);
+    std::os::unix::fs::symlink("nowhere", dir.path("out")).unwrap();
+    dir.faxsim("run office.toml --out out --force").expect_error(6);
+    assert_eq!(fs::read_link(dir.path("out")).unwrap().to_str(), Some("nowhere"));
 }
 
 #[test]
-fn a_folder_that_cannot_be_written_is_told_apart() {
-    let place = Place::new(OFFICE);
-    let complaint = place.faxsim("run office.toml --out office.toml/out").fails(6);
-    assert!(
-        complaint.contains("cannot write ") && complaint.contains("office.toml: "),
-        "{complaint}"
-    );
-    assert_eq!(place.names(), ["office.toml"]);
+fn unwritable_folder_has_its_own_exit_code() {
+    let dir = TestDir::new(OFFICE);
+    let stderr = dir.faxsim("run office.toml --out office.toml/out").expect_error(6);
+    assert!(stderr.contains("cannot write ") && stderr.contains("office.toml: "), "{stderr}");
+    assert_eq!(dir.file_names(), ["office.toml"]);
 }
 
 #[test]
 #[cfg(target_os = "linux")]
 fn a_file_that_cannot_be_written_leaves_no_folder() {
-    // Files may have 4 KiB, and the signal that says so is not heard (25 is SIGXFSZ).
+    // Limit files to 4 KiB and ignore SIGXFSZ (signal 25), so that the write fails instead.
     let script = r#"trap "" 25; ulimit -f 8; exec "$0" run office.toml --out out"#;
-    let place = Place::new(&endless_office());
-    let faxsim = place.command([""]);
+    let dir = TestDir::new(&endless_office());
+    let faxsim = dir.command([""]);
     let mut shell = std::process::Command::new("sh");
     shell.args(["-c", script]).arg(faxsim.get_program());
     shell.current_dir(faxsim.get_current_dir().unwrap());
-    let complaint = Ran::from(shell.output().unwrap()).fails(6);
-    assert!(complaint.contains("cannot write ") && complaint.contains("jobs.csv: "), "{complaint}");
-    assert_eq!(place.names(), ["office.toml"]);
+    let stderr = CommandOutput::from(shell.output().unwrap()).expect_error(6);
+    assert!(stderr.contains("cannot write ") && stderr.contains("jobs.csv: "), "{stderr}");
+    assert_eq!(dir.file_names(), ["office.toml"]);
 }
 
 #[test]
 #[cfg(target_os = "linux")]
-fn a_full_disk_behind_the_screen_is_told() {
-    let place = Place::new(OFFICE);
+fn stdout_write_error_is_reported() {
+    let dir = TestDir::new(OFFICE);
     for line in ["run office.toml", "trace office.toml", "metrics", "--help"] {
         let full = fs::File::create("/dev/full").unwrap();
-        let output = place.command(line.split(' ')).stdout(full).output().unwrap();
-        let complaint = Ran::from(output).fails(6);
-        assert!(complaint.starts_with("error: cannot write to standard output"), "{complaint}");
+        let output = dir.command(line.split(' ')).stdout(full).output().unwrap();
+        let stderr = CommandOutput::from(output).expect_error(6);
+        assert!(stderr.starts_with("error: cannot write to standard output"), "{stderr}");
     }
 }
 
 #[test]
-fn a_reader_who_has_gone_is_no_error() {
-    let place = Place::new(OFFICE);
+fn broken_pipe_is_not_an_error() {
+    let dir = TestDir::new(OFFICE);
     for line in ["run office.toml", "explain office.toml", "metrics", "schema", "new", "--help"] {
         let (reader, writer) = pipe().unwrap();
         drop(reader);
-        let output = place.command(line.split(' ')).stdout(writer).output().unwrap();
-        assert_eq!(Ran::from(output).fine(), "", "{line}");
+        let output = dir.command(line.split(' ')).stdout(writer).output().unwrap();
+        assert_eq!(CommandOutput::from(output).expect_success(), "", "{line}");
     }
 }
 
 #[test]
 #[cfg(unix)]
 fn an_interrupt_leaves_nothing_half_written() {
-    let place = Place::new(&endless_office());
-    let mut run = place.command(["run", "office.toml", "--out", "out"]);
+    let dir = TestDir::new(&endless_office());
+    let mut run = dir.command(["run", "office.toml", "--out", "out"]);
     let run = run.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    while place.names() == ["office.toml"] {
+    while dir.file_names() == ["office.toml"] {
         std::thread::yield_now();
     }
-    let ran = interrupt(run);
-    assert_eq!((ran.code, ran.stdout.as_str(), ran.stderr.as_str()), (130, "", "interrupted\n"));
-    assert_eq!(place.names(), ["office.toml"]);
+    let output = interrupt(run);
+    assert_eq!(
+        (output.code, output.stdout.as_str(), output.stderr.as_str()),
+        (130, "", "interrupted\n")
+    );
+    assert_eq!(dir.file_names(), ["office.toml"]);
 }

@@ -1,14 +1,14 @@
-//! `faxsim trace` as a user calls it.
+//! End-to-end tests of `faxsim trace`.
 
 use std::fs;
 use std::io::{BufRead, BufReader};
 use std::process::Stdio;
 
-use super::{OFFICE, Place, Ran, endless_office, in_pages, names};
+use super::{CommandOutput, OFFICE, TestDir, endless_office, file_names, svg_body};
 
 #[test]
-fn letters_say_who_to_whom_what_and_which_way() {
-    let place = Place::new(OFFICE);
+fn letters_format_lists_sender_receiver_letter_and_medium() {
+    let dir = TestDir::new(OFFICE);
     let expected = "\
         pc52 server14 a lan\n\
         pc52 server14 a lan\n\
@@ -24,13 +24,13 @@ fn letters_say_who_to_whom_what_and_which_way() {
         server14 pc52 e lan\n\
         pc52 server14 f lan\n\
         server14 pc52 a lan\n";
-    assert_eq!(place.faxsim("trace office.toml --format letters").fine(), expected);
+    assert_eq!(dir.faxsim("trace office.toml --format letters").expect_success(), expected);
 }
 
 #[test]
-fn json_has_an_object_a_line() {
-    let place = Place::new(OFFICE);
-    let text = place.faxsim("trace office.toml --format json --job 1").fine();
+fn json_format_has_one_object_per_line() {
+    let dir = TestDir::new(OFFICE);
+    let text = dir.faxsim("trace office.toml --format json --job 1").expect_success();
     let first = text.lines().next().unwrap();
     assert_eq!(
         first,
@@ -40,136 +40,138 @@ fn json_has_an_object_a_line() {
         let message: serde_json::Value = serde_json::from_str(line).unwrap();
         assert_eq!(message["job"], 1);
     }
-    let ways = text.lines().filter(|line| line.ends_with(r#""way":"pstn"}"#));
-    assert_eq!(ways.count(), 1);
+    let pstn_messages = text.lines().filter(|line| line.ends_with(r#""way":"pstn"}"#));
+    assert_eq!(pstn_messages.count(), 1);
 }
 
 #[test]
 fn text_is_a_sequence_chart() {
-    let place = Place::new(OFFICE);
-    insta::assert_snapshot!(place.faxsim("trace office.toml").fine());
+    let dir = TestDir::new(OFFICE);
+    insta::assert_snapshot!(dir.faxsim("trace office.toml").expect_success());
 }
 
 #[test]
-fn a_story_is_told_in_sentences() {
-    let place = Place::new(OFFICE);
+fn story_format_prints_sentences() {
+    let dir = TestDir::new(OFFICE);
     let busy_line = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/seed/embodiment-2.toml");
-    let told = place.faxsim(&format!("trace {busy_line} --format story")).fine();
-    insta::assert_snapshot!(told);
+    let story = dir.faxsim(&format!("trace {busy_line} --format story")).expect_success();
+    insta::assert_snapshot!(story);
 }
 
 #[test]
-fn a_story_of_one_job_tells_of_no_other() {
-    let place = Place::new(OFFICE);
-    let story = place.faxsim("trace office.toml --format story --job 2").fine();
+fn single_job_story_omits_other_jobs() {
+    let dir = TestDir::new(OFFICE);
+    let story = dir.faxsim("trace office.toml --format story --job 2").expect_success();
     assert!(story.lines().all(|line| line.to_lowercase().contains(" job 2")), "{story}");
     assert!(story.contains("  Page 1 of job 2 is confirmed in the call of server15.\n"), "{story}");
     assert!(story.contains("  server15 begins to send fax57 job 2 (k).\n"), "{story}");
 }
 
-/// What was over before it, and what comes after it, is none of its business.
+/// Faults that end before the job starts, or start after it ends, are omitted.
 #[test]
-fn a_story_of_one_job_begins_and_ends_with_it() {
-    let fault = |part: &str, at: u32, after: u32| {
-        format!("[[faults]]\npart = \"{part}\"\nat = \"{at} s\"\nrepair-after = \"{after} s\"\n")
+fn single_job_story_covers_only_the_job_lifetime() {
+    let fault = |part: &str, at: u32, duration: u32| {
+        format!("[[faults]]\npart = \"{part}\"\nat = \"{at} s\"\nrepair-after = \"{duration} s\"\n")
     };
     let faults = fault("server14.imaging", 100, 60)
         + &fault("server14.line", 300, 600)
         + &fault("server14.imaging", 610, 5)
         + &fault("server14", 1_150, 20);
-    let place = Place::new(&format!("{OFFICE}{faults}"));
-    // Whether a job is counted makes no difference.
+    let dir = TestDir::new(&format!("{OFFICE}{faults}"));
+    // The result is the same if the job falls within the warm-up.
     let formats = ["text", "story", "text --set warm-up=15min", "story --set warm-up=15min"];
     for format in formats {
-        let text = place.faxsim(&format!("trace office.toml --job 3 --format {format}")).fine();
+        let text =
+            dir.faxsim(&format!("trace office.toml --job 3 --format {format}")).expect_success();
         assert_eq!(text.matches("he image processing of server14 fails.").count(), 1, "{text}");
         assert!(text.contains(" is out of use."), "{text}");
         assert!(!text.contains("server14 stops."), "{text}");
     }
 }
 
-/// Another failure of the same part, which is over, does not end the slow spell.
+/// The repair of an overlapping failure of the same part does not end the slowdown.
 #[test]
-fn slow_image_processing_is_told_while_it_lasts() {
-    let fault = |at: u32, rest: &str| {
-        format!("[[faults]]\npart = \"server14.imaging\"\nat = \"{at} s\"\n{rest}\n")
+fn ongoing_imaging_slowdown_is_reported() {
+    let fault = |at: u32, extra_keys: &str| {
+        format!("[[faults]]\npart = \"server14.imaging\"\nat = \"{at} s\"\n{extra_keys}\n")
     };
     let faults = fault(100, "slows-to = 0.5\nrepair-after = \"1000 s\"")
         + &fault(200, "repair-after = \"10 s\"");
-    let place = Place::new(&format!("{OFFICE}{faults}"));
-    let story = place.faxsim("trace office.toml --job 3 --format story").fine();
+    let dir = TestDir::new(&format!("{OFFICE}{faults}"));
+    let story = dir.faxsim("trace office.toml --job 3 --format story").expect_success();
     assert!(story.contains("The image processing of server14 goes slow."), "{story}");
     assert!(!story.contains("fails"), "{story}");
-    let chrome = place.faxsim("trace office.toml --format chrome").fine();
+    let chrome = dir.faxsim("trace office.toml --format chrome").expect_success();
     for (name, phase) in [("slow", "b"), ("failed", "b"), ("failed", "e"), ("slow", "e")] {
         let event = format!("\"name\":\"imaging {name}\"");
-        let is_there = chrome
+        let is_present = chrome
             .lines()
             .any(|line| line.contains(&event) && line.contains(&format!("\"ph\":\"{phase}\"")));
-        assert!(is_there, "{name} {phase}: {chrome}");
+        assert!(is_present, "{name} {phase}: {chrome}");
     }
 }
 
 #[test]
-fn a_picture_of_one_job_has_no_bars_of_what_was_over_before() {
+fn single_job_svg_omits_bars_of_earlier_outages() {
     let faults = "[lans.lan2]\n[bridges.b]\njoins = [\"lan1\", \"lan2\"]\n\
                   [[faults]]\npart = \"b\"\nat = \"100 s\"\n\
                   [[faults]]\npart = \"server14.imaging\"\nat = \"200 s\"\nrepair-after = \"100 s\"\n";
-    let place = Place::new(&format!("{OFFICE}{faults}"));
-    let svg = place.faxsim("trace office.toml --job 3 --format svg").fine();
+    let dir = TestDir::new(&format!("{OFFICE}{faults}"));
+    let svg = dir.faxsim("trace office.toml --job 3 --format svg").expect_success();
     assert!(svg.contains("b fails.") && !svg.contains("class=\"out\""), "{svg}");
 }
 
 #[test]
-fn a_drain_is_told_while_it_lasts() {
+fn drain_is_reported_only_while_it_lasts() {
     let drain = "[[drains]]\nserver = \"server14\"\nat = \"2 s\"\nfor = \"2 s\"\n";
-    let place = Place::new(&format!("{OFFICE}{drain}"));
-    let told =
-        |job: u32| place.faxsim(&format!("trace office.toml --job {job} --format story")).fine();
-    let first = told(1);
-    let begins = "     2.000 s  server14 is to be taken out of use and gets no new jobs.\n";
-    let ends = "     4.000 s  server14 is no longer to be taken out of use.\n";
-    assert!(first.contains(&format!("{begins}{ends}")), "{first}");
-    assert!(!told(3).contains("use"), "{}", told(3));
-    // Its server was empty, stopped, and runs again before the job comes.
+    let dir = TestDir::new(&format!("{OFFICE}{drain}"));
+    let story_of = |job: u32| {
+        dir.faxsim(&format!("trace office.toml --job {job} --format story")).expect_success()
+    };
+    let first = story_of(1);
+    let start_line = "     2.000 s  server14 is to be taken out of use and gets no new jobs.\n";
+    let end_line = "     4.000 s  server14 is no longer to be taken out of use.\n";
+    assert!(first.contains(&format!("{start_line}{end_line}")), "{first}");
+    assert!(!story_of(3).contains("use"), "{}", story_of(3));
+    // The server drained, stopped and restarted before this job arrives.
     let drained = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/hardened/drain.toml");
-    let later = place.faxsim(&format!("trace {drained} --job 5 --format story")).fine();
+    let later = dir.faxsim(&format!("trace {drained} --job 5 --format story")).expect_success();
     assert!(!later.contains("server14 stops"), "{later}");
 }
 
 #[test]
-fn a_story_of_one_job_tells_of_the_network() {
+fn single_job_story_includes_faults_elsewhere_in_the_network() {
     let fault = "[[faults]]\npart = \"server15.imaging\"\nat = \"5 s\"\nrepair-after = \"1 s\"\n";
-    let place = Place::new(&format!("{OFFICE}{fault}"));
-    let story = place.faxsim("trace office.toml --format story --job 1").fine();
+    let dir = TestDir::new(&format!("{OFFICE}{fault}"));
+    let story = dir.faxsim("trace office.toml --format story --job 1").expect_success();
     let lines: Vec<_> = story.lines().collect();
     assert!(lines.contains(&"     5.000 s  The image processing of server15 fails."), "{story}");
     assert!(
         lines.contains(&"     6.000 s  The image processing of server15 works again."),
         "{story}"
     );
-    place.faxsim("trace office.toml --format story --job 4").fails(4);
+    dir.faxsim("trace office.toml --format story --job 4").expect_error(4);
 }
 
 #[test]
-fn a_chart_of_one_job_shows_those_who_take_part() {
-    let place = Place::new(OFFICE);
-    let text = place.faxsim("trace office.toml --job 1").fine();
-    let head = text.lines().next().unwrap();
-    assert_eq!(head.split_whitespace().collect::<Vec<_>>(), ["pc52", "server14", "fax57"]);
+fn single_job_chart_shows_only_its_participants() {
+    let dir = TestDir::new(OFFICE);
+    let text = dir.faxsim("trace office.toml --job 1").expect_success();
+    let header = text.lines().next().unwrap();
+    assert_eq!(header.split_whitespace().collect::<Vec<_>>(), ["pc52", "server14", "fax57"]);
     assert!(text.lines().skip(1).all(|line| line.contains("  job 1  ")), "{text}");
 }
 
 #[test]
-fn a_chart_is_as_wide_as_the_screen_or_a_list() {
-    let place = Place::new(OFFICE);
+fn chart_fits_the_screen_or_falls_back_to_a_list() {
+    let dir = TestDir::new(OFFICE);
     let text = |columns: &str| {
-        let mut trace = place.command(["trace", "office.toml"]);
-        Ran::from(trace.env("COLUMNS", columns).output().unwrap()).fine()
+        let mut trace = dir.command(["trace", "office.toml"]);
+        CommandOutput::from(trace.env("COLUMNS", columns).output().unwrap()).expect_success()
     };
-    let widest = |columns| text(columns).lines().map(|line| line.chars().count()).max().unwrap();
+    let max_width = |columns| text(columns).lines().map(|line| line.chars().count()).max().unwrap();
     // Wider screens have wider gaps between names, up to a comfortable width.
-    assert_eq!(["80", "84", "100", "200"].map(widest), [80, 84, 93, 93]);
+    assert_eq!(["80", "84", "100", "200"].map(max_width), [80, 84, 93, 93]);
     let list = text("79");
     let first = list.lines().next().unwrap();
     assert_eq!(first, "00:00:00.000      pc52 --a--> server14  job 1  image data");
@@ -177,72 +179,69 @@ fn a_chart_is_as_wide_as_the_screen_or_a_list() {
 }
 
 #[test]
-fn the_head_comes_again_in_a_long_chart() {
-    let instants: Vec<_> = (0..40).map(|job| format!("\"{} s\"", 90 * job)).collect();
-    let office = OFFICE.replace("\"0 s\", \"1 s\"", &instants.join(", "));
-    let place = Place::new(&office.replace("\"20 min\"", "\"1 h\""));
-    let text = place.faxsim("trace office.toml").fine();
-    let heads: Vec<_> = text
+fn long_chart_repeats_its_header() {
+    let times: Vec<_> = (0..40).map(|job| format!("\"{} s\"", 90 * job)).collect();
+    let office = OFFICE.replace("\"0 s\", \"1 s\"", &times.join(", "));
+    let dir = TestDir::new(&office.replace("\"20 min\"", "\"1 h\""));
+    let text = dir.faxsim("trace office.toml").expect_success();
+    let header_rows: Vec<_> = text
         .lines()
         .enumerate()
         .filter_map(|(number, line)| line.contains("server14").then_some(number))
         .collect();
-    assert_eq!(heads, [0, 42, 84, 126], "{text}");
+    assert_eq!(header_rows, [0, 42, 84, 126], "{text}");
 }
 
 #[test]
 fn a_trace_without_a_message_is_vacuous() {
-    let place = Place::new(OFFICE);
+    let dir = TestDir::new(OFFICE);
     for format in ["text", "letters", "json", "story"] {
-        let complaint =
-            place.faxsim(&format!("trace office.toml --format {format} --job 4")).fails(4);
-        assert!(
-            complaint.starts_with("error: job 4 was not offered after the warm-up"),
-            "{complaint}"
-        );
+        let stderr =
+            dir.faxsim(&format!("trace office.toml --format {format} --job 4")).expect_error(4);
+        assert!(stderr.starts_with("error: job 4 was not offered after the warm-up"), "{stderr}");
     }
     let dead = format!("{OFFICE}[[faults]]\npart = \"server14.unit\"\nat = \"0 s\"\n");
-    let complaint =
-        Place::new(&dead).faxsim("trace office.toml --job 3 --set in.redials=0").fails(4);
+    let stderr =
+        TestDir::new(&dead).faxsim("trace office.toml --job 3 --set in.redials=0").expect_error(4);
     assert_eq!(
-        complaint,
+        stderr,
         "error: job 3 exchanged no messages: it was rejected after 1 call attempt\n"
     );
     let story =
-        Place::new(&dead).faxsim("trace office.toml --format story --job 3 --set in.redials=0");
-    let told = "     0.000 s  The FAX unit of server14 fails.
+        TestDir::new(&dead).faxsim("trace office.toml --format story --job 3 --set in.redials=0");
+    let expected = "     0.000 s  The FAX unit of server14 fails.
    600.000 s  server14 does not answer the call that brings job 3.
    600.000 s  Job 3 is refused: no server has taken it.\n";
-    assert_eq!(story.fine(), told);
+    assert_eq!(story.expect_success(), expected);
     let silent = OFFICE.replace("at = [", "rate = \"0 /d\" # [");
-    let complaint = Place::new(&silent).faxsim("trace office.toml").fails(4);
-    assert_eq!(complaint, "error: no messages were sent in this run\n");
+    let stderr = TestDir::new(&silent).faxsim("trace office.toml").expect_error(4);
+    assert_eq!(stderr, "error: no messages were sent in this run\n");
 }
 
 #[test]
-fn a_trace_stops_when_its_reader_goes() {
-    let place = Place::new(&endless_office());
-    let mut trace = place.command(["trace", "office.toml", "--format", "letters"]);
+fn trace_stops_on_a_broken_pipe() {
+    let dir = TestDir::new(&endless_office());
+    let mut trace = dir.command(["trace", "office.toml", "--format", "letters"]);
     let mut trace = trace.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let mut first = String::new();
     BufReader::new(trace.stdout.take().unwrap()).read_line(&mut first).unwrap();
     assert_eq!(first, "pc52 server14 a lan\n");
-    assert_eq!(Ran::from(trace.wait_with_output().unwrap()).fine(), "");
+    assert_eq!(CommandOutput::from(trace.wait_with_output().unwrap()).expect_success(), "");
 }
 
 #[test]
-fn mermaid_is_a_sequence_chart_in_a_text() {
-    let place = Place::new(OFFICE);
-    let text = place.faxsim("trace office.toml --job 1 --format mermaid").fine();
+fn mermaid_format_is_a_sequence_diagram() {
+    let dir = TestDir::new(OFFICE);
+    let text = dir.faxsim("trace office.toml --job 1 --format mermaid").expect_success();
     let expected = "sequenceDiagram\n  participant p0 as pc52\n  participant p1 as server14\n  participant \
                     p2 as fax57\n  p0->>p1: 00:00:00.000 a image data\n  p1-->>p2: 00:00:";
     assert!(text.starts_with(expected), "{text}");
 }
 
 #[test]
-fn chrome_has_calls_on_their_lines_and_messages() {
-    let place = Place::new(OFFICE);
-    let text = place.faxsim("trace office.toml --format chrome").fine();
+fn chrome_format_has_calls_per_line_and_messages() {
+    let dir = TestDir::new(OFFICE);
+    let text = dir.faxsim("trace office.toml --format chrome").expect_success();
     let events: serde_json::Value = serde_json::from_str(&text).unwrap();
     let events = events.as_array().unwrap();
     let calls: Vec<_> = events.iter().filter(|event| event["ph"] == "X").collect();
@@ -258,193 +257,210 @@ fn chrome_has_calls_on_their_lines_and_messages() {
     );
     assert!(first["ts"].as_f64().unwrap() + first["dur"].as_f64().unwrap() < 40e6, "{first}");
     let is_message = |event: &&serde_json::Value| event["ph"] == "i";
-    assert_eq!(events.iter().filter(is_message).count(), 14, "as many as there are letters");
-    let called = |what: &str| events.iter().any(|event| event["args"]["name"] == what);
-    assert!(called("server15") && called("line 1") && called("pc52"), "{text}");
+    assert_eq!(events.iter().filter(is_message).count(), 14, "one event per message");
+    let has_name = |name: &str| events.iter().any(|event| event["args"]["name"] == name);
+    assert!(has_name("server15") && has_name("line 1") && has_name("pc52"), "{text}");
     assert!(events.iter().all(|event| event["tid"] != 0), "0 is the process itself: {text}");
-    let one = place.faxsim("trace office.toml --format chrome --job 2").fine();
-    assert!(one.contains("\"job 2\"") && !one.contains("\"job 1\""), "{one}");
+    let single_job = dir.faxsim("trace office.toml --format chrome --job 2").expect_success();
+    assert!(single_job.contains("\"job 2\"") && !single_job.contains("\"job 1\""), "{single_job}");
 }
 
 #[test]
 fn an_animation_plays_the_run_on_a_map() {
-    let place = Place::new(&OFFICE.replace("An office", "<b> & co"));
-    let svg = place.faxsim("trace office.toml --format animation").fine();
-    assert_eq!(svg.matches("<animateMotion").count(), 14, "as many as there are letters: {svg}");
+    let dir = TestDir::new(&OFFICE.replace("An office", "<b> & co"));
+    let svg = dir.faxsim("trace office.toml --format animation").expect_success();
+    assert_eq!(svg.matches("<animateMotion").count(), 14, "one animation per message: {svg}");
     assert!(svg.contains("<title>&lt;b&gt; &amp; co</title>") && !svg.contains("<script"), "{svg}");
-    let one = place.faxsim("trace office.toml --format animation --job 2").fine();
-    assert!(one.matches("<animateMotion").count() < 14 && !one.contains("job 1"), "{one}");
+    let single_job = dir.faxsim("trace office.toml --format animation --job 2").expect_success();
+    assert!(
+        single_job.matches("<animateMotion").count() < 14 && !single_job.contains("job 1"),
+        "{single_job}"
+    );
 }
 
 #[test]
-fn a_long_run_is_no_animation() {
-    let place = Place::new(OFFICE);
+fn long_run_is_rejected_for_animation() {
+    let dir = TestDir::new(OFFICE);
     let day = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/office-1993.toml");
-    let said = place.faxsim(&format!("trace {day} --format animation")).fails(2);
-    assert!(said.contains("too many for an animation") && said.contains("--job"), "{said}");
+    let stderr = dir.faxsim(&format!("trace {day} --format animation")).expect_error(2);
+    assert!(stderr.contains("too many for an animation") && stderr.contains("--job"), "{stderr}");
 }
 
 #[test]
-fn text_of_a_scenario_stays_text_in_a_film() {
-    let place = Place::new(&OFFICE.replace("An office", "</script><script>alert(1)</script>"));
-    place.faxsim("trace office.toml --report film").fine();
-    let read = |name: &str| fs::read_to_string(place.path(name)).unwrap();
+fn scenario_text_is_escaped_in_the_animation_page() {
+    let dir = TestDir::new(&OFFICE.replace("An office", "</script><script>alert(1)</script>"));
+    dir.faxsim("trace office.toml --report film").expect_success();
+    let read = |name: &str| fs::read_to_string(dir.path(name)).unwrap();
     let page = read("film/film.html");
-    assert_eq!(page.matches("</script>").count(), 2, "the data and the film's own: {page}");
+    assert_eq!(page.matches("</script>").count(), 2, "only the data and player scripts: {page}");
     assert!(read("film/index.html").contains("href=\"film.html\""));
 }
 
-const SEED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/seed/");
+const PATENT_SCENARIOS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/seed/");
 
 #[test]
-fn a_chart_shows_what_else_happens() {
-    let place = Place::new(OFFICE);
-    let text = place.faxsim(&format!("trace {SEED}embodiment-2.toml")).fine();
-    let marks: Vec<_> = text.lines().filter(|line| line.contains('*')).collect();
-    assert_eq!(marks.len(), 2, "{text}");
-    assert!(marks[0].starts_with("00:00:00.000    |           *             |"), "{text}");
-    assert!(marks[1].ends_with("  Line 1 of server16 is out of use."), "{text}");
-    let letters = place.faxsim(&format!("trace {SEED}embodiment-2.toml --format letters")).fine();
+fn chart_shows_events_besides_messages() {
+    let dir = TestDir::new(OFFICE);
+    let text = dir.faxsim(&format!("trace {PATENT_SCENARIOS}embodiment-2.toml")).expect_success();
+    let event_rows: Vec<_> = text.lines().filter(|line| line.contains('*')).collect();
+    assert_eq!(event_rows.len(), 2, "{text}");
+    assert!(event_rows[0].starts_with("00:00:00.000    |           *             |"), "{text}");
+    assert!(event_rows[1].ends_with("  Line 1 of server16 is out of use."), "{text}");
+    let letters = dir
+        .faxsim(&format!("trace {PATENT_SCENARIOS}embodiment-2.toml --format letters"))
+        .expect_success();
     assert_eq!(letters.lines().count(), 9, "messages only: {letters}");
-    let json = place.faxsim(&format!("trace {SEED}embodiment-2.toml --format json")).fine();
+    let json = dir
+        .faxsim(&format!("trace {PATENT_SCENARIOS}embodiment-2.toml --format json"))
+        .expect_success();
     assert_eq!(json.lines().count(), 9, "messages only: {json}");
 }
 
 #[test]
 fn a_chart_shows_timers_of_jobs_and_a_story_does_not() {
-    let place = Place::new(OFFICE);
+    let dir = TestDir::new(OFFICE);
     let busy = "--set fax57.busy=1 --job 1";
-    let told =
-        |format: &str| place.faxsim(&format!("trace office.toml {busy} --format {format}")).fine();
-    let sign = "The timer of server14 for the next dial of job 1 runs out.";
-    let chart = told("text");
-    let line = chart.lines().find(|line| line.ends_with(sign)).expect("a timer");
+    let trace_as = |format: &str| {
+        dir.faxsim(&format!("trace office.toml {busy} --format {format}")).expect_success()
+    };
+    let timer_text = "The timer of server14 for the next dial of job 1 runs out.";
+    let chart = trace_as("text");
+    let line = chart.lines().find(|line| line.ends_with(timer_text)).expect("a timer");
     assert!(line.contains(" o "), "{chart}");
-    let svg = told("svg");
-    assert!(svg.contains("class=\"timer\"") && svg.contains(sign), "{svg}");
-    assert!(!told("story").contains("The timer of"));
+    let svg = trace_as("svg");
+    assert!(svg.contains("class=\"timer\"") && svg.contains(timer_text), "{svg}");
+    assert!(!trace_as("story").contains("The timer of"));
 }
 
 #[test]
-fn a_hold_that_ends_at_once_is_no_mark() {
-    let place = Place::new(OFFICE);
+fn chart_omits_a_call_hold_that_ends_at_once() {
+    let dir = TestDir::new(OFFICE);
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/scenarios/hardened/");
-    let short = place.faxsim(&format!("trace {folder}server-gone.toml --job 1")).fine();
+    let short = dir.faxsim(&format!("trace {folder}server-gone.toml --job 1")).expect_success();
     assert!(!short.contains("waiting"), "{short}");
-    let long = place.faxsim(&format!("trace {folder}nobody-has-room.toml")).fine();
+    let long = dir.faxsim(&format!("trace {folder}nobody-has-room.toml")).expect_success();
     assert!(long.contains("keeps the facsimile of job 2 waiting (RNR)"), "{long}");
 }
 
 #[test]
-fn a_chart_of_one_job_shows_what_happens_to_those_who_take_part_meanwhile() {
+fn single_job_chart_shows_concurrent_faults_of_its_participants() {
     let faults =
         [("server14.imaging", 5), ("server15.unit", 6), ("lan1", 7), ("server14.unit", 60)].map(
             |(part, at)| {
                 format!("[[faults]]\npart = \"{part}\"\nat = \"{at} s\"\nrepair-after = \"1 s\"\n")
             },
         );
-    let place = Place::new(&format!("{OFFICE}{}", faults.concat()));
-    let text = place.faxsim("trace office.toml --job 1").fine();
-    for seen in ["The image processing of server14 fails.", "lan1 fails.", "lan1 works again."] {
-        assert!(text.contains(seen), "{seen}: {text}");
+    let dir = TestDir::new(&format!("{OFFICE}{}", faults.concat()));
+    let text = dir.faxsim("trace office.toml --job 1").expect_success();
+    for expected in ["The image processing of server14 fails.", "lan1 fails.", "lan1 works again."]
+    {
+        assert!(text.contains(expected), "{expected}: {text}");
     }
-    assert!(!text.contains("server15"), "it takes no part: {text}");
+    assert!(!text.contains("server15"), "server15 is not involved: {text}");
     assert!(!text.contains("The FAX unit of server14"), "the job is over: {text}");
-    let all = place.faxsim("trace office.toml").fine();
-    assert!(all.contains("The FAX unit of server15 fails."), "{all}");
+    let all_jobs = dir.faxsim("trace office.toml").expect_success();
+    assert!(all_jobs.contains("The FAX unit of server15 fails."), "{all_jobs}");
 }
 
 #[test]
-fn a_picture_shows_calls_what_is_out_of_use_and_where_time_passes() {
-    let place = Place::new(OFFICE);
-    let svg = place.faxsim(&format!("trace {SEED}embodiment-2.toml --format svg")).fine();
+fn svg_shows_calls_outages_and_time_gaps() {
+    let dir = TestDir::new(OFFICE);
+    let svg = dir
+        .faxsim(&format!("trace {PATENT_SCENARIOS}embodiment-2.toml --format svg"))
+        .expect_success();
     assert_eq!(svg.matches("class=\"out\"").count(), 3, "two servers and the legend: {svg}");
     assert_eq!(svg.matches("class=\"call\"").count(), 1, "{svg}");
     assert!(svg.contains(">1 min 33 s</text>"), "{svg}");
 }
 
 #[test]
-fn a_picture_has_the_first_thousand_rows() {
-    let place = Place::new(&endless_office());
+fn chart_is_limited_to_a_thousand_rows() {
+    let dir = TestDir::new(&endless_office());
     let note = "note: the chart shows the first 1000 of ";
-    for (format, closing) in
-        [("svg", " more rows not shown</text>"), ("mermaid", " more not shown")]
+    for (format, footer) in [("svg", " more rows not shown</text>"), ("mermaid", " more not shown")]
     {
         let trace = format!("trace office.toml --set length=30000min --format {format}");
-        let ran = place.faxsim(&trace);
-        assert!(ran.code == 0 && ran.stderr.starts_with(note), "{}", ran.stderr);
-        assert!(ran.stdout.contains(closing), "{}", ran.stdout);
+        let output = dir.faxsim(&trace);
+        assert!(output.code == 0 && output.stderr.starts_with(note), "{}", output.stderr);
+        assert!(output.stdout.contains(footer), "{}", output.stdout);
     }
-    let ran = place.faxsim("trace office.toml --set length=30000min --report page");
-    assert!(ran.code == 0 && ran.stderr.starts_with(note), "{}", ran.stderr);
+    let output = dir.faxsim("trace office.toml --set length=30000min --report page");
+    assert!(output.code == 0 && output.stderr.starts_with(note), "{}", output.stderr);
 }
 
-/// XML has no control characters, and a browser shows nothing of what has one.
+/// XML forbids control characters, and a browser does not render a file that contains one.
 #[test]
 fn a_title_may_have_any_character() {
-    let place = Place::new(&OFFICE.replace("An office", "An\\u0007 <office>\\u001b"));
-    place.faxsim("run office.toml --report page").fine();
-    place.faxsim("trace office.toml --report trace").fine();
-    let mut pictures = 0;
+    let dir = TestDir::new(&OFFICE.replace("An office", "An\\u0007 <office>\\u001b"));
+    dir.faxsim("run office.toml --report page").expect_success();
+    dir.faxsim("trace office.toml --report trace").expect_success();
+    let mut files_checked = 0;
     for folder in ["page", "trace"] {
-        for name in names(&place.path(folder))
+        for name in file_names(&dir.path(folder))
             .iter()
             .filter(|name| name.contains(".svg") || name.contains(".html"))
         {
-            let svg = fs::read_to_string(place.path(folder).join(name)).unwrap();
+            let svg = fs::read_to_string(dir.path(folder).join(name)).unwrap();
             assert!(!svg.contains(|c: char| c.is_control() && c != '\n'), "{folder}/{name}");
-            pictures += 1;
+            files_checked += 1;
         }
     }
-    assert!(pictures > 5);
+    assert!(files_checked > 5);
 }
 
 #[test]
-fn a_report_is_a_page_with_the_chart_and_what_is_described() {
-    let place = Place::new(OFFICE);
-    assert_eq!(place.faxsim("trace office.toml --report page").fine(), "");
+fn report_shows_the_chart_and_the_expected_sequence() {
+    let dir = TestDir::new(OFFICE);
+    assert_eq!(dir.faxsim("trace office.toml --report page").expect_success(), "");
     let files =
         ["chart.svg", "film.html", "index.html", "messages.csv", "origin.json", "story.txt"];
-    assert_eq!(names(&place.path("page")), files);
-    let read = |name: &str| fs::read_to_string(place.path(name)).unwrap();
-    assert_eq!(read("page/chart.svg"), place.faxsim("trace office.toml --format svg").fine());
-    let story = place.faxsim("trace office.toml --format story").fine();
+    assert_eq!(file_names(&dir.path("page")), files);
+    let read = |name: &str| fs::read_to_string(dir.path(name)).unwrap();
+    assert_eq!(
+        read("page/chart.svg"),
+        dir.faxsim("trace office.toml --format svg").expect_success()
+    );
+    let story = dir.faxsim("trace office.toml --format story").expect_success();
     assert_eq!(read("page/story.txt"), story);
     let messages = read("page/messages.csv");
     let mut rows = messages.lines();
     assert_eq!(rows.next(), Some("at_s,job,from,to,letter,message,way"));
     assert_eq!(rows.next(), Some("0.0,1,pc52,server14,a,image data,lan"));
     assert_eq!(rows.count(), 13);
-    let alone = read("page/index.html");
-    assert!(alone.contains(in_pages(&read("page/chart.svg"))), "{alone}");
-    assert!(alone.contains("faxsim trace office.toml --report DIR"), "{alone}");
-    assert!(!alone.contains("expected sequence"), "{alone}");
+    let page = read("page/index.html");
+    assert!(page.contains(svg_body(&read("page/chart.svg"))), "{page}");
+    assert!(page.contains("faxsim trace office.toml --report DIR"), "{page}");
+    assert!(!page.contains("expected sequence"), "{page}");
 
-    let letters = place.faxsim("trace office.toml --format letters").fine();
-    fs::write(place.path("office.letters"), letters.replacen('\n', " # at first\n", 1)).unwrap();
-    let complaint = place.faxsim("trace office.toml --report page").fails(2);
-    assert!(complaint.contains("contains the output of a different command"), "{complaint}");
-    place.faxsim("trace office.toml --report page --force").fine();
-    let both = read("page/index.html");
-    assert!(both.contains("An office, expected sequence") && both.contains("at first"), "{both}");
-    assert!(both.contains("The run matches it."), "{both}");
-    let other = "trace office.toml --report other --set out.active=false";
-    place.faxsim(other).fine();
+    let letters = dir.faxsim("trace office.toml --format letters").expect_success();
+    fs::write(dir.path("office.letters"), letters.replacen('\n', " # at first\n", 1)).unwrap();
+    let stderr = dir.faxsim("trace office.toml --report page").expect_error(2);
+    assert!(stderr.contains("contains the output of a different command"), "{stderr}");
+    dir.faxsim("trace office.toml --report page --force").expect_success();
+    let with_expected = read("page/index.html");
+    assert!(
+        with_expected.contains("An office, expected sequence")
+            && with_expected.contains("at first"),
+        "{with_expected}"
+    );
+    assert!(with_expected.contains("The run matches it."), "{with_expected}");
+    let mismatching = "trace office.toml --report other --set out.active=false";
+    dir.faxsim(mismatching).expect_success();
     assert!(read("other/index.html").contains("The run does not match it."));
 }
 
 #[test]
-fn a_report_of_one_job_is_about_it_alone() {
-    let place = Place::new(OFFICE);
-    fs::write(place.path("office.letters"), "pc52 server14 a lan\n").unwrap();
-    place.faxsim("trace office.toml --job 3 --report page").fine();
-    let page = fs::read_to_string(place.path("page/index.html")).unwrap();
+fn single_job_report_omits_other_jobs() {
+    let dir = TestDir::new(OFFICE);
+    fs::write(dir.path("office.letters"), "pc52 server14 a lan\n").unwrap();
+    dir.faxsim("trace office.toml --job 3 --report page").expect_success();
+    let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
     assert!(page.contains(", job 3 only") && !page.contains("server15"), "{page}");
     assert!(page.contains("faxsim trace office.toml --job 3 --report DIR"), "{page}");
-    assert!(!page.contains("expected sequence"), "a sequence is one of all jobs: {page}");
-    place.faxsim("trace office.toml --job 4 --report none").fails(4);
-    assert!(!place.path("none").exists());
-    fs::write(place.path("office.letters"), "pc52 server14 a\n").unwrap();
-    let complaint = place.faxsim("trace office.toml --report wrong").fails(2);
-    assert!(complaint.starts_with("error: office.letters: line 1: "), "{complaint}");
+    assert!(!page.contains("expected sequence"), "the expected sequence covers all jobs: {page}");
+    dir.faxsim("trace office.toml --job 4 --report none").expect_error(4);
+    assert!(!dir.path("none").exists());
+    fs::write(dir.path("office.letters"), "pc52 server14 a\n").unwrap();
+    let stderr = dir.faxsim("trace office.toml --report wrong").expect_error(2);
+    assert!(stderr.starts_with("error: office.letters: line 1: "), "{stderr}");
 }

@@ -1,0 +1,337 @@
+//! Action logs of the untimed model: every possible action survives a round trip through the log
+//! format, and replaying a counterexample violates the same invariant. Also checks the example in
+//! `docs/protocol-testing.md`, which `reports/regenerate` updates.
+
+use std::fs;
+use std::num::NonZeroUsize;
+use std::process::Command;
+
+use super::doc_figures;
+use faxsim::ids::{JobId, ServerId, TerminalId};
+use faxsim::protocol::{
+    self, HardenedSettings, JobOptions, Mutant, PatentSettings, SelectionStrategy,
+};
+use faxsim::scenario::ActionLog;
+use faxsim::systems::{Rules, SharedQueueSettings};
+use faxsim::units::Span;
+use faxsim::verify::check::{Limits, Reductions, System, check, check_within_steps, timeless};
+use faxsim::verify::log::{ActionLine, LogStart, format_comment};
+use faxsim::verify::mutants::find;
+use faxsim::verify::replay::{RandomTail, ReplayResult, ViolationPoint, replay};
+use faxsim::verify::walk::{self, ActionWeights};
+use faxsim::verify::world::{Action, Budget, CrashPoint, JobSpec, Setting, World};
+
+fn parse_log(text: &str) -> (LogStart, Vec<ActionLine>) {
+    let log = ActionLog::parse("a.log", text).expect("the log is valid");
+    let start = LogStart::read(&log).expect("the header is valid");
+    let line = |line| ActionLine::read(&log, line, &start.setting).expect("the action is valid");
+    let lines = log.lines().iter().map(line).collect();
+    (start, lines)
+}
+
+fn replay_log(text: &str) -> ReplayResult {
+    let (start, lines) = parse_log(text);
+    replay(&start, &lines, None, &mut ())
+}
+
+fn patent(choose: SelectionStrategy) -> Rules {
+    protocol::Rules::Seed(PatentSettings { choose, ..PatentSettings::default() }).into()
+}
+
+fn hardened(choose: SelectionStrategy, copies: u32) -> Rules {
+    let settings = HardenedSettings { choose, copies, ..HardenedSettings::default() };
+    timeless(protocol::Rules::Hardened(settings).into())
+}
+
+fn shared_queue() -> Rules {
+    timeless(Rules::SharedQueue(SharedQueueSettings::default()))
+}
+
+/// A repair reports all lines as usable again in a single step.
+#[test]
+fn repair_works_on_a_server_with_many_lines() {
+    let header =
+        "rules = \"hardened\"\nservers = 1\nlines = 1000\nroom = 1\njobs = [\"none\"]\n---\n";
+    let outcome = replay_log(&format!("{header}fail s0 Unit\nrepair s0 Unit\n"));
+    assert_eq!((outcome.of_log, outcome.broken), (2, None));
+}
+
+#[test]
+fn multiline_comment_has_a_marker_on_each_line() {
+    assert_eq!(format_comment("left: 1\nright: 2"), "# left: 1\n# right: 2\n");
+}
+
+#[test]
+fn search_counterexamples_replay_to_the_same_violation() {
+    let mut violated = Vec::new();
+    let mut mid_step_crashes = 0;
+    for (rules, within_steps, faults, losses, states) in [
+        (protocol::Rules::Conventional.into(), false, 1, 1, 200_000),
+        (protocol::Rules::Conventional.into(), true, 1, 0, 200_000),
+        (patent(SelectionStrategy::FirstOffer), false, 0, 1, 200_000),
+        (patent(SelectionStrategy::FirstOffer), false, 1, 0, 200_000),
+        (patent(SelectionStrategy::FirstOffer), true, 1, 0, 200_000),
+        (patent(SelectionStrategy::Random), false, 1, 1, 30_000),
+        (shared_queue(), false, 0, 1, 200_000),
+    ] {
+        let (servers, faxes, reductions) = (2, 1, Reductions::ALL);
+        let (services, space) = (false, faxes);
+        let system =
+            System { rules, servers, faxes, services, room: space, faults, losses, reductions };
+        let limits = Limits { states, threads: NonZeroUsize::MIN };
+        let report = if within_steps {
+            check_within_steps(&system, &limits, |_| true)
+        } else {
+            check(&system, &limits, |_| true)
+        };
+        assert!(!report.broken.is_empty(), "{rules:?}");
+        for counterexample in report.broken {
+            let text = counterexample.log();
+            mid_step_crashes += u32::from(text.contains("\nstop s0 before output 1\n"));
+            let outcome = replay_log(&text);
+            let (location, violation) = outcome.broken.expect("the replay violates an invariant");
+            assert_eq!(violation.law, counterexample.violation.law, "{text}");
+            // A search detects a liveness violation as the absence of a path to quiescence, so its
+            // details differ from the replay's.
+            if !matches!(location, ViolationPoint::Rest) {
+                assert_eq!(violation, counterexample.violation, "{text}");
+            }
+            assert_eq!(outcome.skipped, [], "{text}");
+            let actions: usize =
+                counterexample.steps.iter().map(|step| step.actions().count()).sum();
+            assert_eq!(outcome.of_log, actions, "{text}");
+            violated.push(violation.law);
+        }
+    }
+    violated.sort_unstable();
+    violated.dedup();
+    assert!(violated.len() >= 3, "{violated:?}");
+    assert!(mid_step_crashes >= 2, "{mid_step_crashes}");
+}
+
+/// A crash before the input is journaled leaves the same state as if the document had never
+/// arrived.
+#[test]
+fn crash_before_journaling_loses_the_input() {
+    let (start, _) = parse_log(
+        "rules = \"hardened\"\nservers = 2\nroom = 1\njobs = [\"1 page from t0\"]\nbudget = { stops = 1 }\n---\n",
+    );
+    let world_after = |actions: &[Action]| {
+        let mut world = World::new(&start.setting);
+        for action in actions {
+            assert!(world.apply(action), "{action}");
+        }
+        world
+    };
+    let (job, server) = (JobId(1), ServerId(0));
+    let submit = Action::Submit(job, server);
+    let crash = Action::StopWithin(server, CrashPoint::Input);
+    assert_eq!(
+        world_after(&[submit, crash, Action::Arrive(job)]),
+        world_after(&[submit, Action::Stop(server)])
+    );
+    let crash = Action::StopWithin(server, CrashPoint::Output(1));
+    assert_ne!(
+        world_after(&[submit, crash, Action::Arrive(job)]),
+        world_after(&[submit, Action::Stop(server)])
+    );
+}
+
+/// A `hardened` server accepts a fax and crashes before its client is notified. These sequences go
+/// wrong unless the servers ask each other which of them the client has failed over to.
+#[test]
+fn fax_with_lost_acceptance_completes_exactly_once() {
+    let failover = "submit job 1 to s0\nstop s0 before output 1\narrive job 1\nsubmit job 1 to s1\narrive job 1\n\
+        diagnose s1 look at {Line, Unit, Imaging} for job 1\ncode s1 job 1\nrestart s0\n";
+    // A duplicate of the claim arrives when the server that sent it has become the helper.
+    let duplicate_claim = "double s0 > s1 u (claim) of job 1 round 1, once s0's\n\
+        deliver s0 > s1 u (claim) of job 1 round 1, once s0's\n\
+        deliver s1 > s0 z (adopted) of job 1 by s1, takeover 2\nfail s1 Unit\n\
+        deliver s1 > s0 n (FAX communication control failed) of job 1 round 1\n\
+        diagnose s0 reserve {Storage, Line, Unit} for s1's job 1 round 1\n\
+        deliver s0 > s1 p (FAX communication control usable) of job 1 round 1\n\
+        begin s1 > s0 job 1 round 1 to Help\ncarry s1 > s0 job 1 round 1 to Help\n\
+        deliver s0 > s1 u (claim) of job 1 round 1, once s0's\n";
+    // The disk fails while the claim is in flight to the mirror, which has started working on the
+    // fax when the claim arrives.
+    let disk_failure = "submit job 1 to s0\narrive job 1\nbegin s0 > s1 job 1 round 1 to Mirror\n\
+        carry s0 > s1 job 1 round 1 to Mirror\nstop s0 before output 4\n\
+        deliver s1 > s0 d (image data reception complete) of job 1 round 1\nrestart s0\n\
+        deliver s0 > s1 r (status request) of job 1 round 1\n\
+        deliver s1 > s0 d (image data reception complete) of job 1 round 1\nfail s0 Storage\n\
+        deliver s0 > s1 v (assigned) of job 1 round 3 to Help\ndeliver s0 > s1 u (claim) of job 1 round 2, once s0's\n";
+    let failover_with_duplicate = format!("{failover}{duplicate_claim}");
+    for (copies, actions) in [(1, failover), (1, &*failover_with_duplicate), (2, disk_failure)] {
+        let header = format!(
+            "rules = \"hardened\"\nsettings.hardened.copies = {copies}\nservers = 2\nroom = 2\ndials = 2\n\
+             jobs = [\"1 page from t0\"]\ntidied = true\n---\n"
+        );
+        let outcome = replay_log(&(header + actions));
+        assert_eq!((outcome.skipped, outcome.broken), (Vec::new(), None), "{actions}");
+    }
+}
+
+/// Searches omit no-op messages, so their logs must replay without them.
+#[test]
+fn safety_violations_of_mutants_replay_identically() {
+    let mut log_count = 0;
+    for &mutant in Mutant::ALL {
+        let report = find(mutant, || true);
+        for counterexample in
+            report.broken.iter().filter(|it| it.violation.law != "every job comes to an end")
+        {
+            let text = counterexample.log();
+            let outcome = replay_log(&text);
+            let (_, violation) = outcome.broken.expect("the replay violates an invariant");
+            assert_eq!(violation, counterexample.violation, "{mutant}: {text}");
+            assert_eq!(outcome.skipped, [], "{mutant}: {text}");
+            log_count += 1;
+        }
+    }
+    assert!(log_count > 20, "{log_count}");
+}
+
+/// The owner of a job learns late that a peer has taken it over, and that peer's disk has failed in
+/// the meantime. The replica that the owner has made since has no owner, so it does not count as
+/// restoring the lost copy.
+#[test]
+fn ownerless_replica_does_not_restore_a_lost_copy() {
+    let outcome = replay_log(include_str!("fixtures/late-word.log"));
+    assert_eq!(outcome.skipped, []);
+    assert_eq!(outcome.broken, None);
+    assert_eq!(outcome.of_log, 32);
+}
+
+/// Returns a setting with three servers and one job of each kind.
+fn setting(rules: Rules) -> Setting {
+    let handling = JobOptions { priority: 3, deferred: true, expires: true };
+    let terminal = TerminalId;
+    let jobs = vec![
+        JobSpec::Outgoing(terminal(0), 2, JobOptions::PLAIN),
+        JobSpec::Incoming(terminal(0), 2),
+        JobSpec::Internal(terminal(1), 1, handling),
+        JobSpec::Nothing,
+    ];
+    let budget = Budget { losses: 4, doubles: 4, stops: 2, deaths: 1, failures: 3, storages: 1 };
+    Setting { rules, servers: 3, lines: 1, room: 4, attempts: 2, jobs, budget }
+}
+
+fn random_walk(start: &LogStart, seed: u64) -> ReplayResult {
+    replay(start, &[], Some(RandomTail { seed, steps: 150 }), &mut ())
+}
+
+/// Every line of a random walk is parsed back unchanged and resolves to the same action.
+#[test]
+fn random_walks_replay_identically() {
+    let gossip = SelectionStrategy::Gossip(Span::from_secs(30));
+    let (mut with_choices, mut ambiguous, mut violations, mut lines) = (0, 0, 0, 0);
+    for rules in [
+        patent(SelectionStrategy::Random),
+        patent(gossip),
+        hardened(SelectionStrategy::MostFree, 1),
+        hardened(SelectionStrategy::DPeers(1), 2),
+        hardened(SelectionStrategy::Threshold(2), 2),
+        protocol::Rules::StaticProxy.into(),
+        shared_queue(),
+    ] {
+        for seed in 0..40 {
+            let tidied = seed % 2 == 0;
+            let start = LogStart { setting: setting(rules), tidied };
+            let original = random_walk(&start, seed);
+            let text = original.taken.iter().fold(start.to_string(), |text, line| {
+                with_choices += usize::from(line.to_string().contains("(by chance: "));
+                ambiguous += usize::from(line.which.is_some());
+                lines += 1;
+                format!("{text}{line}\n")
+            });
+            assert_eq!(parse_log(&text).0, start, "{text}");
+            let repeated = replay_log(&text);
+            assert_eq!(repeated.skipped, [], "{text}");
+            assert!(repeated.taken == original.taken, "{text}");
+            let violation_of =
+                |outcome: &ReplayResult| outcome.broken.clone().map(|(_, violation)| violation);
+            assert_eq!(violation_of(&repeated), violation_of(&original), "{text}");
+            violations += u32::from(repeated.broken.is_some());
+        }
+    }
+    println!(
+        "{lines} lines, {with_choices} with choices, {ambiguous} of several, {violations} break a law"
+    );
+    assert!(lines > 10_000 && with_choices > 20 && ambiguous > 20 && violations > 2);
+}
+
+#[test]
+fn random_tail_is_determined_by_its_seed() {
+    let start =
+        LogStart { setting: setting(hardened(SelectionStrategy::DPeers(1), 1)), tidied: false };
+    let first = random_walk(&start, 7);
+    assert_eq!(random_walk(&start, 7).taken, first.taken);
+    assert_ne!(random_walk(&start, 8).taken, first.taken);
+}
+
+#[test]
+fn failing_walk_prints_a_log_that_reproduces_the_violation() {
+    let choice = |walk: u32, step: u32| (walk * 1_000 + step).wrapping_mul(2_654_435_761);
+    let setting = setting(patent(SelectionStrategy::FirstOffer));
+    let failure = (0..100).find_map(|walk| {
+        let choices: Vec<u32> = (0..150).map(|step| choice(walk, step)).collect();
+        walk::random_walk(&setting, &ActionWeights::OCCASIONAL_FAULTS, &choices)
+    });
+    let failure = failure.expect("a walk violates an invariant");
+    for failure in [failure.clone(), walk::shorten(failure)] {
+        let text = failure.to_string();
+        let outcome = replay_log(&text);
+        let (_, violation) = outcome.broken.expect("the replay violates an invariant");
+        assert_eq!(violation, failure.violation, "{text}");
+        assert_eq!((outcome.of_log, outcome.skipped.len()), (failure.log.len(), 0), "{text}");
+        assert_eq!(outcome.calm, failure.calm, "{text}");
+    }
+}
+
+#[test]
+fn impossible_actions_are_skipped() {
+    let start = LogStart { setting: setting(patent(SelectionStrategy::FirstOffer)), tidied: false };
+    let log = format!("{start}submit job 1 to s0\npage job 2\narrive job 2\narrive job 1\n");
+    let outcome = replay_log(&log);
+    let skipped: Vec<_> = outcome
+        .skipped
+        .iter()
+        .map(|skipped| (skipped.line, skipped.after, skipped.near.as_deref()))
+        .collect();
+    assert_eq!(skipped, [(1, 1, None), (2, 1, Some("arrive job 1"))]);
+    assert_eq!((outcome.of_log, outcome.taken.len()), (2, 2));
+    let log = format!("{start}submit job 1 to s0 (2 of 2)\nsubmit job 1 to s0 (by chance: [1])\n");
+    let outcome = replay_log(&log);
+    let suggestion = |index: usize| outcome.skipped[index].near.as_deref();
+    assert_eq!([suggestion(0), suggestion(1)], [Some("submit job 1 to s0"); 2]);
+}
+
+/// Regenerates the log and the chart in the docs from the commands shown there.
+#[test]
+#[ignore = "compares figures in the docs"]
+fn published_log_and_chart_of_a_replay() {
+    let page = fs::read_to_string("docs/protocol-testing.md").expect("the page is readable");
+    let (_, section) =
+        page.split_once("\n## Replay a failure\n").expect("the page has the section");
+    let section = section.split("\n## ").next().unwrap_or(section);
+    let dir = tempfile::tempdir().expect("a temporary folder can be created");
+    let mut last_stdout = None;
+    for command in section.lines().filter_map(|line| line.strip_prefix("    faxsim ")) {
+        if command.contains('>') {
+            continue;
+        }
+        let mut faxsim = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+        let faxsim = faxsim.args(command.split_whitespace()).current_dir(dir.path());
+        let output = faxsim.output().expect("faxsim runs");
+        assert_eq!(output.status.code(), Some(1), "{command}");
+        let stderr = String::from_utf8(output.stderr).expect("the output is UTF-8");
+        let is_quoted = stderr.lines().all(|line| page.contains(&format!("\n    {line}\n")));
+        assert!(is_quoted || command.starts_with("check "), "{stderr}");
+        last_stdout = Some(output.stdout);
+    }
+    let chart = last_stdout.expect("the section has commands");
+    let log = dir.path().join("found/patent-every-job-comes-to-an-end.log");
+    let log = fs::read_to_string(log).expect("the check wrote a log");
+    doc_figures::check_section("docs/protocol-testing.md", "log", &format!("```text\n{log}```\n"));
+    doc_figures::check_image("docs/replay.svg", &chart);
+}

@@ -1,0 +1,221 @@
+//! Tests a user's program that adds a custom protocol: the `own-protocol` example, whose policy is
+//! called `ring`. Every subcommand of the example accepts that policy, and `faxsim` itself does
+//! not.
+
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use super::{CommandOutput, OFFICE, TestDir};
+use crate::examples;
+
+impl TestDir {
+    /// Runs the example to completion, splitting `line` into arguments at whitespace.
+    fn run_example(&self, line: &str) -> CommandOutput {
+        CommandOutput::from(
+            self.command_for(examples::path("own-protocol"), line.split_whitespace())
+                .output()
+                .unwrap(),
+        )
+    }
+}
+
+#[test]
+fn custom_policy_works_alongside_built_in_ones() {
+    let dir = TestDir::new(OFFICE);
+    let stdout = dir
+        .run_example(
+            "compare office.toml --rules hardened,ring --replications 2 --metric takeovers",
+        )
+        .expect_success();
+    assert!(stdout.contains("\nring "), "{stdout}");
+    // The second of two simultaneous faxes finds the only line busy, so the next server in the ring
+    // sends it.
+    let run = dir.run_example("run office.toml --set rules=ring").expect_success();
+    assert!(run.contains("policy ring"), "{run}");
+    let template = dir.run_example("new --lines 4").expect_success();
+    assert!(
+        template.contains("`own-protocol explain`"),
+        "hints should use the example's name: {template}"
+    );
+    assert!(dir.run_example("run none.toml").expect_error(2).contains("`own-protocol new`"));
+    let letters =
+        dir.run_example("trace office.toml --set rules=ring --format letters").expect_success();
+    let forwarding = "server14 server15 ? lan\nserver15 server14 ! lan\nserver14 server15 k lan\n";
+    assert!(letters.contains(forwarding), "{letters}");
+    let story =
+        dir.run_example("trace office.toml --set rules=ring --format story").expect_success();
+    assert!(story.contains("server14 has a word with server15 about job 2 (?)."), "{story}");
+}
+
+#[test]
+fn scenarios_accept_custom_settings() {
+    let dir = TestDir::new(&format!("rules = \"ring\"\n{OFFICE}\n[settings.ring]\nqueue = 2\n"));
+    let explained = dir.run_example("explain office.toml").expect_success();
+    let settings =
+        "[settings.ring]\nask-again = \"1 min\"  # default\nqueue = 2            # file, ";
+    assert!(explained.contains(settings), "{explained}");
+    let schema: serde_json::Value =
+        serde_json::from_str(&dir.run_example("schema").expect_success()).unwrap();
+    let queue = &schema["properties"]["settings"]["properties"]["ring"]["properties"]["queue"];
+    assert_eq!((&queue["type"], &queue["default"]), (&"integer".into(), &0.into()));
+    assert!(queue["description"].as_str().unwrap().starts_with("Maximum queue length"), "{queue}");
+    // Plain `faxsim` does not know this policy.
+    assert!(dir.faxsim("run office.toml").expect_error(2).contains("unknown policy `ring`"));
+}
+
+#[test]
+fn invalid_settings_are_reported_with_their_location() {
+    let dir = TestDir::new(&format!("{OFFICE}\n[settings.ring]\nqueue = -1\n"));
+    let line = OFFICE.lines().count() + 3;
+    let stderr = dir.run_example("run office.toml").expect_error(2);
+    assert!(stderr.starts_with(&format!("office.toml:{line}:9: invalid value")), "{stderr}");
+    let dir = TestDir::new(OFFICE);
+    for (setting, expected) in [
+        ("queu=3", "unknown key `queu`; did you mean `queue`?"),
+        ("queue=many", "invalid type: string \"many\""),
+        ("ask-again=5", "expected a duration such as \"30 s\""),
+        ("ask-again=\"5\"", "has no unit"),
+    ] {
+        let stderr = dir
+            .run_example(&format!("explain office.toml --set settings.ring.{setting}"))
+            .expect_error(2);
+        assert!(stderr.contains(expected), "{stderr}");
+    }
+}
+
+#[test]
+fn peer_lists_may_be_asymmetric() {
+    let ring = OFFICE
+        .replace("[servers.server15]", "[servers.server16]\nlan = \"lan1\"\npeers = [\"server14\"]\n[servers.server15]\npeers = [\"server16\"]")
+        .replace("[servers.server14]", "[servers.server14]\npeers = [\"server15\"]");
+    let dir = TestDir::new(&ring);
+    dir.run_example("run office.toml --set rules=ring").expect_success();
+    let stderr = dir.run_example("run office.toml --set rules=hardened").expect_error(2);
+    assert!(stderr.contains("does not list"), "{stderr}");
+}
+
+/// The counterexample: a server's fax modem fails, it hands its fax to the next server, and that
+/// server stops during the handover.
+#[test]
+fn check_finds_the_bug_and_replay_renders_it() {
+    let dir = TestDir::new(OFFICE);
+    let search = dir.run_example("check --rules ring --out found");
+    assert_eq!(search.code, 1, "{search:?}");
+    let log = dir.path("found/ring-no-job-is-lost.log");
+    let text = fs::read_to_string(&log).unwrap();
+    let dropped_transfer = "\nbreak s0 > s1 job 1 round 0 to Help\n";
+    assert!(text.starts_with("rules = \"ring\"\n") && text.contains(dropped_transfer), "{text}");
+    let receiver_crash = "\nbegin s0 > s1 job 1 round 0 to Help\nstop s1\nlearn-broken s0 > s1 job 1 round 0 to Help\n";
+    fs::write(&log, text.replace(dropped_transfer, receiver_crash)).unwrap();
+    let replayed = dir.run_example("replay found/ring-no-job-is-lost.log");
+    let lost = "no fax is lost. Job 1 was accepted, but no server has it";
+    assert!(replayed.code == 1 && replayed.stderr.contains(lost), "{replayed:?}");
+    let chart = dir.run_example("replay found/ring-no-job-is-lost.log --format svg");
+    assert!(chart.stdout.starts_with("<svg"), "{chart:?}");
+    // Overridden settings are recorded in the log.
+    let search = dir.run_example("check --rules ring --set settings.ring.queue=1 --out other");
+    assert_eq!(search.code, 1, "{search:?}");
+    let text = fs::read_to_string(dir.path("other/ring-no-job-is-lost.log")).unwrap();
+    assert!(text.contains("\nsettings.ring.queue = 1\n"), "{text}");
+}
+
+#[test]
+fn expired_fax_is_not_redialled() {
+    let expiring = OFFICE
+        .replace("lines = 2", "busy = 1")
+        .replace("at = [\"0 s\"", "expires-after = \"3 s\"\nat = [\"0 s\"");
+    let story = TestDir::new(&expiring)
+        .run_example("trace office.toml --set rules=ring --format story")
+        .expect_success();
+    let expected = "server14 tells pc52 that job 1 has not been sent: its time is over (m).";
+    assert!(story.contains(expected), "{story}");
+}
+
+#[test]
+fn fuzz_test_and_plan_accept_the_custom_policy() {
+    let dir = TestDir::new(OFFICE);
+    let fuzzed = dir.run_example("fuzz office.toml --set rules=ring --runs 2 --jobs 1 --out found");
+    assert!(fuzzed.stdout.contains("2 runs"), "{fuzzed:?}");
+    let expect = "\n[[expect]]\nrules = [\"ring\", \"hardened\"]\nthat = \"lost == 0\"\n";
+    fs::write(dir.path("office.toml"), format!("{OFFICE}{expect}")).unwrap();
+    let tested = dir.run_example("test office.toml").expect_success();
+    assert!(tested.contains("under ring"), "{tested}");
+    let plan = "plan office.toml --set rules=ring --target lost<1 --choose server14.lines=1..2";
+    let planned = dir.run_example(plan);
+    assert!(planned.stdout.contains("server14.lines"), "{planned:?}");
+}
+
+/// Generates a crate, applies the bug fix from the docs, and checks that the search then finds no
+/// violation.
+#[test]
+#[ignore = "builds faxsim once more, for another program"]
+fn generated_crate_builds_and_passes_after_the_documented_fix() {
+    let dir = TestDir::new(OFFICE);
+    let stdout = dir.faxsim("new mine --protocol my-ring").expect_success();
+    assert!(stdout.contains("cargo run -- check --policy my-ring"), "{stdout}");
+    let cargo_run = |arguments: &str| {
+        let mut cargo = Command::new(env!("CARGO"));
+        cargo.args(["run", "--quiet", "--offline", "--"]).args(arguments.split_whitespace());
+        cargo.env("CARGO_TARGET_DIR", env!("CARGO_TARGET_TMPDIR")).current_dir(dir.path("mine"));
+        // Omitting debug info speeds up the build.
+        cargo.env("CARGO_PROFILE_DEV_DEBUG", "none").env("CARGO_INCREMENTAL", "0");
+        CommandOutput::from(cargo.output().unwrap())
+    };
+    fs::copy(Path::new(env!("CARGO_MANIFEST_DIR")).join("Cargo.lock"), dir.path("mine/Cargo.lock"))
+        .unwrap();
+    let compared = cargo_run("compare ../office.toml --rules my-ring,hardened --replications 2");
+    assert!(compared.stdout.contains("my-ring"), "{compared:?}");
+    assert_eq!(cargo_run("check --rules my-ring").code, 1);
+    let main = dir.path("mine/src/main.rs");
+    let text = fs::read_to_string(&main).unwrap();
+    fs::write(&main, apply_documented_fix(&text)).unwrap();
+    assert_eq!(cargo_run("check --rules my-ring").code, 0);
+    assert_eq!(cargo_run("check --rules my-ring --faults 2 --losses 0").code, 0);
+    let fuzzed = cargo_run("fuzz office.toml --set rules=my-ring --runs 200");
+    assert!(fuzzed.stdout.contains("; 0 failed"), "{fuzzed:?}");
+}
+
+/// Applies the diff in `docs/writing-protocols.md` to `program`.
+fn apply_documented_fix(program: &str) -> String {
+    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/writing-protocols.md");
+    let docs = fs::read_to_string(docs).unwrap();
+    let diff = docs.split("```diff\n").nth(1).unwrap().split("```").next().unwrap();
+    let lines = |sign: char| {
+        let lines = diff.lines().filter_map(move |line| line.strip_prefix([sign, ' ']));
+        lines.map(|line| line.to_owned() + "\n").collect::<String>()
+    };
+    assert!(program.contains(&lines('-')), "the diff does not apply to the program");
+    program.replace(&lines('-'), &lines('+'))
+}
+
+#[test]
+fn new_crate_is_complete_and_invalid_requests_are_rejected() {
+    let dir = TestDir::new(OFFICE);
+    let stdout = dir.faxsim("new mine --protocol mail-order").expect_success();
+    assert!(
+        stdout.contains("cargo run -- compare office.toml --policy mail-order,hardened"),
+        "{stdout}"
+    );
+    assert_eq!(super::file_names(&dir.path("mine")), ["Cargo.toml", "office.toml", "src"]);
+    let manifest: toml::Table =
+        fs::read_to_string(dir.path("mine/Cargo.toml")).unwrap().parse().unwrap();
+    let source = manifest["dependencies"]["faxsim"]["path"].as_str().unwrap();
+    assert!(Path::new(source).join("Cargo.toml").is_file());
+    let program = fs::read_to_string(dir.path("mine/src/main.rs")).unwrap();
+    assert!(program.contains("Entry::new::<Server>(\"mail-order\""), "{program}");
+    let error_for = |line: &str| dir.faxsim(line).expect_error(2);
+    assert!(error_for("new mine --protocol other").contains("already exists"));
+    assert!(error_for("new yours --protocol hardened").contains("name of a built-in policy"));
+    assert!(error_for("new yours --protocol My_own").contains("use lower-case letters"));
+    assert!(
+        error_for("new yours --protocol own --source nowhere")
+            .contains("does not contain the faxsim source")
+    );
+    assert!(error_for("new --protocol own").contains("FILE"));
+    let url = "https://example.org/faxsim.git";
+    dir.faxsim(&format!("new yours --protocol own --source {url}")).expect_success();
+    let manifest: toml::Table =
+        fs::read_to_string(dir.path("yours/Cargo.toml")).unwrap().parse().unwrap();
+    assert_eq!(manifest["dependencies"]["faxsim"]["git"].as_str(), Some(url));
+}

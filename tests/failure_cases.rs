@@ -1,0 +1,220 @@
+//! Measures the cost of the failure cases that the patent leaves open. Each case in the study
+//! scenario is enabled on its own, and run under the patent's protocol (`seed`) and under
+//! `hardened` with one and with two copies. `reports/regenerate` writes the results into the tables
+//! of `reports/policies.md`.
+
+use std::fmt::Write as _;
+use std::num::{NonZeroU32, NonZeroUsize};
+use std::{fs, thread};
+
+use faxsim::experiment::{Effort, Row, Sample, Source, Variation, study};
+use faxsim::scenario::{self, Overrides, Scenario};
+use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
+
+const PATH: &str = "scenarios/study/holes.toml";
+
+/// The expected effect of a failure case.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Impact {
+    /// The patent's protocol loses, duplicates or strands jobs.
+    HarmsPatent,
+    /// A disk or server is lost permanently, so `hardened` with one copy may lose jobs too.
+    DestroysOnlyCopy,
+    /// The patent's protocol survives.
+    Harmless,
+}
+
+use super::doc_figures;
+use Impact::{DestroysOnlyCopy, Harmless, HarmsPatent};
+
+/// The failure cases. Each name is the prefix of the faults, traffic and drains that belong to the
+/// case.
+const FAILURE_CASES: [(&str, Impact); 17] = [
+    ("helper-stops", HarmsPatent),
+    ("helper-gone", DestroysOnlyCopy),
+    ("asker-restarts", HarmsPatent),
+    ("asker-gone", DestroysOnlyCopy),
+    ("two-askers", HarmsPatent),
+    ("no-line", HarmsPatent),
+    ("no-room", HarmsPatent),
+    ("helper-full", HarmsPatent),
+    ("calls-break", HarmsPatent),
+    ("helper-unit", HarmsPatent),
+    ("half-lines", HarmsPatent),
+    ("asker-storage", DestroysOnlyCopy),
+    ("helper-storage", DestroysOnlyCopy),
+    ("lan-breaks", Harmless),
+    ("bridge-breaks", Harmless),
+    ("slow-imaging", Harmless),
+    ("drain", Harmless),
+];
+
+/// Runs of each failure case under each policy.
+const REPLICATIONS: u32 = 30;
+
+// Indices into `METRICS`.
+const OFFERED: usize = 0;
+const LOST: usize = 1;
+const DUPLICATED: usize = 2;
+const STUCK: usize = 3;
+const REFUSED: usize = 4;
+const LATE: usize = 5;
+const IN_DOUBT: usize = 6;
+const METRICS: [&str; 7] =
+    ["offered", "lost", "doubled", "in_flight", "refused", "late", "in_doubt"];
+
+/// The results for one failure case.
+struct CaseResults {
+    case: &'static str,
+    impact: Impact,
+    /// Indexed by policy: the patent's protocol, `hardened`, and `hardened` with two copies.
+    rows: [Row; 3],
+}
+
+impl CaseResults {
+    /// Returns the metric's value in each run.
+    fn values(&self, policy: usize, metric: usize) -> impl Iterator<Item = f64> + '_ {
+        self.rows[policy].samples[metric]
+            .0
+            .iter()
+            .map(|value| value.expect("a count has a value in every run"))
+    }
+
+    fn total(&self, policy: usize, metric: usize) -> f64 {
+        self.values(policy, metric).sum()
+    }
+
+    /// Formats the mean per 1,000 offered jobs, with its confidence interval.
+    fn format_cell(&self, policy: usize, metric: usize) -> String {
+        if self.total(policy, metric) == 0.0 {
+            return "0".to_owned();
+        }
+        let runs = self.values(policy, metric).zip(self.values(policy, OFFERED));
+        let per_thousand = runs.map(|(count, offered)| Some(1_000.0 * count / offered)).collect();
+        let mean = Sample(per_thousand).mean(DEFAULT_CONFIDENCE).expect("there are runs");
+        let half_width = mean.interval.expect("there are several runs").high - mean.value;
+        format!("{:.1} ± {half_width:.1}", mean.value)
+    }
+
+    /// Returns the total number of lost, duplicated and stuck jobs.
+    fn harmed_jobs(&self, policy: usize) -> f64 {
+        [LOST, DUPLICATED, STUCK].iter().map(|&metric| self.total(policy, metric)).sum()
+    }
+}
+
+/// Returns the names of all inactive faults, traffic and drains.
+fn inactive_names(scenario: &Scenario) -> Vec<&str> {
+    let faults = scenario.faults.iter().map(|fault| (&fault.name, fault.active));
+    let traffic = scenario.traffic.iter().map(|traffic| (&traffic.name, traffic.active));
+    let drains = scenario.drains.iter().map(|drain| (&drain.name, drain.active));
+    let entries = faults.chain(traffic).chain(drains);
+    entries.filter(|(_, active)| !active).map(|(name, _)| name.as_str()).collect()
+}
+
+/// Returns whether `entry` equals `case`, or starts with `case` followed by a hyphen.
+fn belongs_to_case(case: &str, entry: &str) -> bool {
+    entry.strip_prefix(case).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
+}
+
+fn measure() -> Vec<CaseResults> {
+    let text = fs::read_to_string(PATH).unwrap_or_else(|error| panic!("{PATH}: {error}"));
+    let loaded = scenario::parse(PATH, &text, &Overrides::default())
+        .unwrap_or_else(|error| panic!("{error}"));
+    let cases: Vec<_> = [("nothing", Harmless)].into_iter().chain(FAILURE_CASES).collect();
+    let inactive = inactive_names(&loaded.scenario);
+    let entries_of =
+        |case: &'static str| inactive.iter().filter(move |entry| belongs_to_case(case, entry));
+    let count: usize = cases.iter().map(|(case, _)| entries_of(case).count()).sum();
+    assert_eq!(count, inactive.len(), "every inactive entry belongs to exactly one case");
+    let variations = |extra_options: &[&str]| {
+        let variation = |&(case, _): &(&'static str, Impact)| {
+            let activations = entries_of(case).map(|entry| format!("{entry}.active=true"));
+            let set =
+                activations.chain(extra_options.iter().map(|&option| option.to_owned())).collect();
+            Variation { name: case.to_owned(), set }
+        };
+        cases.iter().map(variation).collect::<Vec<_>>()
+    };
+    let effort = Effort {
+        replications: NonZeroU32::new(REPLICATIONS).expect("the replication count is not zero"),
+        threads: thread::available_parallelism().unwrap_or(NonZeroUsize::MIN),
+    };
+    let rows = |policies: &[&str], extra_options: &[&str]| {
+        let source = Source { name: PATH, text: &text };
+        study(source, &variations(extra_options), policies, &METRICS, effort)
+            .unwrap_or_else(|error| panic!("{error}"))
+            .into_iter()
+    };
+    let mut one_copy = rows(&["seed", "hardened"], &[]);
+    let mut two_copies = rows(&["hardened"], &["settings.hardened.copies=2"]);
+    let mut next = || one_copy.next().expect("there is a row per case and policy");
+    let results = cases.into_iter().map(|(case, impact)| CaseResults {
+        case,
+        impact,
+        rows: [next(), next(), two_copies.next().expect("there is a row per case and policy")],
+    });
+    results.collect()
+}
+
+fn format_table(results: &[CaseResults], metrics: &[(usize, &str)]) -> String {
+    let mut header = String::from("| failure case |");
+    for policy in ["patent", "hardened", "two copies"] {
+        for (index, (_, heading)) in metrics.iter().enumerate() {
+            let policy = if index == 0 { format!("{policy}: ") } else { String::new() };
+            let _ = write!(header, " {policy}{heading} |");
+        }
+    }
+    let mut text = format!("{header}\n|---|{}\n", "---:|".repeat(3 * metrics.len()));
+    for result in results {
+        let cells_for =
+            |policy| metrics.iter().map(move |&(metric, _)| result.format_cell(policy, metric));
+        let cells: Vec<_> = (0..3).flat_map(cells_for).collect();
+        let _ = writeln!(text, "| {} | {} |", result.case, cells.join(" | "));
+    }
+    text
+}
+
+#[test]
+#[ignore = "takes half a minute"]
+fn published_gaps_of_the_patent_lose_faxes_except_under_hardened() {
+    let results = measure();
+    let harm_table =
+        format_table(&results, &[(LOST, "lost"), (DUPLICATED, "duplicates"), (STUCK, "stuck")]);
+    let price_table = format_table(&results, &[(REFUSED, "rejected"), (LATE, "late")]);
+    doc_figures::check_section("reports/policies.md", "holes", &harm_table);
+    doc_figures::check_section("reports/policies.md", "price", &price_table);
+    let mut failures = Vec::new();
+    let mut require = |holds: bool, case: &str, require: &str| {
+        if !holds {
+            failures.push(format!("{case}: {require}"));
+        }
+    };
+    for result in &results {
+        let case = result.case;
+        match result.impact {
+            Harmless => require(result.harmed_jobs(0) == 0.0, case, "`seed` comes through"),
+            HarmsPatent | DestroysOnlyCopy => {
+                require(result.harmed_jobs(0) > 0.0, case, "`seed` does harm")
+            }
+        }
+        if result.impact != DestroysOnlyCopy {
+            require(
+                result.total(1, LOST) == 0.0,
+                case,
+                "`hardened` loses nothing that is still somewhere",
+            );
+        }
+        require(result.total(2, LOST) == 0.0, case, "with two copies nothing is lost");
+        for (policy, copies) in [(1, "one copy"), (2, "two copies")] {
+            let counts = result.values(policy, DUPLICATED).zip(result.values(policy, IN_DOUBT));
+            let all_in_doubt =
+                counts.into_iter().all(|(duplicated, in_doubt)| duplicated <= in_doubt);
+            require(all_in_doubt, case, &format!("{copies}: doubled only what was in doubt"));
+            // Replicas can fill the only servers that have working lines.
+            let may_get_stuck = copies == "two copies" && case == "half-lines";
+            let none_stuck = result.total(policy, STUCK) == 0.0;
+            require(none_stuck || may_get_stuck, case, &format!("{copies}: nothing is parked"));
+        }
+    }
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+}

@@ -1,0 +1,274 @@
+//! Property tests of the `hardened` protocol. Groups of real server nodes run without a clock
+//! through random faults, crashes, restarts, and lost, duplicated and reordered messages. The
+//! invariants are: no accepted job is lost, no client is notified twice, no duplicate delivery goes
+//! undetected, every wait has a timer, and once the faults are repaired every job completes and
+//! nothing leaks.
+//!
+//! A failing case prints the shortest log found, one action per line, in the format that
+//! `faxsim replay` reads. The cases are the same in every run. Set the environment variable
+//! `FAXSIM_LAWS_SEED` to generate different ones:
+//!
+//! ```sh
+//! for seed in $(seq 100); do FAXSIM_LAWS_SEED=$seed cargo test --release hardened_invariants::; done
+//! ```
+
+use faxsim::ids::TerminalId;
+use faxsim::protocol::{
+    Delivery, HardenedSettings, JobOptions, Mutant, PatentSettings, Rules, SelectionStrategy,
+    WhenCongested,
+};
+use faxsim::units::Span;
+use faxsim::verify::walk::{self, ActionWeights, Failure};
+use faxsim::verify::world::{Budget, JobSpec, Setting};
+use proptest::prelude::*;
+use proptest::strategy::ValueTree;
+use proptest::test_runner::{RngSeed, TestRunner};
+
+fn hardened(copies: u32, delivery: Delivery) -> Rules {
+    let span = Span::from_secs(30);
+    Rules::Hardened(HardenedSettings {
+        answer_time: span,
+        when_congested: WhenCongested::Everything,
+        choose: SelectionStrategy::MostFree,
+        lease: span,
+        ask_again_after: span,
+        confirm_after: span,
+        // Long enough that no server is declared dead merely because it cannot be called.
+        check_after: Span::from_secs(36_000),
+        heartbeat: span,
+        misses: 3,
+        copies,
+        delivery,
+        give_up_after: span,
+        keep_pages: span,
+        mutant: None,
+    })
+}
+
+/// Generates `hardened` policies whose selection strategy does not ask all peers at once.
+fn non_broadcast_policy() -> impl Strategy<Value = Rules> {
+    let strategies = vec![
+        SelectionStrategy::DPeers(1),
+        SelectionStrategy::Threshold(2),
+        SelectionStrategy::Gossip(Span::from_secs(30)),
+        SelectionStrategy::RoundRobin,
+    ];
+    (1..3_u32, delivery(), prop::sample::select(strategies)).prop_map(
+        |(copies, delivery, choose)| {
+            let Rules::Hardened(settings) = hardened(copies, delivery) else { unreachable!() };
+            Rules::Hardened(HardenedSettings { choose, ..settings })
+        },
+    )
+}
+
+fn delivery() -> impl Strategy<Value = Delivery> {
+    prop::sample::select(vec![Delivery::AtLeastOnce, Delivery::AtMostOnce])
+}
+
+fn budget() -> impl Strategy<Value = Budget> {
+    (0..12_u32, 0..6_u32, 0..4_u32, 0..2_u32, 0..5_u32, 0..2_u32).prop_map(
+        |(losses, duplicates, crashes, deaths, failures, disk_failures)| Budget {
+            losses,
+            doubles: duplicates,
+            stops: crashes,
+            deaths,
+            failures,
+            storages: disk_failures,
+        },
+    )
+}
+
+fn offered_job(servers: u32) -> impl Strategy<Value = JobSpec> {
+    let kind = prop::sample::select(vec![0, 0, 0, 1, 1, 1, 2]);
+    let handling = (0..3_u8, prop::bool::weighted(0.2), prop::bool::weighted(0.2))
+        .prop_map(|(priority, deferred, expires)| JobOptions { priority, deferred, expires });
+    (0..servers, 1..4_u32, kind, handling).prop_map(|(terminal, pages, kind, handling)| {
+        let terminal = TerminalId(terminal);
+        match kind {
+            0 => JobSpec::Outgoing(terminal, pages, handling),
+            1 => JobSpec::Incoming(terminal, pages),
+            _ => JobSpec::Internal(terminal, pages, handling),
+        }
+    })
+}
+
+fn setting(rules: Rules, servers: u32) -> impl Strategy<Value = Setting> {
+    let jobs = prop::collection::vec(offered_job(servers), 1..5);
+    (1..3_u32, 3..13_u32, 1..3_u32, jobs, budget()).prop_map(
+        move |(lines, space, attempts, jobs, budget)| Setting {
+            rules: rules.into(),
+            servers,
+            lines,
+            room: space,
+            attempts,
+            jobs,
+            budget,
+        },
+    )
+}
+
+fn action_weights() -> impl Strategy<Value = ActionWeights> {
+    prop::sample::select(vec![
+        ActionWeights::RARE_FAULTS,
+        ActionWeights::OCCASIONAL_FAULTS,
+        ActionWeights::FREQUENT_FAULTS,
+    ])
+}
+
+fn choices() -> impl Strategy<Value = Vec<u32>> {
+    prop::collection::vec(any::<u32>(), 30..150)
+}
+
+fn check_walk(
+    setting: &Setting,
+    weights: &ActionWeights,
+    choices: &[u32],
+) -> Result<(), TestCaseError> {
+    match walk::random_walk(setting, weights, choices) {
+        None => Ok(()),
+        // Start the log on a new line, so that it can be copied into a file.
+        Some(failure) => Err(TestCaseError::fail(format!("\n{}", walk::shorten(failure)))),
+    }
+}
+
+/// Returns the seed from which all cases are generated.
+fn seed() -> u64 {
+    match std::env::var("FAXSIM_LAWS_SEED") {
+        Ok(seed) => seed.parse().expect("FAXSIM_LAWS_SEED is a number"),
+        Err(_) => 1,
+    }
+}
+
+/// Returns the proptest configuration. Proptest's shrinking is off, because the walk shortens its
+/// own log.
+fn fixed_seed_config(cases: u32) -> ProptestConfig {
+    let rng_seed = RngSeed::Fixed(seed());
+    let failure_persistence = None;
+    let max_shrink_iters = 0;
+    ProptestConfig {
+        cases,
+        rng_seed,
+        failure_persistence,
+        max_shrink_iters,
+        ..ProptestConfig::default()
+    }
+}
+
+proptest! {
+    #![proptest_config(fixed_seed_config(6_000))]
+
+    #[test]
+    fn invariants_hold_for_two_servers(
+        setting in delivery().prop_flat_map(|delivery| setting(hardened(1, delivery), 2)),
+        weights in action_weights(),
+        choices in choices(),
+    ) {
+        check_walk(&setting, &weights, &choices)?;
+    }
+
+    #[test]
+    fn invariants_hold_for_three_servers(
+        setting in delivery().prop_flat_map(|delivery| setting(hardened(1, delivery), 3)),
+        weights in action_weights(),
+        choices in choices(),
+    ) {
+        check_walk(&setting, &weights, &choices)?;
+    }
+
+    #[test]
+    fn invariants_hold_for_two_servers_with_replicas(
+        setting in delivery().prop_flat_map(|delivery| setting(hardened(2, delivery), 2)),
+        weights in action_weights(),
+        choices in choices(),
+    ) {
+        check_walk(&setting, &weights, &choices)?;
+    }
+
+    #[test]
+    fn invariants_hold_for_three_servers_with_replicas(
+        setting in delivery().prop_flat_map(|delivery| setting(hardened(2, delivery), 3)),
+        weights in action_weights(),
+        choices in choices(),
+    ) {
+        check_walk(&setting, &weights, &choices)?;
+    }
+
+    #[test]
+    fn invariants_hold_for_four_servers_with_replicas(
+        setting in delivery().prop_flat_map(|delivery| setting(hardened(2, delivery), 4)),
+        weights in action_weights(),
+        choices in choices(),
+    ) {
+        check_walk(&setting, &weights, &choices)?;
+    }
+}
+
+proptest! {
+    #![proptest_config(fixed_seed_config(6_000))]
+
+    #[test]
+    fn invariants_hold_for_non_broadcast_selection_strategies(
+        setting in non_broadcast_policy().prop_flat_map(|rules| setting(rules, 3)),
+        weights in action_weights(),
+        choices in choices(),
+    ) {
+        check_walk(&setting, &weights, &choices)?;
+    }
+}
+
+/// Runs the same random walks on the patent's protocol and returns the shortest violation of
+/// `invariant`.
+fn shortest_patent_violation(invariant: &str) -> Failure {
+    let inputs = (setting(Rules::Seed(PatentSettings::default()), 3), action_weights(), choices());
+    let mut runner = TestRunner::deterministic();
+    let failures = (0..2_000).filter_map(|_| {
+        let (setting, weights, choices) =
+            inputs.new_tree(&mut runner).expect("inputs can be generated").current();
+        let failure = walk::random_walk(&setting, &weights, &choices)?;
+        (failure.violation.law == invariant).then(|| walk::shorten(failure))
+    });
+    let shortest = failures.min_by_key(|failure| failure.log.len());
+    shortest.unwrap_or_else(|| panic!("no walk violates the invariant: {invariant}"))
+}
+
+/// A single lost message is enough: a terminal is never notified of a document or of a result.
+#[test]
+fn patent_protocol_leaves_jobs_unfinished() {
+    let failure = shortest_patent_violation("every job comes to an end");
+    println!("{failure}");
+    assert!(failure.log.len() <= 10, "{failure}");
+}
+
+/// A server that crashes after the recipient has confirmed the last page sends the document again.
+#[test]
+fn patent_protocol_duplicates_documents() {
+    let failure = shortest_patent_violation("no document is doubled without a doubt");
+    println!("{failure}");
+    assert!(failure.log.len() <= 10, "{failure}");
+}
+
+/// Generates groups of two or three servers with the bug `mutant` injected.
+fn setting_with_mutant(mutant: Mutant) -> impl Strategy<Value = Setting> {
+    (1..3_u32, delivery(), 2..4_u32).prop_flat_map(move |(copies, delivery, servers)| {
+        let Rules::Hardened(settings) = hardened(copies, delivery) else { unreachable!() };
+        setting(Rules::Hardened(HardenedSettings { mutant: Some(mutant), ..settings }), servers)
+    })
+}
+
+/// Returns whether any of `max_walks` random walks violates an invariant.
+fn is_found_by_walks(mutant: Mutant, max_walks: u32) -> bool {
+    let inputs = (setting_with_mutant(mutant), action_weights(), choices());
+    let mut runner = TestRunner::deterministic();
+    (0..max_walks).any(|_| {
+        let (setting, weights, choices) =
+            inputs.new_tree(&mut runner).expect("inputs can be generated").current();
+        walk::random_walk(&setting, &weights, &choices).is_some()
+    })
+}
+
+#[test]
+fn walks_find_every_mutant() {
+    for &mutant in Mutant::ALL {
+        assert!(is_found_by_walks(mutant, 10_000), "no walk finds {mutant}");
+    }
+}

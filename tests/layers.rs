@@ -1,0 +1,309 @@
+//! Enforces the layered architecture by scanning the source text: which top-level module may use
+//! which other. Comments are ignored.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// The module that every other one may use.
+const UTILITIES: &str = "ordering";
+
+/// Each top-level module with the lower modules that it may use, from the lowest layer up.
+const LAYERS: [(&str, &[&str]); 26] = [
+    (UTILITIES, &[]),
+    ("units", &[]),
+    ("ids", &[]),
+    ("engine", &["units"]),
+    ("settings", &["units"]),
+    ("protocol", &["units", "ids", "settings"]),
+    ("storage", &["units", "ids", "engine"]),
+    ("network", &["units", "ids", "engine", "storage"]),
+    ("image", &["units", "network"]),
+    ("systems", &["units", "ids", "protocol"]),
+    ("station", &["units", "ids", "storage", "protocol", "systems"]),
+    ("statistics", &["units"]),
+    ("record", &["units", "ids", "protocol", "network", "statistics"]),
+    ("call_logs", &["units"]),
+    (
+        "scenario",
+        &[
+            "units",
+            "ids",
+            "engine",
+            "settings",
+            "network",
+            "image",
+            "protocol",
+            "systems",
+            "record",
+            "call_logs",
+        ],
+    ),
+    (
+        "simulation",
+        &[
+            "units", "ids", "engine", "protocol", "station", "network", "systems", "record",
+            "scenario",
+        ],
+    ),
+    ("experiment", &["units", "engine", "statistics", "record", "scenario", "simulation"]),
+    (
+        "verify",
+        &[
+            "units",
+            "ids",
+            "engine",
+            "protocol",
+            "station",
+            "systems",
+            "statistics",
+            "record",
+            "scenario",
+            "simulation",
+            "experiment",
+        ],
+    ),
+    (
+        "live",
+        &["units", "ids", "protocol", "network", "image", "systems", "scenario", "simulation"],
+    ),
+    ("report", &["units", "ids", "protocol", "statistics", "record", "scenario"]),
+    ("study_store", &["units", "ids", "record", "scenario", "experiment", "report"]),
+    (
+        "trace",
+        &["units", "ids", "protocol", "record", "scenario", "simulation", "verify", "report"],
+    ),
+    (
+        "test_runner",
+        &[
+            "units",
+            "ids",
+            "statistics",
+            "record",
+            "scenario",
+            "simulation",
+            "verify",
+            "report",
+            "study_store",
+            "trace",
+        ],
+    ),
+    ("what_if", &["units", "systems", "record", "scenario", "simulation", "experiment", "report"]),
+    (
+        "cli",
+        &[
+            "units",
+            "ids",
+            "protocol",
+            "systems",
+            "statistics",
+            "record",
+            "call_logs",
+            "scenario",
+            "simulation",
+            "live",
+            "experiment",
+            "verify",
+            "report",
+            "study_store",
+            "trace",
+            "test_runner",
+            "what_if",
+        ],
+    ),
+    ("main", &["cli"]),
+];
+
+/// Names that would make a server's logic depend on more than its inputs.
+const FORBIDDEN_IN_PROTOCOL: [&str; 9] = [
+    "std::time",
+    "Instant",
+    "SystemTime",
+    "HashMap",
+    "HashSet",
+    "f32",
+    "f64",
+    "rand",
+    "rand_chacha",
+];
+
+/// A source file, without its comments.
+struct SourceFile {
+    /// The path relative to the project root.
+    name: String,
+    /// The top-level module that contains the file.
+    module: String,
+    /// The module nesting depth: 1 for a top-level module.
+    depth: usize,
+    text: String,
+}
+
+fn collect_rust_files(folder: &Path, files: &mut Vec<PathBuf>) {
+    for entry in fs::read_dir(folder).expect("the source folder is readable") {
+        let path = entry.expect("the directory entry is readable").path();
+        if path.is_dir() {
+            collect_rust_files(&path, files);
+        } else if path.extension().is_some_and(|extension| extension == "rs") {
+            files.push(path);
+        }
+    }
+}
+
+fn read_sources() -> Vec<SourceFile> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let mut files = Vec::new();
+    collect_rust_files(&root.join("src"), &mut files);
+    files.sort();
+    let read = |path: &PathBuf| {
+        let name =
+            path.strip_prefix(root).expect("the path is inside the project").display().to_string();
+        let module_path = path
+            .strip_prefix(root.join("src"))
+            .expect("the path is inside `src`")
+            .with_extension("");
+        let modules: Vec<_> =
+            module_path.iter().map(|part| part.to_str().expect("the path is UTF-8")).collect();
+        let depth = modules.len() - usize::from(modules.last() == Some(&"mod"));
+        let text = fs::read_to_string(path).expect("a source file is text");
+        SourceFile { name, module: modules[0].to_owned(), depth, text: without_comments(&text) }
+    };
+    let sources: Vec<_> = files.iter().map(read).collect();
+    assert!(sources.len() > LAYERS.len(), "the sources are found");
+    sources
+}
+
+fn without_comments(text: &str) -> String {
+    text.lines().map(|line| line.split("//").next().unwrap_or_default().to_owned() + "\n").collect()
+}
+
+fn leading_identifier(text: &str) -> &str {
+    let is_delimiter = |ch: char| !ch.is_alphanumeric() && ch != '_';
+    &text[..text.find(is_delimiter).unwrap_or(text.len())]
+}
+
+/// Returns the first segment of the path at the start of `rest`, or of each path if `rest` starts
+/// with a list in braces.
+fn first_segments(rest: &str) -> Vec<&str> {
+    let rest = rest.trim_start();
+    let Some(list) = rest.strip_prefix('{') else { return vec![leading_identifier(rest)] };
+    let (mut segments, mut brace_depth, mut at_item_start) = (Vec::new(), 1, true);
+    for (at, ch) in list.char_indices() {
+        match ch {
+            '{' => brace_depth += 1,
+            '}' => brace_depth -= 1,
+            ',' if brace_depth == 1 => at_item_start = true,
+            _ if at_item_start && !ch.is_whitespace() => {
+                segments.push(leading_identifier(&list[at..]));
+                at_item_start = false;
+            }
+            _ => {}
+        }
+        if brace_depth == 0 {
+            break;
+        }
+    }
+    segments
+}
+
+/// Returns the line number and name of every top-level module that `text` refers to: through
+/// `crate::`, through `faxsim::`, or through `super::` repeated `depth` times.
+fn find_module_uses(text: &str, depth: usize) -> Vec<(usize, String)> {
+    let mut uses = Vec::new();
+    for root in ["crate::", "faxsim::", &"super::".repeat(depth)] {
+        for (at, _) in text.match_indices(root) {
+            let before = text[..at].chars().next_back().unwrap_or(' ');
+            if before.is_alphanumeric() || before == '_' {
+                continue;
+            }
+            let line = text[..at].matches('\n').count() + 1;
+            let segments = first_segments(&text[at + root.len()..]);
+            uses.extend(segments.into_iter().map(|dependency| (line, dependency.to_owned())));
+        }
+    }
+    uses
+}
+
+#[test]
+fn scanner_finds_every_form_of_module_use() {
+    let text = "use crate::units::Span;\nfn f(a: crate::ids::JobId) {}\n\
+        use crate::{\n    engine::{Queue, network},\n    scenario,\n};\n\
+        use super::super::report;\nuse super::cli;\nlet x = faxsim::systems::ALL;\n";
+    let found: Vec<_> = find_module_uses(text, 2).into_iter().collect();
+    let expected = [(1, "units"), (2, "ids"), (3, "engine"), (3, "scenario"), (9, "systems")];
+    let expected = expected.into_iter().chain([(7, "report")]);
+    assert_eq!(found, expected.map(|(line, module)| (line, module.to_owned())).collect::<Vec<_>>());
+    assert!(
+        find_module_uses(&without_comments("// crate::cli\n/// [`crate::cli`]\n"), 1).is_empty()
+    );
+}
+
+#[test]
+fn every_module_is_assigned_to_a_layer() {
+    let modules: BTreeSet<_> = read_sources().into_iter().map(|source| source.module).collect();
+    let listed: BTreeSet<_> = LAYERS.iter().map(|(module, _)| (*module).to_owned()).collect();
+    let unlisted: Vec<_> = modules
+        .difference(&listed)
+        .filter(|module| *module != "lib" && *module != "compat")
+        .collect();
+    assert!(unlisted.is_empty(), "{unlisted:?}: add these modules to LAYERS");
+    let stale: Vec<_> = listed.difference(&modules).collect();
+    assert!(stale.is_empty(), "{stale:?}: LAYERS lists modules that do not exist");
+}
+
+#[test]
+fn allowed_dependencies_point_only_to_lower_layers() {
+    for (layer, (module, allowed)) in LAYERS.iter().enumerate() {
+        for dependency in *allowed {
+            let is_below = LAYERS[..layer].iter().any(|(other, _)| other == dependency);
+            assert!(is_below, "{module} may use {dependency}, which is not below it");
+        }
+    }
+}
+
+#[test]
+fn modules_use_only_allowed_dependencies() {
+    let mut violations = Vec::new();
+    for source in read_sources() {
+        let Some((_, allowed)) = LAYERS.iter().find(|(module, _)| *module == source.module) else {
+            continue;
+        };
+        for (line, dependency) in find_module_uses(&source.text, source.depth) {
+            let is_module = LAYERS.iter().any(|(module, _)| *module == dependency);
+            let is_allowed = dependency == UTILITIES || allowed.contains(&dependency.as_str());
+            if is_module && dependency != source.module && !is_allowed {
+                let SourceFile { name, module, .. } = &source;
+                violations.push(format!(
+                    "{name}:{line}: uses {dependency}; {module} may use {allowed:?}"
+                ));
+            }
+        }
+    }
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
+}
+
+#[test]
+fn protocol_uses_no_clock_randomness_floats_or_hash_order() {
+    let mut violations = Vec::new();
+    for SourceFile { name, text, .. } in
+        read_sources().iter().filter(|source| source.module == "protocol")
+    {
+        for (index, line) in text.lines().enumerate() {
+            for forbidden in FORBIDDEN_IN_PROTOCOL {
+                let starts_word = |at: usize| {
+                    let before = line[..at].chars().next_back().unwrap_or(' ');
+                    !before.is_alphanumeric() && before != '_'
+                };
+                let ends_word =
+                    |at: usize| leading_identifier(&line[at..]).len() <= forbidden.len();
+                if line.match_indices(forbidden).any(|(at, _)| starts_word(at) && ends_word(at)) {
+                    violations.push(format!("{name}:{}: uses {forbidden}", index + 1));
+                }
+            }
+        }
+    }
+    assert!(
+        violations.is_empty(),
+        "a server's logic may use none of {FORBIDDEN_IN_PROTOCOL:?}\n{}",
+        violations.join("\n")
+    );
+}

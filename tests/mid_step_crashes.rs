@@ -1,0 +1,99 @@
+//! Servers that crash in the middle of a step, just before one of its outputs (`before-output`).
+
+use faxsim::record::Record;
+use faxsim::scenario::{self, Overrides};
+use faxsim::simulation::{self, Observer, TraceEvent};
+use faxsim::units::Time;
+
+/// Two servers. A client of one of them sends one fax and receives another.
+const OFFICE: &str = r#"
+length = "4 h"
+rules = "hardened"
+
+[lans.lan]
+[servers.a]
+lan = "lan"
+lines = 2
+[servers.b]
+lan = "lan"
+lines = 2
+[terminals.pc]
+lan = "lan"
+server = "a"
+read-after = "1 min"
+[facsimiles.fax]
+lines = 4
+[documents.letter]
+pages = ["itu1", "itu1"]
+
+[[traffic]]
+name = "out"
+from = "pc"
+to = "fax"
+documents = "letter"
+at = "1 min"
+
+[[traffic]]
+name = "in"
+from = "fax"
+to = "pc"
+documents = "letter"
+at = "2 min"
+"#;
+
+/// Runs [`OFFICE`] with `faults` appended. Returns the record and the number of server restarts.
+fn run(faults: &str) -> (Record, usize) {
+    struct RestartCounter(usize);
+    impl Observer for RestartCounter {
+        fn see(&mut self, _: Time, event: &TraceEvent) {
+            self.0 += usize::from(matches!(event, TraceEvent::RunsAgain { .. }));
+        }
+    }
+    let text = format!("{OFFICE}\n{faults}");
+    let loaded = scenario::parse("office.toml", &text, &Overrides::default());
+    let scenario = loaded.unwrap_or_else(|error| panic!("{error}")).scenario;
+    let mut restarts = RestartCounter(0);
+    let run =
+        simulation::run(&scenario, &mut restarts, &mut |_| true).expect("the run is not cancelled");
+    (run.record(&scenario), restarts.0)
+}
+
+fn crash_before(outputs: &str) -> String {
+    format!("[[faults]]\npart = \"a\"\nbefore-output = {outputs}\nrepair-after = \"30 s\"")
+}
+
+#[test]
+fn hardened_loses_nothing_when_crashing_before_any_output() {
+    let mut outputs_with_duplicates = Vec::new();
+    for output in 1.. {
+        let (record, restarts) = run(&crash_before(&output.to_string()));
+        assert_eq!(record.jobs().delivered, 2, "before output {output}");
+        if record.doubled > 0 {
+            outputs_with_duplicates.push(output);
+        }
+        if restarts == 0 {
+            assert!(output > 20, "the server has only {output} outputs");
+            break;
+        }
+        assert_eq!(restarts, 1);
+    }
+    // If the last page is stored but the caller never gets the confirmation, the caller sends the
+    // document again.
+    assert!(
+        matches!(outputs_with_duplicates[..], [first, second] if first + 1 == second),
+        "{outputs_with_duplicates:?}"
+    );
+}
+
+#[test]
+fn server_can_crash_before_each_listed_output() {
+    let (record, restarts) = run(&crash_before("[3, 2, 1, 4, 5, 6, 7, 8]"));
+    assert_eq!((record.jobs().delivered, record.doubled, restarts), (2, 0, 8));
+}
+
+#[test]
+fn before_output_is_rejected_for_server_parts() {
+    let text = format!("{OFFICE}\n[[faults]]\npart = \"a.unit\"\nbefore-output = 3");
+    let error = scenario::parse("office.toml", &text, &Overrides::default()).unwrap_err();
+    assert!(error.to_string().contains("applies only to a whole server"), "{error}");
+}

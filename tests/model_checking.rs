@@ -1,0 +1,480 @@
+//! Tests of the model checker: its verdicts on small systems, and that its state-space reductions
+//! change no verdict. `searches.rs` covers the large systems.
+
+use std::collections::HashSet;
+use std::num::NonZeroUsize;
+
+use faxsim::ids::{JobId, ServerId, TerminalId};
+use faxsim::protocol::{self, HardenedSettings, Mutant, PatentSettings};
+use faxsim::systems::{Rules, SharedQueueSettings};
+use faxsim::verify::check::{
+    Limits, Reductions, Report, State, Step, System, check, check_within_steps, timeless,
+};
+use faxsim::verify::invariants;
+use faxsim::verify::log::ChosenAction;
+use faxsim::verify::mutants::MutantSetup;
+use faxsim::verify::walk;
+use faxsim::verify::world::{Action, Budget, Envelope, JobSpec, Payload, Setting, World};
+
+fn hardened() -> Rules {
+    hardened_with(HardenedSettings::default())
+}
+
+fn hardened_with(settings: HardenedSettings) -> Rules {
+    timeless(protocol::Rules::Hardened(settings).into())
+}
+
+fn patent() -> Rules {
+    protocol::Rules::Seed(PatentSettings::default()).into()
+}
+
+fn shared_queue() -> Rules {
+    timeless(Rules::SharedQueue(SharedQueueSettings::default()))
+}
+
+fn system(rules: Rules, servers: u32, faults: u8, losses: u8) -> System {
+    let reductions = Reductions::ALL;
+    System { rules, servers, faxes: 1, services: false, room: 2, faults, losses, reductions }
+}
+
+fn limits(max_states: u32, threads: usize) -> Limits {
+    Limits {
+        states: max_states,
+        threads: NonZeroUsize::new(threads).expect("the thread count is not zero"),
+    }
+}
+
+fn search(system: &System, threads: usize) -> Report {
+    check(system, &limits(4_000_000, threads), |_| true)
+}
+
+fn search_size(report: &Report) -> (u32, u64, u32) {
+    (report.states, report.transitions, report.depth)
+}
+
+/// Returns each violated invariant with the length of its counterexample.
+fn violations(report: &Report) -> Vec<(&'static str, usize)> {
+    report
+        .broken
+        .iter()
+        .map(|counterexample| (counterexample.violation.law, counterexample.steps.len()))
+        .collect()
+}
+
+/// Like [`search`], but servers may also crash in the middle of a step.
+fn search_with_mid_step_crashes(system: &System, threads: usize) -> Report {
+    check_within_steps(system, &limits(4_000_000, threads), |_| true)
+}
+
+/// Returns the violated invariants in alphabetical order.
+pub(super) fn violated_invariants(report: &Report) -> Vec<&'static str> {
+    let mut violated: Vec<_> =
+        report.broken.iter().map(|counterexample| counterexample.violation.law).collect();
+    violated.sort_unstable();
+    violated
+}
+
+/// Searches each system and asserts that it violates no invariant. Each comes with an approximate
+/// state count: a search four times smaller has probably lost transitions, and one four times
+/// larger has probably lost a reduction.
+fn assert_safe(search: fn(&System, usize) -> Report, cases: &[(System, u32)]) -> Vec<Report> {
+    let reports = cases.iter().map(|(system, approx_states)| {
+        let report = search(system, 2);
+        assert!(report.is_exhausted, "{system:?}");
+        assert_eq!(violations(&report), [], "{system:?}: {:?}", report.broken);
+        assert!(
+            (approx_states / 4..=approx_states * 4).contains(&report.states),
+            "{system:?}: {report:?}"
+        );
+        let initial_capacity = 50_000;
+        assert!(report.octets <= initial_capacity + 130 * report.states as usize, "{system:?}");
+        report
+    });
+    reports.collect()
+}
+
+#[test]
+fn search_is_independent_of_thread_count() {
+    let system = system(patent(), 2, 1, 1);
+    let reports = [1, 2, 3].map(|threads| search(&system, threads));
+    for report in &reports[1..] {
+        assert_eq!(search_size(report), search_size(&reports[0]));
+        assert_eq!(report.octets, reports[0].octets);
+        assert_eq!(report.reached, reports[0].reached);
+        let logs =
+            |report: &Report| report.broken.iter().map(ToString::to_string).collect::<Vec<_>>();
+        assert_eq!(logs(report), logs(&reports[0]));
+    }
+}
+
+/// The only test with exact counts, which detect even a single lost transition. Changing a
+/// protocol's state may change them too.
+#[test]
+fn three_small_searches_have_exact_sizes() {
+    let systems = [
+        ("hardened", system(hardened(), 2, 0, 1)),
+        ("patent", system(patent(), 2, 1, 0)),
+        ("shared-queue", system(shared_queue(), 1, 0, 0)),
+    ];
+    let sizes = systems.map(|(name, system)| {
+        let (states, transitions, depth) = search_size(&search(&system, 2));
+        format!("{name}: {states} states, {transitions} transitions, depth {depth}")
+    });
+    insta::assert_snapshot!(sizes.join("\n"));
+}
+
+#[test]
+fn hardened_violates_no_invariant_in_small_systems() {
+    let two_copies = hardened_with(HardenedSettings { copies: 2, ..HardenedSettings::default() });
+    let hardened_system = |servers, faults, losses| system(hardened(), servers, faults, losses);
+    let reports = assert_safe(
+        search,
+        &[
+            (hardened_system(2, 1, 0), 1_500),
+            (hardened_system(2, 1, 1), 10_000),
+            (hardened_system(3, 1, 0), 3_000),
+            (hardened_system(3, 1, 1), 30_000),
+            (System { room: 1, ..hardened_system(2, 1, 0) }, 3_500),
+            (System { services: true, ..hardened_system(2, 1, 0) }, 3_000),
+            (System { faxes: 2, room: 3, ..hardened_system(2, 0, 1) }, 40_000),
+            (System { room: 1, ..system(two_copies, 2, 1, 0) }, 3_500),
+        ],
+    );
+    // A few message, timer and fault kinds need more faults to occur; `searches.rs` covers them.
+    let missing = unreached_kinds(&reports, &hardened());
+    assert!(missing.len() <= 5, "{missing:?}");
+}
+
+/// Returns the message, timer and fault kinds of `rules` that occur in none of the `reports`.
+pub(super) fn unreached_kinds(reports: &[Report], rules: &Rules) -> Vec<&'static str> {
+    let is_missing = |kind, report: &Report| report.reached.missing(rules).any(|it| it == kind);
+    let missing = reports[0].reached.missing(rules);
+    missing.filter(|&kind| reports.iter().all(|report| is_missing(kind, report))).collect()
+}
+
+/// Simulates power loss in the middle of a step.
+#[test]
+fn mid_step_crashes_violate_no_invariant() {
+    let two_copies = hardened_with(HardenedSettings { copies: 2, ..HardenedSettings::default() });
+    let hardened_system = |servers, faults, losses| system(hardened(), servers, faults, losses);
+    let cases = [
+        (hardened_system(2, 1, 0), 1_500),
+        (hardened_system(2, 1, 1), 15_000),
+        (hardened_system(3, 1, 0), 4_000),
+        (System { room: 1, ..hardened_system(2, 1, 0) }, 4_000),
+        (System { services: true, ..hardened_system(2, 1, 0) }, 4_000),
+        (system(two_copies, 2, 1, 0), 4_000),
+    ];
+    let reports = assert_safe(search_with_mid_step_crashes, &cases);
+    assert!(reports[0].states > search(&cases[0].0, 2).states, "mid-step crashes add states");
+}
+
+pub(super) const NO_UNDETECTED_DUPLICATES: &str = "no document is doubled without a doubt";
+pub(super) const EVERY_JOB_COMPLETES: &str = "every job comes to an end";
+pub(super) const EVERY_WAIT_HAS_TIMER: &str = "every wait has a timer";
+pub(super) const ONLY_VALID_REQUESTS: &str = "servers ask only for what can be";
+
+/// The servers assume reliable sessions, and the queue forgets the faxes it has sent.
+#[test]
+fn shared_queue_hangs_on_message_loss_and_may_duplicate() {
+    let violated_by = |system: System| violated_invariants(&search(&system, 2));
+    assert_eq!(
+        violated_by(system(shared_queue(), 2, 0, 1)),
+        [EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER]
+    );
+    assert_eq!(violated_by(system(shared_queue(), 1, 1, 0)), [NO_UNDETECTED_DUPLICATES]);
+}
+
+/// Covers two hazards. With space for only one page each, documents bound for the store and
+/// documents bound for the servers can block each other. And a server's line status report can
+/// overtake an earlier one.
+#[test]
+fn shared_queue_never_deadlocks() {
+    let faxes = |faxes, space| System { faxes, room: space, ..system(shared_queue(), 1, 0, 0) };
+    assert_safe(search, &[(faxes(2, 1), 12_000), (faxes(2, 3), 45_000)]);
+}
+
+#[test]
+fn patent_protocol_violates_three_invariants() {
+    let report = search(&System { room: 1, ..system(patent(), 2, 1, 1) }, 2);
+    assert_eq!(
+        violated_invariants(&report),
+        [EVERY_JOB_COMPLETES, NO_UNDETECTED_DUPLICATES, ONLY_VALID_REQUESTS]
+    );
+    // Replaying the counterexample as a walk violates the same invariant.
+    let counterexample = report
+        .broken
+        .iter()
+        .find(|it| it.violation.law == NO_UNDETECTED_DUPLICATES)
+        .expect("the invariant is violated");
+    let mut setting = counterexample.setting.clone();
+    setting.budget =
+        Budget { losses: 9, doubles: 9, stops: 9, deaths: 9, failures: 9, storages: 9 };
+    let log: Vec<Action> = counterexample.steps.iter().map(|step| step.action).collect();
+    let failure = walk::follow_log(&setting, &log).expect("the replay violates an invariant");
+    assert_eq!(failure.violation.law, NO_UNDETECTED_DUPLICATES);
+}
+
+/// A server crashes between confirming the last page and the end of the call. The fax is on disk,
+/// and its terminal finds it by polling.
+#[test]
+fn polling_terminal_finds_fax_received_just_before_crash() {
+    let (job, server) = (JobId(1), ServerId(0));
+    let mut world = World::new(&Setting {
+        rules: protocol::Rules::Conventional.into(),
+        servers: 1,
+        lines: 1,
+        room: 2,
+        attempts: 2,
+        jobs: vec![JobSpec::Incoming(TerminalId(0), 1)],
+        budget: Budget { stops: 1, ..Budget::default() },
+    });
+    assert!(world.apply(&Action::Call(job)) && world.apply(&Action::Page(job)));
+    let diagnosis = Action::Diagnose(server, world.sites()[0].diagnoses[0]);
+    assert!(world.apply(&diagnosis) && world.apply(&Action::Stop(server)));
+    assert_eq!(walk::run_to_quiescence(&mut world, &mut Vec::new()), Ok(()));
+    assert!(world.job(job).is_delivered());
+}
+
+/// If the queue never acknowledges a document, the server that forwarded it waits without a timer.
+#[test]
+fn missing_queue_acknowledgement_is_detected() {
+    let is_confirmation = |mail: &&Envelope| {
+        matches!(mail.parcel, Payload::Message(protocol::Message::ReceptionComplete { .. }))
+    };
+    let mut violated = HashSet::new();
+    for_each_state(&system(shared_queue(), 2, 0, 0), |state, _| {
+        if let Some(&mail) = state.world.in_flight().iter().find(is_confirmation) {
+            let mut world = state.world.clone();
+            world.apply(&Action::Lose(mail));
+            violated.extend(invariants::check_safety(&world).err().map(|violation| violation.law));
+        }
+    });
+    assert_eq!(violated, HashSet::from(["every wait has a timer"]));
+}
+
+#[test]
+fn truncated_search_reports_its_progress() {
+    let report = check(&system(hardened(), 2, 1, 1), &limits(3_000, 2), |_| true);
+    assert!(!report.is_exhausted);
+    assert!(report.states >= 3_000 && report.depth > 0, "{report:?}");
+}
+
+/// The reductions change no verdict and lengthen no counterexample, on systems small enough to
+/// search without them.
+#[test]
+#[ignore = "takes half a minute"]
+fn reductions_change_no_verdict() {
+    let with_reductions =
+        |reductions, with_reductions: System| search(&System { reductions, ..with_reductions }, 2);
+    let assert_same = |unreduced: Report, reduced: Report| {
+        assert!(unreduced.is_exhausted && reduced.is_exhausted);
+        assert_eq!(violations(&unreduced), violations(&reduced), "{reduced:?}");
+        assert!(unreduced.states >= reduced.states);
+    };
+    let conventional = protocol::Rules::Conventional.into();
+    for (rules, faults, losses) in [(conventional, 1, 1), (patent(), 1, 1), (hardened(), 0, 1)] {
+        let system = system(rules, 2, faults, losses);
+        assert_same(
+            with_reductions(Reductions::NONE, system),
+            with_reductions(Reductions::ALL, system),
+        );
+    }
+    for system in small_systems() {
+        assert_same(
+            with_reductions(WITHOUT_NO_OP_DELIVERY, system),
+            with_reductions(Reductions::ALL, system),
+        );
+        assert_same(
+            with_reductions(WITH_DEAD_VARIABLES, system),
+            with_reductions(Reductions::ALL, system),
+        );
+    }
+    // For each mutant, compare the first violated invariant and the length of its shortest
+    // counterexample.
+    let first_violation = |reductions, with_reductions: System| {
+        let system = System { reductions, ..with_reductions };
+        let report = check(&system, &limits(300_000, 2), |it| it.broken == 0);
+        violations(&report).first().copied()
+    };
+    for &mutant in Mutant::ALL {
+        let system = MutantSetup::for_mutant(mutant).system(Some(mutant));
+        assert_eq!(
+            first_violation(WITHOUT_NO_OP_DELIVERY, system),
+            first_violation(Reductions::ALL, system),
+            "{mutant}"
+        );
+        assert_eq!(
+            first_violation(WITH_DEAD_VARIABLES, system),
+            first_violation(Reductions::ALL, system),
+            "{mutant}"
+        );
+    }
+    for mutant in [Mutant::LeaseIgnored, Mutant::SilenceIsDeath, Mutant::LastPageConfirmedEarly] {
+        let system = System { servers: 3, ..MutantSetup::for_mutant(mutant).system(Some(mutant)) };
+        let found = first_violation(Reductions::ALL, system);
+        assert!(found.is_some(), "{mutant}");
+        assert_eq!(found, first_violation(WITHOUT_SYMMETRY, system), "{mutant}");
+    }
+}
+
+/// Reductions without symmetry and without immediate delivery of no-op messages.
+const WITHOUT_NO_OP_DELIVERY: Reductions = Reductions { idle: false, ..WITHOUT_SYMMETRY };
+
+/// Reductions without symmetry and without clearing of dead variables.
+const WITH_DEAD_VARIABLES: Reductions = Reductions { dead: false, ..WITHOUT_SYMMETRY };
+
+/// All reductions except server symmetry.
+const WITHOUT_SYMMETRY: Reductions = Reductions { exchange: false, ..Reductions::ALL };
+
+/// Returns `hardened` systems that are small enough to search with fewer reductions.
+fn small_systems() -> [System; 5] {
+    let two_copies = HardenedSettings { copies: 2, ..HardenedSettings::default() };
+    let hardened_system = |servers, faults, losses| system(hardened(), servers, faults, losses);
+    [
+        hardened_system(2, 1, 1),
+        hardened_system(3, 1, 0),
+        System { room: 1, ..hardened_system(2, 1, 0) },
+        System { services: true, ..hardened_system(2, 1, 0) },
+        System { room: 1, ..system(hardened_with(two_copies), 2, 1, 0) },
+    ]
+}
+
+/// A message classified as a no-op changes nothing when delivered, and is still classified as one
+/// after any step that leaves it in flight.
+#[test]
+fn no_op_messages_change_nothing_and_remain_no_ops() {
+    let mut no_op_count = 0_u64;
+    for system in small_systems() {
+        let system = System { reductions: WITHOUT_NO_OP_DELIVERY, ..system };
+        for_each_state(&system, |state, successors| {
+            let no_op_messages = |world: &World| -> Vec<Envelope> {
+                world.in_flight().iter().filter(|it| world.is_noop(it)).copied().collect()
+            };
+            let no_ops = no_op_messages(&state.world);
+            no_op_count += no_ops.len() as u64;
+            for &mail in &no_ops {
+                let mut after = state.world.clone();
+                after.apply(&Action::Deliver(mail));
+                assert_eq!(after.sites(), state.world.sites(), "{mail}");
+                assert_eq!(after.transfers(), state.world.transfers(), "{mail}");
+                assert_eq!(after.in_flight().len() + 1, state.world.in_flight().len(), "{mail}");
+            }
+            for (step, _) in successors.iter().filter(|_| !no_ops.is_empty()) {
+                let mut after = state.world.clone();
+                for ChosenAction { action, choices } in step.actions() {
+                    let mut choices = choices.into_iter();
+                    after.apply_choosing(&action, |_| choices.next().unwrap_or_default());
+                }
+                let remaining_no_ops = no_op_messages(&after);
+                let is_in_flight = |it: &&Envelope| after.in_flight().contains(it);
+                for mail in no_ops.iter().filter(is_in_flight) {
+                    assert!(remaining_no_ops.contains(mail), "{mail}, after {step}");
+                }
+            }
+        });
+    }
+    assert!(no_op_count > 2_000, "{no_op_count}");
+}
+
+/// Clearing dead variables is sound: the reduced state has the same successors as the original,
+/// once those are reduced too. States in which the reduction ends a probe (a call to a peer that
+/// has since been heard from) are skipped, because they have fewer successors.
+#[test]
+fn clearing_dead_variables_preserves_successors() {
+    let reduce = |state: &State| {
+        let mut state = state.clone();
+        state.world.forget_dead_variables();
+        state.world.renumber_rounds();
+        state
+    };
+    let probe_count =
+        |state: &State| state.world.sites().iter().map(|site| site.probes.len()).sum::<usize>();
+    let (mut total, mut compared) = (0_u64, 0_u64);
+    for system in small_systems() {
+        let system = System { reductions: WITH_DEAD_VARIABLES, ..system };
+        for_each_state(&system, |state, next| {
+            let reduced = reduce(state);
+            assert_eq!(
+                invariants::check_safety(&reduced.world),
+                invariants::check_safety(&state.world)
+            );
+            assert_eq!(System::is_quiescent(&reduced), System::is_quiescent(state));
+            if reduced.world != state.world
+                && probe_count(&reduced) == probe_count(state)
+                && !next.is_empty()
+            {
+                compared += 1;
+                let expected: Vec<State> = next.iter().map(|(_, next)| reduce(next)).collect();
+                let actual: Vec<State> =
+                    successors_of(&system, &reduced).iter().map(|(_, next)| reduce(next)).collect();
+                assert_eq!(expected, actual);
+            }
+            total += 1;
+        });
+    }
+    assert!(compared > total / 4, "{compared} of {total}");
+}
+
+/// Swapping two servers that differ only in their IDs commutes with every step, except in states
+/// whose next step depends on the IDs.
+#[test]
+#[ignore = "takes half a minute"]
+fn swapping_symmetric_servers_preserves_successors() {
+    let system = System { reductions: WITHOUT_SYMMETRY, ..system(hardened(), 3, 1, 1) };
+    let swap_servers = |state: &State| {
+        let world = state.world.with_servers_swapped().expect("two servers are symmetric");
+        State { world, ..state.clone() }
+    };
+    let mut exceptions = 0;
+    for_each_state(&system, |state, next| {
+        assert_eq!(swap_servers(&swap_servers(state)), *state);
+        if state.world.depends_on_names() {
+            exceptions += 1;
+            return;
+        }
+        let expected: HashSet<State> = next.iter().map(|(_, next)| swap_servers(next)).collect();
+        let actual = successors_of(&system, &swap_servers(state)).into_iter().map(|(_, next)| next);
+        assert_eq!(expected, actual.collect());
+    });
+    assert!((1..100).contains(&exceptions), "{exceptions}");
+}
+
+fn successors_of(system: &System, state: &State) -> Vec<(Step, State)> {
+    let mut successors = Vec::new();
+    system.steps(state, |step, next| successors.push((step, next)));
+    successors
+}
+
+/// Checks for fingerprint collisions: a `HashSet` of complete states holds as many states as the
+/// search counts.
+#[test]
+fn fingerprints_do_not_collide() {
+    let reductions = Reductions::NONE;
+    for system in [
+        system(hardened(), 2, 1, 0),
+        System { reductions, ..system(patent(), 2, 1, 0) },
+        System { reductions, ..system(shared_queue(), 2, 0, 0) },
+    ] {
+        let mut states = 0;
+        for_each_state(&system, |_, _| states += 1);
+        assert_eq!(states, search(&system, 2).states);
+    }
+}
+
+/// Calls `visit` with every reachable state and its successors. States that violate an invariant
+/// have no successors.
+fn for_each_state(system: &System, mut visit: impl FnMut(&State, &[(Step, State)])) {
+    let mut frontier = system.roots();
+    let mut visited: HashSet<State> = frontier.iter().cloned().collect();
+    while let Some(state) = frontier.pop() {
+        let is_valid = invariants::check_safety(&state.world).is_ok();
+        let successors = if is_valid { successors_of(system, &state) } else { Vec::new() };
+        visit(&state, &successors);
+        for (_, next) in successors {
+            if visited.insert(next.clone()) {
+                frontier.push(next);
+            }
+        }
+    }
+}

@@ -1,0 +1,124 @@
+//! The patent's message sequences, letter by letter: its figures as published, and variants that
+//! the patent calls for ("in every direction") or leaves open. These are black-box tests of the
+//! output of `faxsim trace --format letters`.
+//!
+//! Each test lists the regressions in `src/protocol` that it detects: see [`golden::Regression`].
+
+mod claims;
+mod golden;
+mod sending;
+mod storage;
+
+use golden::{Regression, assert_sequence, sequences, trace_letters};
+
+/// Figures 6 and 7: no peers.
+#[test]
+fn conventional_server_sends_and_reports() {
+    let expected = "pc52 server58 a lan | server58 fax57 k pstn | server58 pc52 m lan";
+    assert_figure("conventional", expected, &[Regression::ResultNotReported]);
+}
+
+/// Figure 2.
+#[test]
+fn embodiment_1_storage_runs_out_while_receiving() {
+    let expected = "fax57 server14 a pstn | server14 server15 b lan | server14 server16 b lan
+        | server15 server14 c lan | server16 server14 b lan | server14 server15 a lan
+        | server15 server14 d lan | server14 pc52 e lan | pc52 server14 f lan
+        | server14 server15 g lan | server15 pc52 a lan | server15 server14 h lan";
+    let detects = [
+        Regression::PeersNotifiedInReverse,
+        Regression::NoDiagnosisStarted,
+        Regression::EveryAnswerPositive,
+        Regression::FirstAnswerConcludes,
+        Regression::NoReceptionComplete,
+        Regression::NoImageReceived,
+        Regression::ForwardedRequestIgnored,
+        Regression::NoTransferComplete,
+        Regression::WaitingPageNotRelayed,
+    ];
+    assert_figure("embodiment-1", expected, &detects);
+}
+
+/// Figure 3.
+#[test]
+fn embodiment_2_the_line_is_busy() {
+    let expected = "pc52 server14 a lan | server14 server15 i lan | server14 server16 i lan
+        | server15 server14 j lan | server16 server14 i lan | server14 server15 k lan
+        | server15 fax57 k pstn | server15 server14 m lan | server14 pc52 m lan";
+    let detects =
+        [Regression::NotEncodedFirst, Regression::HelpsWithoutLine, Regression::ResultNotReported];
+    assert_figure("embodiment-2", expected, &detects);
+}
+
+/// Figure 4. The patent calls the fax unit "FAX communication control".
+#[test]
+fn embodiment_3_the_fax_unit_has_failed() {
+    let expected = "pc52 server14 a lan | server14 server15 n lan | server14 server16 n lan
+        | server15 server14 p lan | server16 server14 q lan | server14 server15 k lan
+        | server15 fax57 k pstn | server15 server14 m lan | server14 pc52 m lan";
+    let detects =
+        [Regression::NotEncodedFirst, Regression::HelpsWithoutUnit, Regression::ResultNotReported];
+    assert_figure("embodiment-3", expected, &detects);
+}
+
+/// Figure 5.
+#[test]
+fn embodiment_4_the_lan_is_congested() {
+    let expected = "fax57 server14 a pstn | server14 server15 b lan | server14 server16 b lan
+        | server15 server14 c lan | server16 server14 b lan | server14 server15 n lan
+        | server15 server14 j lan | server14 server15 a pstn | server15 server14 d lan
+        | server14 pc52 e lan | pc52 server14 f lan | server14 server15 g lan
+        | server15 pc52 a lan | server15 server14 h lan";
+    let detects = [Regression::ImageStaysOnLan, Regression::EverythingLeavesLan];
+    assert_figure("embodiment-4", expected, &detects);
+}
+
+/// Claim 5: diagnosis results, image data and the processing request bypass the congested LAN.
+/// Messages **d**, **e**, **f** and **h**, and all traffic to the terminal, stay on it.
+#[test]
+fn claim_5_everything_goes_over_the_pstn() {
+    let expected = "fax57 server14 a pstn | server14 server15 b pstn | server14 server16 b pstn
+        | server15 server14 c pstn | server16 server14 b pstn | server14 server15 n pstn
+        | server15 server14 j pstn | server14 server15 a pstn | server15 server14 d lan
+        | server14 pc52 e lan | pc52 server14 f lan | server14 server15 g pstn
+        | server15 pc52 a lan | server15 server14 h lan";
+    assert_figure(
+        "claim-5",
+        expected,
+        &[Regression::ImageStaysOnLan, Regression::ControlStaysOnLan],
+    );
+}
+
+/// Asserts that the built-in `scenario` prints exactly `expected`, whose lines are separated by
+/// `|`.
+fn assert_figure(scenario: &str, expected: &str, detects: &[Regression]) {
+    let lines: Vec<_> = expected.split('|').map(str::trim).collect();
+    assert_sequence(
+        scenario,
+        &trace_letters(scenario, &[], ""),
+        &(lines.join("\n") + "\n"),
+        detects,
+    );
+}
+
+sequences! {
+    embodiment_5_all_three_diagnoses_in_sequence {
+        scenario: "embodiment-5", change: "as-shipped", set: [],
+        detects: [LastOfferTaken, NotEncodedFirst, NoReceptionComplete],
+    }
+    claim_4_each_server_helps_the_other {
+        scenario: "claim-4", change: "as-shipped", set: [],
+        detects: [LastOfferTaken, NotEncodedFirst, NoReceptionComplete],
+    }
+}
+
+/// A golden file that no test reads proves nothing.
+#[test]
+fn every_golden_file_belongs_to_a_test() {
+    let mut known: Vec<String> = [VARIANTS, storage::VARIANTS, sending::VARIANTS, claims::VARIANTS]
+        .iter()
+        .flat_map(|variants| variants.iter().map(golden::Variant::file_name))
+        .collect();
+    known.sort();
+    assert_eq!(golden::file_names(), known);
+}

@@ -1,0 +1,100 @@
+//! Variants of embodiments 1 and 4: the disk fills up while a document is being received, and the
+//! document is handed over through the LAN or the PSTN.
+
+use super::golden::sequences;
+
+sequences! {
+    server_15_short_of_storage_hands_over_to_14 {
+        scenario: "embodiment-1", change: "server15-asks",
+        set: ["pc52.server=server15", "server15.storage=64 KiB", "server15.low-water=32 KiB",
+            "server14.storage=20 MiB"],
+        detects: [PeersNotifiedInReverse, NoReceptionComplete, ForwardedRequestIgnored],
+    }
+    server_16_short_of_storage_hands_over_across_the_bridge {
+        scenario: "embodiment-1", change: "server16-asks",
+        set: ["pc52.server=server16", "pc52.lan=lan12", "server16.storage=64 KiB",
+            "server15.low-water=20 MiB", "server14.storage=20 MiB"],
+        detects: [PeersNotifiedInReverse, NoReceptionComplete, ForwardedRequestIgnored],
+    }
+    server_16_takes_the_document_when_15_is_full {
+        scenario: "embodiment-1", change: "server15-full",
+        set: ["server15.low-water=20 MiB", "server16.storage=20 MiB"],
+        detects: [EveryAnswerPositive, NoReceptionComplete],
+    }
+    fourth_server_takes_the_document_when_other_peers_are_full {
+        scenario: "embodiment-1", change: "fourth-server",
+        set: ["server15.low-water=20 MiB"],
+        append: "[servers.server17]\nlan = \"lan12\"",
+        detects: [EveryAnswerPositive, FirstAnswerConcludes],
+    }
+    /// Every incoming page starts a new round. The first page that does not fit stalls the caller
+    /// until it gives up. The caller retries once.
+    caller_is_stalled_when_all_servers_are_full {
+        scenario: "embodiment-1", change: "nobody-free",
+        set: ["server15.low-water=20 MiB", "received.redials=1"],
+        detects: [EveryAnswerPositive, StorageAskedForOnce],
+    }
+    /// Ten more pages follow the part already received, and only then is **d** sent.
+    remaining_pages_are_relayed_to_the_helper {
+        scenario: "embodiment-1", change: "long-document",
+        set: [r#"documents.letter.pages=["itu1","itu1","itu1","itu1","itu1","itu1","itu1","itu1",
+            "itu1","itu1","itu1","itu1"]"#],
+        detects: [WaitingPageNotRelayed, NoReceptionComplete, NoTransferComplete],
+    }
+    server_15_hands_over_to_14_via_the_pstn {
+        scenario: "embodiment-4", change: "server15-asks",
+        set: ["pc52.server=server15", "server15.storage=128 KiB", "server15.low-water=96 KiB",
+            "server14.storage=20 MiB"],
+        detects: [ImageStaysOnLan, EverythingLeavesLan],
+    }
+    server_16_uses_the_pstn_when_its_lan_is_congested {
+        scenario: "embodiment-4", change: "server16-asks",
+        set: ["pc52.server=server16", "pc52.lan=lan12", "server16.storage=128 KiB",
+            "server16.low-water=96 KiB",
+            "server16.lines=2", "server15.low-water=20 MiB", "server14.storage=20 MiB",
+            "lan11.other-traffic=[]", "lan12.other-traffic=[{ at = \"60 s\", load = 0.91 }]",
+            "lan12.congested-after=0 s"],
+        detects: [ImageStaysOnLan, EverythingLeavesLan],
+    }
+    server_16_gets_the_line_request_when_15_is_full {
+        scenario: "embodiment-4", change: "server15-full",
+        set: ["server15.low-water=20 MiB", "server16.storage=20 MiB", "server16.lines=2"],
+        detects: [EveryAnswerPositive, ImageStaysOnLan],
+    }
+    fourth_server_gets_the_line_request_when_others_are_full {
+        scenario: "embodiment-4", change: "fourth-server",
+        set: ["server15.low-water=20 MiB"],
+        append: "[servers.server17]\nlan = \"lan12\"",
+        detects: [EveryAnswerPositive, ImageStaysOnLan],
+    }
+    no_line_is_requested_when_all_peers_are_full {
+        scenario: "embodiment-4", change: "nobody-free",
+        set: ["server15.low-water=20 MiB", "received.redials=0", "server14.storage=64 KiB",
+            "server14.low-water=32 KiB"],
+        detects: [EveryAnswerPositive, StorageAskedForOnce],
+    }
+    remaining_pages_are_relayed_over_the_pstn {
+        scenario: "embodiment-4", change: "long-document",
+        set: [r#"documents.letter.pages=["itu1","itu1","itu1","itu1","itu1","itu1","itu1","itu1",
+            "itu1","itu1","itu1","itu1"]"#, "server14.storage=384 KiB",
+            "server14.low-water=352 KiB"],
+        detects: [ImageStaysOnLan, NoReceptionComplete],
+    }
+    /// Both of server 15's lines are busy when it is asked for one.
+    the_next_helper_is_asked_when_the_first_refuses_the_line {
+        scenario: "embodiment-4", change: "line-refused",
+        set: ["server16.storage=20 MiB"],
+        append: "[[faults]]\npart = \"server15.line\"\nat = [\"0 s\", \"1 s\"]",
+        detects: [RefusalIgnored, NextHelperNotAsked],
+    }
+    the_lan_is_used_when_every_helper_refuses_the_line {
+        scenario: "embodiment-4", change: "every-line-refused", set: [],
+        append: "[[faults]]\npart = \"server15.unit\"\nat = \"0 s\"",
+        detects: [HelpsWithoutUnit, ImageStaysOnLan],
+    }
+    /// The incoming call occupies the only line.
+    the_lan_is_used_when_the_only_line_is_busy {
+        scenario: "embodiment-4", change: "own-line-taken", set: ["server14.lines=1"],
+        detects: [OwnLineNotDiagnosed],
+    }
+}

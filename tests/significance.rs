@@ -1,0 +1,71 @@
+//! Validates the significance tests of comparisons. Policies that are equal in theory differ
+//! significantly only at the nominal false positive rate, and a small real difference is detected.
+//! The runs use independent seeds, so common random numbers do not help.
+
+use std::num::NonZeroUsize;
+use std::thread;
+
+use faxsim::experiment::design::{Design, WorkUnit};
+use faxsim::experiment::{Source, Variation, in_order};
+use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
+use faxsim::statistics::moments::Moments;
+use faxsim::statistics::significance::{PairedVerdict, difference};
+
+/// Two servers with full overflow between them. The total number of busy lines is the same
+/// stochastic process under every selection strategy, so the blocking probability is the same too.
+const OVERFLOW_PAIR: &str = include_str!("scenarios/reference/O15-takeover-2-4-lines.toml");
+
+fn design(set: &[&str], policies: &[&str], metric: &str) -> Design {
+    let set = set.iter().map(|&option| option.to_owned()).collect();
+    let variations = vec![Variation { name: "all".to_owned(), set }];
+    let source = Source { name: "tests/scenarios/reference/O15.toml", text: OVERFLOW_PAIR };
+    Design::new(source, variations, policies, 0, &[metric])
+        .unwrap_or_else(|error| panic!("{error}"))
+}
+
+/// Returns the metric's value for each of `seeds`.
+fn run_metric(design: &Design, seeds: std::ops::Range<u32>) -> Vec<f64> {
+    let seeds: Vec<_> = seeds.collect();
+    let threads = thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
+    in_order::map(&seeds, threads, |&replication| {
+        let outcome = design.run(WorkUnit { variation: 0, replication }, &mut || true);
+        outcome.expect("the run is not cancelled")[0][0].expect("the metric has a value")
+    })
+}
+
+/// Returns the verdict of a paired comparison of the two samples.
+fn verdict(left: &[f64], right: &[f64]) -> PairedVerdict {
+    let differences: Moments = left.iter().zip(right).map(|(left, right)| left - right).collect();
+    difference(&differences, DEFAULT_CONFIDENCE, 1).expect("there are pairs").verdict
+}
+
+#[test]
+#[ignore = "makes twenty studies"]
+fn false_positive_rate_is_five_percent() {
+    const STUDIES: u32 = 1_000;
+    const PAIRS: u32 = 8;
+    let short = ["length=25 min", "warm-up=5 min"];
+    let [random, listed_order] =
+        ["seed/random", "seed/listed-order"].map(|policies| design(&short, &[policies], "blocked"));
+    let left = run_metric(&random, 1..STUDIES * PAIRS + 1);
+    let right = run_metric(&listed_order, STUDIES * PAIRS + 1..2 * STUDIES * PAIRS + 1);
+    let pairs = left.chunks(PAIRS as usize).zip(right.chunks(PAIRS as usize));
+    let significant = pairs.filter(|(left, right)| {
+        matches!(verdict(left, right), PairedVerdict::More | PairedVerdict::Less)
+    });
+    let significant = significant.count();
+    // The expected count is 50. The binomial count falls outside 29 to 72 with probability 0.003.
+    assert!((29..=72).contains(&significant), "{significant} of {STUDIES}");
+}
+
+#[test]
+fn two_percent_difference_is_detected() {
+    let ample_lines = ["length=1500 min", "s0.lines=100", "s1.lines=100"];
+    let longer: Vec<_> =
+        ample_lines.into_iter().chain(["call.holding-time={ exponential = \"61.2 s\" }"]).collect();
+    let [baseline, longer] =
+        [&ample_lines[..], &longer].map(|set| design(set, &["conventional"], "in_system.mean"));
+    let baseline = run_metric(&baseline, 1..41);
+    let longer = run_metric(&longer, 41..81);
+    assert_eq!(verdict(&longer, &baseline), PairedVerdict::More);
+}

@@ -1,0 +1,376 @@
+//! Property tests of the simulator on small networks in which anything can fail. No run panics
+//! (each audits its disks, lines and ledger), every job is accounted for, and the same scenario and
+//! seed give the same run.
+
+use std::fmt::Write;
+
+use faxsim::record::Record;
+use faxsim::scenario::{self, Overrides};
+use faxsim::simulation::{self, Ledger, Outcome};
+use proptest::prelude::*;
+
+#[derive(Clone, Debug)]
+struct FaultSpec {
+    part: &'static str,
+    at_s: u32,
+    repair_after_s: Option<u32>,
+    is_slowdown: bool,
+}
+
+const PARTS: [&str; 19] = [
+    "s1.unit",
+    "s1.line",
+    "s1.hook",
+    "s1.storage",
+    "s1.imaging",
+    "s1",
+    "s2.unit",
+    "s2.line",
+    "s2.storage",
+    "s2.imaging",
+    "s2",
+    "s3.line",
+    "s3.hook",
+    "s3",
+    "one",
+    "two",
+    "bridge",
+    "queue",
+    "queue.storage",
+];
+
+fn fault() -> impl Strategy<Value = FaultSpec> {
+    let repair = prop::option::weighted(0.8, 1..1_500_u32);
+    (prop::sample::select(&PARTS[..]), 0..3_600_u32, repair, any::<bool>()).prop_map(
+        |(part, at_s, repair_after_s, is_slowdown)| FaultSpec {
+            part,
+            at_s,
+            repair_after_s,
+            is_slowdown,
+        },
+    )
+}
+
+#[derive(Clone, Debug)]
+struct NetworkSpec {
+    policy: &'static str,
+    copies: u32,
+    delivery: &'static str,
+    when_congested: &'static str,
+    lines: [u32; 3],
+    storage_kib: [u32; 3],
+    low_water_kib: u32,
+    load: [u32; 2],
+    ecm: bool,
+    server_ecm: [bool; 3],
+    outgoing_per_hour: u32,
+    incoming_per_hour: u32,
+    faults: Vec<FaultSpec>,
+    /// The server number, start and duration of each drain, with times in seconds.
+    drains: Vec<(u32, u32, u32)>,
+    has_hunt_group: bool,
+    /// A subset of [`SERVICES`].
+    services: Vec<&'static str>,
+    seed: u32,
+}
+
+/// Traffic that exercises the services: multiple recipients, send times, expiry and priorities.
+const SERVICES: [&str; 6] = [
+    "from = \"pc1\"\nto = [\"fax\", \"pc1\", \"pc2\", \"far\", \"pc3\"]\nservice = \"broadcast\"\nrate = \"9 /h\"",
+    "from = [\"pc2\", \"pc3\"]\nto = [\"fax\", \"far\"]\nservice = \"broadcast\"\nsend-at = \"00:40\"\nrate = \"9 /h\"",
+    "from = \"pc1\"\nto = [\"pc3\", \"fax\", \"pc2\"]\nservice = \"circulation\"\nexpires-after = \"9 min\"\nrate = \"9 /h\"",
+    "from = \"pc3\"\nto = [\"pc1\", \"pc2\"]\nservice = \"circulation\"\nrate = \"9 /h\"",
+    "from = \"pc2\"\nto = [\"pc1\", \"pc2\", \"pc3\"]\nservice = \"board\"\nexpires-after = \"6 min\"\nrate = \"9 /h\"",
+    "from = \"pc1\"\nto = [\"fax\", \"far\"]\npriority = 9\nexpires-after = \"5 min\"\nrate = \"20 /h\"",
+];
+
+fn network() -> impl Strategy<Value = NetworkSpec> {
+    (
+        (
+            prop::sample::select(vec![
+                ("conventional", 1, "at-least-once"),
+                ("seed", 1, "at-least-once"),
+                ("seed", 1, "at-least-once"),
+                ("static-proxy", 1, "at-least-once"),
+                ("ordered-list", 1, "at-least-once"),
+                ("ranked", 1, "at-least-once"),
+                ("seed/gossip", 1, "at-least-once"),
+                ("hardened/threshold", 1, "at-least-once"),
+                ("hardened", 1, "at-least-once"),
+                ("hardened", 1, "at-most-once"),
+                ("hardened", 2, "at-least-once"),
+                ("shared-queue", 1, "at-least-once"),
+                ("shared-queue", 1, "at-least-once"),
+                ("ideal-pool", 1, "at-least-once"),
+            ]),
+            prop::sample::select(vec!["image", "everything"]),
+            [1..4_u32, 1..4_u32, 1..4_u32],
+            [300..2_500_u32, 300..2_500_u32, 300..2_500_u32],
+            10..280_u32,
+        ),
+        (
+            [0..92_u32, 0..92_u32],
+            any::<[bool; 4]>(),
+            1..120_u32,
+            1..120_u32,
+            prop::collection::vec(fault(), 0..8),
+            prop::collection::vec((1..4_u32, 0..3_600_u32, 1..1_500_u32), 0..3),
+            any::<bool>(),
+            prop::sample::subsequence(SERVICES.to_vec(), 0..4),
+            any::<u32>(),
+        ),
+    )
+        .prop_map(
+            |(
+                ((policy, copies, delivery), when_congested, lines, storage_kib, low_water_kib),
+                (
+                    load,
+                    [ecm, server_ecm @ ..],
+                    outgoing_per_hour,
+                    incoming_per_hour,
+                    faults,
+                    drains,
+                    has_hunt_group,
+                    services,
+                    seed,
+                ),
+            )| NetworkSpec {
+                policy,
+                copies,
+                delivery,
+                when_congested,
+                lines,
+                storage_kib,
+                low_water_kib,
+                load,
+                ecm,
+                server_ecm,
+                outgoing_per_hour,
+                incoming_per_hour,
+                faults,
+                drains,
+                has_hunt_group,
+                services,
+                seed,
+            },
+        )
+}
+
+impl NetworkSpec {
+    /// Returns whether no disk fails and every crashed server restarts.
+    fn loses_no_storage(&self) -> bool {
+        self.faults.iter().all(|fault| match fault.part {
+            "s1" | "s2" | "s3" | "queue" => fault.repair_after_s.is_some(),
+            part => !part.ends_with(".storage"),
+        })
+    }
+
+    fn to_toml(&self) -> String {
+        let mut text = format!(
+            r#"
+rules = "{}"
+seed = {}
+length = "90 min"
+
+[settings.hardened]
+copies = {}
+delivery = "{}"
+when-congested = "{}"
+ask-in-turn = {}
+
+[settings.seed]
+when-congested = "{}"
+
+[bridges.bridge]
+joins = ["one", "two"]
+
+[facsimiles.fax]
+lines = 3
+busy = 0.1
+ecm = {}
+coding = "{}"
+in-directory = false
+
+[facsimiles.far]
+no-answer = 0.3
+
+[documents.letter]
+pages = ["itu1", "itu4"]
+count = {{ geometric = 3 }}
+
+[[traffic]]
+from = ["pc1", "pc2", "pc3"]
+to = "fax"
+documents = "letter"
+rate = "{} /h"
+
+[[traffic]]
+from = "fax"
+to = ["pc1", "pc2", "pc3"]
+documents = "letter"
+rate = "{} /h"
+redials = 2
+{}
+
+[hunt-groups.all]
+servers = ["s3", "s1", "s2"]
+"#,
+            self.policy,
+            self.seed,
+            self.copies,
+            self.delivery,
+            self.when_congested,
+            self.seed.is_multiple_of(2),
+            self.when_congested,
+            self.ecm,
+            if self.ecm { "MMR" } else { "MR" },
+            self.outgoing_per_hour,
+            self.incoming_per_hour,
+            if self.has_hunt_group { "other-numbers = [\"s2\", \"all\"]" } else { "" },
+        );
+        for service in &self.services {
+            writeln!(text, "[[traffic]]\n{service}\ndocuments = \"letter\"").unwrap();
+        }
+        for (name, load) in ["one", "two"].into_iter().zip(self.load) {
+            writeln!(
+                text,
+                "[lans.{name}]\nother-traffic = [{{ at = \"20 min\", load = 0.{load:02} }}]"
+            )
+            .unwrap();
+        }
+        for (server, lan) in ["one", "one", "two"].into_iter().enumerate() {
+            let number = server + 1;
+            writeln!(
+                text,
+                "[servers.s{number}]\nlan = \"{lan}\"\nlines = {}\necm = {}\nstorage = \"{} KiB\"\n\
+                 low-water = \"{} KiB\"\n[terminals.pc{number}]\nlan = \"{lan}\"\n\
+                 server = [\"s{number}\", \"s{}\"]\nread-after = {{ exponential = \"4 min\" }}",
+                self.lines[server],
+                self.server_ecm[server],
+                self.storage_kib[server],
+                self.low_water_kib,
+                number % 3 + 1,
+            )
+            .unwrap();
+            if self.has_hunt_group {
+                writeln!(text, "number = \"all\"").unwrap();
+            }
+        }
+        for fault in &self.faults {
+            writeln!(text, "[[faults]]\npart = \"{}\"\nat = \"{} s\"", fault.part, fault.at_s)
+                .unwrap();
+            if let Some(repair) = fault.repair_after_s {
+                writeln!(text, "repair-after = \"{repair} s\"").unwrap();
+            }
+            if fault.is_slowdown && fault.part.ends_with(".imaging") {
+                writeln!(text, "slows-to = 0.1").unwrap();
+            }
+        }
+        for (server, at, span) in &self.drains {
+            writeln!(
+                text,
+                "[[drains]]\nserver = \"s{server}\"\nat = \"{at} s\"\nfor = \"{span} s\""
+            )
+            .unwrap();
+        }
+        text
+    }
+}
+
+fn run(text: &str) -> (Ledger, String) {
+    let loaded = scenario::parse("network.toml", text, &Overrides::default())
+        .unwrap_or_else(|error| panic!("{error}\n{text}"));
+    let finished = simulation::run(&loaded.scenario, &mut (), &mut |_| true);
+    let finished = finished.expect("the run is not cancelled");
+    let digest = finished.digest.to_string();
+    let record = finished.record(&loaded.scenario);
+    let jobs = record.jobs();
+    assert_eq!(jobs.offered, finished.ledger.offered, "the record and the ledger agree");
+    assert_eq!(jobs.in_flight, finished.ledger.in_flight);
+    (finished.ledger, digest)
+}
+
+/// Checks that every job is accounted for, that the run is deterministic, and that fault-tolerant
+/// policies lose nothing unless a disk is lost.
+fn check_invariants(network: &NetworkSpec) -> Result<(), TestCaseError> {
+    let text = network.to_toml();
+    let (ledger, digest) = run(&text);
+    let settled: u64 = ledger.settled.iter().sum();
+    prop_assert_eq!(ledger.offered, settled + ledger.in_flight);
+    prop_assert_eq!(run(&text).1, digest, "the same scenario and seed give the same run");
+    let is_fault_tolerant =
+        matches!(network.policy, "hardened" | "hardened/threshold" | "shared-queue" | "ideal-pool");
+    if is_fault_tolerant && network.loses_no_storage() {
+        let lost = ledger.settled[Outcome::Lost as usize];
+        prop_assert_eq!(lost, 0, "every storage is there in the end\n{}", text);
+    }
+    Ok(())
+}
+
+fn simulate(text: &str) -> Record {
+    let loaded = scenario::parse("queue.toml", text, &Overrides::default()).unwrap();
+    let run = simulation::run(&loaded.scenario, &mut (), &mut |_| true)
+        .expect("the run is not cancelled");
+    run.record(&loaded.scenario)
+}
+
+/// Half of the faxes find no line, so the queue grows without bound. The number of events per fax
+/// must not grow with it.
+#[test]
+fn queued_faxes_generate_no_extra_events() {
+    let in_turn = "[settings.hardened]\nask-in-turn = true\n";
+    for (policy, settings, servers) in
+        [("seed", "", 1), ("hardened", "", 1), ("hardened", in_turn, 3)]
+    {
+        let events_per_fax = |hours: u64| {
+            let rate = 120 * servers;
+            let text = format!(
+                "rules = \"{policy}\"\nlength = \"{hours} h\"\n{settings}[servers.s]\ncount = {servers}\nlines = 1\nstorage = \"9 GiB\"\n[[traffic]]\nrate = \"{rate} /h\"\nexpires-after = \"30 d\"\n"
+            );
+            let record = simulate(&text);
+            assert!(record.jobs().in_flight > 10 * hours, "{policy}: {:?}", record.jobs());
+            record.events as f64 / record.jobs().offered as f64
+        };
+        let (short, long) = (events_per_fax(10), events_per_fax(40));
+        assert!(
+            long < 1.05 * short,
+            "{policy}: {short} events per fax, and {long} in a long queue"
+        );
+    }
+}
+
+/// One of four servers gets all the faxes, more than it can send. With `ask-in-turn`, its queue
+/// keeps the other servers' lines busy.
+#[test]
+fn ask_in_turn_shortens_delivery_time() {
+    let mean_delivery_time = |in_turn: bool| {
+        let text = format!(
+            "rules = \"hardened\"\nlength = \"1 d\"\n[settings.hardened]\nask-in-turn = {in_turn}\n[servers.busy]\nlines = 1\n[servers.idle]\ncount = 3\nlines = 1\n[terminals.pc]\nserver = \"busy\"\n[[traffic]]\nfrom = \"pc\"\nrate = \"200 /h\"\n"
+        );
+        simulate(&text).delivery_time.outgoing.mean
+    };
+    let (independent, in_turn) = (mean_delivery_time(false), mean_delivery_time(true));
+    assert!(
+        in_turn < 0.8 * independent,
+        "{in_turn} s, and {independent} s when each job asks independently"
+    );
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 60, ..ProptestConfig::default() })]
+
+    #[test]
+    fn every_job_is_accounted_for_under_any_faults(network in network()) {
+        check_invariants(&network)?;
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 1_000, ..ProptestConfig::default() })]
+
+    #[test]
+    #[ignore = "makes two thousand runs"]
+    fn every_job_is_accounted_for_in_many_networks(network in network()) {
+        check_invariants(&network)?;
+    }
+}

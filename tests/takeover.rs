@@ -1,0 +1,115 @@
+//! The effect on recipients and callers when their server crashes and another server takes over its
+//! faxes.
+
+use faxsim::record::Record;
+use faxsim::scenario::{self, Overrides};
+use faxsim::simulation;
+
+/// Server 14 lacks disk space, relays an incoming fax to server 15, and then crashes.
+const NETWORK: &str = r#"
+rules = "hardened"
+length = "3 h"
+
+[lans.lan11]
+
+[servers.server14]
+lan = "lan11"
+storage = "64 KiB"
+low-water = "32 KiB"
+
+[servers.server15]
+lan = "lan11"
+
+[hunt-groups.ward]
+servers = ["server14", "server15"]
+
+[terminals.pc52]
+lan = "lan11"
+server = ["server14", "server15"]
+read-after = "1 min"
+
+[facsimiles.fax57]
+
+[documents.letter]
+pages = ["itu1", "itu1", "itu1", "itu1", "itu1"]
+
+[[traffic]]
+name = "received"
+from = "fax57"
+to = "pc52"
+documents = "letter"
+at = "10 s"
+
+[[faults]]
+name = "stop14"
+part = "server14"
+at = "115 s"
+repair-after = "40 s"
+"#;
+
+/// Crashes server 14 after the last page has reached server 15, but before it is confirmed to the
+/// caller.
+const CRASH_BEFORE_CONFIRMATION: &str = "stop14.at=114127 ms";
+
+fn run(set: &[&str]) -> Record {
+    run_network(NETWORK, set)
+}
+
+fn run_network(network: &str, set: &[&str]) -> Record {
+    let set = set.iter().map(|&option| option.to_owned()).collect();
+    let loaded = scenario::parse("stop.toml", network, &Overrides { seed: None, set })
+        .unwrap_or_else(|error| panic!("{error}"));
+    let scenario = &loaded.scenario;
+    let run = simulation::run(scenario, &mut (), &mut |_| true);
+    run.expect("the run is not cancelled").record(scenario)
+}
+
+/// The terminal asks the restarted server 14, which had notified it of a fax that server 15 has
+/// since taken over.
+#[test]
+fn terminal_gets_the_fax_from_its_new_owner() {
+    let record = run(&[]);
+    assert_eq!((record.jobs().delivered, record.doubled), (1, 0));
+    let longest = record.delivery_time.incoming.max;
+    assert!(longest < 200.0, "{longest} s");
+}
+
+/// After a dropped call, the facsimile starts again from page 1. If the first transmission was
+/// kept, the recipient gets a duplicate.
+#[test]
+fn resent_fax_is_a_duplicate_if_the_first_was_kept() {
+    let duplicates = |set: &[&str]| {
+        let record = run(&[&[CRASH_BEFORE_CONFIRMATION], set].concat());
+        let jobs = record.jobs();
+        assert_eq!((jobs.delivered, jobs.refused), (1, 0), "{set:?}");
+        record.doubled
+    };
+    assert_eq!(duplicates(&[]), 1);
+    // Server 15 answers the second call. The result is the same whether or not the first fax has
+    // been read by then.
+    let peer_answers = ["pc52.number=\"ward\"", "stop14.repair-after=1 h"];
+    assert_eq!(duplicates(&peer_answers), 1);
+    assert_eq!(duplicates(&[peer_answers[0], peer_answers[1], "pc52.read-after=1 h"]), 1);
+    // Server 14 restarts before it is declared dead, and tells server 15 to delete its copy.
+    assert_eq!(duplicates(&["stop14.repair-after=5 s"]), 0);
+}
+
+/// Server 14 accepts a fax and crashes before its client is notified. The client fails over to
+/// server 15.
+#[test]
+fn fax_is_sent_by_the_server_its_client_failed_over_to() {
+    let network = NETWORK.replace("at = \"115 s\"", "before-output = 2");
+    // Returns the numbers of delivered, duplicated and in-doubt faxes.
+    let outcome = |repair: &str| {
+        let set = ["failover=true", "server14.storage=10 MiB", "received.from=pc52"];
+        let record = run_network(
+            &network,
+            &[&set[..], &["received.to=fax57", "received.at=1 s", repair]].concat(),
+        );
+        (record.jobs().delivered, record.doubled, record.in_doubt)
+    };
+    assert_eq!(outcome("stop14.repair-after=5 s"), (1, 0, 0));
+    // After an hour, server 15 has sent the fax and forgotten it, so server 14 cannot find out
+    // whether it was sent.
+    assert_eq!(outcome("stop14.repair-after=1 h"), (1, 1, 1));
+}
