@@ -1,4 +1,5 @@
-//! Locates the package's example programs, built with the same profile as the tests.
+//! Locates the package's example programs, built with the same profile as the tests, and runs those
+//! that the crate's front page names.
 
 use std::env;
 use std::path::PathBuf;
@@ -22,4 +23,22 @@ static EXAMPLES_DIR: LazyLock<PathBuf> = LazyLock::new(|| {
 
 pub(crate) fn path(name: &str) -> PathBuf {
     EXAMPLES_DIR.join(name)
+}
+
+#[test]
+fn front_page_examples_run() {
+    let cases: [(&str, &[&str], &str); 6] = [
+        ("load-scenario", &[], "server server1: lines 2"),
+        ("load-scenario", &["scenarios/office-1993.toml", "length=2 h"], "length 2 h"),
+        ("observe-run", &[], "server2 takes over fax"),
+        ("run-study", &[], "load=2, hardened"),
+        ("check-protocol", &[], "no server has it"),
+        ("check-protocol", &[], "No invariant is violated."),
+    ];
+    for (name, arguments, expected) in cases {
+        let output = Command::new(path(name)).args(arguments).output().expect("the example starts");
+        assert!(output.status.success(), "{name}: {output:?}");
+        let printed = String::from_utf8_lossy(&output.stdout);
+        assert!(printed.contains(expected), "{name} prints:\n{printed}");
+    }
 }
