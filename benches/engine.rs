@@ -121,10 +121,10 @@ fn bench_mm10(criterion: &mut Criterion<CpuTime>) {
         "both event queues give the same result"
     );
     group.bench_function("M/M/10 at 0.8", |bencher| {
-        bencher.iter(|| run_mm10::<EventQueue<CallEvent>>(EVENTS))
+        bencher.iter(|| run_mm10::<EventQueue<CallEvent>>(EVENTS));
     });
     group.bench_function("the same by hand", |bencher| {
-        bencher.iter(|| run_mm10::<HeapQueue>(EVENTS))
+        bencher.iter(|| run_mm10::<HeapQueue>(EVENTS));
     });
     group.finish();
 }

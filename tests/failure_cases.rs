@@ -194,7 +194,7 @@ fn published_gaps_of_the_patent_lose_faxes_except_under_hardened() {
         match result.impact {
             Harmless => require(result.harmed_jobs(0) == 0.0, case, "`seed` comes through"),
             HarmsPatent | DestroysOnlyCopy => {
-                require(result.harmed_jobs(0) > 0.0, case, "`seed` does harm")
+                require(result.harmed_jobs(0) > 0.0, case, "`seed` does harm");
             }
         }
         if result.impact != DestroysOnlyCopy {

@@ -81,7 +81,7 @@ fn parse_rows(text: &str) -> Vec<Vec<&str>> {
 fn replaying_a_written_log_offers_the_same_documents() {
     let dir = tempfile::tempdir().expect("a temporary folder can be created");
     let write = |to_document: &str, text: String| {
-        fs::write(dir.path().join(to_document), text).expect("the file can be written")
+        fs::write(dir.path().join(to_document), text).expect("the file can be written");
     };
     write("office.toml", format!("{NETWORK}{TRAFFIC}"));
     write("replay.toml", format!("{NETWORK}{REPLAY}"));

@@ -262,10 +262,10 @@ impl<'l> RowParser<'l> {
             CallField::Callee => cells.callee = Some(parse_phone_cell(column, text, interner)?),
             CallField::LocalNumber => cells.local = Some(parse_phone_cell(column, text, interner)?),
             CallField::RemoteNumber => {
-                cells.remote = Some(parse_phone_cell(column, text, interner)?)
+                cells.remote = Some(parse_phone_cell(column, text, interner)?);
             }
             CallField::Direction => {
-                cells.direction = values::parse_direction(text, column.is_boolean)
+                cells.direction = values::parse_direction(text, column.is_boolean);
             }
             CallField::Result => {
                 cells.status = cells.status.max(values::parse_status(text, column.is_boolean));

@@ -116,7 +116,7 @@ impl Search {
 
     #[deprecated = "renamed to `record`"]
     pub fn tried(&mut self, value: usize, met: TargetVerdict) {
-        self.record(value, met)
+        self.record(value, met);
     }
 
     #[deprecated = "renamed to `checkpoints`"]
@@ -172,7 +172,7 @@ impl<K: Copy> FluidNetwork<K> {
         count: u32,
         sink: &mut impl LanEventSink<Key = K>,
     ) {
-        self.start_batch(now, token, [from, to], octets, count, sink)
+        self.start_batch(now, token, [from, to], octets, count, sink);
     }
 
     #[deprecated = "renamed to `transmit_batch`"]
@@ -218,7 +218,7 @@ impl TrunkGroup {
 
     #[deprecated = "renamed to `release_reservation`"]
     pub fn give_back(&mut self) {
-        self.release_reservation()
+        self.release_reservation();
     }
 
     #[deprecated = "renamed to `reserved`"]
@@ -236,12 +236,12 @@ impl TrunkGroup {
 impl MeteredStorage {
     #[deprecated = "renamed to `append_incoming`"]
     pub fn comes(&mut self, now: Time, document: IncomingKey, octets: Octets) {
-        self.append_incoming(now, document, octets)
+        self.append_incoming(now, document, octets);
     }
 
     #[deprecated = "renamed to `complete_incoming`"]
     pub fn is_whole(&mut self, now: Time, document: IncomingKey) {
-        self.complete_incoming(now, document)
+        self.complete_incoming(now, document);
     }
 
     #[deprecated = "renamed to `abort_incoming`"]
@@ -251,7 +251,7 @@ impl MeteredStorage {
 
     #[deprecated = "renamed to `reserve`"]
     pub fn set_aside(&mut self, job: JobId, from: ServerId, octets: Octets) {
-        self.reserve(job, from, octets)
+        self.reserve(job, from, octets);
     }
 
     #[deprecated = "renamed to `release_reservation`"]
@@ -279,12 +279,12 @@ impl MeteredStorage {
 impl Transport {
     #[deprecated = "renamed to `mark_sent`"]
     pub fn sending(&mut self, direction: Direction) {
-        self.mark_sent(direction)
+        self.mark_sent(direction);
     }
 
     #[deprecated = "renamed to `mark_arrived`"]
     pub fn arrived(&mut self, direction: Direction) {
-        self.mark_arrived(direction)
+        self.mark_arrived(direction);
     }
 }
 
@@ -403,17 +403,17 @@ impl<K> VolatileState<K> {
         about: RequestTopic,
         (room, line): (Octets, bool),
     ) {
-        self.reserve(storage, (asker, job), about, (room, line))
+        self.reserve(storage, (asker, job), about, (room, line));
     }
 
     #[deprecated = "renamed to `receive_chunk`"]
     pub fn comes(&mut self, storage: &mut Storage, document: IncomingKey, octets: Octets) {
-        self.receive_chunk(storage, document, octets)
+        self.receive_chunk(storage, document, octets);
     }
 
     #[deprecated = "renamed to `complete_transfer`"]
     pub fn is_whole(&mut self, storage: &mut Storage, document: IncomingKey) {
-        self.complete_transfer(storage, document)
+        self.complete_transfer(storage, document);
     }
 }
 
@@ -421,7 +421,7 @@ impl<K> VolatileState<K> {
 impl<W> DestinationQueues<W> {
     #[deprecated = "renamed to `start_call`"]
     pub fn begins(&mut self, to: FacsimileId) {
-        self.start_call(to)
+        self.start_call(to);
     }
 
     #[deprecated = "renamed to `end_call`"]
@@ -431,7 +431,7 @@ impl<W> DestinationQueues<W> {
 
     #[deprecated = "renamed to `enqueue`"]
     pub fn waits(&mut self, (to, priority, job): (FacsimileId, u8, JobId), who: W) {
-        self.enqueue((to, priority, job), who)
+        self.enqueue((to, priority, job), who);
     }
 
     #[deprecated = "renamed to `remove`"]
@@ -446,12 +446,12 @@ impl<W> DestinationQueues<W> {
 
     #[deprecated = "renamed to `clear_awaiting_line`"]
     pub fn have_turn(&mut self, to: FacsimileId) {
-        self.clear_awaiting_line(to)
+        self.clear_awaiting_line(to);
     }
 
     #[deprecated = "renamed to `mark_awaiting_line`"]
     pub fn finds_no_line(&mut self, to: FacsimileId) {
-        self.mark_awaiting_line(to)
+        self.mark_awaiting_line(to);
     }
 
     #[deprecated = "renamed to `first_awaiting_line`"]
@@ -482,7 +482,7 @@ impl PageState {
 
     #[deprecated = "renamed to `abort_relay`"]
     pub const fn comes_back(&mut self) {
-        self.abort_relay()
+        self.abort_relay();
     }
 }
 
@@ -495,7 +495,7 @@ impl Reservations {
 
     #[deprecated = "renamed to `release_space`"]
     pub fn give_back(&self, storage: &mut Storage) {
-        self.release_space(storage)
+        self.release_space(storage);
     }
 
     #[deprecated = "renamed to `get`"]
@@ -518,7 +518,7 @@ impl Reservations {
 impl SuccessiveDifferences {
     #[deprecated = "renamed to `end_sequence`"]
     pub const fn ends(&mut self) {
-        self.end_sequence()
+        self.end_sequence();
     }
 }
 
@@ -551,7 +551,7 @@ impl Storage {
 
     #[deprecated = "renamed to `reserve`"]
     pub fn set_aside(&mut self, job: JobId, from: ServerId, octets: Octets) {
-        self.reserve(job, from, octets)
+        self.reserve(job, from, octets);
     }
 
     #[deprecated = "renamed to `reserved_for`"]
@@ -576,12 +576,12 @@ impl Storage {
 
     #[deprecated = "renamed to `append_incoming`"]
     pub fn comes(&mut self, document: IncomingKey, octets: Octets) {
-        self.append_incoming(document, octets)
+        self.append_incoming(document, octets);
     }
 
     #[deprecated = "renamed to `complete_incoming`"]
     pub fn is_whole(&mut self, document: IncomingKey) {
-        self.complete_incoming(document)
+        self.complete_incoming(document);
     }
 
     #[deprecated = "renamed to `abort_incoming`"]
@@ -606,7 +606,7 @@ impl Storage {
 
     #[deprecated = "renamed to `mark_encoded`"]
     pub fn codes(&mut self, image: JobId) {
-        self.mark_encoded(image)
+        self.mark_encoded(image);
     }
 
     #[deprecated = "renamed to `share_image`"]
@@ -616,7 +616,7 @@ impl Storage {
 
     #[deprecated = "renamed to `unshare_image`"]
     pub fn leaves(&mut self, image: JobId, job: JobId, header: Octets) {
-        self.unshare_image(image, job, header)
+        self.unshare_image(image, job, header);
     }
 }
 
@@ -730,7 +730,7 @@ impl ActionWeights {
 impl World {
     #[deprecated = "renamed to `sort_and_dedup`"]
     pub fn put_in_order(&mut self) {
-        self.sort_and_dedup()
+        self.sort_and_dedup();
     }
 
     #[deprecated = "renamed to `effective_heartbeats`"]
@@ -740,12 +740,12 @@ impl World {
 
     #[deprecated = "renamed to `normalize_budget`"]
     pub fn forget_budget(&mut self) {
-        self.normalize_budget()
+        self.normalize_budget();
     }
 
     #[deprecated = "renamed to `hash_without_sites`"]
     pub fn hash_between(&self, hasher: &mut impl Hasher) {
-        self.hash_without_sites(hasher)
+        self.hash_without_sites(hasher);
     }
 
     #[deprecated = "renamed to `is_enabled`"]
@@ -755,7 +755,7 @@ impl World {
 
     #[deprecated = "renamed to `reduce_symmetry`"]
     pub fn put_servers_in_order(&mut self) {
-        self.reduce_symmetry()
+        self.reduce_symmetry();
     }
 
     #[deprecated = "renamed to `with_servers_swapped`"]
@@ -765,7 +765,7 @@ impl World {
 
     #[deprecated = "renamed to `deliver_noop_messages`"]
     pub fn deliver_idle_messages(&mut self) {
-        self.deliver_noop_messages()
+        self.deliver_noop_messages();
     }
 
     #[deprecated = "renamed to `is_noop`"]
@@ -785,7 +785,7 @@ impl World {
 
     #[deprecated = "renamed to `set_budget`"]
     pub const fn allow(&mut self, budget: Budget) {
-        self.set_budget(budget)
+        self.set_budget(budget);
     }
 
     #[deprecated = "renamed to `invalid_request`"]
@@ -800,7 +800,7 @@ impl World {
 
     #[deprecated = "renamed to `renumber_rounds`"]
     pub fn number_rounds_anew(&mut self) {
-        self.renumber_rounds()
+        self.renumber_rounds();
     }
 }
 

@@ -67,7 +67,7 @@ impl Search {
         let (lowest, highest) = self.undecided.unwrap_or((index, index));
         match met {
             TargetVerdict::Undecided => {
-                self.undecided = Some((lowest.min(index), highest.max(index)))
+                self.undecided = Some((lowest.min(index), highest.max(index)));
             }
             TargetVerdict::Yes => {
                 self.upper_bound = index;

@@ -280,10 +280,10 @@ impl Protocol for Server {
     fn take_place_of(&mut self, other: &Self, rename: &impl Fn(ServerId) -> ServerId) {
         match (&mut self.0, &other.0) {
             (ServerKind::Patent(server), ServerKind::Patent(other)) => {
-                server.take_place_of(other, rename)
+                server.take_place_of(other, rename);
             }
             (ServerKind::Hardened(server), ServerKind::Hardened(other)) => {
-                server.take_place_of(other, rename)
+                server.take_place_of(other, rename);
             }
             // Unreachable in practice: all servers in a cluster run the same protocol.
             _ => {}

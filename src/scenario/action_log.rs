@@ -326,13 +326,13 @@ fn format_policy(rules: &systems::Rules) -> (String, Vec<String>) {
     match choose {
         SelectionStrategy::DPeers(d) => settings.push(format!("settings.choose.d = {d}")),
         SelectionStrategy::Threshold(probes) => {
-            settings.push(format!("settings.choose.probes = {probes}"))
+            settings.push(format!("settings.choose.probes = {probes}"));
         }
         SelectionStrategy::Gossip(every) => {
             settings.push(format!("settings.choose.gossip-every = \"{every}\""));
         }
         SelectionStrategy::Policy(policy) => {
-            settings.extend(custom_strategies::to_toml_lines(policy))
+            settings.extend(custom_strategies::to_toml_lines(policy));
         }
         _ => {}
     }

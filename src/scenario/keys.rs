@@ -66,7 +66,7 @@ fn collect_keys(
                 nested.push((format!("[{key_path}.NAME]"), format!("{key_path}.NAME"), content));
             }
             KeyContent::TableArray(content) => {
-                nested.push((format!("[[{key_path}]]"), key_path, content))
+                nested.push((format!("[[{key_path}]]"), key_path, content));
             }
         }
     }

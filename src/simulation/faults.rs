@@ -303,7 +303,7 @@ impl<O: Observer> Simulation<'_, O> {
         for (position, act) in acts.drain(..).enumerate() {
             match act {
                 DispatcherAction::At(server, output) if position < executed => {
-                    self.execute_output(server, output)
+                    self.execute_output(server, output);
                 }
                 DispatcherAction::At(server, output) => {
                     if let Some(output) = output.durable_effect() {
@@ -497,10 +497,10 @@ impl<O: Observer> Simulation<'_, O> {
                 unreachable!("lines are repaired one by one")
             }
             scenario::Part::Unit(server) => {
-                self.dispatch_event(server, station::Event::UnitRepaired)
+                self.dispatch_event(server, station::Event::UnitRepaired);
             }
             scenario::Part::Storage(server) => {
-                self.dispatch_event(server, station::Event::StorageRepaired)
+                self.dispatch_event(server, station::Event::StorageRepaired);
             }
             scenario::Part::Imaging(server) => {
                 // Nothing has been queued since the failure, because the node is notified of it

@@ -375,7 +375,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             SimEvent::ConfirmationTimeout { call } => self.on_confirmation_timeout(call),
             SimEvent::ImagingDone { server } => self.on_imaging_done(server),
             SimEvent::DiagnosisDone { server, diagnosis } => {
-                self.on_diagnosis_done(server, diagnosis)
+                self.on_diagnosis_done(server, diagnosis);
             }
             SimEvent::Timer { server, timer } => self.on_timer_elapsed(server, timer),
             SimEvent::Read { job } => self.request_image(job),
@@ -390,7 +390,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             SimEvent::HeartbeatReceived { group } => self.on_group_heartbeat(group as usize),
             SimEvent::HeartbeatMissed => self.on_group_timeout(),
             SimEvent::AnnouncementReceived { announcement } => {
-                self.deliver_announcement(announcement)
+                self.deliver_announcement(announcement);
             }
             SimEvent::TransferWritten { transfer } => self.complete_transfer(transfer),
             SimEvent::DelayedMessage { message } => self.deliver_delayed_message(message),

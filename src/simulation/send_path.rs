@@ -413,7 +413,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.emit_for_job(job, TraceEvent::Confirmed { server, job, page });
             }
             CallKind::Outgoing => {
-                self.emit_for_job(job, TraceEvent::Confirmed { server, job, page })
+                self.emit_for_job(job, TraceEvent::Confirmed { server, job, page });
             }
             CallKind::Handover(_) => self.on_handover_page_confirmed(server, job, page),
             CallKind::Control(_) | CallKind::Heartbeat => {}
@@ -484,7 +484,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.deliver_message(Node::Server(server), Node::Server(to), message);
             }
             (CallKind::Heartbeat, _, RemoteEnd::Server(to, _)) => {
-                self.on_heartbeat_call_ended(server, to, end)
+                self.on_heartbeat_call_ended(server, to, end);
             }
             _ => {}
         }

@@ -152,7 +152,7 @@ impl<K, H> Station<K, H> {
         match event {
             Event::Input(input) => self.node_mut().step_for(server, *input, &mut NodeOutbox(env)),
             Event::FaultImminent(part) => {
-                self.node_mut().foresee(server, part, &mut NodeOutbox(env))
+                self.node_mut().foresee(server, part, &mut NodeOutbox(env));
             }
             Event::Output(output) => context.execute_output(output),
             Event::TimerArmed(timer, key) => context.on_timer_armed(timer, key),
@@ -162,18 +162,18 @@ impl<K, H> Station<K, H> {
             Event::ChunkReceived(document, octets) => context.on_chunk_received(document, octets),
             Event::ChunkStored(job, octets) => context.store_chunk(job, octets),
             Event::TransferComplete { document, is_encoded } => {
-                context.on_transfer_complete(document, is_encoded)
+                context.on_transfer_complete(document, is_encoded);
             }
             Event::TransferAborted(document) => context.on_transfer_aborted(document),
             Event::Truncated(job, octets) => context.truncate(job, octets),
             Event::ReserveStoreSpace(job, from, octets) => {
-                context.state.storage.reserve(job, from, octets)
+                context.state.storage.reserve(job, from, octets);
             }
             Event::ReleaseStoreSpace(job, from) => context.release_store_space(job, from),
             Event::SpaceAvailable => context.on_space_available(),
 
             Event::PageReceived { job, octets, last } => {
-                context.on_page_received(job, octets, last)
+                context.on_page_received(job, octets, last);
             }
             Event::RelayStarted(job) => context.on_relay_started(job),
             Event::RelayDelayed(job) => context.on_relay_delayed(job),
@@ -191,7 +191,7 @@ impl<K, H> Station<K, H> {
             Event::DestinationAvailable(to) => context.on_destination_available(to),
             Event::AllCallsDropped(end) => context.on_all_calls_dropped(end),
             Event::PeerCallAnswered(requester, job) => {
-                context.on_peer_call_answered(requester, job)
+                context.on_peer_call_answered(requester, job);
             }
 
             Event::AcceptInterrupted(job) => context.state.interrupted_accepts.push(job),
@@ -257,7 +257,7 @@ impl<W: Environment> EventContext<'_, W> {
     fn execute_output(&mut self, output: &Output) {
         match *output {
             Output::Send { to, message, way: medium } => {
-                self.emit(StationEffect::Send { to, message, medium })
+                self.emit(StationEffect::Send { to, message, medium });
             }
             Output::Diagnose { parts, subject } => {
                 self.emit(StationEffect::Diagnose(DiagnosisRequest {

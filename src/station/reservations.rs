@@ -191,7 +191,7 @@ mod tests {
         let space = Octets::new(40);
         reservations.change(REQUESTER, JOB, |reservation| reservation.add(SHORTAGE, space, true));
         reservations.change(REQUESTER, JOB, |reservation| {
-            reservation.add(RequestTopic::LineUse, Octets::ZERO, true)
+            reservation.add(RequestTopic::LineUse, Octets::ZERO, true);
         });
         assert_eq!((reservations.lines(), reservations.reserved_space()), (2, space));
         let call = reservations
@@ -218,7 +218,7 @@ mod tests {
     fn outbound_line_is_reserved_for_one_job() {
         let mut reservations = Reservations::default();
         reservations.change(REQUESTER, JOB, |reservation| {
-            reservation.add(RequestTopic::LineUse, Octets::ZERO, true)
+            reservation.add(RequestTopic::LineUse, Octets::ZERO, true);
         });
         assert_eq!(reservations.line_to_dial(JOB), None, "only an inbound line is reserved");
         reservations

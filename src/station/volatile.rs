@@ -107,7 +107,7 @@ impl<K> VolatileState<K> {
         if let Some(from) = from {
             let remaining = storage.reserved_for(job, from);
             self.promises.change(from, job, |reservation| {
-                reservation.room = reservation.room.min(remaining)
+                reservation.room = reservation.room.min(remaining);
             });
         }
     }

@@ -79,7 +79,7 @@ fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io
             Some("toml") if looks_like_scenario(&path) => scenarios.push(display_path),
             // Include a record even if its scenario is missing, so that the orphan is reported.
             Some(GOLDEN_EXTENSION | STORY_EXTENSION | LETTERS_EXTENSION) => {
-                scenarios.push(display_path.with_extension("toml"))
+                scenarios.push(display_path.with_extension("toml"));
             }
             _ => {}
         }

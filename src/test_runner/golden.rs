@@ -123,7 +123,7 @@ fn format_metric_diff(expected: &Transcript, actual: &Transcript) -> String {
     match differing.len() {
         0 => return String::new(),
         count if count > MAX_METRICS_SHOWN => {
-            lines.push(format!("    and {} more", count - MAX_METRICS_SHOWN))
+            lines.push(format!("    and {} more", count - MAX_METRICS_SHOWN));
         }
         _ => {}
     }

@@ -87,10 +87,10 @@ impl RunOutputs {
                 match case.kind {
                     CaseKind::Invalid(_) | CaseKind::NoChecks => {}
                     CaseKind::Golden => {
-                        required.entry((index, None, None)).or_default().golden = true
+                        required.entry((index, None, None)).or_default().golden = true;
                     }
                     CaseKind::Story => {
-                        required.entry((index, None, None)).or_default().story = true
+                        required.entry((index, None, None)).or_default().story = true;
                     }
                     CaseKind::Letters => {
                         required.entry((index, None, None)).or_default().letters = true;
@@ -173,7 +173,7 @@ fn execute_run(
     let start = Instant::now();
     let mut lines = Vec::new();
     let on_sentence = |at, sentence: &Sentence<'_>| {
-        lines.push((at, story::line(Timestamp::Instant(at), sentence)))
+        lines.push((at, story::line(Timestamp::Instant(at), sentence)));
     };
     let story_observer =
         required.story.then(|| TraceObserver::new(scenario, Narrator::new(None, on_sentence)));

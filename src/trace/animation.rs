@@ -73,7 +73,7 @@ fn record<'s>(
     }
     let recorder = RefCell::new(AnimationRecorder::new(scenario, job));
     let narrator = Narrator::new(job, |at, sentence: &Sentence<'_>| {
-        recorder.borrow_mut().add_caption(at, sentence)
+        recorder.borrow_mut().add_caption(at, sentence);
     });
     let mut observer = TraceObserver::new(scenario, (narrator, &recorder));
     run.observe_each_step(&mut observer, &mut |run| recorder.borrow_mut().sample_network(run))?;
@@ -360,10 +360,10 @@ impl<'s> TraceListener<'s> for &RefCell<AnimationRecorder<'s>> {
             TraceEvent::FaultBegins { part, .. } => recorder.set_part_failed(part, true),
             TraceEvent::Repaired { part, .. } => recorder.set_part_failed(part, false),
             TraceEvent::GoesSlow(server) => {
-                recorder.set_server_state(server, "▲ slow rendering", true)
+                recorder.set_server_state(server, "▲ slow rendering", true);
             }
             TraceEvent::SlowNoMore(server) => {
-                recorder.set_server_state(server, "▲ slow rendering", false)
+                recorder.set_server_state(server, "▲ slow rendering", false);
             }
             TraceEvent::DrainBegins(server) => recorder.set_server_state(server, DRAINING, true),
             TraceEvent::DrainEnds(server) | TraceEvent::Drained(server) => {

@@ -65,10 +65,10 @@ impl RowLayout {
                 let row = self.entries.len();
                 match *fate {
                     MessageFate::Arrived(step) => {
-                        self.pending.push(PendingArrow { step, row, is_lost: false })
+                        self.pending.push(PendingArrow { step, row, is_lost: false });
                     }
                     MessageFate::Lost(step) => {
-                        self.pending.push(PendingArrow { step, row, is_lost: true })
+                        self.pending.push(PendingArrow { step, row, is_lost: true });
                     }
                     MessageFate::Untracked | MessageFate::InTransit => {}
                 }

@@ -49,7 +49,7 @@ pub(crate) fn lines<P: TraceSource>(
 ) -> Result<Vec<String>, TraceError> {
     let mut lines = Vec::new();
     let on_sentence = |at, sentence: &Sentence<'_>| {
-        lines.push(story::line_with_clock(start, P::position(at), sentence))
+        lines.push(story::line_with_clock(start, P::position(at), sentence));
     };
     let mut narrator = Narrator::new(job, on_sentence);
     source.narrate(&mut narrator, &WriteErrorSlot::default())?;

@@ -134,7 +134,7 @@ impl SuspectFinder {
         let elapsed = now.since(settlement.arrived);
         match self.criterion {
             Criterion::FirstSettlement(predicate) if predicate(settlement) => {
-                self.consider(Span::ZERO, settlement.job)
+                self.consider(Span::ZERO, settlement.job);
             }
             Criterion::FirstOverdue(limit) => {
                 let has_failed = !matches!(settlement.outcome, None | Some(Outcome::Delivered));

@@ -67,7 +67,7 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
             trace::animate(&ScenarioRun::new(&scenario, &ConsoleDriver), replay.job.map(JobId))?;
         }
         Some(ReplayFormat::Chart(format)) => {
-            replay.print_trace(&CheckedRun::new(&scenario, &trial), format)?
+            replay.print_trace(&CheckedRun::new(&scenario, &trial), format)?;
         }
     }
     if let Some((_, divergence)) = divergence {

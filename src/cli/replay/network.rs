@@ -70,7 +70,7 @@ pub(super) fn replay(
             trace::animate(&ScenarioRun::new(&loaded, &ConsoleDriver), replay.job.map(JobId))?;
         }
         Some(ReplayFormat::Chart(format)) => {
-            replay.print_trace(&CheckedRun::new(&loaded, &trial), format)?
+            replay.print_trace(&CheckedRun::new(&loaded, &trial), format)?;
         }
     }
     match &trial.broken {

@@ -43,7 +43,7 @@ pub(super) fn find_headroom<E>(
         }
         while let Some(index) = search.next() {
             let mut trial = Trial::for_cases(situation, case..case + 1, &|it| {
-                scale_input(input, factors[index], it)
+                scale_input(input, factors[index], it);
             });
             search.record(index, trial.decide(&search, executor, "headroom")?);
         }
@@ -88,7 +88,7 @@ fn scale_input(input: PlanningInput, factor: f64, scenario: &mut Scenario) {
     match input {
         PlanningInput::Faxes => scenario.load *= factor,
         PlanningInput::Pages => {
-            scenario.documents.iter_mut().for_each(|it| change(&mut it.spec.count))
+            scenario.documents.iter_mut().for_each(|it| change(&mut it.spec.count));
         }
         PlanningInput::CallTime => {
             scenario.documents.iter_mut().for_each(|it| change(&mut it.spec.holding_time));

@@ -52,7 +52,7 @@ fn parse_kind(description: &str, baseline: &Scenario) -> Result<SituationKind, S
     while let Some(word) = words.next() {
         match word {
             "at" => {
-                at = Some(parse_time_of_day(words.next().unwrap_or_default()).ok_or_else(unknown)?)
+                at = Some(parse_time_of_day(words.next().unwrap_or_default()).ok_or_else(unknown)?);
             }
             "for" => {
                 let mut text = words.next().unwrap_or_default().to_owned();

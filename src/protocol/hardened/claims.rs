@@ -64,15 +64,15 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.job(id) else { return };
         if job.as_outbound().is_none() {
             return if self.has_document(id) {
-                self.notify_or_deliver(id)
+                self.notify_or_deliver(id);
             } else {
-                self.on_inbound_lost(id)
+                self.on_inbound_lost(id);
             };
         }
         self.out.put(Output::InDoubt(id));
         match self.settings.delivery {
             Delivery::AtMostOnce if self.has_mutant(Mutant::MirrorSendsAgain) => {
-                self.start_sending(id)
+                self.start_sending(id);
             }
             Delivery::AtLeastOnce => self.start_sending(id),
             Delivery::AtMostOnce => self.end_outbound(id, CallResult::Unknown),

@@ -26,7 +26,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let is_resend = self.has_document_of_earlier_call(id);
         match self.inbound(id).map(|inbound| &mut inbound.reception) {
             Some(reception) if *reception == ReceptionState::Dropped => {
-                *reception = ReceptionState::InProgress
+                *reception = ReceptionState::InProgress;
             }
             Some(_) if is_resend => {}
             Some(_) => return self.out.put(Output::HangUp(id)),
@@ -247,7 +247,7 @@ impl<O: Outbox> StepContext<'_, O> {
             !job.suspended && !job.is_asking_peers() && job.pending_handover().is_none();
         match job.as_inbound() {
             Some(InboundState { retrieval: RetrievalState::Requested, .. }) if is_stable => {
-                self.resume_retrieval(id)
+                self.resume_retrieval(id);
             }
             Some(InboundState { notified: false, .. }) => self.notify_terminal(id),
             _ => {}

@@ -93,7 +93,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.out.put(Output::Disarm(Timer::Answers(id)));
             }
             Some(InquiryStage::RequestingLine(_)) => {
-                self.out.put(Output::Disarm(Timer::LineUse(id)))
+                self.out.put(Output::Disarm(Timer::LineUse(id)));
             }
             Some(
                 InquiryStage::Encoding
@@ -278,9 +278,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         self.out.put(Output::Disarm(Timer::LineUse(id)));
         if is_usable {
-            self.hand_over(id, helper, Medium::Pstn)
+            self.hand_over(id, helper, Medium::Pstn);
         } else {
-            self.on_helper_line_unavailable(id, helper)
+            self.on_helper_line_unavailable(id, helper);
         }
     }
 

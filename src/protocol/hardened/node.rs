@@ -45,11 +45,11 @@ impl Protocol for Server {
             Input::Shown(job) => step.on_image_retrieved(job),
             Input::Told(job) => step.on_terminal_ack(job),
             Input::Arriving { from, job, round } => {
-                step.on_incoming_transfer_started(from, job, round)
+                step.on_incoming_transfer_started(from, job, round);
             }
             Input::TransferEnded { peer, job, round, side, whole: is_complete } => match side {
                 HandoverSide::Giver => {
-                    step.on_outgoing_transfer_ended(peer, job, round, is_complete)
+                    step.on_outgoing_transfer_ended(peer, job, round, is_complete);
                 }
                 HandoverSide::Taker => {
                     step.end_incoming_transfer(peer, job, round);

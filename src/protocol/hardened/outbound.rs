@@ -212,7 +212,7 @@ impl<O: Outbox> StepContext<'_, O> {
             CallEnd::Complete => self.end_outbound(id, CallResult::Sent),
             CallEnd::Broken if drop_counts_as_sent => self.end_outbound(id, CallResult::Sent),
             _ if job.expired && end != CallEnd::Unconfirmed => {
-                self.end_outbound(id, CallResult::TimedOut)
+                self.end_outbound(id, CallResult::TimedOut);
             }
             CallEnd::NotDialled if has_no_peers || must_queue_here || job.has_failed_inquiry() => {
                 self.wait_for_line(id);

@@ -177,10 +177,10 @@ impl<O: Outbox> StepContext<'_, O> {
         if job.suspended {
             return match job.recovery_link() {
                 Some((link, side)) if !self.is_dead(link.peer) => {
-                    self.request_status(id, link, side)
+                    self.request_status(id, link, side);
                 }
                 Some(_) if self.settings.delivery == Delivery::AtMostOnce => {
-                    self.abandon_in_doubt(id)
+                    self.abandon_in_doubt(id);
                 }
                 _ => self.resume(id),
             };
@@ -361,7 +361,7 @@ impl<O: Outbox> StepContext<'_, O> {
                         self.assign_to_mirror(id, link);
                     }
                     (_, ReceptionState::Complete | ReceptionState::Dropped, _) => {
-                        self.on_inbound_lost(id)
+                        self.on_inbound_lost(id);
                     }
                     _ => self.abort_reception(id),
                 }

@@ -96,7 +96,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.end_outbound(id, result);
             }
             Task::Receive(InboundState { retrieval: RetrievalState::Done, .. }) => {
-                self.finish_job(id)
+                self.finish_job(id);
             }
             _ if !was_helper => {}
             _ if was_suspended => self.resume(id),

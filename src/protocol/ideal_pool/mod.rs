@@ -153,7 +153,7 @@ impl Dispatcher {
         let mut step = DispatcherStep { pool: self, out };
         match input {
             Input::Received { from: Node::Terminal(_), message } => {
-                step.on_terminal_message(server_id, message)
+                step.on_terminal_message(server_id, message);
             }
             Input::Ringing { job, terminal } => step.on_ringing(server_id, job, terminal),
             Input::Page { job, .. } => step.on_page(server_id, job),
@@ -222,7 +222,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     fn on_terminal_message(&mut self, server_id: ServerId, message: Message) {
         match message {
             Message::Image { job, request, header } => {
-                self.on_submitted(server_id, job, request, header)
+                self.on_submitted(server_id, job, request, header);
             }
             Message::ImageRequest(job) => self.on_image_request(server_id, job),
             Message::Search(terminal) => self.on_search(server_id, terminal),
@@ -289,7 +289,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         self.pool.servers[server_id.index()].converting = None;
         match self.pool.jobs.get(&id).map(|job| &job.task) {
             Some(JobTask::Send(sending)) if sending.phase == OutboundPhase::Encoding => {
-                self.enqueue_for_line(id)
+                self.enqueue_for_line(id);
             }
             Some(JobTask::Receive(_)) => self.on_decoded(id),
             // The job was abandoned in the meantime.

@@ -93,10 +93,10 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         match &job.task {
             JobTask::Send(sending) => match sending.phase {
                 OutboundPhase::WaitingToRedial(worker) if worker == server_id => {
-                    self.enqueue_for_line(id)
+                    self.enqueue_for_line(id);
                 }
                 OutboundPhase::Notifying(worker, result) if worker == Some(server_id) => {
-                    self.notify_result(id, result)
+                    self.notify_result(id, result);
                 }
                 _ => {}
             },
@@ -110,7 +110,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                         self.set_delivery(id, ImageDelivery::Decoding(other));
                     }
                     (ImageDelivery::Transferring(worker), Some(other)) if worker == server_id => {
-                        self.deliver_image(id, other)
+                        self.deliver_image(id, other);
                     }
                     (ImageDelivery::Transferring(worker), None) if worker == server_id => {
                         self.set_delivery(id, ImageDelivery::NotRequested);
@@ -145,7 +145,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                     self.notify_result(id, result);
                 }
                 JobTask::Receive(InboundFax { phase: InboundPhase::Notifying(None), .. }) => {
-                    self.notify_received(id)
+                    self.notify_received(id);
                 }
                 _ => {}
             }

@@ -92,7 +92,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                     OutboundPhase::Calling(_) => return sending.overdue = true,
                     OutboundPhase::Notifying(..) => return,
                     OutboundPhase::WaitingToRedial(server) => {
-                        self.put(server, Output::Disarm(Timer::Redial(id)))
+                        self.put(server, Output::Disarm(Timer::Redial(id)));
                     }
                     OutboundPhase::Deferred => {
                         if let Some(server) = timer_server {

@@ -23,7 +23,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     pub(super) fn on_diagnosed(&mut self, reason: DiagnosisReason, diagnosis: DiagnosisResult) {
         match reason {
             DiagnosisReason::WayOf(job) => {
-                self.on_own_line_diagnosed(job, diagnosis.unusable.is_empty())
+                self.on_own_line_diagnosed(job, diagnosis.unusable.is_empty());
             }
             DiagnosisReason::Peer { asker: requester, about: topic, job, round } => {
                 self.send_answer(requester, topic, job, round, diagnosis);

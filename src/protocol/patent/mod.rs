@@ -80,7 +80,7 @@ impl Protocol for PatentServer {
                 step.on_job_diagnosed(job, diagnosis);
             }
             Input::Diagnosed { subject, findings: diagnosis } => {
-                step.on_diagnosed(subject, diagnosis)
+                step.on_diagnosed(subject, diagnosis);
             }
             Input::Coded(job) => step.on_converted(job),
             Input::Congestion(congested) => step.server.congested = congested,
@@ -90,7 +90,7 @@ impl Protocol for PatentServer {
             Input::Usable(Part::Imaging) => step.on_imaging_repaired(),
             Input::Restarted => step.on_restarted(),
             Input::TransferEnded { peer, job, whole: false, .. } => {
-                step.on_forward_failed(job, peer)
+                step.on_forward_failed(job, peer);
             }
             // The patent defines no acknowledgement for client notifications.
             Input::Told(_) => {}

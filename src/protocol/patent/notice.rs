@@ -322,9 +322,9 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         }
         self.out.put(Output::Disarm(Timer::LineUse(id)));
         if usable {
-            self.hand_over(id, offer, Medium::Pstn)
+            self.hand_over(id, offer, Medium::Pstn);
         } else {
-            self.ask_for_line(id, offer + 1)
+            self.ask_for_line(id, offer + 1);
         }
     }
 

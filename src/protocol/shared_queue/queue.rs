@@ -214,10 +214,10 @@ impl<O: Outbox> QueueStep<'_, O> {
             Message::Search(terminal) => self.on_search(terminal),
             Message::Result { job, round, result } => self.on_result(from, job, round, result),
             Message::Void { job, round, side: HandoverSide::Taker } => {
-                self.on_job_returned(from, job, round)
+                self.on_job_returned(from, job, round);
             }
             Message::CanTake { lines, taken, number } => {
-                self.on_capacity_report(from, lines, taken, number)
+                self.on_capacity_report(from, lines, taken, number);
             }
             Message::Heartbeat { .. } => self.mark_alive(from),
             _ => {}
@@ -534,7 +534,7 @@ impl<O: Outbox> QueueStep<'_, O> {
     fn on_notification_acknowledged(&mut self, id: JobId) {
         match self.queue.jobs.get_mut(&id) {
             Some(QueuedJob::Send(OutboundJob { phase: SendPhase::Finished(_), .. })) => {
-                self.discard(id)
+                self.discard(id);
             }
             Some(QueuedJob::Receive(inbound)) => inbound.notified = true,
             _ => {}

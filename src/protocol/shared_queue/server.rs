@@ -163,7 +163,7 @@ impl WorkerNode {
         let mut step = WorkerStep { server: self, settings, out };
         match input {
             Input::Received { from: Node::Terminal(from), message } => {
-                step.on_terminal_message(from, message)
+                step.on_terminal_message(from, message);
             }
             Input::Received { message, .. } => step.on_queue_message(message),
             Input::Ringing { job, terminal } => step.on_ringing(job, terminal),
@@ -173,13 +173,13 @@ impl WorkerNode {
                 step.on_capacity_diagnosed(&diagnosis);
             }
             Input::Diagnosed { subject: reason, findings: diagnosis } => {
-                step.on_page_diagnosed(reason, &diagnosis)
+                step.on_page_diagnosed(reason, &diagnosis);
             }
             Input::Coded(job) => step.on_encoded(job),
             Input::CodingFailed(job) => step.on_encoding_failed(job),
             Input::Arriving { job, round, .. } => step.on_download_started(job, round),
             Input::TransferEnded { job, side, whole, .. } => {
-                step.on_transfer_ended(job, side, whole)
+                step.on_transfer_ended(job, side, whole);
             }
             Input::Usable(part) => step.on_part_usable(part),
             Input::StorageFailed => step.on_storage_failed(),
@@ -409,7 +409,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
                 }
             }
             Message::Void { job, round, side: HandoverSide::Giver } => {
-                self.on_job_withdrawn(job, round)
+                self.on_job_withdrawn(job, round);
             }
             Message::QueueRuns => self.on_queue_restarted(),
             _ => {}
@@ -449,7 +449,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
                 self.server.jobs.insert(id, WorkerJob::Calling { round });
             }
             Some(&WorkerJob::Reporting { result: Some(result), .. }) => {
-                self.finish(id, round, Some(result))
+                self.finish(id, round, Some(result));
             }
             Some(WorkerJob::Encoding { .. }) => {
                 self.server.jobs.insert(id, WorkerJob::Encoding { to, round });
@@ -474,7 +474,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
                 }
                 // The confirmation may still be in transit.
                 WorkerJob::Uploading { progress: UploadProgress::Unconfirmed, .. } => {
-                    self.arm_retry_timer(id)
+                    self.arm_retry_timer(id);
                 }
                 _ => {}
             }
@@ -485,7 +485,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     fn on_job_withdrawn(&mut self, id: JobId, withdrawn_round: HandoverId) {
         match self.server.jobs.get(&id) {
             Some(WorkerJob::Encoding { round, .. }) if *round == withdrawn_round => {
-                self.discard(id)
+                self.discard(id);
             }
             Some(WorkerJob::Calling { round }) if *round == withdrawn_round => {
                 self.out.put(Output::HangUp(id));

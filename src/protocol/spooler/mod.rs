@@ -288,7 +288,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
                 self.admit(SpooledFax::from_message(message)?);
             }
             Input::Received { message: Message::ImageRequest(job), .. } => {
-                self.on_image_request(job)
+                self.on_image_request(job);
             }
             Input::Ringing { job, terminal } => self.on_ringing(job, terminal),
             Input::Page { job, last } => self.on_page(job, last),

@@ -61,9 +61,9 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
             _ => {}
         }
         if is_outgoing {
-            self.finish(id, CallResult::StorageFailed)
+            self.finish(id, CallResult::StorageFailed);
         } else {
-            self.discard_incoming(id)
+            self.discard_incoming(id);
         }
     }
 

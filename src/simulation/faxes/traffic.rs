@@ -234,7 +234,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.start_submission(job);
             }
             JobEndpoints::MultiRecipient(service, from, to) => {
-                self.submit_to_recipients(flow_index, service, from, to, document)
+                self.submit_to_recipients(flow_index, service, from, to, document);
             }
         }
     }

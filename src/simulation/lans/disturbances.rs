@@ -27,7 +27,7 @@ impl<O: Observer> Simulation<'_, O> {
         match effect {
             MessageFault::Lost => self.on_transfer_lost(transfer),
             MessageFault::Doubled | MessageFault::Late => {
-                self.schedule_delayed_message(DelayedMessage { from, to, message }, delay)
+                self.schedule_delayed_message(DelayedMessage { from, to, message }, delay);
             }
         }
         effect == MessageFault::Doubled

@@ -281,7 +281,7 @@ impl Observer for MetricsCollector {
                 self.help_requests += u64::from(is_first);
             }
             TraceEvent::Unhelped { asker: requester, .. } => {
-                self.servers[requester.index()].no_helper += 1
+                self.servers[requester.index()].no_helper += 1;
             }
             TraceEvent::NotAnswered { server, .. } => {
                 self.servers[server.index()].not_answered += 1;

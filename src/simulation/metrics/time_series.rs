@@ -153,7 +153,7 @@ impl Observer for TimeSeriesRecorder<'_> {
                 self.on_outage_start(now, part.owner(scenario), part.noun());
             }
             TraceEvent::Repaired { part, .. } => {
-                self.on_outage_end(now, part.owner(scenario), part.noun())
+                self.on_outage_end(now, part.owner(scenario), part.noun());
             }
             TraceEvent::GoesSlow(server) => {
                 self.on_outage_start(now, scenario.server_name(server), "slow imaging");
@@ -163,7 +163,7 @@ impl Observer for TimeSeriesRecorder<'_> {
             }
             TraceEvent::DrainBegins(server) => self.on_drain_start(now, server),
             TraceEvent::Takeover(takeover) => {
-                self.on_takeover(now, takeover.asker, takeover.helper)
+                self.on_takeover(now, takeover.asker, takeover.helper);
             }
             TraceEvent::Settled(ref settlement) => self.on_settled(now, settlement),
             TraceEvent::TurnedAway { trunk, .. } => {

@@ -28,23 +28,23 @@ impl<O: Observer> Simulation<'_, O> {
                 match input {
                     Input::Coded(job) => self.start_dial_wait(server, job),
                     Input::Restarted => {
-                        self.follow_ups.push_back(FollowUp::JournalReplayed(server))
+                        self.follow_ups.push_back(FollowUp::JournalReplayed(server));
                     }
                     _ => {}
                 }
             }
             StationEffect::QueueInputFirst(Input::StorageFailed) => {
-                self.notify_storage_failure(server)
+                self.notify_storage_failure(server);
             }
             StationEffect::QueueInputFirst(input) => self.step_node(server, input),
             StationEffect::Record(output) => self.record_node_report(server, output),
             StationEffect::Send { to, message, medium } => {
-                self.send_server_message(server, to, message, medium)
+                self.send_server_message(server, to, message, medium);
             }
             StationEffect::Abort { job, to } => self.abort_handover_to(server, to, job),
             StationEffect::Accept(job) => self.accept_submission(server, job),
             StationEffect::Refuse(job) => {
-                self.return_to_client(server, job, SubmissionState::Refused)
+                self.return_to_client(server, job, SubmissionState::Refused);
             }
             StationEffect::ArmTimer(timer, Some(span)) => self.arm_timer(server, timer, span),
             StationEffect::ArmTimer(timer, None) => self.arm_job_time_timer(server, timer),
@@ -67,7 +67,7 @@ impl<O: Observer> Simulation<'_, O> {
             }
             StationEffect::Deleted(job) => self.on_copy_removed(server, job),
             StationEffect::PartialDeleted((job, Some(from))) => {
-                self.restore_store_reservation(server, job, from)
+                self.restore_store_reservation(server, job, from);
             }
             StationEffect::PartialDeleted((job, None)) => self.release_store_space(server, job),
             StationEffect::Lost(job) => self.on_document_lost_with_disk(server, job),
@@ -82,18 +82,18 @@ impl<O: Observer> Simulation<'_, O> {
 
             StationEffect::PlaceCall(job, to) => self.call_facsimile(server, job, to),
             StationEffect::NotDialled { job, is_overdue } => {
-                self.on_not_dialled(server, job, is_overdue)
+                self.on_not_dialled(server, job, is_overdue);
             }
             StationEffect::QueuedForDestination(job) => {
-                self.set_time_cause_at(server, job, Cause::Number)
+                self.set_time_cause_at(server, job, Cause::Number);
             }
             StationEffect::Postpone(job) => _ = self.postpone_if_outside_window(server, job),
             StationEffect::LineFreed => self.offer_idle_line(server),
             StationEffect::DestinationFreed(to) => {
-                self.follow_ups.push_back(FollowUp::DestinationFree(server, to))
+                self.follow_ups.push_back(FollowUp::DestinationFree(server, to));
             }
             StationEffect::DialNext(server, to) => {
-                self.follow_ups.push_front(FollowUp::DestinationFree(server, to))
+                self.follow_ups.push_front(FollowUp::DestinationFree(server, to));
             }
             StationEffect::HangUp(job) => self.hang_up(server, job),
             StationEffect::DropAllCalls(end) => self.drop_all_calls(server, end),
@@ -118,7 +118,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.faxes.get_mut(job).help_request = Some((self.now, shortage));
             }
             Output::Unhelped(job) => {
-                self.emit_for_job(job, TraceEvent::Unhelped { asker: server, job })
+                self.emit_for_job(job, TraceEvent::Unhelped { asker: server, job });
             }
             Output::InDoubt(job) => self.emit_for_job(job, TraceEvent::InDoubt { server, job }),
             Output::TakenOver(job) => self.emit_for_job(job, TraceEvent::Adopted { server, job }),

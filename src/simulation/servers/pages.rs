@@ -165,7 +165,7 @@ impl<O: Observer> Simulation<'_, O> {
         let Some(handover) = self.faxes.get(job).handover_from(server) else { return };
         match handover.call {
             Some(call) if self.telephony[call].stage == CallStage::AwaitingNextPage => {
-                self.resume_relay(job)
+                self.resume_relay(job);
             }
             Some(_) => {}
             None => self.relay_over_lan(&handover, job, octets),

@@ -41,7 +41,7 @@ impl<O: Observer> Simulation<'_, O> {
             // Subscribe to the peer's heartbeats, which also report when a request is no longer
             // open.
             Timer::Silence(peer) | Timer::Lease { asker: peer, .. } => {
-                self.subscribe_to_heartbeats(server, peer)
+                self.subscribe_to_heartbeats(server, peer);
             }
             Timer::Heartbeat => {
                 if let Some(message) = self.lans.heartbeats_mut().pending.take() {
@@ -82,7 +82,7 @@ impl<O: Observer> Simulation<'_, O> {
         match timer {
             Timer::Redial(job) if self.is_shared_queue(server) => self.start_dial_wait(server, job),
             Timer::Redial(job) if self.assumptions.one_dispatcher => {
-                self.record_line_wait(server, job)
+                self.record_line_wait(server, job);
             }
             _ => {}
         }

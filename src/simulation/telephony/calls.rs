@@ -491,7 +491,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.dispatch_event(call.server, station::Event::OutboundCallEnded(to));
             }
             CallKind::Incoming => {
-                self.dispatch_event(call.server, station::Event::InboundCallEnded(call.job()))
+                self.dispatch_event(call.server, station::Event::InboundCallEnded(call.job()));
             }
             _ => {}
         }

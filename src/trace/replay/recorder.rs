@@ -237,10 +237,10 @@ impl<'s> ReplayRecorder<'s> {
         match mail.parcel {
             Payload::Message(message) => match message.job() {
                 Some(job) => {
-                    self.add_job_event(mail.from, job, job_event(from, to, message.letter()))
+                    self.add_job_event(mail.from, job, job_event(from, to, message.letter()));
                 }
                 None => {
-                    self.add_network_event(mail.from, network_event(from, to, message.letter()))
+                    self.add_network_event(mail.from, network_event(from, to, message.letter()));
                 }
             },
             // The terminal sends this acknowledgement, so the server is the receiver.
@@ -279,7 +279,7 @@ impl<'s> ReplayRecorder<'s> {
                 self.add_event(server, TraceEvent::Heartbeat { from: server, to, way: medium });
             }
             Output::Send { to, message, way: medium } => {
-                self.add_message(from, to, medium, message)
+                self.add_message(from, to, medium, message);
             }
             Output::Dial { job, .. } => self.dialled.push((server, job)),
             Output::Answer(job) => {

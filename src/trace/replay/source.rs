@@ -152,7 +152,7 @@ impl TraceSource for RecordedReplay<'_> {
             let now = Self::step_time(*step);
             match kind {
                 EntryKind::Message(departure, _) => {
-                    observer.see(now, &TraceEvent::Departure(*departure))
+                    observer.see(now, &TraceEvent::Departure(*departure));
                 }
                 EntryKind::TraceEvent(_, event) => observer.see(now, event),
                 EntryKind::ModelEvent(_, sentence) => observer.listener.push(now, sentence.clone()),

@@ -76,7 +76,7 @@ impl World {
                 }
             }
             StationEffect::ArmTimer(timer, _) => {
-                self.dispatch_event(server, Event::TimerArmed(timer, ()))
+                self.dispatch_event(server, Event::TimerArmed(timer, ()));
             }
             StationEffect::Diagnose(station::DiagnosisRequest { parts, subject, reserve }) => {
                 let reserve = reserve.map(|space| space.get() as u32);
@@ -99,7 +99,7 @@ impl World {
                 self.site_mut(server).calls.insert(job, false);
             }
             StationEffect::NotDialled { .. } => {
-                self.site_mut(server).station.clear_line_wait(DESTINATION)
+                self.site_mut(server).station.clear_line_wait(DESTINATION);
             }
             StationEffect::LineFreed => self.notify_line_idle(server),
             StationEffect::HangUp(job) => self.hang_up(server, job, CallEnd::Broken),

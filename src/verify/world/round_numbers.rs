@@ -88,7 +88,7 @@ impl World {
 fn visit_envelope_rounds(envelope: &Envelope, visit: &mut impl FnMut(ServerId, HandoverId)) {
     if let Payload::Message(mut message) = envelope.parcel {
         visit_message_rounds(&mut message, envelope.from, envelope.to, &mut |server, round| {
-            visit(server, *round)
+            visit(server, *round);
         });
     }
 }
